@@ -30,6 +30,8 @@ const ANSWER_GRACE: Duration = Duration::from_secs(4);
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// and for so long.
 const LOOKS_MAX: usize = 600;
+/// Why the answer to a request that is repeated late lacks its session.
+const FORGOTTEN: &str = "The session is over, and has been forgotten with its booking.";
 
 /// A machine operated from afar: sessions, commands, and their record.
 #[derive(Subcommand, Debug)]
@@ -301,7 +303,7 @@ async fn put(args: &AskArgs, file: &Path, name: Option<&str>, desk: &mut Desk<'_
     let mut answer = client.operate(request).await?;
     let nonce = answer.command.as_ref().map(|command| command.nonce).unwrap_or_default();
     for look in 0..LOOKS_MAX {
-        if answer.command.as_ref().is_some_and(|command| command.outcome.is_some()) {
+        if answer.command.as_ref().is_none_or(|command| command.outcome.is_some()) {
             break;
         }
         if look == 0 {
@@ -362,8 +364,12 @@ async fn ask(request: OperateRequest, desk: &mut Desk<'_>) -> Result<(), Failure
 
 /// Says what came of a command.
 fn told(session_id: &str, answer: &OperateResponse, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let asked = answer.command.clone().unwrap_or_default();
-    let (tone, words) = in_words(&asked);
+    let Some(asked) = &answer.command else {
+        let words = format!("It was asked, and what came of it is known no longer. {FORGOTTEN}");
+        desk.output.answer("OperateResponse", answer, |output| Ok(output.line(words)?))?;
+        return Err(Failure::InDoubt);
+    };
+    let (tone, words) = in_words(asked);
     desk.output.answer("OperateResponse", answer, |output| {
         let (name, told) = (name(asked.verb()), output.paint(tone, &words));
         Ok(output.line(format!("{session_id} {} {name}: {told}", asked.nonce))?)
@@ -464,7 +470,9 @@ fn in_view(view: &SessionView, clock: &written::Clock) -> (String, String) {
 
 /// Prints a session for people.
 fn print(session: Option<&Session>, view: Option<&SessionView>, output: &mut Output) -> Result<(), Failure> {
-    let Some(session) = session else { return Ok(()) };
+    let Some(session) = session else {
+        return Ok(output.line(format!("It was done. {FORGOTTEN}"))?);
+    };
     let clock = output.clock.clone();
     let at = |s: i64| format!("{} ({})", shown::time(s, &clock), shown::relative(s, &clock));
     let open = session.closed_at_s == 0;

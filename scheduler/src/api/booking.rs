@@ -172,10 +172,9 @@ pub(super) async fn book(
     let body = v1::BookRequest { request_id: String::new(), ..request.clone() };
     let key = key(BOOK, &request.request_id, &body)?;
     let outcome = match read_wish(&core, &caller, request) {
-        Ok(wish) => core.planner.book(caller, Some(key), wish).await,
-        Err(refusal) => core.planner.refuse(caller, key, refusal).await,
+        Ok(wish) => core.planner.book(caller, Some(key), wish).await.map_err(answer::failure)?,
+        Err(refusal) => core.refuse(caller, key, refusal).await?,
     };
-    let outcome = outcome.map_err(answer::failure)?;
     let (header, booking) = booked(&core, &outcome)?;
     Ok(v1::BookResponse { header: Some(header), booking: Some(booking) })
 }

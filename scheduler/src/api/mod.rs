@@ -320,11 +320,24 @@ impl Core {
         request: RequestKey,
         command: Result<Command, Refusal>,
     ) -> Result<Arc<Outcome>, Status> {
-        let outcome = match command {
-            Ok(command) => self.planner.execute(caller, Some(request), command).await,
-            Err(refusal) => self.planner.refuse(caller, request, refusal).await,
-        };
-        outcome.map_err(answer::failure)
+        match command {
+            Ok(command) => {
+                self.planner.execute(caller, Some(request), command).await.map_err(answer::failure)
+            }
+            Err(refusal) => self.refuse(caller, request, refusal).await,
+        }
+    }
+
+    /// Refuses a request by what is so now, unless it was done before: then that is its answer.
+    async fn refuse(
+        &self,
+        caller: Caller,
+        request: RequestKey,
+        refusal: Refusal,
+    ) -> Result<Arc<Outcome>, Status> {
+        let is_known = self.consensus.look(|view| view.state.0.answered(&caller, Some(&request)).is_some());
+        let planner = self.planner.doubting(self.planner.in_doubt() || is_known);
+        planner.refuse(caller, request, refusal).await.map_err(answer::failure)
     }
 
     fn applied(&self) -> State {

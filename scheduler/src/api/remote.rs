@@ -73,13 +73,12 @@ impl RemoteService for Core {
     }
 }
 
-/// The session in an outcome, and the number of the command that was put on record.
-fn told(core: &Core, outcome: &Outcome) -> Result<(v1::Header, Arc<Session>, u32), Status> {
-    let state = core.applied();
+/// The session in an outcome, and the number of the command that was put on record. An answer may be remembered for longer
+/// than its session, which is forgotten with its booking: what was asked was done all the same.
+fn told(core: &Core, outcome: &Outcome) -> Result<(v1::Header, Option<Arc<Session>>, u32), Status> {
     match &outcome.result {
         Ok(Reply::Remote(id, nonce)) => {
-            let session = state.sessions().get(id).cloned();
-            let session = session.ok_or_else(|| refused(&Refusal::unknown("session_id", id)))?;
+            let session = core.consensus.look(|view| view.state.0.sessions().get(id).cloned());
             Ok((core.header(outcome.revision), session, *nonce))
         }
         _ => Err(Status::internal("a session's command was answered with something else")),
@@ -96,7 +95,7 @@ pub(super) async fn open(
     let booking = BookingId::parse(&request.booking_id).map_err(|refusal| refused(&refusal))?;
     let command = Command::OpenSession { booking, operation: request.operation };
     let (header, session, _) = told(&core, &*core.execute(caller, key, command).await?)?;
-    Ok(v1::OpenSessionResponse { header: Some(header), session: Some(wire::session(&session)) })
+    Ok(v1::OpenSessionResponse { header: Some(header), session: session.as_deref().map(wire::session) })
 }
 
 pub(super) async fn close(
@@ -108,7 +107,7 @@ pub(super) async fn close(
     let key = key(CLOSE, &request.request_id, &body)?;
     let command = Command::CloseSession { session: read_id(&request.session_id)?, because: request.because };
     let (header, session, _) = told(&core, &*core.execute(caller, key, command).await?)?;
-    Ok(v1::CloseSessionResponse { header: Some(header), session: Some(wire::session(&session)) })
+    Ok(v1::CloseSessionResponse { header: Some(header), session: session.as_deref().map(wire::session) })
 }
 
 pub(super) async fn operate(
@@ -121,11 +120,13 @@ pub(super) async fn operate(
     let valid_s = if request.valid_s == 0 { VALID_DEFAULT_S } else { request.valid_s };
     let asked = wire::read_asked(v1::OperateRequest { valid_s, ..request });
     let asked: Asked = asked.map_err(|refusal| refused(&refusal))?;
-    let known = core.applied().answered(&caller, Some(&key)).is_some();
-    let may_be_asked = if known { Ok(()) } else { must_have_program(&core, &asked) };
+    let may_be_asked = must_have_program(&core, &asked);
     let patience = Duration::from_secs(valid_s.into()) + ANSWER_GRACE;
     let outcome = core.execute_if(caller, key, may_be_asked.map(|()| Command::Operate(asked))).await?;
-    let (mut header, mut session, nonce) = told(&core, &outcome)?;
+    let (mut header, session, nonce) = told(&core, &outcome)?;
+    let Some(mut session) = session else {
+        return Ok(v1::OperateResponse { header: Some(header), command: None });
+    };
     let deadline = Instant::now() + patience;
     loop {
         let command = session.command(nonce);

@@ -269,6 +269,13 @@ async fn time_is_taken_back_from_what_is_lent_and_only_its_work_is_disturbed() {
     assert_eq!(bo.get(&stays.id).await.unwrap().assignments, stays.assignments);
 }
 
+/// Shifts of `mill-1`, for two weeks.
+fn nights() -> v1::Offer {
+    let shifts = vec![v1::Shift { weekdays: vec![1, 2, 3], start_minute: 1080, end_minute: 1380 }];
+    let nights = v1::Offer { windows: Vec::new(), shifts, ..offer("nights", "mill-1", 0, 0) };
+    v1::Offer { from_s: now_s(), until_s: now_s() + 14 * 86_400, ..nights }
+}
+
 /// Shifts are lent by the plant's clock, and are worked out once.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
@@ -282,10 +289,7 @@ async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
         plant: Some(v1::Plant { time_zone: "UTC".into(), ..plant.clone() }),
         expected_revision: plant.revision,
     };
-    let shifts = vec![v1::Shift { weekdays: vec![1, 2, 3], start_minute: 1080, end_minute: 1380 }];
-    let nights = v1::Offer { windows: Vec::new(), shifts, ..offer("nights", "mill-1", 0, 0) };
-    let nights = v1::Offer { from_s: now_s(), until_s: now_s() + 14 * 86_400, ..nights };
-    capacity.create_offer(create_offer(nights)).await.unwrap();
+    capacity.create_offer(create_offer(nights())).await.unwrap();
     let refused = said(&capacity.put_plant(put(&known[0])).await.unwrap_err());
     assert_eq!(refused.field, "plant.time_zone");
     assert!(refused.accepted.contains("Asia/Shanghai, as long as offer nights"), "{refused:?}");
@@ -298,6 +302,27 @@ async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
     let refused = said(&moved.unwrap_err());
     assert_eq!(refused.field, "machine.plant_id");
     assert!(refused.accepted.contains("as long as offer nights"), "{refused:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_repeated_request_has_its_first_answer_though_it_would_be_refused_now() {
+    let cluster = Cluster::start(1).await;
+    let operator = cluster.operator(0);
+    found_alliance(&operator).await;
+    let mut capacity = operator.capacity();
+    let known = capacity.list_plants(v1::ListPlantsRequest::default()).await.unwrap().into_inner().plants;
+    let put = |plant: &v1::Plant, time_zone: &str| v1::PutPlantRequest {
+        request_id: fresh(),
+        plant: Some(v1::Plant { time_zone: time_zone.into(), ..plant.clone() }),
+        expected_revision: plant.revision,
+    };
+    let request = put(&known[0], "UTC");
+    let first = capacity.put_plant(request.clone()).await.unwrap().into_inner();
+    capacity.put_plant(put(first.plant.as_ref().unwrap(), "Asia/Tokyo")).await.unwrap();
+    capacity.create_offer(create_offer(nights())).await.unwrap();
+    let anew = v1::PutPlantRequest { request_id: fresh(), ..request.clone() };
+    assert_eq!(said(&capacity.put_plant(anew).await.unwrap_err()).field, "plant.time_zone");
+    assert_eq!(capacity.put_plant(request).await.unwrap().into_inner(), first);
 }
 
 /// What is small on the line may be large in memory.

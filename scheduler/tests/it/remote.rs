@@ -183,6 +183,38 @@ async fn a_command_goes_to_the_agent_once_and_its_outcome_to_whoever_asked() {
     cluster.agree().await;
 }
 
+/// Found by seed 32 of the simulation.
+#[tokio::test(flavor = "multi_thread")]
+async fn what_was_done_in_a_session_is_not_refused_when_it_is_repeated_after_that_is_forgotten() {
+    // A minute of the alliance passes in a second.
+    let epoch_ms = (now_s() * 1000).to_string();
+    let cluster = Cluster::with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
+    let (operator, buyer) = (cluster.operator(0), cluster.client(0, "buyer:bo"));
+    found_alliance(&operator).await;
+    change_policy(&operator, |policy| (policy.lead_s, policy.history_keep_s) = (0, 60)).await;
+    let booking_id = buyer.book(order(vec![operation("a", 120)])).await.id;
+    let open = v1::OpenSessionRequest { request_id: fresh(), booking_id: booking_id.clone(), operation: 0 };
+    let opens = || async { buyer.remote().open_session(open.clone()).await.ok() };
+    let opened = eventually("the booking's window to begin", opens).await.into_inner();
+    let session_id = opened.session.unwrap().id;
+    let pause = operate(&session_id, RemoteVerb::Pause, 1);
+    let paused = buyer.remote().operate(pause.clone()).await.unwrap().into_inner();
+    let close = v1::CloseSessionRequest { request_id: fresh(), session_id, because: String::new() };
+    let closed = buyer.remote().close_session(close.clone()).await.unwrap().into_inner();
+
+    let cancel =
+        v1::CancelBookingRequest { request_id: fresh(), booking_id: booking_id.clone(), reason: "no".into() };
+    operator.booking().cancel_booking(cancel).await.unwrap();
+    eventually("the booking to be forgotten", || async { buyer.get(&booking_id).await.err() }).await;
+
+    let again = buyer.remote().open_session(open).await.unwrap().into_inner();
+    assert_eq!((again.header, again.session), (opened.header, None));
+    let again = buyer.remote().operate(pause).await.unwrap().into_inner();
+    assert_eq!((again.header, again.command), (paused.header, None));
+    let again = buyer.remote().close_session(close).await.unwrap().into_inner();
+    assert_eq!((again.header, again.session), (closed.header, None));
+}
+
 fn sha256(content: &[u8]) -> String {
     sha2::Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect()
 }
