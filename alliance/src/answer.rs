@@ -1,7 +1,11 @@
 //! What was answered, remembered for a while: a request that is repeated is answered as it was at first, and done once.
+//!
+//! So many answers are remembered, and most are small. But a machine that is registered again and again is in each of its
+//! answers, with all its changeovers: so each caller has room for large ones, and is refused beyond it. None goes early to make
+//! room, as then anybody could have another's booking done twice.
 
 use crate::command::{Caller, Reply, Request};
-use crate::digest::hash_of;
+use crate::digest::{bytes_of, hash_of};
 use crate::planted::{Bug, planted};
 use crate::refusal::{Reason, Refusal};
 use crate::state::State;
@@ -10,6 +14,11 @@ use std::sync::Arc;
 
 /// Most request ids that are remembered; above it the oldest go first.
 pub const ANSWERS_MAX: usize = 500_000;
+
+/// An answer counts as large by what it has beyond this, bytes. A booking of some operations has less.
+const SMALL_BYTES: usize = 4 << 10;
+/// The most that one caller's remembered answers may have beyond that, bytes. Less in this crate's own tests.
+pub const LARGE_BYTES_MAX: usize = if cfg!(test) { 1 << 20 } else { 128 << 20 };
 
 /// Longest request id, characters; the API takes 64 at most.
 pub const REQUEST_ID_LENGTH_MAX: usize = 100;
@@ -36,6 +45,13 @@ pub struct Answer {
     pub expires_at: i64,
     /// What was done.
     pub reply: Reply,
+}
+
+impl Answer {
+    /// What it has beyond a small one, bytes. O(its size).
+    fn large_bytes(&self) -> usize {
+        bytes_of(&self.reply).saturating_sub(SMALL_BYTES)
+    }
 }
 
 /// A request as it is looked for: by a hash first, so that few texts are compared where many are remembered.
@@ -71,6 +87,11 @@ impl State {
         self.answers.len()
     }
 
+    /// What the large answers take of the caller who has most, bytes. O(callers who have any).
+    pub fn large_answer_bytes(&self) -> usize {
+        self.large_answers.values().copied().max().unwrap_or(0)
+    }
+
     /// The first answer to a request and the revision at which it was done, or the refusal of its id; None if it is new.
     /// O(log n).
     pub fn answered(
@@ -97,16 +118,31 @@ impl State {
         Some(Err(Refusal::invalid(Reason::RequestIdReused, "request_id", &request.id, accepted)))
     }
 
-    pub(crate) fn remember(&mut self, asked: Asked, fingerprint: u64, reply: Reply) {
+    /// Remembers an answer, or refuses what was asked where its caller has no room for that.
+    pub(crate) fn remember(&mut self, asked: Asked, fingerprint: u64, reply: Reply) -> Result<(), Refusal> {
         let expires_at = self.now + self.policy.request_id_keep_s;
-        self.keep_answer(asked, Arc::new(Answer { fingerprint, revision: self.revision, expires_at, reply }));
+        let answer = Answer { fingerprint, revision: self.revision, expires_at, reply };
+        let taken = self.keep_answer(asked, Arc::new(answer));
+        if let Some(bytes) = taken.filter(|bytes| *bytes > LARGE_BYTES_MAX && !self.format.is_former()) {
+            let keep_s = self.policy.request_id_keep_s;
+            let accepted = format!("at most {LARGE_BYTES_MAX}; each goes {keep_s} s after its request");
+            let field = "large answers that are remembered for the caller (bytes)";
+            return Err(Refusal::invalid(Reason::TooMuchRemembered, field, bytes, &accepted));
+        }
         self.forget_answers(ANSWERS_MAX);
+        Ok(())
     }
 
-    /// Puts an answer where it is looked for.
-    pub(crate) fn keep_answer(&mut self, asked: Asked, answer: Arc<Answer>) {
+    /// Puts an answer where it is looked for. If it is large, tells what all its caller's large ones take now, bytes.
+    pub(crate) fn keep_answer(&mut self, asked: Asked, answer: Arc<Answer>) -> Option<usize> {
+        let (caller, bytes) = (&asked.key.caller, answer.large_bytes());
+        let taken = (bytes > 0).then(|| self.large_answers.get(caller).unwrap_or(&0) + bytes);
+        if let Some(taken) = taken {
+            self.large_answers.put(caller.clone(), taken);
+        }
         self.answers_by_expiry.add((answer.expires_at, answer.revision, asked.clone()));
         self.answers.put(asked, answer);
+        taken
     }
 
     /// Forgets the answers whose time is up, and the oldest of those above `most`.
@@ -116,7 +152,16 @@ impl State {
                 break;
             }
             self.answers_by_expiry.take(&oldest);
-            self.answers.take(&oldest.2);
+            self.forget_answer(&oldest.2);
+        }
+    }
+
+    fn forget_answer(&mut self, asked: &Asked) {
+        let (caller, answer) = (&asked.key.caller, self.answers.take(asked));
+        let Some((taken, answer)) = self.large_answers.get(caller).zip(answer) else { return };
+        match taken - answer.large_bytes() {
+            0 => self.large_answers.take(caller),
+            left => self.large_answers.put(caller.clone(), left),
         }
     }
 }
@@ -124,9 +169,59 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::registry::{Changeover, Machine, MachineClass};
     use crate::scenes::build::*;
-    use crate::{Command, PlantId};
+    use crate::{Command, Entry, Outcome, PlantId};
     use std::collections::BTreeSet;
+
+    /// Registers `m1` once more, with changeovers between all of so many families.
+    fn put_again(alliance: &mut Alliance, caller: Caller, families: usize) -> (Entry, Outcome) {
+        let known = Machine::clone(&alliance.station("m1").machine);
+        let names: Vec<String> = (0..families).map(|n| format!("family-{n}")).collect();
+        let pairs = names.iter().flat_map(|from| names.iter().map(|to| (from.clone(), to.clone())));
+        let changeovers = pairs.map(|(from, to)| Changeover { from, to, seconds: 60 }).collect();
+        let expected_revision = known.revision;
+        let setup_families = names.iter().cloned().collect();
+        let machine = Machine { setup_families, changeovers, initial_family: None, ..known };
+        let request = Request { id: alliance.revision.to_string(), method: "Put".into(), fingerprint: 0 };
+        let entry = alliance.entry(caller, Command::PutMachine { machine, expected_revision });
+        let entry = Entry { request: Some(request), ..entry };
+        let outcome = alliance.apply(&entry);
+        (entry, outcome)
+    }
+
+    #[test]
+    fn who_has_many_large_answers_gets_no_more_until_they_go_and_nobody_else_minds() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let (first, answered) = put_again(&mut alliance, operator(), 32);
+        let each = alliance.state.large_answer_bytes();
+        assert!((64 << 10..128 << 10).contains(&each), "a thousand changeovers are {each} bytes");
+        for _ in 1..LARGE_BYTES_MAX / each {
+            put_again(&mut alliance, operator(), 32).1.result.expect("there is room");
+        }
+        let was = alliance.station("m1").machine.revision;
+        let refusal = put_again(&mut alliance, operator(), 32).1.result.unwrap_err();
+        assert_eq!(
+            (refusal.reason, alliance.station("m1").machine.revision),
+            (Reason::TooMuchRemembered, was)
+        );
+        assert_eq!(alliance.apply(&first).revision, answered.revision, "none has gone for it");
+        put_again(&mut alliance, operator(), 2).1.result.expect("a small one");
+        let member = Caller { role: crate::registry::Role::Member, ..buyer("ya") };
+        put_again(&mut alliance, member, 32).1.result.expect("another's");
+        alliance.tick(alliance.now + alliance.state.policy().request_id_keep_s);
+        assert_eq!(alliance.state.large_answer_bytes(), 0);
+        put_again(&mut alliance, operator(), 32).1.result.expect("there is room again");
+    }
+
+    #[test]
+    fn a_booking_of_some_operations_is_a_small_answer() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let route = vec![operation(MachineClass::Mill, "a", 30); 3];
+        let id = alliance.book(order(route), &[8, 10, 12].map(|hour| ("m1", MONDAY + hour * HOUR)));
+        let bytes = bytes_of(alliance.booking(&id));
+        assert!((SMALL_BYTES / 8..SMALL_BYTES / 2).contains(&bytes), "{bytes}");
+    }
 
     #[test]
     fn of_those_that_expire_together_the_first_that_was_done_goes() {

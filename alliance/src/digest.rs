@@ -1,4 +1,4 @@
-//! The hash by which nodes see whether they have the same state.
+//! The hash by which nodes see whether they have the same state; and how much there is to hash.
 
 use std::hash::{Hash, Hasher};
 
@@ -60,4 +60,30 @@ pub fn hash_of(value: &impl Hash) -> u64 {
     let mut hasher = Fold::default();
     value.hash(&mut hasher);
     hasher.finish()
+}
+
+/// About the memory that a value takes, with all that it owns or shares, bytes: a word for each number, and three more than its
+/// length for each text. Equal on every node, as its hash is.
+pub(crate) fn bytes_of(value: &impl Hash) -> usize {
+    let mut counted = Counted(0);
+    value.hash(&mut counted);
+    counted.0
+}
+
+/// Counts what a hasher would be fed.
+struct Counted(usize);
+
+impl Hasher for Counted {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 += bytes.len().next_multiple_of(8);
+    }
+
+    /// Ends every text, and stands for its pointer, length and capacity. A flag counts for as much.
+    fn write_u8(&mut self, _: u8) {
+        self.0 += 24;
+    }
+
+    fn finish(&self) -> u64 {
+        self.0 as u64
+    }
 }

@@ -15,7 +15,8 @@ use crate::state::State;
 ///
 /// - 14: the first that is still known;
 /// - 15: what is told late of work counts in the time in which it was in hand ([`crate::account`]), what was made of a
-///   booking that an operator cancels stays on record (`given_up.rs`), and a member has so many plants and machines at most.
+///   booking that an operator cancels stays on record (`given_up.rs`), a member has so many plants and machines at most,
+///   and a caller so many large answers ([`crate::answer`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Format(u32);
 

@@ -215,6 +215,7 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         ("holds", again.holds == state.holds),
         ("operations in work", again.begun == state.begun),
         ("answers by expiry", again.answers_by_expiry == state.answers_by_expiry),
+        ("large answers", again.large_answers == state.large_answers),
         ("tokens", again.tokens == state.tokens),
         ("sessions by booking", again.sessions_of == state.sessions_of),
         ("sessions by end", again.sessions_by_end == state.sessions_by_end),

@@ -44,6 +44,8 @@ pub enum Reason {
     TooManyHolds,
     /// The alliance has as many open bookings as it may.
     TooManyBookings,
+    /// As many large answers are remembered for the caller as there is room for.
+    TooMuchRemembered,
     /// Another agent serves this plant.
     AgentAlreadyConnected,
     /// An agent's events do not follow on those that were applied.
@@ -73,6 +75,7 @@ impl Reason {
             Reason::WouldDisturb => "WOULD_DISTURB",
             Reason::TooManyHolds => "TOO_MANY_HOLDS",
             Reason::TooManyBookings => "TOO_MANY_BOOKINGS",
+            Reason::TooMuchRemembered => "TOO_MUCH_REMEMBERED",
             Reason::AgentAlreadyConnected => "AGENT_ALREADY_CONNECTED",
             Reason::EventGap => "EVENT_GAP",
         }

@@ -3,7 +3,7 @@
 use crate::account::{Account, Counted, TallyKey};
 use crate::answer::{ANSWERS_MAX, Answer, AnswerKey, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::booking::{Booking, Status, Step};
-use crate::command::{Changes, Command, Entry, Outcome, PlanFigures, Reply};
+use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
 use crate::digest::Fold;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
@@ -158,6 +158,7 @@ pub struct State {
     pub(crate) holds: Index<(i64, BookingId)>,
     pub(crate) begun: Index<(MachineId, BookingId, u32)>,
     pub(crate) answers_by_expiry: Index<(i64, u64, Asked)>,
+    pub(crate) large_answers: Index<Caller, usize>,
     pub(crate) sessions_of: Index<(BookingId, SessionId)>,
     pub(crate) sessions_by_end: Index<(i64, SessionId)>,
     pub(crate) open_sessions: Index<MachineId, SessionId>,
@@ -209,7 +210,7 @@ impl State {
         }
         let reply = self.perform(entry)?;
         if let Some((asked, request)) = asked {
-            self.remember(asked, request.fingerprint, reply.clone());
+            self.remember(asked, request.fingerprint, reply.clone())?;
         }
         Ok((reply, self.revision))
     }

@@ -57,7 +57,7 @@ impl State {
     }
 
     /// Every table and index. Whoever adds a field to the state has to say here, or in [`Figures`], how it is undone.
-    fn undoable(&mut self) -> [&mut dyn Undo; 22] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 23] {
         let State {
             format: _,
             format_since: _,
@@ -88,6 +88,7 @@ impl State {
             holds,
             begun,
             answers_by_expiry,
+            large_answers,
             sessions_of,
             sessions_by_end,
             open_sessions,
@@ -113,6 +114,7 @@ impl State {
             holds,
             begun,
             answers_by_expiry,
+            large_answers,
             sessions_of,
             sessions_by_end,
             open_sessions,

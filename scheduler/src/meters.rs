@@ -8,7 +8,7 @@ use crate::tokens::{operators_until, tokens_ending};
 use crate::watch::REVISIONS_KEPT;
 use crate::{planner, today};
 use metrics::Unit;
-use millpool_alliance::answer::ANSWERS_MAX;
+use millpool_alliance::answer::{ANSWERS_MAX, LARGE_BYTES_MAX};
 use millpool_alliance::registry::Role;
 use millpool_alliance::retention::{BOOKINGS_OPEN_MAX, BOOKINGS_OVER_MAX};
 use millpool_meters::Kind::{Counter, Gauge, Histogram};
@@ -77,6 +77,12 @@ pub const METERS: &[Meter] = &[
         "Open bookings whose promise is over, and nobody has told that they are done",
     ),
     ("millpool_request_ids", Gauge, Unit::Count, "Request ids whose answers are remembered"),
+    (
+        "millpool_large_answer_bytes",
+        Gauge,
+        Unit::Bytes,
+        "Bytes in large answers that are remembered, of the caller who has most",
+    ),
     (
         "millpool_limit",
         Gauge,
@@ -197,6 +203,7 @@ pub fn gauges(core: &Core) {
         ("millpool_plants_silent", api::plants_silent(state, now)),
         ("millpool_operator_token_seconds", operator_s as usize),
         ("millpool_request_ids", state.answers_len()),
+        ("millpool_large_answer_bytes", state.large_answer_bytes()),
         ("millpool_memory_bytes", memory_bytes()),
         ("millpool_proposals_in_flight", proposals),
         ("millpool_proposals_in_flight_bytes", proposal_bytes),
@@ -220,6 +227,7 @@ pub fn gauges(core: &Core) {
         ("millpool_bookings_open", BOOKINGS_OPEN_MAX as u64),
         ("millpool_bookings_over", BOOKINGS_OVER_MAX as u64),
         ("millpool_request_ids", ANSWERS_MAX as u64),
+        ("millpool_large_answer_bytes", LARGE_BYTES_MAX as u64),
         ("millpool_watch_revisions", REVISIONS_KEPT as u64),
         ("millpool_snapshot_bytes", limits::SNAPSHOT_BYTES_MAX),
     ] {
