@@ -4,7 +4,7 @@
 //! answers, with all its changeovers: so each caller has room for large ones, and is refused beyond it. None goes early to make
 //! room, as then anybody could have another's booking done twice.
 
-use crate::command::{Caller, Reply, Request};
+use crate::command::{Caller, Command, Reply, Request};
 use crate::digest::{bytes_of, hash_of};
 use crate::planted::{Bug, planted};
 use crate::refusal::{Reason, Refusal};
@@ -118,12 +118,24 @@ impl State {
         Some(Err(Refusal::invalid(Reason::RequestIdReused, "request_id", &request.id, accepted)))
     }
 
-    /// Remembers an answer, or refuses what was asked where its caller has no room for that.
-    pub(crate) fn remember(&mut self, asked: Asked, fingerprint: u64, reply: Reply) -> Result<(), Refusal> {
+    /// Remembers the answer to `command`, or refuses that where its caller has no room for it.
+    pub(crate) fn remember(
+        &mut self,
+        command: &Command,
+        asked: Asked,
+        fingerprint: u64,
+        reply: Reply,
+    ) -> Result<(), Refusal> {
+        // Nobody is kept from these, and each is done once to something that has had its room.
+        let is_free = matches!(
+            command,
+            Command::Confirm { .. } | Command::Cancel { .. } | Command::WithdrawOffer { .. }
+        );
+        let is_limited = !is_free && !self.format.is_former();
         let expires_at = self.now + self.policy.request_id_keep_s;
         let answer = Answer { fingerprint, revision: self.revision, expires_at, reply };
         let taken = self.keep_answer(asked, Arc::new(answer));
-        if let Some(bytes) = taken.filter(|bytes| *bytes > LARGE_BYTES_MAX && !self.format.is_former()) {
+        if let Some(bytes) = taken.filter(|bytes| is_limited && *bytes > LARGE_BYTES_MAX) {
             let keep_s = self.policy.request_id_keep_s;
             let accepted = format!("at most {LARGE_BYTES_MAX}; each goes {keep_s} s after its request");
             let field = "large answers that are remembered for the caller (bytes)";
@@ -171,7 +183,7 @@ mod tests {
     use super::*;
     use crate::registry::{Changeover, Machine, MachineClass};
     use crate::scenes::build::*;
-    use crate::{Command, Entry, Outcome, PlantId};
+    use crate::{Entry, Outcome, PlantId};
     use std::collections::BTreeSet;
 
     /// Registers `m1` once more, with changeovers between all of so many families.
@@ -183,9 +195,13 @@ mod tests {
         let expected_revision = known.revision;
         let setup_families = names.iter().cloned().collect();
         let machine = Machine { setup_families, changeovers, initial_family: None, ..known };
-        let request = Request { id: alliance.revision.to_string(), method: "Put".into(), fingerprint: 0 };
-        let entry = alliance.entry(caller, Command::PutMachine { machine, expected_revision });
-        let entry = Entry { request: Some(request), ..entry };
+        ask(alliance, caller, Command::PutMachine { machine, expected_revision })
+    }
+
+    /// Under a new request id.
+    fn ask(alliance: &mut Alliance, caller: Caller, command: Command) -> (Entry, Outcome) {
+        let request = Request { id: alliance.revision.to_string(), method: "Any".into(), fingerprint: 0 };
+        let entry = Entry { request: Some(request), ..alliance.entry(caller, command) };
         let outcome = alliance.apply(&entry);
         (entry, outcome)
     }
@@ -212,6 +228,23 @@ mod tests {
         alliance.tick(alliance.now + alliance.state.policy().request_id_keep_s);
         assert_eq!(alliance.state.large_answer_bytes(), 0);
         put_again(&mut alliance, operator(), 32).1.result.expect("there is room again");
+    }
+
+    #[test]
+    fn who_has_no_room_for_large_answers_takes_a_large_offer_back_all_the_same() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let hours = (0..500).map(|n| MONDAY + 11 * DAY + 2 * n * HOUR);
+        let windows: Vec<_> = hours.map(|start| (start, start + HOUR)).collect();
+        let lend = |id| Command::CreateOffer(offer(id, "m1", &windows));
+        ask(&mut alliance, operator(), lend("first")).1.result.expect("there is room");
+        for families in [32, 12] {
+            assert!((0..100).any(|_| put_again(&mut alliance, operator(), families).1.result.is_err()));
+        }
+        let refusal = ask(&mut alliance, operator(), lend("second")).1.result.unwrap_err();
+        assert_eq!(refusal.reason, Reason::TooMuchRemembered);
+        let withdraw =
+            Command::WithdrawOffer { offer: crate::OfferId::trusted("first"), accept_disturbance: false };
+        ask(&mut alliance, operator(), withdraw).1.result.expect("it is taken back");
     }
 
     #[test]

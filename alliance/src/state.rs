@@ -210,7 +210,7 @@ impl State {
         }
         let reply = self.perform(entry)?;
         if let Some((asked, request)) = asked {
-            self.remember(asked, request.fingerprint, reply.clone())?;
+            self.remember(&entry.command, asked, request.fingerprint, reply.clone())?;
         }
         Ok((reply, self.revision))
     }

@@ -48,6 +48,9 @@ pub(crate) struct Args {
     /// Spread clients over all nodes instead of preferring the leader
     #[arg(long)]
     pub(crate) spread: bool,
+    /// With --overload: clients have one core to themselves and coordinators the others, as on machines of their own
+    #[arg(long, requires = "overload")]
+    pub(crate) apart: bool,
     /// Everything that is drawn comes from this number
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,

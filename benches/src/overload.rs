@@ -25,6 +25,9 @@ pub(crate) async fn run(
     factor: u32,
     results: &mut Results,
 ) -> anyhow::Result<()> {
+    if args.apart {
+        results.note("the clients had one core to themselves, and the coordinators the others".to_owned());
+    }
     let memory_before = stage.resident_bytes();
     let peak = calls::peak(stage, args, results).await?;
     let alone = calls::book(stage, Pace::of(args), 1).await?;

@@ -1,5 +1,6 @@
 //! The cluster, the alliance and the clients that a measurement needs.
 
+use crate::apart;
 use crate::args::{Args, Solver};
 use crate::buyer::Buyer;
 use anyhow::{Context as _, ensure};
@@ -88,7 +89,8 @@ impl Stage {
         }
         options.log.clone_from(&args.log);
         options.clock = self.clock;
-        let mut cluster = Cluster::start(options)?;
+        let start = || Cluster::start(options);
+        let mut cluster = if args.apart { apart::start(start) } else { start() }?;
         self.leader = cluster.wait_for_leader(LEADER_WAIT).await?;
         self.endpoints = cluster.endpoints();
         eprintln!("three coordinators on {}; node {} leads", self.endpoints.join(", "), self.leader + 1);

@@ -25,7 +25,12 @@ pub const METERS: &[Meter] = &[
         "Time to answer a request, by path; of a stream, to open it",
     ),
     ("millpool_refusals_total", Counter, Unit::Count, "Commands refused by the rules, by reason"),
-    ("millpool_planner_queue", Gauge, Unit::Count, "Questions and commands that wait for the planner"),
+    (
+        "millpool_planner_queue",
+        Gauge,
+        Unit::Count,
+        "Questions and commands in the longest of the planner's queues",
+    ),
     (
         "millpool_planner_overdue_total",
         Counter,

@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpListener;
@@ -315,6 +315,15 @@ fn report(what: &str, served: Result<(), tonic::transport::Error>) {
     }
 }
 
+/// What tells of the services. The contract is read once: the simulation and the fuzzer start nodes by the thousand.
+static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
+    let reflection = tonic_reflection::server::Builder::configure()
+        .register_encoded_file_descriptor_set(millpool_proto::DESCRIPTORS)
+        .build_v1()
+        .expect("the contract's own description");
+    Routes::new(reflection.max_decoding_message_size(QUESTION_BYTES_MAX))
+});
+
 /// The services of the public API, and what tells of them.
 pub fn services(core: &Core) -> Routes {
     macro_rules! sized {
@@ -322,17 +331,14 @@ pub fn services(core: &Core) -> Routes {
             $service::new(core.clone()).max_decoding_message_size(api::MESSAGE_BYTES_READ_MAX)
         };
     }
-    let reflection = tonic_reflection::server::Builder::configure()
-        .register_encoded_file_descriptor_set(millpool_proto::DESCRIPTORS)
-        .build_v1()
-        .expect("the contract's own description");
-    let routes = Routes::new(sized!(BookingServiceServer))
+    let routes = REFLECTION
+        .clone()
+        .add_service(sized!(BookingServiceServer))
         .add_service(sized!(CapacityServiceServer))
         .add_service(sized!(PlanServiceServer))
         .add_service(sized!(AgentServiceServer))
         .add_service(sized!(RemoteServiceServer))
-        .add_service(sized!(AdminServiceServer))
-        .add_service(reflection.max_decoding_message_size(QUESTION_BYTES_MAX));
+        .add_service(sized!(AdminServiceServer));
     routes.into_axum_router().layer(from_fn_with_state(core.clone(), received)).into()
 }
 

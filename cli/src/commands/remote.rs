@@ -3,7 +3,7 @@
 use super::Desk;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::repeat::RepeatArgs;
-use crate::client::Client;
+use crate::client::{Client, ErrorKind};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::shown;
@@ -298,9 +298,16 @@ async fn put(args: &AskArgs, file: &Path, name: Option<&str>, desk: &mut Desk<'_
         program_bytes: content.len() as u64,
         ..args.request(RemoteVerb::Put, desk)
     };
-    upload(&request, &content, desk).await?;
     let client = desk.client()?;
-    let mut answer = client.operate(request).await?;
+    let mut answer = match upload(&request, &content, desk).await {
+        Ok(()) => client.operate(request).await?,
+        // The session may have ended since the earlier try, which has its answer all the same.
+        Err(Failure::Client(why)) if args.repeat.is_repeated() && why.kind == ErrorKind::Refused => {
+            let first = client.operate(request).await;
+            first.map_err(|error| if error.kind == ErrorKind::Refused { why } else { error })?
+        }
+        Err(failure) => return Err(failure),
+    };
     let nonce = answer.command.as_ref().map(|command| command.nonce).unwrap_or_default();
     for look in 0..LOOKS_MAX {
         if answer.command.as_ref().is_none_or(|command| command.outcome.is_some()) {

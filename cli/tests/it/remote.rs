@@ -162,6 +162,13 @@ async fn a_program_is_handed_over_in_parts_and_named_by_its_hash() {
     assert_eq!(ran.exit_code, 4, "{}", ran.notices);
     assert!(ran.notices.contains("See 'millpool remote show s000007'"), "{}", ran.notices);
 
+    // Who repeats it after the session has ended gets the first answer, though nothing can be handed over any more.
+    pool.cluster.state.lock().unwrap().fetching = false;
+    assert_eq!(pool.run(&["remote", "close", "s000007"]).await.exit_code, 0);
+    assert_eq!(pool.run(&["remote", "put", "s000007", file]).await.exit_code, 1);
+    let again = pool.run(&["remote", "put", "s000007", file, "--request-id", "first"]).await;
+    assert_eq!(again.exit_code, 0, "{}", again.notices);
+
     std::fs::write(&path, "").unwrap();
     let ran = pool.run(&["remote", "put", "s000007", file]).await;
     assert_eq!(ran.exit_code, 2);

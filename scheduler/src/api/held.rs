@@ -3,8 +3,10 @@
 //! theirs.
 
 use super::agent::ATTACH;
-use super::answer::{failed, reasons};
-use super::{Core, MESSAGE_BYTES_READ_MAX, TABLE, access};
+use super::answer::{failed, failure, reasons};
+use super::booking::BOOK;
+use super::{Core, MESSAGE_BYTES_READ_MAX, TABLE, access, observe};
+use crate::planner::Failure;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::HeaderMap;
@@ -18,6 +20,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::Instant;
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};
 
@@ -168,8 +171,13 @@ impl Core {
         let account = self.held.of(&caller);
         let (mut open, first) = (account.room(OVERHEAD)?, account.room(OVERHEAD)?);
         // Agents talk for as long as they are there, and so does who asks what there is.
-        let talks = path == ATTACH || !is_known;
+        let (talks, books) = (path == ATTACH || !is_known, path == BOOK);
         let request = if talks { request } else { account.whole(request, &mut open).await? };
+        // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
+        if books && self.planner.is_crowded() {
+            observe(BOOK, Instant::now(), Code::ResourceExhausted);
+            return Err(failure(Failure::Overloaded));
+        }
         Ok(next.run(request).await.map(|body| account.answer(body, open, first)))
     }
 }

@@ -1,5 +1,8 @@
 //! How the planner is asked: requests wait in a queue that is bounded in length and in time, and whoever asks awaits the
 //! answer.
+//!
+//! There are three queues, served in turn. However many want to book, holds are confirmed and machines are stopped; and whatever
+//! buyers and members ask, plants are heard, and the token of whoever floods the cluster can be revoked.
 
 use super::anywhere::Quotes;
 use super::explain::{self, Explanation, Question};
@@ -9,18 +12,21 @@ use super::quote::Quoted;
 use crate::clock::Clock;
 use crate::consensus::{LeaderHint, Offload};
 use millpool_alliance::command::{Caller, Request};
+use millpool_alliance::registry::Role;
 use millpool_alliance::{
     Booking, Command, Entry, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, Reply, State,
     Terms,
 };
 use std::collections::BTreeSet;
+use std::future::poll_fn;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
-/// Most requests that wait for the planner; more are answered `Overloaded`.
-pub const QUEUE_MAX: usize = 2048;
+/// Most requests that wait in each of the planner's queues; more are answered `Overloaded`.
+pub const QUEUE_MAX: usize = 1024;
 /// Longest that a request waits for the planner; then it is answered `Overloaded`, too.
 const QUEUE_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Explanations worked out at once; others wait.
@@ -116,7 +122,30 @@ pub(super) enum Ask {
     Improve(Box<Improvement>, Answer<Improved>),
 }
 
+/// Where something waits.
+#[derive(Clone, Copy)]
+enum Queue {
+    /// Quotes and bookings.
+    NewWork,
+    /// What else buyers and members ask.
+    Others,
+    /// What operators ask, and this node itself, which enters what plants report.
+    Own,
+}
+
+const QUEUES: usize = 3;
+
 impl Ask {
+    fn queue(&self) -> Queue {
+        match self {
+            Ask::Quote(..) => Queue::NewWork,
+            Ask::Write(write) if matches!(write.intent, Intent::Book(_)) => Queue::NewWork,
+            Ask::Write(write) if write.caller.role == Role::Operator => Queue::Own,
+            Ask::Write(_) | Ask::State(_) => Queue::Others,
+            Ask::Improve(..) => Queue::Own,
+        }
+    }
+
     /// Refuses what has waited for too long: whoever asked is served better by another try than by an answer that comes
     /// when he has given up.
     fn overdue(self) {
@@ -130,17 +159,17 @@ impl Ask {
     }
 }
 
-/// Where things are asked, each with when it was.
-type Sender = mpsc::Sender<(Ask, Instant)>;
+/// Something that waits, and since when.
+type Waiting = (Ask, Instant);
 
-/// What is asked, in order.
-pub(super) struct Asks(mpsc::Receiver<(Ask, Instant)>);
+/// What is asked, the queue whose turn it is first.
+pub(super) struct Asks([mpsc::Receiver<Waiting>; QUEUES]);
 
 impl Asks {
     /// The next one that has not waited for too long; None when nobody can ask any more.
     pub(super) async fn next(&mut self) -> Option<Ask> {
         loop {
-            let (ask, since) = self.0.recv().await?;
+            let (ask, since) = poll_fn(|context| self.poll_in_turn(context)).await?;
             if since.elapsed() <= QUEUE_WAIT_MAX {
                 return Some(ask);
             }
@@ -148,9 +177,21 @@ impl Asks {
         }
     }
 
-    /// How many wait.
+    /// The queues end together, as every handle has them all.
+    fn poll_in_turn(&mut self, context: &mut Context<'_>) -> Poll<Option<Waiting>> {
+        for _ in 0..QUEUES {
+            let polled = self.0[0].poll_recv(context);
+            self.0.rotate_left(1);
+            if polled.is_ready() {
+                return polled;
+            }
+        }
+        Poll::Pending
+    }
+
+    /// How many wait in the longest queue.
     pub(super) fn len(&self) -> usize {
-        self.0.len()
+        self.0.iter().map(mpsc::Receiver::len).max().unwrap_or(0)
     }
 }
 
@@ -177,7 +218,8 @@ impl Unheard {
 /// Asks the planner. Cheap to clone.
 #[derive(Clone)]
 pub struct Handle {
-    asks: Sender,
+    /// By [`Queue`].
+    asks: [mpsc::Sender<Waiting>; QUEUES],
     clock: Clock,
     pub(super) unheard: Unheard,
     /// Where long searches run.
@@ -190,7 +232,8 @@ pub struct Handle {
 impl Handle {
     /// A handle, and what is asked by it and its clones.
     pub(super) fn new(clock: Clock, offload: Offload) -> (Self, Asks) {
-        let (asks, asked) = mpsc::channel(QUEUE_MAX);
+        let [new_work, others, own] = [QUEUE_MAX; QUEUES].map(mpsc::channel);
+        let (asks, asked) = ([new_work.0, others.0, own.0], [new_work.1, others.1, own.1]);
         let explaining = Arc::new(Semaphore::new(EXPLAINED_AT_ONCE_MAX));
         (
             Handle { asks, clock, unheard: Unheard::default(), offload, explaining, in_doubt: false },
@@ -201,7 +244,7 @@ impl Handle {
     /// The same for whoever must not keep the planner going.
     pub(super) fn downgrade(&self) -> WeakHandle {
         let Handle { asks, clock, unheard, offload, explaining, .. } = self.clone();
-        WeakHandle { asks: asks.downgrade(), clock, unheard, offload, explaining }
+        WeakHandle { asks: asks.map(|queue| queue.downgrade()), clock, unheard, offload, explaining }
     }
 
     /// Whether an earlier try may still be on its way.
@@ -221,9 +264,15 @@ impl Handle {
         *self.unheard.0.lock().unwrap_or_else(PoisonError::into_inner) = plants;
     }
 
+    /// Whether a booking would be answered `Overloaded` now.
+    pub fn is_crowded(&self) -> bool {
+        self.asks[Queue::NewWork as usize].capacity() == 0
+    }
+
     async fn ask<T>(&self, ask: impl FnOnce(Answer<T>) -> Ask) -> Result<T, Failure> {
         let (answer, answered) = oneshot::channel();
-        self.asks.try_send((ask(answer), Instant::now())).map_err(|e| match e {
+        let ask = ask(answer);
+        self.asks[ask.queue() as usize].try_send((ask, Instant::now())).map_err(|e| match e {
             mpsc::error::TrySendError::Full(_) => Failure::Overloaded,
             mpsc::error::TrySendError::Closed(_) => Failure::Stopped,
         })?;
@@ -366,7 +415,7 @@ impl Handle {
 /// A handle that does not keep the planner going.
 #[derive(Clone)]
 pub(super) struct WeakHandle {
-    asks: mpsc::WeakSender<(Ask, Instant)>,
+    asks: [mpsc::WeakSender<Waiting>; QUEUES],
     clock: Clock,
     pub(super) unheard: Unheard,
     offload: Offload,
@@ -376,16 +425,18 @@ pub(super) struct WeakHandle {
 impl WeakHandle {
     /// None when the planner is gone.
     pub(super) fn upgrade(&self) -> Option<Handle> {
-        let asks = self.asks.upgrade()?;
+        let [new_work, others, own] = self.asks.each_ref().map(mpsc::WeakSender::upgrade);
+        let asks = [new_work?, others?, own?];
         let WeakHandle { clock, unheard, offload, explaining, .. } = self.clone();
         Some(Handle { asks, clock, unheard, offload, explaining, in_doubt: false })
     }
 
     /// Puts a write to the planner again; `answer` is given if the planner is gone.
     pub(super) async fn ask_again(&self, write: Write, answer: Result<Arc<Outcome>, Failure>) {
-        let Some(asks) = self.asks.upgrade() else { return drop(write.answer.send(answer)) };
+        let Some(Handle { asks, .. }) = self.upgrade() else { return drop(write.answer.send(answer)) };
         let ask = Ask::Write(Box::new(write));
-        if let Err(mpsc::error::SendError((Ask::Write(write), _))) = asks.send((ask, Instant::now())).await {
+        let sent = asks[ask.queue() as usize].send((ask, Instant::now())).await;
+        if let Err(mpsc::error::SendError((Ask::Write(write), _))) = sent {
             let _ = write.answer.send(answer);
         }
     }

@@ -1,15 +1,17 @@
 //! Where the planner puts work, case by case. Random days are lived through in `tests/it/agreement.rs`.
 
 use super::anywhere::Quotes;
-use super::handle::{Intent, Wish, Write};
+use super::handle::{Ask, Asks, Failure, Handle, Intent, QUEUE_MAX, Wish, Write};
 use super::live::Live;
 use super::optimise::Problem;
 use super::pool::Pool;
 use super::{quote, repair};
+use crate::clock::Clock;
 use crate::consensus::{Offload, View};
 use crate::replica::Replica;
 use crate::wire;
 use build::*;
+use futures::FutureExt as _;
 use millpool_alliance::command::Happening;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy};
@@ -20,6 +22,7 @@ use millpool_alliance::{
 use millpool_solver as solver;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
@@ -490,4 +493,47 @@ fn what_was_wanted_as_green_as_can_be_stays_where_it_is() {
         let leaves = optimised(&alliance).iter().any(|m| m.machine == machine_id("m2"));
         assert_eq!(leaves, !stays, "{objective:?}");
     }
+}
+
+/// A planner that has not begun, with as many bookings before it as may wait.
+fn crowded() -> (Handle, Asks) {
+    let (planner, asks) = Handle::new(Clock::wall(), Offload::Inline);
+    let (order, terms) = (Arc::new(milled_and_turned()), terms(Objective::Fastest));
+    let wish = Wish { buyer: PrincipalId::trusted("bo"), order, terms, quoted: None, hold_s: 0 };
+    let book = || planner.book(buyer("bo"), None, wish.clone()).now_or_never();
+    for _ in 0..QUEUE_MAX {
+        assert!(!planner.is_crowded() && book().is_none(), "it waits");
+    }
+    assert!(planner.is_crowded() && matches!(book(), Some(Err(Failure::Overloaded))));
+    (planner, asks)
+}
+
+#[tokio::test(start_paused = true)]
+async fn however_many_want_to_book_all_else_is_served_in_turn_with_them() {
+    let (planner, mut asks) = crowded();
+    assert!(matches!(planner.quote(milled_and_turned()).await, Err(Failure::Overloaded)));
+    let ask = |caller| planner.execute(caller, None, Command::Tick).now_or_never();
+    assert!((0..QUEUE_MAX).all(|_| ask(buyer("bo")).is_none()), "they wait");
+    assert!(matches!(ask(buyer("bo")), Some(Err(Failure::Overloaded))));
+    assert!(ask(operator()).is_none() && ask(operator()).is_none(), "they wait");
+    let mut served = Vec::new();
+    for _ in 0..10 {
+        let Some(Ask::Write(write)) = asks.next().await else { panic!("writes alone wait") };
+        served.push(match write.intent {
+            Intent::Book(_) => "book",
+            Intent::Do(_) if write.caller == operator() => "own",
+            Intent::Do(_) => "other",
+        });
+    }
+    assert_eq!(served.join(" "), "book other own book other own book other book other");
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_has_waited_for_longer_than_a_second_is_not_served() {
+    let (planner, mut asks) = crowded();
+    let (late, served) = tokio::join!(planner.execute(operator(), None, Command::Tick), async {
+        tokio::time::sleep(Duration::from_millis(1001)).await;
+        tokio::time::timeout(Duration::from_secs(1), asks.next()).await.is_ok()
+    });
+    assert!(matches!(late, Err(Failure::Overloaded)) && !served && asks.len() == 0);
 }

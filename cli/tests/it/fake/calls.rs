@@ -239,6 +239,9 @@ impl RemoteService for Service {
             if request.program.is_empty() {
                 return Err(Status::invalid_argument("the program has no name"));
             }
+            if state.session.closed_at_s != 0 {
+                return Err(Status::failed_precondition("the session is over"));
+            }
             if request.offset == 0 {
                 state.uploaded.clear();
             }
