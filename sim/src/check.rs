@@ -24,6 +24,7 @@ use millpool_scheduler::wire;
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
+use std::time::Duration;
 
 /// Most that a failing seed says.
 const WRONG_MAX: usize = 12;
@@ -46,7 +47,7 @@ pub enum NotEnded {
 
 impl Ending {
     /// The end, once all members have applied the same, and plants and watchers know of it.
-    pub fn of(world: &World) -> Result<Ending, NotEnded> {
+    pub fn of(world: &World, at: Duration) -> Result<Ending, NotEnded> {
         let yet = |why: &str| NotEnded::Yet(why.to_owned());
         let leader = world.leader().and_then(|leader| world.nodes[leader].handle.as_ref());
         let leader = leader.ok_or_else(|| yet("nobody leads"))?;
@@ -78,7 +79,7 @@ impl Ending {
         if let Some(Err(why)) = world.leader().map(|leader| &world.nodes[leader].quotes) {
             return Err(NotEnded::Yet(why.clone()));
         }
-        let state = view.state.0.as_of(clock::now_s(world.scale));
+        let state = view.state.0.as_of(clock::at_s(at, world.scale));
         for (plant, id) in world.plants.iter().zip(PLANTS) {
             has_come_through(plant, id, &state).map_err(NotEnded::Yet)?;
         }

@@ -188,7 +188,7 @@ fn weather(
     loop {
         storm.step(sim, false);
         step(sim)?;
-        let missing = match Ending::of(&world.borrow()) {
+        let missing = match Ending::of(&world.borrow(), sim.elapsed()) {
             Ok(ending) => return Ok(ending),
             Err(NotEnded::Wrong(what)) => return Err(wrong(what)),
             Err(NotEnded::Yet(missing)) => missing,

@@ -255,7 +255,7 @@ impl Storm {
             // If nothing was written meanwhile, it has not noticed.
             Fault::FullDisk(node) => self.crash(sim, node),
             Fault::ClockOff(node, _) => {
-                self.world.borrow_mut().latest_s();
+                self.world.borrow_mut().latest_s(sim.elapsed());
                 clock::set_off(node, 0);
             }
             Fault::PlantClockOff(plant, _) => clock::set_plant_off(plant, 0),

@@ -127,14 +127,15 @@ impl World {
 
     /// Takes down a call that has just been answered.
     pub fn note(&mut self, who: &str, call: Call, began: Duration, answer: Answer) {
-        let (who, ended, latest_s) = (who.to_owned(), turmoil::elapsed(), self.latest_s());
+        let (who, ended) = (who.to_owned(), turmoil::elapsed());
+        let latest_s = self.latest_s(ended);
         self.history.operations.push(Operation { who, call, began, ended, latest_s, answer });
     }
 
-    /// The latest time of the alliance that a node can know, seconds since the Unix epoch: it does not go back with the clock
-    /// that was ahead.
-    pub fn latest_s(&mut self) -> i64 {
-        self.latest_s = self.latest_s.max(clock::latest_s(self.scale));
+    /// The latest time of the alliance that a node can know by then, seconds since the Unix epoch: it does not go back with
+    /// the clock that was ahead.
+    pub fn latest_s(&mut self, at: Duration) -> i64 {
+        self.latest_s = self.latest_s.max(clock::latest_s(at, self.scale));
         self.latest_s
     }
 
@@ -176,6 +177,7 @@ pub mod clock {
     use super::{NODES_MAX, PLANTS};
     use millpool_scheduler::clock::Clock;
     use std::cell::Cell;
+    use std::time::Duration;
 
     /// When all simulations begin: a Monday, ms since the Unix epoch.
     pub const EPOCH_MS: i64 = 1_767_571_200_000;
@@ -199,15 +201,20 @@ pub mod clock {
         turmoil::since_epoch().map_or(0, |since| since.as_millis() as i64)
     }
 
-    /// The alliance's time, seconds since the Unix epoch.
-    pub fn now_s(scale: i64) -> i64 {
-        Clock::scaled(EPOCH_MS, scale).read_by(wall_ms).now_s()
+    /// The alliance's time so long into the simulation, seconds since the Unix epoch.
+    pub fn at_s(at: Duration, scale: i64) -> i64 {
+        (EPOCH_MS + at.as_millis() as i64 * scale) / 1000
     }
 
-    /// What the node's clock shows that is furthest ahead, if any is, seconds since the Unix epoch.
-    pub fn latest_s(scale: i64) -> i64 {
+    /// The same now, for a host: the storm and the checks stand outside of time, and have to say when they mean.
+    pub fn now_s(scale: i64) -> i64 {
+        at_s(turmoil::sim_elapsed().expect("only a host knows the time"), scale)
+    }
+
+    /// What the node's clock shows then that is furthest ahead, if any is, seconds since the Unix epoch.
+    pub fn latest_s(at: Duration, scale: i64) -> i64 {
         let ahead_ms = OFF_MS.with(|off| off[..NODES_MAX].iter().map(Cell::get).max().unwrap_or(0).max(0));
-        now_s(scale) + ahead_ms * scale / 1000 + 1
+        at_s(at, scale) + ahead_ms * scale / 1000 + 1
     }
 
     /// A node's clock.
