@@ -211,10 +211,9 @@ bench-failures: build ## Machines that fail among 300: until plants and buyers k
 	@target/release/millpool-load --failures 200 --machines 300 $(LOAD)
 
 bench-overload: build ## Ten times what the cluster bears: what still gets done
-	$(say) "Overload, from clients that have a core of their own"
-	@target/release/millpool-load --overload 10 --machines 300 --apart $(LOAD)
-	$(say) "Overload, from clients that share the coordinators' cores"
-	@target/release/millpool-load --overload 10 --machines 300 $(LOAD)
+	$(say) "Overload, from clients that have a core of their own, and then from ones that share the coordinators'"
+	@missed=0; for cores in --apart ""; do \
+		target/release/millpool-load --overload 10 --machines 300 $$cores $(LOAD) || missed=1; done; exit $$missed
 
 bench-year: build ## A year's 200,000 bookings known: snapshots, starts, memory (ten minutes)
 	$(say) "A year"

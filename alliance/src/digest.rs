@@ -65,15 +65,15 @@ pub fn hash_of(value: &impl Hash) -> u64 {
 /// About the memory that a value takes, with all that it owns or shares, bytes: a word for each number, and three more than its
 /// length for each text. Equal on every node, as its hash is.
 pub(crate) fn bytes_of(value: &impl Hash) -> usize {
-    let mut counted = Counted(0);
+    let mut counted = ByteCount(0);
     value.hash(&mut counted);
     counted.0
 }
 
 /// Counts what a hasher would be fed.
-struct Counted(usize);
+struct ByteCount(usize);
 
-impl Hasher for Counted {
+impl Hasher for ByteCount {
     fn write(&mut self, bytes: &[u8]) {
         self.0 += bytes.len().next_multiple_of(8);
     }

@@ -1,4 +1,4 @@
-//! Where the planner puts work, case by case. Random days are lived through in `tests/it/agreement.rs`.
+//! Where the planner puts work, and whom it serves first, case by case. Random days are lived through in `tests/it/agreement.rs`.
 
 use super::anywhere::Quotes;
 use super::handle::{Ask, Asks, Failure, Handle, Intent, QUEUE_MAX, Wish, Write};
