@@ -4,7 +4,7 @@
 
 use crate::buyer;
 use crate::world::Shared;
-use millpool_scheduler::api::Core;
+use millpool_scheduler::api::{Core, operator};
 use millpool_scheduler::planner::Failure;
 use millpool_scheduler::planner::pool::Pool;
 use millpool_scheduler::planner::quote::{self, Quoted};
@@ -36,7 +36,7 @@ async fn are_true(core: &Core, random: &mut StdRng, scale: i64) -> Result<(), St
         let order = buyer::order(random, String::new(), scale);
         let order = read_order(order).map_err(|refusal| refusal.to_string())?;
         let now = core.clock.now_s();
-        let told = core.planner.quote(order.clone()).await;
+        let told = core.planner.quote(operator(), order.clone()).await;
         let state = core.consensus.state().state.0.as_of(now);
         let anew = quote::quoted(&state, &Pool::build(&state, state.now()), &order, now);
         let (told, anew) = (shown(told), shown(anew.map_err(Failure::Refused)));

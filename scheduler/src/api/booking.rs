@@ -82,11 +82,11 @@ impl BookingService for Core {
 
 pub(super) async fn quote(
     core: Core,
-    _caller: Caller,
+    caller: Caller,
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
     let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
-    let quoted = core.planner.quote(order).await;
+    let quoted = core.planner.quote(caller, order).await;
     core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, quoted))
 }
 

@@ -174,7 +174,7 @@ impl Core {
         let (talks, books) = (path == ATTACH || !is_known, path == BOOK);
         let request = if talks { request } else { account.whole(request, &mut open).await? };
         // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
-        if books && self.planner.is_crowded() {
+        if books && self.planner.is_crowded_for(&caller) {
             observe(BOOK, Instant::now(), Code::ResourceExhausted);
             return Err(failure(Failure::Overloaded));
         }

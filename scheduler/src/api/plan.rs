@@ -249,7 +249,7 @@ pub(super) async fn explain(
         }
         id => Question::Booking(visible(&state, &caller, &read_id(id)?)?.clone()),
     };
-    let said = core.planner.explain(question).await.map_err(answer::failure)?;
+    let said = core.planner.explain(caller, question).await.map_err(answer::failure)?;
     Ok(v1::ExplainResponse {
         header: Some(core.header(state.revision())),
         reasons: said.reasons,

@@ -1,34 +1,24 @@
-//! How the planner is asked: requests wait in a queue that is bounded in length and in time, and whoever asks awaits the
-//! answer.
-//!
-//! There are three queues, served in turn. However many want to book, holds are confirmed and machines are stopped; and whatever
-//! buyers and members ask, plants are heard, and the token of whoever floods the cluster can be revoked.
+//! How the planner is asked: what can be asked, and what may come of it. Whoever asks awaits the answer, while the request waits
+//! for its turn in `queue`.
 
 use super::anywhere::Quotes;
 use super::explain::{self, Explanation, Question};
 use super::optimise::{Improvement, Problem};
 use super::pool::Pool;
+use super::queue::{self, Asks, Entrance, WeakEntrance};
 use super::quote::Quoted;
 use crate::clock::Clock;
 use crate::consensus::{LeaderHint, Offload};
 use millpool_alliance::command::{Caller, Request};
-use millpool_alliance::registry::Role;
 use millpool_alliance::{
     Booking, Command, Entry, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, Reply, State,
     Terms,
 };
 use std::collections::BTreeSet;
-use std::future::poll_fn;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::task::{Context, Poll};
 use std::time::Duration;
-use tokio::sync::{Semaphore, mpsc, oneshot};
-use tokio::time::Instant;
+use tokio::sync::{Semaphore, oneshot};
 
-/// Most requests that wait in each of the planner's queues; more are answered `Overloaded`.
-pub const QUEUE_MAX: usize = 1024;
-/// Longest that a request waits for the planner; then it is answered `Overloaded`, too.
-const QUEUE_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Explanations worked out at once; others wait.
 const EXPLAINED_AT_ONCE_MAX: usize = 1;
 /// How long a question waits for its turn that takes a while to answer.
@@ -116,83 +106,11 @@ impl Write {
 }
 
 pub(super) enum Ask {
-    Quote(Box<Order>, Answer<Quoted>),
+    Quote(Caller, Box<Order>, Answer<Quoted>),
     Write(Box<Write>),
-    State(Answer<State>),
+    /// For a caller, or for the planner's own optimisation.
+    State(Option<Caller>, Answer<State>),
     Improve(Box<Improvement>, Answer<Improved>),
-}
-
-/// Where something waits.
-#[derive(Clone, Copy)]
-enum Queue {
-    /// Quotes and bookings.
-    NewWork,
-    /// What else buyers and members ask.
-    Others,
-    /// What operators ask, and this node itself, which enters what plants report.
-    Own,
-}
-
-const QUEUES: usize = 3;
-
-impl Ask {
-    fn queue(&self) -> Queue {
-        match self {
-            Ask::Quote(..) => Queue::NewWork,
-            Ask::Write(write) if matches!(write.intent, Intent::Book(_)) => Queue::NewWork,
-            Ask::Write(write) if write.caller.role == Role::Operator => Queue::Own,
-            Ask::Write(_) | Ask::State(_) => Queue::Others,
-            Ask::Improve(..) => Queue::Own,
-        }
-    }
-
-    /// Refuses what has waited for too long: whoever asked is served better by another try than by an answer that comes
-    /// when he has given up.
-    fn overdue(self) {
-        metrics::counter!("millpool_planner_overdue_total").increment(1);
-        match self {
-            Ask::Quote(_, answer) => drop(answer.send(Err(Failure::Overloaded))),
-            Ask::Write(write) => drop(write.answer.send(Err(Failure::Overloaded))),
-            Ask::State(answer) => drop(answer.send(Err(Failure::Overloaded))),
-            Ask::Improve(_, answer) => drop(answer.send(Err(Failure::Overloaded))),
-        }
-    }
-}
-
-/// Something that waits, and since when.
-type Waiting = (Ask, Instant);
-
-/// What is asked, the queue whose turn it is first.
-pub(super) struct Asks([mpsc::Receiver<Waiting>; QUEUES]);
-
-impl Asks {
-    /// The next one that has not waited for too long; None when nobody can ask any more.
-    pub(super) async fn next(&mut self) -> Option<Ask> {
-        loop {
-            let (ask, since) = poll_fn(|context| self.poll_in_turn(context)).await?;
-            if since.elapsed() <= QUEUE_WAIT_MAX {
-                return Some(ask);
-            }
-            ask.overdue();
-        }
-    }
-
-    /// The queues end together, as every handle has them all.
-    fn poll_in_turn(&mut self, context: &mut Context<'_>) -> Poll<Option<Waiting>> {
-        for _ in 0..QUEUES {
-            let polled = self.0[0].poll_recv(context);
-            self.0.rotate_left(1);
-            if polled.is_ready() {
-                return polled;
-            }
-        }
-        Poll::Pending
-    }
-
-    /// How many wait in the longest queue.
-    pub(super) fn len(&self) -> usize {
-        self.0.iter().map(mpsc::Receiver::len).max().unwrap_or(0)
-    }
 }
 
 /// A plan that was committed.
@@ -218,8 +136,7 @@ impl Unheard {
 /// Asks the planner. Cheap to clone.
 #[derive(Clone)]
 pub struct Handle {
-    /// By [`Queue`].
-    asks: [mpsc::Sender<Waiting>; QUEUES],
+    entrance: Entrance,
     clock: Clock,
     pub(super) unheard: Unheard,
     /// Where long searches run.
@@ -232,19 +149,15 @@ pub struct Handle {
 impl Handle {
     /// A handle, and what is asked by it and its clones.
     pub(super) fn new(clock: Clock, offload: Offload) -> (Self, Asks) {
-        let [new_work, others, own] = [QUEUE_MAX; QUEUES].map(mpsc::channel);
-        let (asks, asked) = ([new_work.0, others.0, own.0], [new_work.1, others.1, own.1]);
+        let (entrance, asks) = queue::open();
         let explaining = Arc::new(Semaphore::new(EXPLAINED_AT_ONCE_MAX));
-        (
-            Handle { asks, clock, unheard: Unheard::default(), offload, explaining, in_doubt: false },
-            Asks(asked),
-        )
+        (Handle { entrance, clock, unheard: Unheard::default(), offload, explaining, in_doubt: false }, asks)
     }
 
     /// The same for whoever must not keep the planner going.
     pub(super) fn downgrade(&self) -> WeakHandle {
-        let Handle { asks, clock, unheard, offload, explaining, .. } = self.clone();
-        WeakHandle { asks: asks.map(|queue| queue.downgrade()), clock, unheard, offload, explaining }
+        let Handle { entrance, clock, unheard, offload, explaining, .. } = self.clone();
+        WeakHandle { entrance: entrance.downgrade(), clock, unheard, offload, explaining }
     }
 
     /// Whether an earlier try may still be on its way.
@@ -264,24 +177,20 @@ impl Handle {
         *self.unheard.0.lock().unwrap_or_else(PoisonError::into_inner) = plants;
     }
 
-    /// Whether a booking would be answered `Overloaded` now.
-    pub fn is_crowded(&self) -> bool {
-        self.asks[Queue::NewWork as usize].capacity() == 0
+    /// Whether a booking of this caller's would be answered `Overloaded` now.
+    pub fn is_crowded_for(&self, caller: &Caller) -> bool {
+        !self.entrance.has_room_for_new_work_of(caller)
     }
 
     async fn ask<T>(&self, ask: impl FnOnce(Answer<T>) -> Ask) -> Result<T, Failure> {
         let (answer, answered) = oneshot::channel();
-        let ask = ask(answer);
-        self.asks[ask.queue() as usize].try_send((ask, Instant::now())).map_err(|e| match e {
-            mpsc::error::TrySendError::Full(_) => Failure::Overloaded,
-            mpsc::error::TrySendError::Closed(_) => Failure::Stopped,
-        })?;
+        self.entrance.enter(ask(answer));
         answered.await.unwrap_or(Err(Failure::Unknown))
     }
 
     /// Options for an order on the live plan.
-    pub async fn quote(&self, order: Order) -> Result<Quoted, Failure> {
-        self.ask(|answer| Ask::Quote(Box::new(order), answer)).await
+    pub async fn quote(&self, caller: Caller, order: Order) -> Result<Quoted, Failure> {
+        self.ask(|answer| Ask::Quote(caller, Box::new(order), answer)).await
     }
 
     /// Quotes on what this node has applied, whoever leads.
@@ -370,8 +279,8 @@ impl Handle {
     }
 
     /// Why, and what would help. Many searches, so few at once.
-    pub async fn explain(&self, question: Question) -> Result<Explanation, Failure> {
-        let state = self.state(0).await?;
+    pub async fn explain(&self, caller: Caller, question: Question) -> Result<Explanation, Failure> {
+        let state = self.state(Some(caller), 0).await?;
         let explained = self.work_out(&self.explaining, move || {
             let pool = Pool::build(&state, state.now());
             explain::explain(&state, &pool, &question)
@@ -396,14 +305,14 @@ impl Handle {
     }
 
     /// The live state as it will be `ahead_s` seconds from now if nothing happens.
-    async fn state(&self, ahead_s: i64) -> Result<State, Failure> {
-        let state = self.ask(Ask::State).await?;
+    async fn state(&self, caller: Option<Caller>, ahead_s: i64) -> Result<State, Failure> {
+        let state = self.ask(|answer| Ask::State(caller, answer)).await?;
         Ok(state.as_of(state.now().max(self.clock.now_s()) + ahead_s))
     }
 
     /// The problem of making the plan cheaper; None if nothing can move.
     pub(super) async fn problem(&self, ready_in_s: i64) -> Result<Option<Problem>, Failure> {
-        let state = self.state(ready_in_s).await?.without_word_of(&self.unheard.now());
+        let state = self.state(None, ready_in_s).await?.without_word_of(&self.unheard.now());
         self.offload.run(move || Problem::of(&state)).await.map_err(|_| Failure::Unknown)
     }
 
@@ -415,7 +324,7 @@ impl Handle {
 /// A handle that does not keep the planner going.
 #[derive(Clone)]
 pub(super) struct WeakHandle {
-    asks: [mpsc::WeakSender<Waiting>; QUEUES],
+    entrance: WeakEntrance,
     clock: Clock,
     pub(super) unheard: Unheard,
     offload: Offload,
@@ -425,19 +334,16 @@ pub(super) struct WeakHandle {
 impl WeakHandle {
     /// None when the planner is gone.
     pub(super) fn upgrade(&self) -> Option<Handle> {
-        let [new_work, others, own] = self.asks.each_ref().map(mpsc::WeakSender::upgrade);
-        let asks = [new_work?, others?, own?];
+        let entrance = self.entrance.upgrade()?;
         let WeakHandle { clock, unheard, offload, explaining, .. } = self.clone();
-        Some(Handle { asks, clock, unheard, offload, explaining, in_doubt: false })
+        Some(Handle { entrance, clock, unheard, offload, explaining, in_doubt: false })
     }
 
-    /// Puts a write to the planner again; `answer` is given if the planner is gone.
-    pub(super) async fn ask_again(&self, write: Write, answer: Result<Arc<Outcome>, Failure>) {
-        let Some(Handle { asks, .. }) = self.upgrade() else { return drop(write.answer.send(answer)) };
-        let ask = Ask::Write(Box::new(write));
-        let sent = asks[ask.queue() as usize].send((ask, Instant::now())).await;
-        if let Err(mpsc::error::SendError((Ask::Write(write), _))) = sent {
-            let _ = write.answer.send(answer);
+    /// Puts a write to the planner again; `answer` is given if nobody can ask it any more.
+    pub(super) fn ask_again(&self, write: Write, answer: Result<Arc<Outcome>, Failure>) {
+        match self.entrance.upgrade() {
+            Some(entrance) => entrance.enter(Ask::Write(Box::new(write))),
+            None => drop(write.answer.send(answer)),
         }
     }
 }

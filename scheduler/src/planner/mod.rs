@@ -9,7 +9,7 @@
 //! - [`optimise`]: the open work as the solver's problem, and its plan as moves; `background`: when, how long and with what
 //!   weights that is solved;
 //! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied;
-//! - `handle`: how it is asked; `live`: what it believes; `in_flight`: what is on its way to the log.
+//! - `handle`: how it is asked; `queue`: whose turn it is; `live`: what it believes; `in_flight`: what is on its way to the log.
 //!
 //! Architecture invariant: nothing but this folder knows both the alliance's and the solver's vocabulary.
 
@@ -24,14 +24,16 @@ mod background;
 mod handle;
 mod in_flight;
 mod live;
+mod queue;
 #[cfg(test)]
 mod tests;
 
 pub use anywhere::Quotes;
 pub use background::Schedule;
-pub use handle::{Failure, Handle, QUEUE_MAX, Wish};
+pub use handle::{Failure, Handle, Wish};
 /// Waits for what a cancelled optimisation has left behind; to be called before the process ends.
 pub use millpool_solver::await_stragglers;
+pub use queue::QUEUE_MAX;
 
 use crate::clock::Clock;
 use crate::consensus::{self, Offload, ProposeError};
@@ -39,11 +41,12 @@ use crate::planted::{Bug, planted};
 use crate::replica::Replica;
 use crate::wire;
 use futures::FutureExt as _;
-use handle::{Answer, Ask, Asks, Improved, Intent, WeakHandle, Write};
+use handle::{Answer, Ask, Improved, Intent, WeakHandle, Write};
 use in_flight::{InFlight, Mark, Ticket};
 use live::Live;
 use millpool_alliance::{Command, Entry, Format, Order, Outcome, PlanKind, Reason, Refusal, Reply, State};
 use optimise::Improvement;
+use queue::Asks;
 use quote::Quoted;
 use std::io;
 use std::panic::AssertUnwindSafe;
@@ -187,11 +190,11 @@ impl Planner {
 
     async fn serve(&mut self, ask: Ask) {
         match ask {
-            Ask::Quote(order, answer) => {
+            Ask::Quote(_, order, answer) => {
                 let _ = answer.send(self.quote(&order).await);
             }
             Ask::Write(write) => self.write(*write).await,
-            Ask::State(answer) => {
+            Ask::State(_, answer) => {
                 let state = self.live().await.map(|live| live.state.clone());
                 let _ = answer.send(state);
             }
@@ -332,7 +335,7 @@ impl Planner {
             let as_assumed = in_flight.came_out(mark).await;
             if !as_assumed && write.reconsidered < RECONSIDERED_MAX {
                 write.reconsidered += 1;
-                return handle.ask_again(write, Err(Failure::Refused(refusal))).await;
+                return handle.ask_again(write, Err(Failure::Refused(refusal)));
             }
             assured(consensus, write, Err(refusal), term).await;
         });
@@ -396,7 +399,7 @@ impl Planner {
             if again {
                 write.placed_anew += 1;
                 metrics::counter!("millpool_bookings_placed_anew_total").increment(1);
-                handle.ask_again(write, answer).await;
+                handle.ask_again(write, answer);
             } else {
                 let _ = write.answer.send(answer);
             }

@@ -1,10 +1,11 @@
 //! Where the planner puts work, and whom it serves first, case by case. Random days are lived through in `tests/it/agreement.rs`.
 
 use super::anywhere::Quotes;
-use super::handle::{Ask, Asks, Failure, Handle, Intent, QUEUE_MAX, Wish, Write};
+use super::handle::{Ask, Failure, Handle, Intent, Wish, Write};
 use super::live::Live;
 use super::optimise::Problem;
 use super::pool::Pool;
+use super::queue::{Asks, QUEUE_MAX};
 use super::{quote, repair};
 use crate::clock::Clock;
 use crate::consensus::{Offload, View};
@@ -12,12 +13,13 @@ use crate::replica::Replica;
 use crate::wire;
 use build::*;
 use futures::FutureExt as _;
+use futures::future::BoxFuture;
 use millpool_alliance::command::Happening;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy};
 use millpool_alliance::{
-    BookingId, Command, Entry, Format, Move, Objective, Order, PlanKind, PlantId, PrincipalId, Reason,
-    Status, Terms,
+    BookingId, Command, Entry, Format, Move, Objective, Order, Outcome, PlanKind, PlantId, PrincipalId,
+    Reason, Status, Terms,
 };
 use millpool_solver as solver;
 use std::collections::BTreeSet;
@@ -312,7 +314,7 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
     };
     let (newest, quotes) = (Arc::new(Mutex::new(applied(&alliance))), Quotes::new(Offload::Threads));
     let (hour, now) = (order(vec![operation(MachineClass::Mill, "a", 60)]), alliance.now);
-    let mut asked = JoinSet::new();
+    let (mut asked, mut answers) = (JoinSet::new(), Vec::new());
     for n in 0..40 {
         alliance.book_mill("a", 60, if n % 2 == 0 { "m1" } else { "m2" }, EIGHT + n / 2 * HOUR);
         *newest.lock().expect("nobody has stumbled") = applied(&alliance);
@@ -321,17 +323,18 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
             let newest = move || newest.lock().expect("nobody has stumbled").clone();
             asked.spawn(async move { quotes.quote(newest, hour, now).await });
         }
-        tokio::task::yield_now().await;
+        // On a busy machine none of them might begin before the last booking.
+        answers.extend(asked.join_next().await.map(|answer| answer.expect("no panic")));
     }
+    answers.extend(asked.join_all().await);
     let starts = |quoted: Result<quote::Quoted, _>| -> Vec<_> {
         let options =
             quoted.map_err(|refusal: millpool_alliance::Refusal| refusal.message).expect("options").options;
         options.into_iter().map(|(option, by)| (option.seats, by)).collect()
     };
     let mut revisions = BTreeSet::new();
-    while let Some(answer) = asked.join_next().await {
-        let (view, quoted) =
-            answer.expect("no panic").map_err(|failure| failure.to_string()).expect("an answer");
+    for answer in answers {
+        let (view, quoted) = answer.map_err(|failure| failure.to_string()).expect("an answer");
         let state = &view.state.0;
         let anew = quote::quoted(state, &Pool::build(state, state.now()), &hour, now);
         assert_eq!(starts(quoted), starts(anew), "at revision {}", view.revision);
@@ -495,23 +498,84 @@ fn what_was_wanted_as_green_as_can_be_stays_where_it_is() {
     }
 }
 
-/// A planner that has not begun, with as many bookings before it as may wait.
+/// A booking that is asked for when it is first looked at.
+fn booking<'a>(planner: &'a Handle, by: &str) -> BoxFuture<'a, Result<Arc<Outcome>, Failure>> {
+    let (order, terms) = (Arc::new(milled_and_turned()), terms(Objective::Fastest));
+    let wish = Wish { buyer: PrincipalId::trusted(by), order, terms, quoted: None, hold_s: 0 };
+    // Else the runtime has it pending after so many answers in a row.
+    tokio::task::coop::unconstrained(planner.book(buyer(by), None, wish)).boxed()
+}
+
+/// Bookings that have been let in, the oldest first.
+fn waiting<'a>(
+    planner: &'a Handle,
+    by: &str,
+    count: usize,
+) -> Vec<BoxFuture<'a, Result<Arc<Outcome>, Failure>>> {
+    let let_in = |_| {
+        let mut asked = booking(planner, by);
+        assert!(!planner.is_crowded_for(&buyer(by)) && (&mut asked).now_or_never().is_none(), "it waits");
+        asked
+    };
+    (0..count).map(let_in).collect()
+}
+
+fn is_turned_away(planner: &Handle, by: &str) -> bool {
+    planner.is_crowded_for(&buyer(by))
+        && matches!(booking(planner, by).now_or_never(), Some(Err(Failure::Overloaded)))
+}
+
+/// A planner that has not begun, with as many of bo's bookings before it as may wait.
 fn crowded() -> (Handle, Asks) {
     let (planner, asks) = Handle::new(Clock::wall(), Offload::Inline);
-    let (order, terms) = (Arc::new(milled_and_turned()), terms(Objective::Fastest));
-    let wish = Wish { buyer: PrincipalId::trusted("bo"), order, terms, quoted: None, hold_s: 0 };
-    let book = || planner.book(buyer("bo"), None, wish.clone()).now_or_never();
-    for _ in 0..QUEUE_MAX {
-        assert!(!planner.is_crowded() && book().is_none(), "it waits");
-    }
-    assert!(planner.is_crowded() && matches!(book(), Some(Err(Failure::Overloaded))));
+    waiting(&planner, "bo", QUEUE_MAX);
+    assert!(is_turned_away(&planner, "bo"));
     (planner, asks)
+}
+
+#[tokio::test(start_paused = true)]
+async fn callers_take_turns_however_much_each_has_waiting() {
+    let (planner, mut asks) = Handle::new(Clock::wall(), Offload::Inline);
+    for (by, count) in [("cy", 4), ("al", 1), ("bo", 2)] {
+        waiting(&planner, by, count);
+    }
+    let mut served = Vec::new();
+    while let Some(Some(Ask::Write(write))) = asks.next().now_or_never() {
+        served.push(write.caller.id.to_string());
+    }
+    assert_eq!((served.join(" ").as_str(), asks.len()), ("cy al bo cy bo cy cy", 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn in_a_full_queue_whoever_has_most_gives_up_his_newest_until_shares_are_equal() {
+    let (planner, asks) = Handle::new(Clock::wall(), Offload::Inline);
+    let mut older = waiting(&planner, "bo", QUEUE_MAX);
+    let newer = older.split_off(QUEUE_MAX / 2);
+    waiting(&planner, "cy", QUEUE_MAX / 2);
+    assert!(newer.into_iter().all(|asked| matches!(asked.now_or_never(), Some(Err(Failure::Overloaded)))));
+    assert!(older.into_iter().all(|asked| asked.now_or_never().is_none()));
+    assert!(is_turned_away(&planner, "bo") && is_turned_away(&planner, "cy"));
+    assert_eq!(asks.len(), QUEUE_MAX);
+}
+
+#[tokio::test(start_paused = true)]
+async fn nobody_waits_for_a_planner_that_has_ended_and_it_waits_for_nobody_who_cannot_ask() {
+    let (planner, asks) = Handle::new(Clock::wall(), Offload::Inline);
+    let before = waiting(&planner, "bo", 1).remove(0);
+    drop(asks);
+    for asked in [before, booking(&planner, "bo")] {
+        assert!(matches!(asked.now_or_never(), Some(Err(Failure::Stopped))));
+    }
+    let (planner, mut asks) = Handle::new(Clock::wall(), Offload::Inline);
+    let _kept = planner.downgrade();
+    drop(planner);
+    assert!(matches!(asks.next().now_or_never(), Some(None)));
 }
 
 #[tokio::test(start_paused = true)]
 async fn however_many_want_to_book_all_else_is_served_in_turn_with_them() {
     let (planner, mut asks) = crowded();
-    assert!(matches!(planner.quote(milled_and_turned()).await, Err(Failure::Overloaded)));
+    assert!(matches!(planner.quote(buyer("bo"), milled_and_turned()).await, Err(Failure::Overloaded)));
     let ask = |caller| planner.execute(caller, None, Command::Tick).now_or_never();
     assert!((0..QUEUE_MAX).all(|_| ask(buyer("bo")).is_none()), "they wait");
     assert!(matches!(ask(buyer("bo")), Some(Err(Failure::Overloaded))));

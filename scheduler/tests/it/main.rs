@@ -7,6 +7,7 @@ mod agreement;
 mod bad_input;
 #[path = "../../../meters/tests/support/collector.rs"]
 mod collector;
+mod flood;
 mod flow;
 mod harness;
 mod indicators;
