@@ -1,9 +1,10 @@
 //! Placements: the best chains for one job while everything else stands still.
 //!
 //! Whoever asks for quotes is given all that are worth telling ([`place`]), whoever books the one that is best for him
-//! ([`place_best`]). [`search`] finds them, for what a [`query`] asks.
+//! ([`place_best`]). [`search`] finds them, for what a [`query`] asks, and gives up early by what the [`rest`] of a route needs.
 
 mod query;
+mod rest;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -82,8 +83,12 @@ impl Aim {
 }
 
 /// The placement of one job that is best for whoever is charged for it, by its aim: as [`place`] has it among others, but
-/// sooner found. What a first chain comes to that looks one operation ahead bounds the search of all.
+/// sooner found. What a first chain comes to, which takes what seems best at each operation, bounds the search of all.
 pub fn place_best(shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
+    best(&mut Placer::with_room(), shop, lines, job, aim)
+}
+
+fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
     let mut all = Query { aim: Some(aim), ..Query::new(shop, lines, job, Cost::Charge) };
     if aim == Aim::Greenest {
         match all.gram_above_any_charge() {
@@ -95,19 +100,14 @@ pub fn place_best(shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Pla
             }
         }
     }
-    let mut placer = Placer::with_room();
     let first = match job.ops.len() {
         0 | 1 => None,
         _ => placer.best(&Query { narrow: true, ..all }, aim),
     };
     let first = first.map(|at| placer.placement(at));
-    let bounded = match (aim, &first) {
-        (_, None) => all,
-        (Aim::Soonest, Some(first)) => Query { done_by: first.completion, ..all },
-        (Aim::Cheapest | Aim::Greenest, Some(first)) => Query { limit: first.cost + 1, ..all },
-    };
+    let to_match = first.as_ref().map_or(all.to_match, |first| aim.of(first.completion, first.cost));
     // A search that has to leave something out may miss what the first one has found.
-    let best = placer.best(&bounded, aim).map(|at| placer.placement(at)).or(first);
+    let best = placer.best(&Query { to_match, ..all }, aim).map(|at| placer.placement(at)).or(first);
     best.map(|p| Placement { cost: p.charge, ..p })
 }
 

@@ -13,11 +13,11 @@ pub(crate) struct Query<'a> {
     pub(crate) criterion: Cost,
     /// Only placements cheaper than this are of interest.
     pub(crate) limit: Fen,
-    /// Only placements that are done by then are of interest.
-    pub(crate) done_by: Tick,
     /// Only the placement that is best by this is of interest, if anything is said.
     pub(crate) aim: Option<Aim>,
-    /// Whether each operation only goes on from where the one before is placed best by the aim.
+    /// Only what is no worse than this by the aim is of interest, as [`Aim::of`] has it.
+    pub(crate) to_match: (i64, i64),
+    /// Whether each operation only goes on from where the one before, with the least that the rest needs, is best by the aim.
     pub(crate) narrow: bool,
     /// What a gram of what is emitted adds to the cost.
     pub(crate) fen_per_gram: Fen,
@@ -40,8 +40,8 @@ impl<'a> Query<'a> {
             job,
             criterion,
             limit: Fen::MAX,
-            done_by: Tick::MAX,
             aim: None,
+            to_match: (i64::MAX, i64::MAX),
             narrow: false,
             fen_per_gram: 0,
             stay: None,

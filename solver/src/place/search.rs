@@ -19,6 +19,7 @@
 //! more labels than [`LABELS_MAX`] that are each better in something, as quotes by time, price and carbon may, only
 //! some are gone on from. Every placement found is still one, with its setups as they are, but a better one may be missed.
 
+use super::rest::{Least, Rest};
 use super::{Aim, Placement, Query, Step};
 use crate::front::Front;
 use crate::random::Random;
@@ -105,16 +106,16 @@ pub(crate) struct Placer {
     arrivals: Vec<Arrival>,
     front: Front,
     modes: Vec<(u32, u32)>,
-    rest_time: Vec<Tick>,
-    rest_cost: Vec<Fen>,
+    rest: Rest,
+    /// What the operations behind the one at hand need, from the plant at hand.
+    ahead: Least,
     revisited: Vec<bool>,
     /// By arrival: whether the machine at hand has taken it.
     placed: Vec<bool>,
     /// Labels that beat most others: the soonest, the cheapest and the greenest so far that the next one is compared with.
     best: Vec<Label>,
-    /// Only what is cheaper is of interest still, and done by then: the query's, and less with an aim, once something is found.
-    limit: Fen,
-    done_by: Tick,
+    /// What a chain must come to by the aim: the query's, and less once something is found.
+    to_match: (i64, i64),
     histories: BTreeMap<(u32, u32, u32, u32), u32>,
     /// Whether histories are no longer kept apart, as there were too many.
     merged: bool,
@@ -165,7 +166,7 @@ impl Placer {
                 let (plant, mode) = self.modes[i];
                 if plant != here {
                     self.arrive(query, k, layer.clone(), plant as usize);
-                    here = plant;
+                    (here, self.ahead) = (plant, self.rest.behind(k, plant as usize));
                     // Before the last operation only labels of the same plant are compared.
                     if k + 1 < job.ops.len() {
                         self.best.clear();
@@ -176,7 +177,12 @@ impl Placer {
             let last = k + 1 == job.ops.len();
             self.drop_dominated(query, last);
             if let Some(aim) = query.aim.filter(|_| query.narrow) {
-                let best = self.fresh.iter().min_by_key(|l| aim.of(l.end, l.cost)).copied();
+                let at_best = |l: &&Label| {
+                    let (time, cost) = self.rest.behind(k, l.plant as usize);
+                    aim.of(l.end + time, l.cost + cost)
+                };
+                // What still delays a follower may lead nowhere.
+                let best = self.fresh.iter().filter(|l| l.pending == 0).min_by_key(at_best).copied();
                 self.fresh.clear();
                 self.fresh.extend(best);
             }
@@ -220,18 +226,9 @@ impl Placer {
         self.finals.clear();
         self.histories.clear();
         self.merged = false;
-        (self.limit, self.done_by) = (query.limit, query.done_by);
+        self.to_match = query.to_match;
         let ops = &query.job.ops;
-        self.rest_time.clear();
-        self.rest_cost.clear();
-        self.rest_time.resize(ops.len() + 1, 0);
-        self.rest_cost.resize(ops.len() + 1, 0);
-        for (k, op) in ops.iter().enumerate().rev() {
-            let time = op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0);
-            let cost = op.modes.iter().map(|mode| query.least(op, mode)).min().unwrap_or(0);
-            self.rest_time[k] = self.rest_time[k + 1] + time;
-            self.rest_cost[k] = self.rest_cost[k + 1] + cost;
-        }
+        self.rest.reckon(query);
         self.revisited.clear();
         for (k, op) in ops.iter().enumerate() {
             let later = |machine| ops[k + 1..].iter().any(|other| other.mode_on(machine).is_some());
@@ -341,7 +338,7 @@ impl Placer {
             self.overlook_dominated(query, mode.machine, last);
         }
         let least_cost = self.arrivals.iter().map(|a| a.cost).min().unwrap_or(0) + query.least(op, mode);
-        if self.hopeless(query, k, first + mode.duration, least_cost) {
+        if self.hopeless(query, first + mode.duration, least_cost) {
             return;
         }
         let mut next = first_behind(line, first);
@@ -357,11 +354,11 @@ impl Placer {
             let open = gap.checked_sub(1).map_or(0, |i| line[i].end);
             let close = line.get(gap).map_or(Tick::MAX, |o| o.start);
             let from = open.max(first);
-            if self.hopeless(query, k, from + mode.duration, least_cost) {
+            if self.hopeless(query, from + mode.duration, least_cost) {
                 return;
             }
             let until = from + mode.duration;
-            if close < until && !self.may_yield(query, k, (mode.machine, gap), until, least_cost) {
+            if close < until && !self.may_yield(query, (mode.machine, gap), until, least_cost) {
                 continue;
             }
             let Some(delay) = self.blink(mode.duration) else { continue };
@@ -402,27 +399,20 @@ impl Placer {
         }
     }
 
-    /// Whether ending operation `k` at `end` or later, at `cost` or more, can no longer matter.
-    fn hopeless(&self, query: &Query<'_>, k: usize, end: Tick, cost: Fen) -> bool {
-        let done = end + self.rest_time[k + 1];
-        let total = cost + self.rest_cost[k + 1] + query.tardiness(done);
-        total >= self.limit
-            || done > self.done_by
+    /// Whether ending the operation at hand at `end` or later, at `cost` or more, can no longer matter.
+    fn hopeless(&self, query: &Query<'_>, end: Tick, cost: Fen) -> bool {
+        let done = end + self.ahead.0;
+        let total = cost + self.ahead.1 + query.tardiness(done);
+        total >= query.limit
+            || query.aim.is_some_and(|aim| aim.of(done, total) > self.to_match)
             || query.job.deadline.is_some_and(|deadline| done > deadline)
     }
 
     /// Whether what stands behind a gap could make way until a time, at a cost that leaves hope.
-    fn may_yield(
-        &self,
-        query: &Query<'_>,
-        k: usize,
-        (machine, gap): (usize, usize),
-        until: Tick,
-        cost: Fen,
-    ) -> bool {
+    fn may_yield(&self, query: &Query<'_>, (machine, gap): (usize, usize), until: Tick, cost: Fen) -> bool {
         let follower = query.standing.zip(query.lines.on(machine).get(gap));
         let way = follower.and_then(|(standing, o)| standing.least_way(machine, o, until));
-        way.is_some_and(|way| !self.hopeless(query, k, until, cost + way))
+        way.is_some_and(|way| !self.hopeless(query, until, cost + way))
     }
 
     fn gap(&self, query: &Query<'_>, op: &Op, machine: usize, index: usize, own: Option<u32>) -> Gap {
@@ -549,10 +539,10 @@ impl Placer {
         let (work, splittable) = (mode.duration, op.splittable);
         let rate = query.setup_rate(mode.machine);
         let cost = arrival.cost + query.mode_cost(mode) + (gap.setup + follower_step) * rate;
-        if self.hopeless(query, k, from + work, cost) {
+        if self.hopeless(query, from + work, cost) {
             return true;
         }
-        if self.hopeless(query, k, from + gap.setup + work, cost) {
+        if self.hopeless(query, from + gap.setup + work, cost) {
             return false;
         }
         let pending = arrival.pending + u16::from(delays) - relieved;
@@ -625,7 +615,7 @@ impl Placer {
         };
         let (op, machine) = (&query.job.ops[k], label.machine as usize);
         let cost = label.cost - gap.follower_change * query.setup_rate(machine);
-        if start > gap.close || self.hopeless(query, k, end, cost) {
+        if start > gap.close || self.hopeless(query, end, cost) {
             return false;
         }
         let Some(way) = standing.make_way(machine, gap.index, op.family, end, |_| ()) else { return false };
@@ -648,7 +638,7 @@ impl Placer {
         }
         (label.start, label.end) = (start, end);
         let over = query.job.budget.is_some_and(|budget| label.charge > budget);
-        if over || self.hopeless(query, k, end, label.cost) {
+        if over || self.hopeless(query, end, label.cost) {
             return true;
         }
         let last = k + 1 == query.job.ops.len();
@@ -671,10 +661,8 @@ impl Placer {
             self.note_best(&label);
         }
         self.fresh.push(label);
-        match query.aim.filter(|_| last) {
-            Some(Aim::Soonest) => self.done_by = self.done_by.min(label.end),
-            Some(Aim::Cheapest | Aim::Greenest) => self.limit = self.limit.min(label.cost + 1),
-            None => {}
+        if let Some(aim) = query.aim.filter(|_| last) {
+            self.to_match = self.to_match.min(aim.of(label.end, label.cost));
         }
         true
     }

@@ -364,6 +364,42 @@ fn a_long_route_with_much_to_choose_from_is_placed_with_few_labels() {
 }
 
 #[test]
+fn who_books_a_long_route_on_full_lines_has_most_chains_given_up_early() {
+    let mut instance = long_way_round(&[40; 3], &[0, 1, 2, 0, 1, 2, 0, 1], 18);
+    // Work so short that some of it fits into each gap, and so cheap that trips matter.
+    for mode in instance.jobs.last_mut().unwrap().ops.iter_mut().flat_map(|op| &mut op.modes) {
+        let rate = 10 + mode.machine as Fen * 7 % 40;
+        *mode = Mode { duration: 15, cost: 15 * rate, charge: 15 * rate, carbon: rate, ..*mode };
+    }
+    let (state, job) = asked(&instance);
+    for aim in [Aim::Cheapest, Aim::Greenest] {
+        let mut placer = Placer::default();
+        let placement = best(&mut placer, &instance.shop, &state.lines, job, aim).unwrap();
+        holds(&instance, &state.plan(), &placement);
+        assert!(placer.room() < 3000, "{aim:?}: {}", placer.room());
+    }
+}
+
+#[test]
+fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
+    let instance = long_way_round(&[2, 3, 4], &[0, 1, 2], 0);
+    let (state, job) = asked(&instance);
+    let query = Query::new(&instance.shop, &state.lines, job, Cost::Charge);
+    let mut rest = rest::Rest::default();
+    rest.reckon(&Query { aim: Some(Aim::Soonest), ..query });
+    // Each machine has a plant of its number, and a trip costs what it takes.
+    let trip = |from: usize, to: usize| instance.shop.transport[from][to];
+    for plant in 0..2 {
+        let pairs = job.ops[1].modes.iter().flat_map(|b| job.ops[2].modes.iter().map(move |c| (b, c)));
+        let ways = pairs.map(|(b, c)| {
+            let trips = trip(plant, b.machine) + trip(b.machine, c.machine);
+            (trips + b.duration + c.duration, trips + b.charge + c.charge)
+        });
+        assert_eq!(Some(rest.behind(0, plant)), ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1))));
+    }
+}
+
+#[test]
 fn nothing_is_left_out_for_ordinary_jobs() {
     let scenes: [(&[usize], &[usize]); 3] =
         [(&[600; 3], &[0, 1, 2]), (&[50; 6], &[0, 1, 2, 3, 4, 5]), (&[100; 6], &[0, 1, 2, 3, 4, 5])];
@@ -379,6 +415,10 @@ fn nothing_is_left_out_for_ordinary_jobs() {
                 all.len() > 30 && found(&mut Placer::default(), &query) == all,
                 "{classes:?} {criterion:?}"
             );
+            if criterion == Cost::Charge {
+                let front: Vec<_> = all.iter().map(|p| (p.completion, p.cost, p.carbon)).collect();
+                best_is_of_the_front(&instance.shop, &state.lines, job, &front);
+            }
         }
     }
 }
