@@ -24,7 +24,7 @@ use std::time::Duration;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-pub use error::{ClientError, ErrorKind};
+pub use error::{ClientError, ErrorKind, REQUEST_ID_REUSED};
 pub use rpc::Write;
 pub use watch::{Watch, WatchEvent};
 

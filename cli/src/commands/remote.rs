@@ -3,7 +3,7 @@
 use super::Desk;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::repeat::RepeatArgs;
-use crate::client::{Client, ErrorKind};
+use crate::client::{Client, ErrorKind, REQUEST_ID_REUSED};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::shown;
@@ -11,7 +11,7 @@ use crate::written::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CloseSessionRequest, GetBookingRequest, GetSessionRequest, ListSessionsRequest, ListSessionsResponse,
-    MachineState, OpenSessionRequest, OperateRequest, OperateResponse, OperationState,
+    MachineState, OpenSessionRequest, OpenSessionResponse, OperateRequest, OperateResponse, OperationState,
     RemoteCommand as Asked, RemoteVerb, RemoteVerdict, Session, SessionView, UploadProgramRequest,
 };
 use sha2::{Digest as _, Sha256};
@@ -30,6 +30,8 @@ const ANSWER_GRACE: Duration = Duration::from_secs(4);
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// and for so long.
 const LOOKS_MAX: usize = 600;
+/// Most operations that the contract lets a route have.
+const ROUTE_MAX: u32 = 16;
 /// Why the answer to a request that is repeated late lacks its session.
 const FORGOTTEN: &str = "The session is over, and has been forgotten with its booking.";
 
@@ -188,14 +190,7 @@ pub async fn run(command: &RemoteCommand, desk: &mut Desk<'_>) -> Result<(), Fai
     use RemoteVerb as Verb;
     match command {
         RemoteCommand::Open { booking, operation, repeat } => {
-            let (request_id, _) = desk.request(repeat);
-            let client = desk.client()?;
-            let operation = match operation {
-                Some(named) => *named,
-                None => at_hand(&client, booking).await?,
-            };
-            let request = OpenSessionRequest { request_id, booking_id: booking.clone(), operation };
-            let answer = client.open_session(request).await?;
+            let answer = open(booking, *operation, repeat, desk).await?;
             desk.output
                 .answer("OpenSessionResponse", &answer, |output| print(answer.session.as_ref(), None, output))
         }
@@ -447,6 +442,34 @@ fn sheet(sessions: &[Session], clock: &written::Clock) -> Sheet {
         ]);
     }
     sheet
+}
+
+/// Begins a session for the operation that is named, or the one at hand.
+async fn open(
+    booking: &str,
+    named: Option<u32>,
+    repeat: &RepeatArgs,
+    desk: &Desk<'_>,
+) -> Result<OpenSessionResponse, Failure> {
+    let ((request_id, _), client) = (desk.request(repeat), desk.client()?);
+    let ask = async |operation| {
+        let (request_id, booking_id) = (request_id.clone(), booking.to_owned());
+        client.open_session(OpenSessionRequest { request_id, booking_id, operation }).await
+    };
+    if let Some(named) = named {
+        return Ok(ask(named).await?);
+    }
+    let mut answer = match at_hand(&client, booking).await {
+        Err(Failure::Client(why)) if repeat.is_repeated() && why.kind == ErrorKind::Refused => ask(0).await,
+        at_hand => ask(at_hand?).await,
+    };
+    // Since the earlier try the route may have gone on, or been forgotten. Its id is taken: nothing but its answer comes of this.
+    for operation in 0..ROUTE_MAX {
+        if answer.as_ref().is_err_and(|error| error.reason() == REQUEST_ID_REUSED) {
+            answer = ask(operation).await;
+        }
+    }
+    Ok(answer?)
 }
 
 /// The operation of a booking that is in work, or else the next; the first where none is to be done.

@@ -129,6 +129,28 @@ async fn a_machine_is_operated_from_afar_and_the_record_shows_it() {
     assert_eq!(pool.run(&["remote", "jog", "s000007"]).await.exit_code, 2);
 }
 
+#[tokio::test]
+async fn an_opening_that_is_repeated_has_its_first_answer_however_far_the_work_has_got() {
+    let pool = Pool::new().with_booking(sample::booking("B000042"));
+    let open = ["remote", "open", "B000042", "--request-id", "mine"];
+    let finish = |operation: usize| {
+        let mut known = pool.cluster.state.lock().unwrap();
+        known.bookings.get_mut("B000042").unwrap().assignments[operation].set_state(OperationState::Finished);
+    };
+    finish(0);
+    let first = pool.run(&open).await;
+    assert!(first.answers.contains("operation 1\n"), "{}", first.answers);
+    finish(1);
+    assert_eq!(pool.run(&open).await.answers, first.answers);
+    let other = pool.run(&[&open[..], &["--operation", "0"]].concat()).await;
+    assert!(other.notices.contains("REQUEST_ID_REUSED"), "{}", other.notices);
+
+    assert_eq!(pool.run(&["remote", "close", "s000007"]).await.exit_code, 0);
+    pool.cluster.state.lock().unwrap().bookings.clear();
+    let forgotten = "It was done. The session is over, and has been forgotten with its booking.\n";
+    assert_eq!(pool.run(&open).await.answers, forgotten);
+}
+
 /// Of an empty file.
 const SHA256: &str = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 

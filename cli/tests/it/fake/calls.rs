@@ -177,6 +177,9 @@ impl RemoteService for Service {
     ) -> Result<Response<OpenSessionResponse>, Status> {
         let (header, request) = (self.header(), request.into_inner());
         self.serve("OpenSession", |state| {
+            if state.was_done(&request.request_id, &request)? && state.session.closed_at_s > 0 {
+                return Ok(OpenSessionResponse { header, session: None });
+            }
             let (commands, operation) = (Vec::new(), request.operation);
             let session = Session { commands, operation, ..state.session.clone() };
             let known = request.booking_id == session.booking_id;
