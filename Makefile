@@ -211,9 +211,10 @@ bench-failures: build ## Machines that fail among 300: until plants and buyers k
 	@target/release/millpool-load --failures 200 --machines 300 $(LOAD)
 
 bench-overload: build ## Ten times what the cluster bears: what still gets done
-	$(say) "Overload, from clients that have a core of their own, and then from ones that share the coordinators'"
-	@missed=0; for cores in --apart ""; do \
-		target/release/millpool-load --overload 10 --machines 300 $$cores $(LOAD) || missed=1; done; exit $$missed
+	$(say) "Overload with orders of eight operations, and then with the smallest (four minutes)"
+	@missed=0; for orders in "--operations 8" ""; do \
+		target/release/millpool-load --overload 10 --machines 300 --seconds 3 --solver off --yielding $$orders $(LOAD) \
+			|| missed=1; done; exit $$missed
 
 bench-year: build ## A year's 200,000 bookings known: snapshots, starts, memory (ten minutes)
 	$(say) "A year"

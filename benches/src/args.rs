@@ -18,7 +18,7 @@ Examples:
   millpool-load                                  bookings, quotes and reads at 1, 16 and 64 clients
   millpool-load --clients 1024 --rate 500        the same and watches, with 500 requests a second
   millpool-load --beside solver --machines 300   bookings while the solver never rests, and without it
-  millpool-load --overload 10 --machines 300     ten times more than it bears
+  millpool-load --overload 10 --solver off       ten times more than it bears
   millpool-load --agents 300 --scale 10000       plants' agents, in an alliance whose days take nine seconds
 
 Latencies are a client's own, retries included. Without --rate a client asks again as soon as it is answered; \
@@ -42,15 +42,18 @@ pub(crate) struct Args {
     /// Machines of the alliance
     #[arg(long, value_name = "N", default_value_t = 60, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(23..=5000))]
     pub(crate) machines: usize,
+    /// Operations of each order [default: one, and two in three of ten]
+    #[arg(long, value_name = "N", value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(1..=16))]
+    pub(crate) operations: Option<usize>,
     /// When the solver works: never, five seconds of every ten, or without a rest
     #[arg(long, value_name = "WHEN", default_value = "usual")]
     pub(crate) solver: Solver,
     /// Spread clients over all nodes instead of preferring the leader
     #[arg(long)]
     pub(crate) spread: bool,
-    /// With --overload: clients have one core to themselves and coordinators the others, as on machines of their own
+    /// With --overload: clients take only the processor time that coordinators leave, as if they had machines of their own
     #[arg(long, requires = "overload")]
-    pub(crate) apart: bool,
+    pub(crate) yielding: bool,
     /// Everything that is drawn comes from this number
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,

@@ -13,6 +13,7 @@ use futures::stream::StreamExt as _;
 use millpool_proto::v1::{Consistency, GetBookingRequest, ListBookingsRequest, Page, QuoteRequest};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
+use std::time::Instant;
 
 /// Bookings of a measurement that are cancelled at the same time afterwards.
 const CANCELLED_AT_ONCE: usize = 32;
@@ -55,11 +56,22 @@ pub(crate) async fn run(
     Ok(())
 }
 
-/// Measures how many bookings are got done at most in a second.
+/// Measures how many bookings are made at most in a second, and gives the time back.
 pub(crate) async fn peak(stage: &Stage, args: &Args, results: &mut Results) -> anyhow::Result<f64> {
-    let booked = book(stage, Pace::of(args), PEAK_CLIENTS).await?;
+    let (pace, buyers) = (Pace::of(args), stage.buyers(PEAK_CLIENTS)?);
+    let over = Instant::now() + pace.lasts();
+    let (booked, made) = book_and_keep(pace, &buyers).await?;
     results.add("book", PEAK_CLIENTS, &booked);
-    Ok(booked.rate())
+    let peak = rate(&made, over, pace);
+    cancel(made).await;
+    Ok(peak)
+}
+
+/// Bookings a second that were answered while it was measured, whenever they were asked for: under overload they wait for a good
+/// part of a measurement, and what is made once nothing arrives any more would flatter it.
+pub(crate) fn rate(made: &[Made], over: Instant, pace: Pace) -> f64 {
+    let within = made.iter().filter(|made| (over - pace.measured..over).contains(&made.at));
+    within.count() as f64 / pace.measured.as_secs_f64()
 }
 
 /// Measures the peak, and answers with a pace that leaves room.
@@ -87,7 +99,8 @@ pub(crate) async fn fill(stage: &Stage, count: usize) -> anyhow::Result<()> {
     try_join_all(fill).await.map(drop)
 }
 
-async fn book_and_keep(pace: Pace, buyers: &[Buyer]) -> anyhow::Result<(Sample, Vec<Made>)> {
+/// Measures bookings, which stay.
+pub(crate) async fn book_and_keep(pace: Pace, buyers: &[Buyer]) -> anyhow::Result<(Sample, Vec<Made>)> {
     let made = Mutex::new(Vec::new());
     let booked = drive(pace, buyers, async |buyer| {
         let booked = buyer.book().await;
@@ -121,7 +134,7 @@ async fn read(pace: Pace, buyers: &[Buyer], made: &[Made], results: &mut Results
 }
 
 /// Gives the time of a measurement's bookings back to the pool.
-async fn cancel(made: Vec<Made>) {
+pub(crate) async fn cancel(made: Vec<Made>) {
     let cancelled = made.into_iter().map(Made::cancel);
     futures::stream::iter(cancelled).buffer_unordered(CANCELLED_AT_ONCE).collect::<()>().await;
 }

@@ -11,7 +11,6 @@
 //! - [`report`]: the table and the JSON. [`marks`]: what is to be reached.
 
 mod agents;
-mod apart;
 mod args;
 mod asked;
 mod beside;

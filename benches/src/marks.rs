@@ -18,9 +18,13 @@ pub(crate) const BESIDE_SOLVER: Mark =
     Mark("p99 of a booking while the solver never rests, of p99 without it", Most(1.5), "times");
 pub(crate) const BESIDE_SNAPSHOTS: Mark =
     Mark("p99 of a booking beside one snapshot after the other, of p99 without", Most(2.0), "times");
+pub(crate) const ARRIVED: Mark =
+    Mark("what this machine could send of the overload that was due, at worst", Least(95.0), "%");
 pub(crate) const GOODPUT: Mark = Mark("bookings made under overload, of the peak", Least(80.0), "%");
 pub(crate) const ANSWERED: Mark =
     Mark("what arrived under overload and was booked, or refused with a delay", Least(99.0), "%");
+pub(crate) const BYSTANDER: Mark =
+    Mark("bookings that another buyer asked for meanwhile, once each, and got", Least(99.0), "%");
 pub(crate) const RECOVERY: Mark =
     Mark("from the last arrival until a lone client is as fast as before", Most(5.0), "s");
 pub(crate) const FAILOVER: Mark = Mark("without a booking, in 99 of 100 deaths of a leader", Most(1.5), "s");

@@ -1,15 +1,21 @@
 //! Many times more than a cluster bears: what still gets done, how the rest is told, and how soon it is over.
+//!
+//! Peak and overload take turns, as a machine's speed changes within minutes: each overload is held against the peak just before.
 
-use crate::args::Args;
+use crate::args::{Args, Solver};
 use crate::buyer::Buyer;
 use crate::calls;
 use crate::marks;
-use crate::pace::{AT_ONCE_MAX, NOT_SENT, Pace, drive};
-use crate::report::Results;
+use crate::pace::{AT_ONCE_MAX, NOT_SENT, Pace};
+use crate::report::{Results, median};
+use crate::sample::Sample;
 use crate::stage::Stage;
 use anyhow::{Context as _, ensure};
+use rustix::process::{Pid, setpriority_process};
 use std::time::{Duration, Instant};
 
+/// How often each has its turn.
+const ROUNDS: usize = 7;
 /// Connections that the arrivals share: few, as requests that travel together cost both sides less; and no more on each than
 /// the 256 that a coordinator takes at once.
 const CONNECTIONS: usize = AT_ONCE_MAX / 256;
@@ -18,6 +24,17 @@ const CALM_IN_A_ROW: usize = 20;
 /// After this it is not over.
 const PATIENCE: Duration = Duration::from_secs(60);
 
+/// A peak, and the overload after it.
+struct Round {
+    /// Bookings a second, at the peak and under the overload.
+    peak: f64,
+    goodput: f64,
+    offered: Sample,
+    /// What another buyer asked for meanwhile, one after the other.
+    beside: Sample,
+    recovered: Duration,
+}
+
 /// Offers `factor` times what is got done at most.
 pub(crate) async fn run(
     stage: &Stage,
@@ -25,43 +42,109 @@ pub(crate) async fn run(
     factor: u32,
     results: &mut Results,
 ) -> anyhow::Result<()> {
-    if args.apart {
-        results.note("the clients had one core to themselves, and the coordinators the others".to_owned());
+    ensure!(
+        args.solver != Solver::Usual,
+        "--overload takes --solver off or always: a solver that works and rests in turn falls in step with the rounds"
+    );
+    if args.yielding {
+        give_way()?;
+        results.note("the clients had the lowest priority, at the peaks too".to_owned());
     }
     let memory_before = stage.resident_bytes();
-    let peak = calls::peak(stage, args, results).await?;
     let alone = calls::book(stage, Pace::of(args), 1).await?;
     results.add("book", 1, &alone);
-    let all =
-        stage.buyers(CONNECTIONS + 1)?.into_iter().map(Buyer::impatient).collect::<Result<Vec<_>, _>>()?;
-    let (lone, buyers) = all.split_first().context("a buyer")?;
-    let pace = Pace::of(args).at(peak * f64::from(factor));
-    let over = Instant::now() + pace.lasts();
-    let offer = drive(pace, buyers, async |buyer| buyer.book().await.into());
     let usual = Duration::from_secs_f64(2.0 * alone.ms(0.99) / 1000.0);
-    let (offered, recovered) = tokio::try_join!(offer, calm_again(lone, over, usual))?;
-    results.add(&pace.name("book, asked once"), CONNECTIONS, &offered);
-    let answered = offered.latency_us.len() + offered.refused.values().sum::<u64>();
-    let not_sent = offered.unanswered.get(NOT_SENT).copied().unwrap_or(0);
-    let arrived = answered + offered.unanswered.values().sum::<u64>() - not_sent;
-    results.note(format!(
-        "{:.1} times the peak arrived; {factor} times were due, and {not_sent} bookings could not be sent on this machine",
-        arrived as f64 / offered.elapsed.as_secs_f64() / peak
-    ));
-    results.hold(&marks::GOODPUT, 100.0 * offered.rate() / peak);
-    results.hold(&marks::ANSWERED, 100.0 * answered as f64 / arrived as f64);
-    results.hold(&marks::RECOVERY, recovered.as_secs_f64());
+    let mut rounds = Vec::new();
+    for _ in 0..ROUNDS {
+        let peak = calls::peak(stage, args, results).await?;
+        let pace = Pace::of(args).at(peak * f64::from(factor));
+        let round = overload(stage, pace, peak, usual).await?;
+        results.add(&pace.name("book, asked once"), CONNECTIONS, &round.offered);
+        rounds.push(round);
+    }
+    judge(&rounds, factor, results)?;
     let mib = |bytes: Vec<u64>| bytes.iter().map(|b| format!("{}", b >> 20)).collect::<Vec<_>>().join(", ");
     let (before, after) = (mib(memory_before), mib(stage.resident_bytes()));
     results.note(format!("resident memory of the nodes before and after: {before} and {after} MiB"));
     Ok(())
 }
 
+/// Gives this process the lowest priority: to ask costs it as much as to refuse costs the leader, from whom that would be taken.
+fn give_way() -> anyhow::Result<()> {
+    for thread in std::fs::read_dir("/proc/self/task").context("listing this process's threads")? {
+        let id = thread?.file_name().to_string_lossy().parse().ok().and_then(Pid::from_raw);
+        // One that has ended meanwhile takes nothing from anybody.
+        match setpriority_process(id, 19) {
+            Ok(()) | Err(rustix::io::Errno::SRCH) => {}
+            Err(error) => return Err(error).context("lowering the clients' priority"),
+        }
+    }
+    Ok(())
+}
+
+/// Lets bookings arrive, waits until all is as before, and gives the time back.
+async fn overload(stage: &Stage, pace: Pace, peak: f64, usual: Duration) -> anyhow::Result<Round> {
+    let all =
+        stage.buyers(CONNECTIONS + 1)?.into_iter().map(Buyer::impatient).collect::<Result<Vec<_>, _>>()?;
+    let (lone, crowd) = all.split_at(1);
+    let over = Instant::now() + pace.lasts();
+    let bystander = async {
+        let booked = calls::book_and_keep(Pace { rate: None, ..pace }, lone).await?;
+        Ok((booked, calm_again(&lone[0], over, usual).await?))
+    };
+    let ((offered, made), ((beside, made_beside), recovered)) =
+        tokio::try_join!(calls::book_and_keep(pace, crowd), bystander)?;
+    let made: Vec<_> = made.into_iter().chain(made_beside).collect();
+    let goodput = calls::rate(&made, over, pace);
+    calls::cancel(made).await;
+    Ok(Round { peak, goodput, offered, beside, recovered })
+}
+
+/// Holds the rounds against the marks: what was made by the one in the middle, arrivals and recovery by the worst, answers by all.
+fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result<()> {
+    let (mut offered, mut beside) = (Sample::new()?, Sample::new()?);
+    for round in rounds {
+        offered.add(&round.offered);
+        beside.add(&round.beside);
+        beside.elapsed += round.beside.elapsed;
+    }
+    results.add("book beside the overload, asked once", 1, &beside);
+    let came: Vec<f64> = rounds
+        .iter()
+        .map(|r| arrived(&r.offered) as f64 / r.offered.elapsed.as_secs_f64() / r.peak)
+        .collect();
+    let goodput: Vec<f64> = rounds.iter().map(|r| r.goodput / r.peak).collect();
+    let listed = |times: &[f64]| times.iter().map(|t| format!("{t:.2}")).collect::<Vec<_>>().join(", ");
+    results.note(format!("of {factor} times the peak there arrived, round by round: {}", listed(&came)));
+    results.note(format!("and there were made: {}", listed(&goodput)));
+    results.hold(&marks::ARRIVED, 100.0 * came.into_iter().fold(f64::INFINITY, f64::min) / f64::from(factor));
+    results.hold(&marks::GOODPUT, 100.0 * median(goodput));
+    results.hold(&marks::ANSWERED, 100.0 * answered(&offered) as f64 / arrived(&offered) as f64);
+    results.hold(&marks::BYSTANDER, 100.0 * made(&beside) as f64 / arrived(&beside) as f64);
+    results.hold(&marks::RECOVERY, rounds.iter().map(|r| r.recovered.as_secs_f64()).fold(0.0, f64::max));
+    Ok(())
+}
+
+fn made(sample: &Sample) -> u64 {
+    sample.latency_us.len()
+}
+
+fn answered(sample: &Sample) -> u64 {
+    made(sample) + sample.refused.values().sum::<u64>()
+}
+
+/// What was due, but for what this machine could not send.
+fn arrived(sample: &Sample) -> u64 {
+    let unanswered = sample.unanswered.iter().filter(|(how, _)| *how != NOT_SENT);
+    answered(sample) + unanswered.map(|(_, count)| count).sum::<u64>()
+}
+
 /// How long after `over` a lone buyer was as fast as usual again: until the first of some bookings in a row that were made
 /// within `usual`.
 async fn calm_again(lone: &Buyer, over: Instant, usual: Duration) -> anyhow::Result<Duration> {
     tokio::time::sleep_until(over.into()).await;
-    let (mut since, mut in_a_row) = (over, 0);
+    // Later than `over`, where his last booking has kept him.
+    let (mut since, mut in_a_row) = (Instant::now(), 0);
     while in_a_row < CALM_IN_A_ROW {
         ensure!(over.elapsed() < PATIENCE, "not as fast as before within {PATIENCE:?}");
         let began = Instant::now();

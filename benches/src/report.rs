@@ -14,6 +14,8 @@ pub(crate) struct Results {
     cores: usize,
     /// Machines of the alliance.
     machines: usize,
+    /// Operations of each order; none where they were one or two.
+    operations: Option<usize>,
     /// When the solver worked beside it all; none where it took turns.
     solver: Option<Solver>,
     /// Whether clients preferred the leader.
@@ -83,6 +85,7 @@ impl Results {
         Self {
             cores: std::thread::available_parallelism().map_or(1, usize::from),
             machines: args.machines,
+            operations: args.operations,
             solver: (args.beside != Some(Beside::Solver)).then_some(args.solver),
             leader_preferred: !args.spread,
             measurements: Vec::new(),
@@ -196,10 +199,11 @@ fn measurements(results: &Results) -> String {
             counts(&m.unanswered),
         ]);
     }
+    let operations = results.operations.map_or("1 or 2".to_owned(), |count| count.to_string());
     let led = if results.leader_preferred { "the leader" } else { "all nodes" };
     format!(
-        "{table}\n{} machines, three coordinators and the clients on {} cores, every write on their disks, \
-         clients at {led}; busy: time on processors for each, whoever used it",
+        "{table}\n{} machines, orders of {operations} operations, three coordinators and the clients on {} cores, \
+         every write on their disks, clients at {led}; busy: time on processors for each, whoever used it",
         results.machines, results.cores
     )
 }

@@ -1,6 +1,5 @@
 //! The cluster, the alliance and the clients that a measurement needs.
 
-use crate::apart;
 use crate::args::{Args, Solver};
 use crate::buyer::Buyer;
 use anyhow::{Context as _, ensure};
@@ -36,6 +35,8 @@ pub(crate) struct Stage {
     /// Where the leader is in the endpoints, as it was at the start.
     leader: usize,
     spread: bool,
+    /// Of each order, where that is said.
+    operations: Option<usize>,
     /// A folder to remove in the end.
     temporary: Option<PathBuf>,
 }
@@ -58,6 +59,7 @@ impl Stage {
             endpoints: args.endpoints.clone(),
             leader: 0,
             spread: args.spread,
+            operations: args.operations,
             temporary: None,
         };
         if args.endpoints.is_empty() {
@@ -89,8 +91,7 @@ impl Stage {
         }
         options.log.clone_from(&args.log);
         options.clock = self.clock;
-        let start = || Cluster::start(options);
-        let mut cluster = if args.apart { apart::start(start) } else { start() }?;
+        let mut cluster = Cluster::start(options)?;
         self.leader = cluster.wait_for_leader(LEADER_WAIT).await?;
         self.endpoints = cluster.endpoints();
         eprintln!("three coordinators on {}; node {} leads", self.endpoints.join(", "), self.leader + 1);
@@ -159,7 +160,10 @@ impl Stage {
         let Blueprint { seed, start_s, .. } = self.alliance.blueprint;
         let buyer = |number: usize| {
             let client = self.client(&format!("buyer:load-{number}"), number)?;
-            Ok(Buyer::new(client, Orders::new(seed, number, start_s, &group)))
+            Ok(Buyer::new(
+                client,
+                Orders::new(seed, number, start_s, &group).with_operations(self.operations),
+            ))
         };
         (0..count).map(buyer).collect()
     }

@@ -2,7 +2,8 @@
 //! core gives a second on the drawn alliance's plan: placement, the log entry's bytes there and back, the live state and
 //! a replica's. Then how long a better plan keeps a replica busy.
 //!
-//! `cargo run --release -p millpool-scheduler --example book_rate [MACHINES] [BOOKINGS] [SECONDS OF OPTIMISATION]`
+//! `cargo run --release -p millpool-scheduler --example book_rate [MACHINES] [BOOKINGS] [SECONDS OF OPTIMISATION]
+//! [OPERATIONS OF AN ORDER]`
 
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::registry::Role;
@@ -165,7 +166,9 @@ fn main() -> Result<(), Refusal> {
     let replica = Replica(live.clone(), Format::NEWEST);
     let mut bench =
         Bench { live, pool, replica, placing: none, applying: none, coding: none, replicating: none };
-    let mut orders: Vec<Orders> = (0..64).map(|n| Orders::new(1, n, START_S, "bench")).collect();
+    let operations = Some(number(4, 0)).filter(|said| *said > 0);
+    let mut orders: Vec<Orders> =
+        (0..64).map(|n| Orders::new(1, n, START_S, "bench").with_operations(operations)).collect();
     for n in 0..bookings {
         bench.book(orders[n % 64].request())?;
     }

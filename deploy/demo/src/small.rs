@@ -20,20 +20,26 @@ pub struct Orders {
     start_s: i64,
     name: String,
     count: u64,
+    operations: Option<usize>,
 }
 
 impl Orders {
     /// Orders of a buyer. `run` tells the request ids of this measurement from others'.
     pub fn new(seed: u64, number: usize, start_s: i64, run: &str) -> Self {
         let random = StdRng::seed_from_u64(seed.wrapping_mul(1_000_003).wrapping_add(number as u64));
-        Self { random, start_s, name: format!("{run}-{number}"), count: 0 }
+        Self { random, start_s, name: format!("{run}-{number}"), count: 0, operations: None }
+    }
+
+    /// The same with routes of so many operations, where that is said.
+    pub fn with_operations(self, operations: Option<usize>) -> Self {
+        Self { operations, ..self }
     }
 
     /// The next order.
     pub fn order(&mut self) -> Order {
         self.count += 1;
-        let operations = if self.random.random_range(0..10) < 3 { 2 } else { 1 };
-        let route = (0..operations).map(|_| self.operation()).collect();
+        let drawn = if self.random.random_range(0..10) < 3 { 2 } else { 1 };
+        let route = (0..self.operations.unwrap_or(drawn)).map(|_| self.operation()).collect();
         Order {
             reference: format!("{}-{}", self.name, self.count),
             quantity: self.random.random_range(1..=5),
