@@ -31,7 +31,7 @@ mod watches;
 mod year;
 
 use anyhow::Context as _;
-use args::{Args, Beside};
+use args::{Args, Beside, Solver};
 use clap::Parser as _;
 use millpool_demo::interrupt::interrupted;
 use report::Results;
@@ -66,6 +66,10 @@ fn main() -> ExitCode {
 
 /// Runs what is asked for, and answers whether every mark was reached.
 async fn run(args: Args) -> anyhow::Result<bool> {
+    anyhow::ensure!(
+        args.overload.is_none() || args.solver != Solver::Usual,
+        "--overload takes --solver off or always: one that works and rests in turn would fall on peak or overload by chance"
+    );
     let mut results = Results::new(&args);
     if args.beside == Some(Beside::Solver) {
         beside::solver(&args, &mut results).await?;

@@ -2,7 +2,7 @@
 //!
 //! Peak and overload take turns, as a machine's speed changes within minutes: each overload is held against the peak just before.
 
-use crate::args::{Args, Solver};
+use crate::args::Args;
 use crate::buyer::Buyer;
 use crate::calls;
 use crate::marks;
@@ -42,10 +42,6 @@ pub(crate) async fn run(
     factor: u32,
     results: &mut Results,
 ) -> anyhow::Result<()> {
-    ensure!(
-        args.solver != Solver::Usual,
-        "--overload takes --solver off or always: a solver that works and rests in turn falls in step with the rounds"
-    );
     if args.yielding {
         give_way()?;
         results.note("the clients had the lowest priority, at the peaks too".to_owned());

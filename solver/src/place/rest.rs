@@ -1,8 +1,8 @@
 //! The least that the rest of a route takes and costs, by which a search gives up chains early.
 //!
 //! Whoever wants one placement has it by plant, trips included: a shortest path backwards over plants, in
-//! O(operations x plants^2). Without the trips nearly every chain of a long route stays hopeful until its end. A search of the
-//! whole plan, which places a job in microseconds, takes all plants for one.
+//! O(modes x plants). Without the trips nearly every chain of a long route stays hopeful until its end. Quotes, which want the
+//! dear chains too, and a search of the whole plan, which places a job in microseconds, take all plants for one.
 
 use super::Query;
 use crate::{Fen, Mode, Tick};
