@@ -112,6 +112,12 @@ pub const METERS: &[Meter] = &[
         "Bytes in open requests, and answers not taken, of the caller who has most",
     ),
     (
+        "millpool_caller_turns",
+        Gauge,
+        Unit::Count,
+        "Explanations, reports or quotes of this node's own that are open, of the caller who has most",
+    ),
+    (
         "millpool_operator_token_seconds",
         Gauge,
         Unit::Seconds,
@@ -213,6 +219,7 @@ pub fn gauges(core: &Core) {
         ("millpool_proposals_in_flight", proposals),
         ("millpool_proposals_in_flight_bytes", proposal_bytes),
         ("millpool_caller_bytes", core.held.most()),
+        ("millpool_caller_turns", core.planner.turns.most()),
         ("millpool_watch_revisions", core.history.kept()),
         ("millpool_log_entries", status.last_log_index.saturating_sub(status.purged_index) as usize),
     ] {
@@ -228,6 +235,7 @@ pub fn gauges(core: &Core) {
         ("millpool_proposals_in_flight", limits::PROPOSALS_IN_FLIGHT_MAX as u64),
         ("millpool_proposals_in_flight_bytes", limits::PROPOSAL_BYTES_IN_FLIGHT_MAX as u64),
         ("millpool_caller_bytes", api::HELD_MAX as u64),
+        ("millpool_caller_turns", planner::TURNS_MAX as u64),
         ("millpool_log_cache_bytes", limits::LOG_CACHE_BYTES_MAX as u64),
         ("millpool_bookings_open", BOOKINGS_OPEN_MAX as u64),
         ("millpool_bookings_over", BOOKINGS_OVER_MAX as u64),

@@ -93,13 +93,13 @@ pub(super) async fn quote(
 /// A quote on what this node has applied, whoever leads.
 async fn quote_here(
     core: Core,
-    _caller: Caller,
+    caller: Caller,
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
     core.read(request.consistency).await?;
     let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
     let (consensus, now) = (core.consensus.clone(), core.clock.now_s());
-    let quoted = core.quotes.quote(move || consensus.state(), order, now).await;
+    let quoted = core.quotes.quote(caller, move || consensus.state(), order, now).await;
     let (view, quoted) = quoted.map_err(answer::failure)?;
     quote_answer(&core, &view.state.0, view.revision, quoted.map_err(Failure::Refused))
 }

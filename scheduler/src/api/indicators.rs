@@ -3,6 +3,7 @@
 use super::Core;
 use super::answer::{failure, refused};
 use super::capacity::sees_plant;
+use crate::planner::Work;
 use crate::wire::{tally as wire, unknown_enum};
 use millpool_alliance::account::Counted;
 use millpool_alliance::command::Caller;
@@ -29,7 +30,7 @@ pub(super) async fn get_indicators(
 ) -> Result<v1::GetIndicatorsResponse, Status> {
     let view = core.read(request.consistency).await?;
     let state = view.state.0.as_of(core.clock.now_s());
-    let gathered = core.planner.work_out(&core.reports, move || {
+    let gathered = core.planner.turns.run(Work::Report, caller.clone(), move || {
         let asked = Asked::read(&state, &caller, &request)?;
         gather(&state, &caller, &request, &asked)
     });

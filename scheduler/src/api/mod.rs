@@ -68,8 +68,6 @@ const REQUEST_ID_LENGTH_MAX: usize = 64;
 const PAGE_TOKEN_LENGTH_MAX: usize = 80;
 /// Backups on their way at once.
 pub const BACKUPS_MAX: usize = 1;
-/// Most reports that are worked out at once.
-const REPORTS_MAX: usize = 1;
 /// Empty messages on a watch at least this often.
 pub const WATCH_PROGRESS: Duration = Duration::from_secs(10);
 
@@ -96,8 +94,6 @@ pub struct Core {
     pub quotes: Quotes,
     /// Backups that may be on their way at once: each holds the state's bytes.
     backups: Arc<Semaphore>,
-    /// Reports of what machines did that are worked out at once: a year of them takes a while.
-    reports: Arc<Semaphore>,
     /// What callers make this node hold.
     pub held: Held,
 }
@@ -112,7 +108,7 @@ impl Core {
         silent_after: Duration,
     ) -> Self {
         let history = History::start(&consensus);
-        let [backups, reports] = [BACKUPS_MAX, REPORTS_MAX].map(|most| Arc::new(Semaphore::new(most)));
+        let backups = Arc::new(Semaphore::new(BACKUPS_MAX));
         let (clocks, programs, quotes) = (Arc::default(), Arc::default(), planner.quotes_here());
         let seats = Arc::new(seats::Seats::new(silent_after));
         let core = Core {
@@ -126,7 +122,6 @@ impl Core {
             programs,
             quotes,
             backups,
-            reports,
             held: Held::default(),
         };
         core.attend_agents(silent_after);

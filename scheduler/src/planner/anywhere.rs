@@ -6,15 +6,12 @@
 use super::handle::Failure;
 use super::pool::Pool;
 use super::quote::{self, Quoted};
-use crate::consensus::{Offload, View};
+use super::turns::{Turns, Work};
+use crate::consensus::View;
 use crate::replica::Replica;
+use millpool_alliance::command::Caller;
 use millpool_alliance::{Order, Refusal, State};
-use std::num::NonZero;
 use std::sync::{Arc, PoisonError, RwLock};
-use tokio::sync::Semaphore;
-
-/// Most quotes that wait for their turn here, about a second's; more are answered `Overloaded`.
-pub const QUOTES_WAITING_MAX: usize = 1024;
 
 /// How often one who searches brings the pool up for all.
 const TRIES: usize = 3;
@@ -26,36 +23,24 @@ type Found = (Arc<View<Replica>>, Result<Quoted, Refusal>);
 #[derive(Clone)]
 pub struct Quotes {
     pool: Arc<RwLock<Option<Pool>>>,
-    waiting: Arc<Semaphore>,
-    /// As many search at once as there are processors.
-    searching: Arc<Semaphore>,
-    offload: Offload,
+    turns: Turns,
 }
 
 impl Quotes {
-    /// Searches run where `offload` has them: the threads that serve the network, and elections, are not kept.
-    pub(super) fn new(offload: Offload) -> Self {
-        let processors = std::thread::available_parallelism().map_or(1, NonZero::get);
-        let [waiting, searching] =
-            [QUOTES_WAITING_MAX, processors].map(|most| Arc::new(Semaphore::new(most)));
-        Quotes { pool: Arc::default(), waiting, searching, offload }
+    pub(super) fn new(turns: Turns) -> Self {
+        Quotes { pool: Arc::default(), turns }
     }
 
     /// Options for an order on the `newest` state that was applied when its turn came, and that state.
     pub async fn quote(
         &self,
+        caller: Caller,
         newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
         order: Order,
         now: i64,
     ) -> Result<Found, Failure> {
-        let waits = self.waiting.clone().try_acquire_owned().map_err(|_| Failure::Overloaded)?;
-        let searches = self.searching.clone().acquire_owned().await.map_err(|_| Failure::Stopped)?;
         let pool = self.pool.clone();
-        let quoted = self.offload.run(move || {
-            let _until_then = (waits, searches);
-            search(&pool, newest, &order, now)
-        });
-        quoted.await.map_err(|_| Failure::Unknown)
+        self.turns.run(Work::Quote, caller, move || search(&pool, newest, &order, now)).await
     }
 }
 

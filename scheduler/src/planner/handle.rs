@@ -7,6 +7,7 @@ use super::optimise::{Improvement, Problem};
 use super::pool::Pool;
 use super::queue::{self, Asks, Entrance, WeakEntrance};
 use super::quote::Quoted;
+use super::turns::{Turns, Work};
 use crate::clock::Clock;
 use crate::consensus::{LeaderHint, Offload};
 use millpool_alliance::command::{Caller, Request};
@@ -16,13 +17,7 @@ use millpool_alliance::{
 };
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
-use tokio::sync::{Semaphore, oneshot};
-
-/// Explanations worked out at once; others wait.
-const EXPLAINED_AT_ONCE_MAX: usize = 1;
-/// How long a question waits for its turn that takes a while to answer.
-const TURN_WAIT: Duration = Duration::from_secs(5);
+use tokio::sync::oneshot;
 
 /// Why something was not done.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -141,7 +136,8 @@ pub struct Handle {
     pub(super) unheard: Unheard,
     /// Where long searches run.
     pub(super) offload: Offload,
-    explaining: Arc<Semaphore>,
+    /// Where work waits that needs no planner.
+    pub turns: Turns,
     /// An earlier try of what is asked may still be on its way.
     in_doubt: bool,
 }
@@ -150,14 +146,14 @@ impl Handle {
     /// A handle, and what is asked by it and its clones.
     pub(super) fn new(clock: Clock, offload: Offload) -> (Self, Asks) {
         let (entrance, asks) = queue::open();
-        let explaining = Arc::new(Semaphore::new(EXPLAINED_AT_ONCE_MAX));
-        (Handle { entrance, clock, unheard: Unheard::default(), offload, explaining, in_doubt: false }, asks)
+        let turns = Turns::new(offload);
+        (Handle { entrance, clock, unheard: Unheard::default(), offload, turns, in_doubt: false }, asks)
     }
 
     /// The same for whoever must not keep the planner going.
     pub(super) fn downgrade(&self) -> WeakHandle {
-        let Handle { entrance, clock, unheard, offload, explaining, .. } = self.clone();
-        WeakHandle { entrance: entrance.downgrade(), clock, unheard, offload, explaining }
+        let Handle { entrance, clock, unheard, offload, turns, .. } = self.clone();
+        WeakHandle { entrance: entrance.downgrade(), clock, unheard, offload, turns }
     }
 
     /// Whether an earlier try may still be on its way.
@@ -195,7 +191,7 @@ impl Handle {
 
     /// Quotes on what this node has applied, whoever leads.
     pub fn quotes_here(&self) -> Quotes {
-        Quotes::new(self.offload)
+        Quotes::new(self.turns.clone())
     }
 
     /// Books, and answers when it is committed.
@@ -278,30 +274,14 @@ impl Handle {
         }
     }
 
-    /// Why, and what would help. Many searches, so few at once.
+    /// Why, and what would help.
     pub async fn explain(&self, caller: Caller, question: Question) -> Result<Explanation, Failure> {
-        let state = self.state(Some(caller), 0).await?;
-        let explained = self.work_out(&self.explaining, move || {
+        let state = self.state(Some(caller.clone()), 0).await?;
+        let explained = self.turns.run(Work::Explanation, caller, move || {
             let pool = Pool::build(&state, state.now());
             explain::explain(&state, &pool, &question)
         });
         Ok(explained.await??)
-    }
-
-    /// Works out what takes a while once `turns` has one for it, beside the threads that serve the network, and elections.
-    pub async fn work_out<T: Send + 'static>(
-        &self,
-        turns: &Arc<Semaphore>,
-        work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Failure> {
-        let turn = tokio::time::timeout(TURN_WAIT, turns.clone().acquire_owned()).await;
-        let Ok(Ok(turn)) = turn else { return Err(Failure::Overloaded) };
-        let worked_out = self.offload.run(move || {
-            // Whoever asked may have gone, and the work goes on.
-            let _turn = turn;
-            work()
-        });
-        worked_out.await.map_err(|_| Failure::Unknown)
     }
 
     /// The live state as it will be `ahead_s` seconds from now if nothing happens.
@@ -328,15 +308,15 @@ pub(super) struct WeakHandle {
     clock: Clock,
     pub(super) unheard: Unheard,
     offload: Offload,
-    explaining: Arc<Semaphore>,
+    turns: Turns,
 }
 
 impl WeakHandle {
     /// None when the planner is gone.
     pub(super) fn upgrade(&self) -> Option<Handle> {
         let entrance = self.entrance.upgrade()?;
-        let WeakHandle { clock, unheard, offload, explaining, .. } = self.clone();
-        Some(Handle { entrance, clock, unheard, offload, explaining, in_doubt: false })
+        let WeakHandle { clock, unheard, offload, turns, .. } = self.clone();
+        Some(Handle { entrance, clock, unheard, offload, turns, in_doubt: false })
     }
 
     /// Puts a write to the planner again; `answer` is given if nobody can ask it any more.

@@ -8,7 +8,7 @@
 //! - [`pool`]: the state in the solver's words; [`quote`]: options; [`repair`]: places for displaced work;
 //! - [`optimise`]: the open work as the solver's problem, and its plan as moves; `background`: when, how long and with what
 //!   weights that is solved;
-//! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied;
+//! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied; `turns`: where those wait;
 //! - `handle`: how it is asked; `queue`: whose turn it is; `live`: what it believes; `in_flight`: what is on its way to the log.
 //!
 //! Architecture invariant: nothing but this folder knows both the alliance's and the solver's vocabulary.
@@ -27,6 +27,7 @@ mod live;
 mod queue;
 #[cfg(test)]
 mod tests;
+mod turns;
 
 pub use anywhere::Quotes;
 pub use background::Schedule;
@@ -34,6 +35,7 @@ pub use handle::{Failure, Handle, Wish};
 /// Waits for what a cancelled optimisation has left behind; to be called before the process ends.
 pub use millpool_solver::await_stragglers;
 pub use queue::QUEUE_MAX;
+pub use turns::{TURNS_MAX, Turns, Work};
 
 use crate::clock::Clock;
 use crate::consensus::{self, Offload, ProposeError};

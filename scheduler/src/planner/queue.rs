@@ -4,6 +4,9 @@
 //! buyers and members ask, plants are heard. Within a queue callers take turns, and where it is full, whoever has most in it gives
 //! way: who floods a queue is refused, and nobody else is. (Longest queue drop: Suter, Lakshman, Stiliadis and Choudhury,
 //! "Design considerations for supporting TCP with per-flow queueing", 1998.)
+//!
+//! A search for a long route takes hundreds of times as long as an entry does, so turns alone would leave the others next to nothing.
+//! After a search its caller, and all new work, stand back for as long as it has taken, if anybody else waits.
 
 use super::handle::{Ask, Failure, Intent};
 use millpool_alliance::command::Caller;
@@ -21,7 +24,7 @@ pub const QUEUE_MAX: usize = 1024;
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// Which of the queues.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 enum Kind {
     /// Quotes and bookings.
     NewWork,
@@ -31,7 +34,7 @@ enum Kind {
     Own,
 }
 
-const KINDS: usize = 3;
+const KINDS: [Kind; 3] = [Kind::NewWork, Kind::Others, Kind::Own];
 
 /// Whose turn something waits for. None is the planner's own optimisation.
 type Asker = Option<Caller>;
@@ -105,25 +108,27 @@ impl Queue {
         left_out
     }
 
-    fn pop(&mut self) -> Option<Waiting> {
-        let asker = self.turns.pop_front()?;
+    /// The oldest of him whose turn it is. Who is `resting` keeps his place, and lets the next one pass.
+    fn pop(&mut self, resting: Option<&Asker>) -> Option<(Asker, Waiting)> {
+        let lets_pass = self.turns.len() > 1 && self.turns.front() == resting;
+        let asker = self.turns.remove(usize::from(lets_pass))?;
         let waiting = self.of.get_mut(&asker)?;
-        let oldest = waiting.pop_front();
+        let oldest = waiting.pop_front()?;
         match waiting.is_empty() {
             true => drop(self.of.remove(&asker)),
-            false => self.turns.push_back(asker),
+            false => self.turns.push_back(asker.clone()),
         }
         self.len -= 1;
-        oldest
+        Some((asker, oldest))
     }
 }
 
 /// All of them, by [`Kind`]. Cheap to clone.
 #[derive(Clone, Default)]
-struct Queues(Arc<Mutex<[Queue; KINDS]>>);
+struct Queues(Arc<Mutex<[Queue; KINDS.len()]>>);
 
 impl Queues {
-    fn lock(&self) -> MutexGuard<'_, [Queue; KINDS]> {
+    fn lock(&self) -> MutexGuard<'_, [Queue; KINDS.len()]> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -131,7 +136,10 @@ impl Queues {
 /// Both ends.
 pub(super) fn open() -> (Entrance, Asks) {
     let (queues, (bell, rung)) = (Queues::default(), mpsc::channel(1));
-    (Entrance { queues: queues.clone(), bell }, Asks { queues, rung, served_last: KINDS - 1 })
+    (
+        Entrance { queues: queues.clone(), bell },
+        Asks { queues, rung, served_last: Kind::Own, search: None, rest: None },
+    )
 }
 
 /// The end of those who ask. The planner goes on for as long as there is one. Cheap to clone.
@@ -188,19 +196,24 @@ impl WeakEntrance {
 pub(super) struct Asks {
     queues: Queues,
     rung: mpsc::Receiver<()>,
-    /// A [`Kind`].
-    served_last: usize,
+    served_last: Kind,
+    /// For whom the planner searches, and since when: until it asks for the next.
+    search: Option<(Asker, Instant)>,
+    /// Who stands back for longest, and until when.
+    rest: Option<(Asker, Instant)>,
 }
 
 impl Asks {
     /// The next one that has not waited for too long; None when nobody can ask any more. Nothing is lost where this is given up.
     pub(super) async fn next(&mut self) -> Option<Ask> {
+        self.end_search();
         loop {
             // However much waits, the runtime has its turn as it has with a channel: else timers beside this would starve.
             tokio::task::coop::consume_budget().await;
             match self.pop() {
                 Some((ask, since)) if since.elapsed() <= WAIT_MAX => return Some(ask),
                 Some((overdue, _)) => {
+                    self.search = None;
                     metrics::counter!("millpool_planner_overdue_total").increment(1);
                     overdue.fail(Failure::Overloaded);
                 }
@@ -209,12 +222,27 @@ impl Asks {
         }
     }
 
+    fn end_search(&mut self) {
+        let Some((asker, since)) = self.search.take() else { return };
+        let until = Instant::now() + since.elapsed();
+        if self.rest.as_ref().is_none_or(|(_, longer)| *longer < until) {
+            self.rest = Some((asker, until));
+        }
+    }
+
     fn pop(&mut self) -> Option<Waiting> {
+        let now = Instant::now();
+        let resting = self.rest.as_ref().filter(|(_, until)| now < *until).map(|(asker, _)| asker);
+        let mut in_turn = KINDS;
+        in_turn.rotate_left(self.served_last as usize + 1);
+        in_turn.sort_by_key(|kind| *kind == Kind::NewWork && resting.is_some());
         let mut queues = self.queues.lock();
-        (0..KINDS).find_map(|_| {
-            self.served_last = (self.served_last + 1) % KINDS;
-            queues[self.served_last].pop()
-        })
+        let (kind, (asker, waiting)) = in_turn.into_iter().find_map(|kind| {
+            Some((kind, queues[kind as usize].pop(resting.filter(|_| kind == Kind::NewWork))?))
+        })?;
+        self.served_last = kind;
+        self.search = (kind == Kind::NewWork).then_some((asker, now));
+        Some(waiting)
     }
 
     /// How many wait in the longest queue.

@@ -6,6 +6,7 @@ use super::live::Live;
 use super::optimise::Problem;
 use super::pool::Pool;
 use super::queue::{Asks, QUEUE_MAX};
+use super::turns::Turns;
 use super::{quote, repair};
 use crate::clock::Clock;
 use crate::consensus::{Offload, View};
@@ -312,7 +313,8 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
         let state = Replica(alliance.state.clone(), Format::NEWEST);
         Arc::new(View { revision: alliance.revision, term: 1, state })
     };
-    let (newest, quotes) = (Arc::new(Mutex::new(applied(&alliance))), Quotes::new(Offload::Threads));
+    let (newest, quotes) =
+        (Arc::new(Mutex::new(applied(&alliance))), Quotes::new(Turns::new(Offload::Threads)));
     let (hour, now) = (order(vec![operation(MachineClass::Mill, "a", 60)]), alliance.now);
     let (mut asked, mut answers) = (JoinSet::new(), Vec::new());
     for n in 0..40 {
@@ -321,7 +323,7 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
         for _ in 0..5 {
             let (quotes, newest, hour) = (quotes.clone(), newest.clone(), hour.clone());
             let newest = move || newest.lock().expect("nobody has stumbled").clone();
-            asked.spawn(async move { quotes.quote(newest, hour, now).await });
+            asked.spawn(async move { quotes.quote(buyer("bo"), newest, hour, now).await });
         }
         // On a busy machine none of them might begin before the last booking.
         answers.extend(asked.join_next().await.map(|answer| answer.expect("no panic")));
@@ -544,6 +546,33 @@ async fn callers_take_turns_however_much_each_has_waiting() {
         served.push(write.caller.id.to_string());
     }
     assert_eq!((served.join(" ").as_str(), asks.len()), ("cy al bo cy bo cy cy", 0));
+}
+
+/// Whose the next so many are, where one of bo's takes the planner 30 ms, and any other 10 ms.
+async fn served_beside_long_searches(asks: &mut Asks, count: usize) -> String {
+    let mut served = Vec::new();
+    for _ in 0..count {
+        let Some(Ask::Write(write)) = asks.next().await else { panic!("writes alone wait") };
+        let is_long = write.caller == buyer("bo");
+        tokio::time::advance(Duration::from_millis(if is_long { 30 } else { 10 })).await;
+        served.push(if write.caller == operator() { "own".to_owned() } else { write.caller.id.to_string() });
+    }
+    served.join(" ")
+}
+
+#[tokio::test(start_paused = true)]
+async fn whose_searches_are_long_has_half_of_the_time_and_all_of_it_where_nobody_else_waits() {
+    let (planner, mut asks) = Handle::new(Clock::wall(), Offload::Inline);
+    waiting(&planner, "bo", 5);
+    waiting(&planner, "cy", 6);
+    assert_eq!(served_beside_long_searches(&mut asks, 11).await, "bo cy cy cy bo cy cy cy bo bo bo");
+}
+
+#[tokio::test(start_paused = true)]
+async fn however_long_searches_take_plants_have_half_of_the_time() {
+    let (planner, mut asks) = crowded();
+    assert!((0..6).all(|_| planner.execute(operator(), None, Command::Tick).now_or_never().is_none()));
+    assert_eq!(served_beside_long_searches(&mut asks, 10).await, "bo own own own bo own own own bo bo");
 }
 
 #[tokio::test(start_paused = true)]
