@@ -5,7 +5,7 @@ use super::answer::{self, failed, reasons, refused};
 use super::stream::{self, Answers, Gone, Writer};
 use super::{Core, WATCH_PROGRESS, key, page_of};
 use crate::planner::pool::takes_work_from;
-use crate::planner::quote::{Candidate, Quoted};
+use crate::planner::quote::{Candidate, Quoted, is_long};
 use crate::planner::{Failure, Wish};
 use crate::wire::{booking as wire, required};
 use millpool_alliance::command::Caller;
@@ -86,6 +86,10 @@ pub(super) async fn quote(
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
     let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
+    // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
+    if is_long(&order) {
+        return quote_applied(&core, caller, order).await;
+    }
     let quoted = core.planner.quote(caller, order).await;
     core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, quoted))
 }
@@ -98,10 +102,14 @@ async fn quote_here(
 ) -> Result<v1::QuoteResponse, Status> {
     core.read(request.consistency).await?;
     let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
-    let (consensus, now) = (core.consensus.clone(), core.clock.now_s());
-    let quoted = core.quotes.quote(caller, move || consensus.state(), order, now).await;
+    quote_applied(&core, caller, order).await
+}
+
+async fn quote_applied(core: &Core, caller: Caller, order: Order) -> Result<v1::QuoteResponse, Status> {
+    let consensus = core.consensus.clone();
+    let quoted = core.quotes.quote(caller, move || consensus.state(), order).await;
     let (view, quoted) = quoted.map_err(answer::failure)?;
-    quote_answer(&core, &view.state.0, view.revision, quoted.map_err(Failure::Refused))
+    quote_answer(core, &view.state.0, view.revision, quoted.map_err(Failure::Refused))
 }
 
 /// `revision` is the applied one.

@@ -1,12 +1,14 @@
 //! Quotes from any node: on the plan as this node has applied it, which the leader's may be ahead of.
 //!
 //! A quote is not a reservation, so one that is some milliseconds old is as good as one that was read a moment ago. With
-//! these, followers take quotes off the leader, each with all of its processors.
+//! these, followers take quotes off the leader, each with all of its processors. And the leader answers so for long routes,
+//! whose search would keep its planner from everybody else: those have a pool of their own, and half of the processors.
 
 use super::handle::Failure;
 use super::pool::Pool;
 use super::quote::{self, Quoted};
 use super::turns::{Turns, Work};
+use crate::clock::Clock;
 use crate::consensus::View;
 use crate::replica::Replica;
 use millpool_alliance::command::Caller;
@@ -19,16 +21,19 @@ const TRIES: usize = 3;
 /// The state that was searched, and what there was in it.
 type Found = (Arc<View<Replica>>, Result<Quoted, Refusal>);
 
-/// The pool beside the applied state. Cheap to clone.
+/// Pools beside the applied state. Cheap to clone.
 #[derive(Clone)]
 pub struct Quotes {
     pool: Arc<RwLock<Option<Pool>>>,
+    /// Nobody can bring a pool up while it is searched: short quotes would wait for long ones.
+    pool_of_long: Arc<RwLock<Option<Pool>>>,
     turns: Turns,
+    clock: Clock,
 }
 
 impl Quotes {
-    pub(super) fn new(turns: Turns) -> Self {
-        Quotes { pool: Arc::default(), turns }
+    pub(super) fn new(turns: Turns, clock: Clock) -> Self {
+        Quotes { pool: Arc::default(), pool_of_long: Arc::default(), turns, clock }
     }
 
     /// Options for an order on the `newest` state that was applied when its turn came, and that state.
@@ -37,10 +42,13 @@ impl Quotes {
         caller: Caller,
         newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
         order: Order,
-        now: i64,
     ) -> Result<Found, Failure> {
-        let pool = self.pool.clone();
-        self.turns.run(Work::Quote, caller, move || search(&pool, newest, &order, now)).await
+        let (work, pool) = match quote::is_long(&order) {
+            true => (Work::LongQuote, self.pool_of_long.clone()),
+            false => (Work::Quote, self.pool.clone()),
+        };
+        let clock = self.clock;
+        self.turns.run(work, caller, move || search(&pool, newest, &order, clock.now_s())).await
     }
 }
 

@@ -191,7 +191,7 @@ impl Handle {
 
     /// Quotes on what this node has applied, whoever leads.
     pub fn quotes_here(&self) -> Quotes {
-        Quotes::new(self.turns.clone())
+        Quotes::new(self.turns.clone(), self.clock)
     }
 
     /// Books, and answers when it is committed.

@@ -6,7 +6,8 @@
 //! "Design considerations for supporting TCP with per-flow queueing", 1998.)
 //!
 //! A search for a long route takes hundreds of times as long as an entry does, so turns alone would leave the others next to nothing.
-//! After a search its caller, and all new work, stand back for as long as it has taken, if anybody else waits.
+//! After a search all new work stands back for as long as it has taken, if anything else waits; and within new work so does the
+//! one caller who has longest to stand back.
 
 use super::handle::{Ask, Failure, Intent};
 use millpool_alliance::command::Caller;
@@ -22,6 +23,8 @@ pub const QUEUE_MAX: usize = 1024;
 /// Longest that a request waits for the planner; then it is answered `Overloaded`, too. Whoever asked is served better by another
 /// try than by an answer that comes when he has given up.
 const WAIT_MAX: Duration = Duration::from_secs(1);
+/// Longest that anybody stands back, well within that: what the planner did after a search, a repair perhaps, counts with it.
+const REST_MAX: Duration = Duration::from_millis(250);
 
 /// Which of the queues.
 #[derive(Clone, Copy, PartialEq)]
@@ -224,7 +227,7 @@ impl Asks {
 
     fn end_search(&mut self) {
         let Some((asker, since)) = self.search.take() else { return };
-        let until = Instant::now() + since.elapsed();
+        let until = Instant::now() + since.elapsed().min(REST_MAX);
         if self.rest.as_ref().is_none_or(|(_, longer)| *longer < until) {
             self.rest = Some((asker, until));
         }

@@ -7,6 +7,8 @@ use millpool_solver as solver;
 
 /// Most options of a quote.
 pub const OPTIONS_MAX: usize = 6;
+/// Most operations of an order whose quote takes some milliseconds as a rule.
+const SHORT_ROUTE_MAX: usize = 3;
 
 /// One way to make an order.
 #[derive(Clone, Debug)]
@@ -49,6 +51,11 @@ pub fn quoted(state: &State, pool: &Pool, order: &Order, now: i64) -> Result<Quo
         (c, by)
     };
     Ok(Quoted { now, options: found.into_iter().map(promised).collect() })
+}
+
+/// Whether a quote for `order` may take a tenth of a second and more, as its ways multiply with each operation.
+pub fn is_long(order: &Order) -> bool {
+    order.route.len() > SHORT_ROUTE_MAX
 }
 
 /// Every undominated way to make `order` within `terms`, soonest first; refused with the reason if there
@@ -103,17 +110,21 @@ fn placements(
     Ok(found)
 }
 
-/// At most [`OPTIONS_MAX`]: those that are best by some measure, and others between them.
-pub fn shortlist(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
-    while candidates.len() > OPTIONS_MAX {
-        // The option that lies closest in price to the one before it tells the buyer the least.
-        let plain = (1..candidates.len()).filter(|&i| candidates[i].best_for.is_empty());
-        let step =
-            |i: &usize| (candidates[*i].price.total_fen() - candidates[*i - 1].price.total_fen()).abs();
-        let Some(least) = plain.min_by_key(step) else { break };
-        candidates.remove(least);
+/// At most [`OPTIONS_MAX`] of `candidates`, which are soonest first: those that are best by some measure, and others between them.
+/// What is worth waiting for, as all that are sooner cost more, comes before what is only greener; and of either the one whose
+/// price is farthest from all that are chosen, as it tells the buyer most. O(candidates), of which there may be ten thousands.
+fn shortlist(candidates: Vec<Candidate>) -> Vec<Candidate> {
+    let prices: Vec<i64> = candidates.iter().map(|c| c.price.total_fen()).collect();
+    let undercuts = |lowest: &mut i64, &fen: &i64| Some(fen < std::mem::replace(lowest, fen.min(*lowest)));
+    let is_worth_waiting: Vec<bool> = prices.iter().scan(i64::MAX, undercuts).collect();
+    let mut chosen: Vec<usize> = (0..prices.len()).filter(|&i| !candidates[i].best_for.is_empty()).collect();
+    while chosen.len() < OPTIONS_MAX {
+        let distance = |i: usize| chosen.iter().map(|&c| prices[c].abs_diff(prices[i])).min();
+        let left = (0..prices.len()).filter(|i| !chosen.contains(i));
+        let Some(next) = left.max_by_key(|&i| (is_worth_waiting[i], distance(i))) else { break };
+        chosen.push(next);
     }
-    candidates
+    candidates.into_iter().enumerate().filter(|(i, _)| chosen.contains(i)).map(|(_, c)| c).collect()
 }
 
 fn candidate(
@@ -144,22 +155,28 @@ fn mark(candidates: &mut [Candidate], objective: Objective, by: impl Fn(&Candida
 
 /// Why machines could make it and yet nothing fits: the deadline, the budget, both, or the open time.
 fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &solver::Job) -> Refusal {
-    let unlimited = solver::Job { deadline: None, budget: None, ..job.clone() };
-    let found = solver::place(&pool.shop, &pool.lines, &unlimited, solver::Cost::Charge);
+    // One way each, and not all: those take a hundred times as long, and the planner waits.
+    let best = |deadline, budget, aim| {
+        solver::place_best(&pool.shop, &pool.lines, &solver::Job { deadline, budget, ..job.clone() }, aim)
+    };
     let latest = tighter(("order.deadline_s", order.deadline), ("terms.promised_by_s", terms.promised_by));
     let most = tighter(("order.budget_fen", order.budget_fen), ("terms.price_max_fen", terms.price_max_fen));
-    let affordable = found.iter().find(|p| job.budget.is_none_or(|budget| p.cost <= budget));
-    if let (Some((field, latest)), Some(soonest)) = (latest, affordable) {
+    if let Some((field, latest)) = latest
+        && let Some(soonest) = best(None, job.budget, solver::Aim::Soonest)
+    {
         let accepted =
             format!("at least {}, the soonest completion on the live plan", pool.second(soonest.completion));
         return Refusal::invalid(Reason::LaterThanTerms, field, latest, &accepted);
     }
-    let in_time = found.iter().filter(|p| job.deadline.is_none_or(|deadline| p.completion <= deadline));
-    if let (Some((field, most)), Some(cheapest)) = (most, in_time.map(|p| p.cost).min()) {
-        let accepted = format!("at least {cheapest}, the lowest price on the live plan");
+    if let Some((field, most)) = most
+        && let Some(cheapest) = best(job.deadline, None, solver::Aim::Cheapest)
+    {
+        let accepted = format!("at least {}, the lowest price on the live plan", cheapest.cost);
         return Refusal::invalid(Reason::PriceAboveTerms, field, most, &accepted);
     }
-    if let (Some((field, latest)), Some((budget, most)), Some(soonest)) = (latest, most, found.first()) {
+    if let (Some((field, latest)), Some((budget, most))) = (latest, most)
+        && let Some(soonest) = best(None, None, solver::Aim::Soonest)
+    {
         let accepted = format!(
             "at least {}, the soonest completion on the live plan, with {budget} at least {}, not {most}",
             pool.second(soonest.completion),

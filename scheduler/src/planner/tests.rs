@@ -313,8 +313,9 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
         let state = Replica(alliance.state.clone(), Format::NEWEST);
         Arc::new(View { revision: alliance.revision, term: 1, state })
     };
-    let (newest, quotes) =
-        (Arc::new(Mutex::new(applied(&alliance))), Quotes::new(Turns::new(Offload::Threads)));
+    let newest = Arc::new(Mutex::new(applied(&alliance)));
+    // By a clock that is behind it, a state's own time counts.
+    let quotes = Quotes::new(Turns::new(Offload::Threads), Clock::wall().read_by(|| 0));
     let (hour, now) = (order(vec![operation(MachineClass::Mill, "a", 60)]), alliance.now);
     let (mut asked, mut answers) = (JoinSet::new(), Vec::new());
     for n in 0..40 {
@@ -323,7 +324,7 @@ async fn quotes_that_are_made_at_once_are_each_of_the_state_that_they_name() {
         for _ in 0..5 {
             let (quotes, newest, hour) = (quotes.clone(), newest.clone(), hour.clone());
             let newest = move || newest.lock().expect("nobody has stumbled").clone();
-            asked.spawn(async move { quotes.quote(buyer("bo"), newest, hour, now).await });
+            asked.spawn(async move { quotes.quote(buyer("bo"), newest, hour).await });
         }
         // On a busy machine none of them might begin before the last booking.
         answers.extend(asked.join_next().await.map(|answer| answer.expect("no panic")));
@@ -469,6 +470,55 @@ fn the_cheapest_way_is_one_that_is_done_when_it_is_due() {
     assert_eq!(best.seats[0].0, machine_id("cheap"));
 }
 
+/// Mills each of which is faster and dearer than the one before, an order of four operations, and all ways to make it.
+fn much_to_choose_from() -> (Alliance, Pool, Order, Vec<quote::Candidate>) {
+    let mut alliance = alliance(&[]);
+    for n in 0..8 {
+        let mill = machine(&format!("m{n}"), "ya-1", MachineClass::Mill);
+        let rate_fen_per_hour = 36_000 + 18_000 * n;
+        alliance.lend(Machine { speed_permille: 1000 + 200 * n, rate_fen_per_hour, ..mill }, &OPEN);
+    }
+    let pool = Pool::build(&alliance.state, alliance.now);
+    let wanted = order([60, 90, 120, 150].map(|minutes| operation(MachineClass::Mill, "a", minutes)).into());
+    let all = quote::candidates(&alliance.state, &pool, &wanted, &terms(Objective::Cheapest)).expect("ways");
+    assert!(all.len() > 50, "{}", all.len());
+    (alliance, pool, wanted, all)
+}
+
+#[test]
+fn of_many_ways_the_best_are_offered_and_between_them_what_is_worth_waiting_for() {
+    let (alliance, pool, wanted, all) = much_to_choose_from();
+    let offered = quote::quoted(&alliance.state, &pool, &wanted, alliance.now).expect("options").options;
+    let is_offered = |way: &quote::Candidate| offered.iter().any(|(option, _)| option.seats == way.seats);
+    assert!(all.iter().filter(|way| !way.best_for.is_empty()).all(is_offered));
+    assert_eq!(offered.len(), quote::OPTIONS_MAX);
+    // Of the greenest nothing else is asked.
+    let others = offered.iter().filter(|(option, _)| option.best_for != [Objective::Greenest]);
+    let prices: Vec<i64> = others.map(|(option, _)| option.price.total_fen()).collect();
+    let span = prices[0] - prices[prices.len() - 1];
+    assert!(prices.windows(2).all(|pair| pair[0] - pair[1] > span / 20), "{prices:?}");
+}
+
+#[test]
+fn who_asks_for_too_much_is_told_the_nearest_that_he_can_have() {
+    let (alliance, pool, wanted, all) = much_to_choose_from();
+    let told = |deadline, budget_fen| {
+        let wanted = Order { deadline, budget_fen, due: deadline.unwrap_or(wanted.due), ..wanted.clone() };
+        let refusal = quote::best(&alliance.state, &pool, &wanted, &terms(Objective::Cheapest)).unwrap_err();
+        let least = refusal.accepted.split([' ', ',']).nth(2).and_then(|least| least.parse::<i64>().ok());
+        (refusal.reason, least)
+    };
+    let ways = || all.iter().map(|way| (way.completes_at, way.price.total_fen()));
+    let soonest_for = |most| ways().filter(|way| way.1 <= most).map(|way| way.0).min();
+    let cheapest_by = |then| ways().filter(|way| way.0 <= then).map(|way| way.1).min();
+    let (too_soon, (then, most)) = (EIGHT + HOUR, ways().nth(all.len() / 2).expect("a way"));
+    assert_eq!(told(Some(too_soon), None), (Reason::LaterThanTerms, soonest_for(i64::MAX)));
+    assert_eq!(told(Some(too_soon), Some(most)), (Reason::LaterThanTerms, soonest_for(most)));
+    assert_eq!(told(None, Some(1)), (Reason::PriceAboveTerms, cheapest_by(i64::MAX)));
+    assert_eq!(told(Some(then), Some(1)), (Reason::PriceAboveTerms, cheapest_by(then)));
+    assert_eq!(told(Some(too_soon), Some(1)), (Reason::LaterThanTerms, soonest_for(i64::MAX)));
+}
+
 #[test]
 fn a_better_plan_leaves_some_of_a_promise_to_disturbances() {
     // Promised four hours after its end, of which one is left.
@@ -573,6 +623,18 @@ async fn however_long_searches_take_plants_have_half_of_the_time() {
     let (planner, mut asks) = crowded();
     assert!((0..6).all(|_| planner.execute(operator(), None, Command::Tick).now_or_never().is_none()));
     assert_eq!(served_beside_long_searches(&mut asks, 10).await, "bo own own own bo own own own bo bo");
+}
+
+#[tokio::test(start_paused = true)]
+async fn nobody_stands_back_for_so_long_that_he_is_refused() {
+    let (planner, mut asks) = Handle::new(Clock::wall(), Offload::Inline);
+    waiting(&planner, "al", 1);
+    asks.next().await;
+    // A repair follows his booking.
+    tokio::time::advance(Duration::from_secs(2)).await;
+    waiting(&planner, "al", 1);
+    waiting(&planner, "cy", 200);
+    assert!(served_beside_long_searches(&mut asks, 30).await.ends_with("cy al cy cy cy cy"));
 }
 
 #[tokio::test(start_paused = true)]

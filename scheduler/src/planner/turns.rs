@@ -25,6 +25,8 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 pub enum Work {
     /// A quote on what this node has applied: one search.
     Quote,
+    /// The same for a long route: one long search.
+    LongQuote,
     /// Why, and what would help: many searches.
     Explanation,
     /// What machines did, up to a year of it.
@@ -51,7 +53,7 @@ struct Door {
 #[derive(Clone)]
 pub struct Turns {
     /// By [`Work`].
-    lines: Arc<[Line; 3]>,
+    lines: Arc<[Line; 4]>,
     doors: Arc<Mutex<BTreeMap<(Work, Caller), Door>>>,
     offload: Offload,
 }
@@ -60,9 +62,14 @@ impl Turns {
     pub(super) fn new(offload: Offload) -> Self {
         let processors = std::thread::available_parallelism().map_or(1, NonZero::get);
         let line = |at_once, wait_max| Line { at_once, wait_max, in_hand: Arc::new(Semaphore::new(at_once)) };
-        let (quotes, explanations, reports) =
-            (line(processors, QUOTE_WAIT_MAX), line(1, WAIT_MAX), line(1, WAIT_MAX));
-        Turns { lines: Arc::new([quotes, explanations, reports]), doors: Arc::default(), offload }
+        let (quotes, long_quotes) =
+            (line(processors, QUOTE_WAIT_MAX), line(processors.div_ceil(2), WAIT_MAX));
+        let (explanations, reports) = (line(1, WAIT_MAX), line(1, WAIT_MAX));
+        Turns {
+            lines: Arc::new([quotes, long_quotes, explanations, reports]),
+            doors: Arc::default(),
+            offload,
+        }
     }
 
     /// Does `work` in its caller's turn.

@@ -14,8 +14,8 @@ use tonic_types::StatusExt as _;
 /// With 256 requests open on each, they are twice as many as may wait.
 const CONNECTIONS: usize = 8;
 
-fn long_order() -> v1::Order {
-    order(["a", "b"].iter().cycle().take(8).map(|family| operation(family, 30)).collect())
+fn order_of(operations: usize) -> v1::Order {
+    order(["a", "b"].iter().cycle().take(operations).map(|family| operation(family, 30)).collect())
 }
 
 /// Asks over and over for a long route at a price that nobody makes it for, and counts how often that is too much.
@@ -23,7 +23,7 @@ async fn flood(client: Client, overloaded: Arc<AtomicUsize>) {
     loop {
         let request = v1::BookRequest {
             request_id: fresh(),
-            order: Some(long_order()),
+            order: Some(order_of(8)),
             terms: Some(v1::Terms { price_max_fen: 1, ..Default::default() }),
             ..Default::default()
         };
@@ -52,6 +52,7 @@ async fn who_floods_a_follower_is_refused_and_nobody_else_is() {
 /// Buyers call on the node `asked`, and plants on the leader.
 async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
     found_alliance(&cluster.operator(leader)).await;
+    lend_many_mills(&cluster.operator(leader)).await;
     let mut plants = Vec::new();
     for plant in ["p-1", "p-2"] {
         let client = cluster.client(leader, &format!("agent:{plant}"));
@@ -79,7 +80,7 @@ async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
     plant.applied().await;
     assert_eq!(bo.get(first).await.unwrap().assignments[0].state(), v1::OperationState::Running);
 
-    assert!(refused() > before, "the flood went on meanwhile");
+    eventually("the flood to go on", || async { (refused() > before).then_some(()) }).await;
     assert!(flooding.try_join_next().is_none(), "and each of its refusals said when to ask again");
 }
 
@@ -96,9 +97,10 @@ async fn lend_many_mills(operator: &Client) {
     }
 }
 
-/// What operators ask waits in one queue with what plants report, and is refused once it has waited for a second.
+/// What operators ask waits in one queue with what plants report, and is refused once it has waited for a second. Three operations
+/// are the most that the planner quotes itself.
 #[tokio::test]
-async fn long_quotes_without_end_leave_time_for_hundreds_of_entries() {
+async fn slow_quotes_without_end_leave_time_for_hundreds_of_entries() {
     let cluster = Cluster::start(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
@@ -108,7 +110,7 @@ async fn long_quotes_without_end_leave_time_for_hundreds_of_entries() {
         let (mut buyer, quoted) = (cluster.client(0, &format!("buyer:b-{n}")).booking(), quoted.clone());
         flooding.spawn(async move {
             loop {
-                let request = v1::QuoteRequest { order: Some(long_order()), consistency: None };
+                let request = v1::QuoteRequest { order: Some(order_of(3)), consistency: None };
                 quoted.fetch_add(buyer.quote(request).await.is_ok().into(), Ordering::Relaxed);
             }
         });
@@ -121,6 +123,28 @@ async fn long_quotes_without_end_leave_time_for_hundreds_of_entries() {
     };
     let done = futures::future::join_all((0..200).map(put)).await;
     assert_eq!(done.into_iter().filter(|is_done| *is_done).count(), 200);
+}
+
+/// Counted in answers and not in seconds: hundreds of short quotes are given while a long one is worked out.
+#[tokio::test]
+async fn nobody_waits_for_the_quote_of_a_long_route() {
+    let cluster = Cluster::start(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    lend_many_mills(&cluster.operator(0)).await;
+    let bo = cluster.client(0, "buyer:bo");
+    for serializable in [false, true] {
+        let consistency = Some(v1::Consistency { serializable, ..Default::default() });
+        let request = |operations| v1::QuoteRequest { order: Some(order_of(operations)), consistency };
+        let (mut booking, long) = (cluster.client(0, "buyer:cy").booking(), request(16));
+        let long = tokio::spawn(async move { booking.quote(long).await.unwrap().into_inner() });
+        let mut meanwhile = 0;
+        while !long.is_finished() {
+            bo.booking().quote(request(1)).await.unwrap();
+            meanwhile += 1;
+        }
+        assert!(meanwhile > 20, "{meanwhile} short quotes, serializable: {serializable}");
+        assert_eq!(long.await.unwrap().options.len(), 6);
+    }
 }
 
 /// A mill with changeovers between all of its families, each of which has a long name: some 90 KB.
