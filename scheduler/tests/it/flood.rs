@@ -80,7 +80,7 @@ async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
     plant.applied().await;
     assert_eq!(bo.get(first).await.unwrap().assignments[0].state(), v1::OperationState::Running);
 
-    eventually("the flood to go on", || async { (refused() > before).then_some(()) }).await;
+    assert!(refused() > before, "the flood went on meanwhile");
     assert!(flooding.try_join_next().is_none(), "and each of its refusals said when to ask again");
 }
 
