@@ -1,14 +1,36 @@
-//! The least that the rest of a route takes and costs, by which a search gives up chains early.
+//! The least that the rest of a route takes, costs and is charged, by which a search gives up chains early.
 //!
 //! Whoever wants one placement has it by plant, trips included: a shortest path backwards over plants, in
 //! O(modes x plants). Without the trips nearly every chain of a long route stays hopeful until its end. Quotes, which want the
 //! dear chains too, and a search of the whole plan, which places a job in microseconds, take all plants for one.
 
-use super::Query;
+use super::{Cost, Query};
 use crate::{Fen, Mode, Tick};
 
-/// A time and a cost, neither of which any chain falls short of.
-pub(super) type Least = (Tick, Fen);
+/// What no chain falls short of, in each measure by itself.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Least {
+    pub(super) time: Tick,
+    pub(super) cost: Fen,
+    /// Reckoned for a buyer's placements only.
+    pub(super) charge: Fen,
+}
+
+impl Least {
+    /// Of this and then that.
+    fn and(self, then: Least) -> Least {
+        Least { time: self.time + then.time, cost: self.cost + then.cost, charge: self.charge + then.charge }
+    }
+
+    /// Of this or else that.
+    fn or(self, other: Least) -> Least {
+        Least {
+            time: self.time.min(other.time),
+            cost: self.cost.min(other.cost),
+            charge: self.charge.min(other.charge),
+        }
+    }
+}
 
 /// Lower bounds for one job.
 #[derive(Debug, Default)]
@@ -19,10 +41,6 @@ pub(super) struct Rest {
     behind: Vec<Least>,
     /// By plant: what the operation at hand and those behind it need, where it can be done.
     from: Vec<Option<Least>>,
-}
-
-fn lower(a: Least, b: Least) -> Least {
-    (a.0.min(b.0), a.1.min(b.1))
 }
 
 impl Rest {
@@ -37,19 +55,24 @@ impl Rest {
         self.plants = if by_plant { shop.transport.len().max(1) } else { 1 };
         let plant = |mode: &Mode| if by_plant { shop.machines[mode.machine].plant } else { 0 };
         let trip = |from: usize, to: usize| match by_plant {
-            true => (shop.transport[from][to], query.trip_cost(from, to)),
-            false => (0, 0),
+            true => Least {
+                time: shop.transport[from][to],
+                cost: query.trip_cost(from, to),
+                charge: shop.trip_charge(from, to),
+            },
+            false => Least::default(),
         };
         self.behind.clear();
-        self.behind.resize(ops.len() * self.plants, (0, 0));
+        self.behind.resize(ops.len() * self.plants, Least::default());
         for (k, op) in ops.iter().enumerate().skip(1).rev() {
             self.from.clear();
             self.from.resize(self.plants, None);
             for mode in &op.modes {
-                let (time, cost) = self.behind[k * self.plants + plant(mode)];
-                let with = (time + mode.duration, cost + query.least(op, mode));
+                let charge = if query.criterion == Cost::Charge { mode.charge } else { 0 };
+                let own = Least { time: mode.duration, cost: query.least(op, mode), charge };
+                let with = own.and(self.behind[k * self.plants + plant(mode)]);
                 let known = &mut self.from[plant(mode)];
-                *known = Some(known.map_or(with, |known| lower(known, with)));
+                *known = Some(known.map_or(with, |known| known.or(with)));
             }
             // Only trips that the part may make: of others nobody has seen to it that their costs can be added up.
             let mut done = None;
@@ -57,12 +80,12 @@ impl Rest {
                 if done.replace(here) == Some(here) {
                     continue;
                 }
-                let ways = self.from.iter().enumerate().filter_map(|(there, from)| {
-                    let (time, cost) = (*from)?;
-                    let (trip_time, fare) = trip(here, there);
-                    Some((time + trip_time, cost + fare))
-                });
-                self.behind[(k - 1) * self.plants + here] = ways.reduce(lower).unwrap_or_default();
+                let ways = self
+                    .from
+                    .iter()
+                    .enumerate()
+                    .filter_map(|(there, from)| from.map(|from| trip(here, there).and(from)));
+                self.behind[(k - 1) * self.plants + here] = ways.reduce(Least::or).unwrap_or_default();
             }
         }
     }

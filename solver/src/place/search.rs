@@ -178,8 +178,8 @@ impl Placer {
             self.drop_dominated(query, last);
             if let Some(aim) = query.aim.filter(|_| query.narrow) {
                 let at_best = |l: &&Label| {
-                    let (time, cost) = self.rest.behind(k, l.plant as usize);
-                    aim.of(l.end + time, l.cost + cost)
+                    let rest = self.rest.behind(k, l.plant as usize);
+                    aim.of(l.end + rest.time, l.cost + rest.cost)
                 };
                 // What still delays a follower may lead nowhere.
                 let best = self.fresh.iter().filter(|l| l.pending == 0).min_by_key(at_best).copied();
@@ -401,8 +401,8 @@ impl Placer {
 
     /// Whether ending the operation at hand at `end` or later, at `cost` or more, can no longer matter.
     fn hopeless(&self, query: &Query<'_>, end: Tick, cost: Fen) -> bool {
-        let done = end + self.ahead.0;
-        let total = cost + self.ahead.1 + query.tardiness(done);
+        let done = end + self.ahead.time;
+        let total = cost + self.ahead.cost + query.tardiness(done);
         total >= query.limit
             || query.aim.is_some_and(|aim| aim.of(done, total) > self.to_match)
             || query.job.deadline.is_some_and(|deadline| done > deadline)
@@ -637,7 +637,7 @@ impl Placer {
             return false;
         }
         (label.start, label.end) = (start, end);
-        let over = query.job.budget.is_some_and(|budget| label.charge > budget);
+        let over = query.job.budget.is_some_and(|budget| label.charge + self.ahead.charge > budget);
         if over || self.hopeless(query, end, label.cost) {
             return true;
         }

@@ -381,6 +381,23 @@ fn who_books_a_long_route_on_full_lines_has_most_chains_given_up_early() {
 }
 
 #[test]
+fn what_the_rest_of_a_route_would_take_over_its_budget_is_given_up_at_once() {
+    let instance = long_way_round(&[40; 3], &[0, 1, 2, 0, 1, 2, 0, 1], 18);
+    let (state, job) = asked(&instance);
+    let least = place_best(&instance.shop, &state.lines, job, Aim::Cheapest).unwrap().charge;
+    for (budget, charged) in [(least, Some(least)), (least - 1, None)] {
+        let job = Job { budget: Some(budget), ..job.clone() };
+        for aim in [Aim::Soonest, Aim::Cheapest, Aim::Greenest] {
+            let mut placer = Placer::default();
+            let placement = best(&mut placer, &instance.shop, &state.lines, &job, aim);
+            assert_eq!(placement.map(|p| p.charge), charged, "{aim:?}");
+            // Ten thousand and more, where only what is charged so far counts.
+            assert!(placer.room() < 1000, "{aim:?} within {budget}: {}", placer.room());
+        }
+    }
+}
+
+#[test]
 fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
     let instance = long_way_round(&[2, 3, 4], &[0, 1, 2], 0);
     let (state, job) = asked(&instance);
@@ -395,7 +412,8 @@ fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
             let trips = trip(plant, b.machine) + trip(b.machine, c.machine);
             (trips + b.duration + c.duration, trips + b.charge + c.charge)
         });
-        assert_eq!(Some(rest.behind(0, plant)), ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1))));
+        let (time, charge) = ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1))).unwrap();
+        assert_eq!(rest.behind(0, plant), rest::Least { time, cost: charge, charge });
     }
 }
 
