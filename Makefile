@@ -151,9 +151,11 @@ fuzz-build: setup
 	$(say) "Building the fuzzer (our own crates with coverage; the first time ten minutes)"
 	@RUSTC_WORKSPACE_WRAPPER=$(CURDIR)/fuzz/instrument $(CARGO) build --release --locked --quiet -p millpool-fuzz --features guided
 
+# Crates without an example are not told of; none in all of them is a failure.
 doctest:
 	$(say) "Documentation tests"
-	@$(CARGO) test --release --locked --quiet --workspace --exclude millpool-sim --doc
+	@told=$$($(CARGO) test --release --locked --quiet --workspace --exclude millpool-sim --doc 2>&1) || { echo "$$told"; exit 1; }; \
+		echo "$$told" | grep '^test result: ok. [1-9]' || { echo "no example was tested"; exit 1; }
 
 deps: ## Licences and bans of all dependencies (needs cargo-deny)
 	$(say) "Licences and bans"

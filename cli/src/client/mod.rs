@@ -9,6 +9,32 @@
 //!
 //! Not here: what a person types or reads. Nothing in this module prints, or reads a file or the
 //! environment.
+//!
+//! # A booking, followed until it is over
+//!
+//! Nodes may die meanwhile: nothing here has to know.
+//!
+//! ```no_run
+//! use millpool_cli::client::{Client, ClientError, ClientOptions, WatchEvent};
+//! use millpool_proto::v1::{BookRequest, BookingStatus, Order, WatchBookingsRequest};
+//!
+//! async fn book_and_follow(token: String, order: Order, request_id: String) -> Result<(), ClientError> {
+//!     let endpoints = ["localhost:10000", "localhost:10003", "localhost:10006"].map(String::from).to_vec();
+//!     let client = Client::new(ClientOptions { endpoints, token: Some(token), ..Default::default() })?;
+//!
+//!     // An empty request id would be filled in. One that the caller has written down outlasts his own crash, too.
+//!     let booked = client.book(BookRequest { request_id, order: Some(order), ..Default::default() }).await?;
+//!     let booking_id = booked.booking.unwrap_or_default().id;
+//!
+//!     let mut watch = client.watch_bookings(WatchBookingsRequest { booking_id, start_revision: 0 });
+//!     loop {
+//!         let WatchEvent::Changed(changed) = watch.next().await? else { continue };
+//!         if changed.bookings.iter().any(|booking| booking.status() != BookingStatus::Confirmed) {
+//!             return Ok(());
+//!         }
+//!     }
+//! }
+//! ```
 
 pub mod backup;
 pub mod error;
