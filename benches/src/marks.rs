@@ -24,7 +24,7 @@ pub(crate) const GOODPUT: Mark = Mark("bookings made under overload, of the peak
 pub(crate) const ANSWERED: Mark =
     Mark("what arrived under overload and was booked, or refused with a delay", Least(99.0), "%");
 pub(crate) const BYSTANDER: Mark =
-    Mark("bookings that another buyer asked for meanwhile, once each, and got", Least(99.0), "%");
+    Mark("bookings that another buyer asked for meanwhile, once each, and got, at worst", Least(99.0), "%");
 pub(crate) const RECOVERY: Mark =
     Mark("from the last arrival until a lone client is as fast as before", Most(5.0), "s");
 pub(crate) const FAILOVER: Mark = Mark("without a booking, in 99 of 100 deaths of a leader", Most(1.5), "s");

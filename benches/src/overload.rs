@@ -84,19 +84,20 @@ async fn overload(stage: &Stage, pace: Pace, peak: f64, usual: Duration) -> anyh
         stage.buyers(CONNECTIONS + 1)?.into_iter().map(Buyer::impatient).collect::<Result<Vec<_>, _>>()?;
     let (lone, crowd) = all.split_at(1);
     let over = Instant::now() + pace.lasts();
-    let bystander = async {
-        let booked = calls::book_and_keep(Pace { rate: None, ..pace }, lone).await?;
-        Ok((booked, calm_again(&lone[0], over, usual).await?))
-    };
-    let ((offered, made), ((beside, made_beside), recovered)) =
-        tokio::try_join!(calls::book_and_keep(pace, crowd), bystander)?;
+    let ((offered, made), (beside, made_beside)) = tokio::try_join!(
+        calls::book_and_keep(pace, crowd),
+        calls::book_and_keep(Pace { rate: None, ..pace }, lone)
+    )?;
+    // Seconds after it was due, where this machine could not keep up.
+    let last_sent = over - pace.measured + offered.elapsed;
+    let recovered = calm_again(&lone[0], last_sent, usual).await?;
     let made: Vec<_> = made.into_iter().chain(made_beside).collect();
     let goodput = calls::rate(&made, over, pace);
     calls::cancel(made).await;
     Ok(Round { peak, goodput, offered, beside, recovered })
 }
 
-/// Holds the rounds against the marks: what was made by the one in the middle, arrivals and recovery by the worst, answers by all.
+/// Holds the rounds against the marks: what was made by the one in the middle, answers by all, everything else by the worst.
 fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result<()> {
     let (mut offered, mut beside) = (Sample::new()?, Sample::new()?);
     for round in rounds {
@@ -116,7 +117,9 @@ fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result
     results.hold(&marks::ARRIVED, 100.0 * came.into_iter().fold(f64::INFINITY, f64::min) / f64::from(factor));
     results.hold(&marks::GOODPUT, 100.0 * median(goodput));
     results.hold(&marks::ANSWERED, 100.0 * answered(&offered) as f64 / arrived(&offered) as f64);
-    results.hold(&marks::BYSTANDER, 100.0 * made(&beside) as f64 / arrived(&beside) as f64);
+    // He asks little while he is kept waiting: among all rounds, one that locked him out would hardly show.
+    let got = rounds.iter().map(|r| made(&r.beside) as f64 / arrived(&r.beside).max(1) as f64);
+    results.hold(&marks::BYSTANDER, 100.0 * got.fold(f64::INFINITY, f64::min));
     results.hold(&marks::RECOVERY, rounds.iter().map(|r| r.recovered.as_secs_f64()).fold(0.0, f64::max));
     Ok(())
 }
@@ -138,8 +141,7 @@ fn arrived(sample: &Sample) -> u64 {
 /// How long after `over` a lone buyer was as fast as usual again: until the first of some bookings in a row that were made
 /// within `usual`.
 async fn calm_again(lone: &Buyer, over: Instant, usual: Duration) -> anyhow::Result<Duration> {
-    tokio::time::sleep_until(over.into()).await;
-    // Later than `over`, where his last booking has kept him.
+    // Later than `over`, by as long as the last answers took.
     let (mut since, mut in_a_row) = (Instant::now(), 0);
     while in_a_row < CALM_IN_A_ROW {
         ensure!(over.elapsed() < PATIENCE, "not as fast as before within {PATIENCE:?}");
