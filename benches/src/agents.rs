@@ -82,10 +82,6 @@ fn machine_id(plant: usize, machine: usize) -> String {
 /// Plants and machines that nothing is booked on.
 async fn register(stage: &Stage, plants: usize) -> anyhow::Result<()> {
     eprintln!("registering {plants} plants of {MACHINES} machines");
-    let operator = stage.client("operator:load", 0)?;
-    let member = v1::Member { id: "bench".to_owned(), name: "Bench".to_owned(), revision: 0 };
-    let request = v1::PutMemberRequest { member: Some(member), ..v1::PutMemberRequest::default() };
-    operator.put_member(request).await?;
     let mut clerks = JoinSet::new();
     for clerk in 0..CLERKS {
         let client = stage.client("operator:load", 0)?;
@@ -102,10 +98,15 @@ async fn register(stage: &Stage, plants: usize) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Each is a member's only one: what one member may have is limited.
 async fn register_plant(client: &Client, plant: usize) -> anyhow::Result<()> {
+    let member = v1::Member { id: plant_id(plant), name: plant_id(plant), revision: 0 };
+    client
+        .put_member(v1::PutMemberRequest { member: Some(member), ..v1::PutMemberRequest::default() })
+        .await?;
     let plant_as = v1::Plant {
         id: plant_id(plant),
-        member_id: "bench".to_owned(),
+        member_id: plant_id(plant),
         name: plant_id(plant),
         time_zone: "Asia/Shanghai".to_owned(),
         east_m: plant as i64 * 100,

@@ -1,7 +1,6 @@
 //! `millpool-load`: what a cluster of three coordinators bears, with every write on their disks.
 //!
 //! - [`args`]: the command line. [`stage`]: the cluster, the alliance, the clients. [`buyer`]: one of them.
-//!   [`apart`]: on cores of their own.
 //! - [`pace`]: how requests come: again as soon as they are answered, or at a rate, whoever still waits.
 //! - [`calls`]: bookings, quotes and reads; [`watches`] of the bookings.
 //! - [`beside`]: bookings and puts into [`etcd`] in turn, or with the solver and without.
