@@ -3,6 +3,8 @@
 //!
 //! Not here, as they take half a minute at the least: `--beside`, `--overload`, `--year` and `--soak`.
 
+#![allow(clippy::unwrap_used)]
+
 use std::process::Command;
 
 /// Runs it to its end, where it has to tell of something.
