@@ -1,7 +1,9 @@
 //! The command line.
 
+use clap::builder::RangedU64ValueParser;
 use clap::{Parser, ValueEnum};
 use serde::Serialize;
+use std::ops::RangeBounds;
 use std::path::PathBuf;
 
 /// Over the runs that exclude each other.
@@ -31,19 +33,19 @@ pub(crate) struct Args {
     #[arg(long, value_name = "HOST:PORT,...", value_delimiter = ',', conflicts_with = "run")]
     pub(crate) endpoints: Vec<String>,
     /// Clients at once, one measurement each
-    #[arg(long, value_name = "N,...", value_delimiter = ',', default_value = "1,16,64")]
+    #[arg(long, value_name = "N,...", value_delimiter = ',', default_value = "1,16,64", value_parser = count(1..))]
     pub(crate) clients: Vec<usize>,
     /// Length of a measurement
-    #[arg(long, value_name = "SECONDS", default_value_t = 8)]
+    #[arg(long, value_name = "SECONDS", default_value_t = 8, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) seconds: u64,
     /// Requests a second, whoever still waits; clients then follow their bookings, too
     #[arg(long, value_name = "R", conflicts_with = "run", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) rate: Option<u32>,
     /// Machines of the alliance
-    #[arg(long, value_name = "N", default_value_t = 60, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(23..=5000))]
+    #[arg(long, value_name = "N", default_value_t = 60, value_parser = count(23..=5000))]
     pub(crate) machines: usize,
     /// Operations of each order [default: one, and two in three of ten]
-    #[arg(long, value_name = "N", value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(1..=16))]
+    #[arg(long, value_name = "N", value_parser = count(1..=16))]
     pub(crate) operations: Option<usize>,
     /// When the solver works: never, five seconds of every ten, or without a rest
     #[arg(long, value_name = "WHEN", default_value = "usual")]
@@ -74,23 +76,27 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FACTOR", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) overload: Option<u32>,
     /// Seven tenths of what is got done at most for so long, with a look at the nodes every minute
-    #[arg(long, value_name = "MINUTES", group = "run", help_heading = RUNS)]
+    #[arg(long, value_name = "MINUTES", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) soak: Option<u64>,
     /// So many bookings, most of which are over, and snapshots and starts beside them
-    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS)]
+    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) year: Option<u64>,
     /// The leader killed this often under load, and the time without a booking
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) kills: Option<u32>,
     /// So many machines that fail, one after the other, and how soon everybody knows what comes of it
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS)]
+    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) failures: Option<usize>,
     /// Agents of so many plants, each of ten machines with a change of state a second
-    #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS)]
+    #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) agents: Option<usize>,
     /// With --agents: seconds of the alliance in one of the wall; in a minute, what a week leaves behind
     #[arg(long, value_name = "FACTOR", default_value_t = 1, requires = "agents", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=100_000))]
     pub(crate) scale: i64,
+}
+
+fn count(within: impl RangeBounds<u64>) -> RangedU64ValueParser<usize> {
+    RangedU64ValueParser::new().range(within)
 }
 
 /// When the solver improves the plan.
@@ -120,6 +126,14 @@ mod tests {
         assert!(is_taken("millpool-load --kills 3") && is_taken("millpool-load --endpoints a:1 --rate 9"));
         for wrong in ["--kills 3 --soak 1", "--soak 1 --endpoints a:1", "--beside etcd --rate 9"] {
             assert!(!is_taken(&format!("millpool-load {wrong}")), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_run_of_nothing_is_refused_as_it_would_reach_its_marks() {
+        for flag in ["--clients", "--seconds", "--soak", "--year", "--kills", "--failures", "--agents"] {
+            let is_taken = |value| Args::try_parse_from(["millpool-load", flag, value]).is_ok();
+            assert!(is_taken("1") && !is_taken("0"), "{flag}");
         }
     }
 }

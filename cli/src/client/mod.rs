@@ -22,7 +22,8 @@
 //!     let endpoints = ["localhost:10000", "localhost:10003", "localhost:10006"].map(String::from).to_vec();
 //!     let client = Client::new(ClientOptions { endpoints, token: Some(token), ..Default::default() })?;
 //!
-//!     // An empty request id would be filled in. One that the caller has written down outlasts his own crash, too.
+//!     // An empty request id would be filled in. One that the caller has written down outlasts his own crash, too:
+//!     // he asks again with it, and with `in_doubt` among the options.
 //!     let booked = client.book(BookRequest { request_id, order: Some(order), ..Default::default() }).await?;
 //!     let booking_id = booked.booking.unwrap_or_default().id;
 //!

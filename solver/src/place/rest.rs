@@ -12,7 +12,7 @@ use crate::{Fen, Mode, Tick};
 pub(super) struct Least {
     pub(super) time: Tick,
     pub(super) cost: Fen,
-    /// Reckoned for a buyer's placements only.
+    /// Reckoned for a buyer's placements only: the search of the whole plan was tuned and measured without it.
     pub(super) charge: Fen,
 }
 
