@@ -7,6 +7,7 @@
 //! Those rows are separated exactly on the linear relaxation, a few rounds, and then the assignment
 //! is solved in integers. HiGHS may stop early: its dual bound is still a bound.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use highs::{Col, HighsModelStatus, Model, RowProblem, Sense};
@@ -116,6 +117,13 @@ impl Program {
     }
 }
 
+/// The whole load of each machine that has any. An idle one gets no row: HiGHS takes the square of their number to get
+/// rid of such rows, and does not look at the clock meanwhile.
+fn loads(operations: &[Operation]) -> Vec<Cut> {
+    let used: BTreeSet<usize> = operations.iter().flat_map(|o| &o.modes).map(|mode| mode.0).collect();
+    used.into_iter().map(|machine| Cut { machine, head: 0, tail: 0 }).collect()
+}
+
 /// The most violated cut of each machine at a fractional assignment.
 fn separate(instance: &Instance, operations: &[Operation], x: &[Vec<f64>], makespan: f64) -> Vec<Cut> {
     let mut cuts = Vec::new();
@@ -189,8 +197,7 @@ pub(super) fn assignment(
 ) -> Tick {
     let operations = operations(instance);
     let mut bound = plain(instance);
-    let mut cuts: Vec<Cut> =
-        (0..instance.shop.machines.len()).map(|machine| Cut { machine, head: 0, tail: 0 }).collect();
+    let mut cuts = loads(&operations);
     if bound >= incumbent || operations.is_empty() {
         return bound;
     }
@@ -252,5 +259,17 @@ fn in_integers(
     match solved.double_info_value(c"mip_dual_bound") {
         Ok(dual) if dual.is_finite() => (bound.max((dual - TOLERANCE).ceil() as Tick).min(incumbent), done),
         _ => (bound, done),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn machines_that_no_operation_can_use_are_not_in_the_program() {
+        let instance = crate::read_fjs("idle", "2 1000\n1 2 700 5 3 4\n1 1 3 2\n").unwrap();
+        let machines: Vec<usize> = loads(&operations(&instance)).iter().map(|cut| cut.machine).collect();
+        assert_eq!(machines, [2, 699]);
     }
 }
