@@ -1,15 +1,18 @@
 //! What people write: flags, orders as JSON and TOML, a coordinator's settings, problems for the solver.
 
 use crate::folder;
-use crate::sample::{START_S, sample};
+use crate::sample::{START_S, Sample, sample};
 use clap::Parser as _;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use millpool_alliance::Command;
 use millpool_cli::written::{self, Clock, Stretch, When};
 use millpool_cli::{json, order};
 use millpool_proto::v1;
 use millpool_scheduler::config::{Config, Flags};
-use millpool_solver as solver;
+use millpool_scheduler::wire::registry;
+use millpool_solver::{self as solver, Options, Plan, SolveError};
+use std::time::Duration;
 
 fn clock() -> Clock {
     let now = Timestamp::from_second(START_S).expect("a time");
@@ -73,10 +76,17 @@ pub fn message(input: &[u8]) {
     again::<v1::Policy>("Policy", value);
 }
 
-/// An order as it is shown, and one as people write it.
+/// Messages of each kind as they are shown, and an order as people write it.
 pub fn messages() -> Vec<Vec<u8>> {
-    let shown = sample().requests.iter().flat_map(|r| &r.order).map(|order| json::show("Order", order));
-    let mut seeds: Vec<Vec<u8>> = shown.flatten().map(|value| value.to_string().into_bytes()).collect();
+    let Sample { state, entries, requests } = sample();
+    let orders = requests.iter().flat_map(|r| &r.order).map(|order| json::show("Order", order));
+    let registered = entries.iter().filter_map(|entry| match &entry.command {
+        Command::PutMachine { machine, .. } => Some(json::show("Machine", &registry::machine(machine))),
+        Command::CreateOffer(offer) => Some(json::show("Offer", &registry::offer(offer))),
+        _ => None,
+    });
+    let shown = orders.chain(registered).chain([json::show("Policy", &registry::policy(state.policy()))]);
+    let mut seeds: Vec<Vec<u8>> = shown.map(|value| value.expect("a message").to_string().into()).collect();
     let by_hand = r#"{"quantity": 3, "material": "steel", "size": "200x120x60", "mass_g": "3kg", "due_s": "+5d",
         "route": [{"class": "five-axis", "setup_family": "F1", "setup_s": "20m", "run_s_per_piece": 360}]}"#;
     seeds.push(by_hand.into());
@@ -92,44 +102,71 @@ pub fn config(input: &[u8]) {
     drop(Config::load(flags.expect("flags that there are")));
 }
 
-/// The settings that are shipped as an example, and those of a developer.
+/// The settings that are shipped as an example, the same with those that it only mentions, and those of a developer.
 pub fn configs() -> Vec<Vec<u8>> {
-    let example = include_bytes!("../../deploy/scheduler.toml");
-    vec![example.to_vec(), b"single = true\ninsecure_dev = true\nnode_id = 4\ncluster_id = 'file'\n".to_vec()]
+    let example = include_str!("../../deploy/scheduler.toml");
+    let is_setting = |line: &&str| line.split_once(" = ").is_some_and(|(name, _)| !name.contains(' '));
+    let all: Vec<&str> =
+        example.lines().map(|line| line.trim_start_matches("# ")).filter(is_setting).collect();
+    let developer = "single = true\ninsecure_dev = true\nnode_id = 4\ncluster_id = 'file'\n";
+    [example, &all.join("\n"), developer].map(Into::into).into()
 }
 
-/// Largest input of which a plan is made, too, bytes.
-const PLANNED_BYTES_MAX: usize = 4096;
+/// Largest problem that is solved, too, bytes.
+const SOLVED_BYTES_MAX: usize = 4096;
+/// Its machines at most: a few bytes declare a million, and to draw those takes seconds.
+const SOLVED_MACHINES_MAX: usize = 4096;
+/// Tries of the search for it: enough to go through all parts of the solver once.
+const TRIES: u64 = 20;
+/// How long a job shop is worked at: the proof of its bound would take seconds, however few the tries are.
+const SHOP_TIME: Duration = Duration::from_millis(5);
 
-/// A problem as JSON: what is read is written the same again, and a first plan of a small one is what it says.
+/// A problem as JSON and, after a zero byte, a plan to begin with: what is read is the same after it was written and read
+/// again, and a small problem is solved.
 pub fn instance(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
-    let Ok(read) = solver::read_json(text) else { return };
+    let (problem, hint) = text.split_once('\0').unwrap_or((text, ""));
+    let Ok(read) = solver::read_json(problem) else { return };
     let again = solver::read_json(&solver::write_json(&read)).expect("what was read can be written");
     assert_eq!(solver::write_json(&again), solver::write_json(&read));
-    plan(&read, input.len());
+    let hint = Plan::read_json(&read, hint).ok();
+    if let Some(hint) = &hint {
+        assert_eq!(Plan::read_json(&read, &hint.write_json(&read)).as_ref(), Ok(hint));
+        drop(solver::verify(&read, hint));
+    }
+    solved(&read, problem.len(), Options { incumbent: hint, ..Options::default() });
 }
 
-/// A flexible job shop in the format of the literature.
+/// A flexible job shop in the format of the literature: a small one is solved.
 pub fn fjs(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
     let Ok(read) = solver::read_fjs("fuzz", text) else { return };
-    plan(&read, input.len());
+    solved(&read, input.len(), Options { time_limit: SHOP_TIME, ..Options::default() });
 }
 
-fn plan(instance: &solver::Instance, bytes: usize) {
-    if bytes > PLANNED_BYTES_MAX {
-        return;
+/// A plan that keeps the rules and can be drawn; none where the problem is too large, or the solver says why there is none.
+fn solved(instance: &solver::Instance, bytes: usize, options: Options) -> Option<Plan> {
+    if bytes > SOLVED_BYTES_MAX || instance.shop.machines.len() > SOLVED_MACHINES_MAX {
+        return None;
     }
-    let plan = solver::first_come(instance);
-    if let Err(violations) = solver::verify(instance, &plan) {
-        panic!("the first plan breaks a rule: {violations:?}");
-    }
+    let options = Options { iterations: Some(TRIES), ..options };
+    let plan = match solver::solve(instance, &options, |_| ()) {
+        Ok(solution) => solution.plan,
+        Err(SolveError::Malformed(_) | SolveError::Unkeepable { .. }) => return None,
+        Err(error @ (SolveError::Broken(_) | SolveError::Cancelled { .. })) => panic!("{error}"),
+    };
+    solver::verify(instance, &plan).expect("the plan keeps the rules");
+    drop(solver::gantt(instance, &plan));
+    Some(plan)
 }
 
-/// Problems that the solver's own tests read, as far as they are small.
+/// A small problem with every field that there is, alone and with its plan, and one of the solver's own tests.
 pub fn instances() -> Vec<Vec<u8>> {
-    vec![include_bytes!("../../solver/tests/data/six-machines.json").to_vec()]
+    let small = include_str!("../seeds/every-field.json");
+    let read = solver::read_json(small).expect("a problem");
+    let plan = solved(&read, small.len(), Options::default()).expect("a small one that has a plan");
+    let hinted = format!("{small}\0{}", plan.write_json(&read));
+    [small, &hinted, include_str!("../../solver/tests/data/six-machines.json")].map(Into::into).into()
 }
 
 /// A job shop of the literature, and a tiny one.

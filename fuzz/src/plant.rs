@@ -194,7 +194,16 @@ pub fn config(input: &[u8]) {
     }
 }
 
-/// A configuration that is good.
+/// Configurations that have all tables among them.
 pub fn configs() -> Vec<Vec<u8>> {
-    vec![CONFIG.into()]
+    let configs = [
+        CONFIG,
+        include_str!("../../node-agent/examples/mtconnect.toml"),
+        include_str!("../../node-agent/examples/opcua.toml"),
+        include_str!("../seeds/every-setting.toml"),
+    ];
+    for config in configs {
+        toml::from_str::<File>(config).expect("settings that there are");
+    }
+    configs.map(Into::into).into()
 }
