@@ -137,10 +137,10 @@ impl<'a> Search<'a> {
 
     /// One try; `progress` runs from 0 to 1 over the whole search. True where the best plan improved.
     pub(crate) fn attempt(&mut self, progress: f64) -> bool {
+        self.tries += 1;
         if self.instance.jobs.is_empty() {
             return false;
         }
-        self.tries += 1;
         if !self.broken.is_empty() && (self.tries - self.mended_at).is_multiple_of(RESCUE_TRIES) {
             self.return_to_best();
         }

@@ -403,6 +403,14 @@ mod tests {
     }
 
     #[test]
+    fn counted_tries_come_to_their_end_where_there_is_no_job() {
+        let instance = Instance { jobs: Vec::new(), ..tiny::instance(0, 3, 2, 24) };
+        let options = Options { iterations: Some(20), ..Options::default() };
+        let solution = solve(&instance, &options, |_| ()).unwrap();
+        assert_eq!((solution.iterations, solution.cost), (20, 0), "it is the clock that has ended them");
+    }
+
+    #[test]
     fn the_optimum_lies_between_bound_and_plan() {
         let (mut optimal, mut tight, mut sum) = (0, 0, (0, 0));
         for seed in 0..300 {
