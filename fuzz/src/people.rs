@@ -116,7 +116,7 @@ pub fn configs() -> Vec<Vec<u8>> {
 const SOLVED_BYTES_MAX: usize = 4096;
 /// Its machines at most: a few bytes declare a million, and to draw those takes seconds.
 const SOLVED_MACHINES_MAX: usize = 4096;
-/// Tries of the search for it: enough to go through all parts of the solver once.
+/// Tries of the search for it, counted so that a finding repeats. The integer master, which goes by the clock, is not asked.
 const TRIES: u64 = 20;
 /// How long a job shop is worked at: the proof of its bound would take seconds, however few the tries are.
 const SHOP_TIME: Duration = Duration::from_millis(5);

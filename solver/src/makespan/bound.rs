@@ -117,8 +117,8 @@ impl Program {
     }
 }
 
-/// The whole load of each machine that has any. An idle one gets no row: HiGHS takes the square of their number to get
-/// rid of such rows, and does not look at the clock meanwhile.
+/// The whole load of each machine that has any. An idle one gets no row: HiGHS is slow to get rid of many such rows,
+/// and does not look at the clock meanwhile.
 fn loads(operations: &[Operation]) -> Vec<Cut> {
     let used: BTreeSet<usize> = operations.iter().flat_map(|o| &o.modes).map(|mode| mode.0).collect();
     used.into_iter().map(|machine| Cut { machine, head: 0, tail: 0 }).collect()
