@@ -5,12 +5,15 @@
 //! made by the code that writes them; `corpus/` has some of what the search has found beyond them.
 //!
 //! - [`store`]: what coordinators keep; [`peers`]: what they say to each other; [`services`]: the public API of a node;
-//! - [`machine`], [`opcua`]: what an agent hears; [`plant`]: what it is told and keeps; [`people`]: what people write;
+//! - [`machine`], [`opcua`]: what an agent hears; [`plant`]: what it is told and keeps; [`console`]: what it is asked;
+//! - [`people`]: what people write; [`files`]: small files of all of them;
 //! - [`sample`]: the alliance that all of it is about; `node`: a leader with it; `seal`: checksums that fit what was changed.
 //!
 //! `tests/corpus.rs` gives every target its seeds, its corpus and some thousands of changed copies, on every run of the
 //! tests. `make fuzz` searches on with libFuzzer.
 
+pub mod console;
+pub mod files;
 pub mod machine;
 mod node;
 pub mod opcua;
@@ -38,7 +41,7 @@ pub struct Target {
 }
 
 /// All of them.
-pub const TARGETS: [Target; 22] = [
+pub const TARGETS: [Target; 24] = [
     Target { name: "entry", run: store::entry, seeds: store::entries },
     Target { name: "backup", run: store::backup, seeds: store::backups },
     Target { name: "state", run: store::state, seeds: store::states },
@@ -55,6 +58,8 @@ pub const TARGETS: [Target; 22] = [
     Target { name: "outbox", run: plant::outbox, seeds: plant::segments },
     Target { name: "dispatch", run: plant::dispatch, seeds: plant::lists },
     Target { name: "samples", run: plant::samples, seeds: plant::runs },
+    Target { name: "console", run: console::talk, seeds: console::talks },
+    Target { name: "files", run: files::read, seeds: files::all },
     Target { name: "agent-config", run: plant::config, seeds: plant::configs },
     Target { name: "scheduler-config", run: people::config, seeds: people::configs },
     Target { name: "written", run: people::written, seeds: people::words },
@@ -105,6 +110,12 @@ impl Target {
 /// A folder that goes when it is dropped, in memory where there is such a place: disks are not what is asked about here.
 fn folder() -> TempDir {
     tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).expect("a temporary folder")
+}
+
+/// Runs something on this thread, where time passes only when everybody waits.
+fn on_simulated_time<T>(work: impl Future<Output = T>) -> T {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+    runtime.expect("a runtime").block_on(work)
 }
 
 /// Bytes that are taken apart from the front. What is not there is empty, or 0.

@@ -17,9 +17,10 @@ use millpool_node_agent::agent::Adapter;
 use millpool_node_agent::config::{File, Overrides, resolve};
 use millpool_proto::v1::agent_event::What;
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 /// A machine's model.
-const DEVICES: &str = r#"<?xml version="1.0"?>
+pub(crate) const DEVICES: &str = r#"<?xml version="1.0"?>
 <MTConnectDevices xmlns="urn:mtconnect.org:MTConnectDevices:1.3"><Header instanceId="7"/><Devices>
 <Device id="d1" name="Mill" uuid="u-1"><Description manufacturer="M" model="X"/><DataItems>
 <DataItem id="avail" type="AVAILABILITY" category="EVENT"/></DataItems><Components><Controller id="c1"><DataItems>
@@ -50,7 +51,12 @@ const SAMPLE: &str = r#"<MTConnectStreams>
 </Streams></MTConnectStreams>"#;
 
 /// How the agent reads the machine of the configuration above, with signals as the model has them.
-fn options() -> Options {
+pub(crate) fn options() -> Options {
+    static OPTIONS: LazyLock<Options> = LazyLock::new(configured);
+    OPTIONS.clone()
+}
+
+fn configured() -> Options {
     let file = toml::from_str::<File>(CONFIG).expect("a configuration");
     let config = resolve(file, &Overrides::default()).expect("one that can be used");
     let machines = config.agents.into_iter().flat_map(|agent| agent.machines);
@@ -63,13 +69,18 @@ fn options() -> Options {
 
 /// A model, what the machine tells first, and what it tells then: a watch takes all of it, and remembers it.
 pub fn mtconnect(input: &[u8]) {
+    let memory = watched(input).memory();
+    let again = Watch::new(options(), Some(&memory));
+    assert_eq!(again.memory(), memory, "a watch remembers what it remembered");
+}
+
+pub(crate) fn watched(input: &[u8]) -> Watch {
     let mut parts = Parts(input);
     let mut next = || String::from_utf8_lossy(parts.bytes()).into_owned();
     let devices = document::devices(&next()).unwrap_or_default();
     let mapped = devices.iter().find_map(|device| signals::resolve(device, &BTreeMap::new(), None).ok());
     let mapping = mapped.unwrap_or_default();
-    let options = options();
-    let mut watch = Watch::new(options.clone(), None);
+    let mut watch = Watch::new(options(), None);
     watch.set_mapping(mapping.clone());
     if let Ok(Document::Streams(header, seen)) = document::streams(&next(), |id| mapping.wants(id)) {
         watch.current(header, &seen, ARRIVAL_MS, "it was asked anew");
@@ -80,9 +91,7 @@ pub fn mtconnect(input: &[u8]) {
         }
         watch.history_mut().lose();
     }
-    let memory = watch.memory();
-    let again = Watch::new(options, Some(&memory));
-    assert_eq!(again.memory(), memory, "a watch remembers what it remembered");
+    watch
 }
 
 /// A machine's documents.

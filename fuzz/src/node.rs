@@ -46,8 +46,7 @@ pub(crate) fn messages(parts: &mut Parts) -> Vec<Bytes> {
 
 /// Lets a node live on simulated time, and holds its state against the rules before it ends.
 pub(crate) fn live(life: impl Future<Output = Handle<Replica>>) {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
-    runtime.expect("a runtime").block_on(async {
+    crate::on_simulated_time(async {
         seed_this_thread(1);
         let node = life.await;
         let broken = invariants::violations(&node.state().state.0);

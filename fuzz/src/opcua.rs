@@ -30,7 +30,7 @@ pub fn responses(input: &[u8]) {
 }
 
 /// What the first response has is true when it comes. Then things happen, and after a long pause the line has been cut.
-fn watched(input: &[u8]) -> Watch {
+pub(crate) fn watched(input: &[u8]) -> Watch {
     let (owned, namespaces) = (ContextOwned::default(), NAMESPACES.map(str::to_owned));
     let mut watch = Watch::new(Rules::default(), None);
     watch.begin(Capability::default(), variables(), &BTreeMap::new(), Time::Source);

@@ -25,6 +25,11 @@ pub(crate) const CONFIG: &str = include_str!("../../node-agent/tests/data/good.t
 /// When what is read arrives, ms since the Unix epoch.
 pub(crate) const ARRIVAL_MS: i64 = 1_577_836_900_000;
 
+/// An agent's ground without threads, and without coordinators.
+pub(crate) fn ground() -> Ground {
+    Ground::Simulation { seed: 0, dial: Arc::new(|_| unreachable!("nobody is called")) }
+}
+
 /// A remote command as it comes: what is understood names a job of its own booking, and a file in no other folder.
 pub fn remote(input: &[u8]) {
     let Ok(asked) = RemoteAsked::decode(input) else { return };
@@ -121,7 +126,7 @@ pub fn segments() -> Vec<Vec<u8>> {
 /// The file of a dispatch list, and a list that comes: what was kept is there after a restart, all of it one list.
 pub fn dispatch(input: &[u8]) {
     let folder = folder();
-    let ground = Ground::Simulation { seed: 0, dial: Arc::new(|_| unreachable!("nobody is called")) };
+    let ground = ground();
     let mut parts = Parts(input);
     std::fs::write(folder.path().join("dispatch-list"), parts.bytes())
         .expect("a file in a folder of our own");
@@ -135,16 +140,22 @@ pub fn dispatch(input: &[u8]) {
     }
 }
 
-/// A list of two, and none.
-pub fn lists() -> Vec<Vec<u8>> {
-    let item = |operation| DispatchItem {
+/// An operation on a list.
+pub(crate) fn item(operation: u32) -> DispatchItem {
+    DispatchItem {
+        quantity: 3,
+        run_s: 3600,
         machine_id: "m1".to_owned(),
         booking_id: "b000042".to_owned(),
         operation,
         start_s: ARRIVAL_MS / 1000,
         end_s: ARRIVAL_MS / 1000 + 3600,
         ..DispatchItem::default()
-    };
+    }
+}
+
+/// A list of two, and none.
+pub fn lists() -> Vec<Vec<u8>> {
     let list = DispatchList {
         plant_id: "p".to_owned(),
         revision: 7,

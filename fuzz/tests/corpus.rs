@@ -95,6 +95,8 @@ targets! {
     outbox "outbox"
     dispatch "dispatch"
     samples "samples"
+    console "console"
+    files "files"
     agent_config "agent-config"
     scheduler_config "scheduler-config"
     written "written"

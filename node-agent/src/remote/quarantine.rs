@@ -156,8 +156,9 @@ impl Quarantine {
     fn begin(&self, epoch: u64, nonce: u32, about: &Waiting) -> std::io::Result<Taking> {
         let waiting = self.list();
         let others = waiting.iter().filter(|one| one.machine_id == about.machine_id).count();
-        let held: u64 = waiting.iter().map(|one| one.bytes).sum();
-        if others >= WAITING_MAX || held + about.bytes > BYTES_MAX {
+        // A note has no checksum, and may say any length.
+        let held = waiting.iter().map(|one| one.bytes).fold(0, u64::saturating_add);
+        if others >= WAITING_MAX || held.saturating_add(about.bytes) > BYTES_MAX {
             let words = format!(
                 "{others} programs wait for the machine, {held} bytes for all; accepted are {WAITING_MAX}, and \
                  {BYTES_MAX}; the plant releases or discards some"
@@ -326,10 +327,10 @@ impl Quarantine {
         }
     }
 
-    /// What is said of a program in quarantine.
+    /// What is said of a program in quarantine. At the console a path may be given for the machine: it names none.
     fn about(&self, machine_id: &str, program: &Program) -> Option<Waiting> {
         let json = std::fs::read(self.content(machine_id, program).with_extension("json")).ok()?;
-        serde_json::from_slice(&json).ok()
+        serde_json::from_slice(&json).ok().filter(|about: &Waiting| about.machine_id == machine_id)
     }
 
     fn remove(&self, machine_id: &str, program: &Program) -> std::io::Result<()> {

@@ -35,7 +35,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// Under which its memory stands in the outbox; no machine's id has a colon.
-const MARK: &str = "remote:";
+pub const MARK: &str = "remote:";
 /// Messages that wait.
 pub const WAITING_MAX: usize = 64;
 /// Whether a lease or a session is lost is looked at this often.
