@@ -201,7 +201,7 @@ pub fn talks() -> Vec<Vec<u8>> {
         say(json!({"word": "finish", "good": 2, "scrapped": 1, "energy_wh": 900, "at_ms": soon_ms})),
     ];
     let trouble = vec![
-        say(json!({"word": "start", "setup": false})),
+        say(json!({"word": "start", "setup": false, "at_ms": soon_ms})),
         say(json!({"word": "down", "reason": "coolant", "until_ms": later_ms})),
         say(json!({"word": "up"})),
         say(json!({"word": "scrap", "operation": first, "reason": "a crack", "at_ms": soon_ms})),
