@@ -106,15 +106,16 @@ fn shown(answer: &Answer) {
 }
 
 /// A plant whose machine has work, is told of by hand, and takes programs from afar. An agent would allow that of an
-/// OPC UA machine only, whose certificate takes longer to make than a thousand inputs take.
+/// OPC UA machine only, for which a key would have to be made with every input.
 async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinSet<Result<(), OutboxError>> {
     let (ground, clock) = (crate::plant::ground(), Clock::default().read_by(|| NOW_MS.get()));
     let (health, ears) = (Health::new("p", "agent"), Ears::default());
     health.machine(MACHINE, |report| report.adapter = "manual");
     let outbox = remembering(dir, remembered, &ground).await;
     let dispatch = Dispatch::open(dir, "p", &ground).expect("an empty folder");
-    let list = DispatchList { revision: 1, items: vec![item(0), item(1)], ..DispatchList::default() };
-    dispatch.keep(DispatchList { plant_id: "p".to_owned(), ..list }, ARRIVAL_MS).await.expect("a list");
+    let items = vec![item(0), item(1)];
+    let list = DispatchList { plant_id: "p".to_owned(), revision: 1, items, overtaken: Vec::new() };
+    dispatch.keep(list, ARRIVAL_MS).await.expect("a list");
     let (programs, quarantine) = (dir.join("nc"), Quarantine::open(dir, &ground));
     std::fs::create_dir(&programs)
         .and_then(|()| std::fs::write(programs.join(OWN.0), OWN.1))

@@ -1,7 +1,7 @@
 //! Small files, whose readers share a target: an input's first byte says whose it is.
 
 use crate::console::{MACHINE, program, put};
-use crate::{Parts, folder, machine, opcua, plant, put_bytes};
+use crate::{Parts, folder, machine, opcua, plant, put_bytes, seal};
 use millpool_cli::connection::{ConnectionArgs, Environment};
 use millpool_node_agent::adapter::history::Rules;
 use millpool_node_agent::adapter::shop::Watched;
@@ -101,8 +101,7 @@ async fn release(quarantine: &Quarantine, name: &str, to: &Path) -> Result<Strin
 /// What an adapter remembers, read by each of them: whatever it has made of it, it remembers through another restart.
 fn memory(input: &[u8]) {
     fn stays<W: Watched>(input: &[u8], watch: impl Fn(Option<&[u8]>) -> W) {
-        let memory = watch(Some(input)).memory();
-        assert_eq!(watch(Some(&memory)).memory(), memory, "a watch remembers what it remembered");
+        machine::remembers(&watch(Some(input)), watch);
     }
     stays(input, |memory| manual::Watch::new(&manual::Options { progress_s: 900, power: None }, memory));
     stays(input, |memory| mtconnect::watch::Watch::new(machine::options(), memory));
@@ -136,18 +135,14 @@ fn recordings() -> Vec<Vec<u8>> {
 /// says that the log had more.
 fn mark(input: &[u8]) {
     let (folder, mut parts) = (folder(), Parts(input));
-    let mark = if parts.byte() == 0 { sealed(parts.0) } else { parts.0.to_vec() };
+    let mark = if parts.byte() == 0 { seal::mark(parts.0) } else { parts.0.to_vec() };
     std::fs::write(folder.path().join("log.mark"), &mark).expect("a file in a folder of our own");
     let empty = &marks()[0][1..];
     let is_whole =
-        mark.len() == empty.len() + 4 && mark[..8] == empty[..8] && mark == sealed(&mark[..empty.len()]);
-    let had_more = is_whole && mark != sealed(empty);
+        mark.len() == empty.len() + 4 && mark[..8] == empty[..8] && mark == seal::mark(&mark[..empty.len()]);
+    let had_more = is_whole && mark != seal::mark(empty);
     let refused = Storage::open(folder.path()).err().map(|error| error.kind());
     assert_eq!(refused, had_more.then_some(std::io::ErrorKind::InvalidData));
-}
-
-fn sealed(mark: &[u8]) -> Vec<u8> {
-    [mark, &crc32c::crc32c(mark).to_le_bytes()].concat()
 }
 
 /// Of an empty log, and of one with entries and a vote.

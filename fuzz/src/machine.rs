@@ -8,7 +8,7 @@ use millpool_node_agent::adapter::mtconnect::multipart::Multipart;
 use millpool_node_agent::adapter::mtconnect::watch::Watch;
 use millpool_node_agent::adapter::mtconnect::{Options, signals};
 use millpool_node_agent::adapter::opcua::jobs::{self, Order};
-use millpool_node_agent::adapter::shop::Watched as _;
+use millpool_node_agent::adapter::shop::Watched;
 use millpool_node_agent::adapter::sparkplug::host::{Node, Place, Topic, What as Said};
 use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric, Payload, UINT64};
 use millpool_node_agent::adapter::sparkplug::watch::Watch as SparkplugWatch;
@@ -69,9 +69,13 @@ fn configured() -> Options {
 
 /// A model, what the machine tells first, and what it tells then: a watch takes all of it, and remembers it.
 pub fn mtconnect(input: &[u8]) {
-    let memory = watched(input).memory();
-    let again = Watch::new(options(), Some(&memory));
-    assert_eq!(again.memory(), memory, "a watch remembers what it remembered");
+    remembers(&watched(input), |memory| Watch::new(options(), memory));
+}
+
+/// A watch that is restarted remembers what it remembered.
+pub(crate) fn remembers<W: Watched>(watch: &W, restarted: impl Fn(Option<&[u8]>) -> W) {
+    let memory = watch.memory();
+    assert_eq!(restarted(Some(&memory)).memory(), memory, "a watch remembers what it remembered");
 }
 
 pub(crate) fn watched(input: &[u8]) -> Watch {
@@ -202,9 +206,7 @@ pub fn sparkplug(input: &[u8]) {
             told_ms = in_order(&happened, told_ms, now_ms);
         }
     }
-    let memory = watch.memory();
-    let again = SparkplugWatch::new(options.rules, &options.signals, Some(&memory));
-    assert_eq!(again.memory(), memory, "a watch remembers what it remembered");
+    remembers(&watch, |memory| SparkplugWatch::new(options.rules, &options.signals, memory));
 }
 
 /// When the last state was told: none before the one before it, or later than now.

@@ -1,6 +1,6 @@
 //! What an OPC UA server publishes of a machine's variables: from its bytes to what happened.
 
-use crate::machine::{in_order, jobs};
+use crate::machine::{in_order, jobs, remembers};
 use crate::plant::ARRIVAL_MS;
 use crate::{Parts, put_bytes};
 use millpool_node_agent::adapter::Time;
@@ -24,9 +24,7 @@ const NAMESPACES: [&str; 4] = ["http://opcfoundation.org/UA/", MACHINERY, MACHIN
 
 /// Responses of a server: no time that is told goes back, and the machine is remembered as it is.
 pub fn responses(input: &[u8]) {
-    let memory = watched(input).memory();
-    let again = Watch::new(Rules::default(), Some(&memory));
-    assert_eq!(again.memory(), memory, "a watch remembers what it remembered");
+    remembers(&watched(input), |memory| Watch::new(Rules::default(), memory));
 }
 
 /// What the first response has is true when it comes. Then things happen, and after a long pause the line has been cut.

@@ -41,6 +41,11 @@ pub fn segment(segment: &[u8]) -> Vec<u8> {
     sealed
 }
 
+/// A log's mark, whose checksum comes last.
+pub fn mark(mark: &[u8]) -> Vec<u8> {
+    [mark, &crc32c(mark).to_le_bytes()].concat()
+}
+
 #[cfg(test)]
 mod tests {
     use crate::{Parts, plant, store};

@@ -327,7 +327,7 @@ impl Quarantine {
         }
     }
 
-    /// What is said of a program in quarantine. At the console a path may be given for the machine: it names none.
+    /// What is said of a program in quarantine. The note must name the machine: an id from the console could be a path.
     fn about(&self, machine_id: &str, program: &Program) -> Option<Waiting> {
         let json = std::fs::read(self.content(machine_id, program).with_extension("json")).ok()?;
         serde_json::from_slice(&json).ok().filter(|about: &Waiting| about.machine_id == machine_id)
