@@ -6,15 +6,11 @@ use crate::failure::Failure;
 use crate::written::{self, flag};
 use clap::Args;
 use serde::Deserialize;
-use std::fs::File;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Where a coordinator listens if nothing else is said.
 pub const ENDPOINT_DEFAULT: &str = "127.0.0.1:7400";
-/// Longest file of settings, certificates or a token, bytes: a device has no end.
-const FILE_BYTES_MAX: u64 = 4 << 20;
 
 /// Flags of the connection, the same for every command.
 #[derive(Args, Clone, Debug, Default)]
@@ -143,13 +139,7 @@ impl ConnectionArgs {
 }
 
 fn read(flag: &str, path: &Path) -> Result<String, Failure> {
-    let refused = |why: String| Failure::Usage(format!("{flag} {}: {why}", path.display()));
-    let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes));
-    if read.map_err(|error| refused(error.to_string()))? as u64 > FILE_BYTES_MAX {
-        return Err(refused(format!("accepted is a file of at most {FILE_BYTES_MAX} bytes")));
-    }
-    String::from_utf8(bytes).map_err(|error| refused(error.to_string()))
+    millpool_files::text(path).map_err(|error| Failure::Usage(format!("{flag} {}: {error}", path.display())))
 }
 
 #[cfg(test)]

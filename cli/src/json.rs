@@ -15,9 +15,6 @@ use serde_json::Value;
 use std::path::Path;
 use std::sync::OnceLock;
 
-/// Largest file that is read, bytes.
-pub const FILE_BYTES_MAX: u64 = 16 << 20;
-
 fn descriptor(name: &str) -> Result<MessageDescriptor, String> {
     static POOL: OnceLock<Option<DescriptorPool>> = OnceLock::new();
     POOL.get_or_init(|| DescriptorPool::decode(millpool_proto::DESCRIPTORS).ok())
@@ -51,13 +48,9 @@ pub fn read<M: Message + Default>(name: &str, mut value: Value, clock: &Clock) -
 pub fn file(path: &Path) -> Result<Value, String> {
     let told = path.display();
     let text = if path == Path::new("-") {
-        std::io::read_to_string(std::io::stdin()).map_err(|error| format!("standard input: {error}"))?
+        millpool_files::text_of(std::io::stdin()).map_err(|error| format!("standard input: {error}"))?
     } else {
-        let size = std::fs::metadata(path).map_err(|error| format!("{told}: {error}"))?.len();
-        if size > FILE_BYTES_MAX {
-            return Err(format!("{told}: {size} bytes; at most {FILE_BYTES_MAX} are read"));
-        }
-        std::fs::read_to_string(path).map_err(|error| format!("{told}: {error}"))?
+        millpool_files::text(path).map_err(|error| format!("{told}: {error}"))?
     };
     if path.extension().is_some_and(|end| end == "toml") {
         let value: toml::Value = toml::from_str(&text).map_err(|error| format!("{told}: {error}"))?;
@@ -237,6 +230,12 @@ mod tests {
         assert_eq!(shown["budget_fen"], 0, "fields at their default are written too");
         assert_eq!(shown["route"][0]["class"], "MACHINE_CLASS_CMM");
         assert_eq!(read::<Order>("Order", shown, &clock()).unwrap(), order);
+    }
+
+    #[test]
+    fn a_file_without_an_end_is_refused() {
+        let refused = file(Path::new("/dev/zero")).unwrap_err();
+        assert_eq!(refused, "/dev/zero: too long; accepted: at most 16777216 bytes");
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use crate::console::{MACHINE, program, put};
 use crate::{Parts, folder, machine, opcua, plant, put_bytes, seal};
+use flate2::{Compression, read::GzEncoder};
 use millpool_cli::connection::{ConnectionArgs, Environment};
 use millpool_node_agent::adapter::history::Rules;
 use millpool_node_agent::adapter::shop::Watched;
@@ -12,6 +13,7 @@ use millpool_node_agent::replay::{self, Replay};
 use millpool_scheduler::consensus::disk::Storage;
 use prost::Message as _;
 use std::collections::BTreeMap;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 /// What reads a file, and files as they are meant.
@@ -125,10 +127,12 @@ fn recording(input: &[u8]) {
     }
 }
 
+/// As it is, and packed.
 fn recordings() -> Vec<Vec<u8>> {
-    vec![
-        b"2020-01-01T00:00:01.5Z|exec|ACTIVE|count|4\n2020-01-01T00:00:30Z|system|FAULT|70|||FEED\n".to_vec(),
-    ]
+    let lines = b"2020-01-01T00:00:01.5Z|exec|ACTIVE|count|4\n2020-01-01T00:00:30Z|system|FAULT|70|||FEED\n";
+    let mut packed = Vec::new();
+    GzEncoder::new(lines.as_slice(), Compression::best()).read_to_end(&mut packed).expect("bytes in memory");
+    vec![lines.to_vec(), packed]
 }
 
 /// The mark beside an empty log, with a checksum that fits or as it is: the node starts, unless the mark can be read and

@@ -91,7 +91,8 @@ impl Settings {
         let mut endpoint = self.parsed()?.connect_timeout(TIMEOUT).timeout(TIMEOUT);
         if let Some(file) = &self.ca_file {
             let wrong = |accepted: String| Wrong { setting: Setting::CaFile, accepted };
-            let pem = std::fs::read(file).map_err(|e| wrong(format!("a file that can be read ({e})")))?;
+            let pem =
+                millpool_files::read(file).map_err(|e| wrong(format!("a file that can be read ({e})")))?;
             // One without a certificate would be taken, and trust nobody.
             if !String::from_utf8_lossy(&pem).contains("-----BEGIN CERTIFICATE-----") {
                 return Err(wrong("a PEM file with a certificate".to_owned()));

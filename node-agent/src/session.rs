@@ -368,7 +368,7 @@ impl Session {
         let token = match &self.options.token {
             Token::None => return Ok(None),
             Token::Given(token) => token.clone(),
-            Token::File(path) => std::fs::read_to_string(path).map_err(|error| Ended::Refused {
+            Token::File(path) => millpool_files::text(path).map_err(|error| Ended::Refused {
                 reason: "TOKEN_UNREADABLE".to_owned(),
                 why: format!("{}: {error}", path.display()),
             })?,

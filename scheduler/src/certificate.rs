@@ -33,10 +33,11 @@ pub fn check(config: &Config) -> Result<(), String> {
 }
 
 fn verify(cert: &Path, authority: &Path, host: Option<&str>) -> Result<(), Box<dyn Error>> {
-    let chain = CertificateDer::pem_file_iter(cert)?.collect::<Result<Vec<_>, _>>()?;
+    let (cert, authority) = (millpool_files::read(cert)?, millpool_files::read(authority)?);
+    let chain = CertificateDer::pem_slice_iter(&cert).collect::<Result<Vec<_>, _>>()?;
     let (own, between) = chain.split_first().ok_or("there is no certificate in it")?;
     let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(CertificateDer::pem_file_iter(authority)?.filter_map(Result::ok));
+    roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&authority).filter_map(Result::ok));
     let (roots, provider) = (Arc::new(roots), Arc::new(rustls::crypto::ring::default_provider()));
     let now = UnixTime::now();
     let members_only =

@@ -315,7 +315,7 @@ impl Config {
         let file = match &flags.config {
             None => Settings::default(),
             Some(path) => {
-                let text = std::fs::read_to_string(path)
+                let text = millpool_files::text(path)
                     .map_err(|e| bad("config", path.display(), format!("a readable file ({e})")))?;
                 toml::from_str(&text)
                     .map_err(|e| bad("config", path.display(), format!("known settings in TOML; {e}")))?
@@ -560,6 +560,12 @@ mod tests {
         let said =
             "otlp_endpoint is \"http://c:4317/v1/metrics\"; accepted: http://host:port or https://host:port";
         assert!(refused.to_string().starts_with(said), "{refused}");
+    }
+
+    #[test]
+    fn settings_without_an_end_are_refused() {
+        let refused = load(&["--config", "/dev/zero"]).unwrap_err().to_string();
+        assert!(refused.contains("/dev/zero") && refused.contains("at most 16777216 bytes"), "{refused}");
     }
 
     #[test]

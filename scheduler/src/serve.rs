@@ -239,7 +239,7 @@ pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
 }
 
 fn read(setting: &'static str, file: &Path) -> Result<Vec<u8>, Failed> {
-    std::fs::read(file).map_err(|source| unread(setting, file, source))
+    millpool_files::read(file).map_err(|source| unread(setting, file, source))
 }
 
 fn unread(setting: &'static str, file: &Path, source: io::Error) -> Failed {

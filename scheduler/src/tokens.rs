@@ -84,7 +84,7 @@ fn operator_by(token: &str, state: &State, now: i64) -> Option<Principal> {
 
 /// The token in a file.
 pub fn operator_token(file: &Path) -> io::Result<String> {
-    let token = std::fs::read_to_string(file)?.trim().to_owned();
+    let token = millpool_files::text(file)?.trim().to_owned();
     match token.len() {
         TOKEN_LENGTH_MIN.. => Ok(token),
         length => {

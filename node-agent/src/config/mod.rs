@@ -235,7 +235,7 @@ pub fn load(path: &Path, overrides: &Overrides) -> Result<Config, ConfigError> {
 }
 
 fn read(path: &Path) -> Result<File, ConfigError> {
-    let text = std::fs::read_to_string(path)
+    let text = millpool_files::text(path)
         .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
     toml::from_str(&text)
         .map_err(|source| ConfigError::Malformed { path: path.to_owned(), source: Box::new(source) })
@@ -343,7 +343,7 @@ impl Found {
     }
 
     fn file(&mut self, field: &str, path: &Path) -> Option<Vec<u8>> {
-        match std::fs::read(path) {
+        match millpool_files::read(path) {
             Ok(bytes) => Some(bytes),
             Err(error) => self.wrong(field, path, &format!("a file that can be read ({error})")),
         }

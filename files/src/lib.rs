@@ -1,0 +1,59 @@
+//! How Millpool's programs read a file that a person names: settings, a certificate, a key, a token, an order. It is read whole,
+//! and no further than [`BYTES_MAX`]. Its length is not asked for: a pipe has none, and a device named by mistake has no end.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read};
+use std::path::Path;
+
+/// The longest such file, bytes.
+pub const BYTES_MAX: u64 = 16 << 20;
+
+/// A file's bytes. Fails as the system does, or with [`ErrorKind::FileTooLarge`]; no error names the file.
+pub fn read(path: &Path) -> io::Result<Vec<u8>> {
+    whole(File::open(path)?)
+}
+
+/// A file's text. Fails as [`read`] does, or with [`ErrorKind::InvalidData`] where it is not UTF-8.
+pub fn text(path: &Path) -> io::Result<String> {
+    text_of(File::open(path)?)
+}
+
+/// The text of what stands for a file, such as standard input. Fails as [`text`] does.
+pub fn text_of(source: impl Read) -> io::Result<String> {
+    String::from_utf8(whole(source)?).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
+}
+
+fn whole(source: impl Read) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    if source.take(BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > BYTES_MAX {
+        return Err(io::Error::new(
+            ErrorKind::FileTooLarge,
+            format!("too long; accepted: at most {BYTES_MAX} bytes"),
+        ));
+    }
+    Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_longest_is_read_whole_and_one_byte_more_is_refused() {
+        let of = |bytes| text_of(io::repeat(b'x').take(bytes));
+        assert_eq!(of(BYTES_MAX).unwrap().len() as u64, BYTES_MAX);
+        assert_eq!(of(BYTES_MAX + 1).unwrap_err().to_string(), "too long; accepted: at most 16777216 bytes");
+    }
+
+    #[test]
+    fn a_device_without_an_end_is_refused() {
+        let endless = Path::new("/dev/zero");
+        assert_eq!(read(endless).unwrap_err().kind(), ErrorKind::FileTooLarge);
+        assert_eq!(text(endless).unwrap_err().kind(), ErrorKind::FileTooLarge);
+    }
+
+    #[test]
+    fn what_is_no_text_is_refused() {
+        assert_eq!(text_of(b"a\xff".as_slice()).unwrap_err().kind(), ErrorKind::InvalidData);
+    }
+}
