@@ -62,12 +62,17 @@ pub async fn listen(port: u16) -> io::Result<impl Stream<Item = io::Result<Accep
 
 /// A channel over the simulated network to whom an endpoint names.
 pub fn dial(endpoint: &Endpoint) -> Channel {
-    endpoint.connect_with_connector_lazy(tower::service_fn(to_socket))
+    timeless(endpoint.clone()).connect_with_connector_lazy(tower::service_fn(to_socket))
 }
 
 /// The same, once it is connected.
 pub async fn connect(endpoint: Endpoint) -> Result<Channel, tonic::transport::Error> {
-    endpoint.connect_with_connector(tower::service_fn(to_socket)).await
+    timeless(endpoint).connect_with_connector(tower::service_fn(to_socket)).await
+}
+
+/// HTTP/2 forgets a stream that was reset after a second on the wall's clock, which no seed decides.
+fn timeless(endpoint: Endpoint) -> Endpoint {
+    endpoint.http2_reset_stream_duration(Duration::MAX)
 }
 
 /// With a deadline of its own, as real connections have: by its error it is known that nothing was sent.
