@@ -235,7 +235,7 @@ mod tests {
     #[test]
     fn a_file_without_an_end_is_refused() {
         let refused = file(Path::new("/dev/zero")).unwrap_err();
-        assert_eq!(refused, "/dev/zero: too long; accepted: at most 16777216 bytes");
+        assert_eq!(refused, "/dev/zero: too long: at most 16777216 bytes are read");
     }
 
     #[test]

@@ -28,7 +28,7 @@ fn whole(source: impl Read) -> io::Result<Vec<u8>> {
     if source.take(BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > BYTES_MAX {
         return Err(io::Error::new(
             ErrorKind::FileTooLarge,
-            format!("too long; accepted: at most {BYTES_MAX} bytes"),
+            format!("too long: at most {BYTES_MAX} bytes are read"),
         ));
     }
     Ok(bytes)
@@ -42,7 +42,7 @@ mod tests {
     fn the_longest_is_read_whole_and_one_byte_more_is_refused() {
         let of = |bytes| text_of(io::repeat(b'x').take(bytes));
         assert_eq!(of(BYTES_MAX).unwrap().len() as u64, BYTES_MAX);
-        assert_eq!(of(BYTES_MAX + 1).unwrap_err().to_string(), "too long; accepted: at most 16777216 bytes");
+        assert_eq!(of(BYTES_MAX + 1).unwrap_err().to_string(), "too long: at most 16777216 bytes are read");
     }
 
     #[test]
