@@ -259,10 +259,19 @@ impl Checked {
 
 /// Gives way to everything else on the machine, where that is asked for. Linux keeps the priority by
 /// thread, so this is called on each.
+///
+/// To be nice is not enough: a core with a nice thread counts as busy, so that threads that wake up queue on the other cores.
+/// One with only `SCHED_IDLE` threads counts as free.
 pub(crate) fn lower_priority(options: &Options) {
+    use thread_priority::{NormalThreadSchedulePolicy, ThreadPriority, ThreadSchedulePolicy};
+    #[cfg(target_os = "linux")]
+    let policy = ThreadSchedulePolicy::Normal(NormalThreadSchedulePolicy::Idle);
+    #[cfg(not(target_os = "linux"))]
+    let policy = ThreadSchedulePolicy::Normal(NormalThreadSchedulePolicy::Other);
     if options.idle_priority {
+        let thread = thread_priority::thread_native_id();
         // Failing to be modest is no reason to fail.
-        let _ = rustix::process::setpriority_process(None, 19);
+        let _ = thread_priority::set_thread_priority_and_policy(thread, ThreadPriority::Min, policy);
     }
 }
 

@@ -186,6 +186,30 @@ fn a_signal_ends_the_search_and_the_best_plan_is_written() {
     }
 }
 
+/// Whether a thread of the process is in Linux's idle class: policy 5, in field 41 of its `stat` (proc(5)).
+fn has_idle_thread(process: u32) -> bool {
+    let threads = std::fs::read_dir(format!("/proc/{process}/task")).expect("its threads can be listed");
+    let mut stats = threads.flatten().flat_map(|thread| std::fs::read_to_string(thread.path().join("stat")));
+    stats.any(|stat| stat.split(' ').nth(40) == Some("5"))
+}
+
+#[test]
+fn an_idle_search_leaves_its_core_free_for_others_and_no_other_search_does() {
+    let folder = Folder::new();
+    let file = folder.put("instance.json", ALLIANCE);
+    for (arguments, is_idle) in [(&["--seconds", "10", "--idle"][..], true), (&["--seconds", "1"], false)] {
+        let mut child = command().arg(&file).args(arguments).stdout(Stdio::null()).spawn().unwrap();
+        let mut is_seen = false;
+        while !is_seen && child.try_wait().unwrap().is_none() {
+            is_seen = has_idle_thread(child.id());
+            std::thread::sleep(std::time::Duration::from_millis(5));
+        }
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert_eq!(is_seen, is_idle, "{arguments:?}");
+    }
+}
+
 #[test]
 fn the_log_reads_from_head_to_summary_and_is_all_that_is_said() {
     let told = run(&[MK01, "--seconds", "120", "--threads", "2", "--log"]);

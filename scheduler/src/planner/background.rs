@@ -276,7 +276,7 @@ async fn solve(
             Some(thread.inspect_err(failed).ok()?)
         }
     };
-    let _search = Search { cancel: cancel.clone(), thread };
+    let mut search = Search { cancel: cancel.clone(), thread };
     let mut watch = tokio::time::interval(Duration::from_millis(50));
     let solved = loop {
         tokio::select! {
@@ -288,6 +288,9 @@ async fn solve(
             }
         }
     };
+    // It has only memory left to give back. To wait for that would hold up a thread of the runtime, and the calls that it
+    // serves, until a core has nothing better to do.
+    search.thread = None;
     let failed = || metrics::counter!("millpool_solver_errors_total").increment(1);
     match solved {
         Ok(Ok(improvement)) => {
@@ -317,7 +320,7 @@ struct Search {
 impl Drop for Search {
     fn drop(&mut self) {
         self.cancel.store(true, Ordering::Relaxed);
-        // One that panicked has been reported by its answer's absence.
+        // If it panics now, nobody is left to be told.
         drop(self.thread.take().map(JoinHandle::join));
     }
 }
