@@ -3,6 +3,7 @@
 
 use super::seats::{UNHEARD_MIN, Word};
 use super::{Core, operator};
+use crate::consensus::{Leadership, Term};
 use crate::planted::{Bug, planted};
 use millpool_alliance::line::{Phase, Station};
 use millpool_alliance::{Command, PlantId, State};
@@ -28,26 +29,32 @@ pub fn plants_silent(state: &State, now: i64) -> usize {
     plants.len()
 }
 
+/// The term in which this node leads, and since when: on its own clock, and on the alliance's.
+#[derive(Clone, Copy)]
+struct Led {
+    term: Term,
+    since: Instant,
+    since_s: i64,
+}
+
 impl Core {
     /// Looks for silent plants until the node stops: those whose agents are away for `silent_after`. One that is away for
     /// less was cut off for a moment, or is being restarted.
     pub(super) async fn watch_for_silence(self, silent_after: Duration) {
-        let mut led_since = None;
+        let mut led: Option<Led> = None;
         let watch = async {
             loop {
                 tokio::time::sleep(LOOK_AGAIN).await;
-                match self.consensus.leadership().is_ready {
-                    // While another led, agents were at home there.
-                    true => {
-                        let now = || (Instant::now(), self.applied().as_of(self.clock.now_s()).now());
-                        self.note_silences(*led_since.get_or_insert_with(now), silent_after).await;
-                    }
-                    false => {
-                        led_since = None;
-                        self.seats.give_over();
-                        // Should it lead again, it knows no more of them than any other.
-                        self.planner.leave_alone(BTreeSet::new());
-                    }
+                let Leadership { term, is_ready, .. } = self.consensus.leadership();
+                // While another led, agents were at home there; and that may have begun and ended since the last look.
+                if !is_ready || led.is_some_and(|led| led.term != term) {
+                    led = None;
+                    self.seats.give_over();
+                }
+                if is_ready {
+                    let since_s = || self.applied().as_of(self.clock.now_s()).now();
+                    let now = || Led { term, since: Instant::now(), since_s: since_s() };
+                    self.note_silences(*led.get_or_insert_with(now), silent_after).await;
                 }
             }
         };
@@ -57,17 +64,16 @@ impl Core {
         }
     }
 
-    /// This node leads since then, on its own clock and on the alliance's.
-    async fn note_silences(&self, (led_since, led_since_s): (Instant, i64), silent_after: Duration) {
+    async fn note_silences(&self, led: Led, silent_after: Duration) {
         let state = self.applied();
         let agents =
-            state.agents().iter().map(|(plant, _)| (plant, self.seats.word_if_away(plant, led_since)));
+            state.agents().iter().map(|(plant, _)| (plant, self.seats.word_if_away(plant, led.since)));
         let agents: Vec<_> = agents.collect();
         let is_away = |word: &Word, least: Duration| word.at.elapsed() >= least;
         let unheard = agents.iter().filter(|(_, word)| word.is_some_and(|word| is_away(&word, UNHEARD_MIN)));
-        self.planner.leave_alone(unheard.map(|(plant, _)| PlantId::clone(plant)).collect());
+        self.planner.leave_alone(led.term, unheard.map(|(plant, _)| PlantId::clone(plant)).collect());
         // Whoever was not heard since then may have been missed by the last leader for almost as long as it takes to be noted.
-        let before_led_s = led_since_s - self.clock.stretch_s(silent_after);
+        let before_led_s = led.since_s - self.clock.stretch_s(silent_after);
         let turns = |(plant, word): (&PlantId, Option<Word>)| {
             let noted = state.silences().get(plant).is_some();
             match word {
@@ -81,6 +87,10 @@ impl Core {
         let turned: Vec<_> = agents.into_iter().filter_map(turns).collect();
         drop(state);
         for (plant, since) in turned {
+            // To note the one before may have outlasted the term.
+            if self.consensus.leadership().term != led.term {
+                return;
+            }
             self.note_silence(&plant, since).await;
         }
     }

@@ -45,8 +45,9 @@ pub(super) async fn optimise(
         tokio::time::sleep(schedule.every).await;
         let Some(planner) = planner.upgrade() else { return };
         let plan_revision = consensus.look(|view| view.state.0.plan_revision());
-        let unheard = planner.unheard.now();
-        if !consensus.leadership().is_ready || seen == Some((plan_revision, unheard.clone())) {
+        let leadership = consensus.leadership();
+        let unheard = planner.unheard.in_term(leadership.term);
+        if !leadership.is_ready || seen == Some((plan_revision, unheard.clone())) {
             continue;
         }
         match round(&planner, &consensus, clock, schedule, &mut weight).await {
@@ -170,7 +171,8 @@ async fn round(
     let mut former: Option<Improvement> = None;
     for _ in 0..=FITTED_MAX {
         let ready_in_s = clock.stretch_s(time_limit + COMMIT_SLACK);
-        let Some(problem) = planner.problem(ready_in_s).await? else { return Ok(Round::Nothing) };
+        let term = consensus.leadership().term;
+        let Some(problem) = planner.problem(term, ready_in_s).await? else { return Ok(Round::Nothing) };
         let (is_fitted, movable) = (former.is_some(), problem.movable());
         let options = solver::Options {
             // Where tries are counted, time must not: the machine may be busy.

@@ -9,7 +9,7 @@ use super::queue::{self, Asks, Entrance, WeakEntrance};
 use super::quote::Quoted;
 use super::turns::{Turns, Work};
 use crate::clock::Clock;
-use crate::consensus::{LeaderHint, Offload};
+use crate::consensus::{LeaderHint, Offload, Term};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::{
     Booking, Command, Entry, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, Reply, State,
@@ -118,13 +118,15 @@ pub(super) struct Improved {
     pub(super) undisturbed: bool,
 }
 
-/// Plants that are not heard at the moment, whether that is noted or not.
+/// Plants that are not heard at the moment, whether that is noted or not, and the term in which this node has missed them.
 #[derive(Clone, Default)]
-pub(super) struct Unheard(Arc<Mutex<BTreeSet<PlantId>>>);
+pub(super) struct Unheard(Arc<Mutex<(Term, BTreeSet<PlantId>)>>);
 
 impl Unheard {
-    pub(super) fn now(&self) -> BTreeSet<PlantId> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    /// None of another term's: whoever led in between may have heard them.
+    pub(super) fn in_term(&self, term: Term) -> BTreeSet<PlantId> {
+        let (missed_in, plants) = &*self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if *missed_in == term { plants.clone() } else { BTreeSet::new() }
     }
 }
 
@@ -168,9 +170,9 @@ impl Handle {
     }
 
     /// Tells which plants are not heard at the moment. What stands there is made there, and nothing else: so plans
-    /// and repairs leave them alone before their silence is noted.
-    pub fn leave_alone(&self, plants: BTreeSet<PlantId>) {
-        *self.unheard.0.lock().unwrap_or_else(PoisonError::into_inner) = plants;
+    /// and repairs leave them alone before their silence is noted, for as long as this term lasts.
+    pub fn leave_alone(&self, term: Term, plants: BTreeSet<PlantId>) {
+        *self.unheard.0.lock().unwrap_or_else(PoisonError::into_inner) = (term, plants);
     }
 
     /// Whether a booking of this caller's would be answered `Overloaded` now.
@@ -291,8 +293,8 @@ impl Handle {
     }
 
     /// The problem of making the plan cheaper; None if nothing can move.
-    pub(super) async fn problem(&self, ready_in_s: i64) -> Result<Option<Problem>, Failure> {
-        let state = self.state(None, ready_in_s).await?.without_word_of(&self.unheard.now());
+    pub(super) async fn problem(&self, term: Term, ready_in_s: i64) -> Result<Option<Problem>, Failure> {
+        let state = self.state(None, ready_in_s).await?.without_word_of(&self.unheard.in_term(term));
         self.offload.run(move || Problem::of(&state)).await.map_err(|_| Failure::Unknown)
     }
 

@@ -273,14 +273,16 @@ impl Planner {
         if let Err(failure) = prepared {
             return drop(write.answer.send(Err(failure)));
         }
-        let (mark, unheard) = (self.in_flight.mark(), self.handle.unheard.now());
+        let (mark, unheard) = (self.in_flight.mark(), self.handle.unheard.clone());
         let live = match self.live().await {
             Ok(live) => live,
             Err(failure) => return drop(write.answer.send(Err(failure))),
         };
         let term = live.term;
         let entry = match &write.intent {
-            Intent::Do(command) => live.execute(write.entry(at, Command::clone(command)), &unheard),
+            Intent::Do(command) => {
+                live.execute(write.entry(at, Command::clone(command)), &unheard.in_term(term))
+            }
             Intent::Book(wish) => match live.state.answered(&write.caller, write.request.as_ref()) {
                 // A repeated request whose first attempt is still on its way: the same again. The log gives
                 // the first answer, or, if that came to nothing, books it now.
@@ -303,8 +305,9 @@ impl Planner {
         }
         self.let_happen(State::next_expiry, confirmation.at).await?;
         // A plan entry names the revision that it was computed from.
-        let unheard = self.handle.unheard.now();
-        let Some(entry) = self.settled().await?.entry_before(confirmation, &unheard) else { return Ok(()) };
+        let unheard = self.handle.unheard.clone();
+        let live = self.settled().await?;
+        let Some(entry) = live.entry_before(confirmation, &unheard.in_term(live.term)) else { return Ok(()) };
         if self.commit(entry).await.is_ok() {
             self.settled().await?;
         }
@@ -436,11 +439,11 @@ impl Planner {
     async fn improved(&mut self, improvement: Improvement) -> Result<(Pending, bool), Failure> {
         let at = self.clock.now_s();
         self.let_happen(State::next_expiry, at).await?;
-        let unheard = self.handle.unheard.now();
+        let unheard = self.handle.unheard.clone();
         let live = self.settled().await?;
         let undisturbed = live.state.plan_revision() == improvement.plan_revision;
         let mut moves = improvement.moves;
-        live.must_leave_alone(&unheard, &moves)?;
+        live.must_leave_alone(&unheard.in_term(live.term), &moves)?;
         if planted(Bug::PlanSpoilt) {
             moves.iter_mut().for_each(|m| m.start -= 3600);
         }
@@ -493,9 +496,9 @@ impl Planner {
         let mut waiting = 0;
         for id in wanting {
             // A plan entry names the revision that it was computed from, so each waits for the one before.
-            let unheard = self.handle.unheard.now();
+            let unheard = self.handle.unheard.clone();
             let live = self.settled().await?;
-            let Some(entry) = live.repair_entry(&id, at, &unheard) else {
+            let Some(entry) = live.repair_entry(&id, at, &unheard.in_term(live.term)) else {
                 waiting += 1;
                 continue;
             };

@@ -294,6 +294,37 @@ async fn a_plant_whose_agent_turns_back_before_it_has_kept_a_list_is_not_heard()
     eventually("the plant to be heard", || async { (silent().await == "1").then_some(()) }).await;
 }
 
+/// Leadership goes and comes back sooner than the leader looks for silent plants.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_leads_again_does_not_miss_whom_it_missed_before() {
+    let mut cluster = Cluster::start(3).await;
+    let leader = cluster.leader().await;
+    found_alliance(&cluster.operator(leader)).await;
+    drop(Agent::attach(&cluster.client(leader, "agent:p-1"), "p-1", "a-1", "box").await.unwrap());
+    let bo = cluster.client(leader, "buyer:bo");
+    let mut wanted = order(vec![operation("a", 5)]);
+    (wanted.excluded_plants, wanted.release_s) = (vec!["p-2".into()], minutes(60));
+    let cancel = async |booking: &v1::Booking| {
+        let request = v1::CancelBookingRequest {
+            request_id: fresh(),
+            booking_id: booking.id.clone(),
+            ..Default::default()
+        };
+        bo.booking().cancel_booking(request).await
+    };
+    let is_missed = |status: Status| status.message().contains("not heard at the moment");
+    let kept = eventually("the plant to be missed", || async {
+        let booking = bo.book(wanted.clone()).await;
+        cancel(&booking).await.is_err_and(is_missed).then_some(booking)
+    });
+    let kept = kept.await;
+    for next in [(leader + 1) % 3, leader] {
+        let request = v1::TransferLeaderRequest { node_id: next as u64 + 1 };
+        cluster.operator(next).admin().transfer_leader(request).await.unwrap();
+    }
+    cancel(&kept).await.expect("the other may have heard the plant");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn events_are_applied_once_and_in_order() {
     let cluster = Cluster::start(1).await;
