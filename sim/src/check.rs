@@ -318,6 +318,13 @@ impl Replayed {
         }
     }
 
+    /// Since when a booking need not be known, seconds since the Unix epoch. The log may end before an entry forgets it.
+    fn known_until(&self, id: &BookingId) -> Option<i64> {
+        let keep_s = Some(self.state.policy().history_keep_s).filter(|keep_s| *keep_s > 0);
+        let still_known = || Some((*self.over.get(id)?)? + keep_s?);
+        self.forgotten.get(id).map(|(_, due)| *due).or_else(still_known)
+    }
+
     /// Takes down which bookings are known no longer: none but what is over, for as long as the policy said.
     fn note_forgotten(&mut self, revision: u64, before: &State, wrong: &mut Vec<String>) {
         let (now, keep_s, known) = (self.state.now(), before.policy().history_keep_s, self.state.bookings());
@@ -510,11 +517,10 @@ fn refused_rightly(replayed: &Replayed, operations: &[Operation], wrong: &mut Ve
     };
     let is_forgotten = |operation: &Operation| {
         let id = operation.call.booking().and_then(|id| BookingId::parse(id).ok());
-        let forgotten = id.and_then(|id| replayed.forgotten.get(&id));
-        forgotten.is_some_and(|(since, due)| match operation.call.request_id() {
-            None => *since <= earliest_after(operation),
+        id.is_some_and(|id| match operation.call.request_id() {
+            None => replayed.forgotten.get(&id).is_some_and(|(since, _)| *since <= earliest_after(operation)),
             // Whoever leads lets time pass first, and may be gone before an entry says so.
-            Some(_) => *due <= operation.latest_s,
+            Some(_) => replayed.known_until(&id).is_some_and(|due| due <= operation.latest_s),
         })
     };
     for operation in operations {
