@@ -240,6 +240,8 @@ struct Replayed {
     /// The bookings that are known no longer, since which revision, and since when they need not be, seconds since the Unix
     /// epoch.
     forgotten: BTreeMap<BookingId, (u64, i64)>,
+    /// Since when the policy keeps what is over for as long as it does, seconds since the Unix epoch.
+    keeps_since_s: i64,
     /// The bookings that changed, by revision.
     changes: BTreeMap<u64, Vec<v1::Booking>>,
     /// The plants that were not heard, from each revision on at which it was others.
@@ -321,13 +323,16 @@ impl Replayed {
     /// Since when a booking need not be known, seconds since the Unix epoch. The log may end before an entry forgets it.
     fn known_until(&self, id: &BookingId) -> Option<i64> {
         let keep_s = Some(self.state.policy().history_keep_s).filter(|keep_s| *keep_s > 0);
-        let still_known = || Some((*self.over.get(id)?)? + keep_s?);
+        let still_known = || Some(self.keeps_since_s.max((*self.over.get(id)?)? + keep_s?));
         self.forgotten.get(id).map(|(_, due)| *due).or_else(still_known)
     }
 
     /// Takes down which bookings are known no longer: none but what is over, for as long as the policy said.
     fn note_forgotten(&mut self, revision: u64, before: &State, wrong: &mut Vec<String>) {
         let (now, keep_s, known) = (self.state.now(), before.policy().history_keep_s, self.state.bookings());
+        if self.state.policy().history_keep_s != keep_s {
+            self.keeps_since_s = now;
+        }
         for id in before.bookings().iter().map(|(id, _)| id).filter(|id| known.get(*id).is_none()) {
             let due = match self.over.remove(id).filter(|_| keep_s > 0) {
                 None => i64::MAX,
