@@ -8,7 +8,7 @@ mod scenes;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
-use scenes::harness::{KINDS, Tally, quiet_panics, run, sequence};
+use scenes::harness::{KINDS, Kind, Step, Tally, quiet_panics, run, sequence};
 
 fn cases() -> u32 {
     std::env::var("MILLPOOL_PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(3000)
@@ -26,6 +26,22 @@ fn no_sequence_of_entries_breaks_a_promise() {
     if let Err(error) = outcome {
         panic!("{error}");
     }
+}
+
+/// Chance comes upon this seldom: a late start takes the place of what was booked as the greenest way, and the next one is found
+/// by a better plan, not by a repair.
+#[test]
+fn a_sequence_that_failed_once_holds() {
+    let steps = [
+        (Kind::PutPolicy, 3031687640),
+        (Kind::BookWell, 736811903),
+        (Kind::BookBlindly, 2758788690),
+        (Kind::BookWell, 1663799367),
+        (Kind::BookWell, 3062586390),
+        (Kind::Start, 1242683370),
+        (Kind::MoveBlindly, 1960505010),
+    ];
+    run(2018172301, &steps.map(|(kind, dice)| Step { kind, dice })).unwrap_or_else(|story| panic!("{story}"));
 }
 
 /// A harness that never gets through to a rule cannot find it broken.

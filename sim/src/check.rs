@@ -330,9 +330,6 @@ impl Replayed {
     /// Takes down which bookings are known no longer: none but what is over, for as long as the policy said.
     fn note_forgotten(&mut self, revision: u64, before: &State, wrong: &mut Vec<String>) {
         let (now, keep_s, known) = (self.state.now(), before.policy().history_keep_s, self.state.bookings());
-        if self.state.policy().history_keep_s != keep_s {
-            self.keeps_since_s = now;
-        }
         for id in before.bookings().iter().map(|(id, _)| id).filter(|id| known.get(*id).is_none()) {
             let due = match self.over.remove(id).filter(|_| keep_s > 0) {
                 None => i64::MAX,
@@ -341,7 +338,11 @@ impl Replayed {
             if due > now {
                 wrong.push(format!("revision {revision}: {id} is forgotten at {now}, kept for {keep_s} s"));
             }
-            self.forgotten.insert(*id, (revision, due));
+            // A policy excuses no refusal from before it was set.
+            self.forgotten.insert(*id, (revision, due.max(self.keeps_since_s)));
+        }
+        if self.state.policy().history_keep_s != keep_s {
+            self.keeps_since_s = now;
         }
         for booking in known.values() {
             if booking.is_open() {

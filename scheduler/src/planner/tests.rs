@@ -550,6 +550,20 @@ fn what_was_wanted_as_green_as_can_be_stays_where_it_is() {
     }
 }
 
+/// The rules have nothing to hold such a place against, neither its time nor its price nor its carbon.
+#[test]
+fn a_better_plan_leaves_what_has_lost_its_place_to_the_repair() {
+    let mut alliance = alliance(&["m1", "m2"]);
+    let hour = order(vec![operation(MachineClass::Mill, "a", 60)]);
+    let id =
+        alliance.try_book_on(hour, terms(Objective::Greenest), &[("m1", EIGHT + DAY)], 0).expect("booked");
+    assert_eq!(Problem::of(&alliance.state).map(|problem| problem.movable()), Some(1));
+    assert_eq!(alliance.happens("m1", down(EIGHT + 3 * DAY)), None);
+    assert_eq!(alliance.place(&id, 0), None);
+    assert!(Problem::of(&alliance.state).is_none(), "nothing is left that it may move");
+    assert_eq!(repair::wanting(&alliance.state), [id]);
+}
+
 /// A booking that is asked for when it is first looked at.
 fn booking<'a>(planner: &'a Handle, by: &str) -> BoxFuture<'a, Result<Arc<Outcome>, Failure>> {
     let (order, terms) = (Arc::new(milled_and_turned()), terms(Objective::Fastest));

@@ -137,7 +137,7 @@ impl Checked<'_> {
     }
 
     /// Optimisation leaves frozen work where it is, and puts none into the frozen stretch. What was booked as the greenest way
-    /// emits no more by it.
+    /// emits no more by it than where it stood; what stood nowhere takes the place that there is, as in time and price.
     fn check_optimised(&self) -> Result<(), String> {
         let Command::CommitPlan { kind: PlanKind::Optimisation, .. } = &self.entry.command else {
             return Ok(());
@@ -145,7 +145,7 @@ impl Checked<'_> {
         let grams = |booking: &Booking| Some(self.after.as_placed(booking)?.1.total_g());
         for is in self.after.bookings().values().filter(|booking| booking.is_greenest) {
             let was = self.passed.bookings().get(&is.id).and_then(|was| grams(was));
-            if grams(is) > was.max(Some(is.promise.carbon.total_g())) {
+            if was.is_some_and(|was| grams(is) > Some(was.max(is.promise.carbon.total_g()))) {
                 return Err(format!(
                     "{} was booked as the greenest way, and emits more by a better plan",
                     is.id
