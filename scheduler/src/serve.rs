@@ -388,7 +388,7 @@ async fn report_health(core: Core, health: tonic_health::server::HealthReporter)
 }
 
 /// Serves the other coordinators on what comes in, until told to stop.
-pub async fn serve_peers<I, IO, E>(
+async fn serve_peers<I, IO, E>(
     node: consensus::Handle<Replica>,
     incoming: I,
     mut server: Server,

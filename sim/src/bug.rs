@@ -10,6 +10,8 @@ pub enum Bug {
     SkipFsync,
     /// A vote does not survive a power loss
     ForgetVote,
+    /// Of a torn write the end is kept, and not the beginning
+    TearBackwards,
     /// A write is answered once it is on its way
     AnswerBeforeCommit,
     /// A state from a snapshot does not know which requests are done
@@ -44,6 +46,7 @@ impl Bug {
         match self {
             Bug::SkipFsync => Some(DiskBug::SkipSync),
             Bug::ForgetVote => Some(DiskBug::ForgetVote),
+            Bug::TearBackwards => Some(DiskBug::TearBackwards),
             _ => None,
         }
     }
@@ -53,7 +56,7 @@ impl Bug {
         use millpool_alliance::planted::Bug as StateBug;
         use millpool_scheduler::planted::Bug as NodeBug;
         let (state, node): (&[StateBug], &[NodeBug]) = match self {
-            Bug::SkipFsync | Bug::ForgetVote => (&[], &[]),
+            Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards => (&[], &[]),
             Bug::AnswerBeforeCommit => (&[], &[NodeBug::AnsweredBeforeCommit]),
             Bug::ApplyTwice => (&[], &[NodeBug::AnswersForgotten]),
             Bug::StaleRead => (&[], &[NodeBug::ReadsStale]),

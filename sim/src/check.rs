@@ -199,6 +199,7 @@ pub fn everything(world: &World, ending: &Ending) -> Result<Summary, Vec<String>
             hash: ending.hash,
             events: replayed.reported.values().map(Vec::len).sum(),
             silences: replayed.silences,
+            echoes: world.echoes,
         }),
     }
 }

@@ -3,7 +3,8 @@
 //! - [`world`]: what all hosts share; [`node`]: a coordinator and [`plant`]: a plant's agent, both the shipped code;
 //!   [`network`]: their sockets;
 //! - [`buyer`] and [`operator`]: what clients do, written down in [`history`]; [`quotes`]: what a leader quotes in the end;
-//! - [`storm`]: what breaks; [`run`]: one simulation from its seed; [`check`]: what must hold in the end;
+//! - [`storm`]: what breaks; [`echo`]: what nodes hear twice;
+//! - [`run`]: one simulation from its seed; [`check`]: what must hold in the end;
 //! - [`many`]: one seed after another; [`bug`]: known bugs, to see them found.
 //!
 //! A seed gives the same run on every machine that is not starved (docs/guarantees.md). Each has a process of its own.
@@ -11,6 +12,7 @@
 mod bug;
 mod buyer;
 mod check;
+mod echo;
 mod history;
 mod many;
 mod network;
@@ -84,9 +86,10 @@ fn one(seed: u64, arguments: &Arguments) -> ExitCode {
         });
     }
     match run::run(seed, arguments.bug, !arguments.quiet) {
-        Ok(run::Summary { calls, done, revision, hash, events, silences }) => {
+        Ok(run::Summary { calls, done, revision, hash, events, silences, echoes }) => {
             println!(
-                "seed {seed}: {done} of {calls} calls done, {events} events, {silences} silences, revision {revision}, state {hash:016x}"
+                "seed {seed}: {done} of {calls} calls done, {events} events, {silences} silences, {echoes} echoes, \
+                 revision {revision}, state {hash:016x}"
             );
             ExitCode::SUCCESS
         }

@@ -25,6 +25,7 @@ struct Tally {
     ran: AtomicU64,
     calls: AtomicU64,
     silences: AtomicU64,
+    echoes: AtomicU64,
     violated: AtomicU64,
     otherwise: AtomicU64,
     /// What the first seed came to.
@@ -58,8 +59,10 @@ pub fn run(arguments: &Arguments) -> ExitCode {
     let Some(bug) = arguments.bug else {
         let is_same = tally.is_same_again(arguments.from);
         let (took, calls, failed) = (began.elapsed().as_secs(), count(&tally.calls), violated + otherwise);
-        let silences = count(&tally.silences);
-        println!("{ran} seeds in {took} s, {calls} calls done, {silences} silences, {failed} seeds failed");
+        let (silences, echoes) = (count(&tally.silences), count(&tally.echoes));
+        println!(
+            "{ran} seeds in {took} s, {calls} calls done, {silences} silences, {echoes} echoes, {failed} seeds failed"
+        );
         return ExitCode::from(if violated == 0 && is_same { clean } else { 1 });
     };
     let stuck = if otherwise > 0 { format!(" ({otherwise} did not end)") } else { String::new() };
@@ -82,7 +85,9 @@ impl Tally {
         match ended {
             Ended::Well(line) => {
                 let words: Vec<_> = line.split_whitespace().collect();
-                for (count, what) in [(&self.calls, "of"), (&self.silences, "silences,")] {
+                for (count, what) in
+                    [(&self.calls, "of"), (&self.silences, "silences,"), (&self.echoes, "echoes,")]
+                {
                     let number = words
                         .iter()
                         .position(|word| *word == what)

@@ -1,8 +1,8 @@
 //! A coordinator as a host of the simulation: the shipped code on a simulated disk, clock and network.
 
 use crate::network::{self, PEER_PORT, PUBLIC_PORT};
-use crate::quotes;
 use crate::world::{Shared, clock, name};
+use crate::{echo, quotes};
 use millpool_alliance::Format;
 use millpool_scheduler::api::Access;
 use millpool_scheduler::config::FirstMember;
@@ -12,12 +12,15 @@ use millpool_scheduler::serve::{self, Ground};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
+use tower::util::MapRequestLayer;
 
 /// The cluster's name.
 pub const CLUSTER: &str = "sim";
 
 /// What a disk says that the storm has filled.
 pub const NO_SPACE: &str = "no space left";
+/// And one whose write it has torn.
+pub const TORN: &str = "the write was torn";
 
 /// What a seed decides about all nodes.
 #[derive(Clone, Copy, Debug)]
@@ -31,6 +34,8 @@ pub struct Setting {
     /// The first nodes begin with an older version, which reads up to this format, and are upgraded when they come back from a
     /// crash.
     pub begins_in: Option<Format>,
+    /// The seed of what they hear twice, if they do.
+    pub echoes: Option<u64>,
 }
 
 /// Where the clients find a node, and where its peers do.
@@ -91,7 +96,12 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
     let (_stopping, stop) = watch::channel(false);
     let quotes = quotes::compare(world.clone(), index, core.clone());
     let (peers, public) = (network::listen(PEER_PORT).await?, network::listen(PUBLIC_PORT).await?);
-    tokio::spawn(serve::serve_peers(consensus.clone(), peers, serve::plain_server(), stop.clone()));
+    let heard = world.borrow().nodes[index].heard.clone();
+    let mut tapped = serve::plain_server().layer(MapRequestLayer::new(move |request| heard.tap(request)));
+    tokio::spawn(tapped.add_service(consensus.peer_service()).serve_with_incoming(peers));
+    if let Some(seed) = setting.echoes {
+        tokio::task::spawn_local(echo::resound(world.clone(), index, consensus.clone(), seed ^ store_id));
+    }
     tokio::spawn(serve::serve_public(core, public, serve::plain_server(), stop));
     if index < first {
         tokio::spawn(serve::form_cluster(consensus.clone(), (0..first).map(member).collect()));
@@ -102,7 +112,7 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
     };
     let mut world = world.borrow_mut();
     // Nothing else is a reason in a storm.
-    if !matches!(&reason, StopReason::Storage(why) if why.contains(NO_SPACE)) {
+    if !matches!(&reason, StopReason::Storage(why) if why.contains(NO_SPACE) || why.contains(TORN)) {
         world.wrong.push(format!("{} has stopped: {reason}", name(index)));
     }
     let node = &mut world.nodes[index];

@@ -49,6 +49,8 @@ pub struct Summary {
     pub events: usize,
     /// How often a plant fell silent.
     pub silences: usize,
+    /// Messages that a node answered a second time.
+    pub echoes: usize,
 }
 
 /// The first panic, and where.
@@ -76,6 +78,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         log_keep: random.random_range(0..30),
         tries: if random.random_bool(0.7) { 60 } else { 0 },
         begins_in: seed.is_multiple_of(2).then_some(Format::FORMER),
+        echoes: (!seed.is_multiple_of(3)).then_some(seed),
     };
     let buyers = random.random_range(2..=5);
     let changes_members = random.random_bool(0.4);

@@ -1,7 +1,7 @@
 //! The faults: what breaks next, and when it is well again, from the seed.
 
 use crate::buyer::{self, WATCHERS, watcher};
-use crate::node::NO_SPACE;
+use crate::node::{NO_SPACE, TORN};
 use crate::plant::PLANTS;
 use crate::world::{Shared, clock, name};
 use rand::rngs::StdRng;
@@ -37,6 +37,8 @@ enum Fault {
     SlowDisk(usize),
     /// A node's disk is full: it stops, and is started again once there is room.
     FullDisk(usize),
+    /// A node's next write is its last, and a part of it stays on the disk.
+    TornWrite(usize),
     /// A node's clock is off, ms of the simulation.
     ClockOff(usize, i64),
     /// A plant's agent dies, and comes back.
@@ -189,7 +191,7 @@ impl Storm {
                 _ => Fault::PlantClockOff(plant, off_ms),
             };
         }
-        match self.random.random_range(0..27) {
+        match self.random.random_range(0..30) {
             0..=4 => Fault::Crash(node),
             5 => Fault::CrashAll,
             6..=15 => Fault::Lines(Lines::Peers(node), trouble),
@@ -200,6 +202,7 @@ impl Storm {
             22 => Fault::Lines(Lines::Watcher(self.random.random_range(0..WATCHERS)), trouble),
             23 | 24 => Fault::SlowDisk(node),
             25 => Fault::FullDisk(node),
+            26..=28 => Fault::TornWrite(node),
             _ => Fault::ClockOff(node, off_ms),
         }
     }
@@ -232,6 +235,10 @@ impl Storm {
             }
             Fault::SlowDisk(node) => pace(&self.world, node, self.random.random(), SLOW_WRITE_MAX_US),
             Fault::FullDisk(node) => self.world.borrow().nodes[node].disk.fail_writes(NO_SPACE),
+            Fault::TornWrite(node) => {
+                let chance = self.random.random::<u16>().into();
+                self.world.borrow().nodes[node].disk.tear_next_write(chance, TORN);
+            }
             Fault::ClockOff(node, off_ms) => clock::set_off(node, off_ms),
             Fault::AgentDies(plant) => {
                 if self.back_plants[plant].is_none() && sim.is_host_running(PLANTS[plant]) {
@@ -253,7 +260,7 @@ impl Storm {
             }
             Fault::SlowDisk(node) => pace(&self.world, node, self.random.random(), WRITE_MAX_US),
             // If nothing was written meanwhile, it has not noticed.
-            Fault::FullDisk(node) => self.crash(sim, node),
+            Fault::FullDisk(node) | Fault::TornWrite(node) => self.crash(sim, node),
             Fault::ClockOff(node, _) => {
                 self.world.borrow_mut().latest_s(sim.elapsed());
                 clock::set_off(node, 0);

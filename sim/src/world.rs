@@ -1,6 +1,7 @@
 //! What the hosts of a simulation and the one who runs it share: each node's disk, and what it says of itself; the
 //! clocks; what clients have asked and been answered; and a tale of what happened.
 
+use crate::echo::Heard;
 use crate::history::{Answer, Call, History, Operation};
 use crate::plant::PLANTS;
 use millpool_alliance::Format;
@@ -24,6 +25,8 @@ pub type Shared = Rc<RefCell<World>>;
 pub struct Node {
     /// Its disks.
     pub disk: MemoryDisk,
+    /// What its peers have told it.
+    pub heard: Heard,
     /// Its consensus room while it runs.
     pub handle: Option<Handle<Replica>>,
     /// That it stopped by itself, and why.
@@ -77,6 +80,8 @@ pub struct World {
     pub archive: Archive,
     /// What clients did.
     pub history: History,
+    /// Messages that a node answered a second time.
+    pub echoes: usize,
     /// The alliance is registered.
     pub founded: bool,
     /// The faults are over.
@@ -101,7 +106,15 @@ impl World {
         let node = |_| {
             let disk = MemoryDisk::archiving(archive.clone());
             bug.iter().for_each(|bug| disk.plant(*bug));
-            Node { disk, handle: None, stopped: None, starts: 0, reads: Format::NEWEST, quotes: Ok(()) }
+            Node {
+                disk,
+                heard: Heard::default(),
+                handle: None,
+                stopped: None,
+                starts: 0,
+                reads: Format::NEWEST,
+                quotes: Ok(()),
+            }
         };
         let nodes = (0..cast.nodes).map(node).collect();
         let plant = |at: usize| Plant { data_dir: folder.join(PLANTS[at]), starts: 0, outbox: None };
@@ -114,6 +127,7 @@ impl World {
             scale: cast.scale,
             archive: archive.clone(),
             history: History::default(),
+            echoes: 0,
             founded: false,
             healed: false,
             served: false,

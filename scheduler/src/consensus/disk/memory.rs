@@ -1,8 +1,8 @@
 //! Disks in memory that can lose power.
 //!
-//! What was written survives a power loss; what waits for a slow write does not. They can be full, too, and can put
-//! away what a purge takes from the log, so that a simulation has the whole log in the end. A planted [`Bug`] makes
-//! them worse than any disk may be: a harness that checks durability must find it.
+//! What was written survives a power loss; what waits for a slow write does not, or only its beginning. They can be full,
+//! too, and can put away what a purge takes from the log, so that a simulation has the whole log in the end. A planted
+//! [`Bug`] makes them worse than any disk may be: a harness that checks durability must find it.
 
 use super::{LogDisk, Offload, Slot, SnapshotDisk, Storage, Write};
 use bytes::Bytes;
@@ -21,6 +21,8 @@ pub enum Bug {
     SkipSync,
     /// A vote is gone after a power loss.
     ForgetVote,
+    /// Of a torn write the end is kept, and not the beginning.
+    TearBackwards,
 }
 
 /// Entries that were purged, by index. Clones share them.
@@ -74,6 +76,8 @@ struct Inner {
     kept: Content,
     /// Every write fails with this, once set.
     failing: Option<String>,
+    /// Where the next write of the log is torn, and what it fails with.
+    tear: Option<(usize, String)>,
     /// How long each write takes.
     pauses: Option<Pauses>,
     archive: Archive,
@@ -125,6 +129,12 @@ impl MemoryDisk {
         self.inner().failing = Some(reason.to_owned());
     }
 
+    /// Makes the next write of the log fail, and every later one. Its first changes are kept all the same: from none to all, as
+    /// `chance` has it. That is harsher than [`LogDisk::write`] allows a disk to be.
+    pub fn tear_next_write(&self, chance: usize, reason: &str) {
+        self.inner().tear = Some((chance, reason.to_owned()));
+    }
+
     /// The storage of a node whose slow work runs as `offload` says.
     pub fn storage(&self, offload: Offload) -> Storage {
         Storage { log: Arc::new(self.clone()), snapshots: Arc::new(self.clone()), offload }
@@ -142,6 +152,15 @@ impl Inner {
             Some(reason) => Err(io::Error::other(reason.clone())),
             None => Ok(()),
         }
+    }
+
+    /// What is left of a write that is torn.
+    fn torn(&self, mut changes: Vec<Write>, chance: usize) -> Vec<Write> {
+        let at = chance % (changes.len() + 1);
+        // A purge is one thing in two changes.
+        let within_purge = matches!(changes[..at].last(), Some(Write::Slot(Slot::Purged, _)));
+        let end = changes.split_off(at - usize::from(within_purge));
+        if self.bug == Some(Bug::TearBackwards) { end } else { changes }
     }
 
     /// Takes a change to what survives a power loss.
@@ -184,14 +203,18 @@ impl Inner {
 }
 
 impl LogDisk for MemoryDisk {
-    fn write(&self, changes: Vec<Write>) -> io::Result<()> {
+    fn write(&self, mut changes: Vec<Write>) -> io::Result<()> {
         let mut inner = self.inner();
         inner.check()?;
+        if let Some((chance, reason)) = inner.tear.take() {
+            changes = inner.torn(changes, chance);
+            inner.failing = Some(reason);
+        }
         for change in changes {
             inner.seen.apply(change.clone());
             inner.keep(change);
         }
-        Ok(())
+        inner.check()
     }
 
     fn slot(&self, slot: Slot) -> io::Result<Option<Bytes>> {
@@ -270,6 +293,19 @@ mod tests {
     fn purge(index: u64, term: u64) -> [Write; 2] {
         let purged = pb::LogId { term, index }.encode_to_vec();
         [Write::Slot(Slot::Purged, purged.into()), Write::Remove(0..index + 1)]
+    }
+
+    #[test]
+    fn a_torn_write_fails_and_leaves_its_beginning() {
+        for (chance, left) in [(0, vec![]), (1, vec![1]), (2, vec![1, 2]), (3, vec![1, 2]), (4, vec![2])] {
+            let disk = MemoryDisk::new();
+            disk.tear_next_write(chance, "torn");
+            assert!(LogDisk::write(&disk, [[entry(1, 1), entry(2, 1)], purge(1, 1)].concat()).is_err());
+            assert!(LogDisk::write(&disk, vec![entry(3, 1)]).is_err());
+            let after = disk.after_power_loss();
+            assert_eq!(after.kept_entries().into_keys().collect::<Vec<u64>>(), left);
+            assert_eq!(after.slot(Slot::Purged).expect("a disk that works").is_some(), chance == 4);
+        }
     }
 
     #[test]
