@@ -1,10 +1,12 @@
 //! What the plan costs the pool: what the optimisation lowers. Buyers pay by [`crate::price`].
 
 use crate::booking::Booking;
+use crate::command::Changes;
 use crate::line::{Occupation, Phase, Station, Use};
 use crate::price;
 use crate::state::State;
 use crate::window::{TICK_S, floor_tick};
+use std::sync::Arc;
 
 impl State {
     /// Cost of a booking's placed steps from `first` on, fen: processing, own setups, changeovers as they
@@ -29,19 +31,38 @@ impl State {
     /// Cost of all work to come, fen, with the changeovers of what is planned besides: steps that a plant
     /// has passed over for later ones, and tooling. O(occupations).
     pub fn cost_fen(&self) -> i64 {
+        self.cost_among(self.open_bookings(), self.stations.values())
+    }
+
+    /// By how much a plan that made these `changes` has lowered [`State::cost_fen`] from what it was `before`, fen.
+    /// O(changed bookings + occupations of changed machines).
+    pub fn saved_fen(&self, before: &State, changes: &Changes) -> i64 {
+        let cost = |state: &State| {
+            let bookings = changes.bookings.keys().filter_map(|id| state.bookings.get(id));
+            let stations = changes.machines.iter().filter_map(|id| state.stations.get(id));
+            state.cost_among(bookings.filter(|booking| booking.is_open()), stations)
+        };
+        cost(before) - cost(self)
+    }
+
+    fn cost_among<'a>(
+        &self,
+        bookings: impl Iterator<Item = &'a Arc<Booking>>,
+        stations: impl Iterator<Item = &'a Arc<Station>>,
+    ) -> i64 {
         let to_come = |b: &Booking| match first_to_come(b) {
             first if first == b.steps.len() => 0,
             first => self.cost_of(b, first),
         };
-        let bookings: i64 = self.open_bookings().map(|b| to_come(b)).sum();
-        let besides: i64 = self.stations.values().map(|s| self.changeovers_besides(s)).sum();
+        let bookings: i64 = bookings.map(|b| to_come(b)).sum();
+        let besides: i64 = stations.map(|s| self.changeovers_besides(s)).sum();
         bookings + besides
     }
 
     /// The changeovers on a line that no booking's cost has in it, fen.
     fn changeovers_besides(&self, station: &Station) -> i64 {
         let besides = |o: &&Occupation| match &o.purpose {
-            _ if o.phase != Phase::Planned => false,
+            _ if o.phase != Phase::Planned || o.changeover_s == 0 => false,
             Use::Tooling => true,
             Use::Work { booking, operation } => {
                 self.bookings.get(booking).is_some_and(|b| (*operation as usize) < first_to_come(b))

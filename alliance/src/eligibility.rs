@@ -86,6 +86,13 @@ pub fn eligible(order: &Order, operation: &Operation, machine: &Machine) -> bool
     machine.class == operation.class && REQUIREMENTS.iter().all(|r| (r.meets)(order, operation, machine))
 }
 
+/// [`eligible`] for who has looked a machine up by class, material and setup family: to search its names again would take
+/// longer than all the rest.
+pub fn eligible_otherwise(order: &Order, operation: &Operation, machine: &Machine) -> bool {
+    let is_known = |r: &Requirement| matches!(r.name, "material" | "setup_family");
+    REQUIREMENTS.iter().all(|r| is_known(r) || (r.meets)(order, operation, machine))
+}
+
 /// The first requirement that `machine` does not meet, by name.
 pub fn unmet(order: &Order, operation: &Operation, machine: &Machine) -> Option<&'static str> {
     if machine.class != operation.class {

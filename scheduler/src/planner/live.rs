@@ -81,7 +81,7 @@ impl Live {
         let mut improved = self.state.clone();
         let outcome = improved.attempt(self.state.revision() + 1, entry)?;
         let moves = matches!(&entry.command, Command::CommitPlan { moves, .. } if !moves.is_empty());
-        if moves && improved.cost_fen() >= self.state.cost_fen() {
+        if moves && improved.saved_fen(&self.state, &outcome.changes) <= 0 {
             return Err(Refusal::because(
                 Reason::PlanOutdated,
                 "the plan has changed so that the improvement is none any more",

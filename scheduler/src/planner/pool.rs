@@ -21,8 +21,8 @@ use std::sync::Arc;
 /// The index of a setup family. It hashes, without a seed, so that the same pool is built the same everywhere.
 type Families = HashMap<String, usize, BuildHasherDefault<Fold>>;
 
-/// Machines by class and family, which exclude most of them at no cost.
-type Able = HashMap<(MachineClass, usize), Vec<usize>, BuildHasherDefault<Fold>>;
+/// Machines by class and family, which exclude most of them at no cost; each with its longest changeover into that family, seconds.
+type Able = HashMap<(MachineClass, usize), Vec<(usize, i64)>, BuildHasherDefault<Fold>>;
 
 /// The pool as the solver sees it, kept beside a state.
 pub struct Pool {
@@ -40,8 +40,8 @@ pub struct Pool {
     opened: Vec<Option<(Windows, i64)>>,
     /// By class and family: the machines of the one that may be set up for the other.
     able: Able,
-    /// By machine and family: the longest changeover into it, seconds.
-    longest_changeover_s: Vec<Vec<i64>>,
+    /// By material: the machines that work it, in order.
+    working: BTreeMap<String, Vec<usize>>,
     /// By machine: what a kWh emits there, mg CO2e.
     grid: Vec<u32>,
     index: BTreeMap<MachineId, usize>,
@@ -78,7 +78,7 @@ impl Pool {
             shop,
             lines: solver::Lines::default(),
             able: able(&stations, &families),
-            longest_changeover_s: stations.iter().map(|s| longest_changeovers_s(s, &families)).collect(),
+            working: working(&stations),
             grid: stations.iter().map(|s| mg_per_kwh(state, s)).collect(),
             opened: vec![None; stations.len()],
             stations,
@@ -246,16 +246,23 @@ fn able(stations: &[Arc<Station>], families: &Families) -> Able {
     let mut all = Able::default();
     for (m, station) in stations.iter().enumerate() {
         for family in &station.machine.setup_families {
-            all.entry((station.machine.class, families[family])).or_default().push(m);
+            let longest_s = station.machine.longest_changeover_s(family);
+            all.entry((station.machine.class, families[family])).or_default().push((m, longest_s));
         }
     }
     all
 }
 
-/// By family: the longest changeover into it, seconds.
-fn longest_changeovers_s(station: &Station, families: &Families) -> Vec<i64> {
-    let mut all = vec![0; families.len()];
-    families.iter().for_each(|(family, &at)| all[at] = station.machine.longest_changeover_s(family));
+/// By material: the machines that work it, in order.
+fn working(stations: &[Arc<Station>]) -> BTreeMap<String, Vec<usize>> {
+    let mut all = BTreeMap::<_, Vec<_>>::new();
+    for (m, station) in stations.iter().enumerate() {
+        station
+            .machine
+            .materials
+            .iter()
+            .for_each(|material| all.entry(material.clone()).or_default().push(m));
+    }
     all
 }
 

@@ -29,6 +29,9 @@ pub struct Candidate {
     pub best_for: Vec<Objective>,
 }
 
+/// A placement with the measures by which it is the best, before its price is broken down.
+type Way = (solver::Placement, Vec<Objective>);
+
 /// Options with what would be promised, as of a moment.
 pub struct Quoted {
     /// The alliance's clock, seconds since the Unix epoch.
@@ -43,7 +46,7 @@ pub fn quoted(state: &State, pool: &Pool, order: &Order, now: i64) -> Result<Quo
     order.check(now)?;
     let any = Terms { objective: Objective::Cheapest, promised_by: None, price_max_fen: None };
     // New work begins after now as the log entry will say it, not as the last one said it.
-    let found = shortlist(candidates(&state.as_of(now), pool, order, &any)?);
+    let found = priced(state, pool, order, shortlist(ways(&state.as_of(now), pool, order, &any)?))?;
     let promised = |c: Candidate| {
         let fastest = c.best_for.contains(&Objective::Fastest);
         let objective = if fastest { Objective::Fastest } else { Objective::Cheapest };
@@ -66,13 +69,7 @@ pub fn candidates(
     order: &Order,
     terms: &Terms,
 ) -> Result<Vec<Candidate>, Refusal> {
-    let placements = placements(state, pool, order, terms)?;
-    let mut found: Vec<Candidate> =
-        placements.iter().map(|p| candidate(state, pool, order, p)).collect::<Result<_, _>>()?;
-    mark(&mut found, Objective::Fastest, |c| (c.completes_at, c.price.total_fen()));
-    mark(&mut found, Objective::Cheapest, |c| (c.price.total_fen(), c.completes_at));
-    mark(&mut found, Objective::Greenest, |c| (c.carbon.total_g(), c.price.total_fen()));
-    Ok(found)
+    priced(state, pool, order, ways(state, pool, order, terms)?)
 }
 
 /// The way to make `order` that is best by the objective of `terms` of those that are done when it is due; where none is, of those
@@ -90,50 +87,53 @@ pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<
     let by_then = |aim| terms.promised_by.and_then(|_| search(&job, aim));
     let found = aim.and_then(|aim| search(&in_time(), aim).or_else(|| by_then(aim)));
     match found.or_else(|| search(&job, solver::Aim::Soonest)) {
-        Some(placement) => candidate(state, pool, order, &placement),
+        Some(placement) => candidate(state, pool, order, (placement, Vec::new())),
         None => Err(nothing_fits(state, pool, order, terms, &job)),
     }
 }
 
 /// Every undominated placement of `order` within `terms`: at least one, else the refusal says why.
-fn placements(
-    state: &State,
-    pool: &Pool,
-    order: &Order,
-    terms: &Terms,
-) -> Result<Vec<solver::Placement>, Refusal> {
+fn ways(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<Vec<Way>, Refusal> {
     let job = pool.job_of_order(state, order, terms)?;
     let found = solver::place(&pool.shop, &pool.lines, &job, solver::Cost::Charge);
     if found.is_empty() {
         return Err(nothing_fits(state, pool, order, terms, &job));
     }
+    let mut found: Vec<Way> = found.into_iter().map(|placement| (placement, Vec::new())).collect();
+    mark(&mut found, Objective::Fastest, |p| (p.completion, p.charge));
+    mark(&mut found, Objective::Cheapest, |p| (p.charge, p.completion));
+    mark(&mut found, Objective::Greenest, |p| (p.carbon, p.charge));
     Ok(found)
 }
 
-/// At most [`OPTIONS_MAX`] of `candidates`, which are soonest first: those that are best by some measure, and others between them.
+/// At most [`OPTIONS_MAX`] of `ways`, which are soonest first: those that are best by some measure, and others between them.
 /// What is worth waiting for, as all that are sooner cost more, comes before what is only greener; and of either the one whose
-/// price is farthest from all that are chosen, as it tells the buyer most. O(candidates), of which there may be ten thousands.
-fn shortlist(candidates: Vec<Candidate>) -> Vec<Candidate> {
-    let prices: Vec<i64> = candidates.iter().map(|c| c.price.total_fen()).collect();
+/// price is farthest from all that are chosen, as it tells the buyer most. O(ways), of which there may be ten thousands.
+fn shortlist(ways: Vec<Way>) -> Vec<Way> {
+    let prices: Vec<i64> = ways.iter().map(|(placement, _)| placement.charge).collect();
     let undercuts = |lowest: &mut i64, &fen: &i64| Some(fen < std::mem::replace(lowest, fen.min(*lowest)));
     let is_worth_waiting: Vec<bool> = prices.iter().scan(i64::MAX, undercuts).collect();
-    let mut chosen: Vec<usize> = (0..prices.len()).filter(|&i| !candidates[i].best_for.is_empty()).collect();
+    let mut chosen: Vec<usize> = (0..prices.len()).filter(|&i| !ways[i].1.is_empty()).collect();
     while chosen.len() < OPTIONS_MAX {
         let distance = |i: usize| chosen.iter().map(|&c| prices[c].abs_diff(prices[i])).min();
         let left = (0..prices.len()).filter(|i| !chosen.contains(i));
         let Some(next) = left.max_by_key(|&i| (is_worth_waiting[i], distance(i))) else { break };
         chosen.push(next);
     }
-    candidates.into_iter().enumerate().filter(|(i, _)| chosen.contains(i)).map(|(_, c)| c).collect()
+    ways.into_iter().enumerate().filter(|(i, _)| chosen.contains(i)).map(|(_, way)| way).collect()
+}
+
+fn priced(state: &State, pool: &Pool, order: &Order, ways: Vec<Way>) -> Result<Vec<Candidate>, Refusal> {
+    ways.into_iter().map(|way| candidate(state, pool, order, way)).collect()
 }
 
 fn candidate(
     state: &State,
     pool: &Pool,
     order: &Order,
-    placement: &solver::Placement,
+    (placement, best_for): Way,
 ) -> Result<Candidate, Refusal> {
-    let seats = pool.seats(placement);
+    let seats = pool.seats(&placement);
     let machines: Vec<MachineId> = seats.iter().map(|(machine, _)| machine.clone()).collect();
     let (price, carbon) = state.price(order, &machines)?;
     Ok(Candidate {
@@ -143,13 +143,13 @@ fn candidate(
         completes_at: pool.second(placement.completion),
         price,
         carbon,
-        best_for: Vec::new(),
+        best_for,
     })
 }
 
-fn mark(candidates: &mut [Candidate], objective: Objective, by: impl Fn(&Candidate) -> (i64, i64)) {
-    if let Some(best) = candidates.iter_mut().min_by_key(|c| by(c)) {
-        best.best_for.push(objective);
+fn mark(ways: &mut [Way], objective: Objective, by: impl Fn(&solver::Placement) -> (i64, i64)) {
+    if let Some((_, best_for)) = ways.iter_mut().min_by_key(|(placement, _)| by(placement)) {
+        best_for.push(objective);
     }
 }
 

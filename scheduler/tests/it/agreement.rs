@@ -82,6 +82,7 @@ impl Planned {
         };
         assert_eq!(of(&found), of(&anew), "seed {}", self.seed);
         self.best_is_among(&found, &order, &terms);
+        self.all_that_can_are_asked(&order, &terms);
         let order = std::sync::Arc::new(order);
         let mut commands = Vec::new();
         for candidate in &found {
@@ -121,6 +122,23 @@ impl Planned {
             let command = self.world.rng.one(&commands).clone();
             self.apply(command).unwrap_or_else(|e| panic!("seed {}: {e}", self.seed));
             self.tally.booked += 1;
+        }
+    }
+
+    /// The pool's indexes come to the machines that the rules would, and the search to their prices and carbon.
+    fn all_that_can_are_asked(&self, order: &Order, terms: &Terms) {
+        let (state, pool) = (self.world.state.as_of(self.world.now), &self.pool);
+        let job = pool.job_of_order(&state, order, terms).unwrap();
+        for (operation, op) in order.route.iter().zip(&job.ops) {
+            let lent = state.stations().values().filter(|s| !s.open.is_empty());
+            let can = lent.filter(|s| millpool_alliance::eligibility::eligible(order, operation, &s.machine));
+            let asked: Vec<_> = op.modes.iter().map(|mode| pool.machine(mode.machine)).collect();
+            assert_eq!(asked, can.map(|s| s.id()).collect::<Vec<_>>(), "seed {}", self.seed);
+        }
+        for way in solver::place(&pool.shop, &pool.lines, &job, solver::Cost::Charge) {
+            let machines: Vec<_> = pool.seats(&way).into_iter().map(|(machine, _)| machine).collect();
+            let (price, carbon) = state.price(order, &machines).unwrap();
+            assert_eq!((way.charge, way.carbon), (price.total_fen(), carbon.total_g()), "seed {}", self.seed);
         }
     }
 
@@ -209,6 +227,9 @@ impl Planned {
             moves: improvement.moves.clone(),
             figures: f,
         };
+        let (after, outcome) = self.world.trial(&self.entry(command.clone()));
+        let by_changes = after.saved_fen(&self.world.state, &outcome.changes);
+        assert_eq!(by_changes, before - after.cost_fen(), "seed {}", self.seed);
         // A hold may have expired meanwhile; then the plan is another.
         let expired = |s: &State| s.open_bookings().count();
         let mut later = self.world.state.clone();

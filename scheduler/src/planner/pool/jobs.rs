@@ -279,14 +279,17 @@ impl Pool {
         operation: &Operation,
         earliest: impl Fn(&Station) -> i64,
     ) -> Vec<solver::Mode> {
-        // A family that no machine has makes none eligible.
-        let Some(&family) = self.families.get(&operation.setup_family) else { return Vec::new() };
-        let able = self.able.get(&(operation.class, family)).into_iter().flatten();
-        let stations = able.map(|&m| (m, &self.stations[m]));
-        stations
-            .filter(|(_, s)| !s.open.is_empty() && eligibility::eligible(order, operation, &s.machine))
-            .map(|(m, s)| {
-                let longest = self.longest_changeover_s[m][family];
+        let family = self.families.get(&operation.setup_family);
+        let able = family.and_then(|&family| self.able.get(&(operation.class, family)));
+        let (Some(able), Some(working)) = (able, self.working.get(&order.material)) else {
+            return Vec::new();
+        };
+        let can =
+            |s: &Station| !s.open.is_empty() && eligibility::eligible_otherwise(order, operation, &s.machine);
+        able.iter()
+            .filter(|(m, _)| working.binary_search(m).is_ok() && can(&self.stations[*m]))
+            .map(|&(m, longest)| {
+                let s = &self.stations[m];
                 let reckoned = price::reckon_given(operation, order.quantity, &s.machine, longest);
                 let carbon = price::machine_grams(reckoned.energy_wh, self.grid[m]);
                 solver::Mode { carbon, ..mode(m, &reckoned, self.tick_from(earliest(s))) }
