@@ -371,7 +371,7 @@ fn finish(
     }
     let moved = if options.incumbent.is_some() { search.best_moved() } else { 0 };
     let solution = told(instance, checked, found, (search.tries, moved), started)?;
-    debug_assert_eq!(solution.cost, search.best_cost(), "what the search reckons and what the checker does");
+    assert_eq!(solution.cost, search.best_cost(), "what the search reckons and what the checker does");
     Ok(solution)
 }
 

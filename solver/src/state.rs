@@ -310,7 +310,7 @@ impl<'a> State<'a> {
     fn make_way(&mut self, machine: usize, at: usize, family: usize, end: Tick) {
         let mut moved = std::mem::take(&mut self.moving);
         let way = self.standing().make_way(machine, at, family, end, |o| moved.push(o));
-        debug_assert!(way.is_some(), "the placer has seen to it");
+        assert!(way.is_some(), "the placer has seen to it");
         let rate = self.instance.shop.machines[machine].setup_cost_per_tick;
         for (at, o) in (at..).zip(moved.drain(..)) {
             self.cost += (o.setup - self.lines.on(machine)[at].setup) * rate;
@@ -418,7 +418,7 @@ impl<'a> State<'a> {
     fn position(&self, machine: usize, start: Tick, job: usize, op: usize) -> usize {
         let line = self.lines.on(machine);
         let at = line.partition_point(|o| o.start < start);
-        debug_assert!(line[at].key == crate::Key { job: job as u32, op: op as u32 }, "steps and lines agree");
+        assert!(line[at].key == crate::Key { job: job as u32, op: op as u32 }, "steps and lines agree");
         at
     }
 
