@@ -12,6 +12,8 @@ pub enum Bug {
     ForgetVote,
     /// Of a torn write the end is kept, and not the beginning
     TearBackwards,
+    /// A follower that hears entries a second time drops those behind them
+    CutAtEcho,
     /// A write is answered once it is on its way
     AnswerBeforeCommit,
     /// A state from a snapshot does not know which requests are done
@@ -51,12 +53,12 @@ impl Bug {
         }
     }
 
-    /// Plants what is not the disk's.
+    /// Plants what is not the disk's, or an echo's.
     pub fn plant(self) {
         use millpool_alliance::planted::Bug as StateBug;
         use millpool_scheduler::planted::Bug as NodeBug;
         let (state, node): (&[StateBug], &[NodeBug]) = match self {
-            Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards => (&[], &[]),
+            Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards | Bug::CutAtEcho => (&[], &[]),
             Bug::AnswerBeforeCommit => (&[], &[NodeBug::AnsweredBeforeCommit]),
             Bug::ApplyTwice => (&[], &[NodeBug::AnswersForgotten]),
             Bug::StaleRead => (&[], &[NodeBug::ReadsStale]),

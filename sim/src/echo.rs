@@ -6,8 +6,11 @@
 
 use crate::world::Shared;
 use http_body_util::{BodyExt as _, Full};
+use millpool_proto::v1::{PeerAppendResponse, peer_append_response};
 use millpool_scheduler::consensus::Handle;
+use millpool_scheduler::consensus::disk::{LogDisk, Write};
 use millpool_scheduler::replica::Replica;
+use prost::Message as _;
 use prost::bytes::Bytes;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
@@ -88,7 +91,7 @@ fn take_message(unread: &mut Vec<u8>) -> Option<Vec<u8>> {
 }
 
 /// Lets a node hear echoes until all is healed, and counts those that it answers.
-pub async fn resound(world: Shared, index: usize, node: Handle<Replica>, seed: u64) {
+pub async fn resound(world: Shared, index: usize, node: Handle<Replica>, seed: u64, has_bug: bool) {
     let (mut random, heard) = (StdRng::seed_from_u64(seed), world.borrow().nodes[index].heard.clone());
     loop {
         tokio::time::sleep(Duration::from_millis(random.random_range(0..PAUSE_MAX_MS))).await;
@@ -98,9 +101,25 @@ pub async fn resound(world: Shared, index: usize, node: Handle<Replica>, seed: u
         let burst = (0..random.random_range(1..=BURST_MAX)).filter_map(|_| heard.draw(&mut random));
         for request in burst.filter(|_| world.borrow().founded) {
             tracing::debug!(call = request.uri().path(), "an echo");
+            let cuts = has_bug && request.uri().path() == APPEND;
             let Ok(answer) = node.peer_service().oneshot(request).await;
-            let answer = answer.into_body().collect().await;
-            world.borrow_mut().echoes += usize::from(answer.is_ok_and(|said| !said.to_bytes().is_empty()));
+            let said = answer.into_body().collect().await.unwrap_or_default().to_bytes();
+            let Some(message) = said.get(HEAD_BYTES..) else { continue };
+            world.borrow_mut().echoes += 1;
+            if cuts {
+                cut_behind(message, &world.borrow().nodes[index].disk);
+            }
         }
+    }
+}
+
+/// As [`Bug::CutAtEcho`](crate::bug::Bug::CutAtEcho) would have it: the log ends with what an append has matched.
+fn cut_behind(answer: &[u8], disk: &impl LogDisk) {
+    let result = PeerAppendResponse::decode(answer).ok().and_then(|answer| answer.result);
+    if let Some(peer_append_response::Result::Matched(matched)) = result
+        && let Some(last) = matched.last
+    {
+        // A disk that fails keeps its log.
+        let _ = disk.write(vec![Write::Remove(last.index + 1..u64::MAX)]);
     }
 }

@@ -36,6 +36,8 @@ pub struct Setting {
     pub begins_in: Option<Format>,
     /// The seed of what they hear twice, if they do.
     pub echoes: Option<u64>,
+    /// Whether [`Bug::CutAtEcho`](crate::bug::Bug::CutAtEcho) is planted.
+    pub cuts_at_echo: bool,
 }
 
 /// Where the clients find a node, and where its peers do.
@@ -100,7 +102,13 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
     let mut tapped = serve::plain_server().layer(MapRequestLayer::new(move |request| heard.tap(request)));
     tokio::spawn(tapped.add_service(consensus.peer_service()).serve_with_incoming(peers));
     if let Some(seed) = setting.echoes {
-        tokio::task::spawn_local(echo::resound(world.clone(), index, consensus.clone(), seed ^ store_id));
+        tokio::task::spawn_local(echo::resound(
+            world.clone(),
+            index,
+            consensus.clone(),
+            seed ^ store_id,
+            setting.cuts_at_echo,
+        ));
     }
     tokio::spawn(serve::serve_public(core, public, serve::plain_server(), stop));
     if index < first {

@@ -79,6 +79,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         tries: if random.random_bool(0.7) { 60 } else { 0 },
         begins_in: seed.is_multiple_of(2).then_some(Format::FORMER),
         echoes: (!seed.is_multiple_of(3)).then_some(seed),
+        cuts_at_echo: bug == Some(Bug::CutAtEcho),
     };
     let buyers = random.random_range(2..=5);
     let changes_members = random.random_bool(0.4);
