@@ -85,7 +85,7 @@ sim: sim-build ## Whole clusters under faults in simulated time: make sim SEEDS=
 # Within how many seeds each must be found.
 SIM_BUGS := skip-fsync=50 forget-vote=100 answer-before-commit=50 apply-twice=50 stale-read=50 any-body=20 \
 	unchecked-plan=50 drop-watch-event=100 raise-early=20 delayed-plan=200 refuse-to-confirm=20 forget-too-soon=50 \
-	stay-silent=50 forget-work=20 tear-backwards=100
+	stay-silent=50 forget-work=20 tear-backwards=100 cut-at-echo=20
 
 sim-bugs: sim-build ## Known bugs are planted one by one, and each must be found by the simulation
 	$(say) "Planted bugs"
@@ -172,9 +172,10 @@ bench-etcd: build ## Bookings beside the puts of three members of etcd, in turn 
 		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends etcd-server >/dev/null; }
 	@target/release/millpool-load --beside etcd --clients 1,16,64,256 --machines 300 --solver off $(LOAD)
 
+# Long enough for several searches of five seconds: the first is of a plan that was next to empty.
 bench-beside-solver: build ## Bookings while the solver never rests, and without it, in turn on this machine
-	$(say) "Beside the solver (three minutes)"
-	@target/release/millpool-load --beside solver --machines 300 $(LOAD)
+	$(say) "Beside the solver (five minutes)"
+	@target/release/millpool-load --beside solver --machines 300 --seconds 20 $(LOAD)
 
 bench-fjsp: build ## Makespans and bounds on the public flexible job shops, against best known
 	$(say) "Flexible job shops"
