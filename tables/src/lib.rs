@@ -1,0 +1,1 @@
+//! Spreadsheets in and out, and the parsers for values that people type.
