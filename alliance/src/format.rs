@@ -23,10 +23,16 @@ pub struct Format(u32);
 impl Format {
     /// In which an alliance begins: until its coordinators have told what they understand, which takes a moment.
     const UNTOLD: Format = Format(1);
-    /// That of the version before this one.
-    pub const FORMER: Format = Format(14);
-    /// That of this version.
-    pub const NEWEST: Format = Format(15);
+    /// The oldest format that is read.
+    pub const V14: Format = Format(14);
+    /// Late reports are counted in their own time, cancelled work stays on record, members and callers have limits.
+    pub const V15: Format = Format(15);
+    /// Sub-lots, pause rules, waits, amendments, the catalogue and plant calendars.
+    pub const V16: Format = Format(16);
+    /// That of the release before this one.
+    pub const FORMER: Format = Self::V14;
+    /// That of this release.
+    pub const NEWEST: Format = Self::V16;
 
     /// The format of this number, if this version knows it.
     pub fn of(number: u32) -> Option<Format> {
@@ -42,7 +48,7 @@ impl Format {
 
     /// Whether the rules are still those of the version before this one.
     pub fn is_former(self) -> bool {
-        self < Self::NEWEST
+        self < Self::V15
     }
 }
 
@@ -67,6 +73,19 @@ impl State {
     /// The revision since which it does.
     pub fn format_since(&self) -> u64 {
         self.format_since
+    }
+
+    /// Refuses `feature` until the cluster writes `format`: a coordinator of an older release would ignore or misread it.
+    pub fn require_format(&self, format: Format, feature: &str) -> Result<(), Refusal> {
+        if self.format >= format {
+            return Ok(());
+        }
+        let message = format!(
+            "{feature} needs storage format {format}, and the cluster writes {}; finish upgrading every coordinator and \
+             remove any --format-max setting",
+            self.format
+        );
+        Err(Refusal::because(Reason::WrongStatus, message))
     }
 
     /// Goes on to a newer format. It never goes back: what is written could not be read.
