@@ -100,7 +100,7 @@ fn groups(rows: &[PlanRow], grouping: Grouping) -> Vec<(String, Vec<&PlanRow>)> 
 
 fn class_plural(class: MachineClass) -> &'static str {
     match class {
-        MachineClass::Unspecified => "Other machines",
+        MachineClass::Unspecified | MachineClass::Other => "Other machines",
         MachineClass::Lathe => "Lathes",
         MachineClass::Mill => "Mills",
         MachineClass::FiveAxis => "Five-axis centres",

@@ -169,6 +169,7 @@ mod tests {
             setup_s: 1200,
             run_s_per_piece: 360,
             splittable: true,
+            ..Default::default()
         };
         assert_eq!(step, Ok(expected));
         assert_eq!(operation("cmm family=F2 run=90s").unwrap().run_s_per_piece, 90);

@@ -157,6 +157,7 @@ pub fn class(class: MachineClass) -> &'static str {
         MachineClass::FiveAxis => "five-axis",
         MachineClass::Grinder => "grinder",
         MachineClass::Cmm => "cmm",
+        MachineClass::Other => "other",
     }
 }
 

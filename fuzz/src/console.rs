@@ -114,7 +114,13 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
     let outbox = remembering(dir, remembered, &ground).await;
     let dispatch = Dispatch::open(dir, "p", &ground).expect("an empty folder");
     let items = vec![item(0), item(1)];
-    let list = DispatchList { plant_id: "p".to_owned(), revision: 1, items, overtaken: Vec::new() };
+    let list = DispatchList {
+        plant_id: "p".to_owned(),
+        revision: 1,
+        items,
+        overtaken: Vec::new(),
+        ..Default::default()
+    };
     dispatch.keep(list, ARRIVAL_MS).await.expect("a list");
     let (programs, quarantine) = (dir.join("nc"), Quarantine::open(dir, &ground));
     std::fs::create_dir(&programs)

@@ -161,6 +161,7 @@ pub fn lists() -> Vec<Vec<u8>> {
         revision: 7,
         items: vec![item(0)],
         overtaken: vec![item(1)],
+        ..Default::default()
     };
     let mut input = Vec::new();
     put_bytes(&mut input, b"no list");

@@ -216,7 +216,13 @@ mod tests {
 
     fn list(revision: u64) -> DispatchList {
         let item = DispatchItem { machine_id: "m".into(), booking_id: "b".into(), ..Default::default() };
-        DispatchList { plant_id: "p".into(), revision, items: vec![item], overtaken: vec![] }
+        DispatchList {
+            plant_id: "p".into(),
+            revision,
+            items: vec![item],
+            overtaken: vec![],
+            ..Default::default()
+        }
     }
 
     #[tokio::test]

@@ -166,6 +166,7 @@ async fn list(
             class: class.unwrap_or(MachineClass::Unspecified).into(),
             page: Some(page),
             consistency: None,
+            ..Default::default()
         };
         let answer = client.list_machines(request).await?;
         Ok((answer.header, answer.machines, answer.next_page_token))

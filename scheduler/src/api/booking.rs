@@ -127,6 +127,7 @@ fn quote_answer(
                 header: Some(core.header(revision)),
                 options: Vec::new(),
                 obstacles: refusal.obstacles.iter().map(wire::obstacle).collect(),
+                ..Default::default()
             })
         }
         Err(failure) => Err(answer::failure(failure)),
@@ -164,11 +165,13 @@ fn options(core: &Core, state: &State, revision: u64, quoted: &Quoted) -> v1::Qu
             .iter()
             .map(bookable_until)
             .fold(quoted.now + state.policy().quote_valid_s, i64::min),
+        ..Default::default()
     };
     v1::QuoteResponse {
         header: Some(core.header(revision)),
         options: quoted.options.iter().map(option).collect(),
         obstacles: Vec::new(),
+        ..Default::default()
     }
 }
 
@@ -184,7 +187,7 @@ pub(super) async fn book(
         Err(refusal) => core.refuse(caller, key, refusal).await?,
     };
     let (header, booking) = booked(&core, &outcome)?;
-    Ok(v1::BookResponse { header: Some(header), booking: Some(booking) })
+    Ok(v1::BookResponse { header: Some(header), booking: Some(booking), ..Default::default() })
 }
 
 /// A client's order. The plants that it excludes must exist: a wrong name would exclude nobody, and any number of them

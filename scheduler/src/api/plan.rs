@@ -102,6 +102,7 @@ async fn get_plan(
         summary: matches!(caller.role, Role::Operator | Role::Auditor).then(|| summary(&state)),
         rows,
         entries,
+        ..Default::default()
     })
 }
 
@@ -112,6 +113,7 @@ fn row(station: &Station, from: i64, until: i64, all: bool) -> v1::PlanRow {
         plant_id: station.machine.plant.to_string(),
         class: registry::class(station.machine.class).into(),
         open: if all { open.collect() } else { Vec::new() },
+        ..Default::default()
     }
 }
 

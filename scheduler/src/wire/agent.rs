@@ -138,6 +138,7 @@ pub fn dispatch_list(state: &State, plant: &PlantId) -> v1::DispatchList {
             .flat_map(|s| state.overtaken(s).filter_map(|o| item(state, s, &o)))
             .map(|item| v1::DispatchItem { overtaken: true, ..item })
             .collect(),
+        ..Default::default()
     }
 }
 
@@ -169,5 +170,6 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         pieces: narrow(pieces),
         power: Some(power(&station.machine.power)).filter(|power| *power != v1::PowerModel::default()),
         waits_for_part: before.is_some_and(|step| step.is_unbegun(state.now())),
+        ..Default::default()
     })
 }

@@ -24,6 +24,7 @@ pub fn order(o: &Order) -> v1::Order {
         deadline_s: o.deadline.unwrap_or(0),
         budget_fen: o.budget_fen.unwrap_or(0),
         excluded_plants: o.excluded_plants.iter().map(ToString::to_string).collect(),
+        ..Default::default()
     }
 }
 
@@ -37,6 +38,7 @@ fn operation(o: &Operation) -> v1::Operation {
         setup_s: narrow(o.setup_s),
         run_s_per_piece: narrow(o.run_s_per_piece),
         splittable: o.splittable,
+        ..Default::default()
     }
 }
 
@@ -239,6 +241,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         at_risk: b.at_risk(),
         created_at_s: b.created_at,
         revision: b.revision,
+        ..Default::default()
     }
 }
 
@@ -286,5 +289,6 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
         available: o.available.clone(),
         machines_excluded: o.excluded,
         machines_of_class: o.of_class,
+        ..Default::default()
     }
 }

@@ -233,6 +233,7 @@ pub fn offer(o: &Offer) -> v1::Offer {
         open: o.open.iter().map(window).collect(),
         withdrawn: o.withdrawn,
         revision: o.revision,
+        ..Default::default()
     }
 }
 

@@ -21,7 +21,12 @@ impl BookingService for Service {
     async fn quote(&self, _: Request<QuoteRequest>) -> Result<Response<QuoteResponse>, Status> {
         let header = self.header();
         self.serve("Quote", |state| {
-            Ok(QuoteResponse { header, options: state.options.clone(), obstacles: state.obstacles.clone() })
+            Ok(QuoteResponse {
+                header,
+                options: state.options.clone(),
+                obstacles: state.obstacles.clone(),
+                ..Default::default()
+            })
         })
         .await
     }
@@ -41,7 +46,7 @@ impl BookingService for Service {
             }
             booking.order = request.order;
             state.change(booking.clone());
-            let answer = BookResponse { header, booking: Some(booking) };
+            let answer = BookResponse { header, booking: Some(booking), ..Default::default() };
             state.answers.insert(request.request_id, answer.clone());
             Ok(answer)
         })

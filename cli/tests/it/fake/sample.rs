@@ -84,6 +84,7 @@ pub fn options() -> Vec<Choice> {
             price: Some(price(fen)),
             carbon: Some(carbon(g)),
             valid_until_s: NOW_S + 900,
+            ..Default::default()
         }
     };
     vec![
@@ -101,6 +102,7 @@ pub fn obstacles() -> Vec<Obstacle> {
         available: "5".to_owned(),
         machines_excluded: 4,
         machines_of_class: 4,
+        ..Default::default()
     }]
 }
 
@@ -261,6 +263,7 @@ pub fn plan() -> GetPlanResponse {
             plant_id: (*plant).to_owned(),
             class: (*class).into(),
             open,
+            ..Default::default()
         });
     }
     let summary = PlanSummary {
@@ -282,7 +285,7 @@ pub fn plan() -> GetPlanResponse {
         open_s,
         booked_s,
     };
-    GetPlanResponse { header: None, summary: Some(summary), rows, entries }
+    GetPlanResponse { header: None, summary: Some(summary), rows, entries, ..Default::default() }
 }
 
 /// The alliance's week as a whole, and two machines' of it.

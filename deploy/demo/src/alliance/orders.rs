@@ -92,6 +92,7 @@ fn wish(random: &mut StdRng, alliance: &Alliance, index: usize) -> Wish {
             setup_s,
             run_s_per_piece: run_s,
             splittable: minutes > 300 || happens(random, 100),
+            ..Default::default()
         }
     };
     let route: Vec<Operation> = classes.iter().enumerate().map(operation).collect();
