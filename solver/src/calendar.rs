@@ -3,7 +3,8 @@
 //! A calendar is a list of open windows with the open time that lies before each, so that the end of
 //! an occupation is found by bisection however many closed spells it bridges.
 
-use crate::Tick;
+use crate::pause::PER_TICK_MAX;
+use crate::{Pause, Pieces, Tick};
 
 /// Sorted, disjoint, non-touching open windows `[open, close)` and the open time before each.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -91,24 +92,57 @@ impl Calendar {
     }
 
     /// Where an occupation of `work` open ticks that begins at `start` ends, `None` if it may not
-    /// begin there: the machine is closed, or (non-splittable) closes too early, or the calendar
-    /// runs out.
-    pub fn finish(&self, start: Tick, work: Tick, splittable: bool) -> Option<Tick> {
+    /// begin there: the machine is closed, or closes too early for work that may not pause, or the calendar
+    /// runs out. For `pause`, `true` means anywhere and `false` never.
+    pub fn finish(&self, start: Tick, work: Tick, pause: impl Into<Pause>) -> Option<Tick> {
         let i = self.window_from(start);
         let &(open, close) = self.windows.get(i)?;
         if start < open {
             return None;
         }
-        self.finish_in(i, start, work, splittable, close)
-    }
-
-    fn finish_in(&self, i: usize, start: Tick, work: Tick, splittable: bool, close: Tick) -> Option<Tick> {
         if work <= close - start {
             return Some(start + work);
         }
-        if !splittable {
-            return None;
+        match pause.into() {
+            Pause::Never => None,
+            Pause::Anywhere => self.finish_anywhere(i, start, work),
+            Pause::Between(pieces) => self.finish_pieces(i, start, work, pieces, Tick::MAX),
         }
+    }
+
+    /// The end of work that begins in window `i` and pauses between pieces. The cost is linear in the windows
+    /// crossed, so it gives up at the first window that opens at `end_max` or later.
+    fn finish_pieces(
+        &self,
+        i: usize,
+        start: Tick,
+        work: Tick,
+        pieces: Pieces,
+        end_max: Tick,
+    ) -> Option<Tick> {
+        // Callers may pass pieces that were never checked: those must not divide by zero or overflow.
+        let per_tick = i64::from(pieces.per_tick.clamp(1, PER_TICK_MAX));
+        let each = i64::from(pieces.each.max(1));
+        let mut head = i64::try_from(pieces.head(work).max(0)).ok()?;
+        let mut left = i64::from(pieces.count);
+        for &(open, close) in self.windows[i..].iter().take_while(|w| w.0 < end_max) {
+            let from = open.max(start);
+            let room = (close - from) * per_tick;
+            if head > room {
+                head -= room;
+                continue;
+            }
+            let fitting = (room - head) / each;
+            if left <= fitting {
+                return Some(from + (head + left * each + per_tick - 1) / per_tick);
+            }
+            (head, left) = (0, left - fitting);
+        }
+        None
+    }
+
+    /// The end of work that begins in window `i` and pauses anywhere.
+    fn finish_anywhere(&self, i: usize, start: Tick, work: Tick) -> Option<Tick> {
         let target = self.open_before[i] + (start - self.windows[i].0) + work;
         let j = self.open_before.partition_point(|&before| before < target);
         // `open_before[j] >= target` for the first time: the work ends in window `j - 1`.
@@ -121,9 +155,10 @@ impl Calendar {
         &self,
         not_before: Tick,
         work: Tick,
-        splittable: bool,
+        pause: impl Into<Pause>,
         end_max: Tick,
     ) -> Option<(Tick, Tick)> {
+        let pause = pause.into();
         if not_before + work > end_max {
             return None;
         }
@@ -133,23 +168,27 @@ impl Calendar {
             if start + work > end_max {
                 return None;
             }
-            if let Some(end) = self.finish_in(i, start, work, splittable, close) {
-                return (end <= end_max).then_some((start, end));
+            if work <= close - start {
+                return Some((start, start + work));
             }
-            if splittable {
-                return None;
-            }
+            // Work that may pause takes the first start there is: no later one ends sooner.
+            let end = match pause {
+                Pause::Never => continue,
+                Pause::Anywhere => self.finish_anywhere(i, start, work)?,
+                Pause::Between(pieces) => self.finish_pieces(i, start, work, pieces, end_max)?,
+            };
+            return (end <= end_max).then_some((start, end));
         }
         None
     }
 
     /// The latest `(start, end)` that ends by `end_max`, by bisection: an end grows with its start.
-    pub(crate) fn latest(&self, work: Tick, splittable: bool, end_max: Tick) -> Option<(Tick, Tick)> {
-        let mut found = self.earliest(0, work, splittable, end_max)?;
+    pub(crate) fn latest(&self, work: Tick, pause: Pause, end_max: Tick) -> Option<(Tick, Tick)> {
+        let mut found = self.earliest(0, work, pause, end_max)?;
         let mut beyond = end_max + 1;
         while beyond - found.0 > 1 {
             let middle = found.0 + (beyond - found.0) / 2;
-            match self.earliest(middle, work, splittable, end_max) {
+            match self.earliest(middle, work, pause, end_max) {
                 Some(later) => found = later,
                 None => beyond = middle,
             }
@@ -194,13 +233,63 @@ mod tests {
                     let ends = |s: Tick| walk(&windows, s, work, splittable).filter(|&e| e <= start);
                     let latest = (0..60).rev().find_map(|s| ends(s).map(|e| (s, e)));
                     assert_eq!(
-                        calendar.latest(work, splittable, start),
+                        calendar.latest(work, splittable.into(), start),
                         latest,
                         "{start} {work} {splittable}"
                     );
                 }
             }
         }
+    }
+
+    /// The rule for pieces, unit by unit.
+    fn walk_pieces(calendar: &Calendar, start: Tick, work: Tick, pieces: Pieces) -> Option<Tick> {
+        let (per_tick, each) = (Tick::from(pieces.per_tick), Tick::from(pieces.each));
+        let head = work * per_tick - Tick::from(pieces.slack) - Tick::from(pieces.count) * each;
+        let mut at = start * per_tick;
+        for length in (0..head).map(|_| 1).chain((0..pieces.count).map(|_| each)) {
+            let fits = |from: &Tick| (*from..from + length).all(|unit| calendar.is_open(unit / per_tick));
+            at = (at..60 * per_tick).find(fits)? + length;
+        }
+        calendar.is_open(start).then_some((at + per_tick - 1) / per_tick)
+    }
+
+    #[test]
+    fn pieces_agree_with_walking_unit_by_unit() {
+        let calendar = Calendar::new(vec![(3, 10), (12, 13), (20, 31), (33, 35), (40, 55)]).unwrap();
+        let mut later = 0;
+        for seed in 0..300 {
+            let r = &mut crate::random::Random::new(seed);
+            let work = 1 + r.below(25) as Tick;
+            let pieces = crate::tiny::pieces(r, work);
+            let pause = Pause::Between(pieces);
+            let ends: Vec<_> = (0..60).map(|start| walk_pieces(&calendar, start, work, pieces)).collect();
+            let spans = || (0..60).filter_map(|start: Tick| Some((start, ends[start as usize]?)));
+            assert!(spans().map(|span| span.1).is_sorted(), "seed {seed}");
+            for t in 0..60 {
+                let (end, anywhere) = (ends[t as usize], calendar.finish(t, work, true));
+                assert_eq!(calendar.finish(t, work, pause), end, "seed {seed}, start {t}");
+                assert!(end.is_none_or(|end| anywhere.is_some_and(|anywhere| anywhere <= end)));
+                later += usize::from(end > anywhere);
+                let end_max = t + r.below(60) as Tick;
+                let earliest = spans().find(|span| span.0 >= t && span.1 <= end_max);
+                assert_eq!(calendar.earliest(t, work, pause, end_max), earliest, "seed {seed}, from {t}");
+                let latest = spans().rfind(|span| span.1 <= t);
+                assert_eq!(calendar.latest(work, pause, t), latest, "seed {seed}, by {t}");
+            }
+        }
+        assert!(later > 1000, "{later}");
+    }
+
+    #[test]
+    fn a_piece_waits_for_a_window_that_holds_it() {
+        // Three pieces of 150 s in 8 minutes, 30 s of them slack. The windows hold one, none and two.
+        let pause = Pause::Between(Pieces { count: 3, each: 150, per_tick: 60, slack: 30 });
+        let calendar = Calendar::new(vec![(0, 4), (10, 12), (20, 30)]).unwrap();
+        assert_eq!(calendar.finish(0, 8, true), Some(22));
+        assert_eq!(calendar.finish(0, 8, pause), Some(25));
+        assert_eq!(calendar.finish(20, 8, pause), Some(28));
+        assert_eq!(calendar.finish(23, 8, pause), None);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Assignment, Calendar, During, Fen, Fixed, Instance, Job, Machine, Malformed, Mode, Need, Objective, Op,
-    Plan, Resource, SetupMatrix, Shop, TICK_MAX, Tick,
+    Pieces, Plan, Resource, SetupMatrix, Shop, TICK_MAX, Tick,
 };
 
 /// Most places of a machine in a file.
@@ -123,6 +123,8 @@ struct WireOp {
     fixed: Option<WireFixed>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     needs: Vec<WireNeed>,
+    #[serde(default, skip_serializing_if = "is_zero")]
+    wait: Tick,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -136,6 +138,18 @@ struct WireMode {
     carbon: i64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     earliest: Option<Tick>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pieces: Option<WirePieces>,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+struct WirePieces {
+    count: u32,
+    each: u32,
+    #[serde(default = "one_unit")]
+    per_tick: u32,
+    #[serde(default)]
+    slack: u32,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -304,6 +318,12 @@ fn op_from_wire(op: WireOp, shop: &mut Shop, places: &Places) -> Result<Op, Malf
             charge: mode.charge.unwrap_or(mode.cost),
             carbon: mode.carbon,
             earliest: mode.earliest.unwrap_or(0),
+            pieces: mode.pieces.map(|WirePieces { count, each, per_tick, slack }| Pieces {
+                count,
+                each,
+                per_tick,
+                slack,
+            }),
         }));
     }
     let fixed = op.fixed.map(|f| {
@@ -322,7 +342,14 @@ fn op_from_wire(op: WireOp, shop: &mut Shop, places: &Places) -> Result<Op, Malf
     let needs: Vec<Need> =
         op.needs.iter().map(|n| Need { resource: n.resource, during: during(n.during) }).collect();
     let needs = if needs.is_empty() { 0 } else { shop.need_set(needs) };
-    Ok(Op { family: op.family, splittable: op.splittable, modes, fixed: fixed.transpose()?, needs })
+    Ok(Op {
+        family: op.family,
+        splittable: op.splittable,
+        modes,
+        fixed: fixed.transpose()?,
+        needs,
+        wait: op.wait,
+    })
 }
 
 /// Writes an alliance instance; [`read_json`] gives it back.
@@ -380,6 +407,12 @@ fn job_to_wire(job: &Job, shop: &Shop, index: &[usize]) -> WireJob {
         charge: (mode.charge != mode.cost).then_some(mode.charge),
         carbon: mode.carbon,
         earliest: (mode.earliest != 0).then_some(mode.earliest),
+        pieces: mode.pieces.map(|Pieces { count, each, per_tick, slack }| WirePieces {
+            count,
+            each,
+            per_tick,
+            slack,
+        }),
     };
     let during = |during| match during {
         During::Setup => WireDuring::Setup,
@@ -397,6 +430,7 @@ fn job_to_wire(job: &Job, shop: &Shop, index: &[usize]) -> WireJob {
             start: f.start,
         }),
         needs: shop.needs_of(op.needs).iter().map(need).collect(),
+        wait: op.wait,
     };
     WireJob {
         id: job.id.clone(),

@@ -3,7 +3,7 @@
 use crate::place::Placer;
 use crate::resource::Span;
 use crate::state::State;
-use crate::{Fen, Fixed, Instance, Lines, Occupation, Tick};
+use crate::{Fen, Fixed, Instance, Lines, Occupation, Step, Tick};
 
 /// Jobs between two looks at whether to stop.
 const JOBS_PER_LOOK: usize = 16;
@@ -56,17 +56,9 @@ struct Slot {
 impl Slot {
     fn occupation(&self, job: &crate::Job, j: usize, k: usize, mode: usize) -> Occupation {
         let op = &job.ops[k];
-        Occupation {
-            start: self.start,
-            end: self.end,
-            setup: self.setup,
-            work: op.modes[mode].duration,
-            family: op.family as u32,
-            key: crate::Key { job: j as u32, op: k as u32 },
-            splittable: op.splittable,
-            fixed: op.fixed.is_some(),
-            needs: op.needs as u32,
-        }
+        let step =
+            Step { machine: op.modes[mode].machine, start: self.start, end: self.end, setup: self.setup };
+        Occupation::of(op, crate::Key { job: j as u32, op: k as u32 }, step)
     }
 }
 
@@ -84,7 +76,7 @@ fn cheapest_slot(
         let machine = &shop.machines[mode.machine];
         let (time, trip) =
             at.map_or((0, 0), |p| (shop.transport[p][machine.plant], shop.transport_cost[p][machine.plant]));
-        let from = (ready + time).max(mode.earliest);
+        let from = (ready + job.wait_before(k) + time).max(mode.earliest);
         let Some(slot) = first_slot(instance, lines, &job.ops[k], mode, from) else { continue };
         let mut cost = mode.cost + slot.setup * machine.setup_cost_per_tick + trip;
         cost += job.tardiness(slot.end);
@@ -112,8 +104,7 @@ fn first_slot(
         let same =
             |o: &Occupation| shop.setup_ticks(mode.machine, Some(op.family), o.family as usize) == o.setup;
         if line.get(at).is_none_or(same) {
-            let (machine, work, splittable) = (mode.machine, mode.duration, op.splittable);
-            let span = Span { machine, needs: op.needs, setup, work, splittable };
+            let span = Span::of(op, mode, setup);
             if let Some((start, end)) = lines.usage().earliest(shop, &span, open, close) {
                 return Some(Slot { at, start, end, setup });
             }

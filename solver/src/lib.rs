@@ -4,7 +4,8 @@
 //!
 //! - [`Instance`], [`Shop`], [`Job`] and their parts (`model`), read and written by `format`;
 //! - [`Objective`]: what is minimised, measures and their weights; [`Resource`]: what operations need besides machines;
-//! - [`Calendar`]: when a machine is open; [`Lines`]: what stands on each machine;
+//! - [`Calendar`]: when a machine is open; [`Pause`]: where work may stop for a break;
+//!   [`Lines`]: what stands on each machine;
 //! - [`place`]: Pareto-optimal placements of one job while the rest stands still. Quotes,
 //!   construction, repair and search all go through it, and but for quotes what stands may make way (`way`);
 //! - [`solve`]: starting plans (`greedy`), search (`state`, `search`), the integer master (`master`), a lower
@@ -37,6 +38,7 @@ mod makespan;
 mod master;
 mod model;
 mod objective;
+mod pause;
 mod place;
 mod plan;
 mod prices;
@@ -65,6 +67,7 @@ pub use gantt::gantt;
 pub use lines::{Key, Lines, Occupation, Refusal};
 pub use model::{FEN_MAX, Fixed, Instance, Job, Machine, Malformed, Mode, Op, SetupMatrix, Shop, TICK_MAX};
 pub use objective::Objective;
+pub use pause::{Pause, Pieces};
 pub use place::{Aim, Cost, Placement, Step, place, place_best};
 pub use plan::{Assignment, Plan, Priced};
 pub use prices::{ClassPrices, Prices};

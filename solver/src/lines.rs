@@ -5,7 +5,9 @@
 //! an edit is admissible only where its end does not grow. Nothing downstream ever has to move.
 
 use crate::resource::{Span, Usage};
-use crate::{Assignment, Calendar, Instance, Job, Placement, Plan, Shop, Tick};
+use crate::{
+    Assignment, Calendar, During, Instance, Job, Op, Pause, Pieces, Placement, Plan, Shop, Step, Tick,
+};
 
 /// Names an operation: the job's index (or the caller's handle for it) and the operation's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -33,6 +35,8 @@ pub struct Occupation {
     pub key: Key,
     /// Whether it may pause while the machine is closed.
     pub splittable: bool,
+    /// If it is splittable: the pieces that its work ends in, which may not be interrupted.
+    pub pieces: Option<Pieces>,
     /// Whether it is frozen.
     pub fixed: bool,
     /// Which of [`Shop::needs`] it has.
@@ -40,14 +44,46 @@ pub struct Occupation {
 }
 
 impl Occupation {
-    pub(crate) fn span(&self, machine: usize) -> Span {
-        Span {
-            machine,
-            needs: self.needs as usize,
-            setup: self.setup,
-            work: self.work,
-            splittable: self.splittable,
+    /// An operation where a step puts it.
+    pub(crate) fn of(op: &Op, key: Key, step: Step) -> Occupation {
+        let mode = op.mode_on(step.machine);
+        Occupation {
+            start: step.start,
+            end: step.end,
+            setup: step.setup,
+            work: mode.map_or(0, |mode| mode.duration),
+            family: op.family as u32,
+            key,
+            splittable: op.splittable,
+            pieces: mode.and_then(|mode| mode.pieces),
+            fixed: op.fixed.is_some(),
+            needs: op.needs as u32,
         }
+    }
+
+    /// Where it may pause.
+    #[inline]
+    pub fn pause(&self) -> Pause {
+        Pause::new(self.splittable, self.pieces)
+    }
+
+    /// Whether it can take a changeover of `setup` ticks from the same start without ending later.
+    #[inline]
+    pub(crate) fn tolerates(&self, shop: &Shop, machine: usize, setup: Tick) -> bool {
+        setup <= self.setup || (self.pieces.is_some() && self.absorbs(shop, machine, setup))
+    }
+
+    /// Whether a longer changeover fits in the time that its pieces leave unused before a break. Never where the
+    /// changeover holds a resource, which might not be free for longer.
+    fn absorbs(&self, shop: &Shop, machine: usize, setup: Tick) -> bool {
+        let end = |setup| shop.machines[machine].calendar.finish(self.start, setup + self.work, self.pause());
+        self.start + setup + self.work <= self.end
+            && shop.needs_of(self.needs as usize).iter().all(|need| need.during != During::Setup)
+            && end(setup).is_some_and(|longer| Some(longer) == end(self.setup))
+    }
+
+    pub(crate) fn span(&self, machine: usize) -> Span {
+        Span { machine, needs: self.needs as usize, setup: self.setup, work: self.work, pause: self.pause() }
     }
 }
 
@@ -207,18 +243,8 @@ impl Lines {
     ) -> Result<Vec<(usize, Occupation)>, Refusal> {
         let before = self.snapshot(shop, placement.steps.iter().map(|s| s.machine));
         for (k, step) in placement.steps.iter().enumerate() {
-            let (op, machine) = (&job.ops[k], step.machine);
-            let occupation = Occupation {
-                start: step.start,
-                end: step.end,
-                setup: 0,
-                work: op.mode_on(machine).map_or(0, |mode| mode.duration),
-                family: op.family as u32,
-                key: Key { job: handle, op: k as u32 },
-                splittable: op.splittable,
-                fixed: op.fixed.is_some(),
-                needs: op.needs as u32,
-            };
+            let (key, machine) = (Key { job: handle, op: k as u32 }, step.machine);
+            let occupation = Occupation::of(&job.ops[k], key, Step { setup: 0, ..*step });
             let at = self.lines[machine].partition_point(|o| (o.start, o.end) < (step.start, step.end));
             self.line_mut(machine).insert(at, occupation);
         }
@@ -308,7 +334,7 @@ impl Lines {
         o.setup = shop.setup_ticks(m, before, o.family as usize);
         let calendar = &shop.machines[m].calendar;
         o.end = calendar
-            .finish(o.start, o.setup + o.work, o.splittable)
+            .finish(o.start, o.setup + o.work, o.pause())
             .ok_or(Refusal::Closed { machine: m, start: o.start })?;
         Ok(o)
     }
@@ -383,16 +409,6 @@ type Before = (Vec<(usize, Vec<Occupation>)>, Usage);
 
 /// An assignment's occupation, its setup not yet computed.
 pub(crate) fn raw_occupation(job: &Job, a: &Assignment) -> Occupation {
-    let op = &job.ops[a.op];
-    Occupation {
-        start: a.start,
-        end: a.end,
-        setup: 0,
-        work: op.mode_on(a.machine).map_or(0, |mode| mode.duration),
-        family: op.family as u32,
-        key: Key { job: a.job as u32, op: a.op as u32 },
-        splittable: op.splittable,
-        fixed: op.fixed.is_some(),
-        needs: op.needs as u32,
-    }
+    let step = Step { machine: a.machine, start: a.start, end: a.end, setup: 0 };
+    Occupation::of(&job.ops[a.op], Key { job: a.job as u32, op: a.op as u32 }, step)
 }

@@ -119,16 +119,16 @@ fn chain(instance: &Instance, j: usize, choice: &Choice) -> Option<(Vec<Step>, F
     let (job, shop) = (&instance.jobs[j], &instance.shop);
     let (mut at, mut ready, mut cost) = (job.origin, job.release, 0);
     let mut steps = Vec::new();
-    for (op, &(mode, start)) in job.ops.iter().zip(choice) {
+    for (k, (op, &(mode, start))) in job.ops.iter().zip(choice).enumerate() {
         let mode = &op.modes[mode];
         let there = shop.machines[mode.machine].plant;
         if let Some(here) = at {
-            ready += shop.transport[here][there];
+            ready += job.wait_before(k) + shop.transport[here][there];
             cost += shop.transport_cost[here][there];
         }
         let from = ready.max(start).max(mode.earliest);
         let calendar = &shop.machines[mode.machine].calendar;
-        let (start, end) = calendar.earliest(from, mode.duration, op.splittable, instance.horizon)?;
+        let (start, end) = calendar.earliest(from, mode.duration, op.pause(mode), instance.horizon)?;
         if op.fixed.is_some_and(|fixed| (fixed.machine, fixed.start) != (mode.machine, start)) {
             return None;
         }

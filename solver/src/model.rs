@@ -6,7 +6,8 @@
 use std::collections::HashSet;
 use std::fmt::Display;
 
-use crate::{Calendar, Fen, Need, Objective, Resource, Tick};
+use crate::pause::PER_TICK_MAX;
+use crate::{Calendar, Fen, Need, Objective, Pause, Pieces, Resource, Tick};
 
 /// No time in an instance lies beyond this tick.
 pub const TICK_MAX: Tick = 1 << 40;
@@ -201,6 +202,8 @@ pub struct Mode {
     pub carbon: i64,
     /// It may not start before this tick.
     pub earliest: Tick,
+    /// If the operation is splittable: the pieces that its work ends in, which may not be interrupted.
+    pub pieces: Option<Pieces>,
 }
 
 /// A frozen operation stays where it is.
@@ -225,9 +228,17 @@ pub struct Op {
     pub fixed: Option<Fixed>,
     /// Which of [`Shop::needs`] it has.
     pub needs: usize,
+    /// Ticks that must pass after its end before the part leaves for the next operation. No effect on a job's last one.
+    pub wait: Tick,
 }
 
 impl Op {
+    /// Where it may pause in one of its modes.
+    #[inline]
+    pub fn pause(&self, mode: &Mode) -> Pause {
+        Pause::new(self.splittable, mode.pieces)
+    }
+
     /// The mode on `machine`, if there is one.
     pub fn mode_on(&self, machine: usize) -> Option<&Mode> {
         self.modes.iter().find(|mode| mode.machine == machine)
@@ -266,6 +277,11 @@ pub struct Job {
 const UNBEARABLE: Fen = 1 << 60;
 
 impl Job {
+    /// The minimum wait between operation `k` and the one before it; 0 for the first.
+    pub(crate) fn wait_before(&self, k: usize) -> Tick {
+        k.checked_sub(1).map_or(0, |before| self.ops[before].wait)
+    }
+
     /// Fen for leaving it out, as a bound has to see it; `None`: it is kept.
     pub(crate) fn out_cost(&self) -> Option<Fen> {
         if self.may_go { Some(0) } else { self.rejection_cost }
@@ -333,6 +349,22 @@ fn index(place: impl Display, name: &str, value: usize, len: usize) -> Result<()
 #[cold]
 fn refuse(place: impl Display, reason: std::fmt::Arguments) -> Result<(), Malformed> {
     Err(Malformed::new(place.to_string(), reason.to_string()))
+}
+
+fn check_pieces(place: impl Display, pieces: Pieces, duration: Tick) -> Result<(), Malformed> {
+    let Pieces { count, each, per_tick, slack } = pieces;
+    within(&place, "count", count.into(), 1, u32::MAX.into())?;
+    within(&place, "each", each.into(), 1, u32::MAX.into())?;
+    within(&place, "per_tick", per_tick.into(), 1, PER_TICK_MAX.into())?;
+    within(&place, "slack", slack.into(), 0, i64::from(per_tick) - 1)?;
+    if pieces.head(duration) >= 0 {
+        return Ok(());
+    }
+    let least = (u64::from(count) * u64::from(each) + u64::from(slack)).div_ceil(per_tick.into());
+    refuse(
+        place,
+        format_args!("they need a duration of at least {least} with their slack, but it is {duration}"),
+    )
 }
 
 /// A machine that has two modes, and where the second stands.
@@ -518,7 +550,11 @@ impl Instance {
             within(place, "charge", mode.charge, 0, FEN_MAX)?;
             within(place, "carbon", mode.carbon, 0, FEN_MAX)?;
             within(place, "earliest", mode.earliest, 0, TICK_MAX)?;
+            if let Some(pieces) = mode.pieces {
+                check_pieces(format_args!("{place}.pieces"), pieces, mode.duration)?;
+            }
         }
+        within(".wait", "it", op.wait, 0, TICK_MAX)?;
         if let Some((machine, i)) = twice(&op.modes) {
             return Err(Malformed::new(format!(".modes[{i}]"), format!("machine {machine} has two modes")));
         }
@@ -559,7 +595,7 @@ impl Instance {
             for (k, op) in job.ops.iter().enumerate() {
                 let fits = |mode: &Mode| {
                     let calendar = &self.shop.machines[mode.machine].calendar;
-                    calendar.earliest(0, mode.duration, op.splittable, TICK_MAX).is_some()
+                    calendar.earliest(0, mode.duration, op.pause(mode), TICK_MAX).is_some()
                 };
                 if !op.modes.iter().any(fits) {
                     let place = format!("jobs[{j}].ops[{k}]");

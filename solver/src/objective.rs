@@ -149,6 +149,7 @@ impl Instance {
             job.release == 0
                 && (job.deadline, job.rejection_cost, job.budget, job.origin) == (None, None, None, None)
                 && job.ops.iter().all(free)
+                && (0..job.ops.len()).all(|k| job.wait_before(k) == 0)
         };
         let ops: usize = self.jobs.iter().map(|job| job.ops.len()).sum();
         self.objective == Objective::MAKESPAN
@@ -165,7 +166,10 @@ impl Instance {
     pub(crate) fn makespan_floor(&self) -> Fen {
         let least = |op: &crate::Op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0);
         let ends = self.jobs.iter().filter(|job| job.rejection_cost.is_none());
-        let ends = ends.map(|job| job.release + job.ops.iter().map(least).sum::<Tick>());
+        let route = |job: &crate::Job| -> Tick {
+            job.ops.iter().enumerate().map(|(k, op)| job.wait_before(k) + least(op)).sum()
+        };
+        let ends = ends.map(|job| job.release + route(job));
         self.objective.makespan * ends.max().unwrap_or(0).min(self.horizon)
     }
 

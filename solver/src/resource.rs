@@ -1,6 +1,6 @@
 //! Resources beside the machines: fixtures, operators, gauges; and how many units of one are taken when.
 
-use crate::{Calendar, Shop, Tick};
+use crate::{Calendar, Mode, Op, Pause, Shop, Tick};
 
 /// Something that operations need besides their machine, in some alike units.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -41,10 +41,16 @@ pub(crate) struct Span {
     pub(crate) needs: usize,
     pub(crate) setup: Tick,
     pub(crate) work: Tick,
-    pub(crate) splittable: bool,
+    pub(crate) pause: Pause,
 }
 
 impl Span {
+    /// An operation in one of its modes, after a changeover of `setup` ticks.
+    #[inline]
+    pub(crate) fn of(op: &Op, mode: &Mode, setup: Tick) -> Span {
+        Span { machine: mode.machine, needs: op.needs, setup, work: mode.duration, pause: op.pause(mode) }
+    }
+
     /// What it holds when it occupies its machine over `[start, end)`: resource, from, until.
     fn held<'s>(
         &self,
@@ -52,7 +58,8 @@ impl Span {
         start: Tick,
         end: Tick,
     ) -> impl Iterator<Item = (usize, Tick, Tick)> + 's {
-        let (setup, splittable) = (self.setup, self.splittable);
+        // A changeover comes before any pieces, so it pauses anywhere if at all.
+        let (setup, splittable) = (self.setup, self.pause != Pause::Never);
         let calendar = &shop.machines[self.machine].calendar;
         let until = move |during| match during {
             During::Occupation => end,
@@ -102,7 +109,7 @@ impl Usage {
     ) -> Option<(Tick, Tick)> {
         let calendar = &shop.machines[span.machine].calendar;
         loop {
-            let found = calendar.earliest(from, span.setup + span.work, span.splittable, latest)?;
+            let found = calendar.earliest(from, span.setup + span.work, span.pause, latest)?;
             if span.needs == 0 {
                 return Some(found);
             }
@@ -116,7 +123,7 @@ impl Usage {
     /// The end of an occupation that begins at `start`, if it may.
     pub(crate) fn end_at(&self, shop: &Shop, span: &Span, start: Tick) -> Option<Tick> {
         let calendar = &shop.machines[span.machine].calendar;
-        let end = calendar.finish(start, span.setup + span.work, span.splittable)?;
+        let end = calendar.finish(start, span.setup + span.work, span.pause)?;
         (span.needs == 0 || self.obstacle(shop, span, (start, end)).is_none()).then_some(end)
     }
 

@@ -147,7 +147,8 @@ impl<'a> State<'a> {
         let stay = self.stays.get(self.base[job] as usize + op).copied().flatten()?;
         let op = &self.instance.jobs[job].ops[op];
         let calendar = &self.instance.shop.machines[stay.machine].calendar;
-        let end = calendar.finish(stay.start, op.mode_on(stay.machine)?.duration, op.splittable)?;
+        let mode = op.mode_on(stay.machine)?;
+        let end = calendar.finish(stay.start, mode.duration, op.pause(mode))?;
         Some((stay.machine, stay.start, end))
     }
 
@@ -326,23 +327,13 @@ impl<'a> State<'a> {
 
     fn insert_step(&mut self, job: usize, k: usize, step: Step) {
         let op = &self.instance.jobs[job].ops[k];
-        let mode = op.mode_on(step.machine).map_or((0, 0), |mode| (mode.duration, mode.cost));
-        let occupation = Occupation {
-            start: step.start,
-            end: step.end,
-            setup: step.setup,
-            work: mode.0,
-            family: op.family as u32,
-            key: crate::Key { job: job as u32, op: k as u32 },
-            splittable: op.splittable,
-            fixed: op.fixed.is_some(),
-            needs: op.needs as u32,
-        };
+        let cost = op.mode_on(step.machine).map_or(0, |mode| mode.cost);
+        let occupation = Occupation::of(op, crate::Key { job: job as u32, op: k as u32 }, step);
         let at = self.lines.on(step.machine).partition_point(|o| o.start < step.start);
         self.lines.put(&self.instance.shop, step.machine, at, occupation);
         self.journal.push(Undo::Inserted { machine: step.machine as u32, at: at as u32 });
         self.set_step(job, self.base[job] + k as u32, step);
-        self.cost += mode.1 + step.setup * self.instance.shop.machines[step.machine].setup_cost_per_tick;
+        self.cost += cost + step.setup * self.instance.shop.machines[step.machine].setup_cost_per_tick;
     }
 
     fn keep(&mut self, job: usize) {
@@ -521,7 +512,7 @@ impl<'a> State<'a> {
         let arrival = match k.checked_sub(1) {
             Some(before) => {
                 let step = self.steps_of(j)[before];
-                step.end + shop.transport[shop.machines[step.machine].plant][there]
+                step.end + job.ops[before].wait + shop.transport[shop.machines[step.machine].plant][there]
             }
             None => job.release + job.origin.map_or(0, |here| shop.transport[here][there]),
         };

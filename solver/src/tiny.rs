@@ -2,9 +2,12 @@
 
 use crate::random::Random;
 use crate::{
-    Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Plan, Resource,
-    SetupMatrix, Shop, Tick, verify,
+    Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Pieces, Plan,
+    Resource, SetupMatrix, Shop, Tick, verify,
 };
+
+/// Instances of this seed and above also have pieces and minimum waits.
+pub(crate) const PIECES_AND_WAITS: u64 = 1_000_000;
 
 /// A random instance of `jobs` jobs of up to `ops` operations on up to three machines.
 pub(crate) fn instance(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Instance {
@@ -45,7 +48,7 @@ pub(crate) fn instance(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Ins
         ..Shop::default()
     };
     let jobs = (0..jobs).map(|j| job(&mut r, j, ops, &shop, horizon)).collect();
-    let instance = Instance {
+    let mut instance = Instance {
         name: format!("tiny-{seed}"),
         tick_seconds: 60,
         horizon,
@@ -53,8 +56,32 @@ pub(crate) fn instance(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Ins
         shop,
         jobs,
     };
+    if seed >= PIECES_AND_WAITS {
+        add_pieces_and_waits(&mut instance, &mut r);
+    }
     instance.check().unwrap();
     instance
+}
+
+/// Pieces go to operations that may not pause as well, and waits to last operations: there they must have no effect.
+fn add_pieces_and_waits(instance: &mut Instance, r: &mut Random) {
+    for op in instance.jobs.iter_mut().flat_map(|job| &mut job.ops) {
+        op.splittable |= r.chance(0.5);
+        op.wait = [0, 0, 1, 3][r.below(4)];
+        for mode in &mut op.modes {
+            mode.pieces = r.chance(0.8).then(|| pieces(r, mode.duration));
+        }
+    }
+}
+
+/// Random pieces that fit in a duration, half of the time as long as they can be.
+pub(crate) fn pieces(r: &mut Random, duration: Tick) -> Pieces {
+    let per_tick = 1 + r.below(4);
+    let slack = r.below(per_tick);
+    let units = duration as usize * per_tick - slack;
+    let count = 1 + r.below(units.min(1 + duration as usize / 2));
+    let each = if r.chance(0.5) { units / count } else { 1 + r.below(units / count) };
+    Pieces { count: count as u32, each: each as u32, per_tick: per_tick as u32, slack: slack as u32 }
 }
 
 fn calendar(r: &mut Random, horizon: Tick) -> Calendar {
@@ -234,7 +261,7 @@ impl Appended<'_> {
         let before = self.assignments.iter().find(|a| k > 0 && (a.job, a.op) == (j, k - 1));
         let there = shop.machines[mode.machine].plant;
         let ready: Tick = match before {
-            Some(a) => a.end + shop.transport[shop.machines[a.machine].plant][there],
+            Some(a) => a.end + job.ops[k - 1].wait + shop.transport[shop.machines[a.machine].plant][there],
             None => job.release + job.origin.map_or(0, |p| shop.transport[p][there]),
         };
         let family = last.map(|a| self.instance.jobs[a.job].ops[a.op].family);
@@ -244,11 +271,11 @@ impl Appended<'_> {
         let latest = job.deadline.unwrap_or(self.instance.horizon).min(self.instance.horizon);
         let at = |(start, end)| Assignment { job: j, op: k, machine: mode.machine, start, end };
         if let Some(fixed) = op.fixed {
-            let end = calendar.finish(fixed.start, work, op.splittable)?;
+            let end = calendar.finish(fixed.start, work, op.pause(mode))?;
             let goes = fixed.machine == mode.machine && from <= fixed.start && end <= latest;
             return Some(at((fixed.start, end))).filter(|a| goes && self.has_resources(a));
         }
-        let span = |from| calendar.earliest(from, work, op.splittable, latest);
+        let span = |from| calendar.earliest(from, work, op.pause(mode), latest);
         let mut next = at(span(from)?);
         while !self.has_resources(&next) {
             next = at(span(next.start + 1)?);

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::{Assignment, During, Instance, Plan, Priced, Tick};
+use crate::{Assignment, During, Instance, Pieces, Plan, Priced, Tick};
 
 /// A rule that a plan breaks.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +46,29 @@ fn end_by_walking(windows: &[(Tick, Tick)], start: Tick, work: Tick, splittable:
             return Some(at + left);
         }
         left -= close - at;
+    }
+    None
+}
+
+/// The same for work that ends in pieces: first the head, then as many pieces as each window holds.
+fn end_of_pieces(windows: &[(Tick, Tick)], start: Tick, work: Tick, pieces: Pieces) -> Option<Tick> {
+    let [count, each, per_tick, slack] =
+        [pieces.count, pieces.each, pieces.per_tick, pieces.slack].map(i128::from);
+    let first = windows.partition_point(|w| w.1 <= start);
+    if windows.get(first)?.0 > start {
+        return None;
+    }
+    let mut head = i128::from(work) * per_tick - slack - count * each;
+    let mut done = 0;
+    for &(open, close) in &windows[first..] {
+        let (mut at, close) = (i128::from(open.max(start)) * per_tick, i128::from(close) * per_tick);
+        let spent = head.min(close - at);
+        (at, head) = (at + spent, head - spent);
+        let made = (close - at).checked_div(each)?.min(count - done);
+        (at, done) = (at + made * each, done + made);
+        if head == 0 && done == count {
+            return Tick::try_from((at + per_tick - 1).checked_div(per_tick)?).ok();
+        }
     }
     None
 }
@@ -226,6 +249,9 @@ impl Checker<'_> {
         let mut charge = 0;
         for (k, &(a, setup)) in placed.iter().flatten().enumerate() {
             let there = self.instance.shop.machines[a.machine].plant;
+            if k > 0 {
+                ready += job.ops[k - 1].wait;
+            }
             if let Some(here) = at {
                 ready += self.instance.shop.transport[here][there];
                 let trip = self.instance.shop.transport_cost[here][there];
@@ -271,7 +297,11 @@ impl Checker<'_> {
             let what = format!("starts at {}, before {} on {}", a.start, mode.earliest, machine.id);
             self.breach(Some(a.job), Some(a.op), what);
         }
-        let want = end_by_walking(machine.calendar.windows(), a.start, setup + mode.duration, op.splittable);
+        let (windows, work) = (machine.calendar.windows(), setup + mode.duration);
+        let want = match mode.pieces {
+            Some(pieces) if op.splittable => end_of_pieces(windows, a.start, work, pieces),
+            _ => end_by_walking(windows, a.start, work, op.splittable),
+        };
         if want != Some(a.end) {
             let what = format!("ends at {}, its work from {} ends at {want:?}", a.end, a.start);
             self.breach(Some(a.job), Some(a.op), what);
@@ -354,8 +384,17 @@ mod tests {
 
     #[test]
     fn a_recount_in_python_agrees_on_every_verdict_and_every_fen() {
+        check_recount(0);
+    }
+
+    #[test]
+    fn a_recount_in_python_agrees_on_every_verdict_and_every_fen_with_pieces_and_waits() {
+        check_recount(tiny::PIECES_AND_WAITS);
+    }
+
+    fn check_recount(first: u64) {
         let (mut input, mut verdicts) = (String::new(), Vec::new());
-        for seed in 0..1500 {
+        for seed in first..first + 1500 {
             let (instance, mut plan) = planned(seed);
             let mut r = Random::new(seed);
             for _ in 0..seed % 3 {

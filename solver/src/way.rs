@@ -44,12 +44,12 @@ impl Standing<'_> {
                 break;
             }
             let work = setup + o.work;
-            let (start, end) = if free <= o.start && setup < o.setup {
-                (o.start, calendar.finish(o.start, work, o.splittable)?)
+            let (start, end) = if free <= o.start && o.tolerates(shop, machine, setup) {
+                (o.start, calendar.finish(o.start, work, o.pause())?)
             } else if depth == DEPTH_MAX || o.fixed || o.needs != 0 {
                 return None;
             } else {
-                calendar.earliest(free.max(o.start), work, o.splittable, self.latest_end(machine, o))?
+                calendar.earliest(free.max(o.start), work, o.pause(), self.latest_end(machine, o))?
             };
             let job = &self.instance.jobs[o.key.job as usize];
             cost += (setup - o.setup) * rate + self.move_cost(machine, o, start);
@@ -90,7 +90,8 @@ impl Standing<'_> {
             return job.deadline.unwrap_or(Tick::MAX);
         }
         let next = &self.steps[(self.base[o.key.job as usize] + o.key.op + 1) as usize];
-        next.start - shop.transport[shop.machines[machine].plant][shop.machines[next.machine].plant]
+        let trip = shop.transport[shop.machines[machine].plant][shop.machines[next.machine].plant];
+        next.start - trip - job.ops[o.key.op as usize].wait
     }
 }
 
@@ -103,8 +104,17 @@ mod tests {
     /// A plan of all jobs but one: what each way of putting that one in was said to cost, and what it costs.
     #[test]
     fn what_makes_way_is_priced_before_it_moves() {
+        check_ways(0);
+    }
+
+    #[test]
+    fn what_makes_way_is_priced_before_it_moves_with_pieces_and_waits() {
+        check_ways(tiny::PIECES_AND_WAITS);
+    }
+
+    fn check_ways(first: u64) {
         let (mut ways, mut cheaper, mut exact) = (0, 0, 0);
-        for seed in 0..1500 {
+        for seed in first..first + 1500 {
             let mut instance = match seed % 2 {
                 0 => tiny::instance(seed, 10, 3, 60),
                 _ => tiny::rich(seed, 10, 3, 60),

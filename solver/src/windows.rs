@@ -1,7 +1,7 @@
 //! When each operation of a job can run, whatever stands on the lines and whatever the others choose.
 //!
 //! Bounds on empty lines without changeovers: nothing that a plan can do lies outside of them. Calendars,
-//! travel, release, deadline, budget, notice and frozen operations all count; resources do not.
+//! waits, travel, release, deadline, budget, notice and frozen operations all count; resources do not.
 
 use crate::{Fen, Job, Mode, Op, Shop, Tick};
 
@@ -39,8 +39,8 @@ pub(crate) fn rests(shop: &Shop, job: &Job, latest: Tick) -> Vec<Vec<Rest>> {
             if let Some(next) = job.ops.get(k + 1) {
                 let there = |i: usize| shop.machines[next.modes[i].machine].plant;
                 let starts = all[k + 1].iter().enumerate();
-                let starts =
-                    starts.filter_map(|(i, r)| Some(r.latest_start? - shop.transport[here][there(i)]));
+                let starts = starts
+                    .filter_map(|(i, r)| Some(r.latest_start? - shop.transport[here][there(i)] - op.wait));
                 rest.latest_end = starts.max().unwrap_or(-1);
                 let charges = all[k + 1].iter().enumerate();
                 let charges = charges.map(|(i, r)| r.charge + shop.trip_charge(here, there(i)));
@@ -57,10 +57,10 @@ pub(crate) fn rests(shop: &Shop, job: &Job, latest: Tick) -> Vec<Vec<Rest>> {
 fn latest_start(shop: &Shop, op: &Op, mode: &Mode, end_max: Tick) -> Option<Tick> {
     let calendar = &shop.machines[mode.machine].calendar;
     if let Some(fixed) = op.fixed {
-        let end = calendar.finish(fixed.start, mode.duration, op.splittable)?;
+        let end = calendar.finish(fixed.start, mode.duration, op.pause(mode))?;
         return (fixed.machine == mode.machine && end <= end_max).then_some(fixed.start);
     }
-    calendar.latest(mode.duration, op.splittable, end_max).map(|(start, _)| start)
+    calendar.latest(mode.duration, op.pause(mode), end_max).map(|(start, _)| start)
 }
 
 /// The earliest that an operation can run on a machine for whoever is there from a tick on, and that ends by
@@ -74,9 +74,9 @@ pub(crate) fn earliest_span(
 ) -> Option<(Tick, Tick)> {
     let calendar = &shop.machines[mode.machine].calendar;
     let Some(fixed) = op.fixed else {
-        return calendar.earliest(from, mode.duration, op.splittable, end_max);
+        return calendar.earliest(from, mode.duration, op.pause(mode), end_max);
     };
-    let end = calendar.finish(fixed.start, mode.duration, op.splittable)?;
+    let end = calendar.finish(fixed.start, mode.duration, op.pause(mode))?;
     let goes = fixed.machine == mode.machine && from <= fixed.start && end <= end_max;
     goes.then_some((fixed.start, end))
 }
@@ -99,7 +99,7 @@ pub(crate) fn arrival(
     let ways = job.ops[k - 1].modes.iter().zip(before).filter_map(|(mode, reached)| {
         let (end, charge) = (*reached)?;
         let here = shop.machines[mode.machine].plant;
-        Some((end + shop.transport[here][there], charge + shop.trip_charge(here, there)))
+        Some((end + job.wait_before(k) + shop.transport[here][there], charge + shop.trip_charge(here, there)))
     });
     // The earliest and the cheapest may be different ways: both are bounds.
     ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)))

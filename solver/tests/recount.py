@@ -4,6 +4,7 @@ A case is {"instance", "plan"} in the exchange format with its optional fields; 
 where a rule is broken.
 """
 import bisect
+import itertools
 import json
 import sys
 
@@ -21,6 +22,23 @@ def end_of(open, start, work, splittable):
     if not splittable and ticks[-1] - ticks[0] != work - 1:
         return None
     return ticks[-1] + 1
+
+
+def end_of_pieces(open, start, work, pieces):
+    """The same for work that ends in pieces, by counting open units one by one."""
+    per_tick, each = pieces.get("per_tick", 1), pieces["each"]
+    if start not in open:
+        return None
+    units = (t * per_tick + u for t in open if t >= start for u in range(per_tick))
+    head = work * per_tick - pieces.get("slack", 0) - pieces["count"] * each
+    left, run, last = pieces["count"], 0, None
+    for unit in itertools.islice(units, head, None):
+        run, last = (run + 1 if last == unit - 1 else 1), unit
+        if run == each:
+            left, run = left - 1, 0
+            if left == 0:
+                return unit // per_tick + 1
+    return None
 
 
 def weights_of(inst):
@@ -78,6 +96,8 @@ def cost_of(inst, plan):
             if not modes:
                 return None
             mode = modes[0]
+            if k:
+                ready += job["ops"][k - 1].get("wait", 0)
             if place is not None:
                 ready += inst["transport"][place][machine["plant"]]
                 trip = inst["transport_cost"][place][machine["plant"]]
@@ -87,7 +107,12 @@ def cost_of(inst, plan):
                     measures["carbon"] += inst["transport_carbon"][place][machine["plant"]]
             if a["start"] < max(ready, mode.get("earliest") or 0) or a["end"] > inst["horizon"]:
                 return None
-            if end_of(open[on(a)], a["start"], setups[job["id"], k] + mode["duration"], op["splittable"]) != a["end"]:
+            work = setups[job["id"], k] + mode["duration"]
+            if op["splittable"] and mode.get("pieces"):
+                end = end_of_pieces(open[on(a)], a["start"], work, mode["pieces"])
+            else:
+                end = end_of(open[on(a)], a["start"], work, op["splittable"])
+            if end != a["end"]:
                 return None
             fixed = op.get("fixed")
             stands = (index[a["machine"]], a.get("place") or 0, a["start"])

@@ -2,7 +2,7 @@
 //!
 //! An operation that begins inside a cell is let begin at the cell's start for all that follows, and pays the
 //! least that any start in the cell would pay. At grain 1 nothing is lost; a coarser grain errs downward, and is
-//! what makes large instances quick.
+//! what makes large instances quick. Work that pauses between pieces is taken to pause anywhere, which errs downward too.
 
 use super::{BUCKET, Bound, PRICE_STEP, cheapest_alone};
 use crate::{Fen, Instance, Job, Op, Tick};
@@ -151,7 +151,7 @@ impl Bound<'_> {
     /// Cells between an operation's table entry and its part's arrival elsewhere.
     fn shift(&self, op: &Op, duration: Tick, transport: Tick) -> usize {
         let worked = if op.splittable { 0 } else { duration };
-        ((worked + transport) / self.grain) as usize
+        ((worked + op.wait + transport) / self.grain) as usize
     }
 
     /// The index of the toll of an operation's first window in a mode.

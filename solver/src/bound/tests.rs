@@ -131,8 +131,17 @@ fn work_that_pays_nothing_may_have_changed_the_machine_over() {
 /// In every other instance some operations are frozen where a plan has them, and promised.
 #[test]
 fn neither_way_of_changing_over_proves_more_than_the_optimum() {
+    check_bounds(0);
+}
+
+#[test]
+fn neither_way_of_changing_over_proves_more_than_the_optimum_with_pieces_and_waits() {
+    check_bounds(tiny::PIECES_AND_WAITS);
+}
+
+fn check_bounds(first: u64) {
     let (mut applied, mut tight, mut frozen) = ([0; 2], [0; 2], 0);
-    for seed in 0..300 {
+    for seed in first..first + 300 {
         let mut instance = match seed % 4 {
             0 | 1 => tiny::instance(seed, 3, 2, 24),
             _ => tiny::rich(seed, 3, 2, 24),

@@ -136,7 +136,9 @@ impl<'a> Enumeration<'a> {
         let (shop, part) = (&self.instance.shop, self.parts[j]);
         let there = shop.machines[mode.machine].plant;
         let travel = part.plant.map_or(0, |p| shop.transport[p][there]);
-        (part.ready + travel).max(mode.earliest).max(self.lines[mode.machine].free)
+        (part.ready + self.instance.jobs[j].wait_before(part.done) + travel)
+            .max(mode.earliest)
+            .max(self.lines[mode.machine].free)
     }
 
     fn take(&mut self, way: &Way) {
@@ -171,9 +173,9 @@ impl<'a> Enumeration<'a> {
         let work = shop.setup_ticks(mode.machine, line.family, op.family) + mode.duration;
         let calendar = &shop.machines[mode.machine].calendar;
         let (start, end) = match op.fixed {
-            None => calendar.earliest(from, work, op.splittable, window.latest_end)?,
+            None => calendar.earliest(from, work, op.pause(mode), window.latest_end)?,
             Some(fixed) if from > fixed.start => return None,
-            Some(fixed) => (fixed.start, calendar.finish(fixed.start, work, op.splittable)?),
+            Some(fixed) => (fixed.start, calendar.finish(fixed.start, work, op.pause(mode))?),
         };
         (end <= window.latest_end).then_some(Way { job: j, machine: mode.machine, start, end, charge })
     }

@@ -66,8 +66,17 @@ fn found(instance: &Instance) -> Option<Found> {
 
 #[test]
 fn a_proven_conflict_is_one_and_none_of_it_can_be_spared() {
+    check_conflicts(0);
+}
+
+#[test]
+fn a_proven_conflict_is_one_and_none_of_it_can_be_spared_with_pieces_and_waits() {
+    check_conflicts(tiny::PIECES_AND_WAITS);
+}
+
+fn check_conflicts(first: u64) {
     let (mut sizes, mut kept, mut overloads, mut everywhere) = ([0; 5], 0, 0, 0);
-    for seed in 0..1200 {
+    for seed in first..first + 1200 {
         let instance = promised(seed);
         let all: Vec<usize> = (0..instance.jobs.len()).collect();
         match found(&instance) {

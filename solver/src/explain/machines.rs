@@ -7,7 +7,7 @@
 use super::relax::Case;
 use crate::resource::Span;
 use crate::windows::{Rest, arrival, earliest_span, rests};
-use crate::{Fen, Lines, Mode, Occupation, Step, Tick};
+use crate::{Fen, Key, Lines, Mode, Occupation, Step, Tick};
 
 /// Why a machine cannot be used for an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,6 +56,8 @@ pub struct Place {
 /// work, in ticks by cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Wait {
+    /// The minimum wait after the operation before.
+    pub required: Tick,
     /// The part is on its way.
     pub travel: Tick,
     /// The machine takes it only later.
@@ -77,8 +79,9 @@ pub struct Wait {
 impl Wait {
     /// All of it.
     pub fn total(&self) -> Tick {
-        let Wait { travel, not_before, occupied, closed, too_short, lacking, unused, changeover } = self;
-        travel + not_before + occupied + closed + too_short + lacking + unused + changeover
+        let Wait { required, travel, not_before, occupied, closed, too_short, lacking, unused, changeover } =
+            self;
+        required + travel + not_before + occupied + closed + too_short + lacking + unused + changeover
     }
 }
 
@@ -151,7 +154,7 @@ impl Judged<'_, '_> {
         if op.fixed.is_some_and(|fixed| fixed.machine != mode.machine) {
             return Fate::excluded(Exclusion::Frozen);
         }
-        if calendar.earliest(0, mode.duration, op.splittable, Tick::MAX).is_none() {
+        if calendar.earliest(0, mode.duration, op.pause(mode), Tick::MAX).is_none() {
             return Fate::excluded(Exclusion::NoWindow);
         }
         let Some((arrives, charge)) = alone else { return Fate::excluded(Exclusion::NotReached) };
@@ -197,15 +200,14 @@ impl Judged<'_, '_> {
             let open = before.map_or(from, |o| o.end.max(from));
             let close = line.get(at).map_or(Tick::MAX, |o| o.start).min(self.rest.latest_end);
             let change = |o: &Occupation| shop.setup_ticks(mode.machine, Some(op.family), o.family as usize);
-            if !shared && line.get(at).is_some_and(|o| change(o) > o.setup) {
+            if !shared && line.get(at).is_some_and(|o| !o.tolerates(shop, mode.machine, change(o))) {
                 continue;
             }
             let setup = match shared {
                 true => 0,
                 false => shop.setup_ticks(mode.machine, before.map(|o| o.family as usize), op.family),
             };
-            let (machine, work, splittable) = (mode.machine, mode.duration, op.splittable);
-            let occupation = Span { machine, needs, setup, work, splittable };
+            let occupation = Span { needs, ..Span::of(op, mode, setup) };
             let span = match op.fixed {
                 None => usage.earliest(shop, &occupation, open, close),
                 Some(fixed) if fixed.start < open => None,
@@ -231,24 +233,23 @@ fn place(base: &Case<'_>, k: usize, stands: &Stands<'_>) -> Place {
     let travel = here.map_or(0, |here| shop.transport[here][machine.plant]);
     let op = &job.ops[k];
     let earliest = op.mode_on(step.machine).map_or(0, |mode| mode.earliest);
-    let not_before = (earliest - ready - travel).max(0);
-    let from = ready + travel + not_before;
+    let required = job.wait_before(k);
+    let not_before = (earliest - ready - required - travel).max(0);
+    let from = ready + required + travel + not_before;
     // Own operations occupy the line too, where the job comes back.
     let own = steps.iter().enumerate().filter(|(i, s)| *i != k && s.machine == step.machine);
     let others = stands.lines.on(step.machine).iter().filter(|o| o.key.job as usize != stands.job);
     let line = others.map(|o| (o.start, o.end));
     let mut busy: Vec<(Tick, Tick)> = line.chain(own.map(|(_, s)| (s.start, s.end))).collect();
     busy.sort_unstable();
-    let mut wait = Wait { travel, not_before, ..Wait::default() };
+    let mut wait = Wait { required, travel, not_before, ..Wait::default() };
     let mut at = from;
-    let work = op.mode_on(step.machine).map_or(0, |mode| mode.duration);
-    let span =
-        Span { machine: step.machine, needs: op.needs, setup: step.setup, work, splittable: op.splittable };
+    let span = Occupation::of(op, Key::default(), step).span(step.machine);
     // Whether the machine alone would have let it begin in a gap.
     let fits = |at: Tick, until: Tick| {
         machine
             .calendar
-            .earliest(at, span.setup + work, op.splittable, until)
+            .earliest(at, span.setup + span.work, span.pause, until)
             .is_some_and(|s| s.0 < step.start)
     };
     for (start, end) in busy.into_iter().filter(|b| b.1 > from && b.0 < step.start) {

@@ -171,8 +171,17 @@ fn each(seeds: std::ops::Range<u64>, mut check: impl FnMut(&Instance, &Plan, usi
 
 #[test]
 fn each_change_suffices_and_less_of_it_does_not() {
+    check_changes(0);
+}
+
+#[test]
+fn each_change_suffices_and_less_of_it_does_not_with_pieces_and_waits() {
+    check_changes(tiny::PIECES_AND_WAITS);
+}
+
+fn check_changes(first: u64) {
     let mut seen = std::collections::BTreeMap::new();
-    each(0..400, |instance, plan, job, said| {
+    each(first..first + 400, |instance, plan, job, said| {
         let name = &said.job;
         let wanting = !said.as_is_suffices && !matches!(said.verdict, Verdict::InTime { .. });
         assert!(wanting || said.relaxations.is_empty(), "{name}: nothing is wanting");
@@ -264,8 +273,17 @@ fn each_constraint_left_out_brings_what_is_said() {
 
 #[test]
 fn a_machine_that_is_ruled_out_has_no_place_for_it() {
+    check_exclusions(0);
+}
+
+#[test]
+fn a_machine_that_is_ruled_out_has_no_place_for_it_with_pieces_and_waits() {
+    check_exclusions(tiny::PIECES_AND_WAITS);
+}
+
+fn check_exclusions(first: u64) {
     let mut seen = std::collections::BTreeMap::new();
-    each(0..400, |instance, plan, job, said| {
+    each(first..first + 400, |instance, plan, job, said| {
         for (k, op) in said.ops.iter().enumerate() {
             for mode in &op.modes {
                 let Some(why) = mode.excluded else { continue };
@@ -286,14 +304,25 @@ fn a_machine_that_is_ruled_out_has_no_place_for_it() {
 
 #[test]
 fn the_wait_before_each_operation_is_accounted_for_to_the_tick() {
+    check_waits(0);
+}
+
+#[test]
+fn the_wait_before_each_operation_is_accounted_for_to_the_tick_with_pieces_and_waits() {
+    check_waits(tiny::PIECES_AND_WAITS);
+}
+
+fn check_waits(first: u64) {
     let mut causes = Wait::default();
-    each(0..200, |instance, plan, job, said| {
+    each(first..first + 200, |instance, plan, job, said| {
         let spec = &instance.jobs[job];
         let mut ready = spec.release;
-        for op in &said.ops {
+        for (k, op) in said.ops.iter().enumerate() {
             let Some(place) = &op.place else { return };
             let w = place.wait;
+            assert_eq!(w.required, if k > 0 { spec.ops[k - 1].wait } else { 0 }, "{}", said.job);
             let all = [
+                w.required,
                 w.travel,
                 w.not_before,
                 w.occupied,
@@ -349,8 +378,17 @@ fn a_job_that_does_not_exist_is_told() {
 
 #[test]
 fn a_job_taken_off_leaves_a_plan_that_holds_and_put_back_costs_what_it_did() {
+    check_taking_off(0);
+}
+
+#[test]
+fn a_job_taken_off_leaves_a_plan_that_holds_and_put_back_costs_what_it_did_with_pieces_and_waits() {
+    check_taking_off(tiny::PIECES_AND_WAITS);
+}
+
+fn check_taking_off(first: u64) {
     let (mut taken, mut found) = (0, 0);
-    each(0..200, |instance, plan, job, said| {
+    each(first..first + 200, |instance, plan, job, said| {
         let state = State::load(instance, chains_of(instance, plan));
         let whole = state.cost();
         if !state.keeps(job) {

@@ -168,6 +168,7 @@ fn place_line(f: &mut Formatter<'_>, clock: Clock, place: &Place, left_out: bool
     write!(f, "  It {verb} on {machine} from {start} to {end}")?;
     let w = &place.wait;
     let causes = [
+        (w.required, "of required wait after the operation before"),
         (w.travel, "on its way"),
         (w.not_before, "until the machine takes it"),
         (w.occupied, "while the machine does other work"),

@@ -85,7 +85,9 @@ impl Rest {
                     .iter()
                     .enumerate()
                     .filter_map(|(there, from)| from.map(|from| trip(here, there).and(from)));
-                self.behind[(k - 1) * self.plants + here] = ways.reduce(Least::or).unwrap_or_default();
+                let wait = Least { time: ops[k - 1].wait, ..Least::default() };
+                self.behind[(k - 1) * self.plants + here] =
+                    wait.and(ways.reduce(Least::or).unwrap_or_default());
             }
         }
     }

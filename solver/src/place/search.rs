@@ -78,6 +78,8 @@ struct Gap {
     setup: Tick,
     /// The follower's setup, if there is a follower, minus its setup as the plan has it.
     follower_change: Tick,
+    /// Whether the follower would end later with that setup.
+    delays: bool,
     /// Whether the follower may make way.
     yields: bool,
 }
@@ -304,11 +306,12 @@ impl Placer {
             });
             return;
         }
+        let wait = job.wait_before(k);
         for i in layer {
             let label = &self.labels[i];
             let here = label.plant as usize;
             self.arrivals.push(Arrival {
-                at: label.end + shop.transport[here][plant],
+                at: label.end + wait + shop.transport[here][plant],
                 cost: label.cost + query.trip_cost(here, plant),
                 charge: label.charge + shop.trip_charge(here, plant),
                 carbon: label.carbon + shop.trip_carbon(here, plant),
@@ -420,13 +423,15 @@ impl Placer {
         let before: Option<&Occupation> = index.checked_sub(1).map(|i| &line[i]);
         let family = own.or(before.map(|o| o.family)).map(|f| f as usize);
         let after = line.get(index);
+        let follower =
+            after.map(|o| (o, query.shop.setup_ticks(machine, Some(op.family), o.family as usize)));
         Gap {
             index,
             open: before.map_or(0, |o| o.end),
             close: after.map_or(Tick::MAX, |o| o.start),
             setup: query.shop.setup_ticks(machine, family, op.family),
-            follower_change: after
-                .map_or(0, |o| query.shop.setup_ticks(machine, Some(op.family), o.family as usize) - o.setup),
+            follower_change: follower.map_or(0, |(o, setup)| setup - o.setup),
+            delays: follower.is_some_and(|(o, setup)| !o.tolerates(query.shop, machine, setup)),
             yields: false,
         }
     }
@@ -448,7 +453,7 @@ impl Placer {
         let yields = alone && query.standing.is_some() && index < query.lines.on(machine).len();
         let gap = Gap { open, yields, ..self.gap(query, op, machine, index, None) };
         if self.histories.is_empty() {
-            if gap.follower_change > 0 && !revisited && !gap.yields {
+            if gap.delays && !revisited && !gap.yields {
                 return false;
             }
             // What a buyer is charged does not depend on the gap: the first that takes an arrival is the best for it.
@@ -530,13 +535,13 @@ impl Placer {
         let (op, arrival) = (&query.job.ops[k], self.arrivals[arrival]);
         let mode = &op.modes[mode_index];
         let machine = &query.shop.machines[mode.machine];
-        let delays = gap.follower_change > 0;
+        let delays = gap.delays;
         if delays && !revisited && !gap.yields {
             return false;
         }
         let from = arrival.at.max(gap.open).max(mode.earliest);
         let (shop, usage) = (query.shop, query.lines.usage());
-        let (work, splittable) = (mode.duration, op.splittable);
+        let work = mode.duration;
         let rate = query.setup_rate(mode.machine);
         let cost = arrival.cost + query.mode_cost(mode) + (gap.setup + follower_step) * rate;
         if self.hopeless(query, from + work, cost) {
@@ -572,12 +577,12 @@ impl Placer {
                 return true;
             }
         }
-        let wanted = Span { machine: mode.machine, needs: op.needs, setup: gap.setup, work, splittable };
+        let wanted = Span::of(op, mode, gap.setup);
         let at = |start| match start >= from {
             true => usage.end_at(shop, &wanted, start).map(|end| (start, end)),
             false => None,
         };
-        let latest = match (gap.yields, splittable) {
+        let latest = match (gap.yields, op.splittable) {
             (false, _) => gap.close,
             (true, false) => gap.close + gap.setup + work,
             (true, true) => Tick::MAX,

@@ -50,7 +50,8 @@ impl Exhaustive<'_> {
             let (there, mode) = (self.shop.machines[m].plant, self.job.ops[k].mode_on(m)?);
             let trip = |rows: &[Vec<i64>]| at.map_or(0, |p| rows[p][there]);
             let (time, fare) = (trip(&self.shop.transport), trip(&self.shop.transport_cost));
-            if start < (ready + time).max(mode.earliest) {
+            let wait = if k > 0 { self.job.ops[k - 1].wait } else { 0 };
+            if start < (ready + wait + time).max(mode.earliest) {
                 return None;
             }
             cost += mode.cost + fare;
@@ -117,17 +118,23 @@ impl Exhaustive<'_> {
         all.sort_by_key(|x| x.0);
         let (mut family, mut free, mut growth) = (None, 0, 0);
         for (start, own, old) in all {
-            let (next, work, splittable, was) = match (own, old) {
+            let (next, work, pause, was) = match (own, old) {
                 (Some(k), _) => {
                     let op = &self.job.ops[k];
-                    (op.family, op.mode_on(m)?.duration, op.splittable, 0)
+                    let mode = op.mode_on(m)?;
+                    (op.family, mode.duration, op.pause(mode), 0)
                 }
-                (_, Some(o)) => (o.family as usize, o.work, o.splittable, o.setup),
+                (_, Some(o)) => (o.family as usize, o.work, o.pause(), o.setup),
                 _ => return None,
             };
             let setup = self.shop.setup_ticks(m, family, next);
-            let end = self.shop.machines[m].calendar.finish(start, setup + work, splittable)?;
+            let end = self.shop.machines[m].calendar.finish(start, setup + work, pause)?;
             if start < free || old.is_some_and(|o| end > o.end) {
+                return None;
+            }
+            // A follower does not hold a resource for longer than it did.
+            let needs = old.map_or(&[][..], |o| self.shop.needs_of(o.needs as usize));
+            if setup > was && needs.iter().any(|need| need.during == crate::During::Setup) {
                 return None;
             }
             // What a follower gives back is not taken within the same placement.
@@ -153,8 +160,17 @@ fn front(mut found: Vec<(Tick, Fen, i64)>) -> Vec<(Tick, Fen, i64)> {
 
 #[test]
 fn placements_are_the_exhaustive_pareto_front() {
+    check_fronts(0);
+}
+
+#[test]
+fn placements_are_the_exhaustive_pareto_front_with_pieces_and_waits() {
+    check_fronts(tiny::PIECES_AND_WAITS);
+}
+
+fn check_fronts(first: u64) {
     let (mut fronts, mut revisits, mut greener) = (0, 0, 0);
-    for seed in 0..600 {
+    for seed in first..first + 600 {
         let instance = match seed % 2 {
             0 => tiny::instance(seed, 6, 3, 26),
             _ => tiny::rich(seed, 6, 3, 26),
@@ -267,7 +283,7 @@ fn long_way_round(classes: &[usize], route: &[usize], filled: usize) -> Instance
             cost,
             charge: cost,
             carbon: duration * (5 + r.below(10) as i64),
-            earliest: 0,
+            ..Mode::default()
         }
     };
     let mut jobs = Vec::new();

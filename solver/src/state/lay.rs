@@ -183,10 +183,10 @@ impl<'a> State<'a> {
     fn chain_holds(&self, j: usize) -> bool {
         let (job, shop) = (&self.instance.jobs[j], &self.instance.shop);
         let (mut at, mut ready, mut charge) = (job.origin, job.release, 0);
-        for (op, step) in job.ops.iter().zip(self.steps_of(j)) {
+        for (k, (op, step)) in job.ops.iter().zip(self.steps_of(j)).enumerate() {
             let there = shop.machines[step.machine].plant;
             if let Some(here) = at {
-                ready += shop.transport[here][there];
+                ready += job.wait_before(k) + shop.transport[here][there];
                 charge += shop.trip_charge(here, there);
             }
             let Some(mode) = op.mode_on(step.machine) else { return false };
@@ -216,12 +216,12 @@ fn first_span(
     let (op, there) = (&job.ops[k], shop.machines[machine].plant);
     let mode = op.mode_on(machine)?;
     let arrival = match before {
-        Some((end, here)) => end + shop.transport[here][there],
+        Some((end, here)) => end + job.wait_before(k) + shop.transport[here][there],
         None => job.release + job.origin.map_or(0, |here| shop.transport[here][there]),
     };
     let from = arrival.max(last.0).max(mode.earliest);
     let setup = shop.setup_ticks(machine, last.1, op.family);
-    let span = Span { machine, needs: op.needs, setup, work: mode.duration, splittable: op.splittable };
+    let span = Span::of(op, mode, setup);
     let latest = if k + 1 == job.ops.len() { job.deadline.unwrap_or(Tick::MAX) } else { Tick::MAX };
     let found = match op.fixed {
         Some(_) => (was, usage.end_at(shop, &span, was).filter(|_| from <= was)?),
