@@ -1,1 +1,4 @@
 //! Spreadsheets in and out, and the parsers for values that people type.
+
+pub mod text;
+pub mod values;

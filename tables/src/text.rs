@@ -1,0 +1,92 @@
+//! Text encodings and character widths.
+
+use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use unicode_normalization::UnicodeNormalization;
+
+/// Decodes a text file: UTF-8, UTF-16 with or without a byte order mark, or GB18030 (which includes GBK).
+///
+/// The error is a complete message with the remedy.
+pub fn decode(bytes: &[u8]) -> Result<String, String> {
+    let strictly = |encoding: &'static Encoding, bytes| {
+        encoding
+            .decode_without_bom_handling_and_without_replacement(bytes)
+            .filter(|text| !text.contains('\0'))
+    };
+    let text = match Encoding::for_bom(bytes) {
+        Some((encoding, length)) => strictly(encoding, &bytes[length..]),
+        None => match utf_16(bytes) {
+            Some(encoding) => strictly(encoding, bytes),
+            None => strictly(UTF_8, bytes).or_else(|| strictly(GB18030, bytes)),
+        },
+    };
+    text.map(|text| text.trim_start_matches('\u{feff}').to_owned())
+        .ok_or_else(|| "the file is not text in UTF-8, UTF-16 or GB18030; save it as UTF-8".to_owned())
+}
+
+/// Detects UTF-16 without a byte order mark by the zero bytes of its ASCII characters.
+fn utf_16(bytes: &[u8]) -> Option<&'static Encoding> {
+    let zeros = |offset: usize| bytes.iter().take(8192).skip(offset).step_by(2).filter(|b| **b == 0).count();
+    match (zeros(0), zeros(1)) {
+        (0, 0) => None,
+        (even, odd) if even > odd => Some(UTF_16BE),
+        _ => Some(UTF_16LE),
+    }
+}
+
+/// Trims a value, and replaces full-width forms, unit signs (㎏), unusual spaces and dashes by their plain forms.
+///
+/// This is narrower than NFKC, which would turn `10²` into `102`.
+pub fn narrow(text: &str) -> String {
+    if text.is_ascii() {
+        return text.trim().to_owned();
+    }
+    let mut plain = String::with_capacity(text.len());
+    for c in text.chars() {
+        match c {
+            '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}' | '\u{feff}' => {}
+            '\u{2010}'..='\u{2015}' | '\u{2212}' => plain.push('-'),
+            '〜' => plain.push('~'),
+            '\u{ff00}'..='\u{ffef}' | '\u{3380}'..='\u{33df}' | 'µ' => {
+                plain.extend(std::iter::once(c).nfkc())
+            }
+            c if c.is_whitespace() && !c.is_ascii() => plain.push(' '),
+            c => plain.push(c),
+        }
+    }
+    plain.trim().to_owned()
+}
+
+/// [`narrow`] in lower case: the form in which names and units are compared.
+pub fn fold(text: &str) -> String {
+    narrow(text).to_lowercase()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_encoding_gives_the_same_text() {
+        let text = "一车间,铝合金,Φ50\r\n";
+        let le: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let be: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        for bytes in [
+            text.as_bytes().to_vec(),
+            [b"\xef\xbb\xbf", text.as_bytes()].concat(),
+            [b"\xff\xfe", &le[..]].concat(),
+            [b"\xfe\xff", &be[..]].concat(),
+            le,
+            be,
+            GB18030.encode(text).0.into_owned(),
+        ] {
+            assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:x?}");
+        }
+        assert!(decode(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").is_err());
+    }
+
+    #[test]
+    fn widths() {
+        assert_eq!(narrow("\u{3000}２０㎏，Ａ\u{a0}"), "20kg,A");
+        assert_eq!(narrow("10²"), "10²");
+    }
+}

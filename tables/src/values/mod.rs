@@ -1,0 +1,53 @@
+//! Parsers for the values that people type into flags, order files and spreadsheet cells.
+//!
+//! Each parser returns the value, or a description of what it accepts; the caller adds the flag, field or cell. All accept
+//! full-width characters and Chinese units. Only sizes and the `_rounded` parsers round: elsewhere a value that is not a whole
+//! number of the API's unit is refused.
+
+mod dates;
+mod names;
+mod numbers;
+mod shifts;
+mod sizes;
+#[cfg(test)]
+mod tests;
+mod when;
+
+pub use dates::{DATE, TIME_OF_DAY, date, minute_of_day, weekday};
+pub use names::{CLASS, PAUSE_RULE, class, list, pause_rule, role};
+pub use numbers::{
+    COUNT, DURATION, MASS, MONEY, Rounding, TOLERANCE, count, duration_ms, duration_ms_rounded, duration_s,
+    mass_g, mass_g_rounded, money_fen, scaled, some_duration_s, some_money_fen, tolerance_um,
+    tolerance_um_rounded,
+};
+pub use shifts::{SHIFT, shift, shifts, shifts_text};
+pub use sizes::{SIZE, size, workpiece};
+pub use when::{Clock, Stretch, TIME, WINDOW, When};
+
+/// Adapts a parser for clap, which names the flag and the value before this message.
+pub fn flag<T>(
+    read: impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static,
+) -> impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static {
+    move |text| read(text).map_err(|accepted| format!("accepted is {accepted}"))
+}
+
+/// Removes the longest of `words` that `rest` starts with, and the spaces after it. Returns the word's value.
+fn take<T: Copy>(rest: &mut &str, words: &[(&str, T)]) -> Option<T> {
+    let (word, value) =
+        words.iter().filter(|(word, _)| rest.starts_with(word)).max_by_key(|(word, _)| word.len())?;
+    *rest = rest[word.len()..].trim_start();
+    Some(*value)
+}
+
+/// Like [`take`], for words without a value.
+fn skip(rest: &mut &str, words: &[&str]) -> bool {
+    let word = words.iter().filter(|word| rest.starts_with(**word)).max_by_key(|word| word.len());
+    word.inspect(|word| *rest = rest[word.len()..].trim_start()).is_some()
+}
+
+/// Removes the digits that `rest` starts with.
+fn digits<'a>(rest: &mut &'a str) -> &'a str {
+    let (digits, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
+    *rest = after;
+    digits
+}

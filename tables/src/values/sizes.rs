@@ -1,0 +1,58 @@
+//! Work envelopes and workpieces: boxes and round stock.
+
+use super::numbers::{Rounding, number, scaled};
+use super::{skip, take};
+use crate::text::fold;
+use millpool_proto::v1::Size;
+
+/// What a size may look like.
+pub const SIZE: &str = "three edges in mm, e.g. 200x120x60.5, or round stock, e.g. Φ50x200";
+
+const DIAMETER: [&str; 9] = ["φ", "ϕ", "ф", "ø", "⌀", "∅", "d", "dia", "直径"];
+const LABELS: [&str; 9] = ["x", "y", "z", "l", "w", "h", "长", "宽", "高"];
+const UNITS: [(&str, u64); 6] = [("mm", 1), ("毫米", 1), ("cm", 10), ("厘米", 10), ("m", 1000), ("米", 1000)];
+
+/// A work envelope, X Y Z as written. Fractions of a millimetre are rounded down.
+pub fn size(text: &str) -> Result<Size, String> {
+    let [x_mm, y_mm, z_mm] = edges(&fold(text), Rounding::Down).ok_or_else(|| SIZE.to_owned())?;
+    Ok(Size { x_mm, y_mm, z_mm })
+}
+
+/// The box around a workpiece, longest edge first. Fractions of a millimetre are rounded up.
+pub fn workpiece(text: &str) -> Result<Size, String> {
+    let mut edges = edges(&fold(text), Rounding::Up).ok_or_else(|| SIZE.to_owned())?;
+    edges.sort_unstable();
+    let [z_mm, y_mm, x_mm] = edges;
+    Ok(Size { x_mm, y_mm, z_mm })
+}
+
+fn edges(mut rest: &str, rounding: Rounding) -> Option<[u32; 3]> {
+    let mut written = Vec::new();
+    while !rest.is_empty() && written.len() < 3 {
+        let separated = !written.is_empty() && skip(&mut rest, &["x", "×", "✕", "*", "/"]);
+        let round = skip(&mut rest, &DIAMETER);
+        let labelled = skip(&mut rest, &LABELS);
+        if labelled {
+            skip(&mut rest, &[":", "="]);
+        }
+        if !(written.is_empty() || separated || labelled) {
+            return None;
+        }
+        written.push((round, number(&mut rest), take(&mut rest, &UNITS)));
+    }
+    // A unit after the last edge applies to the edges that have none.
+    let last_unit = written.last().filter(|_| rest.is_empty())?.2.unwrap_or(1);
+    let mm = |&(round, number, unit): &(bool, &str, Option<u64>)| {
+        let mm = u32::try_from(scaled(number, unit.unwrap_or(last_unit), rounding)?).ok()?;
+        (mm > 0).then_some((round, mm))
+    };
+    match written.iter().map(mm).collect::<Option<Vec<_>>>()?[..] {
+        [(false, x), (false, y), (false, z)] => Some([x, y, z]),
+        [(true, diameter), (false, length)] | [(false, length), (true, diameter)] => {
+            Some([diameter, diameter, length])
+        }
+        // A tube: outer diameter, then the wall or the inner diameter, then the length.
+        [(true, outer), (_, inner), (false, length)] if inner < outer => Some([outer, outer, length]),
+        _ => None,
+    }
+}
