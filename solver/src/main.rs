@@ -135,7 +135,7 @@ fn main() -> ExitCode {
         Ok(()) => 0,
         Err(failure) => {
             let (code, error) = failure.told();
-            eprintln!("millpool-solve: {error:#}");
+            eprintln!("millpool-solve: {}", command::printable_lines(&format!("{error:#}")));
             code
         }
     };
@@ -266,6 +266,7 @@ fn write_out(
         "rejected": solution.plan.rejected.len(),
         "late": solution.priced.late,
     });
+    let line = millpool_solver::printable(&line.to_string());
     let mut stdout = std::io::stdout();
     writeln!(stdout, "{line}").and_then(|()| stdout.flush()).context("cannot write to standard output")
 }

@@ -241,3 +241,51 @@ fn a_promise_that_cannot_be_kept_is_an_exit_code_of_its_own() {
     let help = run(&["--help"]).stdout;
     assert!([".fjs", "Exit codes:", "Ctrl-C"].iter().all(|part| help.contains(part)), "{help}");
 }
+
+/// An instance with one late job, in which everything that has a name has this one.
+fn all_named(name: &str) -> serde_json::Value {
+    serde_json::json!({
+        "format": "alliance-instance/1", "name": name, "tick_seconds": 60, "horizon": 100,
+        "plants": [name], "transport": [[0]], "transport_cost": [[0]], "setup": [[0]],
+        "machines": [{"id": name, "class": name, "plant": 0, "open": [[0, 100]], "setup_cost_per_tick": 1}],
+        "jobs": [{"id": name, "release": 0, "due": 5, "tardiness_weight": 1,
+            "ops": [{"family": 0, "modes": [{"machine": 0, "duration": 10, "cost": 100}]}]}],
+    })
+}
+
+#[test]
+fn names_that_look_like_formulas_stay_text_in_the_table() {
+    let folder = Folder::new();
+    let csv = folder.path("plan.csv");
+    let formulas = ["=1+1", "+1", "-1", "@A1", "\tx", "\rx", " =A1,\"b\"", "＝1"].map(|name| (name, "'"));
+    for (name, prefix) in formulas.into_iter().chain([("a=1", ""), ("五轴-1", "")]) {
+        let file = folder.put("instance.json", &all_named(name).to_string());
+        assert_eq!(run(&[&file, "--iterations", "10", "--csv", &csv]).code, Some(0));
+        let rows = table(&std::fs::read_to_string(&csv).unwrap());
+        for column in [0, 3, 5, 6] {
+            assert_eq!(rows[1][column], format!("{prefix}{name}"));
+        }
+    }
+}
+
+#[test]
+fn control_characters_in_names_reach_neither_terminal_nor_chart() {
+    let name = "a\u{1b}[31m\u{7}\r\u{9b}\u{ffff}b";
+    let is_escaped = |text: &str| {
+        assert!(text.contains(r"a\u001b[31m\u0007"), "{text}");
+        assert!(!text.contains(|c: char| (c.is_control() && c != '\n') || c == '\u{ffff}'), "{text:?}");
+    };
+    let (folder, mut instance) = (Folder::new(), all_named(name));
+    let (file, svg) = (folder.put("instance.json", &instance.to_string()), folder.path("plan.svg"));
+    let solved = run(&[&file, "--iterations", "10", "--log", "--explain", name, "--gantt", &svg]);
+    assert_eq!(solved.code, Some(0));
+    assert_eq!(solved.line()["instance"], name);
+    for text in [&solved.stdout, &solved.stderr, &std::fs::read_to_string(svg).unwrap()] {
+        is_escaped(text);
+    }
+
+    instance["jobs"][0]["deadline"] = 5.into();
+    let failed = run(&[&folder.put("instance.json", &instance.to_string()), "--iterations", "10"]);
+    assert_eq!(failed.code, Some(1));
+    is_escaped(&failed.stderr);
+}

@@ -90,15 +90,23 @@ fn setups(instance: &Instance, plan: &Plan) -> Vec<Tick> {
     setups
 }
 
+/// The cell, with an apostrophe before it if a spreadsheet could take it for a formula. No number in the table is negative.
+fn as_text(cell: &str) -> String {
+    // Spreadsheets in Chinese accept the full-width signs too.
+    let is_formula = cell.starts_with(['\t', '\r', '\n'])
+        || cell.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
+    if is_formula { format!("'{cell}") } else { cell.to_owned() }
+}
+
 fn row(text: &mut String, cells: &[String]) {
-    for (i, cell) in cells.iter().enumerate() {
+    for (i, cell) in cells.iter().map(|cell| as_text(cell)).enumerate() {
         if i > 0 {
             text.push(',');
         }
         if cell.contains([',', '"', '\r', '\n']) {
             text.push_str(&format!("\"{}\"", cell.replace('"', "\"\"")));
         } else {
-            text.push_str(cell);
+            text.push_str(&cell);
         }
     }
     text.push_str("\r\n");

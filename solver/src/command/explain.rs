@@ -6,6 +6,8 @@ use std::io::Write;
 use anyhow::Context;
 use millpool_solver::{Instance, Objective, Plan, Prices, explain};
 
+use super::printable_lines;
+
 /// The index of the job with this id.
 pub(crate) fn job_named(instance: &Instance, id: &str) -> anyhow::Result<usize> {
     let job = instance.jobs.iter().position(|job| job.id == id);
@@ -14,7 +16,7 @@ pub(crate) fn job_named(instance: &Instance, id: &str) -> anyhow::Result<usize> 
 
 /// Prints how the job fares in the plan, why, and what would help.
 pub(crate) fn print(instance: &Instance, plan: &Plan, job: usize) -> anyhow::Result<()> {
-    let explanation = explain(instance, plan, job)?;
+    let explanation = printable_lines(&explain(instance, plan, job)?.to_string());
     write!(std::io::stdout(), "{explanation}").context("cannot write to standard output")
 }
 
@@ -25,6 +27,7 @@ pub(crate) fn print_prices(instance: &Instance, prices: &Prices, job: usize) -> 
     if asked.classes.is_empty() {
         return Ok(());
     }
+    let asked = printable_lines(&asked.to_string());
     let unit = if instance.objective == Objective::COST { "CNY" } else { "hundredths of the objective" };
     write!(std::io::stdout(), "What an hour of machine time is worth, in {unit}, by class and day:\n{asked}")
         .context("cannot write to standard output")

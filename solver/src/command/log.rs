@@ -39,6 +39,7 @@ impl Log {
 
     /// Says something whether a log is asked for or not.
     pub(crate) fn say(&self, line: &str) {
+        let line = millpool_solver::printable(line);
         match &self.bar {
             Some(bar) => bar.suspend(|| eprintln!("{line}")),
             None => eprintln!("{line}"),
