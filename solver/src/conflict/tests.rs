@@ -66,17 +66,17 @@ fn found(instance: &Instance) -> Option<Found> {
 
 #[test]
 fn a_proven_conflict_is_one_and_none_of_it_can_be_spared() {
-    check_conflicts(0);
+    check_conflicts(0..1200);
 }
 
 #[test]
 fn a_proven_conflict_is_one_and_none_of_it_can_be_spared_with_pieces_and_waits() {
-    check_conflicts(tiny::PIECES_AND_WAITS);
+    check_conflicts(tiny::PIECES_AND_WAITS..tiny::PIECES_AND_WAITS + 3000);
 }
 
-fn check_conflicts(first: u64) {
+fn check_conflicts(seeds: std::ops::Range<u64>) {
     let (mut sizes, mut kept, mut overloads, mut everywhere) = ([0; 5], 0, 0, 0);
-    for seed in first..first + 1200 {
+    for seed in seeds {
         let instance = promised(seed);
         let all: Vec<usize> = (0..instance.jobs.len()).collect();
         match found(&instance) {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::relax::{Case, Constraint};
 use super::{Goal, Outcome, cheapest};
 use crate::place::{Placement, Placer};
-use crate::{Fen, Tick};
+use crate::{Calendar, Fen, Tick};
 
 /// How many ways in which others could give up their places are tried.
 const WAYS_MAX: usize = 8;
@@ -87,6 +87,14 @@ pub(super) fn relaxations(base: &Case<'_>, goal: Goal, placer: &mut Placer) -> V
     }
     found.sort_by_key(|r| (r.outcome.cost, r.outcome.completion));
     found
+}
+
+/// A calendar that is also open over a span in which it was closed.
+fn opened(calendar: &Calendar, span: &Overtime) -> Option<Calendar> {
+    let mut windows = calendar.windows().to_vec();
+    windows.insert(calendar.window_from(span.from), (span.from, span.until));
+    let joined = windows.chunk_by(|a, b| a.1 == b.0).map(|run| (run[0].0, run[run.len() - 1].1));
+    Calendar::new(joined.collect()).ok()
 }
 
 struct Finder<'f, 'a> {
@@ -185,7 +193,15 @@ impl<'a> Finder<'_, 'a> {
         let spans = front.iter().map(|p| (self.closed_spans(p), p));
         let total = |spans: &[Overtime]| spans.iter().map(|s| s.until - s.from).sum::<Tick>();
         let (spans, p) = spans.min_by_key(|(spans, p)| (total(spans), p.cost))?;
-        Some(Relaxation::one(Change::Overtime(spans), p))
+        // The breaks that remain may allow a better place: a follower's pieces can leave time for a longer changeover.
+        let mut case = self.base.clone();
+        for span in &spans {
+            let calendar = &mut case.shop.to_mut().machines[span.machine].calendar;
+            *calendar = opened(calendar, span)?;
+        }
+        let real = self.meeting(&case);
+        let same = real.iter().find(|q| Outcome::of(q) == Outcome::of(p));
+        Some(Relaxation::one(Change::Overtime(spans), same.or(cheapest(&real))?))
     }
 
     /// Where a placement works while its machines are closed.

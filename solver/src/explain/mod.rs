@@ -281,7 +281,8 @@ fn restored(shop: &Shop, lines: &mut Lines, stood: &Lines, job: usize) -> (Fen, 
             // A longer changeover may need more of a resource than is free; then it stays where the search put it.
             lines.release(shop, m, at);
             let free = |back: &(Tick, Tick)| lines.usage().obstacle(shop, &now.span(m), *back).is_none();
-            let back = [there, latest].into_iter().flatten().find(free);
+            // Only the start that it has now is known to respect its release and what comes before it.
+            let back = [there, latest].into_iter().flatten().filter(|back| back.0 >= now.start).find(free);
             lines.hold(shop, m, at);
             if let Some((start, end)) = back {
                 lines.write(shop, m, at, Occupation { start, end, ..now });
