@@ -12,6 +12,7 @@ mod hands;
 
 use crate::booking::{Progress, Step};
 use crate::command::{Event, Happening};
+use crate::format::Format;
 use crate::id::{BookingId, MachineId};
 use crate::line::MachineState;
 use crate::planted::{Bug, planted};
@@ -26,13 +27,13 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Of more pieces than so many times what was ordered nobody is believed.
-const PIECES_TIMES_MAX: i64 = 100;
+pub(crate) const PIECES_TIMES_MAX: i64 = 100;
 /// What is told of work in hand changes what was counted so long before at most, seconds: a day's work, written up on the next.
 pub const LATE_MAX_S: i64 = 2 * DAY_S;
 /// Most stretches of a machine that are remembered for that; above it the oldest go first.
 pub const STRETCHES_MAX: usize = 1024;
 /// Tallies of a machine that one event forgets at most; the next one goes on.
-const FORGOTTEN_MAX: usize = 16;
+pub(crate) const FORGOTTEN_MAX: usize = 16;
 
 /// Which tally: a machine's, of the shift or day that begins then.
 pub type TallyKey = (MachineId, Grain, i64);
@@ -73,7 +74,7 @@ pub struct Account {
     pub in_hand: Option<Operation>,
     /// When it was and is lent, from the first of `lately` on, or before: to the second, sorted, disjoint.
     pub lent: Arc<[Window]>,
-    /// What was counted last, without a gap up to `until`, by time. The former format does not remember it.
+    /// What was counted last, without a gap up to `until`, by time. Format 14 does not remember it.
     pub lately: Arc<[Stretch]>,
 }
 
@@ -217,8 +218,8 @@ impl State {
                 };
                 // Whichever machine of the plant tells of it.
                 let (machine, began, ended) = (&place.machine.clone(), *began, *ended);
-                // Where the start was never told, it is known now. The former format looked whether anything was in hand.
-                let was_untold = match self.format.is_former() {
+                // Where the start was never told, it is known now. Format 14 looked whether anything was in hand.
+                let was_untold = match self.format < Format::V15 {
                     true => self.accounts.get(machine).is_none_or(|account| account.in_hand.is_none()),
                     false => before.step_of(done).is_some_and(Step::is_planned),
                 };
@@ -264,7 +265,8 @@ impl State {
             self.forget_tallies(machine, grain);
         }
         let until = if planted(Bug::TimeCountedTwice) { account.until } else { at };
-        let lately = if self.format.is_former() { Arc::default() } else { account.remembering(state, until) };
+        let lately =
+            if self.format < Format::V15 { Arc::default() } else { account.remembering(state, until) };
         let mut account = Account { until, lately, ..Account::clone(&account) };
         // What is over is looked at no more.
         let from = account.remembers_from();
@@ -342,7 +344,7 @@ impl State {
         let Progress::Running { started_at: began, pieces_good: made } = step.progress else { return };
         let ended = self.plausible(at, began);
         self.put_down(machine, lost, ended);
-        let begun = match self.format.is_former() {
+        let begun = match self.format < Format::V15 {
             true => i64::MAX,
             false => self.pieces_in(machine, lost, ended - began).max(made.into()),
         };

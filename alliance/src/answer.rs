@@ -5,18 +5,18 @@
 //! room, as then anybody could have another's booking done twice.
 
 use crate::command::{Caller, Command, Reply, Request};
-use crate::digest::{bytes_of, hash_of};
+use crate::encoding::{bytes_of, checksum};
+use crate::format::Format;
 use crate::planted::{Bug, planted};
 use crate::refusal::{Reason, Refusal};
 use crate::state::State;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Most request ids that are remembered; above it the oldest go first.
 pub const ANSWERS_MAX: usize = 500_000;
 
 /// An answer counts as large by what it has beyond this, bytes. A booking of some operations has less.
-const SMALL_BYTES: usize = 4 << 10;
+pub(crate) const SMALL_BYTES: usize = 4 << 10;
 /// The most that one caller's remembered answers may have beyond that, bytes. Less in this crate's own tests.
 pub const LARGE_BYTES_MAX: usize = if cfg!(test) { 1 << 20 } else { 128 << 20 };
 
@@ -70,14 +70,7 @@ impl Asked {
 
 impl From<Arc<AnswerKey>> for Asked {
     fn from(key: Arc<AnswerKey>) -> Self {
-        Asked { hash: hash_of(&key), key }
-    }
-}
-
-/// As the request's own: how it is looked for is no part of the state.
-impl Hash for Asked {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.key.hash(hasher);
+        Asked { hash: checksum(&key), key }
     }
 }
 
@@ -131,7 +124,7 @@ impl State {
             command,
             Command::Confirm { .. } | Command::Cancel { .. } | Command::WithdrawOffer { .. }
         );
-        let is_limited = !is_free && !self.format.is_former();
+        let is_limited = !is_free && self.format >= Format::V15;
         let expires_at = self.now + self.policy.request_id_keep_s;
         let answer = Answer { fingerprint, revision: self.revision, expires_at, reply };
         let taken = self.keep_answer(asked, Arc::new(answer));
@@ -275,7 +268,7 @@ mod tests {
             |id: &str| Arc::new(AnswerKey { caller: buyer("bo"), method: "Book".into(), id: id.into() });
         let [one, other] = ["x", "y"].map(|id| Asked { hash: 1, key: key(id) });
         assert!(one != other && one < other);
-        let hash = |asked: &Asked| hash_of(asked);
-        assert_eq!(hash(&one), hash_of(&key("x")), "the state's hash is as it was");
+        let hash = |asked: &Asked| checksum(asked);
+        assert_eq!(hash(&one), checksum(&key("x")), "the state's hash is as it was");
     }
 }

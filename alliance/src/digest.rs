@@ -1,10 +1,9 @@
-//! The hash by which nodes see whether they have the same state; and how much there is to hash.
+//! The hash function behind the state hash. [`crate::encoding`] defines its input.
 
 use std::hash::{Hash, Hasher};
 
 /// Folded multiplication (as in wyhash, <https://github.com/wangyi-fudan/wyhash>): a word at a time, no seed,
-/// so the same on every node. It hashes what `derive(Hash)` feeds it, which is the same on every 64-bit
-/// little-endian machine.
+/// so the same on every node.
 #[derive(Clone, Copy)]
 pub struct Fold(u64);
 
@@ -15,6 +14,7 @@ impl Default for Fold {
 }
 
 impl Fold {
+    #[inline]
     fn word(&mut self, word: u64) {
         let product = u128::from(self.0 ^ word) * 0xe703_7ed1_a0b4_28db_u128;
         self.0 = (product as u64 ^ (product >> 64) as u64).wrapping_add(0x5895_66a5_3b1c_9ae5);
@@ -55,35 +55,10 @@ impl Hasher for Fold {
     }
 }
 
-/// The hash of one value.
+/// The hash of one value by its [`Hash`] implementation, which may change between builds. Anything that is stored or compared
+/// between nodes uses [`crate::encoding::checksum`].
 pub fn hash_of(value: &impl Hash) -> u64 {
     let mut hasher = Fold::default();
     value.hash(&mut hasher);
     hasher.finish()
-}
-
-/// About the memory that a value takes, with all that it owns or shares, bytes: a word for each number, and three more than its
-/// length for each text. Equal on every node, as its hash is.
-pub(crate) fn bytes_of(value: &impl Hash) -> usize {
-    let mut counted = ByteCount(0);
-    value.hash(&mut counted);
-    counted.0
-}
-
-/// Counts what a hasher would be fed.
-struct ByteCount(usize);
-
-impl Hasher for ByteCount {
-    fn write(&mut self, bytes: &[u8]) {
-        self.0 += bytes.len().next_multiple_of(8);
-    }
-
-    /// Ends every text, and stands for its pointer, length and capacity. A flag counts for as much.
-    fn write_u8(&mut self, _: u8) {
-        self.0 += 24;
-    }
-
-    fn finish(&self) -> u64 {
-        self.0 as u64
-    }
 }

@@ -1,44 +1,46 @@
-//! In which format the alliance's entries and snapshots are written, and by which rules they are played.
+//! Storage formats: how log entries and snapshots are written, and by which rules entries are applied.
 //!
-//! Coordinators of two versions work side by side while a cluster is upgraded, and the older one stops at what it does
-//! not understand. So a cluster writes the format that its state names, and goes to the next one by an entry of the
-//! log, which the leader writes once every member understands it.
+//! Two releases run side by side during an upgrade, and the older one stops at anything it cannot read. A cluster therefore
+//! writes the format that its state names. The leader raises it with a log entry once every member supports the next one.
 //!
-//! A version knows two formats: its own, and the one before. What the rules do otherwise in the former one asks
-//! [`Format::is_former`], and goes when the next format comes.
+//! Every format from 14 on is read for good. A rule that changed compares the state's format with the named gate that
+//! introduced the change (`self.format >= Format::V15`), never with [`Format::NEWEST`], and the old rule stays.
+
+#[cfg(test)]
+mod pinned;
 
 use crate::command::Reply;
 use crate::refusal::{Reason, Refusal};
 use crate::state::State;
 
 /// A format of entries and snapshots.
-///
-/// - 14: the first that is still known;
-/// - 15: what is told late of work counts in the time in which it was in hand ([`crate::account`]), what was made of a
-///   booking that an operator cancels stays on record (`given_up.rs`), a member has so many plants and machines at most,
-///   and a caller so many large answers ([`crate::answer`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Format(u32);
 
 impl Format {
-    /// In which an alliance begins: until its coordinators have told what they understand, which takes a moment.
+    /// The format of a new cluster until its leader has asked the members what they support. It has the rules of format 14,
+    /// and its entries are stamped 14, which every release reads.
     const UNTOLD: Format = Format(1);
-    /// The oldest format that is read.
+    /// The first format that is kept for good.
     pub const V14: Format = Format(14);
     /// Late reports are counted in their own time, cancelled work stays on record, members and callers have limits.
     pub const V15: Format = Format(15);
     /// Sub-lots, pause rules, waits, amendments, the catalogue and plant calendars.
     pub const V16: Format = Format(16);
-    /// That of the release before this one.
-    pub const FORMER: Format = Self::V14;
-    /// That of this release.
-    pub const NEWEST: Format = Self::V16;
+    /// Every format that this release reads, oldest first.
+    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16];
+    /// The oldest format that is read. It never changes.
+    pub const OLDEST: Format = Self::V14;
+    /// The format of the previous release, from which a rolling upgrade starts. Not a gate.
+    pub const PREVIOUS: Format = Self::ALL[Self::ALL.len() - 2];
+    /// The format of this release. Not a gate.
+    pub const NEWEST: Format = Self::ALL[Self::ALL.len() - 1];
+    /// An older name of [`Format::OLDEST`].
+    pub const FORMER: Format = Self::OLDEST;
 
-    /// The format of this number, if this version knows it.
+    /// The format of this number, if this release reads it.
     pub fn of(number: u32) -> Option<Format> {
-        let is_known =
-            |format: &Format| *format == Self::UNTOLD || (Self::FORMER..=Self::NEWEST).contains(format);
-        Some(Format(number)).filter(is_known)
+        Some(Format(number)).filter(|format| *format == Self::UNTOLD || Self::ALL.contains(format))
     }
 
     /// Its number, as it stands in entries and snapshots.
@@ -46,7 +48,7 @@ impl Format {
         self.0
     }
 
-    /// Whether the rules are still those of the version before this one.
+    /// Whether the rules of format 14 apply. New code compares with a named gate instead.
     pub fn is_former(self) -> bool {
         self < Self::V15
     }

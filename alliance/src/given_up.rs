@@ -6,6 +6,7 @@
 
 use crate::booking::{Booking, Place, Progress, Status, Step};
 use crate::command::{Caller, Reply};
+use crate::format::Format;
 use crate::giving_way::TOLD_WITHIN_S;
 use crate::id::{BookingId, MachineId};
 use crate::line::Phase;
@@ -57,7 +58,7 @@ impl State {
     }
 
     /// Work in hand ends, as far as anybody knows, when its plant was last heard. What was made of it by then, and how long that
-    /// took, stays on record: it is to be paid for. The former format forgot it.
+    /// took, stays on record: it is to be paid for. Format 14 forgot it.
     fn end_what_is_in_work(&mut self, id: &BookingId) {
         let Some(was) = self.bookings.get(id).cloned() else { return };
         let heard = |(machine, operation): (&MachineId, u32)| {
@@ -70,7 +71,7 @@ impl State {
         if in_work.is_empty() {
             return;
         }
-        let (until, is_forgotten) = (ceil_tick(self.now), self.format.is_former());
+        let (until, is_forgotten) = (ceil_tick(self.now), self.format < Format::V15);
         let mut booking = Booking::clone(&was);
         for (_, operation, heard) in &in_work {
             let step = &mut booking.steps[*operation as usize];

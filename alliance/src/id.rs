@@ -86,7 +86,7 @@ ids! {
 
 /// A part order, by the number that the state machine gave it: `b000001` and on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct BookingId(u64);
+pub struct BookingId(pub(crate) u64);
 
 impl BookingId {
     /// The booking given as the `number`-th.

@@ -14,7 +14,7 @@ use crate::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
 
 /// Work that is in hand is told of every quarter of an hour. What was last told of longer ago than this, seconds, may be over,
 /// and only its end not be told yet: a person catches up on the day, say.
-const TOLD_OF_S: i64 = 20 * 60;
+pub(crate) const TOLD_OF_S: i64 = 20 * 60;
 
 impl State {
     /// Work in hand at `place` ends at another time, and what stands in its way gives way.

@@ -220,12 +220,12 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         ("sessions by booking", again.sessions_of == state.sessions_of),
         ("sessions by end", again.sessions_by_end == state.sessions_by_end),
         ("open sessions", again.open_sessions == state.open_sessions),
-        ("digest of sessions", state.sessions().digest() == state.sessions().digest_anew()),
-        ("digest of accounts", state.accounts().digest() == state.accounts().digest_anew()),
-        ("digest of tallies", state.tallies().digest() == state.tallies().digest_anew()),
+        ("digest of sessions", state.sessions().checksum() == state.sessions().recomputed_checksum()),
+        ("digest of accounts", state.accounts().checksum() == state.accounts().recomputed_checksum()),
+        ("digest of tallies", state.tallies().checksum() == state.tallies().recomputed_checksum()),
         ("hash", again.hash() == state.hash()),
-        ("digest of bookings", state.bookings().digest() == state.bookings().digest_anew()),
-        ("digest of machines", state.stations().digest() == state.stations().digest_anew()),
+        ("digest of bookings", state.bookings().checksum() == state.bookings().recomputed_checksum()),
+        ("digest of machines", state.stations().checksum() == state.stations().recomputed_checksum()),
     ] {
         if !same {
             found.push(format!("{what}: what is kept differs from what the tables say"));

@@ -2,6 +2,7 @@
 
 use crate::booking::{Booking, DisturbanceKind};
 use crate::command::{Caller, Disturbed, Reply};
+use crate::format::Format;
 use crate::giving_way::Cause;
 use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
 use crate::line::{Phase, Station, Use};
@@ -60,7 +61,7 @@ impl State {
                     format!("{booking} is made in {}, which can move when it is done", plant.id),
                 ));
             }
-        } else if !self.format.is_former() {
+        } else if self.format >= Format::V15 {
             let others = self.plants.values().filter(|other| other.member == plant.member).count();
             within("plants of the member (count)", others as i64, 0, PLANTS_MAX - 1)?;
         }
@@ -85,7 +86,7 @@ impl State {
         expect("machine", id.as_str(), old.as_ref().map(|s| s.machine.revision), expected)?;
         let machine = Arc::new(machine);
         let Some(old) = old else {
-            if !self.format.is_former() {
+            if self.format >= Format::V15 {
                 self.check_machines(&machine.plant)?;
             }
             self.stations.put(id.clone(), Arc::new(Station::new(machine.clone())));

@@ -16,7 +16,8 @@
 //! - [`remote`]: the right to operate a machine from afar, and the record of it. [`program`]: programs that come by it.
 //! - [`answer`]: what was answered, so that a repeated request is done once; [`retention`]: what is over, and
 //!   how long it is known.
-//! - [`mod@format`]: in which format all that is written; [`restoration`]: an alliance that begins again.
+//! - [`mod@format`]: storage formats and their gates; [`encoding`]: the input of the state hash;
+//!   [`restoration`]: an alliance that begins again.
 //! - [`invariants`]: the whole state held against every rule, for tests and audits.
 //!
 //! Architecture invariant: this crate imports no other crate of the workspace, and nothing here shares
@@ -38,6 +39,7 @@ pub mod command;
 pub mod cost;
 pub mod digest;
 pub mod eligibility;
+pub mod encoding;
 pub mod family;
 pub mod format;
 mod given_up;

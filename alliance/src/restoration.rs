@@ -114,11 +114,11 @@ mod tests {
         assert!(state.apply(1, &raise(Format::NEWEST)).result.is_ok());
         assert_eq!(state.format(), Format::NEWEST);
         assert_ne!(state.hash(), first);
-        for to in [Format::NEWEST, Format::FORMER] {
+        for to in [Format::NEWEST, Format::V15, Format::V14] {
             let refusal = state.apply(2, &raise(to)).result.unwrap_err();
             assert_eq!(refusal.field, "format");
         }
-        let unknown = [Format::FORMER.number() - 1, Format::NEWEST.number() + 1];
+        let unknown = [Format::OLDEST.number() - 1, Format::NEWEST.number() + 1];
         assert_eq!(unknown.map(Format::of), [None, None]);
     }
 }

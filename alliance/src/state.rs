@@ -4,7 +4,7 @@ use crate::account::{Account, Counted, TallyKey};
 use crate::answer::{ANSWERS_MAX, Answer, AnswerKey, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::booking::{Booking, Status, Step};
 use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
-use crate::digest::Fold;
+use crate::encoding::checksum;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::line::Station;
@@ -18,7 +18,6 @@ use crate::restoration::Restoration;
 use crate::retention::{BOOKINGS_OVER_MAX, Over};
 use crate::table::{Index, Table};
 use crate::window::{LATEST, Window};
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Outboxes of a plant that are remembered, the one in use among them.
@@ -271,30 +270,7 @@ impl State {
 
     /// Hash of everything that is replicated. O(rows that have changed lately, a thousand of each kind at most).
     pub fn hash(&self) -> u64 {
-        let mut hasher = Fold::default();
-        (self.now, self.bookings_given, self.plan_revision, &self.policy, &self.optimisation)
-            .hash(&mut hasher);
-        self.digests().hash(&mut hasher);
-        (self.format, &self.restorations, self.sessions_given, self.sessions.digest()).hash(&mut hasher);
-        (self.accounts.digest(), self.tallies.digest(), self.silences.digest()).hash(&mut hasher);
-        // What an older version does not know must not make its hash another.
-        if !self.format.is_former() {
-            self.format_since.hash(&mut hasher);
-        }
-        hasher.finish()
-    }
-
-    fn digests(&self) -> [u64; 8] {
-        [
-            self.members.digest(),
-            self.plants.digest(),
-            self.stations.digest(),
-            self.offers.digest(),
-            self.principals.digest(),
-            self.bookings.digest(),
-            self.agents.digest(),
-            self.answers.digest(),
-        ]
+        checksum(self)
     }
 
     /// The policy.
@@ -588,7 +564,7 @@ impl State {
 
     /// Everything as plain lists.
     pub fn image(&self) -> Image {
-        fn all<K: Ord + Clone + Hash, V: Clone + Hash>(table: &Table<K, V>) -> Vec<V> {
+        fn all<K: Ord + Clone, V: Clone>(table: &Table<K, V>) -> Vec<V> {
             table.values().cloned().collect()
         }
         Image {

@@ -5,6 +5,7 @@
 //! thousand changes have come together, or reckoned when somebody asks: a machine's row changes with every booking.
 
 use crate::digest::hash_of;
+use crate::encoding::{Encode, checksum};
 use crate::planted::{Bug, planted};
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
@@ -50,7 +51,7 @@ struct Row<V> {
     value: V,
 }
 
-impl<K: Ord + Clone + Hash, V: Clone + Hash> Default for Table<K, V> {
+impl<K: Ord + Clone, V: Clone> Default for Table<K, V> {
     fn default() -> Self {
         Table {
             rows: imbl::OrdMap::new(),
@@ -63,7 +64,7 @@ impl<K: Ord + Clone + Hash, V: Clone + Hash> Default for Table<K, V> {
     }
 }
 
-impl<K: Ord + Clone + Hash, V: Clone + Hash> Table<K, V> {
+impl<K: Ord + Clone, V: Clone> Table<K, V> {
     /// The value at `key`. O(log n).
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
@@ -132,20 +133,6 @@ impl<K: Ord + Clone + Hash, V: Clone + Hash> Table<K, V> {
         }
     }
 
-    /// Gives every changed row its hash. Once over the changed values.
-    fn rehash(&mut self) {
-        for key in std::mem::take(&mut self.unhashed) {
-            // Asked first: a row that is shared with a clone would be copied for nothing.
-            if self.rows.get(&key).is_some_and(|row| row.hash.is_none())
-                && let Some(row) = self.rows.get_mut(&key)
-            {
-                let hash = hash_of(&(&key, &row.value));
-                row.hash = Some(hash);
-                self.digest ^= hash;
-            }
-        }
-    }
-
     /// Entries in the order of their keys.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&K, &V)> {
         self.rows.iter().map(|(key, row)| (key, &row.value))
@@ -175,22 +162,53 @@ impl<K: Ord + Clone + Hash, V: Clone + Hash> Table<K, V> {
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
+}
+
+impl<K: Ord + Clone + Encode, V: Clone + Encode> Table<K, V> {
+    /// Gives every changed row its hash. Once over the changed values.
+    fn rehash(&mut self) {
+        for key in std::mem::take(&mut self.unhashed) {
+            // Asked first: a row that is shared with a clone would be copied for nothing.
+            if self.rows.get(&key).is_some_and(|row| row.hash.is_none())
+                && let Some(row) = self.rows.get_mut(&key)
+            {
+                let hash = checksum(&(&key, &row.value));
+                row.hash = Some(hash);
+                self.digest ^= hash;
+            }
+        }
+    }
 
     /// The exclusive-or of all entries' hashes. O(rows that have no hash yet).
-    pub fn digest(&self) -> u64 {
+    pub fn checksum(&self) -> u64 {
         let named: BTreeSet<&K> = self.unhashed.iter().collect();
         let rows = named.into_iter().filter_map(|key| Some((key, self.rows.get(key)?)));
         let rows = rows.filter(|(_, row)| row.hash.is_none());
-        rows.fold(self.digest, |sum, (key, row)| sum ^ hash_of(&(key, &row.value)))
+        rows.fold(self.digest, |sum, (key, row)| sum ^ checksum(&(key, &row.value)))
     }
 
-    /// The digest computed anew. O(n).
-    pub fn digest_anew(&self) -> u64 {
-        self.iter().fold(0, |sum, (key, value)| sum ^ hash_of(&(key, value)))
+    /// [`Table::checksum`] without the cached row hashes. O(n).
+    pub fn recomputed_checksum(&self) -> u64 {
+        self.iter().fold(0, |sum, (key, value)| sum ^ checksum(&(key, value)))
     }
 }
 
-impl<K: Ord + Clone + Hash, V: Clone + Hash> Undo for Table<K, V> {
+impl<K: Ord + Clone + Hash, V: Clone + Hash> Table<K, V> {
+    /// The exclusive-or of all entries' hashes by [`Hash`]. O(n).
+    #[deprecated = "`Hash` may change between builds; the state hash uses `checksum`"]
+    pub fn digest(&self) -> u64 {
+        self.iter().fold(0, |sum, entry| sum ^ hash_of(&entry))
+    }
+
+    /// The same as [`Table::digest`].
+    #[deprecated = "`Hash` may change between builds; the state hash uses `recomputed_checksum`"]
+    #[allow(deprecated)]
+    pub fn digest_anew(&self) -> u64 {
+        self.digest()
+    }
+}
+
+impl<K: Ord + Clone + Encode, V: Clone + Encode> Undo for Table<K, V> {
     fn keep(&mut self) {
         forget(&mut self.found);
         self.marked = 0;
@@ -335,7 +353,7 @@ mod tests {
             }
             assert!(state.agents.found.is_empty());
         }
-        assert_eq!(state.agents.digest(), state.agents.digest_anew());
+        assert_eq!(state.agents.checksum(), state.agents.recomputed_checksum());
         assert!(state.silences.is_empty());
     }
 
@@ -344,7 +362,7 @@ mod tests {
     fn rows(both: &Both) -> Vec<(u8, u16)> {
         let rows: Vec<_> = both.0.iter().map(|(key, value)| (*key, *value)).collect();
         assert_eq!(rows, both.1.rows.iter().map(|(key, value)| (*key, *value)).collect::<Vec<_>>());
-        assert_eq!(both.0.digest(), both.0.digest_anew());
+        assert_eq!(both.0.checksum(), both.0.recomputed_checksum());
         rows
     }
 

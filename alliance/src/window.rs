@@ -48,7 +48,7 @@ impl Window {
 
 /// A set of times: sorted, disjoint windows that do not touch, on whole ticks.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
-pub struct Windows(Arc<[Window]>);
+pub struct Windows(pub(crate) Arc<[Window]>);
 
 impl Windows {
     /// The union of `windows`, each cut inward to whole ticks; what is empty after that is left out.

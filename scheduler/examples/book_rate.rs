@@ -104,7 +104,7 @@ impl Bench {
             outcome.changes.machines.iter().for_each(|m| self.pool.refresh(&self.live, m));
             outcome.result
         })?;
-        let bytes = timed(&mut self.coding, || command::encode(&entry, Format::FORMER));
+        let bytes = timed(&mut self.coding, || command::encode(&entry, Format::NEWEST));
         let applied = timed(&mut self.replicating, || self.replica.apply(revision, &bytes));
         assert!(
             applied.is_ok_and(|applied| applied.reply.result.is_ok()),
@@ -139,7 +139,7 @@ impl Bench {
         };
         let caller = Caller { role: Role::Operator, id: PrincipalId::trusted("bench") };
         let entry = Entry { at: START_S, caller, request: None, command };
-        let bytes = command::encode(&entry, Format::FORMER);
+        let bytes = command::encode(&entry, Format::NEWEST);
         let (mut applying, rounds) = (Duration::ZERO, 10);
         for _ in 0..rounds {
             let mut replica = self.replica.clone();

@@ -276,9 +276,9 @@ pub struct Config {
 }
 
 fn format(number: u32) -> Result<Format, BadSetting> {
-    let accepted = || format!("{} to {}", Format::FORMER, Format::NEWEST);
+    let accepted = || format!("{} to {}", Format::OLDEST, Format::NEWEST);
     Format::of(number)
-        .filter(|format| *format >= Format::FORMER)
+        .filter(|format| *format >= Format::OLDEST)
         .ok_or_else(|| bad("format_max", number, accepted()))
 }
 

@@ -123,7 +123,7 @@ pub fn assemble(ground: Ground, access: Access) -> BoxFuture<'static, Result<Cor
     Box::pin(async move {
         let Ground { mut options, storage, transport, clock, schedule, silent_after, reads } = ground;
         options.format_max = reads.number();
-        options.format_min = Format::FORMER.number();
+        options.format_min = Format::OLDEST.number();
         let offload = storage.offload;
         let forwarded = Forwarded::default();
         let (state, forward) = (Replica(State::default(), reads), Arc::new(forwarded.clone()));

@@ -4,8 +4,7 @@
 //! members what they understand, and when the last one is upgraded it says so in the log. From that entry on there is
 //! no way back to the old version but a backup.
 //!
-//! The version after this one will not read what was written before that entry. So every node's log begins with it from then
-//! on, and what was before is in a snapshot.
+//! Each node then takes a snapshot and drops the log before that entry, so that a restart replays entries of one format only.
 
 use crate::api::operator;
 use crate::consensus;
@@ -17,7 +16,7 @@ use std::time::Duration;
 
 /// How often the leader looks whether something is to be done.
 const LOOK_AGAIN: Duration = Duration::from_millis(250);
-/// How often members are asked while one of them holds the cluster back.
+/// The longest pause between asking the members while one of them holds the cluster back.
 const ASK_AGAIN: Duration = Duration::from_secs(5);
 
 /// Raises the format, again and again, until the node stops.
@@ -38,29 +37,38 @@ async fn watch(node: &consensus::Handle<Replica>, planner: &planner::Handle) {
         if node.status().purged_index < since
             && let Err(error) = node.begin_log_after(since).await
         {
-            tracing::warn!(%error, "the log still begins with entries that the next version will not read");
+            tracing::warn!(%error, "the log still begins with entries of an older format");
         }
         let due = format < newest && node.leadership().is_ready;
-        pause = if due && !raise(node, planner, format).await { ASK_AGAIN } else { LOOK_AGAIN };
+        let is_held_back = due && !raise(node, planner, format).await;
+        // Backs off gradually: a member that does not answer may only be starting.
+        pause = if is_held_back { ASK_AGAIN.min(pause * 2) } else { LOOK_AGAIN };
     }
 }
 
-/// Goes on to the newest format that everybody understands. Says whether it did.
-async fn raise(node: &consensus::Handle<Replica>, planner: &planner::Handle, from: Format) -> bool {
-    let understood = match node.understood_by_all().await {
+/// The newest format that every member supports, if it is above `from` and all of them answer.
+pub(crate) async fn supported_above(node: &consensus::Handle<Replica>, from: Format) -> Option<Format> {
+    let supported = match node.understood_by_all().await {
         _ if planted(Bug::FormatRaisedEarly) => Some(Format::NEWEST),
         Ok(number) => Format::of(number),
         Err(error) => {
             tracing::info!(%error, "the format stays {from} while a coordinator cannot be asked");
-            return false;
+            None
         }
     };
-    let Some(to) = understood.filter(|to| *to > from) else { return false };
+    supported.filter(|to| *to > from)
+}
+
+/// Raises the format to the newest that every member supports. Returns whether it rose.
+async fn raise(node: &consensus::Handle<Replica>, planner: &planner::Handle, from: Format) -> bool {
+    let Some(to) = supported_above(node, from).await else { return false };
     match planner.execute(operator(), None, Command::RaiseFormat { to }).await {
         Ok(_) => {
             tracing::info!("every coordinator understands format {to}: the cluster writes it from here on");
             true
         }
+        // The planner raised it first, at the start of its term.
+        Err(_) if node.look(|view| view.state.0.format()) >= to => true,
         Err(failure) => {
             tracing::warn!(%failure, "the format stays {from}");
             false

@@ -77,7 +77,11 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         snapshot_every: if random.random_bool(0.5) { 40 } else { 10_000 },
         log_keep: random.random_range(0..30),
         tries: if random.random_bool(0.7) { 60 } else { 0 },
-        begins_in: seed.is_multiple_of(2).then_some(Format::FORMER),
+        begins_in: seed.is_multiple_of(2).then_some(if seed.is_multiple_of(8) {
+            Format::OLDEST
+        } else {
+            Format::PREVIOUS
+        }),
         echoes: (!seed.is_multiple_of(3)).then_some(seed),
         cuts_at_echo: bug == Some(Bug::CutAtEcho),
     };

@@ -2,6 +2,7 @@
 
 use super::{Account, Counted, Operation, Stretch, remembered};
 use crate::booking::Step;
+use crate::format::Format;
 use crate::id::MachineId;
 use crate::state::State;
 use crate::tally::{Grain, Spent};
@@ -17,14 +18,14 @@ impl Account {
 
 impl State {
     /// Work is in hand on a machine since `at`. What was before it and is not told to have ended has by then; the rest stands.
-    /// The former format took the place of whatever was in hand.
+    /// Format 14 took the place of whatever was in hand.
     pub(super) fn put_in_hand(&mut self, machine: &MachineId, begun: Operation, at: i64) {
         let goes_on = |was: &Operation| {
             let step = self.step_of(*was).filter(|step| !step.is_finished());
             step.and_then(Step::started_at).is_some_and(|began| began <= at)
         };
         let was = self.accounts.get(machine).and_then(|account| account.in_hand_at(at));
-        let was = was.filter(|was| self.format.is_former() || goes_on(was));
+        let was = was.filter(|was| self.format < Format::V15 || goes_on(was));
         self.turn_over(machine, at, |in_hand| match in_hand {
             Some(later) if in_hand != was => Some(later),
             _ => Some(begun),

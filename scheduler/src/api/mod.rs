@@ -36,7 +36,7 @@ use crate::replica::Replica;
 use crate::watch::History;
 use answer::{failed, reason, refused};
 use millpool_alliance::command::{Caller, Request as RequestKey};
-use millpool_alliance::digest::hash_of;
+use millpool_alliance::encoding::checksum;
 use millpool_alliance::refusal::{text, within};
 use millpool_alliance::{Command, Outcome, Refusal, State};
 use millpool_proto::v1;
@@ -389,7 +389,11 @@ fn observe(path: &'static str, begun: Instant, code: Code) {
 /// The key under which a request's answer is remembered. `body` is the message without its request id.
 fn key(path: &'static str, id: &str, body: &impl prost::Message) -> Result<RequestKey, Status> {
     text("request_id", id, 1, REQUEST_ID_LENGTH_MAX).map_err(|refusal| refused(&refusal))?;
-    Ok(RequestKey { id: id.to_owned(), method: path.to_owned(), fingerprint: hash_of(&body.encode_to_vec()) })
+    Ok(RequestKey {
+        id: id.to_owned(),
+        method: path.to_owned(),
+        fingerprint: checksum(&body.encode_to_vec()),
+    })
 }
 
 /// Checks a page and gives its size.

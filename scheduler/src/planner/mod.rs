@@ -21,6 +21,7 @@ pub mod repair;
 
 mod anywhere;
 mod background;
+mod format;
 mod handle;
 mod in_flight;
 mod live;
@@ -81,6 +82,8 @@ struct Planner {
     burst: Vec<Placed>,
     /// A repair was broken off and is to be taken up again.
     repair_broken_off: bool,
+    /// The last term in which the members were asked for their formats.
+    format_checked_in: Option<u64>,
 }
 
 /// An entry that the live state has taken.
@@ -113,6 +116,7 @@ pub fn start(
         live: None,
         burst: Vec::new(),
         repair_broken_off: false,
+        format_checked_in: None,
     };
     let plan = async move { planner.run(&mut asks).await };
     let runtime = tokio::runtime::Handle::current();
@@ -191,6 +195,7 @@ impl Planner {
     }
 
     async fn serve(&mut self, ask: Ask) {
+        self.raise_format_first().await;
         match ask {
             Ask::Quote(_, order, answer) => {
                 let _ = answer.send(self.quote(&order).await);

@@ -12,7 +12,7 @@ use prost::Message as _;
 /// An entry's bytes.
 pub fn encode(entry: &Entry, format: Format) -> Vec<u8> {
     state::Entry {
-        version: format.max(Format::FORMER).number(),
+        version: format.max(Format::OLDEST).number(),
         at_s: entry.at,
         caller: Some(registry::caller(&entry.caller)),
         request: entry.request.as_ref().map(request),
@@ -25,7 +25,7 @@ pub fn encode(entry: &Entry, format: Format) -> Vec<u8> {
 pub fn decode(bytes: &[u8], newest: Format) -> Result<Entry, Refusal> {
     let broken = |e: prost::DecodeError| Refusal::because(Reason::InvalidField, format!("log entry: {e}"));
     let entry = state::Entry::decode(bytes).map_err(broken)?;
-    read_format("log entry", entry.version, Format::FORMER..=newest)?;
+    read_format("log entry", entry.version, Format::OLDEST..=newest)?;
     Ok(Entry {
         at: entry.at_s,
         caller: registry::read_caller(&required("entry.caller", entry.caller)?)?,
@@ -212,7 +212,7 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
             figures: read_figures(p.figures.unwrap_or_default()),
         },
         Wire::RaiseFormat(r) => {
-            Command::RaiseFormat { to: read_format("raise_format", r.to, Format::FORMER..=Format::NEWEST)? }
+            Command::RaiseFormat { to: read_format("raise_format", r.to, Format::OLDEST..=Format::NEWEST)? }
         }
         Wire::AttachAgent(a) => Command::AttachAgent {
             plant: PlantId::parse(&a.plant_id)?,

@@ -28,8 +28,8 @@ pub(crate) fn unknown_enum(field: &str, value: i32, accepted: &str) -> Refusal {
 /// The format that `what` says it has, if it is one of these.
 fn read_format(what: &str, number: u32, known: RangeInclusive<Format>) -> Result<Format, Refusal> {
     Format::of(number).filter(|format| known.contains(format)).ok_or_else(|| {
-        let (former, newest) = (Format::FORMER, known.end());
-        let reason = format!("{what} of format {number}; this node reads formats {former} to {newest}");
+        let (oldest, newest) = (Format::OLDEST, known.end());
+        let reason = format!("{what} of format {number}; this node reads formats {oldest} to {newest}");
         Refusal::because(Reason::InvalidField, reason)
     })
 }

@@ -15,6 +15,7 @@ mod kills;
 mod process;
 mod recovery;
 mod remote;
+mod stored;
 mod upgrade;
 mod wire;
 mod world;

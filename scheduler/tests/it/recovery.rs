@@ -104,7 +104,7 @@ async fn an_alliance_goes_on_from_a_backup_in_another_cluster() {
         assert!(!data.exists(), "{says}");
     }
 
-    let former = millpool_alliance::Format::FORMER.to_string();
+    let former = millpool_alliance::Format::PREVIOUS.to_string();
     let act = ["restore", file.to_str().unwrap(), "--reason", "a drill", "--format-max", &former];
     let held_back = scheduler(&data, "again", &ports, &act).output().unwrap();
     assert_eq!(held_back.status.code(), Some(2), "{}", told(&held_back));

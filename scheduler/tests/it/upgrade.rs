@@ -16,7 +16,7 @@ fn newest() -> u32 {
 
 /// The one before it, in which a cluster goes on until its last node is upgraded.
 fn former() -> String {
-    Format::FORMER.to_string()
+    Format::PREVIOUS.to_string()
 }
 
 async fn format(cluster: &Cluster, index: usize) -> Option<u32> {
@@ -67,7 +67,7 @@ async fn a_cluster_writes_the_former_format_until_its_last_node_is_upgraded() {
         assert!(begun.elapsed() < PATIENCE, "the former version goes on: {}", cluster.log(1));
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let reads = format!("this node reads formats {former} to {former}", former = former());
+    let reads = format!("this node reads formats {} to {}", Format::OLDEST, former());
     assert!(cluster.log(1).contains(&reads), "{}", cluster.log(1));
 }
 
@@ -107,7 +107,7 @@ async fn a_node_of_a_former_version_is_not_added_to_a_cluster_that_has_gone_on()
     assert!(refusal.contains("upgrade it first"), "{refusal}");
 }
 
-/// What a coordinator of the former version left, and what it said of itself.
+/// What a coordinator of format 14 left, and what it said of itself.
 struct Former {
     folder: tempfile::TempDir,
     revision: u64,
@@ -118,7 +118,7 @@ struct Former {
 impl Former {
     fn unpacked(name: &str) -> Self {
         let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
-        let fixture = fixtures.join(format!("format-{}", Format::FORMER)).join(name);
+        let fixture = fixtures.join(format!("format-{}", Format::V14)).join(name);
         let folder = tempfile::tempdir().unwrap();
         let archive = fixture.with_extension("tar.gz");
         let unpacked = Command::new("tar").arg("xzf").arg(archive).arg("-C").arg(folder.path()).status();
@@ -145,7 +145,7 @@ impl Former {
 /// Hundreds of bookings and cancellations, and a day with plants, played again: what this version does otherwise than the
 /// former one with any entry would part the nodes of a cluster that is being upgraded.
 #[tokio::test]
-async fn a_busy_log_of_the_former_version_gives_the_state_that_it_gave() {
+async fn a_busy_log_of_format_14_gives_the_state_that_it_gave() {
     let former = Former::unpacked("busy");
     let said = (former.revision, former.bookings, former.hash);
     assert_eq!(former.played_again().await, said);
@@ -157,7 +157,16 @@ async fn a_busy_log_of_the_former_version_gives_the_state_that_it_gave() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_data_of_the_former_version_is_read_and_gone_on_with() {
+async fn format_14_data_is_upgraded_to_the_newest_format_directly() {
+    upgrade_format_14(&[Format::NEWEST]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn format_14_data_is_upgraded_one_format_at_a_time() {
+    upgrade_format_14(&Format::ALL[1..]).await;
+}
+
+async fn upgrade_format_14(formats: &[Format]) {
     let former = Former::unpacked("alone");
     let ports = free_ports(2).unwrap();
     let start = |format_max: Format| {
@@ -180,8 +189,8 @@ async fn the_data_of_the_former_version_is_read_and_gone_on_with() {
             (status.leader_id > 0 && status.format == format.number() && is_level).then_some(status)
         }
     };
-    let mut held_back = start(Format::FORMER);
-    let before = eventually("the former data to be served", || status(Format::FORMER)).await;
+    let mut held_back = start(Format::V14);
+    let before = eventually("the former data to be served", || status(Format::V14)).await;
     let _ = held_back.kill().and_then(|()| held_back.wait().map(drop));
     // A new term's first entry says nothing.
     assert_eq!(
@@ -189,16 +198,25 @@ async fn the_data_of_the_former_version_is_read_and_gone_on_with() {
         (former.hash, former.bookings)
     );
 
-    let mut present = start(Format::NEWEST);
-    let after = eventually("the format to rise", || status(Format::NEWEST)).await;
-    assert_eq!(u64::from(after.counts.unwrap().bookings), former.bookings);
-    let listed = operator.booking().list_bookings(v1::ListBookingsRequest::default()).await.unwrap();
-    assert!(listed.into_inner().bookings.iter().any(|b| b.promise.is_some()));
-    // The next version reads what is written from here on, and a snapshot has all that was before.
-    let is_saved = || async {
-        let status = status(Format::NEWEST).await?;
-        (status.snapshot_index > former.revision).then_some(())
-    };
-    eventually("a snapshot in the newest format", is_saved).await;
-    let _ = present.kill().and_then(|()| present.wait().map(drop));
+    let mut revision = former.revision;
+    for &format in formats {
+        let mut present = start(format);
+        let after = eventually("the format to rise", || status(format)).await;
+        assert_eq!(u64::from(after.counts.unwrap().bookings), former.bookings);
+        let listed = operator.booking().list_bookings(v1::ListBookingsRequest::default()).await.unwrap();
+        assert!(listed.into_inner().bookings.iter().any(|b| b.promise.is_some()));
+        let is_saved = || async { status(format).await.filter(|status| status.snapshot_index > revision) };
+        revision = eventually("a snapshot in the raised format", is_saved).await.snapshot_index;
+        let _ = present.kill().and_then(|()| present.wait().map(drop));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_first_write_of_a_new_cluster_is_applied_in_the_newest_format() {
+    for nodes in [1, 3] {
+        let mut cluster = Cluster::start(nodes).await;
+        let leader = cluster.leader().await;
+        cluster.operator(leader).capacity().put_member(put_member("ya")).await.unwrap();
+        assert_eq!(format(&cluster, leader).await, Some(newest()), "{nodes} nodes");
+    }
 }

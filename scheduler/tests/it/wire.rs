@@ -132,14 +132,14 @@ fn no_bytes_break_the_reader_of_snapshots() {
 #[test]
 fn another_format_is_refused_and_not_guessed_at() {
     let entry = any_entry(&mut Rng(7));
-    let mut bytes = command::encode(&entry, Format::FORMER);
-    assert_eq!(bytes[..2], [8, Format::FORMER.number() as u8], "the format comes first");
+    let mut bytes = command::encode(&entry, Format::OLDEST);
+    assert_eq!(bytes[..2], [8, Format::OLDEST.number() as u8], "the format comes first");
     assert_eq!(command::decode(&bytes, Format::NEWEST).as_ref(), Ok(&entry), "a newer version reads it");
     let newer = command::encode(&entry, Format::NEWEST);
     let (newest, next) = (Format::NEWEST.number(), Format::NEWEST.number() + 1);
     let says = |refusal: Refusal, format: u32| refusal.message.contains(&format!("of format {format}; "));
-    assert!(says(command::decode(&newer, Format::FORMER).unwrap_err(), newest));
-    for unknown in [next, Format::FORMER.number() - 1] {
+    assert!(says(command::decode(&newer, Format::OLDEST).unwrap_err(), newest));
+    for unknown in [next, Format::OLDEST.number() - 1] {
         bytes[1] = unknown as u8;
         assert!(says(command::decode(&bytes, Format::NEWEST).unwrap_err(), unknown));
     }
@@ -149,6 +149,6 @@ fn another_format_is_refused_and_not_guessed_at() {
     let restored = State::default().restored("old", 5, "a reason");
     let state = snapshot::encode(&restored.image());
     assert_eq!(replica.decode(&state).unwrap().0.restorations(), restored.restorations());
-    let older = Replica(State::default(), Format::FORMER);
+    let older = Replica(State::default(), Format::OLDEST);
     assert!(older.decode(&state).err().unwrap().0.contains(&format!("of format {newest}; ")));
 }

@@ -614,7 +614,7 @@ fn any_command(r: &mut Rng) -> Command {
         17 => Command::CloseSession { session: SessionId::numbered(r.next()), because: any_text(r) },
         18 => Command::Operate(any_asked(r)),
         19 => Command::NoteSilence { plant, since: r.chance(50).then(|| any_i64(r)) },
-        15 => Command::RaiseFormat { to: *r.one(&[Format::FORMER, Format::NEWEST]) },
+        15 => Command::RaiseFormat { to: *r.one(Format::ALL) },
         1 => Command::PutMember {
             member: Member { id: MemberId::trusted(&any_id(r)), name: any_text(r), revision: r.next() },
             expected_revision,

@@ -1,0 +1,212 @@
+//! The inputs to replay that no log entry carries: the default policy, and the limits that decide what an entry does.
+//!
+//! If one of these tests fails, a released format's log would replay differently. Keep the old value below a new gate.
+
+use super::Format;
+use crate::command::Command;
+use crate::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
+use crate::scenes::build::*;
+use crate::{Objective, Order, Reason, State};
+use std::collections::BTreeSet;
+
+/// The formats whose rules can no longer change.
+const RELEASED: [Format; 3] = [Format::UNTOLD, Format::V14, Format::V15];
+
+#[test]
+fn every_format_before_the_newest_is_pinned() {
+    assert!(Format::ALL.iter().all(|format| *format == Format::NEWEST || RELEASED.contains(format)));
+}
+
+/// Every log starts from this policy, whatever its format. A new default needs a log entry that sets it.
+#[test]
+fn the_initial_policy_never_changes() {
+    let state = State::default();
+    let policy = state.policy();
+    assert_eq!(
+        [
+            policy.freeze_s,
+            policy.lead_s,
+            policy.promise_slack_s,
+            policy.quote_valid_s,
+            policy.request_id_keep_s
+        ],
+        [7200, 1800, 14_400, 600, 86_400]
+    );
+    assert_eq!([policy.tardiness_fen_per_minute, policy.holds_max_per_buyer], [50, 20]);
+    assert_eq!([policy.history_keep_s, policy.day_start_s, policy.shift_s], [0, 0, 0]);
+    assert_eq!(
+        policy.transport,
+        TransportTariff { base_s: 1800, s_per_km: 90, base_fen: 3000, fen_per_km: 350, g_per_km: 250 }
+    );
+    let factors: Vec<_> = policy.grid_factors.iter().map(|f| (&*f.region, f.year, f.mg_per_kwh)).collect();
+    assert_eq!(factors, [("CN-CQ", 2021, 474_300), ("CN-CQ", 2022, 522_700)]);
+}
+
+macro_rules! pinned {
+    ($($module:ident { $($name:ident = $value:expr),* $(,)? })*) => {$($(
+        assert_eq!(crate::$module::$name, $value, "{}::{}", stringify!($module), stringify!($name));
+    )*)*};
+}
+
+/// The scheduler's tests pin `LARGE_BYTES_MAX`, which is smaller in this crate's tests.
+#[test]
+fn the_named_limits_of_released_formats_never_change() {
+    pinned! {
+        account { PIECES_TIMES_MAX = 100, LATE_MAX_S = 2 * DAY, STRETCHES_MAX = 1024, FORGOTTEN_MAX = 16 }
+        answer { ANSWERS_MAX = 500_000, SMALL_BYTES = 4096, REQUEST_ID_LENGTH_MAX = 100 }
+        booking { DISTURBANCES_MAX = 32, PLANTS_LEFT_MAX = 8 }
+        giving_way { PUT_OFF_MAX_S = HOUR, TOLD_WITHIN_S = DAY }
+        id { ID_LENGTH_MAX = 40 }
+        in_hand { TOLD_OF_S = 20 * MINUTE }
+        lending { GRID_MAX_M = 10_000_000, PLANTS_MAX = 100, MACHINES_MAX = 1000, OFFERS_STANDING_MAX = 64 }
+        offer { OFFER_SPAN_MAX_S = 92 * DAY + 2 * HOUR, OFFER_WINDOWS_MAX = 512, NOTICE_MAX_S = 31 * DAY }
+        order { ROUTE_MAX = 16, QUANTITY_MAX = 1_000_000, OPERATION_MAX_S = 30 * DAY, AHEAD_MAX_S = 366 * DAY }
+        program { PROGRAM_BYTES_MAX = 32 << 20, FILE_NAME_LENGTH_MAX = 64 }
+        progress {
+            DOWN_UNKNOWN_S = 8 * HOUR, OVERRUN_GRACE_S = MINUTE, EVENTS_MAX = 256, MEASURED_MAX_S = 366 * DAY,
+            ENERGY_MAX_WH = 1_000_000_000_000, REASON_LENGTH_MAX = 200,
+        }
+        registry {
+            RATE_MAX_FEN_PER_HOUR = 100_000_000, SETUP_FAMILIES_MAX = 128, CAPABILITIES_MAX = 32, CHANGEOVER_MAX_S = DAY,
+        }
+        remote {
+            SESSIONS_MAX = 64, COMMANDS_MAX = 200, COMMANDS_SAFE_EXTRA = 56, VALID_MAX_S = 30, PROGRAM_LENGTH_MAX = 200,
+            WORDS_LENGTH_MAX = 500, INTERLOCKS_MAX = 16, CONSENT_MAX_S = 8 * HOUR, OVERTIME_S = HOUR,
+        }
+        retention {
+            BOOKINGS_OPEN_MAX = 100_000, BOOKINGS_OVER_MAX = 300_000, NOTHING_KEEP_S = DAY, FORGOTTEN_MAX = 256,
+            OFFERS_OVER_MAX = 256, HISTORY_KEEP_MIN_S = MINUTE, HISTORY_KEEP_MAX_S = 3660 * DAY,
+        }
+        rules { HOLD_MAX_S = DAY, MOVES_MAX = 4000 }
+        state { OUTBOXES_MAX = 8 }
+        tally {
+            SHIFT_S = 8 * HOUR, SHIFTS_KEEP_S = 35 * DAY, DAYS_KEEP_S = 400 * DAY, SHIFT_MIN_S = HOUR, COUNT_MAX = 1 << 53,
+        }
+        window { TICK_S = MINUTE, STAYS_S = 15 * MINUTE, LATEST = 253_402_300_799 }
+    }
+}
+
+/// A field's name, its least and greatest value (or length, or count), and how to set it.
+type Bound<T> = (&'static str, i64, i64, fn(&mut T, i64));
+
+/// Checks that each field is valid at its bounds and invalid just outside them, in every released format.
+fn check<T: Clone>(valid: T, command: impl Fn(T) -> Command, bounds: &[Bound<T>]) {
+    let alliance = Alliance::mills(&["m1"]);
+    for format in RELEASED {
+        for (field, least, most, set) in bounds {
+            let probes = [(least - 1, true), (*least, false), (*most, false), (most + 1, true)];
+            // A length or count has no value below 0.
+            for (number, is_invalid) in probes.into_iter().filter(|(number, _)| *number >= 0) {
+                let (mut state, mut value) = (State { format, ..alliance.state.clone() }, valid.clone());
+                set(&mut value, number);
+                let entry = alliance.entry(operator(), command(value));
+                let refusal = state.attempt(alliance.revision + 1, &entry).err();
+                let invalid = refusal.filter(|r| r.reason == Reason::InvalidField && r.field.contains(field));
+                assert_eq!(
+                    invalid.is_some(),
+                    is_invalid,
+                    "{field} = {number} in format {format}: {invalid:?}"
+                );
+            }
+        }
+    }
+}
+
+fn letters(length: i64) -> String {
+    "a".repeat(length as usize)
+}
+
+fn set_of(count: i64) -> BTreeSet<String> {
+    (0..count).map(|n| format!("name-{n}")).collect()
+}
+
+#[test]
+fn released_formats_accept_the_same_orders() {
+    check::<Order>(
+        order(vec![operation(MachineClass::Mill, "a", 1)]),
+        |order| book(order, terms(Objective::Cheapest), &[("m1", EIGHT)], 0),
+        &[
+            ("reference", 0, 100, |o, n| o.reference = letters(n)),
+            ("material", 1, 40, |o, n| o.material = letters(n)),
+            ("order.quantity", 1, 1_000_000, |o, n| o.quantity = n),
+            ("mass_g", 1, 1_000_000_000, |o, n| o.mass_g = n as u64),
+            ("x_mm", 1, 100_000, |o, n| o.size.x_mm = n as u32),
+            ("route (count)", 1, 16, |o, n| o.route = vec![o.route[0].clone(); n as usize]),
+            ("setup_family", 1, 40, |o, n| o.route[0].setup_family = letters(n)),
+            ("axes_min", 0, 9, |o, n| o.route[0].axes_min = n as u32),
+            ("tolerance_um", 0, 100_000, |o, n| o.route[0].tolerance_um = n as u32),
+            ("certificates", 0, 32, |o, n| o.route[0].certificates = set_of(n)),
+            ("certificates", 1, 40, |o, n| o.route[0].certificates = [letters(n)].into()),
+            ("run_s_per_piece", 1, 30 * DAY, |o, n| o.route[0].run_s_per_piece = n),
+        ],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_machines() {
+    check::<Machine>(
+        machine("m2", "ya-1", MachineClass::Mill),
+        |machine| Command::PutMachine { machine, expected_revision: 0 },
+        &[
+            ("name", 1, 100, |m, n| m.name = letters(n)),
+            ("axes", 2, 9, |m, n| m.axes = n as u32),
+            ("x_mm", 1, 100_000, |m, n| m.envelope.x_mm = n as u32),
+            ("mass_max_g", 1, 1_000_000_000, |m, n| m.mass_max_g = n as u64),
+            ("tolerance_um", 1, 100_000, |m, n| m.tolerance_um = n as u32),
+            ("materials", 1, 32, |m, n| m.materials = set_of(n)),
+            ("materials", 1, 40, |m, n| m.materials = [letters(n)].into()),
+            ("certificates", 0, 32, |m, n| m.certificates = set_of(n)),
+            ("setup_families", 1, 32, |m, n| m.setup_families = set_of(n)),
+            ("rate_fen_per_hour", 0, 100_000_000, |m, n| m.rate_fen_per_hour = n),
+            ("speed_permille", 100, 10_000, |m, n| m.speed_permille = n),
+            ("cutting_w", 0, 1_000_000, |m, n| m.power.cutting_w = n as u32),
+            // Whole fen a minute only: 60 passes, 59 and 61 do not.
+            ("setup_rate_fen_per_hour", 60, 60, |m, n| m.setup_rate_fen_per_hour = n),
+        ],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_members_plants_and_policies() {
+    check::<Member>(
+        member("bao"),
+        |member| Command::PutMember { member, expected_revision: 0 },
+        &[("name", 1, 100, |m, n| m.name = letters(n))],
+    );
+    check::<Plant>(
+        plant("ya-2", "ya"),
+        |plant| Command::PutPlant { plant, expected_revision: 0 },
+        &[
+            ("name", 1, 100, |p, n| p.name = letters(n)),
+            ("grid_region", 1, 40, |p, n| p.grid_region = letters(n)),
+            ("east_m", 0, 10_000_000, |p, n| p.east_m = n),
+        ],
+    );
+    fn factor(policy: &mut Policy) -> &mut GridFactor {
+        &mut policy.grid_factors[0]
+    }
+    let expected_revision = Alliance::mills(&["m1"]).state.policy().revision;
+    check::<Policy>(
+        policy(),
+        |policy| Command::PutPolicy { policy, expected_revision },
+        &[
+            ("freeze_s", 0, 31 * DAY, |p, n| p.freeze_s = n),
+            ("lead_s", 0, 31 * DAY, |p, n| p.lead_s = n),
+            ("promise_slack_s", 0, 31 * DAY, |p, n| p.promise_slack_s = n),
+            ("quote_valid_s", 0, 31 * DAY, |p, n| p.quote_valid_s = n),
+            ("tardiness_fen_per_minute", 0, 1_000_000, |p, n| p.tardiness_fen_per_minute = n),
+            ("base_s", 0, 31 * DAY, |p, n| p.transport.base_s = n),
+            ("s_per_km", 0, 3600, |p, n| p.transport.s_per_km = n),
+            ("base_fen", 0, 100_000_000, |p, n| p.transport.base_fen = n),
+            ("fen_per_km", 0, 1_000_000, |p, n| p.transport.fen_per_km = n),
+            ("g_per_km", 0, 1_000_000, |p, n| p.transport.g_per_km = n),
+            ("holds_max_per_buyer", 0, 10_000, |p, n| p.holds_max_per_buyer = n),
+            ("request_id_keep_s", 60, 31 * DAY, |p, n| p.request_id_keep_s = n),
+            ("region", 1, 40, |p, n| factor(p).region = letters(n)),
+            ("basis", 0, 200, |p, n| factor(p).basis = letters(n)),
+            ("source", 1, 200, |p, n| factor(p).source = letters(n)),
+            ("year", 1990, 2200, |p, n| factor(p).year = n as u32),
+            ("mg_per_kwh", 0, 5_000_000, |p, n| factor(p).mg_per_kwh = n as u32),
+        ],
+    );
+}

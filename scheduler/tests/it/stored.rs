@@ -1,0 +1,129 @@
+//! Logs, backups and remembered requests of released formats, read by this release. `tests/fixtures/README.md` describes them.
+
+use crate::harness::*;
+use millpool_alliance::{Format, State};
+use millpool_proto::v1;
+use millpool_scheduler::consensus::{StateMachine as _, Storage, read_backup, salvage};
+use millpool_scheduler::replica::Replica;
+use millpool_scheduler::wire::command;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+fn fixture(format: Format, name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/fixtures/format-{format}/{name}"))
+}
+
+fn gunzip(file: PathBuf) -> Vec<u8> {
+    let output = Command::new("gzip").arg("-dc").arg(&file).output().unwrap();
+    assert!(output.status.success(), "{} cannot be unpacked", file.display());
+    output.stdout
+}
+
+fn unhex(text: &str) -> Vec<u8> {
+    (0..text.len()).step_by(2).map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap()).collect()
+}
+
+/// A failure means that a rule changed without a format gate, or that a new field is set in an older format.
+#[test]
+fn every_entry_of_a_released_format_gives_the_outcome_and_hash_that_it_gave() {
+    for &format in Format::ALL.iter().filter(|format| **format < Format::NEWEST) {
+        let logs = String::from_utf8(gunzip(fixture(format, "logs.txt.gz"))).unwrap();
+        assert!(logs.lines().count() > 4000);
+        for (number, log) in logs.split("\n\n").enumerate() {
+            let mut state = State::default();
+            for (line, revision) in log.lines().zip(1..) {
+                let (bytes, expected) = line.split_once(' ').unwrap();
+                let place = format!("format {format}, log {number}, entry {revision}");
+                let entry = command::decode(&unhex(bytes), Format::NEWEST).expect(&place);
+                let result = state.apply(revision, &entry).result;
+                let outcome = result.as_ref().map_or_else(|refusal| refusal.reason.code(), |_| "OK");
+                assert_eq!(
+                    format!("{outcome} {:016x}", state.hash()),
+                    expected,
+                    "{place}: {entry:?}: {result:?}"
+                );
+            }
+            let read = Replica::default().decode(&Replica(state.clone(), Format::NEWEST).encode()).unwrap();
+            assert_eq!(read.hash(), state.hash(), "format {format}, the snapshot of log {number}");
+        }
+    }
+}
+
+#[test]
+fn the_room_for_large_answers_never_changes() {
+    assert_eq!(millpool_alliance::answer::LARGE_BYTES_MAX, 128 << 20);
+}
+
+#[test]
+fn a_format_15_backup_keeps_its_hash() {
+    let taken =
+        read_backup(gunzip(fixture(Format::V15, "demo.backup.gz")).into(), &Replica::default()).unwrap();
+    let state = taken.state.0;
+    assert_eq!(
+        (state.format(), state.bookings().len(), state.hash()),
+        (Format::V15, 650, 10_718_623_572_265_398_227)
+    );
+}
+
+/// The fixture's second booking, as the command line of release 9a0c8af requested it.
+fn second_booking(request_id: String) -> v1::BookRequest {
+    let operation = |class: v1::MachineClass, family: &str, run_s_per_piece, splittable| v1::Operation {
+        class: class.into(),
+        setup_family: family.into(),
+        run_s_per_piece,
+        splittable,
+        ..Default::default()
+    };
+    let order = v1::Order {
+        reference: "支架 2".into(),
+        quantity: 2,
+        material: "steel".into(),
+        size: Some(v1::Size { x_mm: 50, y_mm: 40, z_mm: 30 }),
+        mass_g: 1000,
+        route: vec![
+            operation(v1::MachineClass::Mill, "A", 600, false),
+            operation(v1::MachineClass::Lathe, "B", 300, true),
+        ],
+        due_s: 1_800_954_847,
+        ..Default::default()
+    };
+    let terms = v1::Terms { objective: v1::Objective::Cheapest.into(), ..Default::default() };
+    v1::BookRequest { request_id, order: Some(order), terms: Some(terms), ..Default::default() }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_that_the_previous_release_answered_is_not_booked_again_after_the_upgrade() {
+    let folder = tempfile::tempdir().unwrap();
+    let archive = fixture(Format::V15, "killed-node-and-agent.tgz");
+    assert!(
+        Command::new("tar").arg("xzf").arg(archive).arg("-C").arg(folder.path()).status().unwrap().success()
+    );
+    let data = folder.path().join("data");
+    let state = salvage(&Storage::open(&data).unwrap(), Replica::default()).await.unwrap().taken.state.0;
+    assert_eq!(
+        (state.format(), state.bookings().len(), state.hash()),
+        (Format::V15, 6, 3_116_147_116_658_558_091)
+    );
+    let answers = state.image().answers;
+    let is_second =
+        |reply: &_| matches!(reply, millpool_alliance::Reply::Booking(b) if b.order.quantity == 2);
+    let (key, _) =
+        answers.iter().find(|(key, a)| key.method.ends_with("/Book") && is_second(&a.reply)).unwrap();
+
+    let mut cluster = Cluster::start(1).await;
+    cluster.kill(0);
+    std::fs::remove_dir_all(cluster.data(0)).unwrap();
+    std::fs::rename(data, cluster.data(0)).unwrap();
+    cluster.set("cluster-id", "millpool");
+    // At twice the speed from this epoch, the alliance's clock now shows the fixture's time, so its answers have not expired.
+    cluster.set("clock-scale", "2");
+    cluster.set("clock-epoch-ms", &((2 * now_s() - state.now()) * 1000).to_string());
+    cluster.start_node(0);
+    cluster.leader().await;
+    let mut client = cluster.client(0, &format!("buyer:{}", key.caller.id)).booking();
+    let again = client.book(second_booking(key.id.clone())).await.unwrap().into_inner();
+    assert_eq!(again.booking.unwrap().id, "b000002");
+    let other = v1::BookRequest { hold_s: 60, ..second_booking(key.id.clone()) };
+    assert!(client.book(other).await.unwrap_err().message().contains("another body"));
+    assert_eq!(cluster.status(0).await.unwrap().counts.unwrap().bookings, 6);
+}
