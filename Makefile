@@ -1,4 +1,4 @@
-# Millpool's commands. Everything is built with one profile (--release): what is tested is what runs.
+# Millpool's commands. They all build with --release, so what is tested is what runs. CONTRIBUTING.md has the quick dev profile.
 
 SHELL := /bin/sh
 CARGO ?= cargo
@@ -8,7 +8,7 @@ BINARIES := -p millpool-scheduler -p millpool-node-agent -p millpool-cli -p mill
 say = @printf '\n== %s\n'
 
 .DEFAULT_GOAL := help
-.PHONY: help setup test-setup build demo test fmt clippy unit doctest deps bench-load bench-agents bench-failures bench-etcd bench-beside-solver bench-failover bench-overload \
+.PHONY: help setup test-setup build demo test fmt clippy features breaking breaking-baseline upgrade-test node-setup unit doctest deps bench-load bench-agents bench-failures bench-etcd bench-beside-solver bench-failover bench-overload \
 	bench-year soak bench-fjsp \
 	fuzz fuzz-build second-stack second-stack-setup faults faults-bugs faults-setup sim sim-bugs sim-build bench-ablation bench-alliance bench-solver bench-kernels clean-demo
 
@@ -54,12 +54,30 @@ demo: build ## An alliance of 23 members on this machine; runs until Ctrl-C, or 
 	@target/release/millpool-demo $(if $(SECONDS),--seconds $(SECONDS)) $(if $(ORDERS),--orders $(ORDERS)) \
 		$(if $(SEED),--seed $(SEED)) $(DEMO)
 
-test: setup test-setup fmt clippy unit doctest sim sim-bugs ## Formatting, lints, tests, doc tests, simulated clusters
+test: setup test-setup fmt features breaking clippy unit doctest sim sim-bugs ## Formatting, schema check, lints, tests, doc tests, simulated clusters
 	$(say) "All tests passed"
 
 fmt:
 	$(say) "Formatting"
 	@$(CARGO) fmt --all --check
+
+features:
+	$(say) "Dependency features"
+	@CARGO=$(CARGO) workspace-hack/check
+
+BUF_VERSION := 1.74.0
+BUF := target/buf-$(BUF_VERSION)/node_modules/.bin/buf
+
+$(BUF):
+	@$(MAKE) --no-print-directory node-setup
+	@npm install --silent --no-audit --no-fund --ignore-scripts --prefix target/buf-$(BUF_VERSION) @bufbuild/buf@$(BUF_VERSION)
+
+breaking: $(BUF) ## Fail if a .proto change breaks the last release's clients or stored data (installs buf with npm)
+	$(say) "Schema compatibility"
+	@$(BUF) breaking proto --against proto/released.binpb
+
+breaking-baseline: breaking ## At a release: record its schema as the baseline of `make breaking`
+	@$(BUF) build proto --exclude-source-info --output proto/released.binpb
 
 clippy:
 	$(say) "Lints"
@@ -102,6 +120,12 @@ faults: build faults-setup ## Real nodes killed, frozen, cut off, out of disk an
 	$(say) "Faults of real processes"
 	@$(SUDO) target/release/millpool-faults $(FAULTS)
 
+upgrade-test: build ## Rolling upgrade of three nodes under load: make upgrade-test OLD=folder/with/the/previous/binaries
+	$(say) "Rolling upgrade"
+	@[ -x "$(OLD)/millpool-scheduler" ] && [ -x "$(OLD)/millpool" ] || \
+		{ echo "OLD is '$(OLD)'; set it to a folder with the previous release's millpool-scheduler and millpool"; exit 1; }
+	@target/release/millpool-faults --only rolling-upgrade --former "$(OLD)/millpool-scheduler" --former-cli "$(OLD)/millpool"
+
 # What is planted must be found: by each of these the run breaks, with exit code 1.
 faults-bugs: build faults-setup ## Faults with something planted that must be found (root)
 	$(say) "Planted in real processes"
@@ -113,7 +137,9 @@ second-stack: build second-stack-setup ## The agent reads a machine on node-opcu
 	$(say) "A machine on node-opcua"
 	@python3 node-agent/tests/counterparts/check_node_opcua.py target/release/millpool-node-agent target/node-opcua
 
-second-stack-setup: ## Install what second-stack needs besides (nodejs, npm)
+second-stack-setup: node-setup ## Install what second-stack needs besides (nodejs, npm)
+
+node-setup:
 	@missing=""; \
 	need() { command -v "$$1" >/dev/null 2>&1 || missing="$$missing $$2"; }; \
 	need node nodejs; need npm npm; \
