@@ -1,6 +1,7 @@
 //! What enters the log, and what comes out of it.
 
 use crate::booking::Booking;
+use crate::catalogue::Catalogue;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::line::MachineState;
@@ -85,6 +86,13 @@ pub enum Command {
     PutPolicy {
         /// As it shall be.
         policy: Policy,
+        /// As last seen.
+        expected_revision: u64,
+    },
+    /// Replace the catalogue.
+    PutCatalogue {
+        /// As it shall be.
+        catalogue: Arc<Catalogue>,
         /// As last seen.
         expected_revision: u64,
     },
@@ -373,6 +381,8 @@ pub enum Reply {
     Applied(u64, Vec<(u64, String)>),
     /// The session, and the number of the command in it that was put on record; 0 for none.
     Remote(SessionId, u32),
+    /// The catalogue as stored.
+    Catalogue(Arc<Catalogue>),
 }
 
 /// What one entry did to the state.

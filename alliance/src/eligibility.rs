@@ -54,7 +54,7 @@ const REQUIREMENTS: [Requirement; 8] = [
     },
     Requirement {
         name: "material",
-        meets: |order, _, m| m.materials.contains(&order.material),
+        meets: |order, _, m| m.takes_material(order),
         asked: |order, _| order.material.clone(),
         has: |m| (m.materials.len() as i64, list(&m.materials)),
     },
@@ -118,6 +118,7 @@ pub fn obstacles<'a>(
         available,
         excluded,
         of_class: count,
+        suggestions: Vec::new(),
     };
     if count == 0 {
         return vec![obstacle("class", operation.class.name().into(), "no machine of this class".into(), 0)];

@@ -32,6 +32,13 @@ impl From<&str> for Family {
     }
 }
 
+impl Family {
+    /// The name.
+    pub fn as_str(self) -> &'static str {
+        self.0
+    }
+}
+
 impl Deref for Family {
     type Target = str;
 

@@ -97,6 +97,7 @@ impl State {
             return Err(Refusal::invalid(Reason::InvalidField, "format", to, &accepted));
         }
         (self.format, self.format_since) = (to, self.revision);
+        self.resolve_materials();
         Ok(Reply::Done)
     }
 }

@@ -79,6 +79,7 @@ impl State {
     ) -> Result<Reply, Refusal> {
         machine.check()?;
         self.owns_plant(caller, &machine.plant, "machine.plant_id", &machine.plant)?;
+        self.classify(&mut machine)?;
         let id = machine.id.clone();
         machine.revision = self.revision;
         self.check_families(&machine)?;
@@ -401,7 +402,7 @@ fn expect(what: &str, id: &str, found: Option<u64>, expected: u64) -> Result<(),
     }
 }
 
-fn mismatch(what: &str, revision: u64, expected: u64) -> Refusal {
+pub(crate) fn mismatch(what: &str, revision: u64, expected: u64) -> Refusal {
     Refusal::invalid(
         Reason::RevisionMismatch,
         "expected_revision",

@@ -5,6 +5,7 @@
 //!
 //! - [`State::apply`] is the one door for changes: an [`Entry`] in, an [`Outcome`] out.
 //! - [`registry`]: members, plants, machines, principals, the policy; [`offer`]: what is lent, and when.
+//! - [`catalogue`]: names of machine classes, materials and outside steps.
 //! - [`order`]: what a buyer asks, and [`eligibility`]: which machines can make it.
 //! - [`booking`]: what was promised; [`line`]: the occupations of one machine, [`family`]: what it is set up for by them;
 //!   [`rules`]: what every plan must obey, checked here again whoever computed it.
@@ -35,6 +36,7 @@ mod scenes;
 pub mod account;
 pub mod answer;
 pub mod booking;
+pub mod catalogue;
 pub mod command;
 pub mod cost;
 pub mod digest;

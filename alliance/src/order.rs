@@ -45,6 +45,8 @@ pub struct Order {
     pub quantity: i64,
     /// Material.
     pub material: String,
+    /// The catalogue ids of `material` when the order arrived, most specific first; none before format 16.
+    pub material_ids: Vec<String>,
     /// Outer size of the raw workpiece.
     pub size: Size,
     /// Mass of the raw workpiece, g.

@@ -97,6 +97,8 @@ pub struct Obstacle {
     pub excluded: u32,
     /// Machines of the class.
     pub of_class: u32,
+    /// Known names close to what was asked, best first.
+    pub suggestions: Vec<String>,
 }
 
 /// An answer that says no, and why.

@@ -62,9 +62,22 @@ pub enum MachineClass {
     Grinder,
     /// Coordinate measuring machine.
     Cmm,
+    /// Another class of the catalogue, by its id. Made by [`MachineClass::of_id`].
+    Other(&'static str),
 }
 
 impl MachineClass {
+    /// The classes that every catalogue has.
+    pub const BUILT_IN: [MachineClass; 5] =
+        [Self::Lathe, Self::Mill, Self::FiveAxis, Self::Grinder, Self::Cmm];
+
+    /// The class with this catalogue id. The id stays in memory for good: resolve users' text with
+    /// [`crate::catalogue::Catalogue::class`].
+    pub fn of_id(id: &str) -> MachineClass {
+        let built_in = Self::BUILT_IN.into_iter().find(|class| class.name() == id);
+        built_in.unwrap_or_else(|| Self::Other(crate::family::Family::from(id).as_str()))
+    }
+
     /// The class's name for people.
     pub fn name(self) -> &'static str {
         match self {
@@ -73,6 +86,7 @@ impl MachineClass {
             MachineClass::FiveAxis => "five-axis",
             MachineClass::Grinder => "grinder",
             MachineClass::Cmm => "cmm",
+            MachineClass::Other(id) => id,
         }
     }
 }
@@ -143,6 +157,8 @@ pub struct Machine {
     pub tolerance_um: u32,
     /// Materials that it may cut.
     pub materials: BTreeSet<String>,
+    /// The catalogue ids of `materials`, set by the state machine from format 16 on.
+    pub material_ids: BTreeSet<String>,
     /// Certificates that it holds.
     pub certificates: BTreeSet<String>,
     /// Setup families.
@@ -187,6 +203,12 @@ impl Machine {
         });
         let others_of_machine = self.setup_families.len() - usize::from(self.setup_families.contains(family));
         if others < others_of_machine { longest.max(self.changeover_default_s) } else { longest }
+    }
+
+    /// Whether it lists the order's material, by its exact text, its grade or one of its groups.
+    pub fn takes_material(&self, order: &crate::order::Order) -> bool {
+        self.materials.contains(&order.material)
+            || order.material_ids.iter().any(|id| self.material_ids.contains(id))
     }
 
     /// Refuses what no machine can be, naming field, value and what is accepted.

@@ -68,6 +68,7 @@ impl State {
         self.sessions_given = above(self.sessions_given + SESSIONS_SKIPPED, at, BOOKINGS_A_SECOND);
         self.close_all_sessions("the alliance was restored");
         (self.format, self.format_since) = (Format::NEWEST, self.revision);
+        self.resolve_materials();
         self.fall_silent();
         self.keep();
         self

@@ -36,6 +36,7 @@ impl State {
         hold_s: i64,
     ) -> Result<Reply, Refusal> {
         order.check(self.now)?;
+        self.check_material_ids(&order)?;
         within("hold_s", hold_s, 0, HOLD_MAX_S)?;
         if hold_s > 0 {
             self.check_holds(&buyer)?;

@@ -3,6 +3,7 @@
 use crate::account::{Account, Counted, TallyKey};
 use crate::answer::{ANSWERS_MAX, Answer, AnswerKey, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::booking::{Booking, Status, Step};
+use crate::catalogue::Catalogue;
 use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
 use crate::encoding::checksum;
 use crate::format::Format;
@@ -95,6 +96,8 @@ pub struct Image {
     pub plan_revision: u64,
     /// The policy.
     pub policy: Policy,
+    /// The catalogue; None for the default set.
+    pub catalogue: Option<Arc<Catalogue>>,
     /// The last optimisation.
     pub optimisation: Option<Optimisation>,
     /// Members.
@@ -136,6 +139,7 @@ pub struct State {
     pub(crate) bookings_given: u64,
     pub(crate) plan_revision: u64,
     pub(crate) policy: Arc<Policy>,
+    pub(crate) catalogue: Option<Arc<Catalogue>>,
     pub(crate) optimisation: Option<Optimisation>,
     pub(crate) members: Table<MemberId, Arc<Member>>,
     pub(crate) plants: Table<PlantId, Arc<Plant>>,
@@ -233,6 +237,9 @@ impl State {
                 self.withdraw_offer(caller, &offer, accept_disturbance)
             }
             Command::PutPolicy { policy, expected_revision } => self.put_policy(policy, expected_revision),
+            Command::PutCatalogue { catalogue, expected_revision } => {
+                self.put_catalogue(&catalogue, expected_revision)
+            }
             Command::PutPrincipal(principal) => self.put_principal(principal),
             Command::RevokePrincipal { role, id } => self.revoke_principal(role, &id),
             Command::Book { buyer, order, terms, placement, hold_s } => {
@@ -576,6 +583,7 @@ impl State {
             bookings_given: self.bookings_given,
             plan_revision: self.plan_revision,
             policy: Policy::clone(&self.policy),
+            catalogue: self.catalogue.clone(),
             optimisation: self.optimisation,
             members: all(&self.members),
             plants: all(&self.plants),
@@ -604,6 +612,7 @@ impl State {
             bookings_given: image.bookings_given,
             plan_revision: image.plan_revision,
             policy: Arc::new(image.policy),
+            catalogue: image.catalogue,
             optimisation: image.optimisation,
             sessions_given: image.sessions_given,
             ..State::default()

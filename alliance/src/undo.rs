@@ -1,6 +1,7 @@
 //! How a refused entry leaves no trace: tables and indexes know by themselves what they were, and the figures beside them
 //! are set aside before it.
 
+use crate::catalogue::Catalogue;
 use crate::command::Changes;
 use crate::format::Format;
 use crate::registry::Policy;
@@ -18,6 +19,7 @@ pub(crate) struct Figures {
     given: (u64, u64),
     plan_revision: u64,
     policy: Arc<Policy>,
+    catalogue: Option<Arc<Catalogue>>,
     optimisation: Option<Optimisation>,
 }
 
@@ -37,7 +39,16 @@ impl State {
         } = *self;
         let format = (format, format_since);
         let given = (bookings_given, sessions_given);
-        Figures { format, now, revision, given, plan_revision, policy: self.policy.clone(), optimisation }
+        Figures {
+            format,
+            now,
+            revision,
+            given,
+            plan_revision,
+            policy: self.policy.clone(),
+            catalogue: self.catalogue.clone(),
+            optimisation,
+        }
     }
 
     /// What this entry has changed stays.
@@ -48,7 +59,8 @@ impl State {
     /// What this entry has changed becomes again what it was.
     pub(crate) fn undo(&mut self, found: Figures) {
         self.undoable().into_iter().for_each(Undo::undo);
-        let Figures { format, now, revision, given, plan_revision, policy, optimisation } = found;
+        let Figures { format, now, revision, given, plan_revision, policy, catalogue, optimisation } = found;
+        self.catalogue = catalogue;
         (self.format, self.format_since) = format;
         (self.now, self.revision, self.plan_revision) = (now, revision, plan_revision);
         (self.bookings_given, self.sessions_given) = given;
@@ -68,6 +80,7 @@ impl State {
             bookings_given: _,
             plan_revision: _,
             policy: _,
+            catalogue: _,
             optimisation: _,
             members,
             plants,

@@ -1,7 +1,8 @@
 //! The command line: every command, and what all of them share.
 
 use crate::commands::{
-    backup, booking, explain, kpi, machines, members, offers, operate, plan, quote, remote, status, watch,
+    backup, booking, catalogue, explain, kpi, machines, members, offers, operate, plan, quote, remote,
+    status, watch,
 };
 use crate::connection::ConnectionArgs;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -93,6 +94,9 @@ pub(crate) enum Command {
     /// Windows of machines, lent to the alliance: list, create, except, withdraw
     #[command(subcommand)]
     Offers(offers::OffersCommand),
+    /// Names of machine classes, materials and outside steps: show, add, remove
+    #[command(subcommand, alias = "catalog")]
+    Catalogue(catalogue::CatalogueCommand),
     Status(status::StatusArgs),
     /// Coordinators of the cluster: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]

@@ -145,6 +145,7 @@ async fn dispatch(command: &Command, desk: &mut Desk<'_>) -> Result<(), Failure>
         Command::Plants(command) => commands::members::plants(command, desk).await,
         Command::Machines(command) => commands::machines::run(command, desk).await,
         Command::Offers(command) => commands::offers::run(command, desk).await,
+        Command::Catalogue(command) => commands::catalogue::run(command, desk).await,
         Command::Status(_) => commands::status::run(desk).await,
         Command::Nodes(command) => commands::operate::nodes(command, desk).await,
         Command::Backup(args) => commands::backup::run(args, desk).await,

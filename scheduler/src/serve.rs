@@ -21,7 +21,8 @@ use millpool_meters::PrometheusHandle;
 use millpool_proto::v1::{
     admin_service_server::AdminServiceServer, agent_service_server::AgentServiceServer,
     booking_service_server::BookingServiceServer, capacity_service_server::CapacityServiceServer,
-    plan_service_server::PlanServiceServer, remote_service_server::RemoteServiceServer,
+    catalogue_service_server::CatalogueServiceServer, plan_service_server::PlanServiceServer,
+    remote_service_server::RemoteServiceServer,
 };
 use std::collections::BTreeMap;
 use std::io;
@@ -335,6 +336,7 @@ pub fn services(core: &Core) -> Routes {
         .clone()
         .add_service(sized!(BookingServiceServer))
         .add_service(sized!(CapacityServiceServer))
+        .add_service(sized!(CatalogueServiceServer))
         .add_service(sized!(PlanServiceServer))
         .add_service(sized!(AgentServiceServer))
         .add_service(sized!(RemoteServiceServer))

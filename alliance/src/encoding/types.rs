@@ -6,6 +6,7 @@ use super::{Encode, Sink, Unset, checksum, encode};
 use crate::account::{Account, Counted, Stretch};
 use crate::answer::{Answer, AnswerKey, Asked};
 use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
+use crate::catalogue::{Catalogue, Item, Section};
 use crate::command::{Caller, Disturbed, PlanFigures, Reply};
 use crate::family::Family;
 use crate::format::Format;
@@ -40,7 +41,7 @@ encode! {
             format_since.encode(sink);
         }
     }
-    later {}
+    later { 50: catalogue }
     // The revision also moves with entries that change nothing; the rest is derived from the tables.
     skip {
         revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
@@ -116,9 +117,20 @@ encode! {
     later {}
 }
 
+// The catalogue.
+
+encode! { struct Item { id, aliases, group } }
+encode! { struct Catalogue { classes, materials, outside_steps, revision } }
+
+impl Encode for Section {
+    fn encode<S: Sink>(&self, sink: &mut S) {
+        self.items().encode(sink);
+    }
+}
+
 // Machines.
 
-encode! { enum MachineClass { Lathe = 0, Mill = 1, FiveAxis = 2, Grinder = 3, Cmm = 4 } }
+encode! { enum MachineClass { Lathe = 0, Mill = 1, FiveAxis = 2, Grinder = 3, Cmm = 4, Other(id) = 5 } }
 encode! { struct Size { x_mm, y_mm, z_mm } }
 encode! { struct PowerModel { idle_w, setup_w, cutting_w } }
 encode! { struct Changeover { from, to, seconds } }
@@ -128,7 +140,7 @@ encode! {
         changeovers, changeover_default_s, initial_family, rate_fen_per_hour, setup_rate_fen_per_hour,
         speed_permille, power, revision,
     }
-    later {}
+    later { 50: material_ids }
 }
 
 // Offers.
@@ -174,7 +186,7 @@ encode! {
     struct Order {
         reference, quantity, material, size, mass_g, route, release, due, deadline, budget_fen, excluded_plants,
     }
-    later {}
+    later { 50: material_ids }
 }
 encode! {
     struct Booking {
@@ -243,6 +255,7 @@ encode! {
         Plan(moved) = 8,
         Applied(seq, skipped) = 9,
         Remote(session, nonce) = 10,
+        Catalogue(catalogue) = 50,
     }
 }
 

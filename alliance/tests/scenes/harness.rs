@@ -36,6 +36,7 @@ pub enum Kind {
     PutPlant,
     PutMachine,
     PutPolicy,
+    PutCatalogue,
     RaiseFormat,
     PutPrincipal,
     RevokePrincipal,
@@ -65,12 +66,13 @@ pub enum Kind {
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 31] = [
+pub const KINDS: [(u32, Kind); 32] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
     (3, Kind::PutMachine),
     (2, Kind::PutPolicy),
+    (1, Kind::PutCatalogue),
     (3, Kind::RaiseFormat),
     (2, Kind::PutPrincipal),
     (1, Kind::RevokePrincipal),

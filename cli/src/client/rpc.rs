@@ -7,8 +7,8 @@ use super::{ANSWER_BYTES_MAX, Client, ClientError};
 use futures::future::BoxFuture;
 use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, booking_service_client::BookingServiceClient,
-    capacity_service_client::CapacityServiceClient, plan_service_client::PlanServiceClient,
-    remote_service_client::RemoteServiceClient, *,
+    capacity_service_client::CapacityServiceClient, catalogue_service_client::CatalogueServiceClient,
+    plan_service_client::PlanServiceClient, remote_service_client::RemoteServiceClient, *,
 };
 
 /// A request with a request id.
@@ -38,6 +38,7 @@ write!(
     PutPrincipalRequest,
     RevokePrincipalRequest,
     PutPolicyRequest,
+    PutCatalogueRequest,
     OpenSessionRequest,
     CloseSessionRequest,
     OperateRequest,
@@ -119,6 +120,11 @@ methods! {
     /// Withdraws an offer, or previews that. An empty request id is filled in.
     write CapacityServiceClient withdraw_offer "WithdrawOffer"
         (WithdrawOfferRequest) -> WithdrawOfferResponse;
+
+    /// The names of machine classes, materials and outside steps.
+    read CatalogueServiceClient get_catalogue "GetCatalogue" (GetCatalogueRequest) -> GetCatalogueResponse;
+    /// Replaces the catalogue. An empty request id is filled in.
+    write CatalogueServiceClient put_catalogue "PutCatalogue" (PutCatalogueRequest) -> PutCatalogueResponse;
 
     /// The plan, or a part of it.
     read PlanServiceClient get_plan "GetPlan" (GetPlanRequest) -> GetPlanResponse;

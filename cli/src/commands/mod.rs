@@ -3,6 +3,7 @@
 
 pub mod backup;
 pub mod booking;
+pub mod catalogue;
 pub mod explain;
 pub mod kpi;
 pub mod machines;

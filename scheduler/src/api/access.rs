@@ -12,7 +12,7 @@ use tonic::{Code, Status};
 use Role::{Agent, Auditor, Buyer, Member, Operator};
 
 /// Every RPC of the public services and the roles that it admits.
-pub const TABLE: [(&str, &[Role]); 39] = [
+pub const TABLE: [(&str, &[Role]); 41] = [
     ("/millpool.v1.BookingService/Quote", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/Book", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/ConfirmBooking", &[Buyer, Operator]),
@@ -29,6 +29,8 @@ pub const TABLE: [(&str, &[Role]); 39] = [
     ("/millpool.v1.CapacityService/CreateOffer", &[Member, Operator]),
     ("/millpool.v1.CapacityService/ListOffers", &[Member, Operator, Auditor]),
     ("/millpool.v1.CapacityService/WithdrawOffer", &[Member, Operator]),
+    ("/millpool.v1.CatalogueService/GetCatalogue", &[Buyer, Member, Agent, Operator, Auditor]),
+    ("/millpool.v1.CatalogueService/PutCatalogue", &[Operator]),
     ("/millpool.v1.PlanService/GetPlan", &[Buyer, Member, Operator, Auditor]),
     ("/millpool.v1.PlanService/WatchPlan", &[Operator, Auditor]),
     ("/millpool.v1.PlanService/Explain", &[Buyer, Operator]),

@@ -193,7 +193,9 @@ pub(super) async fn book(
 /// A client's order. The plants that it excludes must exist: a wrong name would exclude nobody, and any number of them
 /// would be kept.
 pub(super) fn read_order(core: &Core, order: Option<v1::Order>) -> Result<Order, Refusal> {
-    let order = wire::read_order(required("order", order)?)?;
+    let mut order = required("order", order)?;
+    core.consensus.look(|view| super::catalogue::resolve_order(&view.state.0, &mut order))?;
+    let order = wire::read_order(order)?;
     let exists = |state: &State, plant: &PlantId| state.plants().get(plant).is_some();
     let unknown = core
         .consensus

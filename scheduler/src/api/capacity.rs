@@ -176,11 +176,14 @@ pub(super) async fn put_machine(
 ) -> Result<v1::PutMachineResponse, Status> {
     let body = v1::PutMachineRequest { request_id: String::new(), ..request.clone() };
     let key = key(PUT_MACHINE, &request.request_id, &body)?;
-    let machine =
-        required("machine", request.machine).and_then(wire::read_machine).map_err(|r| refused(&r))?;
-    let may_be_put = takes_no_shifts_along(&core.applied(), &caller, &machine);
-    let command = Command::PutMachine { machine, expected_revision: request.expected_revision };
-    let outcome = core.execute_if(caller, key, may_be_put.map(|()| command)).await?;
+    let machine = required("machine", request.machine).map_err(|r| refused(&r))?;
+    let state = core.applied();
+    let command = super::catalogue::read_machine(&state, machine).and_then(|machine| {
+        takes_no_shifts_along(&state, &caller, &machine)?;
+        Ok(Command::PutMachine { machine, expected_revision: request.expected_revision })
+    });
+    drop(state);
+    let outcome = core.execute_if(caller, key, command).await?;
     let machine = match &outcome.result {
         Ok(Reply::Machine(machine)) => {
             let state = core.applied();
@@ -325,12 +328,14 @@ async fn list_machines(
     caller: Caller,
     request: v1::ListMachinesRequest,
 ) -> Result<v1::ListMachinesResponse, Status> {
-    let class = match request.class {
-        0 => None,
-        class => Some(wire::read_class("class", class).map_err(|r| refused(&r))?),
-    };
     let view = core.read(request.consistency).await?;
     let state = &view.state.0;
+    let class = match (request.class, request.class_name.as_str()) {
+        (0, "") => None,
+        (class, "") => Some(wire::read_class("class", class)),
+        (_, name) => Some(state.catalogue().class("class_name", name)),
+    };
+    let class = class.transpose().map_err(|r| refused(&r))?;
     let stations = state.stations().values().filter(|s| {
         (request.plant_id.is_empty() || s.machine.plant.as_str() == request.plant_id)
             && class.is_none_or(|c| s.machine.class == c)

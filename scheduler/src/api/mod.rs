@@ -10,6 +10,7 @@ mod agent;
 mod answer;
 mod booking;
 mod capacity;
+mod catalogue;
 mod clocks;
 mod forward;
 mod held;

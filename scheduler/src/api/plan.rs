@@ -112,8 +112,8 @@ fn row(station: &Station, from: i64, until: i64, all: bool) -> v1::PlanRow {
         machine_id: station.id().to_string(),
         plant_id: station.machine.plant.to_string(),
         class: registry::class(station.machine.class).into(),
+        class_name: crate::wire::catalogue::class_name(station.machine.class),
         open: if all { open.collect() } else { Vec::new() },
-        ..Default::default()
     }
 }
 

@@ -53,8 +53,7 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     };
     let mut said = Explanation::default();
     for k in 0..order.route.len() {
-        let machines = state.stations().values().map(|s| &*s.machine);
-        said.obstacles.extend(eligibility::obstacles(order, k, machines));
+        said.obstacles.extend(state.obstacles(order, k));
     }
     let options = quote::candidates(state, pool, order, &terms());
     let stands = match booking {

@@ -95,6 +95,7 @@ impl Live {
     /// What follows from an entry that was just applied.
     fn take_note(&mut self, entry: &Entry, outcome: &Outcome) {
         match &entry.command {
+            Command::PutCatalogue { .. } | Command::RaiseFormat { .. } => self.pool = None,
             Command::PutPlant { .. } | Command::PutMachine { .. } | Command::PutPolicy { .. } => {
                 self.pool = None
             }

@@ -10,11 +10,11 @@ pub use jobs::{Freedom, Kept, takes_work_from};
 
 use millpool_alliance::digest::Fold;
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::registry::MachineClass;
+use millpool_alliance::registry::{Machine, MachineClass};
 use millpool_alliance::window::{ceil_tick, floor_tick};
-use millpool_alliance::{MachineId, PlantId, State, TICK_S, Windows, price};
+use millpool_alliance::{MachineId, Order, PlantId, State, TICK_S, Windows, price};
 use millpool_solver as solver;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasherDefault;
 use std::sync::Arc;
 
@@ -42,6 +42,8 @@ pub struct Pool {
     able: Able,
     /// By material: the machines that work it, in order.
     working: BTreeMap<String, Vec<usize>>,
+    /// The same by catalogue id.
+    working_ids: BTreeMap<String, Vec<usize>>,
     /// By machine: what a kWh emits there, mg CO2e.
     grid: Vec<u32>,
     index: BTreeMap<MachineId, usize>,
@@ -78,7 +80,8 @@ impl Pool {
             shop,
             lines: solver::Lines::default(),
             able: able(&stations, &families),
-            working: working(&stations),
+            working: working(&stations, |machine| &machine.materials),
+            working_ids: working(&stations, |machine| &machine.material_ids),
             grid: stations.iter().map(|s| mg_per_kwh(state, s)).collect(),
             opened: vec![None; stations.len()],
             stations,
@@ -206,6 +209,13 @@ impl Pool {
         self.epoch + tick * TICK_S
     }
 
+    /// Tests by its index whether a machine takes the material of `order`, as [`Machine::takes_material`] does.
+    fn takes_material<'a>(&'a self, order: &Order) -> impl Fn(&usize) -> bool + use<'a> {
+        let by_id = order.material_ids.iter().filter_map(|id| self.working_ids.get(id));
+        let lists: Vec<&Vec<usize>> = by_id.chain(self.working.get(&order.material)).collect();
+        move |m| lists.iter().any(|machines| machines.binary_search(m).is_ok())
+    }
+
     /// The machine at `index`.
     pub fn machine(&self, index: usize) -> &MachineId {
         self.stations[index].id()
@@ -254,12 +264,13 @@ fn able(stations: &[Arc<Station>], families: &Families) -> Able {
 }
 
 /// By material: the machines that work it, in order.
-fn working(stations: &[Arc<Station>]) -> BTreeMap<String, Vec<usize>> {
+fn working(
+    stations: &[Arc<Station>],
+    materials: fn(&Machine) -> &BTreeSet<String>,
+) -> BTreeMap<String, Vec<usize>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for (m, station) in stations.iter().enumerate() {
-        station
-            .machine
-            .materials
+        materials(&station.machine)
             .iter()
             .for_each(|material| all.entry(material.clone()).or_default().push(m));
     }

@@ -1,6 +1,7 @@
 //! Orders, terms, bookings, prices and refusals' obstacles.
 
-use super::registry::{class, read_class, read_size, size};
+use super::catalogue::{class_name, read_named_class};
+use super::registry::{class, read_size, size};
 use super::{narrow, nonzero, required, unknown_enum};
 use millpool_alliance::order::{Objective, Operation, Order, Terms};
 use millpool_alliance::price::{Carbon, Price};
@@ -16,6 +17,7 @@ pub fn order(o: &Order) -> v1::Order {
         reference: o.reference.clone(),
         quantity: narrow(o.quantity),
         material: o.material.clone(),
+        material_ids: o.material_ids.clone(),
         size: Some(size(&o.size)),
         mass_g: o.mass_g,
         route: o.route.iter().map(operation).collect(),
@@ -31,6 +33,7 @@ pub fn order(o: &Order) -> v1::Order {
 fn operation(o: &Operation) -> v1::Operation {
     v1::Operation {
         class: class(o.class).into(),
+        class_name: class_name(o.class),
         axes_min: o.axes_min,
         tolerance_um: o.tolerance_um,
         certificates: o.certificates.iter().cloned().collect(),
@@ -50,6 +53,7 @@ pub fn read_order(o: v1::Order) -> Result<Order, Refusal> {
         reference: o.reference,
         quantity: o.quantity.into(),
         material: o.material,
+        material_ids: o.material_ids,
         size: read_size(required("order.size", o.size)?),
         mass_g: o.mass_g,
         route: route?,
@@ -63,7 +67,7 @@ pub fn read_order(o: v1::Order) -> Result<Order, Refusal> {
 
 fn read_operation(index: usize, o: v1::Operation) -> Result<Operation, Refusal> {
     Ok(Operation {
-        class: read_class(&format!("order.route[{index}].class"), o.class)?,
+        class: read_named_class(&format!("order.route[{index}].class"), o.class, &o.class_name)?,
         axes_min: o.axes_min,
         tolerance_um: o.tolerance_um,
         certificates: o.certificates.into_iter().collect(),
@@ -289,6 +293,6 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
         available: o.available.clone(),
         machines_excluded: o.excluded,
         machines_of_class: o.of_class,
-        ..Default::default()
+        suggestions: o.suggestions.clone(),
     }
 }

@@ -1,6 +1,6 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
-use super::{agent, booking, narrow, read_format, registry, remote, required};
+use super::{agent, booking, catalogue, narrow, read_format, registry, remote, required};
 use millpool_alliance::command::{Command, Entry, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
     BookingId, Format, MachineId, OfferId, PlantId, PrincipalId, Reason, Refusal, SessionId,
@@ -103,6 +103,13 @@ fn command(c: &Command) -> Wire {
             policy: Some(registry::policy(policy)),
             expected_revision: *expected_revision,
         }),
+        Command::PutCatalogue { catalogue: c, expected_revision } => {
+            Wire::PutCatalogue(v1::PutCatalogueRequest {
+                request_id: no_id(),
+                catalogue: Some(catalogue::catalogue(c)),
+                expected_revision: *expected_revision,
+            })
+        }
         Command::PutPrincipal(p) => Wire::PutPrincipal(registry::principal_with_token(p)),
         Command::RevokePrincipal { role, id } => Wire::RevokePrincipal(v1::RevokePrincipalRequest {
             request_id: no_id(),
@@ -190,6 +197,10 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
         },
         Wire::PutPolicy(r) => Command::PutPolicy {
             policy: registry::read_policy(required("policy", r.policy)?)?,
+            expected_revision: r.expected_revision,
+        },
+        Wire::PutCatalogue(r) => Command::PutCatalogue {
+            catalogue: catalogue::read_catalogue(required("catalogue", r.catalogue)?).into(),
             expected_revision: r.expected_revision,
         },
         Wire::PutPrincipal(p) => Command::PutPrincipal(registry::read_principal_with_token(p)?),

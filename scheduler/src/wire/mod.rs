@@ -6,6 +6,7 @@
 
 pub mod agent;
 pub mod booking;
+pub mod catalogue;
 pub mod command;
 pub mod registry;
 pub mod remote;

@@ -1,5 +1,6 @@
 //! Members, plants, machines, offers, principals and the policy.
 
+use super::catalogue::{class_name, read_named_class};
 use super::{narrow, nonzero, required, unknown_enum};
 use millpool_alliance::command::{Caller, Disturbed};
 use millpool_alliance::line::{MachineState, Station};
@@ -60,6 +61,7 @@ pub fn class(c: MachineClass) -> v1::MachineClass {
         MachineClass::FiveAxis => v1::MachineClass::FiveAxis,
         MachineClass::Grinder => v1::MachineClass::Grinder,
         MachineClass::Cmm => v1::MachineClass::Cmm,
+        MachineClass::Other(_) => v1::MachineClass::Other,
     }
 }
 
@@ -115,11 +117,13 @@ pub fn machine(m: &Machine) -> v1::Machine {
         plant_id: m.plant.to_string(),
         name: m.name.clone(),
         class: class(m.class).into(),
+        class_name: class_name(m.class),
         axes: m.axes,
         envelope: Some(size(&m.envelope)),
         mass_max_g: m.mass_max_g,
         tolerance_um: m.tolerance_um,
         materials: m.materials.iter().cloned().collect(),
+        material_ids: m.material_ids.iter().cloned().collect(),
         certificates: m.certificates.iter().cloned().collect(),
         setup_families: m.setup_families.iter().cloned().collect(),
         changeovers: m
@@ -160,12 +164,13 @@ pub fn read_machine(m: v1::Machine) -> Result<Machine, Refusal> {
         id: MachineId::parse(&m.id)?,
         plant: PlantId::parse(&m.plant_id)?,
         name: m.name,
-        class: read_class("machine.class", m.class)?,
+        class: read_named_class("machine.class", m.class, &m.class_name)?,
         axes: m.axes,
         envelope: read_size(required("machine.envelope", m.envelope)?),
         mass_max_g: m.mass_max_g,
         tolerance_um: m.tolerance_um,
         materials: m.materials.into_iter().collect(),
+        material_ids: m.material_ids.into_iter().collect(),
         certificates: m.certificates.into_iter().collect(),
         setup_families: m.setup_families.into_iter().collect(),
         changeovers: m

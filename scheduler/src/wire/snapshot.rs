@@ -1,5 +1,6 @@
 //! The whole state as bytes: `millpool.state.v1.State`.
 
+use super::catalogue::{catalogue, read_catalogue};
 use super::registry::{read_window, read_windows, window};
 use super::{booking, command, read_format, registry, remote, required, tally, unknown_enum};
 use millpool_alliance::answer::{Answer, AnswerKey};
@@ -30,6 +31,7 @@ pub fn encode(image: &Image) -> Vec<u8> {
         bookings_given: image.bookings_given,
         plan_revision: image.plan_revision,
         policy: Some(registry::policy(&image.policy)),
+        catalogue: image.catalogue.as_deref().map(catalogue),
         optimisation: image.optimisation.as_ref().map(optimisation),
         members: image.members.iter().map(|m| registry::member(m)).collect(),
         plants: image.plants.iter().map(|p| registry::plant(p)).collect(),
@@ -102,6 +104,7 @@ pub fn decode(bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
         bookings_given: s.bookings_given,
         plan_revision: s.plan_revision,
         policy: registry::read_policy(required("policy", s.policy)?)?,
+        catalogue: s.catalogue.map(|c| Arc::new(read_catalogue(c))),
         optimisation: s.optimisation.map(read_optimisation),
         members: all(s.members, registry::read_member)?,
         plants: all(s.plants, registry::read_plant)?,
@@ -372,6 +375,7 @@ fn answer(key: &AnswerKey, a: &Answer) -> pb::Answer {
             offer: Some(registry::offer(offer)),
             disturbed: lost.iter().map(registry::disturbed).collect(),
         }),
+        Reply::Catalogue(c) => Wire::Catalogue(catalogue(c)),
         Reply::Policy(p) => Wire::Policy(registry::policy(p)),
         Reply::Principal(p) => Wire::Principal(registry::principal_with_token(p)),
         Reply::Booking(b) => Wire::Booking(stored(b)),
@@ -425,6 +429,7 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
             Arc::new(registry::read_offer(required("answer.offer", o.offer)?)?),
             o.disturbed.into_iter().map(read_disturbed).collect::<Result<_, _>>()?,
         ),
+        Wire::Catalogue(c) => Reply::Catalogue(Arc::new(read_catalogue(c))),
         Wire::Policy(p) => Reply::Policy(Arc::new(registry::read_policy(p)?)),
         Wire::Principal(p) => Reply::Principal(Arc::new(registry::read_principal_with_token(p)?)),
         Wire::Booking(b) => Reply::Booking(shared(read_stored(b)?, known)),

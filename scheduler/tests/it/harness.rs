@@ -6,6 +6,7 @@ use millpool_proto::v1::admin_service_client::AdminServiceClient;
 use millpool_proto::v1::agent_service_client::AgentServiceClient;
 use millpool_proto::v1::booking_service_client::BookingServiceClient;
 use millpool_proto::v1::capacity_service_client::CapacityServiceClient;
+use millpool_proto::v1::catalogue_service_client::CatalogueServiceClient;
 use millpool_proto::v1::plan_service_client::PlanServiceClient;
 use millpool_proto::v1::remote_service_client::RemoteServiceClient;
 use millpool_proto::v1::{self, GetStatusResponse};
@@ -314,6 +315,10 @@ impl Client {
 
     pub fn capacity(&self) -> CapacityServiceClient<Line> {
         CapacityServiceClient::new(self.line())
+    }
+
+    pub fn catalogue(&self) -> CatalogueServiceClient<Line> {
+        CatalogueServiceClient::new(self.line())
     }
 
     pub fn plan(&self) -> PlanServiceClient<Line> {

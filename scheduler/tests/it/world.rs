@@ -169,6 +169,7 @@ impl World {
             mass_max_g: 50_000,
             tolerance_um: *r.one(&[5, 10, 50]),
             materials: r.some(&["steel", "aluminium"], 1),
+            material_ids: Default::default(),
             certificates: r.some(&["iso-9001", "en-9100"], 0),
             setup_families: families,
             changeovers,
@@ -232,6 +233,7 @@ impl World {
             reference: String::new(),
             quantity: r.within(1, 12),
             material: (*r.one(&["steel", "steel", "aluminium"])).into(),
+            material_ids: Vec::new(),
             size: Size { x_mm: 100, y_mm: 300, z_mm: 200 },
             mass_g: 1000,
             route,
@@ -444,6 +446,7 @@ fn any_class(r: &mut Rng) -> MachineClass {
         MachineClass::FiveAxis,
         MachineClass::Grinder,
         MachineClass::Cmm,
+        MachineClass::of_id("wire-edm"),
     ])
 }
 
@@ -462,6 +465,7 @@ fn any_machine(r: &mut Rng) -> Machine {
         mass_max_g: r.next(),
         tolerance_um: any_u32(r),
         materials: any_set(r),
+        material_ids: any_set(r),
         certificates: any_set(r),
         setup_families: any_set(r),
         changeovers: (0..r.within(0, 3))
@@ -482,6 +486,7 @@ fn any_order(r: &mut Rng) -> Order {
         reference: any_text(r),
         quantity: any_u32(r).into(),
         material: any_text(r),
+        material_ids: any_set(r).into_iter().collect(),
         size: any_size(r),
         mass_g: r.next(),
         route: (0..r.within(0, 4))

@@ -1,4 +1,3 @@
-
 use super::*;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_proto::v1::{MachineClass, PauseRule, Role, Shift, Size};

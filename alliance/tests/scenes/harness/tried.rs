@@ -26,6 +26,7 @@ impl Run {
                 let policy = Policy { freeze_s, transport, history_keep_s, day_start_s, shift_s, ..known };
                 Command::PutPolicy { policy, expected_revision }
             }
+            Kind::PutCatalogue => self.put_catalogue(dice),
             Kind::RaiseFormat => Command::RaiseFormat { to: Format::NEWEST },
             Kind::PutPrincipal => Command::PutPrincipal(Principal {
                 id: PrincipalId::trusted(dice.of(&["bo", "bi", "ya"])),
@@ -256,6 +257,37 @@ impl Run {
         lent
     }
 
+    /// A small catalogue in which the machines' materials are regrouped, renamed or missing.
+    fn put_catalogue(&self, dice: &mut Dice) -> Command {
+        use millpool_alliance::catalogue::{Catalogue, Item};
+        let item = |id: &str, alias: &str, group: &str| Item {
+            id: id.into(),
+            aliases: alias.split_terminator(',').map(str::to_owned).collect(),
+            group: group.into(),
+        };
+        let materials = vec![
+            item("steel", "", ""),
+            item("aluminium", "", dice.of(&["", "steel"])),
+            item(
+                dice.of(&["titanium", "tc4"]),
+                dice.of(&["titanium", "titanium", ""]),
+                dice.of(&["", "aluminium"]),
+            ),
+        ];
+        let classes = MachineClass::BUILT_IN.map(|class| item(class.name(), "", "")).to_vec();
+        let revision = self.state.catalogue().revision;
+        let catalogue = Catalogue {
+            classes: classes.into(),
+            materials: materials.into(),
+            outside_steps: vec![].into(),
+            revision,
+        };
+        Command::PutCatalogue {
+            catalogue: catalogue.into(),
+            expected_revision: dice.of(&[revision, revision, 3]),
+        }
+    }
+
     /// An order that some machine could make, mostly.
     fn order(&self, dice: &mut Dice) -> Option<Order> {
         let stations: Vec<Arc<Station>> = self.state.stations().values().cloned().collect();
@@ -279,7 +311,8 @@ impl Run {
         }
         let now = self.state.now().max(self.now);
         let due = now + dice.of(&[8 * HOUR, 2 * DAY, 9 * DAY]);
-        let mut order = Order { quantity: dice.of(&[1, 1, 3]), material, due, ..order(route) };
+        let material_ids = self.state.material_ids(&material);
+        let mut order = Order { quantity: dice.of(&[1, 1, 3]), material, material_ids, due, ..order(route) };
         if dice.one_in(4) {
             order.release = now + dice.of(&[10 * MINUTE, 7 * HOUR + 1]);
             order.due = order.due.max(order.release + 1);

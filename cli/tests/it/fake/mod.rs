@@ -4,12 +4,14 @@
 #![allow(dead_code, clippy::unwrap_used)]
 
 mod calls;
+mod catalogue;
 pub mod pool;
 pub mod sample;
 
 use millpool_proto::v1::admin_service_server::AdminServiceServer;
 use millpool_proto::v1::booking_service_server::BookingServiceServer;
 use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
+use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
 use millpool_proto::v1::plan_service_server::PlanServiceServer;
 use millpool_proto::v1::remote_service_server::RemoteServiceServer;
 use millpool_proto::v1::*;
@@ -62,6 +64,7 @@ pub struct State {
     pub plan: GetPlanResponse,
     pub indicators: Vec<Indicators>,
     pub policy: Policy,
+    pub catalogue: Catalogue,
     /// A program that is put is still on its way to the plant, and nobody can be asked how far it is.
     pub fetching: bool,
     /// What was uploaded last.
@@ -137,6 +140,7 @@ impl Cluster {
                 .layer(InterceptorLayer::new(admit))
                 .add_service(BookingServiceServer::new(service.clone()))
                 .add_service(CapacityServiceServer::new(service.clone()))
+                .add_service(CatalogueServiceServer::new(service.clone()))
                 .add_service(PlanServiceServer::new(service.clone()))
                 .add_service(RemoteServiceServer::new(service.clone()))
                 .add_service(AdminServiceServer::new(service))

@@ -281,13 +281,12 @@ impl Pool {
     ) -> Vec<solver::Mode> {
         let family = self.families.get(&operation.setup_family);
         let able = family.and_then(|&family| self.able.get(&(operation.class, family)));
-        let (Some(able), Some(working)) = (able, self.working.get(&order.material)) else {
-            return Vec::new();
-        };
+        let Some(able) = able else { return Vec::new() };
+        let takes_material = self.takes_material(order);
         let can =
             |s: &Station| !s.open.is_empty() && eligibility::eligible_otherwise(order, operation, &s.machine);
         able.iter()
-            .filter(|(m, _)| working.binary_search(m).is_ok() && can(&self.stations[*m]))
+            .filter(|(m, _)| takes_material(m) && can(&self.stations[*m]))
             .map(|&(m, longest)| {
                 let s = &self.stations[m];
                 let reckoned = price::reckon_given(operation, order.quantity, &s.machine, longest);
@@ -374,7 +373,7 @@ fn nobody_can(state: &State, order: &Order, index: usize) -> Refusal {
     let machines = || state.stations().values().map(|s| &*s.machine);
     // Where one can, it is not lent, whatever excludes others.
     let somebody_can = machines().any(|machine| eligibility::eligible(order, &order.route[index], machine));
-    let obstacles = if somebody_can { Vec::new() } else { eligibility::obstacles(order, index, machines()) };
+    let obstacles = if somebody_can { Vec::new() } else { state.obstacles(order, index) };
     let alone: Vec<&str> =
         obstacles.iter().filter(|o| o.excluded == o.of_class).map(|o| o.requirement).collect();
     let class = order.route[index].class.name();
@@ -385,6 +384,8 @@ fn nobody_can(state: &State, order: &Order, index: usize) -> Refusal {
         (_, names) => format!("no machine meets {}", names.join(", nor ")),
     };
     let first = obstacles.first();
+    let suggestions: Vec<String> = obstacles.iter().flat_map(|o| o.suggestions.clone()).collect();
+    let why = why + &millpool_alliance::catalogue::did_you_mean(&suggestions);
     Refusal {
         field: format!("order.route[{index}].{}", first.map_or("class", |o| o.requirement)),
         value: first.map(|o| o.asked.clone()).unwrap_or_default(),
