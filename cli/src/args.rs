@@ -1,7 +1,7 @@
 //! The command line: every command, and what all of them share.
 
 use crate::commands::{
-    backup, booking, catalogue, explain, kpi, machines, members, offers, operate, plan, quote, remote,
+    amend, backup, booking, catalogue, explain, kpi, machines, members, offers, operate, plan, quote, remote,
     status, watch,
 };
 use crate::connection::ConnectionArgs;
@@ -75,6 +75,10 @@ pub(crate) enum Command {
     Show(booking::ShowArgs),
     List(booking::ListArgs),
     Cancel(booking::CancelArgs),
+    Amend(amend::AmendArgs),
+    /// Resolve a short delivery: accept, remake
+    #[command(subcommand)]
+    Delivery(amend::DeliveryCommand),
     Explain(explain::ExplainArgs),
     Watch(watch::WatchArgs),
     /// Operate a machine from afar: open, close, list, show, store, start, pause and the rest

@@ -2,7 +2,7 @@
 
 use crate::client::error::REQUEST_ID_REUSED;
 use crate::client::{ClientError, ErrorKind};
-use crate::output::{Output, Tone};
+use crate::output::{Output, printable};
 use crate::shown::legible;
 use crate::written::Clock;
 use std::fmt;
@@ -80,25 +80,25 @@ impl Failure {
 
     /// Prints it for people, on the stream of notices.
     pub fn print(&self, output: &mut Output) -> io::Result<()> {
-        let error = output.paint(Tone::Bad, "error:");
         match self {
             Self::Client(told) => {
-                writeln!(output.notices, "{error} {}", headline(told, &output.clock))?;
+                let mut message = headline(told, &output.clock);
                 let rows = rows(told, &output.clock);
                 let width = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
                 for (name, text) in rows {
-                    writeln!(output.notices, "  {name:width$}  {text}")?;
+                    message += &format!("\n  {name:width$}  {}", text.replace('\n', "\\n"));
                 }
+                output.error(&message)?;
                 advise(told, output)
             }
-            Self::Usage(told) | Self::Forgotten(told) => writeln!(output.notices, "{error} {told}"),
+            Self::Usage(told) | Self::Forgotten(told) => output.error(told),
             Self::Refused | Self::InDoubt => Ok(()),
             Self::Untold { why, request_id } => {
-                writeln!(output.notices, "{error} {why}")?;
+                output.error(why)?;
                 advise_repeating(request_id, output)
             }
             Self::Output(told) if told.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-            Self::Output(told) => writeln!(output.notices, "{error} the answer could not be written: {told}"),
+            Self::Output(told) => output.error(&format!("the answer could not be written: {told}")),
         }
     }
 }
@@ -125,6 +125,7 @@ fn rows(error: &ClientError, clock: &Clock) -> Vec<(String, String)> {
 }
 
 fn advise_repeating(request_id: &str, output: &mut Output) -> io::Result<()> {
+    let request_id = printable(request_id);
     writeln!(
         output.notices,
         "Repeat the command with --request-id {request_id}: it tells what happened, and does nothing twice.\n\

@@ -12,7 +12,7 @@ use crate::written::Clock;
 use jiff::{Timestamp, ZonedDateTime};
 use millpool_proto::v1::{
     Assignment, GetPlanResponse, MachineClass, OperationState, Optimisation, PlanEntry, PlanRow, PlanSummary,
-    Window,
+    PlannedChangeover, Window,
 };
 use std::collections::{BTreeMap, HashMap};
 
@@ -57,7 +57,8 @@ pub fn span(plan: &GetPlanResponse, asked: (i64, i64), clock: &Clock) -> (i64, i
         0 => {
             let windows = plan.rows.iter().flat_map(|row| &row.open);
             let open = windows.map(|window| window.end_s).max().unwrap_or(0).min(now_s + 7 * 24 * HOUR);
-            let end_s = places().map(|place| place.end_s).max().unwrap_or(open);
+            let changeovers = plan.changeovers.iter().filter_map(|changeover| Some(changeover.window?.end_s));
+            let end_s = places().map(|place| place.end_s).chain(changeovers).max().unwrap_or(open);
             ((end_s + HOUR).div_euclid(HOUR) * HOUR).max(from_s + 6 * HOUR)
         }
         // Nothing is known of what comes after it.
@@ -91,6 +92,7 @@ fn groups(rows: &[PlanRow], grouping: Grouping) -> Vec<(String, Vec<&PlanRow>)> 
     for row in rows {
         let key = match grouping {
             Grouping::Plant => (0, row.plant_id.clone()),
+            Grouping::Class if !row.class_name.is_empty() => (row.class, row.class_name.clone()),
             Grouping::Class => (row.class, class_plural(row.class()).to_owned()),
         };
         groups.entry(key).or_default().push(row);
@@ -253,7 +255,7 @@ impl Chart<'_> {
     fn row(&mut self, row: &PlanRow, top: f64, grouping: Grouping, booked_s: i64) {
         self.drawing.text("row", MARGIN + 10.0, top + 19.5, &fitting(&row.machine_id, 17));
         let kind = match grouping {
-            Grouping::Plant => shown::class(row.class()),
+            Grouping::Plant => shown::named_class(row.class(), &row.class_name),
             Grouping::Class => &row.plant_id,
         };
         let kind: String = kind.chars().take(11).collect();
@@ -298,9 +300,32 @@ impl Chart<'_> {
                         self.bar(entry, place, top);
                     }
                 }
+                for changeover in
+                    plan.changeovers.iter().filter(|changeover| changeover.machine_id == row.machine_id)
+                {
+                    self.changeover(changeover, top);
+                }
                 top += ROW;
             }
         }
+    }
+
+    /// A changeover that belongs to no booking.
+    fn changeover(&mut self, changeover: &PlannedChangeover, row_top: f64) {
+        let Window { start_s, end_s } = changeover.window.unwrap_or_default();
+        if end_s <= self.from_s || start_s >= self.until_s {
+            return;
+        }
+        let (from, to) = (shown::time(start_s, self.clock), shown::time(end_s, self.clock));
+        let title = format!(
+            "Changeover to family {}\n{}: {from} to {to}",
+            changeover.setup_family, changeover.machine_id
+        );
+        let (start, end) = (self.x(start_s), self.x(end_s));
+        self.drawing.put(format_args!("<g><title>{}</title>", escaped(&title)));
+        let dark = "rx=\"3\" fill=\"#0c1420\" fill-opacity=\".6\"";
+        self.drawing.rect((start + 0.5, row_top + 4.0), ((end - start - 1.0).max(2.0), ROW - 8.0), dark);
+        self.drawing.put(format_args!("</g>"));
     }
 
     fn bar(&mut self, entry: &PlanEntry, place: &Assignment, row_top: f64) {
@@ -349,7 +374,8 @@ impl Chart<'_> {
             seconds => format!(", {} changeover", shown::duration(i64::from(seconds))),
         };
         let state = shown::operation_state(place.state());
-        let (booking, family) = (&entry.booking_id, &entry.setup_family);
+        let (booking, family) =
+            (lot_name(entry), if entry.setup_family.is_empty() { "none" } else { &entry.setup_family });
         format!(
             "{booking}, operation {}\n{when}\nfamily {family}{changeover}, {state}{frozen}",
             place.operation
@@ -466,14 +492,23 @@ fn percent(part: i64, whole: i64) -> String {
     if whole <= 0 { "–".to_owned() } else { format!("{} %", (part * 100 + whole / 2) / whole) }
 }
 
+/// An entry's lot as dispatch lists name it: "b000042", and "b000042-2" for the second sub-lot.
+pub fn lot_name(entry: &PlanEntry) -> String {
+    let id = &entry.booking_id;
+    match entry.assignment.as_ref().map_or(0, |place| place.sub_lot) {
+        lot @ 2.. if !id.contains('-') => format!("{id}-{lot}"),
+        _ => id.clone(),
+    }
+}
+
 /// The longest label that fits a bar.
 fn label(entry: &PlanEntry, place: &Assignment, running: bool, room: f64) -> Option<String> {
     let mark = if running { "▸ " } else { "" };
-    let id = &entry.booking_id;
+    let id = lot_name(entry);
     let short = id.trim_start_matches(|c: char| c.is_ascii_alphabetic()).trim_start_matches('0');
     let operation = place.operation;
     let labels = [
-        format!("{mark}{id} · {operation} · {}", entry.setup_family),
+        format!("{mark}{id} · {operation} · {}", entry.setup_family).trim_end_matches([' ', '·']).to_owned(),
         format!("{mark}{id} · {operation}"),
         format!("{mark}{id}"),
         short.to_owned(),

@@ -5,13 +5,16 @@
 //! form that a person would write on the command line is understood too: `"due_s": "+5d"`,
 //! `"setup_s": "20m"`, `"size": "200x120x60"`, `"class": "five-axis"`.
 
+use crate::route;
 use crate::written::{self, Clock, When};
+use millpool_tables::text::{decode, narrow};
+use millpool_tables::values;
 use prost::Message;
 use prost_reflect::{
     DescriptorPool, DeserializeOptions, DynamicMessage, EnumDescriptor, FieldDescriptor, Kind,
     MessageDescriptor, SerializeOptions,
 };
-use serde_json::Value;
+use serde_json::{Map, Value};
 use std::path::Path;
 use std::sync::OnceLock;
 
@@ -44,15 +47,20 @@ pub fn read<M: Message + Default>(name: &str, mut value: Value, clock: &Clock) -
     dynamic.transcode_to().map_err(|error| error.to_string())
 }
 
-/// The content of a JSON or TOML file ("-" reads JSON from standard input).
+/// The content of a JSON or TOML file in UTF-8, UTF-16 or GB18030 ("-" reads standard input).
 pub fn file(path: &Path) -> Result<Value, String> {
     let told = path.display();
-    let text = if path == Path::new("-") {
-        millpool_files::text_of(std::io::stdin()).map_err(|error| format!("standard input: {error}"))?
-    } else {
-        millpool_files::text(path).map_err(|error| format!("{told}: {error}"))?
+    let (source, bytes) = match path == Path::new("-") {
+        true => ("standard input".to_owned(), millpool_files::bytes_of(std::io::stdin())),
+        false => (told.to_string(), millpool_files::read(path)),
     };
-    if path.extension().is_some_and(|end| end == "toml") {
+    let text = bytes.map_err(|error| error.to_string()).and_then(|bytes| decode(&bytes));
+    let text = text.map_err(|error| format!("{source}: {error}"))?;
+    let has_extension = |wanted: &str| path.extension().is_some_and(|end| end.eq_ignore_ascii_case(wanted));
+    // Without either extension the content decides: a JSON message is an object.
+    if has_extension("toml")
+        || !(has_extension("json") || text.trim_start().starts_with('{') || text.is_empty())
+    {
         let value: toml::Value = toml::from_str(&text).map_err(|error| format!("{told}: {error}"))?;
         return Ok(from_toml(value));
     }
@@ -86,6 +94,8 @@ fn from_toml(value: toml::Value) -> Value {
 /// Turns what a person would write into what the contract wants, wherever a message holds it.
 fn understand(message: &MessageDescriptor, value: &mut Value, clock: &Clock, at: &str) -> Result<(), String> {
     let Value::Object(fields) = value else { return Ok(()) };
+    name_class(message, fields);
+    split_run_time(fields, at)?;
     for (key, value) in fields {
         let Some(field) = message.get_field_by_name(key).or_else(|| message.get_field_by_json_name(key))
         else {
@@ -105,6 +115,44 @@ fn understand(message: &MessageDescriptor, value: &mut Value, clock: &Clock, at:
     Ok(())
 }
 
+/// Moves a `class` that is not built in to `class_name`, for the server to resolve.
+fn name_class(message: &MessageDescriptor, fields: &mut Map<String, Value>) {
+    let Some(Value::String(text)) = fields.get("class") else { return };
+    let Some(Kind::Enum(classes)) = message.get_field_by_name("class").map(|field| field.kind()) else {
+        return;
+    };
+    let is_named =
+        ["class_name", "className"].iter().any(|key| fields.get(*key).is_some_and(|name| name != ""));
+    if is_named || classes.get_value_by_name(&enum_name(&classes, text)).is_some() {
+        return;
+    }
+    let (class, class_name) = route::class(text);
+    fields.remove("className");
+    fields.extend([
+        ("class".to_owned(), class.as_str_name().into()),
+        ("class_name".to_owned(), class_name.into()),
+    ]);
+}
+
+/// Moves a `run_s_per_piece` that is not whole seconds to `run_ms_per_piece`.
+fn split_run_time(fields: &mut Map<String, Value>, at: &str) -> Result<(), String> {
+    for key in ["run_s_per_piece", "runSPerPiece"] {
+        let text = match fields.get(key) {
+            Some(Value::Number(seconds)) if seconds.is_f64() => format!("{seconds}s"),
+            Some(Value::String(text)) if narrow(text).parse::<f64>().is_ok() => format!("{text}s"),
+            Some(Value::String(text)) => text.clone(),
+            _ => continue,
+        };
+        let (seconds, ms) =
+            route::run_time(&text).map_err(|accepted| format!("{at}.{key} '{text}' is not {accepted}"))?;
+        fields.insert(key.to_owned(), seconds.into());
+        if ms > 0 {
+            fields.insert("run_ms_per_piece".to_owned(), ms.into());
+        }
+    }
+    Ok(())
+}
+
 fn understand_one(field: &FieldDescriptor, value: &mut Value, clock: &Clock, at: &str) -> Result<(), String> {
     let Value::String(text) = &*value else {
         return match field.kind() {
@@ -113,6 +161,9 @@ fn understand_one(field: &FieldDescriptor, value: &mut Value, clock: &Clock, at:
         };
     };
     let read = match field.kind() {
+        Kind::Enum(of) if of.name() == "PauseRule" && of.get_value_by_name(text).is_none() => {
+            values::pause_rule(text).map(|rule| rule.as_str_name().into())
+        }
         Kind::Enum(of) => Ok(Value::from(enum_name(&of, text))),
         Kind::Message(inner) if inner.name() == "Size" => written::workpiece(text)
             .map(|size| serde_json::json!({"x_mm": size.x_mm, "y_mm": size.y_mm, "z_mm": size.z_mm})),
@@ -133,9 +184,13 @@ fn is_money(field: &FieldDescriptor) -> bool {
 
 /// Whether digits mean one thing where they are typed, and another in the contract: CNY and fen, a date and seconds.
 fn is_ambiguous(field: &FieldDescriptor, text: &str) -> bool {
+    let text = &narrow(text);
     let is_bare = !text.contains(|c: char| c.is_alphabetic() || "¥￥-+:".contains(c));
     // Seconds since 1970 have ten digits since 2001, and a date has eight.
-    let is_date = field.name().ends_with("_s") && field.kind() == Kind::Int64 && text.len() < 10;
+    let is_date = field.name().ends_with("_s")
+        && field.kind() == Kind::Int64
+        && text.len() < 10
+        && !text.contains(['/', '.']);
     is_bare && text != "0" && (is_money(field) || is_date)
 }
 
@@ -156,10 +211,14 @@ fn number(field: &FieldDescriptor, text: &str, clock: &Clock) -> Result<Value, S
     }
     if name.ends_with("_s") && kind == Kind::Int64 {
         When::read(text)?.resolve_s(clock).map(Value::from)
-    } else if ["_s", "_s_per_piece"].iter().any(|end| name.ends_with(end))
+    } else if ["_s", "_s_per_lot"].iter().any(|end| name.ends_with(end))
         || ["seconds", "s_per_km"].contains(&name)
     {
         written::duration_s(text).map(Value::from)
+    } else if name == "run_ms_per_piece" {
+        values::duration_ms(text).map(Value::from)
+    } else if name == "machines_max" {
+        route::machines_max(text).map(Value::from)
     } else if is_money(field) {
         written::money_fen(text).map(Value::from)
     } else if name.starts_with("mass") {
@@ -167,7 +226,7 @@ fn number(field: &FieldDescriptor, text: &str, clock: &Clock) -> Result<Value, S
     } else if name.ends_with("_um") {
         written::tolerance_um(text).map(Value::from)
     } else {
-        Err("a whole number".to_owned())
+        values::count(text).map(Value::from)
     }
 }
 
@@ -244,7 +303,7 @@ mod tests {
             ("Order", json!({"quantty": 3}), "quantty"),
             ("Order", json!({"due_s": "whenever"}), "due_s 'whenever' is not +5d"),
             ("Order", json!({"route": [{"setup_s": "20"}, {"setup_s": "x"}]}), "route[1].setup_s 'x'"),
-            ("Order", json!({"route": [{"class": "saw"}]}), "saw"),
+            ("Order", json!({"route": [{"pause": "often"}]}), "route[0].pause 'often' is not never"),
             ("Order", json!({"quantity": "many"}), "quantity 'many' is not a whole number"),
             ("Order", json!({"size": "big"}), "size 'big' is not three edges"),
             (

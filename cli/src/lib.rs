@@ -6,7 +6,7 @@
 //! - [`client`]: the coordinators' public API for Rust programs: retries, failover, watches, errors.
 //! - [`args`]: the command line; [`connection`]: which cluster and as whom.
 //! - [`commands`]: one file a command, or a few that tell one story.
-//! - [`order`]: an order from flags or a file.
+//! - [`order`]: an order from flags or a file; [`route`]: its steps.
 //! - [`written`] and [`shown`]: how people write and read quantities and times.
 //! - [`json`]: the contract's messages as JSON and TOML.
 //! - [`gantt`]: the plan drawn as SVG; [`spent`]: what machines did with their time; [`drawing`]: what both draw with.
@@ -25,6 +25,7 @@ pub mod gantt;
 pub mod json;
 pub mod order;
 pub mod output;
+pub mod route;
 pub mod shown;
 pub mod spent;
 pub mod written;
@@ -64,7 +65,7 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
     Box::pin(async move {
         let cli = match Cli::try_parse_from(&words) {
             Ok(cli) => cli,
-            Err(told) => return print_told(&told, around),
+            Err(told) => return print_told(&told, &words, around),
         };
         let (display, mut clock) = (cli.display, around.clock);
         if display.utc {
@@ -117,10 +118,14 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
 }
 
 /// Help, the version, or what was wrong with the command line.
-fn print_told(told: &clap::Error, around: Surroundings<'_>) -> u8 {
-    let text = told.render();
+fn print_told(told: &clap::Error, words: &[String], around: Surroundings<'_>) -> u8 {
+    // The message quotes the command line between its own colour codes, so it is made again from escaped words.
+    let escaped: Vec<String> = words.iter().map(|word| output::printable(word)).collect();
+    let again = (escaped != words).then(|| Cli::try_parse_from(&escaped).err()).flatten();
+    let text = again.as_ref().unwrap_or(told).render();
     let styled = around.terminal.is_some();
     let shown = if styled { text.ansi().to_string() } else { text.to_string() };
+    let shown = output::printable_with_colours(&shown);
     let stream = if told.use_stderr() { around.notices } else { around.answers };
     // Where it cannot be written, the exit code has to do.
     let _unwritten = stream.write_all(shown.as_bytes());
@@ -136,6 +141,8 @@ async fn dispatch(command: &Command, desk: &mut Desk<'_>) -> Result<(), Failure>
         Command::Show(args) => commands::booking::show(args, desk).await,
         Command::List(args) => commands::booking::list(args, desk).await,
         Command::Cancel(args) => commands::booking::cancel(args, desk).await,
+        Command::Amend(args) => commands::amend::amend(args, desk).await,
+        Command::Delivery(command) => commands::amend::delivery(command, desk).await,
         Command::Explain(args) => commands::explain::run(args, desk).await,
         Command::Remote(command) => commands::remote::run(command, desk).await,
         Command::Watch(args) => commands::watch::run(args, desk).await,

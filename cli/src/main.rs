@@ -24,7 +24,7 @@ fn main() -> ExitCode {
     let zone = match here() {
         Ok(zone) => zone,
         Err(told) => {
-            eprintln!("error: {told}");
+            eprintln!("error: {}", millpool_cli::output::printable(&told));
             return ExitCode::from(EXIT_USAGE);
         }
     };

@@ -1,11 +1,15 @@
 //! An order from flags, from a file, or from a file with flags that change it.
 
 use crate::failure::Failure;
-use crate::json;
 use crate::written::{self, Clock, When, flag};
+use crate::{json, route};
 use clap::Args;
-use millpool_proto::v1::{Operation, Order, Size};
-use std::path::PathBuf;
+use millpool_proto::v1::{Operation, Order, PauseRule, Size};
+use millpool_tables::values;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+
+pub use crate::route::operation;
 
 /// What a buyer wants made, as flags.
 #[derive(Args, Clone, Debug, Default)]
@@ -18,21 +22,29 @@ pub struct OrderArgs {
     #[arg(long, value_name = "TEXT")]
     pub reference: Option<String>,
     /// Pieces
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     pub quantity: Option<u32>,
-    /// Material, e.g. aluminium
+    /// Material, e.g. aluminium, 6061-T6, 45钢
     #[arg(long, value_name = "NAME")]
     pub material: Option<String>,
-    /// Outer size of the raw workpiece, mm, e.g. 200x120x60
+    /// Outer size of the raw workpiece, mm, e.g. 200x120x60.5, Φ50x200
     #[arg(long, value_name = "XxYxZ", value_parser = flag(written::workpiece))]
     pub size: Option<Size>,
     /// Mass of the raw workpiece, e.g. 3kg, 800g
     #[arg(long, value_name = "MASS", value_parser = flag(written::mass_g))]
     pub mass: Option<u64>,
-    /// One step of the route, repeated in sequence: a class, then family=F1 run=6m (time of one piece),
-    /// and as needed setup=20m tol=20 (µm) axes=5 cert=AS9100 splittable. Replaces the whole route of a file
+    /// One step of the route, repeated in sequence: a class, then run=6m (per piece) or lot=2h (per lot), and as needed
+    /// setup=20m family=F1 wait=2d pause=never|pieces|anywhere tol=20 (µm) axes=5 cert=AS9100. An outside step is a name and
+    /// a wait: 'heat-treatment wait=2d'. Replaces the whole route
     #[arg(long = "op", value_name = "STEP", value_parser = operation)]
     pub operations: Vec<Operation>,
+    /// When every operation may pause: never, pieces or anywhere [default: never, or between pieces if the lot fits no
+    /// open window]
+    #[arg(long, value_name = "RULE", value_parser = flag(values::pause_rule))]
+    pub pause: Option<PauseRule>,
+    /// Split the order into at most this many sub-lots if that meets the due date: 1 to 32, or auto [default: 1]
+    #[arg(long, value_name = "N", value_parser = flag(route::machines_max))]
+    pub machines_max: Option<u32>,
     /// Earliest start [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     pub release: Option<When>,
@@ -54,11 +66,23 @@ impl OrderArgs {
     /// The order.
     pub fn read(&self, clock: &Clock) -> Result<Order, Failure> {
         let mut order = match &self.order {
-            Some(path) => json::read("Order", json::file(path)?, clock)
-                .map_err(|told| format!("--order {}: {told}", path.display()))?,
+            Some(path) => from_file(path, clock)?,
             None => self.complete()?,
         };
         self.change(&mut order, clock)?;
+        Ok(order)
+    }
+
+    /// A booked order with these flags applied, or replaced by the file.
+    pub fn amend(&self, mut order: Order, clock: &Clock) -> Result<Order, Failure> {
+        if self.order.is_some() {
+            return self.read(clock);
+        }
+        self.change(&mut order, clock)?;
+        // A repeated command starts from the amended order, and must send the same request.
+        order.material_ids.clear();
+        order.excluded_plants.sort();
+        order.excluded_plants.dedup();
         Ok(order)
     }
 
@@ -101,54 +125,46 @@ impl OrderArgs {
         set(&mut order.material, self.material.clone());
         set(&mut order.size, self.size.map(Some));
         set(&mut order.mass_g, self.mass);
-        set(&mut order.route, Some(self.operations.clone()).filter(|route| !route.is_empty()));
+        self.change_route(order)?;
+        set(&mut order.machines_max, self.machines_max);
         set(&mut order.release_s, time("--release", &self.release)?);
         set(&mut order.due_s, time("--due", &self.due)?);
         set(&mut order.deadline_s, time("--deadline", &self.deadline)?);
         set(&mut order.budget_fen, self.budget);
-        order.excluded_plants.extend(self.exclude.iter().cloned());
+        order.excluded_plants.extend(values::list(&self.exclude.join(",")));
+        Ok(())
+    }
+
+    fn change_route(&self, order: &mut Order) -> Result<(), String> {
+        if !self.operations.is_empty() {
+            (order.wait_before_s, order.outside_step_before) = (0, String::new());
+            order.route = self.operations.clone();
+            for step in order.route.iter_mut().filter(|step| step.pause == 0 && !step.splittable) {
+                step.set_pause(PauseRule::Automatic);
+            }
+        }
+        route::fold_outside_steps(order)?;
+        for step in &mut order.route {
+            if let Some(rule) = self.pause {
+                step.set_pause(rule);
+            }
+            // Coordinators of the previous release read only this field.
+            if step.pause() != PauseRule::Unspecified {
+                step.splittable = step.pause() == PauseRule::Anywhere;
+            }
+        }
         Ok(())
     }
 }
 
-/// What a step of a route may look like.
-const STEP: &str = "a class and then key=value, e.g. \"five-axis family=F1 setup=20m run=6m tol=20\"";
-
-/// One step of a route.
-pub fn operation(text: &str) -> Result<Operation, String> {
-    let mut words = text.split_whitespace();
-    let class = words.next().ok_or_else(|| format!("accepted is {STEP}"))?;
-    let class = written::class(class).map_err(|classes| format!("'{class}' is not {classes}"))?;
-    let mut step = Operation { class: class.into(), ..Operation::default() };
-    for word in words {
-        let (key, value) = word.split_once('=').unwrap_or((word, ""));
-        let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
-        match key {
-            "family" => step.setup_family = value.to_owned(),
-            "setup" => step.setup_s = written::duration_s(value).map_err(bad)?,
-            "run" => step.run_s_per_piece = written::duration_s(value).map_err(bad)?,
-            "tol" | "tolerance" => step.tolerance_um = written::tolerance_um(value).map_err(bad)?,
-            "axes" => {
-                step.axes_min = value.parse().map_err(|_| bad("a number of axes, 2 to 9".to_owned()))?
-            }
-            "cert" => step.certificates.extend(value.split(',').map(str::to_owned)),
-            "splittable" if value.is_empty() => step.splittable = true,
-            _ => {
-                return Err(format!(
-                    "'{word}' is not family=, setup=, run=, tol=, axes=, cert= or splittable"
-                ));
-            }
-        }
+/// An order file. An operation that states neither `pause` nor `splittable` gets the automatic rule.
+fn from_file(path: &Path, clock: &Clock) -> Result<Order, Failure> {
+    let mut value = json::file(path)?;
+    let steps = value.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten();
+    for step in steps.filter_map(Value::as_object_mut).filter(|step| !step.contains_key("splittable")) {
+        step.entry("pause").or_insert(PauseRule::Automatic.as_str_name().into());
     }
-    let missing: Vec<&str> = [("family=", step.setup_family.is_empty()), ("run=", step.run_s_per_piece == 0)]
-        .into_iter()
-        .filter_map(|(key, missing)| missing.then_some(key))
-        .collect();
-    if missing.is_empty() {
-        Ok(step)
-    } else {
-        Err(format!("{} missing; accepted is {STEP}", missing.join(" and ")))
-    }
+    Ok(json::read("Order", value, clock).map_err(|told| format!("--order {}: {told}", path.display()))?)
 }
 
 #[cfg(test)]
@@ -179,10 +195,9 @@ mod tests {
     fn bad_steps_say_what_is_accepted() {
         let cases = [
             ("", "five-axis family=F1"),
-            ("saw family=F1 run=6m", "'saw' is not lathe, mill"),
-            ("mill run=6m", "family= missing"),
+            ("mill run=6m pause=often", "pause 'often' is not never"),
             ("mill family=F1", "run= missing"),
-            ("mill", "family= and run= missing"),
+            ("mill", "run= missing"),
             ("mill family=F1 run=6", "run '6' is not a number with s, m, h"),
             ("mill family=F1 run=6m setup=x", "setup 'x'"),
             ("mill family=F1 run=6m tol=fine", "tol 'fine' is not whole µm"),

@@ -56,10 +56,46 @@ impl Tone {
     }
 }
 
+/// Text that a terminal shows and does not obey: control characters, except line breaks and tabs, and overrides of the text
+/// direction become escapes such as `\u{1b}`.
+pub fn printable(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for c in text.chars() {
+        let is_control = c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if is_control && !matches!(c, '\n' | '\t') {
+            safe.extend(c.escape_default());
+        } else {
+            safe.push(c);
+        }
+    }
+    safe
+}
+
+/// [`printable`] for text that is already painted: colour codes stay.
+pub(crate) fn printable_with_colours(text: &str) -> String {
+    let mut parts = text.split('\x1b');
+    let mut safe = printable(parts.next().unwrap_or_default());
+    for part in parts {
+        let after_numbers = part
+            .strip_prefix('[')
+            .map(|code| code.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';'));
+        safe += if after_numbers.is_some_and(|rest| rest.starts_with('m')) { "\x1b" } else { "\\u{1b}" };
+        safe += &printable(part);
+    }
+    safe
+}
+
 impl Output<'_> {
     /// One line of an answer.
     pub fn line(&mut self, text: impl AsRef<str>) -> io::Result<()> {
-        writeln!(self.answers, "{}", text.as_ref())
+        let escape = if self.colour { printable_with_colours } else { printable };
+        writeln!(self.answers, "{}", escape(text.as_ref()))
+    }
+
+    /// An error message.
+    pub fn error(&mut self, text: &str) -> io::Result<()> {
+        let label = self.paint(Tone::Bad, "error:");
+        writeln!(self.notices, "{label} {}", printable(text))
     }
 
     /// One line beside the answer, for people.
@@ -94,11 +130,8 @@ impl Output<'_> {
 
     /// A text in a tone, where colours are wanted.
     pub fn paint(&self, tone: Tone, text: &str) -> String {
-        if self.colour && tone != Tone::Plain {
-            format!("{}{text}\x1b[0m", tone.code())
-        } else {
-            text.to_owned()
-        }
+        let text = printable(text);
+        if self.colour && tone != Tone::Plain { format!("{}{text}\x1b[0m", tone.code()) } else { text }
     }
 
     /// A table.
@@ -112,7 +145,7 @@ impl Output<'_> {
         let width = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
         for (name, text) in rows.iter().filter(|(_, text)| !text.is_empty()) {
             let name = self.paint(Tone::Faint, &format!("{name:width$}"));
-            writeln!(self.answers, "  {name}  {text}")?;
+            self.line(format!("  {name}  {text}"))?;
         }
         Ok(())
     }
@@ -148,6 +181,20 @@ impl Sheet {
         self.rows.push(cells);
     }
 
+    /// Drops those of the named columns that are empty in every row.
+    pub fn drop_if_empty(&mut self, optional: &[&str]) {
+        for at in (0..self.head.len()).rev() {
+            let is_empty = self.rows.iter().all(|row| row.get(at).is_none_or(|(_, text)| text.is_empty()));
+            if is_empty && optional.contains(&self.head[at]) {
+                self.head.remove(at);
+                self.numbers.remove(at);
+                for row in self.rows.iter_mut().filter(|row| at < row.len()) {
+                    row.remove(at);
+                }
+            }
+        }
+    }
+
     /// Whether it has no rows.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -181,7 +228,7 @@ impl Sheet {
 }
 
 fn cell(tone: Tone, text: &str) -> Cell {
-    let cell = Cell::new(text);
+    let cell = Cell::new(printable(text));
     match tone {
         Tone::Plain => cell,
         Tone::Good => cell.fg(Color::Green),

@@ -161,6 +161,11 @@ pub fn class(class: MachineClass) -> &'static str {
     }
 }
 
+/// A machine class, by the `class_name` beside it if that is set.
+pub fn named_class(of: MachineClass, class_name: &str) -> &str {
+    if class_name.is_empty() { class(of) } else { class_name }
+}
+
 /// A machine's state.
 pub fn machine_state(state: MachineState) -> &'static str {
     match state {

@@ -23,6 +23,11 @@ pub fn text_of(source: impl Read) -> io::Result<String> {
     String::from_utf8(whole(source)?).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
 }
 
+/// The bytes of what stands for a file, such as standard input. Fails as [`read`] does.
+pub fn bytes_of(source: impl Read) -> io::Result<Vec<u8>> {
+    whole(source)
+}
+
 fn whole(source: impl Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if source.take(BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > BYTES_MAX {

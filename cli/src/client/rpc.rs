@@ -6,9 +6,10 @@ use super::watch::{Follow, Watch};
 use super::{ANSWER_BYTES_MAX, Client, ClientError};
 use futures::future::BoxFuture;
 use millpool_proto::v1::{
-    admin_service_client::AdminServiceClient, booking_service_client::BookingServiceClient,
-    capacity_service_client::CapacityServiceClient, catalogue_service_client::CatalogueServiceClient,
-    plan_service_client::PlanServiceClient, remote_service_client::RemoteServiceClient, *,
+    admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
+    booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
+    catalogue_service_client::CatalogueServiceClient, plan_service_client::PlanServiceClient,
+    remote_service_client::RemoteServiceClient, *,
 };
 
 /// A request with a request id.
@@ -30,6 +31,8 @@ write!(
     BookRequest,
     ConfirmBookingRequest,
     CancelBookingRequest,
+    AmendBookingRequest,
+    ResolveShortDeliveryRequest,
     PutMemberRequest,
     PutPlantRequest,
     PutMachineRequest,
@@ -100,6 +103,11 @@ methods! {
     /// Cancels. An empty request id is filled in.
     write BookingServiceClient cancel_booking "CancelBooking"
         (CancelBookingRequest) -> CancelBookingResponse;
+    /// Amends a booking, or previews that. An empty request id is filled in.
+    write AmendmentServiceClient amend_booking "AmendBooking" (AmendBookingRequest) -> AmendBookingResponse;
+    /// Accepts or remakes a short delivery, or previews that. An empty request id is filled in.
+    write AmendmentServiceClient resolve_short_delivery "ResolveShortDelivery"
+        (ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse;
 
     /// Creates or replaces a member. An empty request id is filled in.
     write CapacityServiceClient put_member "PutMember" (PutMemberRequest) -> PutMemberResponse;

@@ -1,7 +1,7 @@
 //! `millpool book`, `confirm`, `show`, `list` and `cancel`: a buyer's bookings.
 
 use super::pages::{LimitArgs, Part, gather, notice_rest};
-use super::quote::{assignments, in_words};
+use super::quote::{assignments, in_words, notes};
 use super::repeat::RepeatArgs;
 use super::{Desk, json_of};
 use crate::client::Client;
@@ -9,13 +9,13 @@ use crate::failure::Failure;
 use crate::json;
 use crate::order::OrderArgs;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
 use crate::written::{self, Clock, When, flag};
+use crate::{route, shown};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
-    BookRequest, Booking, BookingStatus, CancelBookingRequest, ConfirmBookingRequest, GetBookingRequest,
-    ListBookingsRequest, ListBookingsResponse, Objective, Option as Choice, Order, Page, Price,
-    QuoteResponse, Terms,
+    BookRequest, Booking, BookingStatus, CancelBookingRequest, ConfirmBookingRequest, Delivery,
+    GetBookingRequest, ListBookingsRequest, ListBookingsResponse, Objective, Option as Choice, Order, Page,
+    Price, QuoteResponse, Terms,
 };
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -87,7 +87,10 @@ pub async fn book(args: &BookArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
         hold_s: args.hold.unwrap_or(0),
     };
     let booked = desk.client()?.book(request).await?;
-    desk.output.answer("BookResponse", &booked, |output| print(booked.booking.as_ref(), output))
+    desk.output.answer("BookResponse", &booked, |output| {
+        print(booked.booking.as_ref(), output)?;
+        notes(&booked.notes, output)
+    })
 }
 
 /// The order of a kept quote, and its option: that with a number, counted from 1, or the best by a measure.
@@ -299,8 +302,10 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
         ">PIECES",
         "MATERIAL",
         "DONE BY PLAN",
+        "LATE BY",
         "PROMISED BY",
         ">AT MOST",
+        ">AMOUNT DUE",
     ]);
     for booking in bookings {
         let order = booking.order.clone().unwrap_or_default();
@@ -309,9 +314,10 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             (Tone::Strong, booking.id.clone()),
             (Tone::Plain, order.reference),
             status(booking),
-            (Tone::Plain, shown::grouped(u64::from(order.quantity))),
+            (Tone::Plain, pieces(booking)),
             (Tone::Plain, order.material),
             (Tone::Plain, shown::time(booking.completes_at_s, &output.clock)),
+            (Tone::Warn, late_by(booking)),
             (Tone::Plain, shown::time(promise.map_or(0, |promise| promise.by_s), &output.clock)),
             (
                 Tone::Plain,
@@ -319,9 +325,47 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
                     .and_then(|promise| promise.price)
                     .map_or_else(String::new, |price| shown::money(price.total_fen)),
             ),
+            (
+                Tone::Plain,
+                booking.delivery.map_or_else(String::new, |delivery| shown::money(delivery.amount_due_fen)),
+            ),
         ]);
     }
+    sheet.drop_if_empty(&["LATE BY", "AMOUNT DUE"]);
     sheet
+}
+
+/// The delivery of a booking, if it has fewer good pieces than were ordered.
+fn short_delivery(booking: &Booking) -> Option<Delivery> {
+    booking
+        .delivery
+        .filter(|delivery| booking.order.as_ref().is_some_and(|order| delivery.pieces_good < order.quantity))
+}
+
+/// The ordered pieces: "500", or "400 of 500" after a short delivery.
+fn pieces(booking: &Booking) -> String {
+    let ordered = shown::grouped(booking.order.as_ref().map_or(0, |order| order.quantity.into()));
+    match short_delivery(booking) {
+        Some(delivery) => format!("{} of {ordered}", shown::grouped(delivery.pieces_good.into())),
+        None => ordered,
+    }
+}
+
+/// How long after its due date a booking completes. Empty if it is on time, cancelled or expired.
+pub(super) fn late_by(booking: &Booking) -> String {
+    let is_dropped = matches!(booking.status(), BookingStatus::Cancelled | BookingStatus::Expired);
+    match booking.order.as_ref().map(|order| order.due_s) {
+        Some(due_s) if !is_dropped && (1..booking.completes_at_s).contains(&due_s) => {
+            shown::duration(booking.completes_at_s - due_s)
+        }
+        _ => String::new(),
+    }
+}
+
+fn delivered(booking: &Booking) -> String {
+    let Some(delivery) = booking.delivery else { return String::new() };
+    let accepted = if delivery.accepted_short { ", accepted" } else { "" };
+    format!("{} pieces{accepted}; amount due {}", pieces(booking), shown::money(delivery.amount_due_fen))
 }
 
 /// A booking's status in words, and the tone that it calls for.
@@ -329,6 +373,9 @@ pub fn status(booking: &Booking) -> (Tone, String) {
     let words = shown::booking_status(booking.status());
     if booking.at_risk {
         return (Tone::Bad, format!("{words}, at risk"));
+    }
+    if short_delivery(booking).is_some_and(|delivery| !delivery.accepted_short) {
+        return (Tone::Warn, format!("{words}, short"));
     }
     let tone = match booking.status() {
         BookingStatus::Held => Tone::Warn,
@@ -339,7 +386,7 @@ pub fn status(booking: &Booking) -> (Tone, String) {
 }
 
 /// Prints a booking for people.
-fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> {
+pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> {
     let Some(booking) = booking else { return Ok(()) };
     let clock = output.clock.clone();
     let at = |s: i64| format!("{} ({})", shown::time(s, &clock), shown::relative(s, &clock));
@@ -360,10 +407,13 @@ fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> 
     output.particulars(&[
         ("reference", order.reference.clone()),
         ("order", in_words(&order)),
+        ("first waits", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
         ("wanted by", or_nothing(order.due_s)),
         ("no use after", or_nothing(order.deadline_s)),
         (if held { "would promise" } else { "promise" }, promise),
         ("planned", planned(booking, &at)),
+        ("late by", late_by(booking)),
+        ("delivered", delivered(booking)),
         ("carbon", carbon),
         ("hold runs out", or_nothing(booking.hold_expires_at_s)),
         ("booked", or_nothing(booking.created_at_s)),
@@ -377,6 +427,13 @@ fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> 
         output.line("\nDisturbances")?;
         let sheet = disturbances(booking, output);
         output.sheet(&sheet)?;
+    }
+    if short_delivery(booking).is_some_and(|delivery| !delivery.accepted_short) {
+        let id = &booking.id;
+        output.line(format!(
+            "\nTo accept the good pieces, or to have the rest remade:\n  millpool delivery accept {id}\n  \
+             millpool delivery remake {id}"
+        ))?;
     }
     if held {
         output.line(format!("\nTo confirm it:\n  millpool confirm {}", booking.id))?;

@@ -2,17 +2,19 @@
 
 use super::Desk;
 use super::pages::{LimitArgs, gather, notice_rest};
-use super::put::{PutArgs, from_full_file, lacks, set, set_all};
+use super::put::{PutArgs, from_full_file, lacks, set};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
 use crate::written::{self, Clock, flag};
+use crate::{route, shown};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    Changeover, ListMachinesRequest, ListMachinesResponse, Machine, MachineClass, MachineState, PowerModel,
-    PutMachineRequest, PutMachineResponse, Size,
+    Changeover, GetCatalogueRequest, ListMachinesRequest, ListMachinesResponse, Machine, MachineClass,
+    MachineState, PowerModel, PutMachineRequest, PutMachineResponse, Size,
 };
+use millpool_tables::text::narrow;
+use millpool_tables::values;
 use std::collections::BTreeSet;
 
 /// The machines of the plants.
@@ -41,9 +43,9 @@ pub struct ListMachinesArgs {
     /// Only machines of this plant
     #[arg(long, value_name = "PLANT", default_value = "")]
     plant: String,
-    /// Only machines of this class: lathe, mill, five-axis, grinder or cmm
-    #[arg(long, value_name = "CLASS", value_parser = flag(written::class))]
-    class: Option<MachineClass>,
+    /// Only machines of this class, by any name in the catalogue
+    #[arg(long, value_name = "CLASS")]
+    class: Option<String>,
     #[command(flatten)]
     limit: LimitArgs,
 }
@@ -60,11 +62,11 @@ pub struct PutMachineArgs {
     /// The name that people read
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
-    /// lathe, mill, five-axis, grinder or cmm
-    #[arg(long, value_name = "CLASS", value_parser = flag(written::class))]
-    class: Option<MachineClass>,
+    /// Its class, by any name in the catalogue, e.g. lathe, five-axis, wire-edm, 加工中心
+    #[arg(long, value_name = "CLASS")]
+    class: Option<String>,
     /// Axes that move together
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     axes: Option<u32>,
     /// Work envelope, mm, e.g. 500x450x400
     #[arg(long, value_name = "XxYxZ", value_parser = flag(written::size))]
@@ -76,13 +78,14 @@ pub struct PutMachineArgs {
     #[arg(long, value_name = "UM", value_parser = flag(written::tolerance_um))]
     tolerance: Option<u32>,
     /// Materials that it may cut; replaces the whole list
-    #[arg(long, value_name = "NAME,...", value_delimiter = ',')]
+    #[arg(long, value_name = "NAME,...")]
     materials: Vec<String>,
     /// Certificates that it holds; replaces the whole list
-    #[arg(long, value_name = "NAME,...", value_delimiter = ',')]
+    #[arg(long, value_name = "NAME,...")]
     certificates: Vec<String>,
-    /// Setup families that it can be set up for; replaces the whole list, and drops changeover times of others
-    #[arg(long, value_name = "NAME,...", value_delimiter = ',')]
+    /// Setup families that it can be set up for; replaces the whole list, and drops changeover times of others. With none ('') it
+    /// takes every family
+    #[arg(long, value_name = "NAME,...")]
     families: Vec<String>,
     /// A changeover time that differs from the default, e.g. 'F1>F2=45m'; repeat for more. Those of other pairs stay
     #[arg(long = "changeover", value_name = "FROM>TO=DURATION", value_parser = flag(changeover))]
@@ -100,7 +103,7 @@ pub struct PutMachineArgs {
     #[arg(long, value_name = "MONEY", value_parser = flag(written::money_fen))]
     setup_rate: Option<i64>,
     /// Speed against the catalogue's run time, in thousandths
-    #[arg(long, value_name = "PERMILLE")]
+    #[arg(long, value_name = "PERMILLE", value_parser = flag(values::count))]
     speed: Option<u32>,
     /// Power while idle, in setup and cutting, W, e.g. 900/1500/9000
     #[arg(long, value_name = "IDLE/SETUP/CUTTING", value_parser = flag(power))]
@@ -120,7 +123,7 @@ fn changeover(text: &str) -> Result<Changeover, String> {
 }
 
 fn power(text: &str) -> Result<PowerModel, String> {
-    let watts: Option<Vec<u32>> = text.split('/').map(|watt| watt.trim().parse().ok()).collect();
+    let watts: Option<Vec<u32>> = narrow(text).split('/').map(|watt| watt.trim().parse().ok()).collect();
     match watts.as_deref() {
         Some([idle_w, setup_w, cutting_w]) => {
             Ok(PowerModel { idle_w: *idle_w, setup_w: *setup_w, cutting_w: *cutting_w })
@@ -134,7 +137,7 @@ pub async fn run(command: &MachinesCommand, desk: &mut Desk<'_>) -> Result<(), F
     let client = desk.client()?;
     match command {
         MachinesCommand::List(args) => {
-            let all = list(&client, &args.plant, args.class, args.limit).await?;
+            let all = list(&client, &args.plant, args.class.as_deref(), args.limit).await?;
             desk.output.answer("ListMachinesResponse", &all, |output| show(&all.machines, output))?;
             notice_rest(all.machines.len(), &all.next_page_token, &mut desk.output)
         }
@@ -157,16 +160,17 @@ pub async fn run(command: &MachinesCommand, desk: &mut Desk<'_>) -> Result<(), F
 async fn list(
     client: &Client,
     plant: &str,
-    class: Option<MachineClass>,
+    class: Option<&str>,
     limit: LimitArgs,
 ) -> Result<ListMachinesResponse, Failure> {
+    let (class, class_name) = class.map_or((MachineClass::Unspecified, String::new()), route::class);
     let (header, machines, next_page_token) = gather(limit, async |page| {
         let request = ListMachinesRequest {
             plant_id: plant.to_owned(),
-            class: class.unwrap_or(MachineClass::Unspecified).into(),
+            class: class.into(),
+            class_name: class_name.clone(),
             page: Some(page),
             consistency: None,
-            ..Default::default()
         };
         let answer = client.list_machines(request).await?;
         Ok((answer.header, answer.machines, answer.next_page_token))
@@ -208,11 +212,23 @@ async fn machine(
         }
     };
     change(&mut machine, args);
+    // A repeated command compares with the stored machine, which has the class's id instead of the name that was typed.
+    if let Some(stored) =
+        there.machine.as_ref().filter(|_| args.put.repeat.is_repeated() && !machine.class_name.is_empty())
+    {
+        let classes =
+            client.get_catalogue(GetCatalogueRequest::default()).await?.catalogue.unwrap_or_default().classes;
+        let named =
+            super::catalogue::position(&classes, &machine.class_name).map(|at| classes[at].id.as_str());
+        if named == Some(shown::named_class(stored.class(), &stored.class_name)) {
+            (machine.class, machine.class_name) = (stored.class, stored.class_name.clone());
+        }
+    }
     Ok((machine, there))
 }
 
 /// What a machine cannot do without. Setups of which nothing is said would take no time, and cost nothing.
-fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 12] {
+fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 11] {
     [
         ("--plant", args.plant.is_none()),
         ("--name", args.name.is_none()),
@@ -222,7 +238,6 @@ fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 12] {
         ("--mass-max", args.mass_max.is_none()),
         ("--tolerance", args.tolerance.is_none()),
         ("--materials", args.materials.is_empty()),
-        ("--families", args.families.is_empty()),
         ("--changeover-default", args.changeover_default.is_none()),
         ("--rate", args.rate.is_none()),
         ("--setup-rate", args.setup_rate.is_none()),
@@ -233,14 +248,19 @@ fn change(machine: &mut Machine, args: &PutMachineArgs) {
     set(&mut machine.id, &args.id);
     set(&mut machine.plant_id, &args.plant);
     set(&mut machine.name, &args.name);
-    set(&mut machine.class, &args.class);
+    if let Some((class, class_name)) = args.class.as_deref().map(route::class) {
+        (machine.class, machine.class_name) = (class.into(), class_name);
+    }
     set(&mut machine.axes, &args.axes);
     set(&mut machine.envelope, &args.envelope.map(Some));
     set(&mut machine.mass_max_g, &args.mass_max);
     set(&mut machine.tolerance_um, &args.tolerance);
-    set_all(&mut machine.materials, &ordered(&args.materials));
-    set_all(&mut machine.certificates, &ordered(&args.certificates));
-    set_all(&mut machine.setup_families, &ordered(&args.families));
+    set(&mut machine.materials, &ordered(&args.materials));
+    set(&mut machine.certificates, &ordered(&args.certificates));
+    set(&mut machine.setup_families, &ordered(&args.families));
+    if !args.families.is_empty() && machine.setup_families.is_empty() {
+        machine.initial_family.clear();
+    }
     change_changeovers(&mut machine.changeovers, args);
     set(&mut machine.changeover_default_s, &args.changeover_default);
     set(&mut machine.initial_family, &args.initial_family);
@@ -253,7 +273,8 @@ fn change(machine: &mut Machine, args: &PutMachineArgs) {
 /// Sets changeover times, and keeps the others, but for those of families that the machine has no more: they would be
 /// refused.
 fn change_changeovers(changeovers: &mut Vec<Changeover>, args: &PutMachineArgs) {
-    let stays = |family: &String| args.families.is_empty() || args.families.contains(family);
+    let families = ordered(&args.families);
+    let stays = |family: &String| families.as_ref().is_none_or(|families| families.contains(family));
     changeovers.retain(|known| stays(&known.from) && stays(&known.to));
     for changed in &args.changeovers {
         changeovers.retain(|known| (&known.from, &known.to) != (&changed.from, &changed.to));
@@ -261,9 +282,11 @@ fn change_changeovers(changeovers: &mut Vec<Changeover>, args: &PutMachineArgs) 
     }
 }
 
-/// Names as a coordinator keeps them, so that a repeated command finds what it has said.
-fn ordered(names: &[String]) -> Vec<String> {
-    names.iter().cloned().collect::<BTreeSet<_>>().into_iter().collect()
+/// The names of a list flag, if it was given. They are sorted as a coordinator keeps them, so that a repeated command finds what
+/// it has said.
+fn ordered(flags: &[String]) -> Option<Vec<String>> {
+    let names: BTreeSet<String> = values::list(&flags.join(",")).into_iter().collect();
+    (!flags.is_empty()).then(|| names.into_iter().collect())
 }
 
 /// In place of what only the machine's own may see.
@@ -290,7 +313,7 @@ fn show(machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
         sheet.toned(vec![
             (Tone::Strong, machine.id.clone()),
             (Tone::Plain, machine.plant_id.clone()),
-            (Tone::Plain, shown::class(machine.class()).to_owned()),
+            (Tone::Plain, shown::named_class(machine.class(), &machine.class_name).to_owned()),
             (Tone::Plain, machine.axes.to_string()),
             (Tone::Plain, shown::size(machine.envelope.as_ref())),
             (Tone::Plain, shown::mass(machine.mass_max_g)),

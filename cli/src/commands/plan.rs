@@ -125,19 +125,39 @@ fn figures(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
 
 fn table(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&["MACHINE", "START", "END", ">TIME", "BOOKING", ">OP", "FAMILY", "STATE"]);
+    let mut rows = Vec::new();
     for entry in &plan.entries {
         let place = entry.assignment.clone().unwrap_or_default();
-        sheet.toned(vec![
-            (Tone::Strong, entry.machine_id.clone()),
-            (Tone::Plain, shown::time(place.start_s, &output.clock)),
-            (Tone::Plain, shown::time(place.end_s, &output.clock)),
-            (Tone::Plain, shown::duration(place.end_s - place.start_s)),
-            (Tone::Plain, entry.booking_id.clone()),
-            (Tone::Plain, place.operation.to_string()),
-            (Tone::Plain, entry.setup_family.clone()),
-            (Tone::Plain, state(entry).to_owned()),
-        ]);
+        rows.push((
+            (&entry.machine_id, place.start_s),
+            vec![
+                (Tone::Strong, entry.machine_id.clone()),
+                (Tone::Plain, shown::time(place.start_s, &output.clock)),
+                (Tone::Plain, shown::time(place.end_s, &output.clock)),
+                (Tone::Plain, shown::duration(place.end_s - place.start_s)),
+                (Tone::Plain, gantt::lot_name(entry)),
+                (Tone::Plain, place.operation.to_string()),
+                (Tone::Plain, entry.setup_family.clone()),
+                (Tone::Plain, state(entry).to_owned()),
+            ],
+        ));
     }
+    for changeover in &plan.changeovers {
+        let window = changeover.window.unwrap_or_default();
+        let row = vec![
+            (Tone::Strong, changeover.machine_id.clone()),
+            (Tone::Plain, shown::time(window.start_s, &output.clock)),
+            (Tone::Plain, shown::time(window.end_s, &output.clock)),
+            (Tone::Plain, shown::duration(window.end_s - window.start_s)),
+            (Tone::Faint, "–".to_owned()),
+            (Tone::Plain, String::new()),
+            (Tone::Plain, changeover.setup_family.clone()),
+            (Tone::Warn, "changeover".to_owned()),
+        ];
+        let key = (&changeover.machine_id, window.start_s);
+        rows.insert(rows.partition_point(|(other, _)| *other <= key), (key, row));
+    }
+    rows.into_iter().for_each(|(_, row)| sheet.toned(row));
     if sheet.is_empty() {
         return Ok(output.line("No assignments.")?);
     }
@@ -178,11 +198,17 @@ fn bars(plan: &GetPlanResponse, span: (i64, i64), output: &mut Output) -> Result
             let place = entry.assignment.clone().unwrap_or_default();
             fill(place.start_s, place.end_s, '█');
         }
+        for changeover in plan.changeovers.iter().filter(|changeover| changeover.machine_id == row.machine_id)
+        {
+            let window = changeover.window.unwrap_or_default();
+            fill(window.start_s, window.end_s, '▒');
+        }
         let bar: String = cells.into_iter().collect();
         output.line(format!("{:label$}  {}", row.machine_id, bar.trim_end()))?;
     }
     let (first, last) = (shown::time(from_s, &output.clock), shown::time(until_s, &output.clock));
     let between = columns.saturating_sub(first.chars().count() + last.chars().count());
     output.line(format!("{:label$}  {first}{:between$}{last}", "", ""))?;
-    Ok(output.notice("█ booked  · open")?)
+    let changeover = if plan.changeovers.is_empty() { "" } else { "  ▒ changeover" };
+    Ok(output.notice(format!("█ booked{changeover}  · open"))?)
 }

@@ -4,11 +4,11 @@ use super::{Desk, json_of};
 use crate::failure::Failure;
 use crate::order::OrderArgs;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
 use crate::written::Clock;
+use crate::{route, shown};
 use clap::Args;
 use millpool_proto::v1::{
-    Assignment, Obstacle, OperationState, Option as Choice, Order, QuoteRequest, QuoteResponse,
+    Assignment, Note, Obstacle, OperationState, Option as Choice, Order, QuoteRequest, QuoteResponse,
 };
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -48,6 +48,8 @@ pub async fn run(args: &QuoteArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
     }
     desk.output.answer("QuoteResponse", &quote, |output| {
         print(&order, &quote, args.details, output)?;
+        notes(&quote.notes, output)?;
+        flexible_promise(&quote, output)?;
         if !quote.options.is_empty() {
             output.line(how_to_book(
                 &desk.invocation,
@@ -97,7 +99,6 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
             0.. => (Tone::Good, format!("{} early", shown::duration(spare))),
             _ => (Tone::Warn, format!("{} late", shown::duration(-spare))),
         };
-        let machines: Vec<&str> = option.assignments.iter().map(|at| at.machine_id.as_str()).collect();
         sheet.toned(vec![
             (Tone::Strong, (index + 1).to_string()),
             (Tone::Strong, best.join(", ")),
@@ -106,7 +107,7 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
             (Tone::Plain, shown::time(option.promised_by_s, &output.clock)),
             (Tone::Plain, shown::money(option.price.as_ref().map_or(0, |price| price.total_fen))),
             (Tone::Plain, shown::carbon(option.carbon.as_ref().map_or(0, |carbon| carbon.total_g))),
-            (Tone::Plain, machines.join(" → ")),
+            (Tone::Plain, machines(&option.assignments)),
         ]);
     }
     sheet
@@ -131,8 +132,12 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
             carbon.grid_factors.join(", ")
         )
     });
-    let stands = shown::time(option.valid_until_s, &output.clock);
-    output.particulars(&[("price", made_of), ("carbon", carbon), ("stands until", stands)])?;
+    output.particulars(&[
+        ("price", made_of),
+        ("carbon", carbon),
+        ("first waits", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
+        ("stands until", shown::time(option.valid_until_s, &output.clock)),
+    ])?;
     output.line("")?;
     let sheet = assignments(order, &option.assignments, output, false);
     Ok(output.sheet(&sheet)?)
@@ -140,7 +145,10 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
 
 /// Where and when each operation is made; with its state, and its pieces where some are missing.
 pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states: bool) -> Sheet {
-    let columns = [
+    const OPTIONAL: [&str; 7] = ["SUB-LOT", "PIECES", "PAUSES", "THEN WAITS", "STATE", "GOOD", "SCRAPPED"];
+    let mut sheet = Sheet::new(&[
+        ">SUB-LOT",
+        ">PIECES",
         "OP",
         "CLASS",
         "MACHINE",
@@ -149,43 +157,83 @@ pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states
         "END",
         ">TIME",
         ">CHANGEOVER",
+        "PAUSES",
+        "THEN WAITS",
         "STATE",
         ">GOOD",
         ">SCRAPPED",
-    ];
+    ]);
     let lacks_some = |place: &Assignment| {
-        let is_short = place.state() == OperationState::Finished && place.pieces_good < order.quantity;
-        is_short || place.pieces_scrapped > 0
+        let pieces = if place.sub_lot > 0 { place.sub_lot_quantity } else { order.quantity };
+        (place.state() == OperationState::Finished && place.pieces_good < pieces) || place.pieces_scrapped > 0
     };
-    let width = match states {
-        false => 8,
-        true if !places.iter().any(lacks_some) => 9,
-        true => columns.len(),
-    };
-    let mut sheet = Sheet::new(&columns[..width]);
+    let has_losses = states && places.iter().any(lacks_some);
+    let count_if =
+        |is_shown: bool, count: u32| if is_shown { shown::grouped(count.into()) } else { String::new() };
     for place in places {
-        let class = order.route.get(place.operation as usize).map_or("", |step| shown::class(step.class()));
-        let mut row = vec![
+        let step = order.route.get(place.operation as usize);
+        let state = match place.state() {
+            _ if !states => "",
+            OperationState::Planned if place.end_s <= output.clock.now_s() => "not begun",
+            state => shown::operation_state(state),
+        };
+        sheet.row([
+            count_if(place.sub_lot > 0, place.sub_lot),
+            count_if(place.sub_lot > 0, place.sub_lot_quantity),
             place.operation.to_string(),
-            class.to_owned(),
+            step.map_or("", |step| shown::named_class(step.class(), &step.class_name)).to_owned(),
             place.machine_id.clone(),
             place.plant_id.clone(),
             shown::time(place.start_s, &output.clock),
             shown::time(place.end_s, &output.clock),
             shown::duration(place.end_s - place.start_s),
             shown::duration(i64::from(place.changeover_s)),
-            match place.state() {
-                OperationState::Planned if place.end_s <= output.clock.now_s() => "not begun",
-                state => shown::operation_state(state),
-            }
-            .to_owned(),
-            shown::grouped(place.pieces_good.into()),
-            shown::grouped(place.pieces_scrapped.into()),
-        ];
-        row.truncate(width);
-        sheet.row(row);
+            step.map_or("", route::pause_in_words).to_owned(),
+            step.map_or_else(String::new, |step| route::wait_in_words(step.wait_s, &step.outside_step)),
+            state.to_owned(),
+            count_if(has_losses, place.pieces_good),
+            count_if(has_losses, place.pieces_scrapped),
+        ]);
     }
+    sheet.drop_if_empty(&OPTIONAL);
     sheet
+}
+
+/// The machines of an option in route order. Of many sub-lots only the first are named.
+fn machines(places: &[Assignment]) -> String {
+    const NAMED_MAX: usize = 3;
+    let chain =
+        |lot: &[Assignment]| lot.iter().map(|at| at.machine_id.as_str()).collect::<Vec<_>>().join(" → ");
+    let lots: Vec<String> = places.chunk_by(|a, b| a.sub_lot == b.sub_lot).map(chain).collect();
+    match lots.len() {
+        0 | 1 => lots.concat(),
+        count @ ..=NAMED_MAX => format!("{count} sub-lots: {}", lots.join(", ")),
+        count => format!("{count} sub-lots: {}, …", lots[..NAMED_MAX].join(", ")),
+    }
+}
+
+/// Prints the server's notes on a quote or a booking.
+pub fn notes(notes: &[Note], output: &mut Output) -> Result<(), Failure> {
+    if !notes.is_empty() {
+        output.line("")?;
+    }
+    for note in notes {
+        let label = output.paint(if note.code == "LATE" { Tone::Warn } else { Tone::Strong }, "Note:");
+        let text = shown::legible(&note.text, "", &output.clock);
+        output.line(format!("{label} {text}"))?;
+    }
+    Ok(())
+}
+
+/// Says what `book` promises without a quoted option, if that is later than the quote shows.
+fn flexible_promise(quote: &QuoteResponse, output: &mut Output) -> Result<(), Failure> {
+    let later = quote.options.iter().find(|option| option.flexible_promised_by_s > option.promised_by_s);
+    let Some(option) = later else { return Ok(()) };
+    let by = shown::time(option.flexible_promised_by_s, &output.clock);
+    Ok(output.line(format!(
+        "\nThe times above are promised with --by or a saved quote. Without those, 'book --cheapest' or '--greenest' \
+         promises the due date, {by}, so that the pool can move the work."
+    ))?)
 }
 
 /// Why nothing fits.
@@ -204,6 +252,13 @@ pub fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Fail
     if !sheet.is_empty() {
         output.line("")?;
         output.sheet(&sheet)?;
+    }
+    for obstacle in obstacles.iter().filter(|obstacle| !obstacle.suggestions.is_empty()) {
+        let (asked, names) = (&obstacle.asked, obstacle.suggestions.join("' or '"));
+        output.line(format!("\nInstead of '{asked}', did you mean '{names}'?"))?;
+    }
+    if obstacles.iter().any(|o| o.requirement == "material" && o.machines_excluded == o.machines_of_class) {
+        output.line("\n'millpool catalogue show material' lists the known materials and their groups.")?;
     }
     Ok(())
 }

@@ -182,8 +182,13 @@ fn difference(before: &Booking, after: &Booking, output: &Output) -> String {
         changes.push(format!("{}: {at}: {}", shown::disturbance(disturbance.kind()), disturbance.reason));
     }
     for place in &after.assignments {
-        let was = before.assignments.iter().find(|was| was.operation == place.operation);
-        let number = place.operation;
+        // A booking that is one lot numbers it 0, and 1 once it has more.
+        let step = |at: &millpool_proto::v1::Assignment| (at.sub_lot.max(1), at.operation);
+        let was = before.assignments.iter().find(|was| step(was) == step(place));
+        let number = match place.sub_lot {
+            0 => place.operation.to_string(),
+            lot => format!("{} of sub-lot {lot}", place.operation),
+        };
         match was {
             Some(was) if was.state != place.state => changes.push(match place.state() {
                 OperationState::Running => format!("operation {number} began on {}", place.machine_id),

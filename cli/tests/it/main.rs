@@ -8,5 +8,6 @@ mod client;
 mod commands;
 mod fake;
 mod kpi;
+mod orders;
 mod registry;
 mod remote;

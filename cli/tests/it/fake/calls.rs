@@ -25,7 +25,7 @@ impl BookingService for Service {
                 header,
                 options: state.options.clone(),
                 obstacles: state.obstacles.clone(),
-                ..Default::default()
+                notes: state.notes.clone(),
             })
         })
         .await
@@ -46,7 +46,7 @@ impl BookingService for Service {
             }
             booking.order = request.order;
             state.change(booking.clone());
-            let answer = BookResponse { header, booking: Some(booking), ..Default::default() };
+            let answer = BookResponse { header, booking: Some(booking), notes: state.notes.clone() };
             state.answers.insert(request.request_id, answer.clone());
             Ok(answer)
         })

@@ -3,12 +3,14 @@
 
 #![allow(dead_code, clippy::unwrap_used)]
 
+mod amendment;
 mod calls;
 mod catalogue;
 pub mod pool;
 pub mod sample;
 
 use millpool_proto::v1::admin_service_server::AdminServiceServer;
+use millpool_proto::v1::amendment_service_server::AmendmentServiceServer;
 use millpool_proto::v1::booking_service_server::BookingServiceServer;
 use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
@@ -57,6 +59,7 @@ pub struct State {
     pub request_ids_heard: Vec<String>,
     pub options: Vec<Choice>,
     pub obstacles: Vec<Obstacle>,
+    pub notes: Vec<Note>,
     pub members: Vec<Member>,
     pub plants: Vec<Plant>,
     pub machines: Vec<Machine>,
@@ -139,6 +142,7 @@ impl Cluster {
             server
                 .layer(InterceptorLayer::new(admit))
                 .add_service(BookingServiceServer::new(service.clone()))
+                .add_service(AmendmentServiceServer::new(service.clone()))
                 .add_service(CapacityServiceServer::new(service.clone()))
                 .add_service(CatalogueServiceServer::new(service.clone()))
                 .add_service(PlanServiceServer::new(service.clone()))
