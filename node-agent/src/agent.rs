@@ -7,8 +7,10 @@
 use crate::adapter::opcua::pki::{Pki, PkiError};
 use crate::adapter::word::Said;
 use crate::adapter::{Shop, manual, mtconnect, opcua, simulated, sparkplug};
+use crate::checkpoint;
 use crate::clock::Clock;
 use crate::dispatch::{Dispatch, DispatchError, Kept};
+use crate::fault::Fault;
 use crate::ground::Ground;
 use crate::health::{Health, Line};
 use crate::outbox::{self, LogError, Outbox, OutboxError};
@@ -167,6 +169,8 @@ pub struct Agent {
     pki: Option<Pki>,
     /// Where raw samples go.
     samples: Samples,
+    /// Machines whose checkpoints cannot be used.
+    held: BTreeMap<String, Fault>,
 }
 
 /// What runs beside the session.
@@ -206,7 +210,10 @@ impl Agent {
         let opcua = options.machines.iter().any(|machine| matches!(machine.adapter, Adapter::Opcua(_)));
         let pki = opcua.then(|| Pki::open(&options.data_dir.join("opcua"), &options.plant_id)).transpose();
         let pki = pki.map_err(|source| AgentError::Pki { plant, source })?;
+        let mut held = BTreeMap::new();
         for machine in &options.machines {
+            let mark = outbox.mark(&machine.id);
+            let fault = mark.and_then(|mark| checkpoint::inspect(&options.data_dir, machine, &mark));
             if let Some(folder) = machine.remote.as_ref().and_then(Rule::missing_folder) {
                 tracing::warn!(
                     machine = machine.id,
@@ -216,13 +223,16 @@ impl Agent {
             }
             health.machine(&machine.id, |report| {
                 report.adapter = machine.adapter.name();
-                report.adapter_state = "starting".to_owned();
+                report.adapter_state = if fault.is_some() { "held" } else { "starting" }.to_owned();
                 report.machine_state = "unknown".to_owned();
+                report.set_faults(&machine.id, fault.iter().cloned().collect());
             });
+            held.extend(fault.map(|fault| (machine.id.clone(), fault)));
         }
         health.set_dispatch(&dispatch.watch().borrow(), None);
         let (ears, remote) = (Ears::default(), mpsc::channel(remote::run::WAITING_MAX));
         let quarantine = Quarantine::open(&options.data_dir, &ground);
+        dispatch.fault().into_iter().chain(quarantine.faults()).for_each(|fault| health.add_fault(fault));
         Ok(Self {
             options,
             clock,
@@ -235,6 +245,7 @@ impl Agent {
             quarantine,
             pki,
             samples: Samples::default(),
+            held,
         })
     }
 
@@ -392,6 +403,11 @@ impl Agent {
         let mut brokers = Vec::new();
         for machine in &self.options.machines {
             let (id, stop) = (machine.id.clone(), stop.clone());
+            if let Some(fault) = self.held.get(&id) {
+                let (shop, _) = shop(&[&id]);
+                adapters.spawn(checkpoint::hold(id, fault.clone(), shop, stop));
+                continue;
+            }
             match &machine.adapter {
                 Adapter::Simulated(options) => {
                     let (shop, _) = shop(&[&id]);

@@ -4,8 +4,10 @@
 //! shown to the machines and the coordinator told that it is kept. What a machine has begun is not here:
 //! that stands in its mark in the outbox, so a new list never makes anyone forget what is running.
 
+use crate::fault::Fault;
 use crate::ground::Ground;
-use millpool_proto::v1::{DispatchItem, DispatchList};
+use crate::versioned::{self, Unreadable};
+use millpool_proto::v1::{DispatchItem, DispatchList, PlannedChangeover};
 use prost::Message;
 use std::fs::File;
 use std::io::Write;
@@ -19,6 +21,9 @@ pub const ITEMS_MAX: usize = 20_000;
 pub const TIME_S_MAX: i64 = 253_402_300_799;
 /// Largest list that is received, or read back from its file.
 pub const BYTES_MAX: usize = 16 << 20;
+
+/// Code of the fault that is shown from an unreadable list file until the next list arrives.
+pub const UNREADABLE: &str = "dispatch_list_unreadable";
 
 /// Pieces that come to an operation. A coordinator of a former version does not say: then as many as are ordered.
 pub fn pieces(item: &DispatchItem) -> u32 {
@@ -56,6 +61,14 @@ pub enum DispatchError {
         /// Its end.
         end_s: i64,
     },
+    /// A changeover's times make no sense.
+    #[error("dispatch list: a changeover is from {start_s} to {end_s} s")]
+    ChangeoverTimes {
+        /// Its start.
+        start_s: i64,
+        /// Its end.
+        end_s: i64,
+    },
     /// The list is another plant's.
     #[error("dispatch list: it is for plant {theirs:?}, this agent serves {ours:?}")]
     OtherPlant {
@@ -78,6 +91,34 @@ pub struct Kept {
     /// The list.
     #[prost(message, optional, tag = "3")]
     pub list: Option<DispatchList>,
+    /// The format version.
+    #[prost(uint32, tag = "4")]
+    version: u32,
+}
+
+/// A changeover that belongs to no operation.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Changeover {
+    /// Start of the reserved time, seconds since the Unix epoch.
+    pub start_s: i64,
+    /// End of the reserved time, seconds since the Unix epoch.
+    pub end_s: i64,
+    /// The family to set up.
+    pub setup_family: String,
+    /// Changeover time, seconds.
+    pub changeover_s: u32,
+}
+
+impl From<&PlannedChangeover> for Changeover {
+    fn from(planned: &PlannedChangeover) -> Self {
+        let window = planned.window.unwrap_or_default();
+        Self {
+            start_s: window.start_s,
+            end_s: window.end_s,
+            setup_family: planned.setup_family.clone(),
+            changeover_s: planned.changeover_s,
+        }
+    }
 }
 
 impl Kept {
@@ -91,6 +132,14 @@ impl Kept {
         let items = self.list.iter().flat_map(|list| &list.items);
         items.filter(|item| item.machine_id == machine_id).cloned().collect()
     }
+
+    /// One machine's changeovers, by start.
+    pub fn changeovers_of(&self, machine_id: &str) -> Vec<Changeover> {
+        let all = self.list.iter().flat_map(|list| &list.changeovers);
+        let mut own: Vec<_> = all.filter(|one| one.machine_id == machine_id).map(Changeover::from).collect();
+        own.sort_by_key(|changeover| changeover.start_s);
+        own
+    }
 }
 
 /// The keeper of the list. Cheap to clone.
@@ -100,6 +149,7 @@ pub struct Dispatch {
     path: Arc<Path>,
     ground: Ground,
     kept: Arc<watch::Sender<Arc<Kept>>>,
+    fault: Option<Fault>,
 }
 
 impl Dispatch {
@@ -108,13 +158,15 @@ impl Dispatch {
     pub fn open(dir: &Path, plant_id: &str, ground: &Ground) -> Result<Self, DispatchError> {
         std::fs::create_dir_all(dir).map_err(io("create", dir))?;
         let path = dir.join("dispatch-list");
+        let mut fault = None;
         let kept = match read(&path)? {
             Found::Nothing => Kept::default(),
             Found::Kept(kept) => kept,
             Found::Damaged(what) => {
                 let aside = dir.join("dispatch-list.damaged");
-                tracing::error!(path = %path.display(), aside = %aside.display(), what,
-                    "the dispatch list on disk is damaged; put aside, waiting for the coordinator's");
+                let message = format!("the stored dispatch list was moved to {}: {what}", aside.display());
+                let remedy = "connect the agent to the coordinator, which sends the list again";
+                fault = Some(Fault::new(UNREADABLE, message, remedy));
                 std::fs::rename(&path, &aside).map_err(io("rename", &path))?;
                 Kept::default()
             }
@@ -124,7 +176,13 @@ impl Dispatch {
             path: path.into(),
             ground: ground.clone(),
             kept: Arc::new(watch::Sender::new(Arc::new(kept))),
+            fault,
         })
+    }
+
+    /// Why the stored list was not used at the start.
+    pub fn fault(&self) -> Option<Fault> {
+        self.fault.clone()
     }
 
     /// The list as it is on disk, and a wake-up when another is.
@@ -149,15 +207,23 @@ impl Dispatch {
         if list.plant_id != *self.plant_id {
             return Err(DispatchError::OtherPlant { theirs: list.plant_id, ours: self.plant_id.to_string() });
         }
-        if list.items.len() > ITEMS_MAX {
-            return Err(DispatchError::TooLong { items: list.items.len() });
+        let items = list.items.len().max(list.changeovers.len());
+        if items > ITEMS_MAX {
+            return Err(DispatchError::TooLong { items });
         }
-        if let Some(item) = list.items.iter().find(|item| !plausible(item)) {
+        let mut changeovers = list.changeovers.iter().map(Changeover::from);
+        if let Some(Changeover { start_s, end_s, .. }) =
+            changeovers.find(|one| !plausible(one.start_s, one.end_s))
+        {
+            return Err(DispatchError::ChangeoverTimes { start_s, end_s });
+        }
+        if let Some(item) = list.items.iter().find(|item| !plausible(item.start_s, item.end_s)) {
             let DispatchItem { booking_id, operation, start_s, end_s, .. } = item.clone();
             return Err(DispatchError::Times { booking_id, operation, start_s, end_s });
         }
         let checksum = crc32c::crc32c(&list.encode_to_vec());
-        let kept = Arc::new(Kept { checksum, since_ms: now_ms, list: Some(list) });
+        let kept =
+            Arc::new(Kept { checksum, since_ms: now_ms, list: Some(list), version: versioned::VERSION });
         let (path, bytes) = (self.path.clone(), kept.encode_to_vec());
         let written = self.ground.run(move || replace(&path, &bytes)).await;
         written.map_err(io("write", &self.path))??;
@@ -166,33 +232,33 @@ impl Dispatch {
     }
 }
 
-fn plausible(item: &DispatchItem) -> bool {
-    0 <= item.start_s && item.start_s <= item.end_s && item.end_s <= TIME_S_MAX
+fn plausible(start_s: i64, end_s: i64) -> bool {
+    0 <= start_s && start_s <= end_s && end_s <= TIME_S_MAX
 }
 
 enum Found {
     Nothing,
     Kept(Kept),
-    Damaged(&'static str),
+    Damaged(Unreadable),
 }
 
 fn read(path: &Path) -> Result<Found, DispatchError> {
+    let damaged = |why: &str| Found::Damaged(Unreadable::Damaged(why.to_owned()));
     match std::fs::metadata(path) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(Found::Nothing),
         Err(error) => return Err(io("read", path)(error)),
-        Ok(metadata) if metadata.len() > BYTES_MAX as u64 => return Ok(Found::Damaged("it is too large")),
+        Ok(metadata) if metadata.len() > BYTES_MAX as u64 => return Ok(damaged("it is too large")),
         Ok(_) => {}
     }
     let bytes = std::fs::read(path).map_err(io("read", path))?;
     let Ok(kept) = Kept::decode(bytes.as_slice()) else {
-        return Ok(Found::Damaged("it cannot be decoded"));
+        return Ok(damaged("it is not a list"));
     };
+    if let Err(newer) = versioned::check(kept.version) {
+        return Ok(Found::Damaged(newer));
+    }
     let sum = kept.list.as_ref().map(|list| crc32c::crc32c(&list.encode_to_vec()));
-    Ok(if sum == Some(kept.checksum) {
-        Found::Kept(kept)
-    } else {
-        Found::Damaged("its checksum does not match")
-    })
+    Ok(if sum == Some(kept.checksum) { Found::Kept(kept) } else { damaged("its checksum does not match") })
 }
 
 fn replace(path: &Path, bytes: &[u8]) -> Result<(), DispatchError> {
@@ -253,11 +319,36 @@ mod tests {
         Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap().keep(list(7), 0).await.unwrap();
         let path = dir.path().join("dispatch-list");
         let mut bytes = std::fs::read(&path).unwrap();
-        let last = bytes.len() - 1;
+        // The last byte of the list; the version follows in two bytes.
+        let last = bytes.len() - 3;
         bytes[last] ^= 1;
         std::fs::write(&path, bytes).unwrap();
         let again = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
         assert_eq!(again.revision(), 0);
         assert!(dir.path().join("dispatch-list.damaged").exists());
+        assert_eq!(again.fault().unwrap().code, UNREADABLE);
+    }
+
+    #[tokio::test]
+    async fn changeovers_are_stored_and_their_times_are_checked() {
+        let dir = tempfile::tempdir().unwrap();
+        let with = |start_s, end_s| DispatchList {
+            changeovers: vec![PlannedChangeover {
+                machine_id: "m".into(),
+                window: Some(millpool_proto::v1::Window { start_s, end_s }),
+                setup_family: "B".into(),
+                changeover_s: 3_600,
+            }],
+            ..list(1)
+        };
+        let dispatch = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
+        dispatch.keep(with(100, 3_700), 0).await.unwrap();
+        assert!(matches!(
+            dispatch.keep(with(0, i64::MAX), 0).await,
+            Err(DispatchError::ChangeoverTimes { .. })
+        ));
+        let kept = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap().watch().borrow().clone();
+        let stored = Changeover { start_s: 100, end_s: 3_700, setup_family: "B".into(), changeover_s: 3_600 };
+        assert_eq!((kept.changeovers_of("m"), kept.changeovers_of("n")), (vec![stored], vec![]));
     }
 }

@@ -2,7 +2,8 @@
 //! wants it.
 
 use crate::adapter::Happened;
-use crate::dispatch::Kept;
+use crate::dispatch::{self, Kept};
+use crate::fault::{Fault, printable};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, RemoteSession};
 use serde::{Deserialize, Serialize};
@@ -69,6 +70,8 @@ pub struct MachineReport {
     pub session: Option<String>,
     /// What went wrong last.
     pub trouble: Option<String>,
+    /// Faults that need a person. `trouble` repeats them as text.
+    pub faults: Vec<Fault>,
     /// What was found on the machine.
     pub capability: String,
     /// The agent sees it, or is told of it.
@@ -119,6 +122,22 @@ impl Over {
 }
 
 impl MachineReport {
+    /// Replaces the machine's faults and its trouble, and logs the kinds of fault that are new.
+    pub fn set_faults(&mut self, machine_id: &str, faults: Vec<Fault>) {
+        for fault in faults.iter().filter(|fault| self.faults.iter().all(|known| known.code != fault.code)) {
+            tracing::error!(
+                machine = machine_id,
+                code = fault.code,
+                remedy = fault.remedy,
+                "{}",
+                printable(&fault.message)
+            );
+        }
+        let texts: Vec<_> = faults.iter().map(Fault::to_string).collect();
+        self.trouble = (!texts.is_empty()).then(|| texts.join(" | "));
+        self.faults = faults;
+    }
+
     /// The operation at hand: booking and number.
     pub fn at_hand(&self) -> Option<(&str, u32)> {
         let (booking_id, operation) = self.operation.as_deref()?.rsplit_once('/')?;
@@ -178,6 +197,8 @@ pub struct Report {
     pub dispatch_revision: u64,
     /// Why the last dispatch list could not be kept, if so.
     pub dispatch_trouble: Option<String>,
+    /// Faults of the plant's stored data.
+    pub faults: Vec<Fault>,
     /// The last events that the coordinator understood but refused, with its reasons.
     pub refused_events: VecDeque<String>,
     /// The machines.
@@ -228,6 +249,19 @@ impl Health {
         self.lock().publishing = Some(publishing);
     }
 
+    /// Records and logs a fault of the plant.
+    pub fn add_fault(&self, fault: Fault) {
+        let mut report = self.lock();
+        tracing::error!(
+            plant = report.plant_id,
+            code = fault.code,
+            remedy = fault.remedy,
+            "{}",
+            fault.message
+        );
+        report.faults.push(fault);
+    }
+
     /// The plant's samples are like this now.
     pub fn set_samples(&self, samples: SamplesReport) {
         self.lock().samples = Some(samples);
@@ -259,6 +293,9 @@ impl Health {
             );
         }
         report.not_in_settings = others;
+        if kept.list.is_some() {
+            report.faults.retain(|fault| fault.code != dispatch::UNREADABLE);
+        }
         report.dispatch_revision = kept.revision();
         report.dispatch_trouble = trouble;
     }

@@ -19,6 +19,8 @@
 //! - [`samples`]: raw samples of the machines, kept in the plant for its analysts.
 //! - [`outbox`]: events on disk, numbered, until the coordinator has applied them.
 //! - [`dispatch`]: the dispatch list on disk.
+//! - [`versioned`]: the format version of stored data. [`checkpoint`]: holds a machine whose checkpoint is unusable.
+//! - [`fault`]: named faults with their remedies.
 //! - [`session`]: the stream to the coordinator.
 //! - [`config`], [`clock`], [`health`], [`http`], [`meters`], [`chance`]: what the name says. [`ground`]: the machine that it
 //!   runs on, or a simulation.
@@ -35,10 +37,12 @@
 pub mod adapter;
 pub mod agent;
 pub mod chance;
+pub mod checkpoint;
 pub mod clock;
 pub mod config;
 pub mod console;
 pub mod dispatch;
+pub mod fault;
 pub mod ground;
 pub mod health;
 pub mod http;
@@ -49,3 +53,4 @@ pub mod remote;
 pub mod replay;
 pub mod samples;
 pub mod session;
+pub mod versioned;

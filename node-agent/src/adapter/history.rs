@@ -11,6 +11,7 @@ use super::job::by_hand::DoneByHand;
 use super::job::{self, Follower, Listed, Told};
 use super::word::{Word, WordError};
 use super::{Happened, Power, cut};
+use crate::dispatch::Changeover;
 use crate::health::Over;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, EvidenceGap, MachineState, StateChanged};
@@ -118,6 +119,11 @@ impl History {
     /// The machine's items on the dispatch list.
     pub fn set_items(&mut self, items: Vec<DispatchItem>) {
         self.follower.set_items(items);
+    }
+
+    /// The machine's changeovers on the dispatch list.
+    pub fn set_changeovers(&mut self, changeovers: &[Changeover]) {
+        self.follower.set_changeovers(changeovers);
     }
 
     /// The machine is not seen any more: its state is unknown from when it was seen last.

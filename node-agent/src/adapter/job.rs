@@ -21,6 +21,7 @@
 
 mod beginning;
 pub mod by_hand;
+mod changeover;
 mod ending;
 mod energy;
 mod listed;
@@ -168,6 +169,9 @@ struct Running {
 pub struct Follower {
     #[serde(skip)]
     items: Vec<Item>,
+    /// Start and end of the listed changeovers.
+    #[serde(skip)]
+    changeovers: Vec<(i64, i64)>,
     /// The machine's own list of jobs.
     #[serde(skip)]
     listed: Vec<Listed>,
@@ -300,6 +304,7 @@ impl Follower {
         let mut happened = Vec::new();
         let at_ms = at_ms.max(self.at_ms);
         self.pass_time(at_ms, options, &mut happened);
+        self.leave_changeover(false);
         match told {
             Told::State(state) => self.turn(at_ms, state),
             // What it makes and draws while it is said to be down is the plant's own.
@@ -421,6 +426,7 @@ impl Follower {
             && self.state() != MachineState::Setup
             && self.running.as_ref().is_some_and(is_within);
         let state = if holds_up { MachineState::Held } else { state };
+        self.leave_changeover(self.state() == MachineState::Setup && state == MachineState::Producing);
         self.state = state.into();
         if !active(state) {
             self.goes_on = None;

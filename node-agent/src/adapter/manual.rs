@@ -10,6 +10,7 @@ use super::shop::{Post, Shop, Sight, Watched};
 use super::word::{Named, Word, WordError};
 use super::{Happened, Power, Running};
 use crate::samples::{Reading, Readings};
+use crate::versioned;
 use millpool_proto::v1::MachineState;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -30,10 +31,10 @@ pub struct Options {
 pub struct Watch(History, Readings);
 
 impl Watch {
-    /// A watch as it remembers itself. What is not understood is forgotten: it begins anew.
+    /// Resumes from a checkpoint. An unreadable one is ignored here; [`crate::checkpoint`] checks it first.
     pub fn new(options: &Options, memory: Option<&[u8]>) -> Self {
         let mut history: History =
-            memory.and_then(|memory| serde_json::from_slice(memory).ok()).unwrap_or_default();
+            memory.and_then(|memory| versioned::from_json(memory).ok()).unwrap_or_default();
         let Options { progress_s, power } = *options;
         history.rules = Rules { follow_dispatch: false, progress_s, power, ..Rules::default() };
         Self(history, Readings::default())
@@ -81,7 +82,7 @@ impl Watched for Watch {
     }
 
     fn memory(&self) -> Vec<u8> {
-        serde_json::to_vec(&self.0).unwrap_or_default()
+        versioned::to_json(&self.0)
     }
 
     fn read(&self) -> Vec<Reading> {

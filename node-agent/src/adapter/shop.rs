@@ -212,6 +212,7 @@ impl<W: Watched> Post<W> {
     /// The machine's items on another list.
     pub fn take_list(&mut self, kept: &Kept) {
         self.watch.history_mut().set_items(kept.items_of(&self.id));
+        self.watch.history_mut().set_changeovers(&kept.changeovers_of(&self.id));
     }
 
     /// Puts what happened into the outbox, and shows it.

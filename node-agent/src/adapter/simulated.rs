@@ -13,6 +13,7 @@
 //! [`run`] drives a machine by the plant's clock, and puts what happens into the outbox together with the
 //! machine's memory, so that a restart continues where the machine stood.
 
+mod changeover;
 mod drive;
 pub mod recorded;
 
@@ -20,7 +21,9 @@ pub use drive::run;
 
 use super::{Happened, Power};
 use crate::chance::Chance;
-use crate::{dispatch, health};
+use crate::dispatch::{self, Changeover};
+use crate::health;
+use crate::versioned::{self, Unreadable};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     DispatchItem, MachineDown, MachineState, MachineUp, OperationFinished, OperationProgress,
@@ -89,6 +92,33 @@ pub struct Memory {
     /// Operations over that are still listed.
     #[prost(message, repeated, tag = "4")]
     over: Vec<Over>,
+    /// The format version.
+    #[prost(uint32, tag = "5")]
+    version: u32,
+    /// Planned starts of the listed changeovers that it has begun, seconds since the Unix epoch.
+    #[prost(int64, repeated, tag = "6")]
+    changeovers_begun: Vec<i64>,
+    /// End of the changeover in progress.
+    #[prost(int64, optional, tag = "7")]
+    changeover_until_ms: Option<i64>,
+}
+
+impl Memory {
+    /// Decodes a checkpoint of the current or an earlier version.
+    pub fn read(bytes: &[u8]) -> Result<Self, Unreadable> {
+        let memory = Self::decode(bytes).map_err(|error| Unreadable::Damaged(error.to_string()))?;
+        versioned::check(memory.version)?;
+        if memory == Self::default() {
+            return Err(Unreadable::Damaged("it has no known field".to_owned()));
+        }
+        Ok(memory)
+    }
+
+    /// The operation in progress.
+    pub fn operation(&self) -> Option<(&str, u32)> {
+        let item = self.running.as_ref()?.item.as_ref()?;
+        Some((&item.booking_id, item.operation))
+    }
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -167,6 +197,7 @@ pub struct Machine {
     id: String,
     options: Options,
     items: Vec<DispatchItem>,
+    changeovers: Vec<Changeover>,
     /// Since when it has had these items.
     items_since_ms: i64,
     memory: Memory,
@@ -175,7 +206,15 @@ pub struct Machine {
 impl Machine {
     /// A machine as it remembers itself, with no items yet.
     pub fn new(id: &str, options: Options, memory: Memory) -> Self {
-        Self { id: id.to_owned(), options, items: Vec::new(), items_since_ms: i64::MIN, memory }
+        let memory = Memory { version: versioned::VERSION, ..memory };
+        Self {
+            id: id.to_owned(),
+            options,
+            items: Vec::new(),
+            changeovers: Vec::new(),
+            items_since_ms: i64::MIN,
+            memory,
+        }
     }
 
     /// What it would remember.
@@ -190,8 +229,7 @@ impl Machine {
 
     /// The operation that it works on.
     pub fn operation(&self) -> Option<(&str, u32)> {
-        let item = self.memory.running.as_ref()?.item.as_ref()?;
-        Some((&item.booking_id, item.operation))
+        self.memory.operation()
     }
 
     /// From `since_ms` on these are its items; call [`Machine::advance`] to that time before. What runs
@@ -211,7 +249,7 @@ impl Machine {
         }
         match &self.memory.running {
             Some(running) => Some(self.next_of(running).0),
-            None => self.next_item().map(|(_, start_ms, _)| start_ms),
+            None => self.changeover_ms().or_else(|| self.next_item().map(|(_, start_ms, _)| start_ms)),
         }
     }
 
@@ -226,6 +264,7 @@ impl Machine {
         while happened.len() < EVENTS_AT_ONCE_MAX && self.next_ms().is_some_and(|next_ms| next_ms <= now_ms) {
             match self.memory.running.take() {
                 Some(running) => self.step(running, &mut happened),
+                None if self.changeover_ms().is_some() => self.change_over(&mut happened),
                 None => self.begin(&mut happened),
             }
         }

@@ -132,6 +132,9 @@ impl std::fmt::Display for Named {
 /// Why a word is not taken in. Nothing has changed by it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WordError {
+    /// The machine is held because of a fault.
+    #[error("{0}")]
+    Held(String),
     /// Something else has to end first.
     #[error("{0} is at hand; finish or scrap it first")]
     AtHand(String),

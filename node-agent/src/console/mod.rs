@@ -15,6 +15,8 @@ pub mod show;
 pub mod when;
 
 use crate::adapter::word::{Named, Word};
+use crate::dispatch::Changeover;
+use crate::fault::Fault;
 use crate::health::Line;
 use crate::remote::program::Program;
 use crate::remote::quarantine::Waiting;
@@ -140,6 +142,9 @@ pub struct Listing {
     pub unsent: u64,
     /// The last events that the coordinator refused, with its reasons.
     pub refused: Vec<String>,
+    /// Faults of the plant's stored data.
+    #[serde(default)]
+    pub faults: Vec<Fault>,
     /// The machines, by id.
     pub machines: Vec<MachineListing>,
 }
@@ -163,7 +168,10 @@ pub struct MachineListing {
     pub trouble: Option<String>,
     /// Its work by start, and then what is over; at most [`ITEMS_MAX`] items.
     pub items: Vec<ItemListing>,
-    /// How many more there are.
+    /// Changeovers that belong to no operation, by start; at most [`ITEMS_MAX`].
+    #[serde(default)]
+    pub changeovers: Vec<Changeover>,
+    /// How many more items there are.
     pub more: usize,
 }
 
@@ -194,4 +202,13 @@ pub struct ItemListing {
     /// It is over, and listed until the coordinator has heard so.
     #[serde(default)]
     pub over: bool,
+    /// Minimum wait after it, seconds.
+    #[serde(default)]
+    pub wait_s: u32,
+    /// The outside step that follows it; empty for none.
+    #[serde(default)]
+    pub outside_step: String,
+    /// It pauses only between pieces.
+    #[serde(default)]
+    pub pauses_between_pieces: bool,
 }

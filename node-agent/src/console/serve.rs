@@ -291,6 +291,7 @@ fn listing(plant: &Plant) -> Listing {
         since_ms: kept.since_ms,
         unsent: status.last_seq - status.acked_seq,
         refused: report.refused_events.into(),
+        faults: report.faults,
         machines: machines.collect(),
     }
 }
@@ -312,6 +313,9 @@ fn machine_listing(id: String, report: MachineReport, kept: &Kept) -> MachineLis
         overtaken: item.overtaken,
         frozen: item.frozen,
         over,
+        wait_s: item.wait_s,
+        outside_step: item.outside_step,
+        pauses_between_pieces: item.pauses_between_pieces,
     });
     MachineListing {
         adapter: report.adapter.to_owned(),
@@ -321,6 +325,7 @@ fn machine_listing(id: String, report: MachineReport, kept: &Kept) -> MachineLis
         session: report.session,
         trouble: report.trouble,
         items: items.collect(),
+        changeovers: kept.changeovers_of(&id).into_iter().take(ITEMS_MAX).collect(),
         more,
         id,
     }

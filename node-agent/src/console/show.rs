@@ -1,6 +1,8 @@
 //! The list as people read it.
 
 use super::{ItemListing, Listing, MachineListing};
+use crate::dispatch::Changeover;
+use crate::fault::printable;
 use crate::health::Line;
 use crate::remote::quarantine::Waiting;
 use jiff::Timestamp;
@@ -9,6 +11,8 @@ use std::fmt::Write as _;
 
 /// Items of a machine that are shown unless it is asked for by name.
 const ITEMS_SHOWN: usize = 5;
+/// Shown in place of an operation's name.
+const CHANGEOVER: &str = "changeover";
 
 /// The plant, or one machine of it, in words. `zone` is the reader's.
 pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> String {
@@ -23,6 +27,9 @@ pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> Str
     let _ = writeln!(words, "{}", line(listing));
     for refused in &listing.refused {
         let _ = writeln!(words, "the coordinator refused event {refused}");
+    }
+    for fault in &listing.faults {
+        let _ = writeln!(words, "trouble: {}", printable(&fault.to_string()));
     }
     let shown = listing.machines.iter().filter(|own| machine.is_none_or(|id| id == own.id));
     let items_max = if machine.is_some() { usize::MAX } else { ITEMS_SHOWN };
@@ -66,8 +73,18 @@ fn line(listing: &Listing) -> String {
 }
 
 fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> String) -> String {
-    let MachineListing { id, adapter, adapter_state, state, at_hand, session, trouble, items, more } =
-        machine;
+    let MachineListing {
+        id,
+        adapter,
+        adapter_state,
+        state,
+        at_hand,
+        session,
+        trouble,
+        items,
+        changeovers,
+        more,
+    } = machine;
     let mut words = format!("\n{id}  {state}  ({adapter}, {adapter_state})");
     if let Some(at_hand) = at_hand {
         let _ = write!(words, "  at hand: {at_hand}");
@@ -77,14 +94,21 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
         let _ = writeln!(words, "  may be operated from afar: session {session}");
     }
     if let Some(trouble) = trouble {
-        let _ = writeln!(words, "  trouble: {trouble}");
+        let _ = writeln!(words, "  trouble: {}", printable(trouble));
     }
-    let names = items.iter().map(|item| item.name.len()).max().unwrap_or(0);
-    for item in items.iter().take(items_max) {
-        let _ = writeln!(words, "{}", row(item, names, at_hand.as_ref() == Some(&item.name), at));
+    let labels = items.iter().map(|item| item.name.as_str()).chain(changeovers.first().map(|_| CHANGEOVER));
+    let names = labels.map(str::len).max().unwrap_or(0);
+    let of_changeovers = changeovers.iter().map(|one| ((false, one.start_s), changeover_row(one, names, at)));
+    let of_items = items
+        .iter()
+        .map(|item| ((item.over, item.start_s), row(item, names, at_hand.as_ref() == Some(&item.name), at)));
+    let mut rows: Vec<_> = of_changeovers.chain(of_items).collect();
+    rows.sort_by_key(|(order, _)| *order);
+    for (_, row) in rows.iter().take(items_max) {
+        let _ = writeln!(words, "{}", printable(row));
     }
-    match items.len().saturating_sub(items_max) + more {
-        0 if items.is_empty() => words.push_str("  nothing is listed\n"),
+    match rows.len().saturating_sub(items_max) + more {
+        0 if rows.is_empty() => words.push_str("  nothing is listed\n"),
         0 => {}
         rest => {
             let _ = writeln!(words, "    and {rest} more");
@@ -105,11 +129,33 @@ fn row(item: &ItemListing, names: usize, at_hand: bool, at: &dyn Fn(i64) -> Stri
     };
     let (from, until) = (at(start_s.saturating_mul(1000)), at(end_s.saturating_mul(1000)));
     let minutes = setup_s.div_ceil(60);
+    let family = if setup_family.is_empty() { String::new() } else { format!(", {setup_family}") };
+    let pauses = if item.pauses_between_pieces { ", pauses between pieces" } else { "" };
+    let then = match (item.outside_step.as_str(), item.wait_s) {
+        ("", 0) => String::new(),
+        ("", wait_s) => format!(", then wait {}", duration(wait_s)),
+        (step, 0) => format!(", then {step}"),
+        (step, wait_s) => format!(", then {step} ({})", duration(wait_s)),
+    };
     let row = format!(
-        "  {mark} {name:names$}  {from:>12} to {until:>12}  {quantity:>5} pcs  {material}, {setup_family}, setup {minutes} \
-         min  {standing}"
+        "  {mark} {name:names$}  {from:>12} to {until:>12}  {quantity:>5} pcs  {material}{family}, setup {minutes} \
+         min{pauses}{then}  {standing}"
     );
     row.trim_end().to_owned()
+}
+
+fn changeover_row(changeover: &Changeover, names: usize, at: &dyn Fn(i64) -> String) -> String {
+    let Changeover { start_s, end_s, setup_family, changeover_s } = changeover;
+    let (from, until) = (at(start_s.saturating_mul(1000)), at(end_s.saturating_mul(1000)));
+    let family = if setup_family.is_empty() { String::new() } else { format!("to family {setup_family}, ") };
+    format!("    {CHANGEOVER:names$}  {from:>12} to {until:>12}  {family}{} min", changeover_s.div_ceil(60))
+}
+
+fn duration(seconds: u32) -> String {
+    match seconds.div_ceil(60) {
+        minutes if minutes % 60 == 0 => format!("{} h", minutes / 60),
+        minutes => format!("{minutes} min"),
+    }
 }
 
 /// A time of day; with its date, where that is another than now's.
@@ -137,6 +183,9 @@ mod tests {
             overtaken: name == "b-1/0",
             frozen: true,
             over: name == "b-3/0",
+            wait_s: 0,
+            outside_step: String::new(),
+            pauses_between_pieces: false,
         }
     }
 
@@ -150,6 +199,7 @@ mod tests {
             since_ms: 1_800_000,
             unsent: 3,
             refused: vec!["17: operation 0 of b-1 is finished already".to_owned()],
+            faults: Vec::new(),
             machines: vec![MachineListing {
                 id: "lathe-3".to_owned(),
                 adapter: "manual".to_owned(),
@@ -159,6 +209,7 @@ mod tests {
                 session: Some("s000007 of bo, for b-2/0".to_owned()),
                 trouble: None,
                 items: vec![item("b-1/0", 0), item("b-2/0", 0), item("b-17/1", 86_400), item("b-3/0", 0)],
+                changeovers: Vec::new(),
                 more: 2,
             }],
         };
@@ -176,5 +227,38 @@ lathe-3  producing  (manual, told at the console)  at hand: b-2/0
     and 2 more
 ";
         assert_eq!(listing(&plant, None, &TimeZone::UTC), expected);
+    }
+
+    #[test]
+    fn changeovers_are_listed_in_order_and_outside_steps_stay_text() {
+        let outside = ItemListing {
+            wait_s: 172_800,
+            outside_step: "热处理\x1b[2J".into(),
+            ..item("b000042-2/0", 10_800)
+        };
+        let mill = MachineListing {
+            id: "m".into(),
+            adapter: "manual".into(),
+            adapter_state: "told at the console".into(),
+            state: "idle".into(),
+            at_hand: None,
+            session: None,
+            trouble: None,
+            items: vec![ItemListing { wait_s: 5_400, ..item("b000042/0", 0) }, outside],
+            changeovers: vec![Changeover {
+                start_s: 7_200,
+                end_s: 10_800,
+                setup_family: "B".into(),
+                changeover_s: 3_600,
+            }],
+            more: 0,
+        };
+        let expected = r"
+m  idle  (manual, told at the console)
+    b000042/0           00:00 to        02:00     12 pcs  6061, vise, setup 25 min, then wait 90 min  begun
+    changeover          02:00 to        03:00  to family B, 60 min
+    b000042-2/0         03:00 to        05:00     12 pcs  6061, vise, setup 25 min, then 热处理\u{1b}[2J (48 h)  frozen
+";
+        assert_eq!(machine(&mill, 5, &|at_ms| time(at_ms, 0, &TimeZone::UTC)), expected);
     }
 }

@@ -8,7 +8,7 @@
 //! Of what a list holds nothing else is published; buyers' names and prices are not on it to begin with.
 
 use crate::adapter::sparkplug::payload::{BOOLEAN, Content, DATETIME, STRING, UINT32, UINT64};
-use crate::dispatch::pieces;
+use crate::dispatch::{Changeover, pieces};
 use crate::health::{Line, MachineReport, Report};
 use millpool_proto::v1::{DispatchItem, DispatchList};
 use std::collections::BTreeMap;
@@ -16,6 +16,9 @@ use std::sync::LazyLock;
 
 /// Items of a machine's list that are published.
 pub const ITEMS_SHOWN: usize = 8;
+
+/// Changeovers of a machine's list that are published.
+pub const CHANGEOVERS_SHOWN: usize = 2;
 
 /// A metric's name and data type.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +65,11 @@ pub static OF_MACHINE: LazyLock<Vec<Metric>> = LazyLock::new(|| {
     let slots = (1..=ITEMS_SHOWN).flat_map(|slot| {
         item.iter().map(move |(name, datatype)| metric((&format!("Dispatch/{slot}/{name}"), *datatype)))
     });
-    own.map(metric).into_iter().chain(slots).collect()
+    let changeover = [("Start", DATETIME), ("End", DATETIME), ("Setup Family", STRING), ("Seconds", UINT32)];
+    let changeovers = (1..=CHANGEOVERS_SHOWN).flat_map(|slot| {
+        changeover.map(|(name, datatype)| metric((&format!("Changeover/{slot}/{name}"), datatype)))
+    });
+    own.map(metric).into_iter().chain(slots).chain(changeovers).collect()
 });
 
 fn metric((name, datatype): (&str, u32)) -> Metric {
@@ -98,6 +105,15 @@ pub fn of_machine(report: &MachineReport, list: &List) -> Values {
     });
     for _ in 0..ITEMS_SHOWN {
         values.extend(of_item(next.next()));
+    }
+    for slot in 0..CHANGEOVERS_SHOWN {
+        let changeover = list.changeovers.get(slot);
+        values.extend([
+            changeover.and_then(|one| time(one.start_s)),
+            changeover.and_then(|one| time(one.end_s)),
+            changeover.and_then(|one| text(&one.setup_family)),
+            changeover.map(|one| Content::Int(one.changeover_s)),
+        ]);
     }
     values
 }
@@ -135,19 +151,26 @@ fn time(at_s: i64) -> Option<Content> {
 pub struct List {
     revision: u64,
     items: Vec<DispatchItem>,
+    changeovers: Vec<Changeover>,
 }
 
 /// Takes a list apart by its machines.
 pub fn lists(list: Option<&DispatchList>, machines: &[String]) -> BTreeMap<String, List> {
     let revision = list.map_or(0, |list| list.revision);
     let mut lists: BTreeMap<_, _> =
-        machines.iter().map(|id| (id.clone(), List { revision, items: Vec::new() })).collect();
+        machines.iter().map(|id| (id.clone(), List { revision, ..List::default() })).collect();
     for item in list.iter().flat_map(|list| &list.items) {
         if let Some(list) = lists.get_mut(&item.machine_id) {
             list.items.push(item.clone());
         }
     }
+    for changeover in list.iter().flat_map(|list| &list.changeovers) {
+        if let Some(list) = lists.get_mut(&changeover.machine_id) {
+            list.changeovers.push(changeover.into());
+        }
+    }
     for list in lists.values_mut() {
+        list.changeovers.sort_by_key(|changeover| changeover.start_s);
         list.items.sort_by(|one, other| {
             let key = |item: &DispatchItem| (item.start_s, item.operation);
             key(one).cmp(&key(other)).then_with(|| one.booking_id.cmp(&other.booking_id))
@@ -212,7 +235,11 @@ mod tests {
             work: Some(crate::health::Work { pieces_good: 1, expected_end_s: 9 }),
             ..MachineReport::default()
         };
-        let list = List { revision: 3, items: (0..20).map(|at| item("b", at + 1)).collect() };
+        let changeovers =
+            vec![Changeover { start_s: 1, end_s: 61, setup_family: "B".into(), changeover_s: 60 }];
+        let list = List { revision: 3, items: (0..20).map(|at| item("b", at + 1)).collect(), changeovers };
+        let seconds = OF_MACHINE.iter().position(|metric| metric.name == "Changeover/1/Seconds").unwrap();
+        assert_eq!(of_machine(&report, &list)[seconds], Some(Content::Int(60)));
         let plant = of_plant(&Report::default(), 3);
         let all = OF_PLANT.iter().zip(plant).chain(OF_MACHINE.iter().zip(of_machine(&report, &list)));
         for (metric, value) in all {

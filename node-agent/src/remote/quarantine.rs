@@ -8,7 +8,9 @@
 
 use super::permit::lock;
 use super::program::{PROGRAM_BYTES_MAX, Program, Sha256};
+use crate::fault::Fault;
 use crate::ground::Ground;
+use crate::versioned::{self, Stamp, Unreadable, Versioned};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::Digest as _;
@@ -113,11 +115,29 @@ impl Quarantine {
         }
     }
 
+    /// One fault for each record that cannot be read. The files are left as they are.
+    pub fn faults(&self) -> Vec<Fault> {
+        let fault = |(path, name): (PathBuf, String)| {
+            let json = name.ends_with(".json").then(|| std::fs::read(&path).ok())??;
+            let (why, otherwise) = if name == "released.json" {
+                (
+                    read_released(&json).err()?,
+                    "delete it, after which released programs count as the plant's own",
+                )
+            } else {
+                (versioned::from_json::<Waiting>(&json).err()?, "delete it and have the program sent again")
+            };
+            let remedy = format!("run the release that wrote it, or {otherwise}; then restart the agent");
+            Some(Fault::new("quarantine_unreadable", format!("{}: {why}", path.display()), remedy))
+        };
+        files(&self.dir).into_iter().flat_map(|(dir, _)| files(&dir)).filter_map(fault).collect()
+    }
+
     /// What waits, by machine and age.
     pub fn list(&self) -> Vec<Waiting> {
         let read = |(path, name): (PathBuf, String)| -> Option<Waiting> {
             let about = name.strip_suffix(".json").filter(|name| *name != "released").map(|_| path)?;
-            serde_json::from_slice(&std::fs::read(about).ok()?).ok()
+            versioned::from_json(&std::fs::read(about).ok()?).ok()
         };
         let machines = files(&self.dir).into_iter();
         let mut waiting: Vec<_> = machines.flat_map(|(dir, _)| files(&dir)).filter_map(read).collect();
@@ -180,7 +200,7 @@ impl Quarantine {
             return Err(format!("{} has SHA-256 {found}, and {wanted} was named", about.program.name));
         }
         file.sync_all().map_err(failed)?;
-        let json = serde_json::to_vec(about).map_err(|error| failed(error.into()))?;
+        let json = versioned::to_json(about);
         let (content, words) = (self.content(&about.machine_id, &about.program), about.program.to_string());
         std::fs::rename(&part.0, &content).map_err(failed)?;
         replace(&content.with_extension("json"), &json).map_err(failed)?;
@@ -248,7 +268,9 @@ impl Quarantine {
         let holder = self.about(machine_id, program).map(|about| about.holder).unwrap_or_default();
         let own = there && !came.contains(sha256);
         released.insert(name.clone(), Released { sha256: *sha256, holder, own });
-        let json = serde_json::to_vec(&released).map_err(|error| failed(error.into()))?;
+        let entries: BTreeMap<_, _> =
+            released.iter().map(|(name, one)| (name, Versioned::new(one))).collect();
+        let json = serde_json::to_vec(&entries).map_err(|error| failed(error.into()))?;
         replace(&self.dir.join(machine_id).join("released.json"), &json).map_err(failed)?;
         self.remove(machine_id, program).map_err(failed)?;
         metrics::counter!("millpool_agent_programs_total", "what" => "released").increment(1);
@@ -321,7 +343,7 @@ impl Quarantine {
             format!("{}: {error}; what came from afar is not known any more", path.display())
         };
         match std::fs::read(&path) {
-            Ok(json) => serde_json::from_slice(&json).map_err(|error| unreadable(error.into())),
+            Ok(json) => read_released(&json).map_err(|error| unreadable(std::io::Error::other(error))),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(BTreeMap::new()),
             Err(error) => Err(unreadable(error)),
         }
@@ -330,7 +352,7 @@ impl Quarantine {
     /// What is said of a program in quarantine. The note must name the machine: an id from the console could be a path.
     fn about(&self, machine_id: &str, program: &Program) -> Option<Waiting> {
         let json = std::fs::read(self.content(machine_id, program).with_extension("json")).ok()?;
-        serde_json::from_slice(&json).ok().filter(|about: &Waiting| about.machine_id == machine_id)
+        versioned::from_json(&json).ok().filter(|about: &Waiting| about.machine_id == machine_id)
     }
 
     fn remove(&self, machine_id: &str, program: &Program) -> std::io::Result<()> {
@@ -397,6 +419,14 @@ impl Drop for Aside {
         // What was put in its place is not here any more.
         let _ = std::fs::remove_file(&self.0);
     }
+}
+
+/// Decodes `released.json`. Its keys are file names, so each entry carries the version.
+fn read_released(json: &[u8]) -> Result<BTreeMap<String, Released>, Unreadable> {
+    let damaged = |error: serde_json::Error| Unreadable::Damaged(error.to_string());
+    let stamps: BTreeMap<String, Stamp> = serde_json::from_slice(json).map_err(damaged)?;
+    stamps.values().try_for_each(|stamp| versioned::check(stamp.version))?;
+    serde_json::from_slice(json).map_err(damaged)
 }
 
 /// A file, whole or not at all.

@@ -17,9 +17,11 @@ use super::quarantine::{Quarantine, Supply};
 use super::{Act, Answer, Asked, Bid, Came, Line, Verb};
 use crate::clock::Clock;
 use crate::dispatch::Kept;
+use crate::fault::Fault;
 use crate::ground::Ground;
 use crate::health::Health;
 use crate::outbox::{Entry, Mark, Outbox, OutboxError};
+use crate::versioned;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use grants::{Grant, Revoking};
@@ -186,11 +188,15 @@ pub fn run(
 ) -> BoxFuture<'static, Result<(), OutboxError>> {
     Box::pin(async move {
         let mark = options.outbox.mark(MARK).unwrap_or_else(|| Bytes::from_static(b"{}"));
-        let read = serde_json::from_slice(&mark);
+        let read = versioned::from_json(&mark);
         let unread = read.is_err().then_some(mark);
         if let Err(error) = &read {
             // What was seen is not known: anything could be a repetition.
-            tracing::error!(plant = options.plant_id, %error, "remote operation is off: what it remembers cannot be read");
+            options.health.add_fault(Fault::new(
+                "remote_checkpoint_unreadable",
+                format!("remote operation is off, because its checkpoint cannot be used: {error}"),
+                "run the release that wrote it; the checkpoint stays in the outbox",
+            ));
             options.hands.clear();
         }
         let (memory, now): (Memory, _) = (read.unwrap_or_default(), Instant::now());
@@ -585,7 +591,7 @@ impl Remote {
     }
 
     async fn keep(&self, events: Vec<AgentEvent>) -> Result<(), OutboxError> {
-        let state = || serde_json::to_vec(&self.memory).unwrap_or_default().into();
+        let state = || versioned::to_json(&self.memory).into();
         let mark = Mark { key: MARK.to_owned(), state: self.unread.clone().unwrap_or_else(state) };
         self.options.outbox.append(Entry { events, mark: Some(mark) }).await
     }

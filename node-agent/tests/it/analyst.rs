@@ -71,7 +71,7 @@ impl Drop for Shift {
 }
 
 async fn get(port: u16, path: &str) -> String {
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
     client.get(format!("http://127.0.0.1:{port}/{path}")).send().await.unwrap().text().await.unwrap()
 }
 

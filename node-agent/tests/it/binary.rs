@@ -61,7 +61,7 @@ impl Running {
 }
 
 async fn get(port: u16, path: &str) -> (u16, String) {
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
     for _ in 0..200 {
         if let Ok(response) = client.get(format!("http://127.0.0.1:{port}/{path}")).send().await {
             return (response.status().as_u16(), response.text().await.unwrap());

@@ -609,7 +609,7 @@ async fn the_program_publishes_its_plant() {
     assert_eq!(picture.of("mill:Dispatch/Revision"), &Some(Content::Long(7)));
     assert_eq!(picture.of(":Coordinator/Connected"), &Some(Content::Boolean(true)));
     assert_eq!(picture.text("lathe:State"), Some("idle"));
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
     let page =
         client.get(format!("http://127.0.0.1:{http}/health")).send().await.unwrap().text().await.unwrap();
     let page: serde_json::Value = serde_json::from_str(&page).unwrap();

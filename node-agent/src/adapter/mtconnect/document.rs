@@ -254,6 +254,8 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                             device.description = words.join(" ");
                         }
                     }
+                    // From version 1.7 the agent describes itself beside the devices. It is no machine.
+                    "DataItem" if open.iter().any(|(parent, _)| parent == "Agent") => {}
                     "DataItem" => {
                         let outside =
                             || DocumentError::Malformed("a DataItem stands outside a Device".to_owned());
@@ -500,6 +502,22 @@ mod tests {
                 r#"<MTConnectError><Header instanceId="1"/><Errors>{errors}</Errors></MTConnectError>"#
             );
             assert_eq!(streams(&document, |_| true), Ok(error.clone()), "{errors}");
+        }
+    }
+
+    #[test]
+    fn the_agent_element_is_no_device_wherever_it_stands() {
+        let items = |id| {
+            format!(r#"<DataItems><DataItem id="{id}" type="AVAILABILITY" category="EVENT"/></DataItems>"#)
+        };
+        let agent = format!(r#"<Agent id="a" name="Agent" uuid="u0">{}</Agent>"#, items("of-agent"));
+        let device = format!(r#"<Device id="d" name="lathe" uuid="u1">{}</Device>"#, items("of-lathe"));
+        for body in [format!("{agent}{device}"), format!("{device}{agent}")] {
+            let found =
+                devices(&format!("<MTConnectDevices><Devices>{body}</Devices></MTConnectDevices>")).unwrap();
+            let ids: Vec<_> =
+                found.iter().flat_map(|device| &device.items).map(|item| item.id.as_str()).collect();
+            assert_eq!((found.len(), ids), (1, vec!["of-lathe"]));
         }
     }
 

@@ -103,7 +103,10 @@ enum Left {
 
 /// The HTTP client for MTConnect agents: no proxies, no redirects.
 pub fn client() -> Result<reqwest::Client, reqwest::Error> {
+    // It fails only if a provider is installed already.
+    let _ = rustls::crypto::ring::default_provider().install_default();
     reqwest::Client::builder()
+        .tls_certs_only([])
         .no_proxy()
         .redirect(reqwest::redirect::Policy::none())
         .connect_timeout(CONNECT_MAX)

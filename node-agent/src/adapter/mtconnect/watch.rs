@@ -16,20 +16,29 @@ use crate::adapter::job::Told;
 use crate::adapter::shop::Watched;
 use crate::adapter::{Happened, Time};
 use crate::samples::{Reading, Readings};
+use crate::versioned::{self, Unreadable};
 use serde::{Deserialize, Serialize};
 
-/// What a watch remembers through a restart.
+/// The checkpoint. Only the history is required, so that a machine keeps its operation when it changes to this adapter.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Memory {
+    #[serde(default)]
     instance_id: u64,
     /// Where to go on reading; 0 before the first document.
+    #[serde(default)]
     next_seq: u64,
     /// Checksum of the mapping by which the signals were read; 0 where a former version has not kept it.
     #[serde(default)]
     mapping: u32,
+    #[serde(default)]
     signals: Signals,
     #[serde(flatten)]
     history: History,
+}
+
+/// Checks that this adapter can resume from a checkpoint.
+pub(crate) fn check(checkpoint: &[u8]) -> Result<(), Unreadable> {
+    versioned::from_json::<Memory>(checkpoint).map(drop)
 }
 
 /// One machine's history.
@@ -44,10 +53,10 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// A watch as it remembers itself. What is not understood is forgotten: it begins anew.
+    /// Resumes from a checkpoint. An unreadable one is ignored here; [`crate::checkpoint`] checks it first.
     pub fn new(options: Options, memory: Option<&[u8]>) -> Self {
         let mut memory: Memory =
-            memory.and_then(|memory| serde_json::from_slice(memory).ok()).unwrap_or_default();
+            memory.and_then(|memory| versioned::from_json(memory).ok()).unwrap_or_default();
         memory.history.rules = options.rules;
         let (mapping, readings) = (Mapping::default(), Readings::default());
         Self { time: options.time, mapping, memory, readings, buffer_size: u64::MAX }
@@ -209,7 +218,7 @@ impl Watched for Watch {
     }
 
     fn memory(&self) -> Vec<u8> {
-        serde_json::to_vec(&self.memory).unwrap_or_default()
+        versioned::to_json(&self.memory)
     }
 
     fn program(&self) -> Option<String> {

@@ -17,10 +17,11 @@ use tokio_util::sync::CancellationToken;
 /// Runs a simulated machine by the plant's clock until `stop`.
 pub fn run(machine_id: String, options: Options, mut shop: Shop, stop: CancellationToken) -> Running {
     Box::pin(async move {
-        let memory = shop.outbox.mark(&machine_id).and_then(|mark| Memory::decode(mark).ok());
+        let memory = shop.outbox.mark(&machine_id).and_then(|mark| Memory::read(&mark).ok());
         let mut machine = Machine::new(&machine_id, options, memory.unwrap_or_default());
         if let Some(kept) = shop.new_list() {
             machine.set_items(kept.items_of(&machine_id), kept.since_ms);
+            machine.set_changeovers(kept.changeovers_of(&machine_id));
         }
         show(&machine, &shop);
         let mut post = Post::new(&machine, &shop);
@@ -39,27 +40,28 @@ pub fn run(machine_id: String, options: Options, mut shop: Shop, stop: Cancellat
             }
             let wake = machine.next_ms().map_or(Duration::from_secs(30), |next_ms| shop.clock.until(next_ms));
             tokio::select! {
-                () = stop.cancelled() => return Ok(()),
-                () = tokio::time::sleep(wake) => {}
-                news = shop.news() => match news {
-                    News::Over => return Ok(()),
-                    News::Said(said) => {
-                        // Whoever asked may have gone.
-                        let _ = said.answer.send(Err(WordError::Simulated));
-                    }
-                    News::List(kept) => {
-                        // What was due on the old list has happened on the old list.
-                        let happened = machine.advance(kept.since_ms);
-                        machine.set_items(kept.items_of(&machine_id), kept.since_ms);
-                        if !happened.is_empty() {
-                            tokio::select! {
-                                () = stop.cancelled() => return Ok(()),
-                                told = post.tell(&machine, happened, &shop) => told?,
+                            () = stop.cancelled() => return Ok(()),
+                            () = tokio::time::sleep(wake) => {}
+                            news = shop.news() => match news {
+                                News::Over => return Ok(()),
+                                News::Said(said) => {
+                                    // Whoever asked may have gone.
+                                    let _ = said.answer.send(Err(WordError::Simulated));
+                                }
+                                News::List(kept) => {
+                                    // What was due on the old list has happened on the old list.
+                                    let happened = machine.advance(kept.since_ms);
+                                    machine.set_items(kept.items_of(&machine_id), kept.since_ms);
+            machine.set_changeovers(kept.changeovers_of(&machine_id));
+                                    if !happened.is_empty() {
+                                        tokio::select! {
+                                            () = stop.cancelled() => return Ok(()),
+                                            told = post.tell(&machine, happened, &shop) => told?,
+                                        }
+                                    }
+                                }
                             }
                         }
-                    }
-                }
-            }
         }
     })
 }

@@ -12,6 +12,7 @@ use crate::adapter::mapping::{self, SignalTable};
 use crate::adapter::shop::Watched;
 use crate::adapter::{Happened, Time};
 use crate::samples::{Reading, Readings};
+use crate::versioned::{self, Unreadable};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -23,6 +24,11 @@ struct Memory {
     meters: u32,
     #[serde(flatten)]
     history: History,
+}
+
+/// Checks that this adapter can resume from a checkpoint.
+pub(crate) fn check(checkpoint: &[u8]) -> Result<(), Unreadable> {
+    versioned::from_json::<Memory>(checkpoint).map(drop)
 }
 
 /// One machine's history.
@@ -37,10 +43,10 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// A watch as it remembers itself. What is not understood is forgotten: it begins anew.
+    /// Resumes from a checkpoint. An unreadable one is ignored here; [`crate::checkpoint`] checks it first.
     pub fn new(rules: Rules, signals: &BTreeMap<Signal, SignalTable>, memory: Option<&[u8]>) -> Self {
         let mut memory: Memory =
-            memory.and_then(|memory| serde_json::from_slice(memory).ok()).unwrap_or_default();
+            memory.and_then(|memory| versioned::from_json(memory).ok()).unwrap_or_default();
         memory.history.rules = rules;
         let meters = mapping::meters(signals.iter().map(|(signal, table)| (signal.name(), table)));
         let states = signals.get(&Signal::State).map(|table| table.values.clone()).unwrap_or_default();
@@ -111,7 +117,7 @@ impl Watched for Watch {
     }
 
     fn memory(&self) -> Vec<u8> {
-        serde_json::to_vec(&self.memory).unwrap_or_default()
+        versioned::to_json(&self.memory)
     }
 
     fn program(&self) -> Option<String> {
