@@ -196,7 +196,7 @@ pub struct Disturbance {
     pub reason: String,
 }
 
-/// A part order by a buyer.
+/// One lot of a buyer's order. Most bookings are one lot; [`crate::lots`] puts several together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Booking {
     /// Its id.
@@ -223,6 +223,14 @@ pub struct Booking {
     pub over_at: i64,
     /// It was booked as the way with the least carbon, and no better plan makes it with more.
     pub is_greenest: bool,
+    /// Its booking has other lots as well.
+    pub is_split: bool,
+    /// It replaces pieces that other lots did not deliver, within their price.
+    pub is_remake: bool,
+    /// On the first lot: the buyer has accepted a short delivery.
+    pub accepted_short: bool,
+    /// When an amendment last placed it again, seconds since the Unix epoch; 0 if none did.
+    pub amended_at: i64,
 }
 
 /// As that of a [`Step`].
@@ -241,6 +249,10 @@ impl Hash for Booking {
             revision,
             over_at,
             is_greenest,
+            is_split,
+            is_remake,
+            accepted_short,
+            amended_at,
         } = self;
         (id, buyer, order, status, steps, promise).hash(hasher);
         (hold_expires_at, disturbances, created_at, revision).hash(hasher);
@@ -250,23 +262,59 @@ impl Hash for Booking {
         if *is_greenest {
             is_greenest.hash(hasher);
         }
+        if *is_split || *is_remake || *accepted_short || *amended_at != 0 {
+            (is_split, is_remake, accepted_short, amended_at).hash(hasher);
+        }
     }
 }
 
 impl Booking {
+    /// A confirmed lot with no place and no promise yet.
+    pub(crate) fn unplaced(id: BookingId, buyer: PrincipalId, order: Arc<Order>, now: i64) -> Self {
+        Booking {
+            id,
+            buyer,
+            steps: vec![Step::waiting(); order.route.len()],
+            order,
+            status: Status::Confirmed,
+            promise: Promise { by: i64::MAX, price: Price::default(), carbon: Carbon::default() },
+            hold_expires_at: 0,
+            disturbances: Vec::new(),
+            created_at: now,
+            revision: 0,
+            over_at: 0,
+            is_greenest: false,
+            is_split: false,
+            is_remake: false,
+            accepted_short: false,
+            amended_at: 0,
+        }
+    }
+
+    /// The earliest start of its first operation, seconds since the Unix epoch.
+    pub fn ready_at(&self) -> i64 {
+        self.order.ready_at(self.created_at.max(self.amended_at))
+    }
+
+    /// When its last operation must end to keep the promise, seconds since the Unix epoch.
+    pub fn work_due(&self) -> i64 {
+        self.promise.by - self.order.final_wait_s()
+    }
+
     /// Has work to come or in hand.
     pub fn is_open(&self) -> bool {
         matches!(self.status, Status::Held | Status::Confirmed)
     }
 
-    /// Planned or real completion, seconds since the Unix epoch; None while a step has no place. The last
-    /// step to end need not be the last of the route: a plant may report them out of order.
+    /// Planned or real completion, the final wait included, seconds since the Unix epoch; None while a step has no place. The
+    /// last step to end need not be the last of the route: a plant may report them out of order.
     pub fn completes_at(&self) -> Option<i64> {
         let ends = self.steps.iter().map(|step| match step.progress {
             Progress::Finished { finished_at, .. } => step.place.as_ref().map(|_| finished_at),
             _ => step.place.as_ref().map(|place| place.end),
         });
-        ends.collect::<Option<Vec<i64>>>()?.into_iter().max()
+        let end = ends.collect::<Option<Vec<i64>>>()?.into_iter().max()?;
+        Some(end + self.order.final_wait_s())
     }
 
     /// Whether something of the route that is to be done before an operation has no place. What a plant has passed over for

@@ -1,5 +1,6 @@
 //! What enters the log, and what comes out of it.
 
+use crate::arrange::{Change, Layout};
 use crate::booking::Booking;
 use crate::catalogue::Catalogue;
 use crate::format::Format;
@@ -117,6 +118,18 @@ pub enum Command {
         placement: Vec<(MachineId, i64)>,
         /// 0 confirms at once, else hold for so many seconds.
         hold_s: i64,
+    },
+    /// Book, amend or remake in one or more lots, and move other work to make room: all of it, or nothing.
+    Arrange {
+        /// What the lots are for.
+        change: Change,
+        /// Where they go, and what moves.
+        layout: Layout,
+    },
+    /// Accept a short delivery.
+    AcceptShort {
+        /// Of which booking.
+        booking: BookingId,
     },
     /// Confirm a hold.
     Confirm {
@@ -323,6 +336,14 @@ pub enum Happening {
 }
 
 impl Happening {
+    /// The lot that it is about.
+    pub fn booking(&self) -> Option<BookingId> {
+        match self {
+            Happening::Finished { booking, .. } | Happening::Scrapped { booking, .. } => Some(*booking),
+            _ => self.in_hand().map(|(booking, _)| booking),
+        }
+    }
+
     /// The operation that is in hand by it.
     pub fn in_hand(&self) -> Option<(BookingId, u32)> {
         match self {
@@ -383,6 +404,19 @@ pub enum Reply {
     Remote(SessionId, u32),
     /// The catalogue as stored.
     Catalogue(Arc<Catalogue>),
+    /// The lots of a booking that has several, as they were then.
+    Lots(Vec<Arc<Booking>>),
+}
+
+impl Reply {
+    /// The lots of the booking that it shows; none if it shows something else.
+    pub fn lots(&self) -> &[Arc<Booking>] {
+        match self {
+            Reply::Booking(booking) => std::slice::from_ref(booking),
+            Reply::Lots(lots) => lots,
+            _ => &[],
+        }
+    }
 }
 
 /// What one entry did to the state.

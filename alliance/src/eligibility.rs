@@ -66,7 +66,7 @@ const REQUIREMENTS: [Requirement; 8] = [
     },
     Requirement {
         name: "setup_family",
-        meets: |_, op, m| m.setup_families.contains(&op.setup_family),
+        meets: |_, op, m| m.takes_family(&op.setup_family),
         asked: |_, op| op.setup_family.clone(),
         has: |m| (m.setup_families.len() as i64, list(&m.setup_families)),
     },

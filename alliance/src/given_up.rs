@@ -18,7 +18,17 @@ use crate::window::ceil_tick;
 impl State {
     pub(crate) fn cancel(&mut self, caller: &Caller, id: &BookingId, reason: &str) -> Result<Reply, Refusal> {
         text("reason", reason, 0, 200)?;
-        let booking = self.owned(caller, id)?;
+        self.owned(caller, id)?;
+        let lots = self.lots(id);
+        let any_open = lots.iter().any(|lot| lot.is_open());
+        for lot in lots.iter().filter(|lot| lot.is_open() || !any_open) {
+            self.cancel_lot(caller, lot)?;
+        }
+        self.booking_reply(id)
+    }
+
+    fn cancel_lot(&mut self, caller: &Caller, booking: &Booking) -> Result<(), Refusal> {
+        let id = &booking.id;
         let is_up_to_caller = caller.role == Role::Operator;
         let in_the_way = match booking.status {
             status if !booking.is_open() => Some(format!("{status:?}")),
@@ -32,16 +42,16 @@ impl State {
         if let Some(standing) = in_the_way {
             let accepted =
                 format!("a held or confirmed booking of which nothing is in work; this one is {standing}");
-            return Err(Refusal::invalid(Reason::WrongStatus, "booking_id", id, &accepted));
+            return Err(Refusal::invalid(Reason::WrongStatus, "booking_id", id.whole(), &accepted));
         }
         self.end_what_is_in_work(id);
         self.release(id, Status::Cancelled);
-        Ok(Reply::Booking(self.booking(id)?.clone()))
+        Ok(())
     }
 
     /// Whether the time of an operation has come, and it is not too late to hear that it was begun then. On a machine that was
     /// down it was not. A plant that is not heard may not have heard by then that it is cancelled, if its time comes within a day.
-    fn may_have_begun(&self, booking: &Booking) -> bool {
+    pub(crate) fn may_have_begun(&self, booking: &Booking) -> bool {
         let is_due = |place: &Place| {
             let down = self.stations.get(&place.machine).and_then(|station| station.down.as_ref());
             (place.start + 1..place.end + TOLD_WITHIN_S).contains(&self.now)

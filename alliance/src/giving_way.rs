@@ -63,12 +63,12 @@ impl State {
                 let (id, operation) = o.operation()?;
                 let booking = self.bookings.get(&id)?;
                 let stood_until = booking.steps.get(operation as usize)?.place.as_ref()?.end;
-                let latest = match stood_until <= booking.promise.by {
+                let latest = match stood_until <= booking.work_due() {
                     _ if is_long => stood_until,
-                    true => booking.promise.by.min(stood_until + PUT_OFF_MAX_S),
+                    true => booking.work_due().min(stood_until + PUT_OFF_MAX_S),
                     false => stood_until + PUT_OFF_MAX_S,
                 };
-                let end = station.open.finish(o.start, o.changeover_s + o.work_s, true);
+                let end = o.end_in(&station.open, o.changeover_s);
                 end.is_none_or(|end| end > latest).then_some((id, operation))
             })
             .collect();
@@ -193,8 +193,8 @@ impl State {
             let before = here(cause.before).or_else(|| here(self))?;
             let was_late = cause.before.bookings.get(id).is_some_and(|was| was.lateness_s() > Some(0));
             let latest = match was_late {
-                true => known.promise.by.max(before.end + PUT_OFF_MAX_S),
-                false => known.promise.by,
+                true => known.work_due().max(before.end + PUT_OFF_MAX_S),
+                false => known.work_due(),
             };
             if place.start > before.start + PUT_OFF_MAX_S || place.end > latest {
                 return None;

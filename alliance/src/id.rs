@@ -84,20 +84,40 @@ ids! {
     PrincipalId, "principal_id";
 }
 
-/// A part order, by the number that the state machine gave it: `b000001` and on.
+/// A lot of a booking: the number that the state machine gave the booking, and the lot's index in it. The first lot has the
+/// booking's own id, `b000001`; further sub-lots are `b000001-2` and on, and sort right after it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct BookingId(pub(crate) u64);
+pub struct BookingId(pub(crate) u64, pub(crate) u8);
 
 impl BookingId {
     /// The booking given as the `number`-th.
     pub fn numbered(number: u64) -> Self {
-        Self(number)
+        Self(number, 0)
+    }
+
+    /// The id of the whole booking, which is also that of its first lot.
+    pub fn whole(self) -> Self {
+        Self(self.0, 0)
+    }
+
+    /// The same booking's lot at `index`, from 0.
+    pub fn with_lot(self, index: u8) -> Self {
+        Self(self.0, index)
+    }
+
+    /// The lot's index in its booking, from 0.
+    pub fn lot(self) -> u8 {
+        self.1
     }
 
     /// Reads an id as it was given; another way to write the same number is not one.
     pub fn parse(text: &str) -> Result<Self, Refusal> {
-        let number = text.strip_prefix('b').and_then(|digits| digits.parse().ok()).map(Self);
-        number.filter(|id| id.to_string() == text).ok_or_else(|| {
+        let read = || {
+            let digits = text.strip_prefix('b')?;
+            let (number, lot) = digits.split_once('-').unwrap_or((digits, "1"));
+            Some(Self(number.parse().ok()?, lot.parse::<u8>().ok()?.checked_sub(1)?))
+        };
+        read().filter(|id| id.to_string() == text).ok_or_else(|| {
             Refusal::invalid(
                 Reason::InvalidField,
                 "booking_id",
@@ -110,7 +130,10 @@ impl BookingId {
 
 impl std::fmt::Display for BookingId {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "b{:06}", self.0)
+        match self.1 {
+            0 => write!(f, "b{:06}", self.0),
+            lot => write!(f, "b{:06}-{}", self.0, u32::from(lot) + 1),
+        }
     }
 }
 

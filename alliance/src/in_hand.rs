@@ -7,7 +7,6 @@ use crate::booking::{Booking, DisturbanceKind, Place, Progress};
 use crate::giving_way::Cause;
 use crate::id::BookingId;
 use crate::line::{Occupation, Phase, Station};
-use crate::price;
 use crate::progress::OVERRUN_GRACE_S;
 use crate::state::State;
 use crate::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
@@ -68,10 +67,9 @@ impl State {
             let booking = self.bookings.get(id)?;
             let place = booking.steps.get(*operation as usize)?.place.as_ref()?;
             let wanted = booking.order.route.get(*operation as usize)?;
-            let work_s = price::reckon(wanted, booking.order.quantity, &station.machine).work_s;
             let Place { start, end, changeover_s, .. } = *place;
             let stood =
-                Station::planned(id, *operation, &wanted.setup_family, start, work_s, wanted.splittable);
+                Occupation::of((*id, *operation), wanted, booking.order.quantity, &station.machine, start);
             Some(Occupation { end, changeover_s, phase: Phase::Running, ..stood })
         })
     }
@@ -93,7 +91,8 @@ impl State {
         }
         let start = floor_tick(self.now);
         // Nobody knows how much of it was left: its plant may say.
-        let again = Occupation { start, end: expected_end.max(start + TICK_S), work_s: 0, ..stood };
+        let again =
+            Occupation { start, end: expected_end.max(start + TICK_S), work_s: 0, pieces: None, ..stood };
         booking.steps[operation as usize].place = Some(crate::rules::place_of(machine, &again));
         self.put_booking(booking);
         self.occupy(machine, again);
@@ -127,7 +126,15 @@ impl State {
         let place = self.last_in_hand(id, operation)?;
         let station = self.stations.get(&place.machine).filter(|station| station.down.is_none())?;
         let o = &station.line[station.find(id, operation)?];
-        let reckoned = self.reported_end(station, o.start, o.changeover_s + o.work_s, o.splittable);
-        Some(reckoned.max(ceil_tick(self.now)))
+        Some(self.expected_end(station, o).max(ceil_tick(self.now)))
+    }
+
+    /// [`State::reported_end`] of a whole occupation, with the time that its pieces leave unused before each break.
+    pub(crate) fn expected_end(&self, station: &Station, o: &Occupation) -> i64 {
+        let end = self.reported_end(station, o.start, o.changeover_s + o.work_s, o.splittable);
+        let start = station.open.opens_after(o.start).filter(|opens| *opens - o.start <= STAYS_S);
+        let by_pieces =
+            o.pieces.and_then(|p| p.finish(&station.open, start.unwrap_or(o.start), o.changeover_s));
+        by_pieces.map_or(end, |by_pieces| by_pieces.max(end))
     }
 }

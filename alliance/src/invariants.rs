@@ -5,6 +5,7 @@ use crate::account::Counted;
 use crate::booking::{Progress, Status};
 use crate::eligibility;
 use crate::line::{Phase, Station, Use};
+use crate::pieces::Pieces;
 use crate::price;
 use crate::remote::{OVERTIME_S, Session};
 use crate::state::State;
@@ -19,6 +20,7 @@ pub fn violations(state: &State) -> Vec<String> {
     }
     for booking in state.bookings().values() {
         check_booking(state, booking, &mut found);
+        check_lot(state, booking, &mut found);
     }
     for session in state.sessions().values() {
         check_session(state, session, &mut found);
@@ -31,6 +33,23 @@ pub fn violations(state: &State) -> Vec<String> {
     }
     check_derived(state, &mut found);
     found
+}
+
+/// The lots of a booking are numbered without gaps, and share buyer, work and hold.
+fn check_lot(state: &State, lot: &crate::Booking, found: &mut Vec<String>) {
+    let id = lot.id;
+    let at = |index: Option<u8>| index.and_then(|index| state.bookings().get(&id.with_lot(index)));
+    let (before, after) = (at(id.lot().checked_sub(1)), at(id.lot().checked_add(1)));
+    if lot.is_split != (before.is_some() || after.is_some()) || (id.lot() > 0 && before.is_none()) {
+        found.push(format!("{id}: its booking's lots are not complete"));
+    }
+    let Some(before) = before else { return };
+    if (&before.buyer, before.hold_expires_at) != (&lot.buyer, lot.hold_expires_at)
+        || before.order.route != lot.order.route
+        || (!lot.is_remake && before.promise.by != lot.promise.by)
+    {
+        found.push(format!("{id}: differs from {} in buyer, hold, route or promised time", before.id));
+    }
 }
 
 /// No second is counted twice, and none of those that nobody has lived.
@@ -94,7 +113,7 @@ fn check_line(state: &State, station: &Station, found: &mut Vec<String>) {
                 found.push(format!("{id}: the occupation at {} overlaps another", o.start));
             }
             let changeover_s = station.machine.changeover_s(family, &o.family);
-            let end = station.open.finish(o.start, changeover_s + o.work_s, o.splittable);
+            let end = o.end_in(&station.open, changeover_s);
             if changeover_s != o.changeover_s || end != Some(o.end) || o.start % TICK_S != 0 {
                 found.push(format!(
                     "{id}: the occupation at {} ends at {}, by the rule at {end:?}",
@@ -145,7 +164,7 @@ fn check_booking(state: &State, booking: &crate::Booking, found: &mut Vec<String
             found.push(format!("{id}: is {:?} and operation {k} still has a place", booking.status));
         }
         check_step(state, booking, k, arrived.take(), found);
-        arrived = Some((place.end, place.machine.clone()));
+        arrived = Some((place.end + booking.order.route[k].wait_s, place.machine.clone()));
     }
     let all_done = booking.steps.iter().all(|s| s.is_finished());
     // An operator may cancel what is in hand, and what was made by then stays.
@@ -184,13 +203,15 @@ fn check_step(
                 found
                     .push(format!("{id}: operation {k} is at {}, its machine says {}", place.start, o.start));
             }
-            if o.work_s != price::reckon(wanted, booking.order.quantity, &station.machine).work_s {
+            let (quantity, machine) = (booking.order.quantity, &station.machine);
+            let work_s = price::reckon(wanted, quantity, machine).work_s;
+            if (o.work_s, o.pieces) != (work_s, Pieces::of(wanted, quantity, machine)) {
                 found.push(format!("{id}: operation {k} has the wrong length"));
             }
             if !eligibility::eligible(&booking.order, wanted, &station.machine) {
                 found.push(format!("{id}: operation {k} may not run on {}", place.machine));
             }
-            if place.start < booking.order.release {
+            if place.start < booking.ready_at() {
                 found.push(format!("{id}: operation {k} starts before its release"));
             }
             if let Some((end, from)) = arrived

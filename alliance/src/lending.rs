@@ -78,6 +78,12 @@ impl State {
         expected: u64,
     ) -> Result<Reply, Refusal> {
         machine.check()?;
+        if machine.setup_families.is_empty() {
+            self.require_format(Format::V16, "a machine without setup families")?;
+        }
+        if machine.setup_rate_fen_per_hour % 60 != 0 {
+            self.require_format(Format::V16, "a setup rate that is not a multiple of 60 fen")?;
+        }
         self.owns_plant(caller, &machine.plant, "machine.plant_id", &machine.plant)?;
         self.classify(&mut machine)?;
         let id = machine.id.clone();
@@ -148,7 +154,10 @@ impl State {
             if let Some(unmet) = crate::eligibility::unmet(&booking.order, wanted, &machine) {
                 return Err(disturb(format!("{unmet} of operation {operation} of {}", booking.id)));
             }
-            if crate::price::reckon(wanted, booking.order.quantity, &machine).work_s != o.work_s {
+            let quantity = booking.order.quantity;
+            let then =
+                crate::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
+            if (then.work_s, then.pieces, then.family) != (o.work_s, o.pieces, o.family) {
                 return Err(disturb(format!(
                     "operation {operation} of {} would take another time",
                     booking.id

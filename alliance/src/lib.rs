@@ -9,6 +9,8 @@
 //! - [`order`]: what a buyer asks, and [`eligibility`]: which machines can make it.
 //! - [`booking`]: what was promised; [`line`]: the occupations of one machine, [`family`]: what it is set up for by them;
 //!   [`rules`]: what every plan must obey, checked here again whoever computed it.
+//! - [`lots`]: a booking as the sum of its sub-lots; [`arrange`]: sub-lots, rush orders, amendments and remakes;
+//!   [`pieces`]: pausing between pieces.
 //! - [`price`]: money and carbon, in integers; [`cost`]: what the plan costs the pool;
 //! - [`progress`]: what the plants report; [`giving_way`]: how the plan gives way to it, and disturbances.
 //!   `lost`: pieces that have to be made anew; `given_up`: bookings that are cancelled.
@@ -35,6 +37,7 @@ mod scenes;
 
 pub mod account;
 pub mod answer;
+pub mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;
@@ -52,8 +55,10 @@ pub mod invariants;
 pub mod lending;
 pub mod line;
 mod lost;
+pub mod lots;
 pub mod offer;
 pub mod order;
+pub mod pieces;
 pub mod planted;
 pub mod price;
 pub mod program;

@@ -11,6 +11,8 @@
 use crate::digest::hash_of;
 use crate::family::Family;
 use crate::id::{BookingId, MachineId};
+use crate::order::Operation;
+use crate::pieces::Pieces;
 use crate::planted::{Bug, planted};
 use crate::registry::Machine;
 use crate::window::{TICK_S, Window, Windows, ceil_tick};
@@ -84,6 +86,8 @@ pub struct Occupation {
     pub work_s: i64,
     /// May pause while the machine is closed.
     pub splittable: bool,
+    /// Its pieces, if it pauses only between them.
+    pub pieces: Option<Pieces>,
     /// How far.
     pub phase: Phase,
 }
@@ -91,12 +95,39 @@ pub struct Occupation {
 /// Each by itself, so that the processor works on several of a long line at once.
 impl Hash for Occupation {
     fn hash<H: Hasher>(&self, line: &mut H) {
-        let Occupation { start, end, family, purpose, changeover_s, work_s, splittable, phase } = self;
+        let Occupation { start, end, family, purpose, changeover_s, work_s, splittable, phase, pieces } =
+            self;
         line.write_u64(hash_of(&(start, end, family, purpose, changeover_s, work_s, splittable, phase)));
+        if let Some(pieces) = pieces {
+            pieces.hash(line);
+        }
     }
 }
 
 impl Occupation {
+    /// The planned occupation of `quantity` pieces of an operation on `machine`; its end is not known before
+    /// [`Station::settle`].
+    pub fn of(
+        (booking, index): (BookingId, u32),
+        operation: &Operation,
+        quantity: i64,
+        machine: &Machine,
+        start: i64,
+    ) -> Occupation {
+        let work_s = crate::price::reckon(operation, quantity, machine).work_s;
+        let family = machine.family_for(&operation.setup_family);
+        let planned = Station::planned(&booking, index, family, start, work_s, operation.splittable);
+        Occupation { pieces: Pieces::of(operation, quantity, machine), ..planned }
+    }
+
+    /// Its end by its pause rule, after a changeover of this length; None if it does not fit from its start.
+    pub fn end_in(&self, open: &Windows, changeover_s: i64) -> Option<i64> {
+        match &self.pieces {
+            Some(pieces) => pieces.finish(open, self.start, changeover_s),
+            None => open.finish(self.start, changeover_s + self.work_s, self.splittable),
+        }
+    }
+
     /// Whether it is the given operation's.
     pub fn is_of(&self, id: &BookingId, index: u32) -> bool {
         matches!(&self.purpose, Use::Work { booking, operation } if *operation == index && booking == id)
@@ -215,9 +246,10 @@ impl Station {
         &self.machine.id
     }
 
-    /// What a changeover of this length costs the pool, fen.
+    /// What a changeover of this length costs the pool, fen: whole fen a minute, as the solver counts it. Buyers pay the exact
+    /// rate.
     pub fn changeover_fen(&self, changeover_s: i64) -> i64 {
-        changeover_s * self.machine.setup_rate_fen_per_hour / 3600
+        changeover_s / TICK_S * (self.machine.setup_rate_fen_per_hour / (3600 / TICK_S))
     }
 
     /// The index of an operation's occupation. O(n).
@@ -323,7 +355,7 @@ impl Station {
         });
         let room = at == 0 || self.line[at - 1].end <= gone.start;
         if follower_suffers && gone.phase == Phase::Planned && room {
-            let tooling = Occupation { purpose: Use::Tooling, work_s: TICK_S, ..gone };
+            let tooling = Occupation { purpose: Use::Tooling, work_s: TICK_S, pieces: None, ..gone };
             if let Some((end, changeover_s)) = self.finish(at, &tooling) {
                 self.line.insert(at, Occupation { end, changeover_s, ..tooling });
                 self.unsettle(at + 1);
@@ -346,9 +378,7 @@ impl Station {
 
     fn finish_behind(&self, before: Option<&str>, occupation: &Occupation) -> Option<(i64, i64)> {
         let changeover_s = self.machine.changeover_s(before, &occupation.family);
-        let end =
-            self.open.finish(occupation.start, changeover_s + occupation.work_s, occupation.splittable)?;
-        Some((end, changeover_s))
+        Some((occupation.end_in(&self.open, changeover_s)?, changeover_s))
     }
 
     /// Derives changeovers and ends of what is unsettled, and drops tooling that nothing needs. O(n) over
@@ -474,6 +504,7 @@ impl Station {
             changeover_s: 0,
             work_s,
             splittable,
+            pieces: None,
             phase: Phase::Planned,
         }
     }

@@ -75,7 +75,7 @@ pub fn reckon_given(
     machine: &Machine,
     longest_changeover_s: i64,
 ) -> Reckoned {
-    let run_s = div_up(operation.run_s_per_piece * quantity * 1000, machine.speed_permille);
+    let run_s = div_up(operation.piece_ms() * quantity, machine.speed_permille) + operation.run_s_per_lot;
     let longest_s = operation.setup_s + longest_changeover_s;
     let processing_fen = div_up(run_s * machine.rate_fen_per_hour, 3600);
     let setup_of = |seconds: i64| div_up(seconds * machine.setup_rate_fen_per_hour, 3600);
@@ -114,6 +114,23 @@ pub fn trip(tariff: &TransportTariff, a: &Plant, b: &Plant) -> Trip {
         fen: tariff.base_fen + per_km(tariff.fen_per_km),
         grams: per_km(tariff.g_per_km),
     }
+}
+
+/// Price and carbon of several lots together.
+pub fn sum<'a>(lots: impl IntoIterator<Item = (&'a Price, &'a Carbon)>) -> (Price, Carbon) {
+    let (mut price, mut carbon) = (Price::default(), Carbon::default());
+    for (lot_price, lot_carbon) in lots {
+        price.processing_fen += lot_price.processing_fen;
+        price.setup_fen += lot_price.setup_fen;
+        price.transport_fen += lot_price.transport_fen;
+        carbon.machine_g += lot_carbon.machine_g;
+        carbon.transport_g += lot_carbon.transport_g;
+        carbon.energy_wh += lot_carbon.energy_wh;
+        carbon.grid_factors.extend_from_slice(&lot_carbon.grid_factors);
+    }
+    carbon.grid_factors.sort();
+    carbon.grid_factors.dedup();
+    (price, carbon)
 }
 
 /// Price and carbon of making `order` on `chain`, one machine with its plant an operation.

@@ -66,6 +66,9 @@ impl State {
                 format!("{plant} is served by {} with another outbox since", known.agent),
             ));
         }
+        if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
+            self.require_format(crate::Format::V16, "a report on a sub-lot")?;
+        }
         let mut agent = Agent::clone(known);
         let mut refused = Vec::new();
         let mut in_hand = BTreeMap::new();
@@ -291,11 +294,13 @@ impl State {
     ) -> Result<Occupation, Refusal> {
         let station = self.station(machine)?;
         let wanted = &booking.order.route[k];
-        let Reckoned { work_s, run_s, .. } = price::reckon(wanted, booking.order.quantity, &station.machine);
+        let Reckoned { run_s, .. } = price::reckon(wanted, booking.order.quantity, &station.machine);
         let planned = booking.steps[k].place.as_ref().filter(|p| p.machine == *machine);
         let changeover_s = planned.map_or(0, |p| p.changeover_s);
         let start = floor_tick(at);
-        let reckoned = self.reported_end(station, start, changeover_s + work_s, wanted.splittable);
+        let fresh =
+            Occupation::of((booking.id, k as u32), wanted, booking.order.quantity, &station.machine, start);
+        let reckoned = self.expected_end(station, &Occupation { changeover_s, ..fresh });
         let is_set_up = station.state == MachineState::Producing;
         let end = match planned {
             Some(place) if start <= place.start || is_in_time(start, place.start) => place.end.min(reckoned),
@@ -304,8 +309,6 @@ impl State {
             }
             _ => reckoned,
         };
-        let fresh =
-            Station::planned(&booking.id, k as u32, &wanted.setup_family, start, work_s, wanted.splittable);
         Ok(Occupation { end: end.max(start + TICK_S), changeover_s, phase: Phase::Running, ..fresh })
     }
 

@@ -161,7 +161,7 @@ pub struct Machine {
     pub material_ids: BTreeSet<String>,
     /// Certificates that it holds.
     pub certificates: BTreeSet<String>,
-    /// Setup families.
+    /// Setup families; with none it takes every family.
     pub setup_families: BTreeSet<String>,
     /// Changeovers that differ from the default.
     pub changeovers: Vec<Changeover>,
@@ -182,10 +182,22 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// Changeover time from `before` (None: nothing is set up) to `family`, seconds.
+    /// Whether it can be set up for `family`; an empty one is no requirement.
+    pub fn takes_family(&self, family: &str) -> bool {
+        self.family_for(family).is_empty() || self.setup_families.contains(family)
+    }
+
+    /// The family that an operation of `family` leaves it set up for: none, if it has no families.
+    pub fn family_for<'a>(&self, family: &'a str) -> &'a str {
+        if self.setup_families.is_empty() { "" } else { family }
+    }
+
+    /// Changeover time from `before` (None: nothing is set up) to `family`, seconds. Work without a family shares its setup
+    /// with no other work.
     pub fn changeover_s(&self, before: Option<&str>, family: &str) -> i64 {
         match before {
             None => 0,
+            Some(_) if self.family_for(family).is_empty() => self.changeover_default_s,
             Some(from) => self
                 .changeovers
                 .iter()
@@ -196,6 +208,9 @@ impl Machine {
 
     /// The longest changeover into `family` from any family of the machine, seconds: what a quote counts.
     pub fn longest_changeover_s(&self, family: &str) -> i64 {
+        if self.family_for(family).is_empty() {
+            return self.changeover_default_s;
+        }
         // Every quote asks this of every machine: one pass, as each pair of families is named at most once.
         let named = self.changeovers.iter().filter(|c| c.to == family);
         let (longest, others) = named.fold((0, 0), |(longest, others), c| {
@@ -227,21 +242,13 @@ impl Machine {
         for (field, names, least) in [
             ("machine.materials", &self.materials, 1),
             ("machine.certificates", &self.certificates, 0),
-            ("machine.setup_families", &self.setup_families, 1),
+            ("machine.setup_families", &self.setup_families, 0),
         ] {
             within(format_args!("{field} (count)"), names.len() as i64, least, CAPABILITIES_MAX as i64)?;
             names.iter().try_for_each(|name| text(field, name, 1, 40))?;
         }
         within("machine.rate_fen_per_hour", self.rate_fen_per_hour, 0, RATE_MAX_FEN_PER_HOUR)?;
         within("machine.setup_rate_fen_per_hour", self.setup_rate_fen_per_hour, 0, RATE_MAX_FEN_PER_HOUR)?;
-        if self.setup_rate_fen_per_hour % 60 != 0 {
-            return Err(Refusal::invalid(
-                Reason::InvalidField,
-                "machine.setup_rate_fen_per_hour",
-                self.setup_rate_fen_per_hour,
-                "a multiple of 60, so that a minute costs whole fen",
-            ));
-        }
         within("machine.speed_permille", self.speed_permille, 100, 10_000)?;
         for (field, watts) in [
             ("machine.power.idle_w", self.power.idle_w),

@@ -65,8 +65,28 @@ impl State {
         for _ in 0..FORGOTTEN_MAX {
             let next = self.next_to_forget(most).filter(|(due, _)| *due <= self.now);
             let Some(over) = next.map(|(_, over)| over.clone()) else { break };
+            self.forget_lots(&over);
+        }
+    }
+
+    /// Purges a booking's lots together, once the last of them is due. Until then the others wait for it.
+    fn forget_lots(&mut self, over: &Over) {
+        let lots = self.lots(&over.id);
+        let last = lots.iter().map(|lot| if lot.is_open() { self.now } else { lot.over_at }).max();
+        let last = last.filter(|last| *last > over.since || lots.iter().any(|lot| lot.is_open()));
+        match (last, self.bookings.get(&over.id)) {
+            (Some(over_at), Some(lot)) => self.put_booking(Booking { over_at, ..Booking::clone(lot) }),
+            _ => lots.iter().filter_map(|lot| Over::of(lot)).for_each(|over| self.forget_booking(&over)),
+        }
+    }
+
+    /// Removes a lot that has no place and of which nothing was made.
+    pub(crate) fn drop_lot(&mut self, id: &BookingId) {
+        self.release(id, crate::Status::Cancelled);
+        if let Some(over) = self.bookings.get(id).and_then(|lot| Over::of(lot)) {
             self.forget_booking(&over);
         }
+        self.changes.bookings.remove(id);
     }
 
     /// When the next booking is to be forgotten, and which.

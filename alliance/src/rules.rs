@@ -6,14 +6,15 @@
 //! for its price: no move makes it dearer than promised, or than it is where it stands. Rates and the tariff may rise
 //! meanwhile; the buyer pays what was promised at most.
 
-use crate::booking::{Booking, Place, Promise, Status, Step};
+use crate::booking::{Booking, Place, Promise, Status};
 use crate::command::{Caller, Move, PlanFigures, PlanKind, Reply};
 use crate::eligibility;
+use crate::format::Format;
 use crate::id::{BookingId, MachineId, PrincipalId};
 use crate::line::{Occupation, Station};
 use crate::order::{Objective, Order, Terms};
 use crate::planted::{Bug, planted};
-use crate::price::{self, Carbon, Price};
+use crate::price::{Carbon, Price};
 use crate::refusal::{Reason, Refusal, within};
 use crate::registry::Role;
 use crate::state::{Optimisation, State};
@@ -35,13 +36,8 @@ impl State {
         placement: &[(MachineId, i64)],
         hold_s: i64,
     ) -> Result<Reply, Refusal> {
-        order.check(self.now)?;
-        self.check_material_ids(&order)?;
-        within("hold_s", hold_s, 0, HOLD_MAX_S)?;
-        if hold_s > 0 {
-            self.check_holds(&buyer)?;
-        }
-        self.check_room()?;
+        self.check_new(&buyer, &order, hold_s)?;
+        within("order.quantity", order.quantity, 1, order.lot_size_max())?;
         if placement.len() != order.route.len() {
             return Err(Refusal::because(
                 Reason::PlacementConflict,
@@ -50,37 +46,17 @@ impl State {
         }
         let machines: Vec<MachineId> = placement.iter().map(|(machine, _)| machine.clone()).collect();
         let (price, carbon) = self.price(&order, &machines)?;
-        // Whatever is not confirmed when it is due would only be in others' way.
-        let due = placement.iter().map(|(_, start)| *start).fold(i64::MAX, i64::min);
-        let (status, hold_expires_at) = match hold_s {
-            0 => (Status::Confirmed, 0),
-            _ => (Status::Held, (self.now + hold_s).min(due.max(self.now + 1))),
-        };
+        let (status, hold_expires_at) = self.held_for(hold_s, placement.iter().map(|(_, start)| *start));
         self.bookings_given += 1;
         let id = BookingId::numbered(self.bookings_given);
         self.put_booking(Booking {
-            id,
-            buyer,
-            order,
             status,
-            steps: vec![Step::waiting(); placement.len()],
             promise: Promise { by: i64::MAX, price, carbon },
             hold_expires_at,
-            disturbances: Vec::new(),
-            created_at: self.now,
-            revision: self.revision,
-            over_at: 0,
             is_greenest: terms.objective == Objective::Greenest,
+            ..Booking::unplaced(id, buyer, order, self.now)
         });
-        for (k, (machine, start)) in placement.iter().enumerate() {
-            self.seat(&id, k as u32, machine, *start)?;
-            let soonest = self.earliest_start(self.station(machine)?);
-            if *start < soonest {
-                return Err(conflict(format!(
-                    "{machine} takes new work from {soonest} on, not from {start}"
-                )));
-            }
-        }
+        self.seat_new(&id, placement)?;
         let touched = self.settle(machines.into_iter().collect())?;
         self.promise(&id, terms)?;
         for touched in touched.iter().chain([&id]) {
@@ -89,10 +65,54 @@ impl State {
         Ok(Reply::Booking(self.booking(&id)?.clone()))
     }
 
+    /// Refuses an order that is invalid, or that the cluster's format cannot store.
+    pub fn check_order(&self, order: &Order) -> Result<(), Refusal> {
+        order.check(self.now)?;
+        self.check_material_ids(order)?;
+        match order.feature_of_format_16(self.now) {
+            Some(feature) => self.require_format(Format::V16, feature),
+            None => Ok(()),
+        }
+    }
+
+    /// Refuses a new booking whatever its place.
+    pub(crate) fn check_new(&self, buyer: &PrincipalId, order: &Order, hold_s: i64) -> Result<(), Refusal> {
+        self.check_order(order)?;
+        within("hold_s", hold_s, 0, HOLD_MAX_S)?;
+        if hold_s > 0 {
+            self.check_holds(buyer)?;
+        }
+        self.check_room()
+    }
+
+    /// Status and expiry of work with these starts that is held for `hold_s`. A hold ends at the first start at the latest:
+    /// after that it would only be in others' way.
+    pub(crate) fn held_for(&self, hold_s: i64, starts: impl Iterator<Item = i64>) -> (Status, i64) {
+        let due = starts.fold(i64::MAX, i64::min);
+        match hold_s {
+            0 => (Status::Confirmed, 0),
+            _ => (Status::Held, (self.now + hold_s).min(due.max(self.now + 1))),
+        }
+    }
+
+    /// Seats every operation of a new lot.
+    pub(crate) fn seat_new(&mut self, id: &BookingId, placement: &[(MachineId, i64)]) -> Result<(), Refusal> {
+        for (k, (machine, start)) in placement.iter().enumerate() {
+            self.seat(id, k as u32, machine, *start)?;
+            let soonest = self.earliest_start(self.station(machine)?);
+            if *start < soonest {
+                return Err(conflict(format!(
+                    "{machine} takes new work from {soonest} on, not from {start}"
+                )));
+            }
+        }
+        Ok(())
+    }
+
     fn check_holds(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
         // By the holds, which are few, and not by all that the buyer ever booked.
         let of_buyer = |id| self.bookings.get(id).is_some_and(|b: &Arc<Booking>| b.buyer == *buyer);
-        let held = self.holds.keys().filter(|(_, id)| of_buyer(id)).count() as i64;
+        let held = self.holds.keys().filter(|(_, id)| id.lot() == 0 && of_buyer(id)).count() as i64;
         if held < self.policy.holds_max_per_buyer {
             return Ok(());
         }
@@ -110,8 +130,20 @@ impl State {
     /// Writes the promise of a booking that has just been placed, within its terms.
     fn promise(&mut self, id: &BookingId, terms: &Terms) -> Result<(), Refusal> {
         let mut booking = Booking::clone(self.booking(id)?);
-        let order = booking.order.clone();
-        let total = booking.promise.price.total_fen();
+        let (total, completes_at) = (booking.promise.price.total_fen(), booking.completes_at());
+        booking.promise.by = self.promise_within(&booking.order, terms, total, completes_at)?;
+        self.put_booking(booking);
+        Ok(())
+    }
+
+    /// The promised time for work that costs `total` fen and completes then; refused if that breaks the terms.
+    pub(crate) fn promise_within(
+        &self,
+        order: &Order,
+        terms: &Terms,
+        total: i64,
+        completes_at: Option<i64>,
+    ) -> Result<i64, Refusal> {
         if let Some(most) = [order.budget_fen, terms.price_max_fen].into_iter().flatten().min()
             && total > most
         {
@@ -122,7 +154,7 @@ impl State {
                 &format!("at least {total}, the price of this placement"),
             ));
         }
-        let completes_at = booking.completes_at().unwrap_or(i64::MAX);
+        let completes_at = completes_at.unwrap_or(LATEST);
         let latest = [order.deadline, terms.promised_by].into_iter().flatten().min().unwrap_or(i64::MAX);
         if completes_at > latest {
             return Err(Refusal::invalid(
@@ -132,13 +164,18 @@ impl State {
                 &format!("at least {completes_at}, when this placement completes"),
             ));
         }
-        booking.promise.by = self.promise_by(&order, terms, completes_at);
-        self.put_booking(booking);
-        Ok(())
+        Ok(self.promise_by(order, terms, completes_at))
     }
 
     pub(crate) fn confirm(&mut self, caller: &Caller, id: &BookingId) -> Result<Reply, Refusal> {
-        let mut booking = Booking::clone(self.owned(caller, id)?);
+        self.owned(caller, id)?;
+        for lot in self.lots(id) {
+            self.confirm_lot(&id.whole(), Booking::clone(&lot))?;
+        }
+        self.booking_reply(id)
+    }
+
+    fn confirm_lot(&mut self, id: &BookingId, mut booking: Booking) -> Result<(), Refusal> {
         match booking.status {
             // To confirm it would be to acknowledge a promise that is broken already.
             Status::Held if booking.at_risk() => {
@@ -179,7 +216,7 @@ impl State {
         booking.status = Status::Confirmed;
         booking.hold_expires_at = 0;
         self.put_booking(booking);
-        Ok(Reply::Booking(self.booking(id)?.clone()))
+        Ok(())
     }
 
     /// The booking, if the caller may touch it. Another's does not exist.
@@ -306,8 +343,8 @@ impl State {
         if stood && station.find(id, operation).is_some() {
             return Err(conflict(format!("operation {operation} of {id} stands twice")));
         }
-        let work_s = price::reckon(wanted, booking.order.quantity, &station.machine).work_s;
-        let planned = Station::planned(id, operation, &wanted.setup_family, start, work_s, wanted.splittable);
+        let planned =
+            Occupation::of((*id, operation), wanted, booking.order.quantity, &station.machine, start);
         if let Some(station) = self.stations.get_mut(machine) {
             Arc::make_mut(station).put(planned);
         }
@@ -359,7 +396,7 @@ impl State {
     }
 
     /// Holds a booking against what it `was`, both at the rates of now.
-    fn check_booking(&self, id: &BookingId, was: Option<&Arc<Booking>>) -> Result<(), Refusal> {
+    pub(crate) fn check_booking(&self, id: &BookingId, was: Option<&Arc<Booking>>) -> Result<(), Refusal> {
         let booking = self.booking(id)?;
         if let Some(TooSoon { operation, how, .. }) = self.chain_fault(booking) {
             return Err(conflict(format!("operation {operation} of {id} {how}")));
@@ -397,7 +434,7 @@ impl State {
     }
 
     /// What was booked as the greenest way is not given up for a cheaper one: it emits no more than before, or than was promised.
-    fn must_stay_greenest(&self, before: &State, id: &BookingId) -> Result<(), Refusal> {
+    pub(crate) fn must_stay_greenest(&self, before: &State, id: &BookingId) -> Result<(), Refusal> {
         let booking = self.booking(id)?;
         let grams = |booking: &Booking| Some(self.as_placed(booking)?.1.total_g());
         let was = before.bookings.get(id).filter(|_| booking.is_greenest);
@@ -433,14 +470,15 @@ impl State {
         for (k, step) in booking.steps.iter().enumerate() {
             let (true, Some(place)) = (step.is_planned(), &step.place) else { continue };
             let too_soon = |possible, how| Some(TooSoon { operation: k as u32, possible, how });
-            let release = booking.order.release;
+            let release = booking.ready_at();
             if place.start < release {
                 return too_soon(release, "starts before its release".into());
             }
             let Some(previous) = k.checked_sub(1).and_then(|p| booking.steps[p].place.as_ref()) else {
                 continue;
             };
-            let arrives = previous.end + self.trip(&previous.machine, &place.machine).seconds;
+            let wait_s = booking.order.route[k - 1].wait_after_s();
+            let arrives = previous.end + wait_s + self.trip(&previous.machine, &place.machine).seconds;
             if place.start < arrives && !planted(Bug::TransportIgnored) {
                 return too_soon(
                     arrives,
@@ -471,11 +509,11 @@ pub(crate) fn place_of(machine: &MachineId, occupation: &Occupation) -> Place {
     }
 }
 
-fn conflict(message: String) -> Refusal {
+pub(crate) fn conflict(message: String) -> Refusal {
     Refusal::because(Reason::PlacementConflict, message)
 }
 
-fn unchanged(what: &impl std::fmt::Display, revision: u64, base: u64) -> Result<(), Refusal> {
+pub(crate) fn unchanged(what: &impl std::fmt::Display, revision: u64, base: u64) -> Result<(), Refusal> {
     if revision <= base {
         return Ok(());
     }

@@ -245,6 +245,8 @@ impl State {
             Command::Book { buyer, order, terms, placement, hold_s } => {
                 self.book(buyer, order, &terms, &placement, hold_s)
             }
+            Command::Arrange { change, layout } => self.arrange(caller, &change, &layout),
+            Command::AcceptShort { booking } => self.accept_short(caller, &booking),
             Command::Confirm { booking } => self.confirm(caller, &booking),
             Command::Cancel { booking, reason } => self.cancel(caller, &booking, &reason),
             Command::CommitPlan { kind, base_revision, moves, figures } => {
@@ -403,6 +405,10 @@ impl State {
         let booking = Arc::new(booking);
         self.changes.bookings.insert(id, booking.clone());
         self.bookings.put(id, booking.clone());
+        // Whoever follows a booking is shown all of its lots as of one revision.
+        if booking.is_split {
+            self.changes.bookings.extend(self.lots(&id).into_iter().map(|lot| (lot.id, lot)));
+        }
         self.follow_sessions(&booking);
     }
 

@@ -124,6 +124,11 @@ impl Windows {
         None
     }
 
+    /// The windows that end after `second`. O(log n).
+    pub fn ending_after(&self, second: i64) -> &[Window] {
+        &self.0[self.0.partition_point(|w| w.end <= second)..]
+    }
+
     /// When the machine opens next, if it is closed at `from`.
     pub fn opens_after(&self, from: i64) -> Option<i64> {
         let next = self.0.get(self.0.partition_point(|w| w.end <= from))?;

@@ -87,6 +87,9 @@ pub(crate) struct Args {
     /// So many machines that fail, one after the other, and how soon everybody knows what comes of it
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) failures: Option<usize>,
+    /// This many rush orders, each of which has to move other work, on a pool whose first week is full
+    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    pub(crate) rush: Option<usize>,
     /// Agents of so many plants, each of ten machines with a change of state a second
     #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) agents: Option<usize>,

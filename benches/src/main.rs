@@ -7,6 +7,7 @@
 //! - [`agents`]: many plants' agents at once; [`disturbed`]: machines that fail. [`floor`]: the agents of both.
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
+//! - [`rush`]: orders that move other work.
 //! - [`report`]: the table and the JSON. [`marks`]: what is to be reached.
 
 mod agents;
@@ -23,6 +24,7 @@ mod marks;
 mod overload;
 mod pace;
 mod report;
+mod rush;
 mod sample;
 mod soak;
 mod stage;
@@ -96,6 +98,8 @@ async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyho
         soak::run(stage, args, minutes, results).await
     } else if let Some(bookings) = args.year {
         year::run(stage, args, bookings, results).await
+    } else if let Some(orders) = args.rush {
+        rush::run(stage, args, orders, results).await
     } else if let Some(kills) = args.kills {
         kills::run(stage, kills, results).await
     } else {

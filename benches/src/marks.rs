@@ -35,6 +35,7 @@ pub(crate) const MEMORY: Mark = Mark("memory that each booking leaves behind on 
 pub(crate) const CHANGES: Mark =
     Mark("from a machine's change to the leader's view, in 99 of 100", Most(1.0), "s");
 pub(crate) const CORES: Mark = Mark("kept busy by all coordinators", Most(1.0), "cores");
+pub(crate) const RUSH: Mark = Mark("p99 of a rush order", Most(500.0), "ms");
 pub(crate) const LISTS: Mark = Mark("from a failure to the plants' lists, in 99 of 100", Most(3.0), "s");
 
 /// A figure beside its mark.

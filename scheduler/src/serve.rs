@@ -20,9 +20,9 @@ use millpool_alliance::{Format, State};
 use millpool_meters::PrometheusHandle;
 use millpool_proto::v1::{
     admin_service_server::AdminServiceServer, agent_service_server::AgentServiceServer,
-    booking_service_server::BookingServiceServer, capacity_service_server::CapacityServiceServer,
-    catalogue_service_server::CatalogueServiceServer, plan_service_server::PlanServiceServer,
-    remote_service_server::RemoteServiceServer,
+    amendment_service_server::AmendmentServiceServer, booking_service_server::BookingServiceServer,
+    capacity_service_server::CapacityServiceServer, catalogue_service_server::CatalogueServiceServer,
+    plan_service_server::PlanServiceServer, remote_service_server::RemoteServiceServer,
 };
 use std::collections::BTreeMap;
 use std::io;
@@ -335,6 +335,7 @@ pub fn services(core: &Core) -> Routes {
     let routes = REFLECTION
         .clone()
         .add_service(sized!(BookingServiceServer))
+        .add_service(sized!(AmendmentServiceServer))
         .add_service(sized!(CapacityServiceServer))
         .add_service(sized!(CatalogueServiceServer))
         .add_service(sized!(PlanServiceServer))

@@ -14,6 +14,7 @@ use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, S
 use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::offer::{Offer, Shift};
 use crate::order::{Operation, Order};
+use crate::pieces::Pieces;
 use crate::price::{Carbon, Price};
 use crate::program::Sha256;
 use crate::registry::{Changeover, Machine, MachineClass, PowerModel, Size};
@@ -89,7 +90,7 @@ impl Encode for Family {
     }
 }
 
-encode! { struct BookingId(number) later {} }
+encode! { struct BookingId(number) later { 1: lot } }
 encode! { struct Window { start, end } }
 encode! { struct Windows(windows) }
 
@@ -171,8 +172,9 @@ encode! {
         // Hashed separately, so that the processor can overlap the occupations of a long line.
         sink.word(checksum(&((start, end, family, purpose), (changeover_s, work_s, splittable, phase))));
     }
-    later {}
+    later { 1: pieces }
 }
+encode! { struct Pieces { count, run_ms, speed_permille, lead_s } }
 
 // Orders and bookings.
 
@@ -180,13 +182,13 @@ encode! {
     struct Operation {
         class, axes_min, tolerance_um, certificates, setup_family, setup_s, run_s_per_piece, splittable,
     }
-    later {}
+    later { 1: between_pieces, 2: run_ms_per_piece, 3: run_s_per_lot, 4: wait_s, 5: outside_step }
 }
 encode! {
     struct Order {
         reference, quantity, material, size, mass_g, route, release, due, deadline, budget_fen, excluded_plants,
     }
-    later { 50: material_ids }
+    later { 1: machines_max, 2: wait_before_s, 3: outside_step_before, 50: material_ids }
 }
 encode! {
     struct Booking {
@@ -200,7 +202,7 @@ encode! {
             is_greenest.encode(sink);
         }
     }
-    later {}
+    later { 1: is_split, 2: is_remake, 3: accepted_short, 4: amended_at }
 }
 encode! { enum Status { Held = 0, Confirmed = 1, Completed = 2, Cancelled = 3, Expired = 4 } }
 encode! { struct Promise { by, price, carbon } }
@@ -256,6 +258,7 @@ encode! {
         Applied(seq, skipped) = 9,
         Remote(session, nonce) = 10,
         Catalogue(catalogue) = 50,
+        Lots(lots) = 30,
     }
 }
 

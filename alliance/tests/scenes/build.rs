@@ -114,6 +114,11 @@ pub fn operation(class: MachineClass, family: &str, minutes: i64) -> Operation {
         setup_s: 0,
         run_s_per_piece: minutes * MINUTE,
         splittable: false,
+        between_pieces: false,
+        run_ms_per_piece: 0,
+        run_s_per_lot: 0,
+        wait_s: 0,
+        outside_step: String::new(),
     }
 }
 
@@ -132,6 +137,9 @@ pub fn order(route: Vec<Operation>) -> Order {
         deadline: None,
         budget_fen: None,
         excluded_plants: Default::default(),
+        machines_max: 0,
+        wait_before_s: 0,
+        outside_step_before: String::new(),
     }
 }
 

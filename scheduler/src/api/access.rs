@@ -12,7 +12,7 @@ use tonic::{Code, Status};
 use Role::{Agent, Auditor, Buyer, Member, Operator};
 
 /// Every RPC of the public services and the roles that it admits.
-pub const TABLE: [(&str, &[Role]); 41] = [
+pub const TABLE: [(&str, &[Role]); 43] = [
     ("/millpool.v1.BookingService/Quote", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/Book", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/ConfirmBooking", &[Buyer, Operator]),
@@ -20,6 +20,8 @@ pub const TABLE: [(&str, &[Role]); 41] = [
     ("/millpool.v1.BookingService/ListBookings", &[Buyer, Operator, Auditor]),
     ("/millpool.v1.BookingService/WatchBookings", &[Buyer, Operator, Auditor]),
     ("/millpool.v1.BookingService/CancelBooking", &[Buyer, Operator]),
+    ("/millpool.v1.AmendmentService/AmendBooking", &[Buyer, Operator]),
+    ("/millpool.v1.AmendmentService/ResolveShortDelivery", &[Buyer, Operator]),
     ("/millpool.v1.CapacityService/PutMember", &[Operator]),
     ("/millpool.v1.CapacityService/ListMembers", &[Member, Operator, Auditor]),
     ("/millpool.v1.CapacityService/PutPlant", &[Member, Operator]),

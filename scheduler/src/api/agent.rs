@@ -392,7 +392,8 @@ impl Session {
             self.list_holds_s = state.now();
             wire::dispatch_list(&state, &self.plant)
         };
-        let work = |list: &v1::DispatchList| (list.items.clone(), list.overtaken.clone());
+        let work =
+            |list: &v1::DispatchList| (list.items.clone(), list.overtaken.clone(), list.changeovers.clone());
         if last.as_ref().map(work) == Some(work(&list)) {
             return Ok(last);
         }

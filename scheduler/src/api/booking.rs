@@ -2,19 +2,23 @@
 
 use super::access::Standing;
 use super::answer::{self, failed, reasons, refused};
+use super::order::{self, Automatic};
 use super::stream::{self, Answers, Gone, Writer};
 use super::{Core, WATCH_PROGRESS, key, page_of};
+use crate::planner::notes;
 use crate::planner::pool::takes_work_from;
 use crate::planner::quote::{Candidate, Quoted, is_long};
 use crate::planner::{Failure, Wish};
 use crate::wire::{booking as wire, required};
+use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::Caller;
+use millpool_alliance::lots::Whole;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{
-    Booking, BookingId, Command, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, Reply,
-    State,
+    Booking, BookingId, Command, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, State,
+    Terms,
 };
 use millpool_proto::v1::{self, booking_service_server::BookingService};
 use std::sync::Arc;
@@ -85,13 +89,15 @@ pub(super) async fn quote(
     caller: Caller,
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
-    let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read(&core, request.order).map_err(|r| refused(&r))?;
     // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
     if is_long(&order) {
-        return quote_applied(&core, caller, order).await;
+        return quote_applied(&core, caller, &order, &automatic).await;
     }
-    let quoted = core.planner.quote(caller, order).await;
-    core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, quoted))
+    let quoted = core.planner.quote(caller.clone(), order.clone()).await;
+    let quoted = improved(&core, caller, &order, &automatic, quoted).await;
+    core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, &order, quoted))
 }
 
 /// A quote on what this node has applied, whoever leads.
@@ -101,15 +107,43 @@ async fn quote_here(
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
     core.read(request.consistency).await?;
-    let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
-    quote_applied(&core, caller, order).await
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read(&core, request.order).map_err(|r| refused(&r))?;
+    quote_applied(&core, caller, &order, &automatic).await
 }
 
-async fn quote_applied(core: &Core, caller: Caller, order: Order) -> Result<v1::QuoteResponse, Status> {
+/// A quote with what the slow path finds if it is late or refused, and with its notes.
+async fn improved(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+    plain: Result<Quoted, Failure>,
+) -> Result<Quoted, Failure> {
+    let (consensus, clock) = (core.consensus.clone(), core.clock);
+    let newest = move || {
+        let view = consensus.state();
+        view.state.0.seen_at(view.revision).as_of(clock.now_s())
+    };
+    let mut quoted = core.planner.improve_quote(caller, order, plain, newest).await?;
+    let soonest = quoted.options.first().map(|(option, _)| option);
+    let first =
+        soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
+    quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
+    Ok(quoted)
+}
+
+async fn quote_applied(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+) -> Result<v1::QuoteResponse, Status> {
     let consensus = core.consensus.clone();
-    let quoted = core.quotes.quote(caller, move || consensus.state(), order).await;
+    let quoted = core.quotes.quote(caller.clone(), move || consensus.state(), order.clone()).await;
     let (view, quoted) = quoted.map_err(answer::failure)?;
-    quote_answer(core, &view.state.0, view.revision, quoted.map_err(Failure::Refused))
+    let quoted = improved(core, caller, order, automatic, quoted.map_err(Failure::Refused)).await;
+    quote_answer(core, &view.state.0, view.revision, order, quoted)
 }
 
 /// `revision` is the applied one.
@@ -117,10 +151,11 @@ fn quote_answer(
     core: &Core,
     state: &State,
     revision: u64,
+    order: &Order,
     quoted: Result<Quoted, Failure>,
 ) -> Result<v1::QuoteResponse, Status> {
     match quoted {
-        Ok(quoted) => Ok(options(core, state, revision, &quoted)),
+        Ok(quoted) => Ok(options(core, state, revision, order, &quoted)),
         // That nothing fits is an answer to a quote, not a failure of it.
         Err(Failure::Refused(refusal)) if refusal.reason == Reason::NoEligibleMachine => {
             Ok(v1::QuoteResponse {
@@ -134,12 +169,13 @@ fn quote_answer(
     }
 }
 
-fn options(core: &Core, state: &State, revision: u64, quoted: &Quoted) -> v1::QuoteResponse {
+fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Quoted) -> v1::QuoteResponse {
     // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
     let bookable_until = |(machine, start): &(MachineId, i64)| {
         let lead = state.stations().get(machine).map(|s| takes_work_from(state, s) - state.now());
         start - lead.unwrap_or(0)
     };
+    let operations = order.route.len();
     let option = |(c, promised_by_s): &(Candidate, i64)| v1::Option {
         best_for: c.best_for.iter().map(|o| wire::objective(*o).into()).collect(),
         assignments: c
@@ -147,7 +183,9 @@ fn options(core: &Core, state: &State, revision: u64, quoted: &Quoted) -> v1::Qu
             .iter()
             .enumerate()
             .map(|(k, (machine, start))| v1::Assignment {
-                operation: k as u32,
+                operation: (k % operations) as u32,
+                sub_lot: if c.sub_lots.is_empty() { 0 } else { (k / operations + 1) as u32 },
+                sub_lot_quantity: c.sub_lots.get(k / operations).map_or(0, |quantity| *quantity as u32),
                 machine_id: machine.to_string(),
                 plant_id: wire::plant_of(state, machine),
                 start_s: *start,
@@ -165,13 +203,13 @@ fn options(core: &Core, state: &State, revision: u64, quoted: &Quoted) -> v1::Qu
             .iter()
             .map(bookable_until)
             .fold(quoted.now + state.policy().quote_valid_s, i64::min),
-        ..Default::default()
+        flexible_promised_by_s: state.promise_by(order, &Terms::default(), c.completes_at),
     };
     v1::QuoteResponse {
         header: Some(core.header(revision)),
         options: quoted.options.iter().map(option).collect(),
         obstacles: Vec::new(),
-        ..Default::default()
+        notes: order::shown(quoted.notes.clone()),
     }
 }
 
@@ -182,12 +220,23 @@ pub(super) async fn book(
 ) -> Result<v1::BookResponse, Status> {
     let body = v1::BookRequest { request_id: String::new(), ..request.clone() };
     let key = key(BOOK, &request.request_id, &body)?;
-    let outcome = match read_wish(&core, &caller, request) {
-        Ok(wish) => core.planner.book(caller, Some(key), wish).await.map_err(answer::failure)?,
+    let automatic = Automatic::of(request.order.as_ref());
+    let read = read_wish(&core, &caller, request);
+    let terms = read.as_ref().map(|(wish, _)| wish.terms.clone()).unwrap_or_default();
+    let outcome = match read {
+        Ok((wish, lots)) if lots.is_empty() => {
+            core.planner.book(caller, Some(key), wish).await.map_err(answer::failure)?
+        }
+        Ok((wish, lots)) => {
+            Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await.map_err(answer::failure)?
+        }
         Err(refusal) => core.refuse(caller, key, refusal).await?,
     };
     let (header, booking) = booked(&core, &outcome)?;
-    Ok(v1::BookResponse { header: Some(header), booking: Some(booking), ..Default::default() })
+    let whole = outcome.result.as_ref().ok().and_then(|reply| Whole::of(reply.lots()));
+    let notes = whole.map(|whole| [notes::of_booking(whole, &terms), automatic.notes(&whole.first.order)]);
+    let notes = order::shown(notes.into_iter().flatten().flatten());
+    Ok(v1::BookResponse { header: Some(header), booking: Some(booking), notes })
 }
 
 /// A client's order. The plants that it excludes must exist: a wrong name would exclude nobody, and any number of them
@@ -203,14 +252,29 @@ pub(super) fn read_order(core: &Core, order: Option<v1::Order>) -> Result<Order,
     unknown.map_or(Ok(order), |plant| Err(Refusal::unknown("order.excluded_plants", plant)))
 }
 
-fn read_wish(core: &Core, caller: &Caller, request: v1::BookRequest) -> Result<Wish, Refusal> {
-    let order = read_order(core, request.order)?;
-    let mut terms = wire::read_terms(request.terms)?;
+pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {
+    let terms = wire::read_terms(terms)?;
     within("terms.promised_by_s", terms.promised_by.unwrap_or(0), 0, LATEST)?;
     within("terms.price_max_fen", terms.price_max_fen.unwrap_or(0), 0, i64::MAX)?;
-    let mut quoted = None;
+    Ok(terms)
+}
+
+/// What is to be booked, and the sub-lots of its option if that has several.
+fn read_wish(core: &Core, caller: &Caller, request: v1::BookRequest) -> Result<(Wish, Vec<Lot>), Refusal> {
+    let order = order::read(core, request.order)?;
+    let mut terms = read_terms(request.terms)?;
+    let (mut quoted, mut lots) = (None, Vec::new());
     if let Some(option) = request.option {
-        quoted = Some(read_seats(&option, order.route.len())?);
+        for lot in option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).filter(|lot| lot[0].sub_lot > 0)
+        {
+            lots.push(Lot {
+                quantity: lot[0].sub_lot_quantity.into(),
+                placement: read_seats(lot, order.route.len())?,
+            });
+        }
+        if lots.is_empty() {
+            quoted = Some(read_seats(&option.assignments, order.route.len())?);
+        }
         // An option booked as quoted is owed what it said, wherever it is placed in the end.
         if let Some(price) = option.price {
             // What is free may cost a fen then: a limit of 0 is none, in the log as well.
@@ -222,36 +286,33 @@ fn read_wish(core: &Core, caller: &Caller, request: v1::BookRequest) -> Result<W
             terms.promised_by = Some(terms.promised_by.map_or(said, |by| by.min(said)));
         }
     }
-    Ok(Wish {
-        buyer: caller.id.clone(),
-        order: Arc::new(order),
-        terms,
-        quoted,
-        hold_s: request.hold_s.into(),
-    })
+    let (buyer, hold_s) = (caller.id.clone(), request.hold_s.into());
+    Ok((Wish { buyer, order: Arc::new(order), terms, quoted, hold_s }, lots))
 }
 
-fn read_seats(option: &v1::Option, operations: usize) -> Result<Vec<(MachineId, i64)>, Refusal> {
-    if option.assignments.len() != operations {
+fn read_seats(assignments: &[v1::Assignment], operations: usize) -> Result<Vec<(MachineId, i64)>, Refusal> {
+    if assignments.len() != operations {
         return Err(Refusal::invalid(
             Reason::InvalidField,
             "option.assignments (count)",
-            option.assignments.len(),
+            assignments.len(),
             &format!("{operations}, one an operation of the route"),
         ));
     }
-    option.assignments.iter().map(|a| Ok((MachineId::parse(&a.machine_id)?, a.start_s))).collect()
+    assignments.iter().map(|a| Ok((MachineId::parse(&a.machine_id)?, a.start_s))).collect()
 }
 
 /// The booking in an outcome, as it was when it was done.
 fn booked(core: &Core, outcome: &Outcome) -> Result<(v1::Header, v1::Booking), Status> {
-    match &outcome.result {
-        Ok(Reply::Booking(booking)) => {
-            let shown = core.consensus.look(|view| wire::booking(&view.state.0, booking));
-            Ok((core.header(outcome.revision), shown))
-        }
-        _ => Err(Status::internal("a booking's command was answered with something else")),
-    }
+    let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
+    Ok((core.header(outcome.revision), shown_lots(core, lots)?))
+}
+
+/// The booking that these are the lots of.
+pub(super) fn shown_lots(core: &Core, lots: &[Arc<Booking>]) -> Result<v1::Booking, Status> {
+    let whole = Whole::of(lots)
+        .ok_or_else(|| Status::internal("a booking's command was answered with something else"))?;
+    Ok(core.consensus.look(|view| wire::whole(&view.state.0, whole)))
 }
 
 pub(super) async fn confirm(
@@ -302,10 +363,10 @@ async fn get(
 ) -> Result<v1::GetBookingResponse, Status> {
     let view = core.read(request.consistency).await?;
     let state = &view.state.0;
-    let booking = visible(state, &caller, &read_id(&request.booking_id)?)?;
+    let lots = state.lots(&visible(state, &caller, &read_id(&request.booking_id)?)?.id);
     Ok(v1::GetBookingResponse {
         header: Some(core.header(view.revision)),
-        booking: Some(wire::booking_by(state, booking, core.clock.now_s())),
+        booking: Whole::of(&lots).map(|whole| wire::whole_by(state, whole, core.clock.now_s())),
     })
 }
 
@@ -324,9 +385,16 @@ async fn list(
         "" => BookingId::numbered(0),
         token => BookingId::parse(token).map_err(|_| refused(&bad_token(token)))?,
     };
-    let wanted = |b: &&Arc<Booking>| {
-        b.id > after && status.is_none_or(|s| b.status == s) && (!request.at_risk_only || b.is_in_doubt(now))
+    let matches = |lots: &[Arc<Booking>]| {
+        status.is_none_or(|status| Whole::of(lots).is_some_and(|whole| whole.status() == status))
+            && (!request.at_risk_only || lots.iter().any(|lot| lot.is_in_doubt(now)))
     };
+    let wanted = |b: &&Arc<Booking>| match b.is_split {
+        _ if b.id <= after => false,
+        true => b.id.lot() == 0 && matches(&state.lots(&b.id)),
+        false => matches(std::slice::from_ref(*b)),
+    };
+    let whole = |b: &Arc<Booking>| Some(wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now));
     let id = |b: &&Arc<Booking>| b.id.to_string();
     let (shown, next_page_token) = match caller.role {
         Role::Buyer => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,
@@ -334,7 +402,7 @@ async fn list(
     };
     Ok(v1::ListBookingsResponse {
         header: Some(core.header(view.revision)),
-        bookings: shown.into_iter().map(|b| wire::booking_by(state, b, now)).collect(),
+        bookings: shown.into_iter().filter_map(whole).collect(),
         next_page_token,
     })
 }
@@ -353,7 +421,7 @@ struct Scope {
 impl Scope {
     fn holds(&self, b: &Booking) -> bool {
         self.buyer.as_ref().is_none_or(|buyer| b.buyer == *buyer)
-            && self.booking.as_ref().is_none_or(|id| b.id == *id)
+            && self.booking.as_ref().is_none_or(|id| b.id.whole() == id.whole())
     }
 }
 
@@ -426,15 +494,18 @@ async fn tell(
     core: &Core,
     writer: &Writer<v1::WatchBookingsResponse>,
     revision: u64,
-    bookings: &[&Arc<Booking>],
+    lots: &[&Arc<Booking>],
     had: u64,
 ) -> Result<(), Gone> {
+    let bookings: Vec<&[&Arc<Booking>]> = lots.chunk_by(|a, b| a.id.whole() == b.id.whole()).collect();
     let mut parts = bookings.chunks(BOOKINGS_PER_MESSAGE).peekable();
     while let Some(part) = parts.next() {
-        let wire = |b: &&Arc<Booking>| core.consensus.look(|view| wire::booking(&view.state.0, b));
+        let wire = |lots: &&[&Arc<Booking>]| {
+            shown_lots(core, &lots.iter().copied().cloned().collect::<Vec<_>>()).ok()
+        };
         let message = v1::WatchBookingsResponse {
             header: Some(core.header(revision)),
-            bookings: part.iter().map(wire).collect(),
+            bookings: part.iter().filter_map(wire).collect(),
             continued: parts.peek().is_some(),
         };
         writer.send(message, had).await?;

@@ -1,7 +1,7 @@
 //! Passing a request on to the leader, and executing one that was passed on.
 
 use super::answer::failed;
-use super::{Core, access, admin, booking, capacity, catalogue, plan, programs, reasons, remote};
+use super::{Core, access, admin, amendment, booking, capacity, catalogue, plan, programs, reasons, remote};
 use crate::consensus::{Forward, NodeId};
 use crate::wire::registry;
 use millpool_alliance::command::Caller;
@@ -117,6 +117,8 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
         booking::BOOK => booking::book,
         booking::CONFIRM => booking::confirm,
         booking::CANCEL => booking::cancel,
+        amendment::AMEND => amendment::amend,
+        amendment::RESOLVE => amendment::resolve,
         capacity::PUT_MEMBER => capacity::put_member,
         capacity::PUT_PLANT => capacity::put_plant,
         capacity::PUT_MACHINE => capacity::put_machine,

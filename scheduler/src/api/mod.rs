@@ -7,6 +7,7 @@
 mod access;
 mod admin;
 mod agent;
+mod amendment;
 mod answer;
 mod booking;
 mod capacity;
@@ -15,6 +16,7 @@ mod clocks;
 mod forward;
 mod held;
 pub(crate) mod indicators;
+mod order;
 mod plan;
 mod programs;
 mod remote;

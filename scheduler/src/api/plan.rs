@@ -2,17 +2,17 @@
 
 use super::access::Standing;
 use super::answer::{self, refused};
-use super::booking::{compacted, read_id, read_order, visible};
+use super::booking::{compacted, read_id, visible};
 use super::capacity::sees_plant;
 use super::stream::{self, Answers, Gone, Writer};
-use super::{Core, WATCH_PROGRESS, indicators};
+use super::{Core, WATCH_PROGRESS, indicators, order};
 use crate::planner::Failure;
 use crate::planner::explain::Question;
-use crate::wire::{booking as wire, registry};
+use crate::wire::{agent, booking as wire, registry};
 use millpool_alliance::command::Caller;
 use millpool_alliance::line::{Occupation, Phase, Station, Use};
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Refusal, State};
+use millpool_alliance::{Booking, Refusal, State};
 use millpool_proto::v1::{self, plan_service_server::PlanService};
 use std::sync::Arc;
 use std::time::Duration;
@@ -78,7 +78,7 @@ async fn get_plan(
     // What was due by now and is not done is in hand still: it belongs to the present.
     let overdue = |o: &Occupation| request.from_s == 0 && o.phase != Phase::Done;
     let mut rows = Vec::new();
-    let mut entries = Vec::new();
+    let (mut entries, mut changeovers) = (Vec::new(), Vec::new());
     let wanted = state.stations().values().filter(|s| {
         (request.machine_id.is_empty() || s.id().as_str() == request.machine_id)
             && (request.plant_id.is_empty() || s.machine.plant.as_str() == request.plant_id)
@@ -95,6 +95,10 @@ async fn get_plan(
             rows.push(row(station, from, until, all));
         }
         entries.extend(shown);
+        if all {
+            let begins_in_time = |c: &v1::PlannedChangeover| c.window.is_some_and(|w| w.start_s < until);
+            changeovers.extend(agent::changeovers(station, from).filter(begins_in_time));
+        }
     }
     Ok(v1::GetPlanResponse {
         header: Some(core.header(view.revision)),
@@ -102,7 +106,7 @@ async fn get_plan(
         summary: matches!(caller.role, Role::Operator | Role::Auditor).then(|| summary(&state)),
         rows,
         entries,
-        ..Default::default()
+        changeovers,
     })
 }
 
@@ -134,8 +138,8 @@ fn entry(
     let index = *operation as usize;
     Some(v1::PlanEntry {
         machine_id: station.id().to_string(),
-        booking_id: id.to_string(),
-        assignment: booking.steps.get(index).and_then(|s| wire::assignment(state, index, s)),
+        booking_id: id.whole().to_string(),
+        assignment: wire::lot_assignment(state, booking, index),
         setup_family: o.family.to_string(),
         frozen: o.phase != Phase::Planned || o.start < state.frozen_until(station),
     })
@@ -152,7 +156,7 @@ pub(super) fn summary(state: &State) -> v1::PlanSummary {
     let open = || state.open_bookings();
     v1::PlanSummary {
         revision: state.plan_revision(),
-        bookings_open: open().count() as u32,
+        bookings_open: count_bookings(open()),
         assignments: open().flat_map(|b| &b.steps).filter(|s| s.place.is_some() && !s.is_finished()).count()
             as u32,
         cost_fen: state.cost_fen(),
@@ -166,10 +170,16 @@ pub(super) fn summary(state: &State) -> v1::PlanSummary {
             took_ms: o.figures.took_ms,
             at_s: o.at,
         }),
-        bookings_at_risk: open().filter(|b| b.is_in_doubt(now)).count() as u32,
+        bookings_at_risk: count_bookings(open().filter(|b| b.is_in_doubt(now))),
         open_s,
         booked_s,
     }
+}
+
+/// How many bookings these lots, which are sorted by id, belong to.
+fn count_bookings<'a>(lots: impl Iterator<Item = &'a Arc<Booking>>) -> u32 {
+    let mut last = None;
+    lots.filter(|lot| last.replace(lot.id.whole()) != Some(lot.id.whole())).count() as u32
 }
 
 async fn watch_plan(
@@ -246,7 +256,7 @@ pub(super) async fn explain(
     let state = core.applied();
     let question = match request.booking_id.as_str() {
         "" => {
-            let order = read_order(&core, request.order).map_err(|r| refused(&r))?;
+            let order = order::read(&core, request.order).map_err(|r| refused(&r))?;
             Question::Order(Arc::new(order))
         }
         id => Question::Booking(visible(&state, &caller, &read_id(id)?)?.clone()),

@@ -1,12 +1,14 @@
 //! Why a booking is where it is, why an order finds no place, and what would help: the same search, with
 //! one constraint relaxed at a time.
 
+use super::notes::{self, duration};
 use super::pool::Pool;
+use super::proposal;
 use super::quote::{self, Candidate};
 use crate::api::indicators::MEMBERS_MIN;
-use millpool_alliance::{
-    Booking, Objective, Obstacle, Order, PlantId, Refusal, State, Terms, eligibility, price,
-};
+use millpool_alliance::command::Caller;
+use millpool_alliance::lots::Whole;
+use millpool_alliance::{Booking, Objective, Obstacle, Order, PlantId, Refusal, State, Terms, eligibility};
 use millpool_solver as solver;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -44,14 +46,34 @@ pub struct Explanation {
 
 /// Explains. Names no other party.
 pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explanation, Refusal> {
+    let mut said = Explanation::default();
+    let lots = match question {
+        Question::Booking(booking) => state.lots(&booking.id),
+        Question::Order(_) => Vec::new(),
+    };
     let (order, booking) = match question {
-        Question::Booking(booking) => (&booking.order, Some(booking)),
+        Question::Booking(booking) => {
+            // The lot that has no place, or else completes last, decides when the booking is complete.
+            let whole = Whole::of(&lots);
+            let last = whole
+                .and_then(|whole| whole.current().max_by_key(|lot| lot.completes_at().unwrap_or(i64::MAX)));
+            let last = last.unwrap_or(booking);
+            said.reasons.extend(
+                last.completes_at().and_then(|end| notes::late(&last.order, end)).map(|note| note.text),
+            );
+            if last.is_split {
+                let (count, number) = (lots.len(), last.id.lot() + 1);
+                said.reasons.push(format!(
+                    "it has {count} sub-lots; the rest is about sub-lot {number}, which completes last"
+                ));
+            }
+            (&last.order, Some(last))
+        }
         Question::Order(order) => {
-            order.check(state.now())?;
+            state.check_order(order)?;
             (order, None)
         }
     };
-    let mut said = Explanation::default();
     for k in 0..order.route.len() {
         said.obstacles.extend(state.obstacles(order, k));
     }
@@ -69,6 +91,41 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     let had: Vec<_> = options.iter().flatten().map(measures).chain(stands).collect();
     relax(state, pool, order, &had, &mut said.relaxations);
     Ok(said)
+}
+
+/// Adds what sub-lots or moving other work would achieve for an order or a booking that is late.
+pub(super) fn with_search(
+    state: &State,
+    caller: &Caller,
+    question: &Question,
+    mut said: Explanation,
+) -> Explanation {
+    match question {
+        Question::Order(order) => {
+            let Ok(quoted) = proposal::quote(state, caller, order) else { return said };
+            let split = quoted.options.first().and_then(|(option, _)| notes::split(&option.sub_lots));
+            let found: Vec<String> = split.into_iter().chain(quoted.notes).map(|note| note.text).collect();
+            said.reasons.splice(0..0, found);
+        }
+        Question::Booking(booking) => {
+            let lots = state.lots(&booking.id);
+            let Some(whole) = Whole::of(&lots) else { return said };
+            let Some(end) = whole.completes_at().filter(|end| *end > booking.order.due) else { return said };
+            let free = Arc::new(Order { machines_max: millpool_alliance::order::LOTS_MAX, ..whole.order() });
+            let amended = proposal::amendment(state, caller, booking.id, free, &Terms::default());
+            let found = amended.map(|amended| Candidate::of_lots(&amended.lots));
+            if let Some(found) = found.ok().filter(|found| found.completes_at < end) {
+                let what = match found.sub_lots.len() {
+                    0 => "an amendment that places it again".to_owned(),
+                    count => format!("machines_max: an amendment that splits it into {count} sub-lots"),
+                };
+                let (completes_at, price_fen) = measures(&found);
+                said.relaxations.push(Relaxation { what, completes_at, price_fen });
+                said.relaxations.sort_by_key(|r| (r.price_fen, r.completes_at));
+            }
+        }
+    }
+    said
 }
 
 /// By what a buyer compares: completion, seconds since the Unix epoch, and price, fen.
@@ -106,7 +163,7 @@ fn stands(state: &State, booking: &Booking, reasons: &mut Vec<String>) -> Option
 
 /// How long each step waits for its machine after its part is there, seconds.
 fn waits(state: &State, booking: &Booking) -> Vec<(usize, i64)> {
-    let mut ready = booking.order.release.max(booking.created_at);
+    let mut ready = booking.ready_at().max(booking.created_at);
     let mut found = Vec::new();
     let mut before = None;
     for (k, step) in booking.steps.iter().enumerate() {
@@ -115,7 +172,7 @@ fn waits(state: &State, booking: &Booking) -> Vec<(usize, i64)> {
             ready += state.trip(from, &place.machine).seconds;
         }
         found.push((k, place.start - ready));
-        (ready, before) = (place.end, Some(&place.machine));
+        (ready, before) = (place.end + booking.order.route[k].wait_after_s(), Some(&place.machine));
     }
     found
 }
@@ -126,7 +183,10 @@ fn fits(order: &Order, options: &Result<Vec<Candidate>, Refusal>) -> Option<Stri
         Ok(options) => {
             let late = options.first()?.completes_at - order.due;
             Some(match late > 0 {
-                true => format!("the soonest completion is {} after the due date", duration(late)),
+                true => format!(
+                    "as one lot, with nothing moved, the soonest completion is {} after the due date",
+                    duration(late)
+                ),
                 false => format!("it fits, {} before the due date at the soonest", duration(-late)),
             })
         }
@@ -181,7 +241,7 @@ fn ideal_s(pool: &Pool, state: &State, order: &Order) -> Option<i64> {
     let job = pool.job_of_order(state, &order, &terms()).ok()?;
     let empty = solver::Lines::new(&pool.shop);
     let first = solver::place(&pool.shop, &empty, &job, solver::Cost::Charge).into_iter().next()?;
-    Some(pool.second(first.completion) - order.release.max(state.now()))
+    Some(pool.second(first.completion) + order.final_wait_s() - order.release.max(state.now()))
 }
 
 fn terms() -> Terms {
@@ -213,7 +273,7 @@ fn relax(state: &State, pool: &Pool, order: &Order, had: &[(i64, i64)], found: &
         with("tolerance_um", |op| op.tolerance_um = 0);
         with("axes_min", |op| op.axes_min = 0);
         with("certificates", |op| op.certificates.clear());
-        with("splittable", |op| op.splittable = true);
+        with("splittable", |op| (op.splittable, op.between_pieces) = (true, false));
     }
     for (what, relaxed) in attempts {
         let Ok(options) = quote::candidates(state, pool, &relaxed, &terms()) else { continue };
@@ -223,13 +283,4 @@ fn relax(state: &State, pool: &Pool, order: &Order, had: &[(i64, i64)], found: &
         }
     }
     found.sort_by_key(|r| (r.price_fen, r.completes_at));
-}
-
-fn duration(seconds: i64) -> String {
-    let minutes = price::div_up(seconds.max(0), 60);
-    match (minutes / 1440, minutes / 60 % 24, minutes % 60) {
-        (0, 0, m) => format!("{m} min"),
-        (0, h, m) => format!("{h} h {m} min"),
-        (d, h, _) => format!("{d} d {h} h"),
-    }
 }

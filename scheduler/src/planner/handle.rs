@@ -2,6 +2,7 @@
 //! for its turn in `queue`.
 
 use super::anywhere::Quotes;
+use super::arrange;
 use super::explain::{self, Explanation, Question};
 use super::optimise::{Improvement, Problem};
 use super::pool::Pool;
@@ -10,6 +11,7 @@ use super::quote::Quoted;
 use super::turns::{Turns, Work};
 use crate::clock::Clock;
 use crate::consensus::{LeaderHint, Offload, Term};
+use millpool_alliance::arrange::Change;
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::{
     Booking, Command, Entry, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, Reply, State,
@@ -69,6 +71,12 @@ impl Wish {
         }
     }
 
+    /// What its lots are placed for.
+    pub(super) fn change(&self) -> Change {
+        let Wish { buyer, order, terms, hold_s, .. } = self.clone();
+        Change::Book { buyer, order, terms, hold_s }
+    }
+
     /// The command that books it where `first` stands.
     pub(super) fn at_places_of(&self, first: &Booking) -> Command {
         let places = first.steps.iter().flat_map(|s| &s.place);
@@ -87,6 +95,8 @@ pub(super) struct Write {
     pub(super) caller: Caller,
     pub(super) request: Option<Request>,
     pub(super) intent: Intent,
+    /// A booking that would be late is refused, so that the slow path can try first.
+    pub(super) on_time_only: bool,
     pub(super) placed_anew: u32,
     /// How often it was refused because of something that came to nothing itself.
     pub(super) reconsidered: u32,
@@ -196,14 +206,21 @@ impl Handle {
         Quotes::new(self.turns.clone(), self.clock)
     }
 
-    /// Books, and answers when it is committed.
+    /// Books, and answers when it is committed. An order that would be late is split, or moves other work, if that helps.
     pub async fn book(
         &self,
         caller: Caller,
         request: Option<Request>,
         wish: Wish,
     ) -> Result<Arc<Outcome>, Failure> {
-        self.write(caller, request, Intent::Book(wish)).await
+        let outcome = match self.send(caller.clone(), request.clone(), Intent::Book(wish.clone()), true).await
+        {
+            Err(Failure::Refused(refusal)) if arrange::may_overcome(&refusal) => {
+                Box::pin(self.book_late(&caller, &request, wish)).await
+            }
+            outcome => outcome,
+        };
+        self.conclude(caller, request, outcome).await
     }
 
     /// Does anything else, and answers when it is committed.
@@ -213,16 +230,17 @@ impl Handle {
         request: Option<Request>,
         command: Command,
     ) -> Result<Arc<Outcome>, Failure> {
-        self.write(caller, request, Intent::Do(Box::new(command))).await
+        let outcome = self.put(caller.clone(), request.clone(), Intent::Do(Box::new(command))).await;
+        self.conclude(caller, request, outcome).await
     }
 
-    async fn write(
+    /// The response to a request, given the outcome of its last attempt.
+    pub(super) async fn conclude(
         &self,
         caller: Caller,
         request: Option<Request>,
-        intent: Intent,
+        outcome: Result<Arc<Outcome>, Failure>,
     ) -> Result<Arc<Outcome>, Failure> {
-        let outcome = self.put(caller.clone(), request.clone(), intent).await;
         let Some(request) = request else { return outcome };
         match outcome {
             Err(Failure::Refused(refusal)) => self.refuse(caller, request, refusal).await,
@@ -249,21 +267,39 @@ impl Handle {
         }
     }
 
-    async fn put(
+    pub(super) async fn put(
         &self,
         caller: Caller,
         request: Option<Request>,
         intent: Intent,
     ) -> Result<Arc<Outcome>, Failure> {
+        self.send(caller, request, intent, false).await
+    }
+
+    async fn send(
+        &self,
+        caller: Caller,
+        request: Option<Request>,
+        intent: Intent,
+        on_time_only: bool,
+    ) -> Result<Arc<Outcome>, Failure> {
         self.ask(|answer| {
-            Ask::Write(Box::new(Write { caller, request, intent, placed_anew: 0, reconsidered: 0, answer }))
+            Ask::Write(Box::new(Write {
+                caller,
+                request,
+                intent,
+                on_time_only,
+                placed_anew: 0,
+                reconsidered: 0,
+                answer,
+            }))
         })
         .await
     }
 
     /// Takes a refused request's id, by an entry that does nothing: what comes under it later is not done. If something was
     /// done under it by now, that is the answer.
-    async fn settle(
+    pub(super) async fn settle(
         &self,
         caller: Caller,
         request: Request,
@@ -279,15 +315,16 @@ impl Handle {
     /// Why, and what would help.
     pub async fn explain(&self, caller: Caller, question: Question) -> Result<Explanation, Failure> {
         let state = self.state(Some(caller.clone()), 0).await?;
-        let explained = self.turns.run(Work::Explanation, caller, move || {
+        let explained = self.turns.run(Work::Explanation, caller.clone(), move || {
             let pool = Pool::build(&state, state.now());
             explain::explain(&state, &pool, &question)
+                .map(|said| explain::with_search(&state, &caller, &question, said))
         });
         Ok(explained.await??)
     }
 
     /// The live state as it will be `ahead_s` seconds from now if nothing happens.
-    async fn state(&self, caller: Option<Caller>, ahead_s: i64) -> Result<State, Failure> {
+    pub(super) async fn state(&self, caller: Option<Caller>, ahead_s: i64) -> Result<State, Failure> {
         let state = self.ask(|answer| Ask::State(caller, answer)).await?;
         Ok(state.as_of(state.now().max(self.clock.now_s()) + ahead_s))
     }

@@ -4,6 +4,7 @@ use super::handle::{Wish, Write};
 use super::pool::{Pool, takes_work_from};
 use super::quote::{self, Quoted};
 use super::repair;
+use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::refusal::within;
 use millpool_alliance::rules::HOLD_MAX_S;
 use millpool_alliance::{
@@ -106,7 +107,11 @@ impl Live {
             }
         }
         let is_repair = matches!(entry.command, Command::CommitPlan { kind: PlanKind::Repair, .. });
-        let takes_room = is_repair || matches!(entry.command, Command::Book { .. });
+        let takes_room = is_repair
+            || matches!(
+                entry.command,
+                Command::Book { .. } | Command::Arrange { change: Change::Book { .. }, .. }
+            );
         if outcome.changes.plan && !takes_room {
             self.needs_repair |=
                 outcome.changes.bookings.values().any(|b| repair::is_wanting(&self.state, b));
@@ -123,16 +128,19 @@ impl Live {
     /// [`Live::accept`] for what others ask: nothing is promised, and nothing taken back, that a plant would not hear of. Those
     /// that are `unheard` are not, though that may not be noted yet.
     pub(super) fn execute(&mut self, entry: Entry, unheard: &BTreeSet<PlantId>) -> Result<Entry, Refusal> {
+        if let Command::Arrange { change, layout } = &entry.command {
+            self.check_layout(&entry, change, layout, unheard)?;
+        }
         let words = if let Some(held) = self.confirmed_unheard(&entry) {
             format!(
                 "{} stands at a plant that is not heard at the moment, and nothing else is free within its promise; it can be \
                  confirmed once the plant is heard again, if its hold lasts until then",
-                held.id
+                held.id.whole()
             )
         } else if let Some(booking) = self.cancelled_unheard(&entry, unheard) {
             format!(
                 "{booking} stands at a plant that is not heard at the moment, and may be made there all the same; it can be \
-                 cancelled once the plant is heard again, or by an operator"
+                 cancelled or amended once the plant is heard again, or by an operator"
             )
         } else {
             return self.accept(entry);
@@ -140,9 +148,35 @@ impl Live {
         Err(Refusal::because(Reason::WrongStatus, words))
     }
 
-    /// The booking that an entry would cancel where one of these plants makes it all the same.
+    /// Refuses a layout that gives work to an offline plant or takes work from one, unless it is a repeated request.
+    fn check_layout(
+        &self,
+        entry: &Entry,
+        change: &Change,
+        layout: &Layout,
+        unheard: &BTreeSet<PlantId>,
+    ) -> Result<(), Refusal> {
+        let silent = self.state.silences().iter().map(|(plant, _)| plant);
+        let offline = silent.chain(unheard).cloned().collect();
+        let hold_s = if let Change::Book { hold_s, .. } = change { *hold_s } else { 0 };
+        let confirmed = self.state.as_of(self.state.now().max(entry.at) + hold_s);
+        let holds = self.must_leave_alone(&offline, &layout.moves).is_ok()
+            && layout.lots.iter().all(|lot| takes(&confirmed, &lot.placement));
+        match holds || self.state.answered(&entry.caller, entry.request.as_ref()).is_some() {
+            true => Ok(()),
+            false => {
+                Err(Refusal::because(Reason::PlacementConflict, "a plant cannot be told of this in time"))
+            }
+        }
+    }
+
+    /// The booking that an entry would cancel or place again where one of these plants makes it all the same.
     fn cancelled_unheard(&self, entry: &Entry, unheard: &BTreeSet<PlantId>) -> Option<BookingId> {
-        let Command::Cancel { booking, .. } = &entry.command else { return None };
+        let (Command::Cancel { booking, .. }
+        | Command::Arrange { change: Change::Amend { booking, .. }, .. }) = &entry.command
+        else {
+            return None;
+        };
         let may = |mut state: State| state.attempt(self.state.revision() + 1, entry).is_ok();
         let is_made =
             !unheard.is_empty() && !may(self.state.without_word_of(unheard)) && may(self.state.clone());
@@ -152,9 +186,9 @@ impl Live {
     /// The booking that an entry would confirm where its plant would not hear of it, if whoever asks may confirm it at all.
     pub(super) fn confirmed_unheard(&self, entry: &Entry) -> Option<Arc<Booking>> {
         let Command::Confirm { booking } = &entry.command else { return None };
-        let held = self.state.bookings().get(booking).filter(|held| repair::is_unheard(&self.state, held))?;
+        let held = self.state.lots(booking).into_iter().find(|held| repair::is_unheard(&self.state, held))?;
         let may = self.state.clone().attempt(self.state.revision() + 1, entry).is_ok();
-        may.then(|| held.clone())
+        may.then_some(held)
     }
 
     /// The entry that takes such a booking to plants that hear of it; None where nothing is free there within its promise.
@@ -190,6 +224,9 @@ impl Live {
         within("hold_s", wish.hold_s, 0, HOLD_MAX_S)?;
         let best = quote::best(&self.state.as_of(confirmed_at), self.pool(), &wish.order, &wish.terms)
             .map_err(|refusal| after_hold(refusal, wish.hold_s))?;
+        if write.on_time_only && best.completes_at > wish.order.due {
+            return Err(Refusal::because(Reason::LaterThanTerms, "as one lot it is later than its due date"));
+        }
         self.accept(write.entry(at, wish.at(best.seats)))
     }
 

@@ -8,14 +8,20 @@
 //! - [`pool`]: the state in the solver's words; [`quote`]: options; [`repair`]: places for displaced work;
 //! - [`optimise`]: the open work as the solver's problem, and its plan as moves; `background`: when, how long and with what
 //!   weights that is solved;
+//! - [`arrange`]: sub-lots and rush orders; [`proposal`]: their entries, and those of amendments; `slow`: where those searches run;
+//! - [`notes`]: what a buyer should know; [`open_time`]: operations against calendars;
 //! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied; `turns`: where those wait;
 //! - `handle`: how it is asked; `queue`: whose turn it is; `live`: what it believes; `in_flight`: what is on its way to the log.
 //!
 //! Architecture invariant: nothing but this folder knows both the alliance's and the solver's vocabulary.
 
+pub mod arrange;
 pub mod explain;
+pub mod notes;
+pub mod open_time;
 pub mod optimise;
 pub mod pool;
+pub mod proposal;
 pub mod quote;
 pub mod repair;
 
@@ -26,6 +32,7 @@ mod handle;
 mod in_flight;
 mod live;
 mod queue;
+mod slow;
 #[cfg(test)]
 mod tests;
 mod turns;
@@ -47,7 +54,7 @@ use futures::FutureExt as _;
 use handle::{Answer, Ask, Improved, Intent, WeakHandle, Write};
 use in_flight::{InFlight, Mark, Ticket};
 use live::Live;
-use millpool_alliance::{Command, Entry, Format, Order, Outcome, PlanKind, Reason, Refusal, Reply, State};
+use millpool_alliance::{Command, Entry, Format, Order, Outcome, PlanKind, Reason, Refusal, State};
 use optimise::Improvement;
 use queue::Asks;
 use quote::Quoted;
@@ -272,6 +279,7 @@ impl Planner {
                 Command::Confirm { booking } => {
                     self.let_be_heard(&write.entry(at, Command::Confirm { booking })).await
                 }
+                Command::Arrange { .. } => self.let_happen(State::next_expiry, at).await,
                 _ => Ok(()),
             },
         };
@@ -291,29 +299,37 @@ impl Planner {
             Intent::Book(wish) => match live.state.answered(&write.caller, write.request.as_ref()) {
                 // A repeated request whose first attempt is still on its way: the same again. The log gives
                 // the first answer, or, if that came to nothing, books it now.
-                Some(Ok((Reply::Booking(first), _))) => {
-                    live.accept(write.entry(at, wish.at_places_of(&first)))
+                Some(Ok((first, _))) if !first.lots().is_empty() => {
+                    live.accept(write.entry(at, wish.at_places_of(&first.lots()[0])))
                 }
                 _ => live.book(wish, at, &write),
             },
         };
         match entry {
             Ok(entry) => self.submit(&entry, write),
+            // Not a refusal yet: the slow path comes next.
+            Err(refusal) if write.on_time_only && arrange::may_overcome(&refusal) => {
+                drop(write.answer.send(Err(refusal.into())));
+            }
             Err(refusal) => self.refuse(refusal, write, mark, term),
         }
     }
 
     /// What is held is on no plant's list: before it is confirmed it leaves plants that would not hear of it, where it can.
     async fn let_be_heard(&mut self, confirmation: &Entry) -> Result<(), Failure> {
-        if self.live().await?.confirmed_unheard(confirmation).is_none() {
-            return Ok(());
-        }
-        self.let_happen(State::next_expiry, confirmation.at).await?;
-        // A plan entry names the revision that it was computed from.
-        let unheard = self.handle.unheard.clone();
-        let live = self.settled().await?;
-        let Some(entry) = live.entry_before(confirmation, &unheard.in_term(live.term)) else { return Ok(()) };
-        if self.commit(entry).await.is_ok() {
+        // One lot at a time.
+        for _ in 0..millpool_alliance::arrange::ALL_LOTS_MAX {
+            if self.live().await?.confirmed_unheard(confirmation).is_none() {
+                break;
+            }
+            self.let_happen(State::next_expiry, confirmation.at).await?;
+            // A plan entry names the revision that it was computed from.
+            let unheard = self.handle.unheard.clone();
+            let live = self.settled().await?;
+            let Some(entry) = live.entry_before(confirmation, &unheard.in_term(live.term)) else { break };
+            if self.commit(entry).await.is_err() {
+                break;
+            }
             self.settled().await?;
         }
         Ok(())
@@ -471,7 +487,15 @@ impl Planner {
         let (answer, answered) = oneshot::channel();
         let intent = Intent::Do(Box::new(entry.command.clone()));
         let caller = entry.caller.clone();
-        let write = Write { caller, request: None, intent, placed_anew: 0, reconsidered: 0, answer };
+        let write = Write {
+            caller,
+            request: None,
+            intent,
+            on_time_only: false,
+            placed_anew: 0,
+            reconsidered: 0,
+            answer,
+        };
         self.submit(&entry, write);
         self.send().await;
         answered

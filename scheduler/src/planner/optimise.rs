@@ -56,10 +56,17 @@ impl Problem {
                 jobs.push((booking.id, kept.operation));
                 work.push(kept.job);
             }
-            let Some((first, job)) = job else { continue };
+            let Some((first, mut job)) = job else { continue };
+            // A step that its plant has passed over still has to be done, so the booking is late until then in every plan.
+            let passed_over =
+                booking.steps[..first].iter().filter(|step| step.is_planned()).flat_map(|step| &step.place);
+            let late_anyway = passed_over.map(|place| pool.tick(place.end) - job.due).fold(0, i64::max);
+            job.due += late_anyway;
+            overdue_fen += late_anyway * job.tardiness_weight;
             add_places(&pool, booking, first, work.len(), &job, &mut incumbent);
             cost_before_fen += state.cost_of(booking, first);
-            overdue_fen += pool.overdue(booking.order.due) * job.tardiness_weight;
+            overdue_fen +=
+                pool.overdue(booking.order.due - booking.order.final_wait_s()) * job.tardiness_weight;
             jobs.push((booking.id, first));
             work.push(job);
         }

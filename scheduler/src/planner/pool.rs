@@ -10,6 +10,7 @@ pub use jobs::{Freedom, Kept, takes_work_from};
 
 use millpool_alliance::digest::Fold;
 use millpool_alliance::line::{Occupation, Phase, Station};
+use millpool_alliance::pieces::Pieces;
 use millpool_alliance::registry::{Machine, MachineClass};
 use millpool_alliance::window::{ceil_tick, floor_tick};
 use millpool_alliance::{MachineId, Order, PlantId, State, TICK_S, Windows, price};
@@ -21,8 +22,8 @@ use std::sync::Arc;
 /// The index of a setup family. It hashes, without a seed, so that the same pool is built the same everywhere.
 type Families = HashMap<String, usize, BuildHasherDefault<Fold>>;
 
-/// Machines by class and family, which exclude most of them at no cost; each with its longest changeover into that family, seconds.
-type Able = HashMap<(MachineClass, usize), Vec<(usize, i64)>, BuildHasherDefault<Fold>>;
+/// Machines by class and family (None for one that no machine lists), which exclude most of them at no cost; each with its longest changeover into that family, seconds.
+type Able = HashMap<(MachineClass, Option<usize>), Vec<(usize, i64)>, BuildHasherDefault<Fold>>;
 
 /// The pool as the solver sees it, kept beside a state.
 pub struct Pool {
@@ -63,7 +64,8 @@ impl Pool {
     /// The pool of `state`, seen from `from` on. O(machines × families² + occupations).
     pub fn build(state: &State, from: i64) -> Pool {
         let stations: Vec<Arc<Station>> = state.stations().values().cloned().collect();
-        let mut families = Families::default();
+        // Work without a family has the first index, which is also that of any family that no machine has.
+        let mut families = Families::from_iter([(String::new(), 0)]);
         for family in stations.iter().flat_map(|s| known_families(s)) {
             let next = families.len();
             families.entry(family.to_owned()).or_insert(next);
@@ -190,6 +192,7 @@ impl Pool {
             work: o.work_s / TICK_S,
             family: self.families.get(&*o.family).copied().unwrap_or(0) as u32,
             splittable: o.splittable,
+            pieces: o.pieces.map(|pieces| in_ticks(&pieces, o.work_s)),
             ..solver::Occupation::default()
         }
     }
@@ -221,6 +224,12 @@ impl Pool {
         self.stations[index].id()
     }
 
+    /// The machine at `index`, and the occupations that its line in [`Pool::lines`] was made from.
+    pub fn to_come(&self, index: usize) -> (&Station, &[Occupation]) {
+        let station = &self.stations[index];
+        (station, &station.line[station.line.len() - self.lines.on(index).len()..])
+    }
+
     /// The index of a machine.
     pub fn index(&self, id: &MachineId) -> Option<usize> {
         self.index.get(id).copied()
@@ -244,6 +253,19 @@ impl Pool {
     }
 }
 
+/// Pieces as the solver counts them, given the work that they are part of.
+fn in_ticks(pieces: &Pieces, work_s: i64) -> solver::Pieces {
+    let per_s = i64::from(pieces.speed_permille);
+    let slack =
+        (work_s - i64::from(pieces.lead_s)) * per_s - i64::from(pieces.count) * i64::from(pieces.run_ms);
+    solver::Pieces {
+        count: pieces.count,
+        each: pieces.run_ms,
+        per_tick: (TICK_S * per_s) as u32,
+        slack: slack as u32,
+    }
+}
+
 /// The families that a machine may be set up for, and those that it is or will have been: it may have given
 /// one up.
 fn known_families(station: &Station) -> impl Iterator<Item = &str> {
@@ -255,9 +277,13 @@ fn known_families(station: &Station) -> impl Iterator<Item = &str> {
 fn able(stations: &[Arc<Station>], families: &Families) -> Able {
     let mut all = Able::default();
     for (m, station) in stations.iter().enumerate() {
-        for family in &station.machine.setup_families {
+        for (family, index) in families.iter().filter(|(family, _)| station.machine.takes_family(family)) {
             let longest_s = station.machine.longest_changeover_s(family);
-            all.entry((station.machine.class, families[family])).or_default().push((m, longest_s));
+            all.entry((station.machine.class, Some(*index))).or_default().push((m, longest_s));
+        }
+        if station.machine.setup_families.is_empty() {
+            let longest_s = station.machine.changeover_default_s;
+            all.entry((station.machine.class, None)).or_default().push((m, longest_s));
         }
     }
     all

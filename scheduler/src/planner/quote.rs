@@ -1,9 +1,13 @@
 //! Options for an order on the live plan: none dominated in completion, price and carbon.
 
+use super::notes::Note;
+use super::open_time;
 use super::pool::Pool;
+use millpool_alliance::lots::Whole;
 use millpool_alliance::price::{Carbon, Price};
-use millpool_alliance::{MachineId, Objective, Order, Reason, Refusal, State, Terms};
+use millpool_alliance::{Booking, MachineId, Objective, Order, Reason, Refusal, State, Terms};
 use millpool_solver as solver;
+use std::sync::Arc;
 
 /// Most options of a quote.
 pub const OPTIONS_MAX: usize = 6;
@@ -11,15 +15,17 @@ pub const OPTIONS_MAX: usize = 6;
 const SHORT_ROUTE_MAX: usize = 3;
 
 /// One way to make an order.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Candidate {
-    /// Machine and start of each operation.
+    /// Pieces of each sub-lot; empty for one lot.
+    pub sub_lots: Vec<i64>,
+    /// Machine and start of each operation, one sub-lot after another.
     pub seats: Vec<(MachineId, i64)>,
     /// End of each operation, seconds since the Unix epoch.
     pub ends: Vec<i64>,
     /// Changeover of each operation, seconds.
     pub changeovers_s: Vec<i64>,
-    /// When the last operation ends, seconds since the Unix epoch.
+    /// When it is complete, the final wait included, seconds since the Unix epoch.
     pub completes_at: i64,
     /// What the buyer pays.
     pub price: Price,
@@ -27,6 +33,25 @@ pub struct Candidate {
     pub carbon: Carbon,
     /// The measures by which it is the best.
     pub best_for: Vec<Objective>,
+}
+
+impl Candidate {
+    /// The option that would result in these lots.
+    pub(super) fn of_lots(lots: &[Arc<Booking>]) -> Candidate {
+        let Some(whole) = Whole::of(lots) else { return Candidate::default() };
+        let places = || lots.iter().flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
+        let promise = whole.promise();
+        Candidate {
+            sub_lots: lots.iter().filter(|lot| lot.is_split).map(|lot| lot.order.quantity).collect(),
+            seats: places().map(|place| (place.machine.clone(), place.start)).collect(),
+            ends: places().map(|place| place.end).collect(),
+            changeovers_s: places().map(|place| place.changeover_s).collect(),
+            completes_at: whole.completes_at().unwrap_or(0),
+            price: promise.price,
+            carbon: promise.carbon,
+            best_for: Vec::new(),
+        }
+    }
 }
 
 /// A placement with the measures by which it is the best, before its price is broken down.
@@ -38,22 +63,29 @@ pub struct Quoted {
     pub now: i64,
     /// The options, soonest first, each with what would be promised, seconds since the Unix epoch.
     pub options: Vec<(Candidate, i64)>,
+    /// What the search has to say besides.
+    pub notes: Vec<Note>,
 }
 
 /// What is offered for `order` at `now`, seconds since the Unix epoch: at most [`OPTIONS_MAX`].
 pub fn quoted(state: &State, pool: &Pool, order: &Order, now: i64) -> Result<Quoted, Refusal> {
     let now = state.now().max(now);
-    order.check(now)?;
-    let any = Terms { objective: Objective::Cheapest, promised_by: None, price_max_fen: None };
     // New work begins after now as the log entry will say it, not as the last one said it.
-    let found = priced(state, pool, order, shortlist(ways(&state.as_of(now), pool, order, &any)?))?;
+    let state = &state.as_of(now);
+    state.check_order(order)?;
+    let found = priced(state, pool, order, shortlist(ways(state, pool, order, &Terms::default())?))?;
+    Ok(promised(state, order, found, now))
+}
+
+/// Options with what each would be promised.
+pub(super) fn promised(state: &State, order: &Order, found: Vec<Candidate>, now: i64) -> Quoted {
     let promised = |c: Candidate| {
         let fastest = c.best_for.contains(&Objective::Fastest);
         let objective = if fastest { Objective::Fastest } else { Objective::Cheapest };
-        let by = state.promise_by(order, &Terms { objective, ..any.clone() }, c.completes_at);
+        let by = state.promise_by(order, &Terms { objective, ..Terms::default() }, c.completes_at);
         (c, by)
     };
-    Ok(Quoted { now, options: found.into_iter().map(promised).collect() })
+    Quoted { now, options: found.into_iter().map(promised).collect(), notes: Vec::new() }
 }
 
 /// Whether a quote for `order` may take a tenth of a second and more, as its ways multiply with each operation.
@@ -137,10 +169,11 @@ fn candidate(
     let machines: Vec<MachineId> = seats.iter().map(|(machine, _)| machine.clone()).collect();
     let (price, carbon) = state.price(order, &machines)?;
     Ok(Candidate {
+        sub_lots: Vec::new(),
         seats,
         ends: placement.steps.iter().map(|s| pool.second(s.end)).collect(),
         changeovers_s: placement.steps.iter().map(|s| s.setup * millpool_alliance::TICK_S).collect(),
-        completes_at: pool.second(placement.completion),
+        completes_at: pool.second(placement.completion) + order.final_wait_s(),
         price,
         carbon,
         best_for,
@@ -159,13 +192,13 @@ fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &
     let best = |deadline, budget, aim| {
         solver::place_best(&pool.shop, &pool.lines, &solver::Job { deadline, budget, ..job.clone() }, aim)
     };
+    let completion = |placement: &solver::Placement| pool.second(placement.completion) + order.final_wait_s();
     let latest = tighter(("order.deadline_s", order.deadline), ("terms.promised_by_s", terms.promised_by));
     let most = tighter(("order.budget_fen", order.budget_fen), ("terms.price_max_fen", terms.price_max_fen));
     if let Some((field, latest)) = latest
         && let Some(soonest) = best(None, job.budget, solver::Aim::Soonest)
     {
-        let accepted =
-            format!("at least {}, the soonest completion on the live plan", pool.second(soonest.completion));
+        let accepted = format!("at least {}, the soonest completion on the live plan", completion(&soonest));
         return Refusal::invalid(Reason::LaterThanTerms, field, latest, &accepted);
     }
     if let Some((field, most)) = most
@@ -179,7 +212,7 @@ fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &
     {
         let accepted = format!(
             "at least {}, the soonest completion on the live plan, with {budget} at least {}, not {most}",
-            pool.second(soonest.completion),
+            completion(&soonest),
             soonest.cost
         );
         return Refusal::invalid(Reason::LaterThanTerms, field, latest, &accepted);
@@ -187,15 +220,19 @@ fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &
     let latest = pool.second(pool.horizon());
     let silent = match state.silences().len() {
         0 => String::new(),
-        plants => format!("; {plants} plants are not heard, and get no new work until they are"),
+        plants => format!("; {plants} plants are offline, and get no new work until they are back"),
     };
-    Refusal::because(
-        Reason::NoCapacity,
-        format!(
-            "no free time fits between {} and {latest}, when the last offer ends, within the terms{silent}",
-            state.now()
-        ),
-    )
+    let cause = open_time::shortage(state, order).unwrap_or_else(|| {
+        let unlimited = solver::Job { deadline: None, budget: None, ..job.clone() };
+        match solver::place_best(&pool.shop, &solver::Lines::new(&pool.shop), &unlimited, solver::Aim::Soonest) {
+            Some(_) => "the open time that would fit it is booked by other work; allow pauses or sub-lots, order fewer pieces, or ask the plants to lend more time",
+            None => "its route, with changeovers, waits and transport, does not end within the time that is lent; allow pauses or sub-lots, or ask the plants to lend more time",
+        }
+        .to_owned()
+    });
+    let searched =
+        format!("No free time fits between {} and {latest}, when the last offer ends", state.now());
+    Refusal::because(Reason::NoCapacity, format!("{cause}. {searched}{silent}"))
 }
 
 /// The field that says the lower limit, and the limit.

@@ -56,7 +56,7 @@ pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Mo
     let is_listed = |s: &Step| state.is_listed_in_silence(booking, s);
     let due = booking.steps.iter().rposition(|s| is_due(state, s) || is_listed(s));
     let from = displaced.map_or(due.map_or(begun, |due| begun.max(due + 1)), |at| begun + at);
-    let in_time = booking.steps.last()?.place.as_ref().is_some_and(|p| p.end <= booking.promise.by);
+    let in_time = booking.steps.last()?.place.as_ref().is_some_and(|p| p.end <= booking.work_due());
     let all = booking.steps.len();
     if from == all || (displaced.is_none() && in_time) {
         return None;
@@ -122,7 +122,7 @@ fn place(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) -> 
     if kept > 0 {
         job = after_kept(state, pool, booking, from, job, kept)?;
     }
-    job.deadline = Some(pool.tick(next.map_or(booking.promise.by, |next| next.start)).max(0));
+    job.deadline = Some(pool.tick(next.map_or(booking.work_due(), |next| next.start)).max(0));
     // What is stranded is as good as displaced.
     let stands = booking.steps[from..].iter().all(|s| s.place.is_some() && !is_stranded(state, booking, s));
     job.budget = pool.budget_left(state, booking, from).filter(|_| stands);
@@ -130,7 +130,10 @@ fn place(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) -> 
     let arrives = |p: &solver::Placement| {
         let last = p.steps.last().map(|step| pool.machine(step.machine));
         next.zip(last).is_none_or(|(next, last)| {
-            pool.second(p.completion) + state.trip(last, &next.machine).seconds <= next.start
+            pool.second(p.completion)
+                + booking.order.route[steps.end - 1].wait_after_s()
+                + state.trip(last, &next.machine).seconds
+                <= next.start
         })
     };
     let in_time = search(&job).into_iter().filter(arrives).min_by_key(|p| (p.cost, p.completion));
@@ -157,7 +160,7 @@ fn place(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) -> 
 
 /// The rest of a job behind the operations that keep their places: released when the last of them ends, at
 /// its plant.
-fn after_kept(
+pub(super) fn after_kept(
     state: &State,
     pool: &Pool,
     booking: &Booking,
@@ -168,7 +171,7 @@ fn after_kept(
     let last = booking.steps[from - 1].place.as_ref()?;
     let plant = state.stations().get(&last.machine)?.machine.plant.clone();
     Some(solver::Job {
-        release: pool.tick(last.end).max(0),
+        release: pool.tick(last.end + booking.order.route[from - 1].wait_after_s()).max(0),
         origin: pool.plant(&plant),
         ops: job.ops.into_iter().skip(kept).collect(),
         ..job

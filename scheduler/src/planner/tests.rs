@@ -375,8 +375,15 @@ fn a_quoted_place_is_taken_if_its_plant_will_hear_of_it_in_time() {
             hold_s,
         };
         let (intent, (answer, _)) = (Intent::Book(wish.clone()), oneshot::channel());
-        let write =
-            Write { caller: buyer("bo"), request: None, intent, placed_anew: 0, reconsidered: 0, answer };
+        let write = Write {
+            caller: buyer("bo"),
+            request: None,
+            intent,
+            on_time_only: false,
+            placed_anew: 0,
+            reconsidered: 0,
+            answer,
+        };
         let mut live = Live::new(1, alliance.state.clone());
         let entry = live.book(&wish, alliance.now, &write).expect("booked");
         let Command::Book { placement, .. } = entry.command else { panic!("it books") };

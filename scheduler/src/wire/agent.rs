@@ -1,6 +1,6 @@
 //! What agents report, and what they are told to do.
 
-use super::registry::{machine_state, power, read_machine_state};
+use super::registry::{machine_state, power, read_machine_state, window};
 use super::{narrow, remote, required};
 use crate::planted::{Bug, planted};
 use millpool_alliance::command::{Event, Happening, Left};
@@ -138,8 +138,21 @@ pub fn dispatch_list(state: &State, plant: &PlantId) -> v1::DispatchList {
             .flat_map(|s| state.overtaken(s).filter_map(|o| item(state, s, &o)))
             .map(|item| v1::DispatchItem { overtaken: true, ..item })
             .collect(),
-        ..Default::default()
+        changeovers: stations().flat_map(|s| changeovers(s, state.now())).collect(),
     }
+}
+
+/// The changeovers on a machine that belong to no booking and have not ended by `from`.
+pub fn changeovers(station: &Station, from: i64) -> impl Iterator<Item = v1::PlannedChangeover> + '_ {
+    let is_to_come = move |o: &&Occupation| o.phase == Phase::Planned && o.end > from && o.changeover_s > 0;
+    station.line.iter().filter(is_to_come).filter(|o| o.operation().is_none()).map(|o| {
+        v1::PlannedChangeover {
+            machine_id: station.id().to_string(),
+            window: Some(window(&o.window())),
+            setup_family: o.family.to_string(),
+            changeover_s: narrow(o.changeover_s),
+        }
+    })
 }
 
 fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::DispatchItem> {
@@ -157,7 +170,7 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         operation,
         start_s: o.start,
         end_s: o.end,
-        setup_family: o.family.to_string(),
+        setup_family: wanted.setup_family.clone(),
         setup_s: narrow(o.changeover_s + wanted.setup_s),
         run_s: narrow(price::reckon(wanted, pieces, &station.machine).run_s),
         quantity: narrow(booking.order.quantity),
@@ -170,6 +183,8 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         pieces: narrow(pieces),
         power: Some(power(&station.machine.power)).filter(|power| *power != v1::PowerModel::default()),
         waits_for_part: before.is_some_and(|step| step.is_unbegun(state.now())),
-        ..Default::default()
+        pauses_between_pieces: wanted.between_pieces,
+        wait_s: narrow(wanted.wait_s),
+        outside_step: wanted.outside_step.clone(),
     })
 }

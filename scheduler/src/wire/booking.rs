@@ -3,6 +3,7 @@
 use super::catalogue::{class_name, read_named_class};
 use super::registry::{class, read_size, size};
 use super::{narrow, nonzero, required, unknown_enum};
+use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Operation, Order, Terms};
 use millpool_alliance::price::{Carbon, Price};
 use millpool_alliance::{
@@ -26,7 +27,9 @@ pub fn order(o: &Order) -> v1::Order {
         deadline_s: o.deadline.unwrap_or(0),
         budget_fen: o.budget_fen.unwrap_or(0),
         excluded_plants: o.excluded_plants.iter().map(ToString::to_string).collect(),
-        ..Default::default()
+        machines_max: o.machines_max,
+        wait_before_s: narrow(o.wait_before_s),
+        outside_step_before: o.outside_step_before.clone(),
     }
 }
 
@@ -41,7 +44,13 @@ fn operation(o: &Operation) -> v1::Operation {
         setup_s: narrow(o.setup_s),
         run_s_per_piece: narrow(o.run_s_per_piece),
         splittable: o.splittable,
-        ..Default::default()
+        // Left unset for the other two rules, so that a client which knows only `splittable` can edit it.
+        pause: if o.between_pieces { v1::PauseRule::BetweenPieces } else { v1::PauseRule::Unspecified }
+            .into(),
+        run_ms_per_piece: narrow(o.run_ms_per_piece),
+        run_s_per_lot: narrow(o.run_s_per_lot),
+        wait_s: narrow(o.wait_s),
+        outside_step: o.outside_step.clone(),
     }
 }
 
@@ -62,10 +71,28 @@ pub fn read_order(o: v1::Order) -> Result<Order, Refusal> {
         deadline: nonzero(o.deadline_s),
         budget_fen: nonzero(o.budget_fen),
         excluded_plants: o.excluded_plants.iter().map(|p| PlantId::parse(p)).collect::<Result<_, _>>()?,
+        machines_max: o.machines_max,
+        wait_before_s: o.wait_before_s.into(),
+        outside_step_before: o.outside_step_before,
     })
 }
 
 fn read_operation(index: usize, o: v1::Operation) -> Result<Operation, Refusal> {
+    let (splittable, between_pieces) = match v1::PauseRule::try_from(o.pause) {
+        Ok(v1::PauseRule::Unspecified) => (o.splittable, false),
+        // The API decides on the automatic rule once it has the order.
+        Ok(v1::PauseRule::Never | v1::PauseRule::Automatic) => (false, false),
+        Ok(v1::PauseRule::BetweenPieces) => (true, true),
+        Ok(v1::PauseRule::Anywhere) => (true, false),
+        Err(_) => {
+            let accepted = "never, between pieces, anywhere or automatic";
+            return Err(unknown_enum(&format!("order.route[{index}].pause"), o.pause, accepted));
+        }
+    };
+    let (run_s_per_piece, run_ms_per_piece) = match o.run_ms_per_piece {
+        0 => (o.run_s_per_piece, 0),
+        ms => (ms.div_ceil(1000), if ms % 1000 == 0 { 0 } else { ms }),
+    };
     Ok(Operation {
         class: read_named_class(&format!("order.route[{index}].class"), o.class, &o.class_name)?,
         axes_min: o.axes_min,
@@ -73,8 +100,13 @@ fn read_operation(index: usize, o: v1::Operation) -> Result<Operation, Refusal> 
         certificates: o.certificates.into_iter().collect(),
         setup_family: o.setup_family,
         setup_s: o.setup_s.into(),
-        run_s_per_piece: o.run_s_per_piece.into(),
-        splittable: o.splittable,
+        run_s_per_piece: run_s_per_piece.into(),
+        splittable,
+        between_pieces,
+        run_ms_per_piece: run_ms_per_piece.into(),
+        run_s_per_lot: o.run_s_per_lot.into(),
+        wait_s: o.wait_s.into(),
+        outside_step: o.outside_step,
     })
 }
 
@@ -220,24 +252,65 @@ pub fn assignment(state: &State, index: usize, step: &Step) -> Option<v1::Assign
     Some(shown)
 }
 
+/// [`assignment`] with the sub-lot that the step belongs to.
+pub fn lot_assignment(state: &State, lot: &Booking, index: usize) -> Option<v1::Assignment> {
+    let mut shown = assignment(state, index, lot.steps.get(index)?)?;
+    if lot.is_split {
+        (shown.sub_lot, shown.sub_lot_quantity) = (u32::from(lot.id.lot()) + 1, narrow(lot.order.quantity));
+    }
+    Some(shown)
+}
+
+/// A booking with all of its lots, as the change that is reported left it.
+pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
+    let mut shown = booking(state, whole.first);
+    shown.delivery = whole.delivery().map(|delivery| v1::Delivery {
+        pieces_good: narrow(delivery.pieces_good),
+        amount_due_fen: delivery.amount_due_fen,
+        accepted_short: whole.first.accepted_short,
+    });
+    if !whole.first.is_split {
+        return shown;
+    }
+    for lot in &whole.lots[1..] {
+        shown.assignments.extend((0..lot.steps.len()).filter_map(|k| lot_assignment(state, lot, k)));
+        shown.disturbances.extend(lot.disturbances.iter().map(disturbance));
+        shown.revision = shown.revision.max(lot.revision);
+    }
+    shown.disturbances.sort_by_key(|d| d.at_s);
+    shown.order.iter_mut().for_each(|order| order.quantity = narrow(whole.quantity()));
+    v1::Booking {
+        status: status(whole.status()).into(),
+        promise: Some(promise(&whole.promise())),
+        completes_at_s: whole.completes_at().unwrap_or(0),
+        at_risk: whole.lots.iter().any(|lot| lot.at_risk()),
+        ..shown
+    }
+}
+
+/// [`whole`] for a buyer who asks `now`.
+pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
+    v1::Booking { at_risk: all.lots.iter().any(|lot| lot.is_in_doubt(now)), ..whole(state, all) }
+}
+
 /// The plant that a machine stands in.
 pub fn plant_of(state: &State, machine: &MachineId) -> String {
     state.stations().get(machine).map(|s| s.machine.plant.to_string()).unwrap_or_default()
 }
 
-/// A booking as its buyer sees it who asks `now`.
+/// One lot as its buyer sees it who asks `now`.
 pub fn booking_by(state: &State, b: &Booking, now: i64) -> v1::Booking {
     v1::Booking { at_risk: b.is_in_doubt(now), ..booking(state, b) }
 }
 
-/// A booking as the change that is told of has left it.
+/// One lot, as the change that is reported left it.
 pub fn booking(state: &State, b: &Booking) -> v1::Booking {
     v1::Booking {
         id: b.id.to_string(),
         buyer: b.buyer.to_string(),
         order: Some(order(&b.order)),
         status: status(b.status).into(),
-        assignments: b.steps.iter().enumerate().filter_map(|(k, s)| assignment(state, k, s)).collect(),
+        assignments: (0..b.steps.len()).filter_map(|k| lot_assignment(state, b, k)).collect(),
         promise: Some(promise(&b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
@@ -245,7 +318,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         at_risk: b.at_risk(),
         created_at_s: b.created_at,
         revision: b.revision,
-        ..Default::default()
+        delivery: None,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
-use super::{agent, booking, catalogue, narrow, read_format, registry, remote, required};
+use super::{agent, arrange, booking, catalogue, narrow, read_format, registry, remote, required};
 use millpool_alliance::command::{Command, Entry, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
     BookingId, Format, MachineId, OfferId, PlantId, PrincipalId, Reason, Refusal, SessionId,
@@ -62,11 +62,11 @@ pub(super) fn read_figures(f: state::PlanFigures) -> PlanFigures {
     }
 }
 
-fn seat(machine: &MachineId, start: i64) -> state::Seat {
+pub(super) fn seat(machine: &MachineId, start: i64) -> state::Seat {
     state::Seat { machine_id: machine.to_string(), start_s: start }
 }
 
-fn read_seat(s: &state::Seat) -> Result<(MachineId, i64), Refusal> {
+pub(super) fn read_seat(s: &state::Seat) -> Result<(MachineId, i64), Refusal> {
     Ok((MachineId::parse(&s.machine_id)?, s.start_s))
 }
 
@@ -123,6 +123,10 @@ fn command(c: &Command) -> Wire {
             placement: placement.iter().map(|(machine, start)| seat(machine, *start)).collect(),
             hold_s: narrow(*hold_s),
         }),
+        Command::Arrange { change, layout } => Wire::Arrange(arrange::arrange(change, layout)),
+        Command::AcceptShort { booking } => {
+            Wire::AcceptShort(state::BookingRef { booking_id: booking.to_string() })
+        }
         Command::Confirm { booking } => {
             Wire::Confirm(v1::ConfirmBookingRequest { request_id: no_id(), booking_id: booking.to_string() })
         }
@@ -167,7 +171,7 @@ fn command(c: &Command) -> Wire {
     }
 }
 
-fn move_(m: &Move) -> state::Move {
+pub(super) fn move_(m: &Move) -> state::Move {
     state::Move {
         booking_id: m.booking.to_string(),
         operation: m.operation,
@@ -214,6 +218,8 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
             placement: b.placement.iter().map(read_seat).collect::<Result<_, _>>()?,
             hold_s: b.hold_s.into(),
         },
+        Wire::Arrange(a) => arrange::read_arrange(a)?,
+        Wire::AcceptShort(r) => Command::AcceptShort { booking: BookingId::parse(&r.booking_id)? },
         Wire::Confirm(r) => Command::Confirm { booking: BookingId::parse(&r.booking_id)? },
         Wire::Cancel(r) => Command::Cancel { booking: BookingId::parse(&r.booking_id)?, reason: r.reason },
         Wire::CommitPlan(p) => Command::CommitPlan {
@@ -248,7 +254,7 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
     })
 }
 
-fn read_move(m: state::Move) -> Result<Move, Refusal> {
+pub(super) fn read_move(m: state::Move) -> Result<Move, Refusal> {
     let (machine, start) = read_seat(&required("move.seat", m.seat)?)?;
     Ok(Move { booking: BookingId::parse(&m.booking_id)?, operation: m.operation, machine, start })
 }

@@ -5,6 +5,7 @@
 //! mapping of each type.
 
 pub mod agent;
+mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;

@@ -7,6 +7,7 @@ use millpool_alliance::answer::{Answer, AnswerKey};
 use millpool_alliance::command::{Disturbed, Reply};
 use millpool_alliance::family::Family;
 use millpool_alliance::line::{Down, Occupation, Phase, Station, Use};
+use millpool_alliance::pieces::Pieces;
 use millpool_alliance::state::{Agent, Image, Optimisation, Outbox};
 use millpool_alliance::{
     Booking, BookingId, Format, MachineId, Place, PlantId, PrincipalId, Progress, Reason, Refusal,
@@ -230,6 +231,12 @@ fn occupation(o: &Occupation) -> pb::Occupation {
         changeover_s: o.changeover_s,
         work_s: o.work_s,
         splittable: o.splittable,
+        pieces: o.pieces.map(|Pieces { count, run_ms, speed_permille, lead_s }| pb::Pieces {
+            count,
+            run_ms,
+            speed_permille,
+            lead_s,
+        }),
         phase: phase.into(),
     }
 }
@@ -254,8 +261,20 @@ fn read_occupation(o: pb::Occupation) -> Result<Occupation, Refusal> {
         changeover_s: o.changeover_s,
         work_s: o.work_s,
         splittable: o.splittable,
+        pieces: o.pieces.map(read_pieces).transpose()?,
         phase,
     })
+}
+
+fn read_pieces(p: pb::Pieces) -> Result<Pieces, Refusal> {
+    millpool_alliance::refusal::within(
+        "pieces.count",
+        p.count.into(),
+        1,
+        millpool_alliance::order::QUANTITY_MAX,
+    )?;
+    millpool_alliance::refusal::within("pieces.speed_permille", p.speed_permille.into(), 100, 10_000)?;
+    Ok(Pieces { count: p.count, run_ms: p.run_ms, speed_permille: p.speed_permille, lead_s: p.lead_s })
 }
 
 fn stored(b: &Booking) -> pb::Booking {
@@ -271,6 +290,10 @@ fn stored(b: &Booking) -> pb::Booking {
         created_at_s: b.created_at,
         revision: b.revision,
         over_at_s: b.over_at,
+        is_split: b.is_split,
+        is_remake: b.is_remake,
+        accepted_short: b.accepted_short,
+        amended_at_s: b.amended_at,
         is_greenest: b.is_greenest,
     }
 }
@@ -288,6 +311,10 @@ fn read_stored(b: pb::Booking) -> Result<Booking, Refusal> {
         created_at: b.created_at_s,
         revision: b.revision,
         over_at: b.over_at_s,
+        is_split: b.is_split,
+        is_remake: b.is_remake,
+        accepted_short: b.accepted_short,
+        amended_at: b.amended_at_s,
         is_greenest: b.is_greenest,
     })
 }
@@ -379,6 +406,7 @@ fn answer(key: &AnswerKey, a: &Answer) -> pb::Answer {
         Reply::Policy(p) => Wire::Policy(registry::policy(p)),
         Reply::Principal(p) => Wire::Principal(registry::principal_with_token(p)),
         Reply::Booking(b) => Wire::Booking(stored(b)),
+        Reply::Lots(lots) => Wire::Lots(pb::Lots { lots: lots.iter().map(|lot| stored(lot)).collect() }),
         Reply::Plan(moved) => Wire::Plan(*moved),
         Reply::Remote(session, nonce) => {
             Wire::Remote(pb::RemoteReply { session: session.number(), nonce: *nonce })
@@ -433,6 +461,10 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
         Wire::Policy(p) => Reply::Policy(Arc::new(registry::read_policy(p)?)),
         Wire::Principal(p) => Reply::Principal(Arc::new(registry::read_principal_with_token(p)?)),
         Wire::Booking(b) => Reply::Booking(shared(read_stored(b)?, known)),
+        Wire::Lots(r) => {
+            let lots = r.lots.into_iter().map(|lot| Ok(shared(read_stored(lot)?, known)));
+            Reply::Lots(lots.collect::<Result<_, Refusal>>()?)
+        }
         Wire::Plan(moved) => Reply::Plan(moved),
         Wire::Remote(r) => Reply::Remote(SessionId::numbered(r.session), r.nonce),
         Wire::Applied(r) => Reply::Applied(r.seq, r.refused.into_iter().map(|e| (e.seq, e.reason)).collect()),

@@ -5,15 +5,18 @@
 //! `MILLPOOL_SEED` runs a single one again.
 
 use crate::world::{World, operator};
+use millpool_alliance::arrange::Layout;
 use millpool_alliance::line::{Phase, Use};
+use millpool_alliance::lots::Whole;
 use millpool_alliance::{
-    Command, Entry, MachineId, Move, Objective, Order, PlanFigures, PlanKind, PlantId, PrincipalId, Reply,
-    State, Terms, invariants,
+    Command, Entry, Format, MachineId, Move, Objective, Order, PlanFigures, PlanKind, PlantId, PrincipalId,
+    Reply, State, Terms, invariants,
 };
 use millpool_scheduler::planner::optimise::{Improvement, Problem};
 use millpool_scheduler::planner::pool::Pool;
-use millpool_scheduler::planner::{quote, repair};
+use millpool_scheduler::planner::{Wish, arrange, proposal, quote, repair};
 use millpool_solver as solver;
+use std::sync::Arc;
 use std::time::Duration;
 
 fn seeds() -> Vec<u64> {
@@ -46,6 +49,10 @@ struct Tally {
     found: usize,
     kept: usize,
     moved: usize,
+    split: usize,
+    rushed: usize,
+    amended: usize,
+    remade: usize,
 }
 
 impl Planned {
@@ -83,7 +90,7 @@ impl Planned {
         assert_eq!(of(&found), of(&anew), "seed {}", self.seed);
         self.best_is_among(&found, &order, &terms);
         self.all_that_can_are_asked(&order, &terms);
-        let order = std::sync::Arc::new(order);
+        let order = Arc::new(order);
         let mut commands = Vec::new();
         for candidate in &found {
             let command = Command::Book {
@@ -123,6 +130,71 @@ impl Planned {
             self.apply(command).unwrap_or_else(|e| panic!("seed {}: {e}", self.seed));
             self.tally.booked += 1;
         }
+    }
+
+    /// A large or urgent order is split or moves other work. It gets the date and price that the search said, and no other
+    /// booking is later or more expensive than it may be.
+    fn arrange(&mut self) {
+        let (order, terms) = (self.world.order(), self.world.terms());
+        let r = &mut self.world.rng;
+        let due = order.release.max(self.world.now) + r.within(2 * 3600, 20 * 3600);
+        let (quantity, machines_max) = (r.within(1, 40), *r.one(&[0, 2, 32]));
+        let order = Arc::new(Order { quantity, machines_max, due, deadline: None, ..order });
+        let wish = Wish { buyer: PrincipalId::trusted("bo"), order, terms, quoted: None, hold_s: 0 };
+        self.apply(Command::Tick).unwrap();
+        let before = self.world.state.clone();
+        let Ok(fit) = proposal::booking(&before, &operator(), &wish).fit else { return };
+        let unchecked = arrange::best(&before, &mut self.pool, &wish.order, &wish.terms, &|_: &Layout| true);
+        self.tally.found += 1;
+        self.tally.kept += usize::from(unchecked.unwrap().layout == fit.layout);
+        let Wish { buyer, order, terms, hold_s, .. } = wish;
+        let change = millpool_alliance::arrange::Change::Book { buyer, order, terms, hold_s };
+        let reply = self.apply(Command::Arrange { change, layout: fit.layout.clone() });
+        let reply = reply.unwrap_or_else(|e| panic!("seed {}: {fit:?}: {e}", self.seed));
+        let whole = Whole::of(reply.lots()).unwrap();
+        let booked = (whole.quantity(), whole.completes_at(), whole.promise().price.total_fen());
+        assert_eq!(booked, (quantity, Some(fit.completes_at), fit.price_fen), "seed {}", self.seed);
+        self.nobody_else_suffers(&before, whole);
+        self.tally.split += usize::from(whole.lots.len() > 1);
+        self.tally.rushed += usize::from(!fit.layout.moves.is_empty());
+    }
+
+    fn nobody_else_suffers(&self, before: &State, own: Whole<'_>) {
+        for was in before.open_bookings().filter(|was| was.id.whole() != own.first.id) {
+            let is = self.world.state.bookings().get(&was.id).unwrap();
+            let allowed = before.price_as_placed(was).map(|fen| fen.max(was.promise.price.total_fen()));
+            assert_eq!(is.promise, was.promise, "seed {}", self.seed);
+            assert!(is.lateness_s() <= was.lateness_s(), "seed {}: {}", self.seed, was.id);
+            assert!(self.world.state.price_as_placed(is) <= allowed, "seed {}: {}", self.seed, was.id);
+        }
+    }
+
+    /// Some booking is amended, or remade if it was delivered short. What is committed is what the preview showed.
+    fn amend(&mut self) {
+        self.apply(Command::Tick).unwrap();
+        let before = self.world.state.clone();
+        let ids: Vec<_> = before.bookings().values().map(|lot| lot.id.whole()).collect();
+        if ids.is_empty() {
+            return;
+        }
+        let id = *self.world.rng.one(&ids);
+        let (lots, other) = (before.lots(&id), self.world.order());
+        let old = Whole::of(&lots).unwrap().order();
+        let order = match self.world.rng.within(0, 2) {
+            0 => Order { quantity: self.world.rng.within(1, 30), ..old },
+            1 => Order { due: other.due.max(old.release + 60), deadline: None, ..old },
+            _ => other,
+        };
+        let amended =
+            proposal::amendment(&before, &operator(), id, Arc::new(order.clone()), &Terms::default());
+        let is_amended = amended.is_ok();
+        let Ok(preview) = amended.or_else(|_| proposal::remake(&before, &operator(), id)) else { return };
+        let reply = self.apply(preview.command).unwrap_or_else(|e| panic!("seed {}: {e}", self.seed));
+        assert_eq!(reply.lots(), preview.lots, "seed {}", self.seed);
+        let whole = Whole::of(reply.lots()).unwrap();
+        assert!(!is_amended || whole.order() == order, "seed {}", self.seed);
+        self.nobody_else_suffers(&before, whole);
+        *if is_amended { &mut self.tally.amended } else { &mut self.tally.remade } += 1;
     }
 
     /// The pool's indexes come to the machines that the rules would, and the search to their prices and carbon.
@@ -386,5 +458,41 @@ fn an_optimised_plan_is_accepted_and_costs_what_the_solver_says() {
     if seeds().len() >= 50 {
         assert!(total.optimised > 80 && total.moved > 50 && total.tooling > 0, "{total:?}");
         assert!(2 * total.kept > total.found, "{total:?}");
+    }
+}
+
+#[test]
+fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
+    let mut total = Tally::default();
+    for seed in seeds() {
+        let mut planned = Planned::new(seed);
+        if planned.world.state.format() < Format::V16 {
+            planned.apply(Command::RaiseFormat { to: Format::V16 }).unwrap();
+        }
+        for _ in 0..80 {
+            match planned.world.rng.within(0, 9) {
+                0..=2 => planned.book(),
+                3..=5 => planned.arrange(),
+                6 => planned.amend(),
+                _ => planned.happen(),
+            }
+            planned.repair();
+        }
+        total.found += planned.tally.found;
+        total.kept += planned.tally.kept;
+        total.split += planned.tally.split;
+        total.rushed += planned.tally.rushed;
+        total.amended += planned.tally.amended;
+        total.remade += planned.tally.remade;
+        planned.optimise(Duration::from_millis(10));
+        crate::wire::assert_replays(&planned.world);
+    }
+    println!("{total:?}");
+    if seeds().len() >= 50 {
+        assert!(total.split > 10 && total.rushed > 20 && total.amended > 20 && total.remade > 0, "{total:?}");
+        assert!(
+            100 * total.kept >= 98 * total.found,
+            "the state machine refuses what the search finds: {total:?}"
+        );
     }
 }

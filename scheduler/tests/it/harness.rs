@@ -313,6 +313,10 @@ impl Client {
         BookingServiceClient::new(self.line())
     }
 
+    pub fn amendment(&self) -> v1::amendment_service_client::AmendmentServiceClient<Line> {
+        v1::amendment_service_client::AmendmentServiceClient::new(self.line())
+    }
+
     pub fn capacity(&self) -> CapacityServiceClient<Line> {
         CapacityServiceClient::new(self.line())
     }

@@ -13,6 +13,7 @@ mod flow;
 mod harness;
 mod indicators;
 mod kills;
+mod orders;
 mod process;
 mod recovery;
 mod remote;

@@ -77,6 +77,16 @@ fn what_answers_say_of_bookings_is_in_memory_once() {
     assert!(same > 0 && changed > 0, "{same} as they are, {changed} as they were");
 }
 
+/// The world's log gives its state again after encoding and decoding, and so does a snapshot.
+pub fn assert_replays(world: &World) {
+    let mut replica = Replica::default();
+    for (revision, entry) in (1..).zip(&world.entries) {
+        replica.apply(revision, &command::encode(entry, Format::NEWEST)).unwrap();
+    }
+    assert_eq!(replica.hash(), world.state.hash());
+    assert_eq!(Replica::default().decode(&replica.encode()).unwrap().hash(), world.state.hash());
+}
+
 /// A random step of a world, bookings among them.
 fn live(world: &mut World) {
     if world.rng.chance(50) {

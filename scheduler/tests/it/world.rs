@@ -115,7 +115,11 @@ impl World {
         }
         for m in 0..world.rng.within(2, 6) {
             let plant = format!("p-{}", world.rng.within(0, plants - 1));
-            let machine = world.machine(&format!("m-{m}"), &plant);
+            let mut machine = world.machine(&format!("m-{m}"), &plant);
+            if world.state.format() >= Format::V16 && world.rng.chance(30) {
+                (machine.setup_families, machine.changeovers, machine.initial_family) = Default::default();
+                machine.setup_rate_fen_per_hour += world.rng.within(0, 59);
+            }
             world.must(Command::PutMachine { machine, expected_revision: 0 });
             world.lend(&format!("m-{m}"));
         }
@@ -225,11 +229,16 @@ impl World {
                 setup_s: r.within(0, 1000),
                 run_s_per_piece: r.within(1, 1200),
                 splittable: r.chance(40),
+                between_pieces: false,
+                run_ms_per_piece: 0,
+                run_s_per_lot: 0,
+                wait_s: 0,
+                outside_step: String::new(),
             })
             .collect();
         let release = if r.chance(30) { now + r.within(0, 20 * HOUR) } else { 0 };
         let due = release.max(now) + r.within(60, 48 * HOUR);
-        Order {
+        let order = Order {
             reference: String::new(),
             quantity: r.within(1, 12),
             material: (*r.one(&["steel", "steel", "aluminium"])).into(),
@@ -242,7 +251,43 @@ impl World {
             deadline: r.chance(30).then(|| due + r.within(0, 24 * HOUR)),
             budget_fen: r.chance(20).then(|| r.within(1, 300_000)),
             excluded_plants: if r.chance(10) { [PlantId::trusted("p-0")].into() } else { Default::default() },
+            machines_max: 0,
+            wait_before_s: 0,
+            outside_step_before: String::new(),
+        };
+        if self.state.format() >= Format::V16 { self.with_real_route(order) } else { order }
+    }
+
+    /// The order with what format 16 adds: pauses between pieces, fractional and fixed times, waits, no family, a past due date.
+    fn with_real_route(&mut self, mut order: Order) -> Order {
+        let r = &mut self.rng;
+        for op in &mut order.route {
+            if r.chance(40) {
+                (op.splittable, op.between_pieces) = (true, true);
+            }
+            if r.chance(30) {
+                op.run_ms_per_piece = op.run_s_per_piece * 1000 - r.within(1, 999);
+            }
+            if r.chance(20) {
+                op.run_s_per_lot = r.within(1, HOUR);
+                if r.chance(50) {
+                    (op.run_s_per_piece, op.run_ms_per_piece) = (0, 0);
+                }
+            }
+            if r.chance(25) {
+                op.wait_s = r.within(1, 5 * HOUR);
+            }
+            if r.chance(20) {
+                op.setup_family.clear();
+            }
         }
+        if r.chance(10) {
+            order.wait_before_s = r.within(1, 3 * HOUR);
+        }
+        if order.release == 0 && r.chance(5) {
+            order.due = self.now - r.within(0, 48 * HOUR);
+        }
+        order
     }
 
     pub fn terms(&mut self) -> Terms {
@@ -499,6 +544,11 @@ fn any_order(r: &mut Rng) -> Order {
                 setup_s: any_u32(r).into(),
                 run_s_per_piece: any_u32(r).into(),
                 splittable: r.chance(50),
+                between_pieces: false,
+                run_ms_per_piece: 0,
+                run_s_per_lot: any_u32(r).into(),
+                wait_s: any_u32(r).into(),
+                outside_step: any_text(r),
             })
             .collect(),
         release: any_i64(r),
@@ -506,6 +556,9 @@ fn any_order(r: &mut Rng) -> Order {
         deadline: Some(any_i64(r)).filter(|d| *d != 0),
         budget_fen: Some(any_i64(r)).filter(|d| *d != 0),
         excluded_plants: (0..r.within(0, 3)).map(|_| PlantId::trusted(&any_id(r))).collect(),
+        machines_max: any_u32(r),
+        wait_before_s: any_u32(r).into(),
+        outside_step_before: any_text(r),
     }
 }
 

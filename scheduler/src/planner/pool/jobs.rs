@@ -1,8 +1,9 @@
 //! Orders and bookings as the solver's jobs: which machines may have each operation, from when on, and what has to stay where
 //! it stands.
 
-use super::Pool;
+use super::{Pool, in_ticks};
 use millpool_alliance::line::{Down, Phase, Station, Use};
+use millpool_alliance::pieces::Pieces;
 use millpool_alliance::price::{self, Reckoned};
 use millpool_alliance::window::{LATEST, ceil_tick};
 use millpool_alliance::{
@@ -47,16 +48,24 @@ impl Pool {
                 Ok(self.op(operation, modes, None))
             })
             .collect();
+        let ops = ops?;
+        if order.quantity > order.lot_size_max() {
+            let most = order.lot_size_max();
+            let message = format!(
+                "one lot can have {most} of these pieces at most, as an operation takes 30 days at most"
+            );
+            return Err(Refusal::because(Reason::NoCapacity, message));
+        }
         let latest = [order.deadline, terms.promised_by].into_iter().flatten().min();
         Ok(solver::Job {
             id: String::new(),
-            release: self.tick_from(order.release.max(state.now())),
-            due: self.tick(order.due).max(0),
-            deadline: latest.map(|d| self.tick(d).max(0)),
+            release: self.tick_from(order.ready_at(state.now()).max(state.now())),
+            due: self.work_by(order, order.due),
+            deadline: latest.map(|by| self.work_by(order, by)),
             tardiness_weight: state.policy().tardiness_fen_per_minute,
             rejection_cost: None,
             budget: [order.budget_fen, terms.price_max_fen].into_iter().flatten().min(),
-            ops: ops?,
+            ops,
             ..solver::Job::default()
         })
     }
@@ -83,8 +92,9 @@ impl Pool {
         }
         // A part that has set out arrives a trip after that, however long ago it was.
         let release = match before {
-            Some(place) => self.tick_at(place.end.max(booking.order.release)),
-            None => self.tick_from(booking.order.release),
+            Some(place) => self
+                .tick_at((place.end + booking.order.route[first - 1].wait_after_s()).max(booking.ready_at())),
+            None => self.tick_from(booking.ready_at()),
         };
         let origin = before.and_then(|p| self.stations.get(*self.index.get(&p.machine)?));
         Some((
@@ -92,8 +102,8 @@ impl Pool {
             solver::Job {
                 id: booking.id.to_string(),
                 release,
-                due: self.tick(booking.order.due).max(0),
-                deadline: latest_end(state, booking).map(|by| self.tick(by).max(0)),
+                due: self.work_by(&booking.order, booking.order.due),
+                deadline: latest_end(state, booking).map(|by| self.work_by(&booking.order, by)),
                 tardiness_weight: state.policy().tardiness_fen_per_minute,
                 rejection_cost: None,
                 budget: self.budget_left(state, booking, first),
@@ -123,7 +133,11 @@ impl Pool {
                 // The step behind it may count on its end.
                 deadline: Some(end),
                 tardiness_weight: state.policy().tardiness_fen_per_minute,
-                ops: vec![self.op(operation, vec![mode(m, &reckoned, 0)], Some(fixed))],
+                ops: vec![self.op(
+                    operation,
+                    vec![self.mode(m, &booking.order, operation, &reckoned)],
+                    Some(fixed),
+                )],
                 ..solver::Job::default()
             };
             let changeover_fen = self.stations[m].changeover_fen(place.changeover_s);
@@ -179,7 +193,11 @@ impl Pool {
             if place.start < by_choice(station) {
                 let reckoned = price::reckon(operation, booking.order.quantity, &station.machine);
                 let fixed = solver::Fixed { machine: m, start: self.tick(place.start) };
-                return Some(self.op(operation, vec![mode(m, &reckoned, 0)], Some(fixed)));
+                return Some(self.op(
+                    operation,
+                    vec![self.mode(m, &booking.order, operation, &reckoned)],
+                    Some(fixed),
+                ));
             }
         }
         // Who is to have notice has it, but for work that the plant knows.
@@ -270,7 +288,26 @@ impl Pool {
         fixed: Option<solver::Fixed>,
     ) -> solver::Op {
         let family = self.families.get(&operation.setup_family).copied().unwrap_or(0);
-        solver::Op { family, splittable: operation.splittable, modes, fixed, ..solver::Op::default() }
+        let wait = operation.wait_after_s() / TICK_S;
+        solver::Op { family, splittable: operation.splittable, wait, modes, fixed, ..solver::Op::default() }
+    }
+
+    /// An operation on machine `m`, from the first tick on.
+    fn mode(&self, m: usize, order: &Order, operation: &Operation, reckoned: &Reckoned) -> solver::Mode {
+        let pieces = Pieces::of(operation, order.quantity, &self.stations[m].machine);
+        solver::Mode {
+            machine: m,
+            duration: reckoned.work_s / TICK_S,
+            cost: reckoned.cost_fen,
+            charge: charge(reckoned),
+            pieces: pieces.map(|pieces| in_ticks(&pieces, reckoned.work_s)),
+            ..solver::Mode::default()
+        }
+    }
+
+    /// The tick by which an order's last operation must end for it to be complete at `second`.
+    fn work_by(&self, order: &Order, second: i64) -> solver::Tick {
+        self.tick(second - order.final_wait_s()).max(0)
     }
 
     fn modes(
@@ -279,9 +316,8 @@ impl Pool {
         operation: &Operation,
         earliest: impl Fn(&Station) -> i64,
     ) -> Vec<solver::Mode> {
-        let family = self.families.get(&operation.setup_family);
-        let able = family.and_then(|&family| self.able.get(&(operation.class, family)));
-        let Some(able) = able else { return Vec::new() };
+        let family = self.families.get(&operation.setup_family).copied();
+        let Some(able) = self.able.get(&(operation.class, family)) else { return Vec::new() };
         let takes_material = self.takes_material(order);
         let can =
             |s: &Station| !s.open.is_empty() && eligibility::eligible_otherwise(order, operation, &s.machine);
@@ -291,7 +327,11 @@ impl Pool {
                 let s = &self.stations[m];
                 let reckoned = price::reckon_given(operation, order.quantity, &s.machine, longest);
                 let carbon = price::machine_grams(reckoned.energy_wh, self.grid[m]);
-                solver::Mode { carbon, ..mode(m, &reckoned, self.tick_from(earliest(s))) }
+                solver::Mode {
+                    carbon,
+                    earliest: self.tick_from(earliest(s)),
+                    ..self.mode(m, order, operation, &reckoned)
+                }
             })
             .collect()
     }
@@ -355,17 +395,6 @@ fn latest_end(state: &State, booking: &Booking) -> Option<i64> {
 
 fn charge(reckoned: &Reckoned) -> i64 {
     reckoned.processing_fen + reckoned.setup_fen
-}
-
-fn mode(machine: usize, reckoned: &Reckoned, earliest: solver::Tick) -> solver::Mode {
-    solver::Mode {
-        machine,
-        duration: reckoned.work_s / TICK_S,
-        cost: reckoned.cost_fen,
-        charge: charge(reckoned),
-        earliest,
-        ..solver::Mode::default()
-    }
 }
 
 /// The refusal of an operation that no machine can do: which requirement excludes which machines.
