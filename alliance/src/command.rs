@@ -8,6 +8,7 @@ use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::line::MachineState;
 use crate::offer::Offer;
 use crate::order::{Order, Terms};
+use crate::planning::{Planned, Planning};
 use crate::refusal::Refusal;
 use crate::registry::{Machine, Member, Plant, Policy, Principal, Role};
 use crate::remote;
@@ -76,6 +77,8 @@ pub enum Command {
     },
     /// Create an offer whose windows have been worked out.
     CreateOffer(Offer),
+    /// Change what a plant lends: its calendar, standing offers, blocked time or machine list.
+    Planning(Box<Planning>),
     /// Withdraw an offer.
     WithdrawOffer {
         /// Which.
@@ -406,6 +409,8 @@ pub enum Reply {
     Catalogue(Arc<Catalogue>),
     /// The lots of a booking that has several, as they were then.
     Lots(Vec<Arc<Booking>>),
+    /// What a planning command did.
+    Planned(Arc<Planned>),
 }
 
 impl Reply {

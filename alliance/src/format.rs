@@ -98,6 +98,9 @@ impl State {
         }
         (self.format, self.format_since) = (to, self.revision);
         self.resolve_materials();
+        if to >= Format::V16 {
+            self.separate_notices();
+        }
         Ok(Reply::Done)
     }
 }

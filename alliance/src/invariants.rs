@@ -9,7 +9,7 @@ use crate::pieces::Pieces;
 use crate::price;
 use crate::remote::{OVERTIME_S, Session};
 use crate::state::State;
-use crate::window::TICK_S;
+use crate::window::{LATEST, TICK_S, Window};
 use std::collections::BTreeSet;
 
 /// Every rule that the state breaks, in words; empty when all hold.
@@ -17,6 +17,7 @@ pub fn violations(state: &State) -> Vec<String> {
     let mut found = Vec::new();
     for station in state.stations().values() {
         check_line(state, station, &mut found);
+        check_lent(state, station, &mut found);
     }
     for booking in state.bookings().values() {
         check_booking(state, booking, &mut found);
@@ -49,6 +50,29 @@ fn check_lot(state: &State, lot: &crate::Booking, found: &mut Vec<String>) {
         || (!lot.is_remake && before.promise.by != lot.promise.by)
     {
         found.push(format!("{id}: differs from {} in buyer, hold, route or promised time", before.id));
+    }
+}
+
+/// Blocked time is never open, and each offer is stored under an id that is its own.
+fn check_lent(state: &State, station: &Station, found: &mut Vec<String>) {
+    let id = station.id();
+    for (at, block) in station.blocks.iter().enumerate() {
+        let Window { start, end } = block.window;
+        if station.open.between(start, end).next().is_some() {
+            found.push(format!("{id}: is open during its block at {start}"));
+        }
+        if start >= end || station.blocks[..at].iter().any(|before| before.window.end > start) {
+            found.push(format!("{id}: its block at {start} is empty or out of order"));
+        }
+    }
+    for offer in state.offers().values().filter(|offer| offer.machine == *id) {
+        if offer.id.plain() != offer.id.as_str() && offer.id != offer.id.qualified(id) {
+            found.push(format!("{id}: its offer is stored as {}", offer.id));
+        }
+        let next = offer.open.between(state.now(), LATEST).next().filter(|_| !offer.withdrawn);
+        if next.is_some_and(|window| station.notice_for_s(window) < offer.notice_s) {
+            found.push(format!("{id}: needs less notice than its offer {} asks for", offer.id));
+        }
     }
 }
 

@@ -1,11 +1,11 @@
 //! Commands on the registry: who lends what, and taking it back.
 
-use crate::booking::{Booking, DisturbanceKind};
+use crate::booking::Booking;
 use crate::command::{Caller, Disturbed, Reply};
 use crate::format::Format;
-use crate::giving_way::Cause;
 use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
 use crate::line::{Phase, Station, Use};
+use crate::notice;
 use crate::offer::{self, Offer};
 use crate::refusal::{Reason, Refusal, text, within};
 use crate::registry::{Machine, Member, Plant, Policy, Principal, Role, SETUP_FAMILIES_MAX};
@@ -101,8 +101,25 @@ impl State {
             return Ok(Reply::Machine(machine));
         };
         self.owns_plant(caller, &old.machine.plant, "machine.id", &id)?;
+        self.check_same_calendar(&old.machine, &machine.plant)?;
         self.refit(&id, machine.clone())?;
         Ok(Reply::Machine(machine))
+    }
+
+    /// Refuses to move a machine to a plant with another calendar while it has shifts that follow the present one.
+    fn check_same_calendar(&self, machine: &Machine, to: &PlantId) -> Result<(), Refusal> {
+        let (from, there) = (self.calendar(&machine.plant), self.calendar(to));
+        if (&from.shifts, &from.days) == (&there.shifts, &there.days) {
+            return Ok(());
+        }
+        let follows = |o: &&Arc<Offer>| o.machine == machine.id && o.has_shifts_after(self.now);
+        let Some(offer) = self.offers.values().find(follows) else { return Ok(()) };
+        let accepted = format!(
+            "{}, or a plant with the same calendar, until offer {} is withdrawn",
+            machine.plant,
+            offer.id.qualified(&machine.id)
+        );
+        Err(Refusal::invalid(Reason::InvalidField, "machine.plant_id", to, &accepted))
     }
 
     /// Refuses one more machine than a member may have.
@@ -116,6 +133,10 @@ impl State {
     /// Refuses more setup families than the alliance has room for.
     fn check_families(&self, machine: &Machine) -> Result<(), Refusal> {
         let others = self.stations.values().filter(|s| s.machine.id != machine.id);
+        if machine.setup_families.iter().all(|f| others.clone().any(|s| s.machine.setup_families.contains(f)))
+        {
+            return Ok(());
+        }
         let known: BTreeSet<&String> = others.flat_map(|s| &s.machine.setup_families).collect();
         let new: Vec<&String> = machine.setup_families.iter().filter(|f| !known.contains(f)).collect();
         match new.first() {
@@ -179,23 +200,44 @@ impl State {
             .map_err(|r| disturb(r.message))
     }
 
-    pub(crate) fn create_offer(&mut self, caller: &Caller, mut offer: Offer) -> Result<Reply, Refusal> {
+    pub(crate) fn create_offer(&mut self, caller: &Caller, offer: Offer) -> Result<Reply, Refusal> {
+        if offer.standing {
+            let accepted = "false: a standing offer is created with its plant's time zone";
+            return Err(Refusal::invalid(Reason::InvalidField, "offer.standing", true, accepted));
+        }
         offer.check()?;
-        offer.check_open()?;
+        self.add_offer(caller, offer)
+    }
+
+    /// Refuses one more offer than a machine may have.
+    pub(crate) fn check_offer_count(&self, machine: &MachineId) -> Result<(), Refusal> {
+        let lends = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && self.lends_until(o) > self.now;
+        let count = self.offers.values().filter(lends).count() as i64;
+        within("offers of the machine (count)", count, 0, OFFERS_STANDING_MAX - 1)
+    }
+
+    /// Until when an offer may lend time. Shifts that holidays have taken out come back when the calendar changes.
+    pub(crate) fn lends_until(&self, offer: &Offer) -> i64 {
+        let plant = self.stations.get(&offer.machine).map(|station| &station.machine.plant);
+        let has_calendar = plant.is_some_and(|plant| self.calendars.get(plant).is_some());
+        if has_calendar && !offer.shifts.is_empty() {
+            offer.ends_at().max(offer.until)
+        } else {
+            offer.ends_at()
+        }
+    }
+
+    /// Stores a checked offer whose windows are calculated.
+    pub(crate) fn add_offer(&mut self, caller: &Caller, mut offer: Offer) -> Result<Reply, Refusal> {
+        OfferId::parse(offer.id.as_str())?;
+        if !offer.standing {
+            offer.check_open()?;
+        }
         let station = self.station(&offer.machine)?;
         self.owns_plant(caller, &station.machine.plant, "offer.machine_id", &offer.machine)?;
         self.forget_offers(&offer.machine);
-        if self.offers.get(&offer.id).is_some() {
-            return Err(Refusal::invalid(
-                Reason::AlreadyExists,
-                "offer.id",
-                &offer.id,
-                "an id that no offer has",
-            ));
-        }
-        let standing = |o: &&Arc<Offer>| o.machine == offer.machine && !o.withdrawn && o.ends_at() > self.now;
-        let standing = self.offers.values().filter(standing).count() as i64;
-        within("offers of the machine (count)", standing, 0, OFFERS_STANDING_MAX - 1)?;
+        offer.id = self.offer_key(&offer)?;
+        self.check_offer_count(&offer.machine)?;
         if offer.ends_at() <= self.now {
             return Err(Refusal::invalid(
                 Reason::InvalidField,
@@ -223,7 +265,7 @@ impl State {
         id: &OfferId,
         accept_disturbance: bool,
     ) -> Result<Reply, Refusal> {
-        let offer = self.offers.get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
+        let offer = self.find_offer(caller, id)?;
         self.owns_plant(caller, &self.station(&offer.machine)?.machine.plant, "offer_id", id)?;
         if offer.withdrawn {
             return Err(Refusal::invalid(
@@ -234,28 +276,11 @@ impl State {
             ));
         }
         let before = self.clone();
-        let machine = offer.machine.clone();
+        let (id, machine) = (&offer.id.clone(), offer.machine.clone());
         let withdrawn = Offer { withdrawn: true, revision: self.revision, ..Offer::clone(offer) };
         self.offers.put(id.clone(), Arc::new(withdrawn));
-        self.recompute_open(&machine);
-        let reason = "its member took the offer back".to_owned();
-        let cause = Cause {
-            kind: DisturbanceKind::OfferWithdrawn,
-            machine: machine.clone(),
-            reason,
-            before: &before,
-        };
-        let kept_waiting = self.displace_kept_waiting(&cause);
-        self.give_way([machine].into(), kept_waiting, &cause);
-        let disturbed = self.lost_since(&before);
-        if !disturbed.is_empty() && !accept_disturbance {
-            return Err(Refusal::invalid(
-                Reason::WouldDisturb,
-                "accept_disturbance",
-                false,
-                &format!("true, to disturb {} planned operations", disturbed.len()),
-            ));
-        }
+        let disturbed = self.reopen([machine].into(), "its member took the offer back", &before);
+        check_accepted(&disturbed, accept_disturbance)?;
         let offer = self.offers.get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
         Ok(Reply::Offer(offer.clone(), disturbed))
     }
@@ -269,7 +294,7 @@ impl State {
     }
 
     /// Operations that had a place before and have none now, or end later and make their booking late.
-    fn lost_since(&self, before: &State) -> Vec<Disturbed> {
+    pub(crate) fn lost_since(&self, before: &State) -> Vec<Disturbed> {
         let mut lost = Vec::new();
         for (id, booking) in &self.changes.bookings {
             let Some(old) = before.bookings.get(id) else { continue };
@@ -290,22 +315,41 @@ impl State {
         lost
     }
 
-    /// Works a machine's open time out anew: what is offered, less what it is down. What was open before now stays as it
+    /// Works a machine's open time out anew: what is offered, less what is blocked or down. What was open before now stays as it
     /// was: work may have been done there of which nobody has told yet. Offers that were over before all that is on its line
     /// count no longer, so that it does not grow for ever. O(offers).
     pub(crate) fn recompute_open(&mut self, machine: &MachineId) {
         let since = self.line_from(machine);
         let counts = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && o.ends_at() > since;
         let offers: Vec<Arc<Offer>> = self.offers.values().filter(counts).cloned().collect();
-        let lent = Windows::union(offers.iter().flat_map(|o| o.open.iter().copied()));
+        let (lent, notices) = if self.format >= Format::V16 {
+            let blocks = self.stations.get(machine).into_iter().flat_map(|s| s.blocks.iter());
+            (offer::joined(&offers).without(blocks.map(|block| block.window)), notice::of_offers(&offers))
+        } else {
+            (Windows::union(offers.iter().flat_map(|o| o.open.iter().copied())), Arc::default())
+        };
         let notice_s = offers.iter().map(|o| o.notice_s).max().unwrap_or(0);
         self.note_lent(machine, &lent);
         let now = floor_tick(self.now);
         self.edit_station(machine, |s| {
             let open = lent.without(s.down.as_ref().map(|d| Window::new(d.since, d.until)));
             s.set_open(Windows::union(s.open.between(since, now).chain(open.iter().copied())));
-            s.notice_s = notice_s;
+            (s.notice_s, s.notices) = (notice_s, notices);
         });
+    }
+
+    /// Gives the offers of an older format their own notice periods, when the format has risen to 16.
+    pub(crate) fn separate_notices(&mut self) {
+        let with_notice = self.stations.values().filter(|station| station.notice_s > 0);
+        for machine in with_notice.map(|station| station.id().clone()).collect::<Vec<_>>() {
+            let lends = |o: &&Arc<Offer>| {
+                o.machine == machine && !o.withdrawn && o.ends_at() > self.line_from(&machine)
+            };
+            let notices = notice::of_offers(&self.offers.values().filter(lends).cloned().collect::<Vec<_>>());
+            if !notices.is_empty() {
+                self.edit_station(&machine, |station| station.notices = notices);
+            }
+        }
     }
 
     /// When a machine's line begins, at the latest now: nothing on it counts on what was open before.
@@ -370,7 +414,7 @@ impl State {
         Ok(Reply::Principal(revoked))
     }
 
-    fn owns_plant(
+    pub(crate) fn owns_plant(
         &self,
         caller: &Caller,
         plant: &PlantId,
@@ -409,6 +453,15 @@ fn expect(what: &str, id: &str, found: Option<u64>, expected: u64) -> Result<(),
         Some(revision) if revision == expected => Ok(()),
         Some(revision) => Err(mismatch(what, revision, expected)),
     }
+}
+
+/// Refuses a change that displaces work, unless the caller accepts that.
+pub(crate) fn check_accepted(disturbed: &[Disturbed], accept_disturbance: bool) -> Result<(), Refusal> {
+    if disturbed.is_empty() || accept_disturbance {
+        return Ok(());
+    }
+    let accepted = format!("true, to disturb {} planned operations", disturbed.len());
+    Err(Refusal::invalid(Reason::WouldDisturb, "accept_disturbance", false, &accepted))
 }
 
 pub(crate) fn mismatch(what: &str, revision: u64, expected: u64) -> Refusal {

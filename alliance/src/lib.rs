@@ -6,6 +6,7 @@
 //! - [`State::apply`] is the one door for changes: an [`Entry`] in, an [`Outcome`] out.
 //! - [`registry`]: members, plants, machines, principals, the policy; [`offer`]: what is lent, and when.
 //! - [`catalogue`]: names of machine classes, materials and outside steps.
+//! - [`calendar`], [`zone`]: when a plant works; [`planning`], [`import`]: its planner's commands; [`notice`]: notice periods.
 //! - [`order`]: what a buyer asks, and [`eligibility`]: which machines can make it.
 //! - [`booking`]: what was promised; [`line`]: the occupations of one machine, [`family`]: what it is set up for by them;
 //!   [`rules`]: what every plan must obey, checked here again whoever computed it.
@@ -39,6 +40,7 @@ pub mod account;
 pub mod answer;
 pub mod arrange;
 pub mod booking;
+pub mod calendar;
 pub mod catalogue;
 pub mod command;
 pub mod cost;
@@ -50,15 +52,19 @@ pub mod format;
 mod given_up;
 pub mod giving_way;
 pub mod id;
+pub mod import;
 mod in_hand;
 pub mod invariants;
 pub mod lending;
 pub mod line;
 mod lost;
 pub mod lots;
+pub mod notice;
 pub mod offer;
+mod offer_id;
 pub mod order;
 pub mod pieces;
+pub mod planning;
 pub mod planted;
 pub mod price;
 pub mod program;
@@ -75,6 +81,7 @@ pub mod table;
 pub mod tally;
 mod undo;
 pub mod window;
+pub mod zone;
 
 pub use booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
 pub use command::{Caller, Command, Entry, Move, Outcome, PlanFigures, PlanKind, Reply};

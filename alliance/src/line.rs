@@ -8,11 +8,13 @@
 //! Between an edit and the next settling, an occupation whose changeover the edit may have changed is
 //! **unsettled**: it ends where it starts. So settling costs what has changed, not what stands.
 
+use crate::calendar::Block;
 use crate::digest::hash_of;
 use crate::family::Family;
 use crate::id::{BookingId, MachineId};
 use crate::order::Operation;
 use crate::pieces::Pieces;
+use crate::notice::Notice;
 use crate::planted::{Bug, planted};
 use crate::registry::Machine;
 use crate::window::{TICK_S, Window, Windows, ceil_tick};
@@ -184,6 +186,10 @@ pub struct Station {
     pub down: Option<Down>,
     /// Revision of the last change of line or windows.
     pub revision: u64,
+    /// Its notice periods, shortest first; empty if all its offers have `notice_s`. Since format 16.
+    pub notices: Arc<[Notice]>,
+    /// Time that its plant keeps for itself, sorted and disjoint. Since format 16.
+    pub blocks: Arc<[Block]>,
 }
 
 /// Whoever clones a station is about to change it: its line has room for an order's operations, so that a long one is
@@ -202,6 +208,8 @@ impl Clone for Station {
             state_since: self.state_since,
             down: self.down.clone(),
             revision: self.revision,
+            notices: self.notices.clone(),
+            blocks: self.blocks.clone(),
         }
     }
 }
@@ -238,6 +246,8 @@ impl Station {
             state_since: 0,
             down: None,
             revision: 0,
+            notices: Arc::default(),
+            blocks: Arc::default(),
         }
     }
 

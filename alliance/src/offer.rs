@@ -1,18 +1,25 @@
-//! Offers: what is lent, and when. Shifts come again every week in the plant's local time, and are worked
-//! out to absolute windows **before** they enter the log ([`Offer::expand`]), so that a node with another
-//! time zone database never disagrees about what was lent.
+//! Offers: what is lent, and when. Shifts repeat every week in the plant's local time. The time zone database is read
+//! **before** an offer enters the log ([`Offer::expand`], [`crate::zone`]), so that nodes with different databases never
+//! disagree about what was lent.
 
+use crate::calendar::Calendar;
 use crate::id::{MachineId, OfferId};
 use crate::refusal::{Reason, Refusal, within};
-use crate::window::{LATEST, Window, Windows};
+use crate::window::{LATEST, TICK_S, Window, Windows, ceil_tick, floor_tick};
+use crate::zone::ZoneOffsets;
 use jiff::{Timestamp, ToSpan, civil, tz::TimeZone};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Longest stretch that an offer's shifts cover, seconds: the days of a quarter, which are longer by an hour or two where
 /// clocks are put back.
 pub const OFFER_SPAN_MAX_S: i64 = 92 * 86_400 + 2 * 3600;
 /// Most windows of an offer.
 pub const OFFER_WINDOWS_MAX: usize = 512;
+/// How far ahead the windows of a standing offer reach, seconds.
+pub const STANDING_REACH_S: i64 = 92 * 86_400;
+/// Most shifts that begin in one week of a calendar or a standing offer. It bounds the offer's windows.
+pub const WEEKLY_SHIFTS_MAX: usize = 70;
 /// Longest notice, seconds.
 pub const NOTICE_MAX_S: i64 = 31 * 86_400;
 
@@ -52,6 +59,8 @@ pub struct Offer {
     pub withdrawn: bool,
     /// Revision of the last change.
     pub revision: u64,
+    /// It has no end: `until` is moved forward daily. Without `shifts` it lends the plant's. Since format 16.
+    pub standing: bool,
 }
 
 impl Offer {
@@ -69,8 +78,44 @@ impl Offer {
         self.check_open()
     }
 
-    /// When the last of its windows ends, seconds since the Unix epoch.
+    /// Calculates `open` from `since` on, following the plant's calendar, and keeps what is before that.
+    pub(crate) fn recalculate(
+        &mut self,
+        since: i64,
+        calendar: &Calendar,
+        zone: &ZoneOffsets,
+    ) -> Result<(), Refusal> {
+        let shifts = if self.standing && self.shifts.is_empty() { &calendar.shifts } else { &self.shifts };
+        let shifts = calendar.windows(shifts, Window::new(self.from.max(since), self.until), zone)?;
+        let lent =
+            Windows::union(shifts.iter().chain(&self.windows).copied()).without(self.except.iter().copied());
+        self.open = Windows::union(self.open.between(0, since).chain(lent.between(since, LATEST)));
+        Ok(())
+    }
+
+    /// How far a standing offer should reach at `now`, seconds since the Unix epoch.
+    pub fn reach(&self, now: i64) -> i64 {
+        floor_tick(self.from.max(now).saturating_add(STANDING_REACH_S).min(LATEST))
+    }
+
+    /// The period in which its shifts have to be calculated at `now`; None if it has no shifts.
+    pub fn shift_period(&self, now: i64) -> Option<Window> {
+        match self.standing {
+            true => Some(Window::new(self.from.max(now), self.reach(now))),
+            false => (!self.shifts.is_empty()).then(|| Window::new(self.from, self.until)),
+        }
+    }
+
+    /// Whether it lends weekly shifts after `now`, so that the plant's calendar and time zone matter to it.
+    pub fn has_shifts_after(&self, now: i64) -> bool {
+        !self.withdrawn && (self.standing || !self.shifts.is_empty() && self.until > now)
+    }
+
+    /// When the last of its windows ends, seconds since the Unix epoch; [`LATEST`] for a standing offer.
     pub fn ends_at(&self) -> i64 {
+        if self.standing && !self.withdrawn {
+            return LATEST;
+        }
         self.open.iter().map(|window| window.end).max().unwrap_or(i64::MIN)
     }
 
@@ -82,6 +127,10 @@ impl Offer {
         within("offer.shifts (count)", self.shifts.len() as i64, 0, 32)?;
         for (field, windows) in [("offer.windows", &self.windows), ("offer.except", &self.except)] {
             windows.iter().try_for_each(|w| sane(field, w))?;
+        }
+        if self.standing {
+            within("offer.from_s", self.from, 0, LATEST - STANDING_REACH_S)?;
+            return check_standing_shifts("offer.shifts", &self.shifts);
         }
         if self.shifts.is_empty() && self.windows.is_empty() {
             return Err(Refusal::invalid(
@@ -100,13 +149,7 @@ impl Offer {
                 &format!("after from_s ({}) and at most {OFFER_SPAN_MAX_S} s later", self.from),
             ));
         }
-        for shift in &self.shifts {
-            within("offer.shifts.start_minute", shift.start_minute, 0, 1439)?;
-            within("offer.shifts.end_minute", shift.end_minute, 0, 1440)?;
-            within("offer.shifts.weekdays (count)", shift.weekdays.len() as i64, 1, 7)?;
-            shift.weekdays.iter().try_for_each(|d| within("offer.shifts.weekdays", (*d).into(), 1, 7))?;
-        }
-        Ok(())
+        check_shifts("offer.shifts", &self.shifts)
     }
 
     /// Refuses an offer that lends nothing, too many pieces, or a time that cannot be.
@@ -114,6 +157,49 @@ impl Offer {
         within("offer.open (count)", self.open.len() as i64, 1, OFFER_WINDOWS_MAX as i64)?;
         self.open.iter().try_for_each(|w| sane("offer.open", w))
     }
+}
+
+fn check_shifts(field: &str, shifts: &[Shift]) -> Result<(), Refusal> {
+    for shift in shifts {
+        within(format_args!("{field}.start_minute"), shift.start_minute, 0, 1439)?;
+        within(format_args!("{field}.end_minute"), shift.end_minute, 0, 1440)?;
+        within(format_args!("{field}.weekdays (count)"), shift.weekdays.len() as i64, 1, 7)?;
+        shift
+            .weekdays
+            .iter()
+            .try_for_each(|d| within(format_args!("{field}.weekdays"), (*d).into(), 1, 7))?;
+    }
+    Ok(())
+}
+
+/// Refuses invalid shifts of a calendar or a standing offer, or too many.
+pub(crate) fn check_standing_shifts(field: &str, shifts: &[Shift]) -> Result<(), Refusal> {
+    let weekly: usize = shifts.iter().map(|shift| shift.weekdays.len()).sum();
+    within(format_args!("{field} (per week)"), weekly as i64, 0, WEEKLY_SHIFTS_MAX as i64)?;
+    check_shifts(field, shifts)
+}
+
+/// The time that `offers` lend together. Windows are cut inward to whole minutes, so two that meet inside a minute would
+/// leave a gap. A gap is closed if the stated end and start are less than a minute apart, and no exception touches it.
+pub(crate) fn joined(offers: &[Arc<Offer>]) -> Windows {
+    let lent = Windows::union(offers.iter().flat_map(|offer| offer.open.iter().copied()));
+    let stated = || {
+        let periods = offers
+            .iter()
+            .filter(|o| o.standing || !o.shifts.is_empty())
+            .map(|o| Window::new(o.from, o.until));
+        offers.iter().flat_map(|offer| offer.windows.iter().copied()).chain(periods)
+    };
+    let is_seam = |gap: &Window| {
+        let end = stated().map(|w| w.end).filter(|end| (gap.start..gap.start + TICK_S).contains(end)).max();
+        let start = stated().map(|w| w.start).filter(|start| ceil_tick(*start) == gap.end).min();
+        end.zip(start).is_some_and(|(end, start)| start - end < TICK_S)
+            && !offers.iter().flat_map(|offer| &offer.except).any(|except| except.overlaps(gap))
+    };
+    let gaps =
+        lent.iter().zip(lent.iter().skip(1)).map(|(before, after)| Window::new(before.end, after.start));
+    let seams = gaps.filter(|gap| gap.length() <= 2 * TICK_S).filter(is_seam);
+    Windows::union(lent.iter().copied().chain(seams))
 }
 
 /// The time zone of that name, from the database inside this binary.
@@ -128,7 +214,7 @@ pub fn zone(name: &str) -> Result<TimeZone, Refusal> {
     })
 }
 
-fn sane(field: &str, window: &Window) -> Result<(), Refusal> {
+pub(crate) fn sane(field: &str, window: &Window) -> Result<(), Refusal> {
     if window.start >= window.end || window.start < 0 || window.end > LATEST {
         return Err(Refusal::invalid(
             Reason::InvalidField,
@@ -196,6 +282,7 @@ mod tests {
             open: Windows::default(),
             withdrawn: false,
             revision: 0,
+            standing: false,
         };
         offer.expand(zone).unwrap();
         let show = |s: i64| Timestamp::from_second(s).unwrap().to_string();

@@ -141,7 +141,7 @@ impl State {
     /// ones what is above the most that are known. None goes on which the machine's line still counts. O(offers).
     pub(crate) fn forget_offers(&mut self, machine: &MachineId) {
         let line_from = self.line_from(machine);
-        let has_passed = |offer: &Offer| offer.ends_at() <= line_from;
+        let has_passed = |offer: &Offer| self.lends_until(offer) <= line_from;
         let over = |o: &&Arc<Offer>| o.machine == *machine && (o.withdrawn || has_passed(o));
         let mut over: Vec<Arc<Offer>> = self.offers.values().filter(over).cloned().collect();
         over.sort_unstable_by_key(|offer| offer.revision);

@@ -18,7 +18,7 @@ use crate::price::{Carbon, Price};
 use crate::refusal::{Reason, Refusal, within};
 use crate::registry::Role;
 use crate::state::{Optimisation, State};
-use crate::window::LATEST;
+use crate::window::{LATEST, Window};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -58,6 +58,7 @@ impl State {
         });
         self.seat_new(&id, placement)?;
         let touched = self.settle(machines.into_iter().collect())?;
+        (0..placement.len()).try_for_each(|k| self.check_notice(&id, k))?;
         self.promise(&id, terms)?;
         for touched in touched.iter().chain([&id]) {
             self.check_booking(touched, self.bookings.was(touched))?;
@@ -255,7 +256,7 @@ impl State {
             self.seat(&m.booking, m.operation, &m.machine, m.start)?;
             let station = self.station(&m.machine)?;
             let soonest = match kind {
-                PlanKind::Optimisation => self.frozen_until(station).max(self.earliest_start(station)),
+                PlanKind::Optimisation => self.frozen_until(station).max(self.first_start(station)),
                 PlanKind::Repair => self.now,
             };
             if m.start < soonest {
@@ -277,6 +278,7 @@ impl State {
         self.plan_revision = self.revision;
         self.changes.plan = true;
         if kind == PlanKind::Optimisation {
+            moves.iter().try_for_each(|m| self.check_notice(&m.booking, m.operation as usize))?;
             moves.iter().try_for_each(|m| self.must_stay_greenest(&before, &m.booking))?;
             self.optimisation = Some(Optimisation {
                 committed_revision: self.revision,
@@ -299,7 +301,8 @@ impl State {
         let Some(place) = step.place.clone() else { return Ok(None) };
         let station = self.station(&place.machine)?;
         unchanged(station.id(), station.revision, base)?;
-        let frozen = kind == PlanKind::Optimisation && place.start < self.frozen_until(station);
+        let frozen =
+            kind == PlanKind::Optimisation && self.is_frozen(station, Window::new(place.start, place.end));
         if frozen && !planted(Bug::FrozenUnchecked) {
             return Err(Refusal::because(
                 Reason::FrozenMoved,

@@ -3,6 +3,7 @@
 use crate::account::{Account, Counted, TallyKey};
 use crate::answer::{ANSWERS_MAX, Answer, AnswerKey, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::booking::{Booking, Status, Step};
+use crate::calendar::Calendar;
 use crate::catalogue::Catalogue;
 use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
 use crate::encoding::checksum;
@@ -126,6 +127,8 @@ pub struct Image {
     pub tallies: Vec<(TallyKey, Arc<Counted>)>,
     /// Plants that are not heard, and since when, seconds since the Unix epoch.
     pub silences: Vec<(PlantId, i64)>,
+    /// Plant calendars.
+    pub calendars: Vec<Arc<Calendar>>,
 }
 
 /// The state of the alliance. A clone is cheap: the maps are persistent.
@@ -154,6 +157,7 @@ pub struct State {
     pub(crate) accounts: Table<MachineId, Arc<Account>>,
     pub(crate) tallies: Table<TallyKey, Arc<Counted>>,
     pub(crate) silences: Table<PlantId, i64>,
+    pub(crate) calendars: Table<PlantId, Arc<Calendar>>,
     // Derived from the tables above, for quick answers; not hashed, not in snapshots.
     pub(crate) open: Index<BookingId>,
     pub(crate) over: Index<Over>,
@@ -233,6 +237,7 @@ impl State {
                 self.put_machine(caller, machine, expected_revision)
             }
             Command::CreateOffer(offer) => self.create_offer(caller, offer),
+            Command::Planning(command) => self.plan(caller, *command),
             Command::WithdrawOffer { offer, accept_disturbance } => {
                 self.withdraw_offer(caller, &offer, accept_disturbance)
             }
@@ -565,14 +570,14 @@ impl State {
         [order.deadline, terms.promised_by].into_iter().flatten().fold(by, i64::min)
     }
 
-    /// A machine's frozen stretch ends here: what starts sooner is not moved by optimisation.
+    /// A machine's frozen stretch ends here: what starts sooner is not moved by optimisation. See [`State::is_frozen`].
     pub fn frozen_until(&self, station: &Station) -> i64 {
-        self.now + self.policy.freeze_s.max(station.notice_s)
+        self.now + self.policy.freeze_s.max(station.shortest_notice_s())
     }
 
-    /// New work starts here at the soonest.
+    /// From here on new work may use all of a machine's time. See [`State::first_start`] for the time before.
     pub fn earliest_start(&self, station: &Station) -> i64 {
-        self.now + self.policy.lead_s.max(station.notice_s)
+        (self.now + self.policy.lead_s).max(station.notice_ends(self.now))
     }
 
     /// Everything as plain lists.
@@ -601,6 +606,7 @@ impl State {
             answers: self.answers.iter().map(|(asked, answer)| (asked.key.clone(), answer.clone())).collect(),
             sessions_given: self.sessions_given,
             sessions: all(&self.sessions),
+            calendars: all(&self.calendars),
             accounts: all(&self.accounts),
             tallies: self.tallies.iter().map(|(key, counted)| (key.clone(), counted.clone())).collect(),
             silences: self.silences.iter().map(|(plant, since)| (plant.clone(), *since)).collect(),
@@ -627,6 +633,7 @@ impl State {
         image.plants.into_iter().for_each(|p| state.plants.put(p.id.clone(), p));
         image.stations.into_iter().for_each(|s| state.stations.put(s.id().clone(), s));
         image.offers.into_iter().for_each(|o| state.offers.put(o.id.clone(), o));
+        image.calendars.into_iter().for_each(|c| state.calendars.put(c.plant.clone(), c));
         image.agents.into_iter().for_each(|a| state.agents.put(a.plant.clone(), a));
         for principal in image.principals {
             let key = (principal.role, principal.id.clone());

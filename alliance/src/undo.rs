@@ -69,7 +69,7 @@ impl State {
     }
 
     /// Every table and index. Whoever adds a field to the state has to say here, or in [`Figures`], how it is undone.
-    fn undoable(&mut self) -> [&mut dyn Undo; 23] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 24] {
         let State {
             format: _,
             format_since: _,
@@ -95,6 +95,7 @@ impl State {
             accounts,
             tallies,
             silences,
+            calendars,
             open,
             over,
             of_buyer,
@@ -121,6 +122,7 @@ impl State {
             accounts,
             tallies,
             silences,
+            calendars,
             open,
             over,
             of_buyer,

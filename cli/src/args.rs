@@ -101,6 +101,10 @@ pub(crate) enum Command {
     /// Names of machine classes, materials and outside steps: show, add, remove
     #[command(subcommand, alias = "catalog")]
     Catalogue(catalogue::CatalogueCommand),
+    /// A plant's shifts, holidays and make-up workdays: show, set, holiday, workday
+    #[command(subcommand)]
+    Calendar(crate::commands::calendar::CalendarCommand),
+    Block(crate::commands::block::BlockArgs),
     Status(status::StatusArgs),
     /// Coordinators of the cluster: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]

@@ -153,6 +153,8 @@ async fn dispatch(command: &Command, desk: &mut Desk<'_>) -> Result<(), Failure>
         Command::Machines(command) => commands::machines::run(command, desk).await,
         Command::Offers(command) => commands::offers::run(command, desk).await,
         Command::Catalogue(command) => commands::catalogue::run(command, desk).await,
+        Command::Calendar(command) => commands::calendar::run(command, desk).await,
+        Command::Block(args) => commands::block::run(args, desk).await,
         Command::Status(_) => commands::status::run(desk).await,
         Command::Nodes(command) => commands::operate::nodes(command, desk).await,
         Command::Backup(args) => commands::backup::run(args, desk).await,

@@ -6,15 +6,19 @@ use super::{Encode, Sink, Unset, checksum, encode};
 use crate::account::{Account, Counted, Stretch};
 use crate::answer::{Answer, AnswerKey, Asked};
 use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
+use crate::calendar::{Block, Calendar, CalendarDay};
 use crate::catalogue::{Catalogue, Item, Section};
 use crate::command::{Caller, Disturbed, PlanFigures, Reply};
 use crate::family::Family;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::import::Imported;
 use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
+use crate::notice::Notice;
 use crate::offer::{Offer, Shift};
 use crate::order::{Operation, Order};
 use crate::pieces::Pieces;
+use crate::planning::Planned;
 use crate::price::{Carbon, Price};
 use crate::program::Sha256;
 use crate::registry::{Changeover, Machine, MachineClass, PowerModel, Size};
@@ -42,7 +46,7 @@ encode! {
             format_since.encode(sink);
         }
     }
-    later { 50: catalogue }
+    later { 40: calendars, 50: catalogue }
     // The revision also moves with entries that change nothing; the rest is derived from the tables.
     skip {
         revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
@@ -129,6 +133,15 @@ impl Encode for Section {
     }
 }
 
+// Calendars.
+
+encode! { struct Calendar { plant, shifts, days, revision } }
+encode! { struct CalendarDay { day, works_as, name } }
+encode! { struct Block { window, reason } }
+encode! { struct Notice { notice_s, open } }
+encode! { enum Imported { Created = 0, Updated = 1, Unchanged = 2 } }
+encode! { struct Planned { calendar, imported, disturbed } }
+
 // Machines.
 
 encode! { enum MachineClass { Lathe = 0, Mill = 1, FiveAxis = 2, Grinder = 3, Cmm = 4, Other(id) = 5 } }
@@ -149,14 +162,14 @@ encode! {
 encode! { struct Shift { weekdays, start_minute, end_minute } }
 encode! {
     struct Offer { id, machine, shifts, from, until, windows, except, notice_s, open, withdrawn, revision }
-    later {}
+    later { 40: standing }
 }
 
 // Machine schedules.
 
 encode! {
     struct Station { machine, open, notice_s, family, line, state, state_since, down, revision }
-    later {}
+    later { 40: notices, 41: blocks }
 }
 encode! { struct Down { since, until, reason } }
 encode! {
@@ -259,6 +272,7 @@ encode! {
         Remote(session, nonce) = 10,
         Catalogue(catalogue) = 50,
         Lots(lots) = 30,
+        Planned(planned) = 40,
     }
 }
 

@@ -97,6 +97,7 @@ pub fn offer(id: &str, machine: &str, windows: &[(i64, i64)]) -> Offer {
         notice_s: 0,
         open: Windows::default(),
         withdrawn: false,
+        standing: false,
         revision: 0,
     };
     offer.expand("Asia/Shanghai").expect("a test's offer can be worked out");

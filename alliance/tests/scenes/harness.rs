@@ -5,6 +5,7 @@
 //! what it comes to depends on the state, so that sequences stay meaningful while they are shrunk.
 
 mod checks;
+mod planning;
 mod tried;
 
 use super::build::*;
@@ -42,6 +43,11 @@ pub enum Kind {
     RevokePrincipal,
     CreateOffer,
     WithdrawOffer,
+    Lend,
+    PutCalendar,
+    Block,
+    Import,
+    Roll,
     BookWell,
     BookBlindly,
     Confirm,
@@ -66,7 +72,7 @@ pub enum Kind {
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 32] = [
+pub const KINDS: [(u32, Kind); 37] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
@@ -78,6 +84,11 @@ pub const KINDS: [(u32, Kind); 32] = [
     (1, Kind::RevokePrincipal),
     (3, Kind::CreateOffer),
     (2, Kind::WithdrawOffer),
+    (3, Kind::Lend),
+    (2, Kind::PutCalendar),
+    (3, Kind::Block),
+    (2, Kind::Import),
+    (2, Kind::Roll),
     (24, Kind::BookWell),
     (3, Kind::BookBlindly),
     (5, Kind::Confirm),

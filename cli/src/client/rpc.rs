@@ -9,7 +9,7 @@ use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
     booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
     catalogue_service_client::CatalogueServiceClient, plan_service_client::PlanServiceClient,
-    remote_service_client::RemoteServiceClient, *,
+    plant_service_client::PlantServiceClient, remote_service_client::RemoteServiceClient, *,
 };
 
 /// A request with a request id.
@@ -38,6 +38,9 @@ write!(
     PutMachineRequest,
     CreateOfferRequest,
     WithdrawOfferRequest,
+    PutCalendarRequest,
+    BlockTimeRequest,
+    ImportMachinesRequest,
     PutPrincipalRequest,
     RevokePrincipalRequest,
     PutPolicyRequest,
@@ -133,6 +136,16 @@ methods! {
     read CatalogueServiceClient get_catalogue "GetCatalogue" (GetCatalogueRequest) -> GetCatalogueResponse;
     /// Replaces the catalogue. An empty request id is filled in.
     write CatalogueServiceClient put_catalogue "PutCatalogue" (PutCatalogueRequest) -> PutCatalogueResponse;
+
+    /// A plant's calendar and blocked time.
+    read PlantServiceClient get_calendar "GetCalendar" (GetCalendarRequest) -> GetCalendarResponse;
+    /// Replaces a plant's calendar, or previews that. An empty request id is filled in.
+    write PlantServiceClient put_calendar "PutCalendar" (PutCalendarRequest) -> PutCalendarResponse;
+    /// Blocks machine time or gives it back, or previews that. An empty request id is filled in.
+    write PlantServiceClient block_time "BlockTime" (BlockTimeRequest) -> BlockTimeResponse;
+    /// Imports a plant's machine list, or previews that. An empty request id is filled in.
+    write PlantServiceClient import_machines "ImportMachines"
+        (ImportMachinesRequest) -> ImportMachinesResponse;
 
     /// The plan, or a part of it.
     read PlanServiceClient get_plan "GetPlan" (GetPlanRequest) -> GetPlanResponse;

@@ -3,7 +3,9 @@
 
 pub mod amend;
 pub mod backup;
+pub mod block;
 pub mod booking;
+pub mod calendar;
 pub mod catalogue;
 pub mod explain;
 pub mod kpi;
@@ -13,6 +15,7 @@ pub mod offers;
 pub mod operate;
 pub mod pages;
 pub mod plan;
+mod plant_time;
 pub mod put;
 pub mod quote;
 pub mod remote;

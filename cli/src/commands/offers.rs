@@ -2,13 +2,14 @@
 
 use super::Desk;
 use super::pages::{LimitArgs, gather, notice_rest};
+use super::plant_time::{self, Period, Plants, WOULD_DISTURB, common, stretches, windows, zone_note};
 use super::put::from_file;
 use super::repeat::RepeatArgs;
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::shown;
-use crate::written::{self, Clock, Stretch, When, flag};
+use crate::written::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CreateOfferRequest, ListOffersRequest, ListOffersResponse, Offer, Shift, Window, WithdrawOfferRequest,
@@ -23,10 +24,13 @@ pub enum OffersCommand {
     List(ListOffersArgs),
     /// Lends windows of a machine
     #[command(after_help = "\
-An offer is not changed: another takes its place. Make that first, '--from today', and then withdraw the old one, so that \
-planned work stays where both lend. To take some time back, 'millpool offers except' does both.
+Times are in the plant's time zone. Shifts follow the plant's holidays and make-up workdays ('millpool calendar'), and end \
+after 28 days unless you say --until or --standing. To keep some time for yourself, use 'millpool block'.
+
+To change an offer, create its replacement first and then withdraw it, so that planned work stays where both lend.
 
 Examples:
+  millpool offers create days-1 --machine dmu50-1 --standing
   millpool offers create nights-1 --machine dmu50-1 --shift 'mon-fri 18:00-06:00' \\
       --shift 'sat,sun 00:00-24:00' --from now --until +28d --notice 2h \\
       --except 'sat 08:00..+6h'
@@ -35,7 +39,7 @@ Examples:
     /// Takes some time of an offer back: another one lends the rest
     #[command(after_help = "\
 It disturbs what is planned in that time and nothing else. Where that is confirmed work, it says so first, and waits for \
---accept-disturbance.
+--accept-disturbance. It changes one offer; 'millpool block' takes time out of all offers of a machine.
 
 Example:
   millpool offers except nights-1 'sat 08:00..+6h' --as nights-2")]
@@ -79,18 +83,21 @@ pub struct CreateOfferArgs {
     /// When the shifts end, at most 92d later [default: 28d later]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     until: Option<When>,
-    /// A single window besides the shifts, in your own time zone (shifts are in the plant's), e.g. 'tomorrow 08:00..+10h'
-    #[arg(long = "window", value_name = "START..END", value_parser = flag(Stretch::read))]
-    windows: Vec<Stretch>,
-    /// A stretch taken out: own work, maintenance, in your own time zone too, e.g. 'sat 00:00..mon 00:00'
-    #[arg(long = "except", value_name = "START..END", value_parser = flag(Stretch::read))]
-    except: Vec<Stretch>,
+    /// Lend without an end; without --shift, lend the shifts of the plant's calendar
+    #[arg(long, conflicts_with = "until")]
+    standing: bool,
+    /// A single window besides the shifts, e.g. 'tomorrow 08:00..+10h'
+    #[arg(long = "window", value_name = "START..END", value_parser = flag(Period::read))]
+    windows: Vec<Period>,
+    /// A day or period taken out of this offer, e.g. 2027-01-01 or 'sat 00:00..mon 00:00'
+    #[arg(long = "except", value_name = "START..END", value_parser = flag(Period::read))]
+    except: Vec<Period>,
     /// Work may start no sooner than this after it is assigned
     #[arg(long, value_name = "DURATION", value_parser = flag(written::duration_s))]
     notice: Option<u32>,
     /// The whole of it as a JSON or TOML file, with the contract's field names
     #[arg(long, value_name = "FILE", conflicts_with_all = [
-        "id", "machine", "shifts", "from", "until", "windows", "except", "notice",
+        "id", "machine", "shifts", "from", "until", "windows", "except", "notice", "standing",
     ])]
     file: Option<PathBuf>,
     #[command(flatten)]
@@ -100,11 +107,11 @@ pub struct CreateOfferArgs {
 /// Which offer is to lend less, and when.
 #[derive(Args, Debug)]
 pub struct ExceptOfferArgs {
-    /// The offer
+    /// The offer: its id, or MACHINE/ID
     id: String,
-    /// When the machine is yours again, in your own time zone, e.g. 'sat 08:00..+6h'
-    #[arg(required = true, value_name = "START..END", value_parser = flag(Stretch::read))]
-    taken: Vec<Stretch>,
+    /// When the machine is yours again, in the plant's time zone, e.g. 2027-01-01 or 'sat 08:00..+6h'
+    #[arg(required = true, value_name = "START..END", value_parser = flag(Period::read))]
+    taken: Vec<Period>,
     /// Id of the offer that takes its place: lower-case letters, digits and dashes
     #[arg(long = "as", value_name = "ID")]
     successor: String,
@@ -118,7 +125,7 @@ pub struct ExceptOfferArgs {
 /// Which offer to withdraw, and how.
 #[derive(Args, Debug)]
 pub struct WithdrawOfferArgs {
-    /// The offer
+    /// The offer: its id, or MACHINE/ID
     id: String,
     /// Only say what it would disturb
     #[arg(long, conflicts_with = "accept_disturbance")]
@@ -141,8 +148,15 @@ pub async fn run(command: &OffersCommand, desk: &mut Desk<'_>) -> Result<(), Fai
 }
 
 async fn list(args: &ListOffersArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let all = list_offers(&desk.client()?, &args.machine, args.withdrawn, args.limit).await?;
-    desk.output.answer("ListOffersResponse", &all, |output| show(&all.offers, output))?;
+    let client = desk.client()?;
+    let all = list_offers(&client, &args.machine, args.withdrawn, args.limit).await?;
+    let mut clocks = Vec::new();
+    if !desk.output.json && !all.offers.is_empty() {
+        let plants = Plants::fetch(&client, desk).await?;
+        let clock = |offer: &Offer| plants.machine_clock(&offer.machine_id, &desk.output.clock);
+        clocks = all.offers.iter().map(clock).collect::<Result<_, _>>()?;
+    }
+    desk.output.answer("ListOffersResponse", &all, |output| show(&all.offers, &clocks, output))?;
     notice_rest(all.offers.len(), &all.next_page_token, &mut desk.output)
 }
 
@@ -167,26 +181,44 @@ async fn list_offers(
 }
 
 async fn create(args: &CreateOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, clock) = desk.request(&args.repeat);
-    let offer = match &args.file {
-        Some(path) => from_file("Offer", path, &clock)?,
-        None => offer(args, &clock)?,
+    let read = |clock: &Clock| match &args.file {
+        Some(path) => from_file("Offer", path, clock),
+        None => offer(args, clock),
     };
-    check_exceptions(&offer, &clock)?;
+    let machine = match &args.machine {
+        Some(_) if args.shifts.is_empty() && args.windows.is_empty() && !args.standing => {
+            let ways = "--shift 'mon-fri 18:00-06:00', --window 'tomorrow 08:00..+10h', or --standing for the plant's shifts";
+            return Err(Failure::Usage(format!("the offer lends nothing: say {ways}")));
+        }
+        Some(machine) => machine.clone(),
+        None => read(&desk.output.clock)?.machine_id,
+    };
     let client = desk.client()?;
-    let others = match offer.except.is_empty() {
-        true => Vec::new(),
-        false => list_offers(&client, &offer.machine_id, false, LimitArgs { limit: 0 }).await?.offers,
-    };
+    let plants = Plants::fetch(&client, desk).await?;
+    desk.output.clock = plants.machine_clock(&machine, &desk.output.clock)?;
+    let (request_id, clock) = desk.request(&args.repeat);
+    let offer = read(&clock)?;
+    check_exceptions(&offer, &clock)?;
+    let mut others = list_offers(&client, &machine, false, LimitArgs { limit: 0 }).await?.offers;
+    others.retain(|other| other.machine_id == machine && plain(&other.id) != offer.id);
     let request = CreateOfferRequest { request_id, offer: Some(offer.clone()) };
     let answer = client.create_offer(request).await?;
     desk.output.answer("CreateOfferResponse", &answer, |output| {
-        show(answer.offer.as_slice(), output)?;
+        show(answer.offer.as_slice(), std::slice::from_ref(&clock), output)?;
         for offer in answer.offer.iter().filter(|offer| !offer.except.is_empty()) {
             output.line(format!("Not lent: {}", stretches(&offer.except, &output.clock)))?;
         }
         Ok(())
     })?;
+    if !args.shifts.is_empty() && args.until.is_none() && !args.standing && !desk.output.json {
+        desk.output.notice("The shifts end after 28 days; an offer created with --standing does not end.")?;
+    }
+    if let Some(stored) = &answer.offer {
+        if stored.standing && stored.shifts.is_empty() && stored.open.is_empty() {
+            desk.output.notice("It lends nothing until the plant has shifts: 'millpool calendar set'.")?;
+        }
+        notice_relent(stored, &others, &mut desk.output)?;
+    }
     if answer.plant_unheard {
         desk.output.notice(format!(
             "No agent of its plant has connected yet, so that nobody there hears of what is booked on {}: start the agent \
@@ -194,17 +226,32 @@ async fn create(args: &CreateOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
             offer.machine_id
         ))?;
     }
-    let others = others.iter().filter(|other| other.id != offer.id);
-    notice_lent(&offer.except, others, &mut desk.output)
+    notice_lent(&offer.except, others.iter(), &mut desk.output)
+}
+
+/// An offer's id without the machine that lists put before an ambiguous one.
+fn plain(id: &str) -> &str {
+    id.split_once('/').map_or(id, |(_, id)| id)
+}
+
+/// The offer that `id` names, as ID or MACHINE/ID.
+fn find<'a>(id: &str, known: &'a [Offer]) -> Result<&'a Offer, Failure> {
+    let qualified = |offer: &Offer| format!("{}/{}", offer.machine_id, plain(&offer.id));
+    let mut found = known.iter().filter(|offer| plain(&offer.id) == id || qualified(offer) == id);
+    match (found.next(), found.next()) {
+        (Some(offer), None) => Ok(offer),
+        (Some(one), Some(other)) => Err(Failure::Usage(format!(
+            "several offers have the id '{id}'; say MACHINE/ID, e.g. {} or {}",
+            qualified(one),
+            qualified(other)
+        ))),
+        (None, _) => Err(Failure::Usage(format!(
+            "no offer '{id}' lends anything; 'millpool offers list' has those that do"
+        ))),
+    }
 }
 
 fn offer(args: &CreateOfferArgs, clock: &Clock) -> Result<Offer, Failure> {
-    if args.shifts.is_empty() && args.windows.is_empty() {
-        return Err(Failure::Usage(
-            "the offer lends nothing: say --shift 'mon-fri 18:00-06:00' or --window 'tomorrow 08:00..+10h'"
-                .to_owned(),
-        ));
-    }
     let from = args.from.clone().unwrap_or(When::In(0)).resolve_s(clock);
     let from_s = from.map_err(|error| format!("--from: {error}"))?;
     // They may begin together.
@@ -216,9 +263,12 @@ fn offer(args: &CreateOfferArgs, clock: &Clock) -> Result<Offer, Failure> {
         windows: windows("--window", &args.windows, after_s, clock)?,
         except: windows("--except", &args.except, after_s, clock)?,
         notice_s: args.notice.unwrap_or(0),
+        standing: args.standing,
         ..Offer::default()
     };
-    if !offer.shifts.is_empty() {
+    if offer.standing {
+        offer.from_s = from_s;
+    } else if !offer.shifts.is_empty() {
         offer.from_s = from_s;
         offer.until_s = match &args.until {
             Some(until) => {
@@ -231,21 +281,10 @@ fn offer(args: &CreateOfferArgs, clock: &Clock) -> Result<Offer, Failure> {
     Ok(offer)
 }
 
-/// What a flag's stretches come to, weekdays after that time. One that is over is another than was meant.
-fn windows(flag: &str, written: &[Stretch], after_s: i64, clock: &Clock) -> Result<Vec<Window>, Failure> {
-    let window = |stretch: &Stretch| match stretch.resolve_after_s(after_s, clock)? {
-        (_, end_s) if end_s <= clock.now_s() => {
-            Err(format!("a stretch that is still to end, and not one until {}", shown::time(end_s, clock)))
-        }
-        (start_s, end_s) => Ok(Window { start_s, end_s }),
-    };
-    let windows: Result<Vec<Window>, String> = written.iter().map(window).collect();
-    Ok(windows.map_err(|accepted| format!("{flag}: accepted is {accepted}"))?)
-}
-
 /// Refuses an exception outside of what is lent: the time that it was meant to keep would be booked.
 fn check_exceptions(offer: &Offer, clock: &Clock) -> Result<(), Failure> {
-    let shifts = Window { start_s: offer.from_s, end_s: offer.until_s };
+    let shifts =
+        Window { start_s: offer.from_s, end_s: if offer.standing { i64::MAX } else { offer.until_s } };
     for except in &offer.except {
         let mut lent = offer.windows.iter().chain([&shifts]);
         if !lent.any(|lent| common(lent, except).is_some()) {
@@ -260,12 +299,6 @@ fn check_exceptions(offer: &Offer, clock: &Clock) -> Result<(), Failure> {
     Ok(())
 }
 
-/// What two stretches have in common.
-fn common(one: &Window, other: &Window) -> Option<Window> {
-    let (start_s, end_s) = (one.start_s.max(other.start_s), one.end_s.min(other.end_s));
-    (start_s < end_s).then_some(Window { start_s, end_s })
-}
-
 /// Names the offers that lend what another one keeps for the plant: a machine is open whenever one of its offers says so.
 fn notice_lent<'a>(
     kept: &[Window],
@@ -276,36 +309,46 @@ fn notice_lent<'a>(
         let lent = other.open.iter().find_map(|open| kept.iter().find_map(|kept| common(open, kept)));
         let Some(lent) = lent else { continue };
         output.notice(format!(
-            "{} still lends {}: withdraw it, or take the time back from it with 'millpool offers except'.",
+            "{} still lends {}: 'millpool block' takes time out of all offers of a machine.",
             other.id,
-            stretch(&lent, &output.clock)
+            stretches(&[lent], &output.clock)
         ))?;
     }
     Ok(())
 }
 
-fn stretch(window: &Window, clock: &Clock) -> String {
-    format!("{} to {}", shown::time(window.start_s, clock), shown::time(window.end_s, clock))
+/// Warns if a new offer lends time that was taken out of another offer of its machine.
+fn notice_relent(new: &Offer, others: &[Offer], output: &mut Output) -> Result<(), Failure> {
+    // A standing offer reaches every later time sooner or later.
+    let later = new.standing.then_some(Window { start_s: new.until_s, end_s: i64::MAX });
+    let is_kept = |time: &Window| new.except.iter().any(|except| common(except, time) == Some(*time));
+    for other in others {
+        let shared =
+            |kept| new.open.iter().chain(&later).find_map(|open| common(open, kept).filter(|t| !is_kept(t)));
+        let Some(lent) = other.except.iter().find_map(shared) else { continue };
+        output.notice(format!(
+            "{} lends {}, which {} leaves out. To keep that time, use 'millpool block'.",
+            new.id,
+            stretches(&[lent], &output.clock),
+            other.id
+        ))?;
+    }
+    Ok(())
 }
-
-fn stretches(windows: &[Window], clock: &Clock) -> String {
-    windows.iter().map(|window| stretch(window, clock)).collect::<Vec<_>>().join(", ")
-}
-
-/// The reason by which a coordinator refuses to take the place of planned work, unless that is accepted.
-const WOULD_DISTURB: &str = "WOULD_DISTURB";
 
 /// Lends the rest anew, and only then withdraws the offer: the machine stays open where planned work may stay.
 async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, clock) = desk.request(&args.repeat);
     let client = desk.client()?;
     // An earlier try may have withdrawn it.
     let known = list_offers(&client, "", args.repeat.is_repeated(), LimitArgs { limit: 0 }).await?.offers;
+    let old = find(&args.id, &known)?;
+    let machine = old.machine_id.clone();
+    desk.output.clock = Plants::fetch(&client, desk).await?.machine_clock(&machine, &desk.output.clock)?;
+    let (request_id, clock) = desk.request(&args.repeat);
     let taken = windows("START..END", &args.taken, clock.now_s(), &clock)?;
-    let rest = without(&taken, args, &known, &clock)?;
-    let machine = rest.machine_id.clone();
-    match known.iter().find(|other| other.id == rest.id) {
-        Some(there) if !there.withdrawn && as_asked(there) == rest => {}
+    let rest = without(&taken, &args.successor, old, &clock)?;
+    match known.iter().find(|other| plain(&other.id) == rest.id && other.machine_id == machine) {
+        Some(there) if !there.withdrawn && as_asked(there, &clock) == rest => {}
         Some(_) => {
             let told = format!("--as {}: another offer has this id; accepted is a new one", rest.id);
             return Err(Failure::Usage(told));
@@ -317,7 +360,7 @@ async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
     }
     let request = WithdrawOfferRequest {
         request_id: request_id.clone(),
-        offer_id: args.id.clone(),
+        offer_id: old.id.clone(),
         preview: false,
         accept_disturbance: args.accept_disturbance,
     };
@@ -338,36 +381,39 @@ async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
             args.id,
             stretches(&taken, &output.clock)
         ))?;
-        show_withdrawal(&args.id, false, &answer, output)
+        show_withdrawal(&args.id, false, &answer, output)?;
+        Ok(output.notice(zone_note([&clock]))?)
     })?;
     let others = known.iter().filter(|other| other.machine_id == machine && !other.withdrawn);
-    notice_lent(&taken, others.filter(|other| other.id != args.id), &mut desk.output)
+    notice_lent(&taken, others.filter(|other| other.id != old.id), &mut desk.output)
 }
 
 /// What is left of the offer that is meant, as an offer of its own.
-fn without(
-    taken: &[Window],
-    args: &ExceptOfferArgs,
-    known: &[Offer],
-    clock: &Clock,
-) -> Result<Offer, Failure> {
-    let id = &args.id;
-    let Some(offer) = known.iter().find(|offer| offer.id == *id) else {
-        let told = format!("no offer '{id}' lends anything; 'millpool offers list' has those that do");
-        return Err(Failure::Usage(told));
+fn without(taken: &[Window], successor: &str, offer: &Offer, clock: &Clock) -> Result<Offer, Failure> {
+    let is_beyond_reach = |taken: &Window| offer.standing && taken.end_s > offer.until_s;
+    let in_vain = |taken: &&Window| {
+        !is_beyond_reach(taken) && !offer.open.iter().any(|open| common(open, taken).is_some())
     };
-    let in_vain = |taken: &&Window| !offer.open.iter().any(|open| common(open, taken).is_some());
-    if let Some(Window { start_s, end_s }) = taken.iter().find(in_vain) {
-        let (from, to) = (shown::time(*start_s, clock), shown::time(*end_s, clock));
-        return Err(Failure::Usage(format!("{id} lends nothing from {from} to {to}")));
+    if let Some(taken) = taken.iter().find(in_vain) {
+        return Err(Failure::Usage(format!(
+            "{} lends nothing from {}",
+            offer.id,
+            stretches(&[*taken], clock)
+        )));
     }
     let except = [&offer.except[..], taken].concat();
-    Ok(Offer { id: args.successor.clone(), except, ..as_asked(offer) })
+    Ok(Offer { id: successor.to_owned(), except, ..as_asked(offer, clock) })
 }
 
 /// An offer without what the server says of it.
-fn as_asked(offer: &Offer) -> Offer {
-    Offer { open: Vec::new(), withdrawn: false, revision: 0, ..offer.clone() }
+fn as_asked(offer: &Offer, clock: &Clock) -> Offer {
+    let (from_s, until_s) = match offer.standing {
+        true if offer.from_s > clock.now_s() + 60 => (offer.from_s, 0),
+        true => (0, 0),
+        false => (offer.from_s, offer.until_s),
+    };
+    let id = plain(&offer.id).to_owned();
+    Offer { id, from_s, until_s, open: Vec::new(), withdrawn: false, revision: 0, ..offer.clone() }
 }
 
 async fn withdraw(args: &WithdrawOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
@@ -382,7 +428,16 @@ async fn withdraw(args: &WithdrawOfferArgs, desk: &mut Desk<'_>) -> Result<(), F
         preview: args.preview,
         accept_disturbance: args.accept_disturbance,
     };
-    let answer = desk.client()?.withdraw_offer(request).await?;
+    let client = desk.client()?;
+    let answer = client.withdraw_offer(request).await?;
+    // The withdrawal is done; if the plant's zone cannot be read now, the times still carry their UTC offset.
+    if let Some(offer) = answer.offer.as_ref().filter(|_| !answer.disturbed.is_empty() && !desk.output.json)
+        && let Ok(plants) = Plants::fetch(&client, desk).await
+        && let Ok(clock) = plants.machine_clock(&offer.machine_id, &desk.output.clock)
+    {
+        desk.output.notice(zone_note([&clock]))?;
+        desk.output.clock = clock;
+    }
     desk.output.answer("WithdrawOfferResponse", &answer, |output| {
         show_withdrawal(&args.id, args.preview, &answer, output)
     })
@@ -395,53 +450,46 @@ fn show_withdrawal(
     output: &mut Output,
 ) -> Result<(), Failure> {
     let count = answer.disturbed.len();
-    let operations = if count == 1 { "1 operation".to_owned() } else { format!("{count} operations") };
+    let operations = plant_time::operations(count);
     output.line(match (is_preview, count) {
         (true, 0) => format!("Withdrawing {id} would disturb nothing."),
         (true, _) => format!("Withdrawing {id} would take the place of {operations}:"),
         (false, 0) => format!("{id} is withdrawn; it disturbed nothing."),
         (false, _) => format!("{id} is withdrawn; {operations} lost a place:"),
     })?;
-    if count == 0 {
-        return Ok(());
-    }
-    let mut sheet = Sheet::new(&["BOOKING", "OP", "MACHINE", "START", "END"]);
-    for disturbed in &answer.disturbed {
-        let operation = disturbed.operation.to_string();
-        let Some(window) = disturbed.window else {
-            sheet.row(["a part's next", &operation, "another member's", "–", "–"].map(str::to_owned));
-            continue;
-        };
-        sheet.row([
-            disturbed.booking_id.clone(),
-            operation,
-            disturbed.machine_id.clone(),
-            shown::time(window.start_s, &output.clock),
-            shown::time(window.end_s, &output.clock),
-        ]);
-    }
-    Ok(output.sheet(&sheet)?)
+    plant_time::show_disturbed(&answer.disturbed, output)
 }
 
-fn show(offers: &[Offer], output: &mut Output) -> Result<(), Failure> {
+/// A table of offers, each in the zone of its clock.
+fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), Failure> {
     let columns = ["OFFER", "MACHINE", "SHIFTS", "FROM", "UNTIL", ">WINDOWS", ">NOTICE", ">OPEN", "STATE"];
     let mut sheet = Sheet::new(&columns);
-    for offer in offers {
+    for (offer, clock) in offers.iter().zip(clocks) {
         let open_s: i64 = offer.open.iter().map(|window| window.end_s - window.start_s).sum();
         let shifts: Vec<String> = offer.shifts.iter().map(shown::shift).collect();
+        let shifts =
+            if offer.standing && shifts.is_empty() { "plant calendar".to_owned() } else { shifts.join("; ") };
         let (first, last) = (offer.open.first(), offer.open.last());
+        let until = match offer.standing {
+            true => "standing".to_owned(),
+            false => shown::time(last.map_or(offer.until_s, |window| window.end_s), clock),
+        };
         let state = if offer.withdrawn { (Tone::Faint, "withdrawn") } else { (Tone::Good, "lent") };
         sheet.toned(vec![
             (Tone::Strong, offer.id.clone()),
             (Tone::Plain, offer.machine_id.clone()),
-            (Tone::Plain, shifts.join("; ")),
-            (Tone::Plain, shown::time(first.map_or(offer.from_s, |window| window.start_s), &output.clock)),
-            (Tone::Plain, shown::time(last.map_or(offer.until_s, |window| window.end_s), &output.clock)),
+            (Tone::Plain, shifts),
+            (Tone::Plain, shown::time(first.map_or(offer.from_s, |window| window.start_s), clock)),
+            (Tone::Plain, until),
             (Tone::Plain, offer.open.len().to_string()),
             (Tone::Plain, shown::duration(i64::from(offer.notice_s))),
             (Tone::Plain, format!("{} h", shown::grouped(u64::try_from(open_s).unwrap_or(0) / 3600))),
             (state.0, state.1.to_owned()),
         ]);
     }
-    Ok(output.sheet(&sheet)?)
+    output.sheet(&sheet)?;
+    if !clocks.is_empty() {
+        output.notice(zone_note(clocks))?;
+    }
+    Ok(())
 }

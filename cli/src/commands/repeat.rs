@@ -37,6 +37,15 @@ impl RepeatArgs {
         let now = made_at(id).unwrap_or(clock.now);
         (id.clone(), Clock { now, zone: clock.zone.clone() })
     }
+
+    /// The id of a request whose times were read by `clock`. Unless it is a preview, `desk` records it as being written.
+    pub(super) fn id_at(&self, clock: &Clock, is_preview: bool, desk: &Desk<'_>) -> String {
+        let (id, _) = self.request(clock);
+        if !is_preview {
+            let _first_stays = desk.writes.set(id.clone());
+        }
+        id
+    }
 }
 
 /// Refuses to repeat what coordinators may have forgotten: it would be done once more.

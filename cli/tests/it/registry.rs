@@ -190,7 +190,9 @@ async fn some_time_is_taken_back_and_the_rest_stays_lent() {
     )
     .await;
     // Made once, and before the other one goes: else all that is planned would lose its place.
-    let calls = pool.node.calls().split_off(2);
+    let mut calls = pool.node.calls();
+    calls.retain(|call| call.contains("Offer"));
+    let calls = calls.split_off(2);
     assert_eq!(calls, ["ListOffers", "CreateOffer", "WithdrawOffer", "ListOffers", "WithdrawOffer"]);
     let offers = pool.cluster.state.lock().unwrap().offers.clone();
     let [old, _, new] = &offers[..] else { panic!("{offers:?}") };

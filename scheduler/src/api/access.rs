@@ -12,7 +12,7 @@ use tonic::{Code, Status};
 use Role::{Agent, Auditor, Buyer, Member, Operator};
 
 /// Every RPC of the public services and the roles that it admits.
-pub const TABLE: [(&str, &[Role]); 43] = [
+pub const TABLE: [(&str, &[Role]); 47] = [
     ("/millpool.v1.BookingService/Quote", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/Book", &[Buyer, Operator]),
     ("/millpool.v1.BookingService/ConfirmBooking", &[Buyer, Operator]),
@@ -33,6 +33,10 @@ pub const TABLE: [(&str, &[Role]); 43] = [
     ("/millpool.v1.CapacityService/WithdrawOffer", &[Member, Operator]),
     ("/millpool.v1.CatalogueService/GetCatalogue", &[Buyer, Member, Agent, Operator, Auditor]),
     ("/millpool.v1.CatalogueService/PutCatalogue", &[Operator]),
+    ("/millpool.v1.PlantService/GetCalendar", &[Member, Operator, Auditor]),
+    ("/millpool.v1.PlantService/PutCalendar", &[Member, Operator]),
+    ("/millpool.v1.PlantService/BlockTime", &[Member, Operator]),
+    ("/millpool.v1.PlantService/ImportMachines", &[Member, Operator]),
     ("/millpool.v1.PlanService/GetPlan", &[Buyer, Member, Operator, Auditor]),
     ("/millpool.v1.PlanService/WatchPlan", &[Operator, Auditor]),
     ("/millpool.v1.PlanService/Explain", &[Buyer, Operator]),

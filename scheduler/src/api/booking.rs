@@ -6,7 +6,7 @@ use super::order::{self, Automatic};
 use super::stream::{self, Answers, Gone, Writer};
 use super::{Core, WATCH_PROGRESS, key, page_of};
 use crate::planner::notes;
-use crate::planner::pool::takes_work_from;
+use crate::planner::pool::booked_ahead_s;
 use crate::planner::quote::{Candidate, Quoted, is_long};
 use crate::planner::{Failure, Wish};
 use crate::wire::{booking as wire, required};
@@ -171,8 +171,9 @@ fn quote_answer(
 
 fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Quoted) -> v1::QuoteResponse {
     // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
-    let bookable_until = |(machine, start): &(MachineId, i64)| {
-        let lead = state.stations().get(machine).map(|s| takes_work_from(state, s) - state.now());
+    let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
+        let window = millpool_alliance::Window::new(*start, *end);
+        let lead = state.stations().get(machine).map(|s| booked_ahead_s(state, s, window));
         start - lead.unwrap_or(0)
     };
     let operations = order.route.len();
@@ -201,6 +202,7 @@ fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Qu
         valid_until_s: c
             .seats
             .iter()
+            .zip(&c.ends)
             .map(bookable_until)
             .fold(quoted.now + state.policy().quote_valid_s, i64::min),
         flexible_promised_by_s: state.promise_by(order, &Terms::default(), c.completes_at),

@@ -1,13 +1,16 @@
 //! `CapacityService`.
 
 use super::answer::refused;
-use super::{Core, key, paged};
+use super::{Core, PAGE_TOKEN_LENGTH_MAX, key, paged};
 use crate::wire::{registry as wire, required};
 use millpool_alliance::command::{Caller, Disturbed};
 use millpool_alliance::offer::Offer;
+use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::{Machine, Plant, Role};
-use millpool_alliance::{Command, OfferId, PlantId, Reason, Refusal, Reply, State};
+use millpool_alliance::zone::ZoneOffsets;
+use millpool_alliance::{Command, Format, OfferId, PlantId, Reason, Refusal, Reply, State};
 use millpool_proto::v1::{self, capacity_service_server::CapacityService};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use tonic::{Request, Response, Status};
 
@@ -158,15 +161,12 @@ fn takes_no_shifts_along(state: &State, caller: &Caller, machine: &Machine) -> R
 fn shifts_of(state: &State, is_meant: impl Fn(&Machine) -> bool) -> Option<&Arc<Offer>> {
     state.offers().values().find(|offer| {
         let station = state.stations().get(&offer.machine);
-        !offer.withdrawn
-            && !offer.shifts.is_empty()
-            && offer.until > state.now()
-            && station.is_some_and(|station| is_meant(&station.machine))
+        offer.has_shifts_after(state.now()) && station.is_some_and(|station| is_meant(&station.machine))
     })
 }
 
 fn as_long_as(offer: &Offer) -> String {
-    format!("as long as offer {} with its shifts stands: withdraw it first", offer.id)
+    format!("as long as offer {} with its shifts stands: withdraw it first", offer.id.plain())
 }
 
 pub(super) async fn put_machine(
@@ -207,7 +207,7 @@ pub(super) async fn create_offer(
     let stated = |offer| v1::Offer { open: Vec::new(), ..offer };
     let offer = required("offer", request.offer).map(stated).and_then(wire::read_offer);
     let offer = offer.map_err(|r| refused(&r))?;
-    let command = expand(&core.applied(), offer).map(Command::CreateOffer);
+    let command = lend(&core.applied(), core.clock.now_s(), offer);
     let outcome = core.execute_if(caller, key, command).await?;
     let is_unheard = |state: &State| match &outcome.result {
         Ok(Reply::Offer(offer, _)) => {
@@ -223,19 +223,31 @@ pub(super) async fn create_offer(
     })
 }
 
-/// Works the windows out, in the time zone of the machine's plant, before the offer enters the log.
-fn expand(state: &State, mut offer: Offer) -> Result<Offer, Refusal> {
+/// The command that creates an offer, with the time zone of the machine's plant resolved.
+fn lend(state: &State, now: i64, mut offer: Offer) -> Result<Command, Refusal> {
     let station = state.stations().get(&offer.machine);
     let station = station.ok_or_else(|| Refusal::unknown("offer.machine_id", &offer.machine))?;
     let plant = &station.machine.plant;
     let plant = state.plants().get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
-    offer.expand(&plant.time_zone)?;
-    Ok(offer)
+    if offer.standing {
+        state.require_format(Format::V16, "a standing offer")?;
+    }
+    if state.format() < Format::V16 {
+        return offer.expand(&plant.time_zone).map(|()| Command::CreateOffer(offer));
+    }
+    offer.check()?;
+    let zone = ZoneOffsets::resolve(&plant.time_zone, offer.shift_period(now.max(state.now())))?;
+    Ok(Command::Planning(Box::new(Planning::Lend { offer, zone })))
+}
+
+/// An offer under the id that it was given.
+fn plain(offer: &Offer) -> v1::Offer {
+    v1::Offer { id: offer.id.plain().to_owned(), ..wire::offer(offer) }
 }
 
 fn offered(result: &Result<Reply, Refusal>) -> Option<v1::Offer> {
     match result {
-        Ok(Reply::Offer(offer, _)) => Some(wire::offer(offer)),
+        Ok(Reply::Offer(offer, _)) => Some(plain(offer)),
         _ => None,
     }
 }
@@ -245,14 +257,14 @@ pub(super) async fn withdraw_offer(
     caller: Caller,
     request: v1::WithdrawOfferRequest,
 ) -> Result<v1::WithdrawOfferResponse, Status> {
-    let id = OfferId::parse(&request.offer_id).map_err(|r| refused(&r))?;
+    let id = OfferId::parse_qualified(&request.offer_id).map_err(|r| refused(&r))?;
     if request.preview {
         core.linearize().await?;
         let state = core.applied();
         let disturbed = state.preview_withdraw(&caller, &id).map_err(|r| refused(&r))?;
         return Ok(v1::WithdrawOfferResponse {
             header: Some(core.header(state.revision())),
-            offer: state.offers().get(&id).map(|o| wire::offer(o)),
+            offer: state.find_offer(&caller, &id).ok().map(|o| plain(o)),
             disturbed: disturbed.iter().map(|d| shown(&state, &caller, d)).collect(),
         });
     }
@@ -274,7 +286,7 @@ pub(super) async fn withdraw_offer(
 }
 
 /// An operation that loses its place, as far as the caller may know: a part's next operation may be another member's.
-fn shown(state: &State, caller: &Caller, disturbed: &Disturbed) -> v1::DisturbedOperation {
+pub(super) fn shown(state: &State, caller: &Caller, disturbed: &Disturbed) -> v1::DisturbedOperation {
     let plant = state.stations().get(&disturbed.machine).map(|station| &station.machine.plant);
     match plant.is_some_and(|plant| sees_plant(state, caller, plant)) {
         true => wire::disturbed(disturbed),
@@ -364,15 +376,30 @@ async fn list_offers(
 ) -> Result<v1::ListOffersResponse, Status> {
     let view = core.read(request.consistency).await?;
     let state = &view.state.0;
-    let offers = state.offers().values().filter(|o| {
+    let is_seen = |o: &&Arc<Offer>| {
+        state.stations().get(&o.machine).is_some_and(|s| sees_plant(state, &caller, &s.machine.plant))
+    };
+    let seen = state.offers().values().filter(is_seen);
+    let mut uses = BTreeMap::<&str, usize>::new();
+    seen.clone().for_each(|o| *uses.entry(o.id.plain()).or_default() += 1);
+    let id = |o: &Offer| match uses.get(o.id.plain()) {
+        Some(1) => o.id.plain().to_owned(),
+        _ => o.id.qualified(&o.machine).to_string(),
+    };
+    // The longest MACHINE/ID fits a page token without its slash, and is still unambiguous.
+    let token = |o: &Offer| match id(o) {
+        id if id.len() > PAGE_TOKEN_LENGTH_MAX => id.replace('/', ""),
+        id => id,
+    };
+    let asked = seen.filter(|o| {
         (request.machine_id.is_empty() || o.machine.as_str() == request.machine_id)
             && (request.include_withdrawn || !o.withdrawn)
-            && state.stations().get(&o.machine).is_some_and(|s| sees_plant(state, &caller, &s.machine.plant))
     });
-    let (shown, next_page_token) = paged(offers, &request.page, |o| o.id.to_string())?;
+    let sorted: BTreeMap<String, &Arc<Offer>> = asked.map(|o| (token(o), o)).collect();
+    let (shown, next_page_token) = paged(sorted.into_iter(), &request.page, |(token, _)| token.clone())?;
     Ok(v1::ListOffersResponse {
         header: Some(core.header(view.revision)),
-        offers: shown.into_iter().map(|o| wire::offer(o)).collect(),
+        offers: shown.into_iter().map(|(_, o)| v1::Offer { id: id(o), ..wire::offer(o) }).collect(),
         next_page_token,
     })
 }

@@ -1,7 +1,7 @@
 //! Passing a request on to the leader, and executing one that was passed on.
 
 use super::answer::failed;
-use super::{Core, access, admin, amendment, booking, capacity, catalogue, plan, programs, reasons, remote};
+use super::{Core, access, admin, amendment, booking, capacity, catalogue, plan, plant, programs, reasons, remote};
 use crate::consensus::{Forward, NodeId};
 use crate::wire::registry;
 use millpool_alliance::command::Caller;
@@ -125,6 +125,9 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
         capacity::CREATE_OFFER => capacity::create_offer,
         capacity::WITHDRAW_OFFER => capacity::withdraw_offer,
         catalogue::PUT => catalogue::put,
+        plant::PUT_CALENDAR => plant::put_calendar,
+        plant::BLOCK_TIME => plant::block_time,
+        plant::IMPORT_MACHINES => plant::import_machines,
         plan::EXPLAIN => plan::explain,
         remote::OPEN => remote::open,
         remote::CLOSE => remote::close,

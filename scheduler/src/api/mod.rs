@@ -18,6 +18,7 @@ mod held;
 pub(crate) mod indicators;
 mod order;
 mod plan;
+mod plant;
 mod programs;
 mod remote;
 mod seats;
@@ -129,6 +130,7 @@ impl Core {
         };
         core.attend_agents(silent_after);
         tokio::spawn(core.clone().forget_programs());
+        tokio::spawn(core.clone().roll_standing_offers());
         core
     }
 

@@ -141,7 +141,7 @@ fn entry(
         booking_id: id.whole().to_string(),
         assignment: wire::lot_assignment(state, booking, index),
         setup_family: o.family.to_string(),
-        frozen: o.phase != Phase::Planned || o.start < state.frozen_until(station),
+        frozen: o.phase != Phase::Planned || state.is_frozen(station, o.window()),
     })
 }
 

@@ -5,6 +5,7 @@ use super::pool::{Pool, takes_work_from};
 use super::quote::{self, Quoted};
 use super::repair;
 use millpool_alliance::arrange::{Change, Layout};
+use millpool_alliance::planning::Planning;
 use millpool_alliance::refusal::within;
 use millpool_alliance::rules::HOLD_MAX_S;
 use millpool_alliance::{
@@ -100,6 +101,7 @@ impl Live {
             Command::PutPlant { .. } | Command::PutMachine { .. } | Command::PutPolicy { .. } => {
                 self.pool = None
             }
+            Command::Planning(command) if matches!(**command, Planning::Import(_)) => self.pool = None,
             _ => {
                 if let Some(pool) = &mut self.pool {
                     outcome.changes.machines.iter().for_each(|m| pool.refresh(&self.state, m));

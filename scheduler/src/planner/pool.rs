@@ -5,8 +5,9 @@
 //! until its end and leaves its setup family behind.
 
 mod jobs;
+mod notice;
 
-pub use jobs::{Freedom, Kept, takes_work_from};
+pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
 
 use millpool_alliance::digest::Fold;
 use millpool_alliance::line::{Occupation, Phase, Station};

@@ -108,7 +108,9 @@ pub fn candidates(
 /// that keep to a promise that the terms ask for; else the soonest. Without the others: that is faster.
 pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<Candidate, Refusal> {
     let job = pool.job_of_order(state, order, terms)?;
-    let search = |job: &solver::Job, aim| solver::place_best(&pool.shop, &pool.lines, job, aim);
+    let search = |job: &solver::Job, aim| {
+        pool.within_notice(state, job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
+    };
     let in_time =
         || solver::Job { deadline: Some(job.deadline.unwrap_or(job.due).min(job.due)), ..job.clone() };
     let aim = match terms.objective {
@@ -127,7 +129,8 @@ pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<
 /// Every undominated placement of `order` within `terms`: at least one, else the refusal says why.
 fn ways(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<Vec<Way>, Refusal> {
     let job = pool.job_of_order(state, order, terms)?;
-    let found = solver::place(&pool.shop, &pool.lines, &job, solver::Cost::Charge);
+    let found = pool
+        .within_notice(state, &job, |job| solver::place(&pool.shop, &pool.lines, job, solver::Cost::Charge));
     if found.is_empty() {
         return Err(nothing_fits(state, pool, order, terms, &job));
     }
@@ -190,7 +193,8 @@ fn mark(ways: &mut [Way], objective: Objective, by: impl Fn(&solver::Placement) 
 fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &solver::Job) -> Refusal {
     // One way each, and not all: those take a hundred times as long, and the planner waits.
     let best = |deadline, budget, aim| {
-        solver::place_best(&pool.shop, &pool.lines, &solver::Job { deadline, budget, ..job.clone() }, aim)
+        let job = solver::Job { deadline, budget, ..job.clone() };
+        pool.within_notice(state, &job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
     };
     let completion = |placement: &solver::Placement| pool.second(placement.completion) + order.final_wait_s();
     let latest = tighter(("order.deadline_s", order.deadline), ("terms.promised_by_s", terms.promised_by));

@@ -175,7 +175,7 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         run_s: narrow(price::reckon(wanted, pieces, &station.machine).run_s),
         quantity: narrow(booking.order.quantity),
         material: booking.order.material.clone(),
-        frozen: o.phase == Phase::Running || o.start < state.frozen_until(station),
+        frozen: o.phase == Phase::Running || state.is_frozen(station, o.window()),
         running: o.phase == Phase::Running,
         splittable: o.splittable,
         overtaken: false,

@@ -1,6 +1,6 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
-use super::{agent, arrange, booking, catalogue, narrow, read_format, registry, remote, required};
+use super::{agent, arrange, booking, catalogue, narrow, planning, read_format, registry, remote, required};
 use millpool_alliance::command::{Command, Entry, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
     BookingId, Format, MachineId, OfferId, PlantId, PrincipalId, Reason, Refusal, SessionId,
@@ -90,6 +90,7 @@ fn command(c: &Command) -> Wire {
             expected_revision: *expected_revision,
         }),
         Command::CreateOffer(offer) => Wire::CreateOffer(registry::offer(offer)),
+        Command::Planning(command) => Wire::Planning(planning::command(command)),
         Command::WithdrawOffer { offer, accept_disturbance } => {
             Wire::WithdrawOffer(v1::WithdrawOfferRequest {
                 request_id: no_id(),
@@ -195,8 +196,9 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
             expected_revision: r.expected_revision,
         },
         Wire::CreateOffer(o) => Command::CreateOffer(registry::read_offer(o)?),
+        Wire::Planning(p) => Command::Planning(Box::new(planning::read_command(p)?)),
         Wire::WithdrawOffer(r) => Command::WithdrawOffer {
-            offer: OfferId::parse(&r.offer_id)?,
+            offer: OfferId::parse_qualified(&r.offer_id)?,
             accept_disturbance: r.accept_disturbance,
         },
         Wire::PutPolicy(r) => Command::PutPolicy {

@@ -9,6 +9,7 @@ mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;
+pub mod planning;
 pub mod registry;
 pub mod remote;
 pub mod snapshot;

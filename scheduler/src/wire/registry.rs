@@ -216,20 +216,22 @@ pub fn read_machine_state(value: i32) -> MachineState {
     }
 }
 
+pub(super) fn shift(s: &Shift) -> v1::Shift {
+    let weekdays = s.weekdays.iter().copied().collect();
+    v1::Shift { weekdays, start_minute: narrow(s.start_minute), end_minute: narrow(s.end_minute) }
+}
+
+pub(super) fn read_shift(s: v1::Shift) -> Shift {
+    let weekdays = s.weekdays.into_iter().collect();
+    Shift { weekdays, start_minute: s.start_minute.into(), end_minute: s.end_minute.into() }
+}
+
 /// An offer on the wire.
 pub fn offer(o: &Offer) -> v1::Offer {
     v1::Offer {
         id: o.id.to_string(),
         machine_id: o.machine.to_string(),
-        shifts: o
-            .shifts
-            .iter()
-            .map(|s| v1::Shift {
-                weekdays: s.weekdays.iter().copied().collect(),
-                start_minute: narrow(s.start_minute),
-                end_minute: narrow(s.end_minute),
-            })
-            .collect(),
+        shifts: o.shifts.iter().map(shift).collect(),
         from_s: o.from,
         until_s: o.until,
         windows: o.windows.iter().map(window).collect(),
@@ -238,24 +240,16 @@ pub fn offer(o: &Offer) -> v1::Offer {
         open: o.open.iter().map(window).collect(),
         withdrawn: o.withdrawn,
         revision: o.revision,
-        ..Default::default()
+        standing: o.standing,
     }
 }
 
 /// Reads an offer as it stands in the log, its windows worked out.
 pub fn read_offer(o: v1::Offer) -> Result<Offer, Refusal> {
     Ok(Offer {
-        id: OfferId::parse(&o.id)?,
+        id: OfferId::parse_qualified(&o.id)?,
         machine: MachineId::parse(&o.machine_id)?,
-        shifts: o
-            .shifts
-            .into_iter()
-            .map(|s| Shift {
-                weekdays: s.weekdays.into_iter().collect(),
-                start_minute: s.start_minute.into(),
-                end_minute: s.end_minute.into(),
-            })
-            .collect(),
+        shifts: o.shifts.into_iter().map(read_shift).collect(),
         from: o.from_s,
         until: o.until_s,
         windows: o.windows.iter().map(read_window).collect(),
@@ -264,6 +258,7 @@ pub fn read_offer(o: v1::Offer) -> Result<Offer, Refusal> {
         open: read_windows("offer.open", &o.open)?,
         withdrawn: o.withdrawn,
         revision: o.revision,
+        standing: o.standing,
     })
 }
 

@@ -2,7 +2,7 @@
 
 use super::catalogue::{catalogue, read_catalogue};
 use super::registry::{read_window, read_windows, window};
-use super::{booking, command, read_format, registry, remote, required, tally, unknown_enum};
+use super::{booking, command, planning, read_format, registry, remote, required, tally, unknown_enum};
 use millpool_alliance::answer::{Answer, AnswerKey};
 use millpool_alliance::command::{Disturbed, Reply};
 use millpool_alliance::family::Family;
@@ -39,6 +39,7 @@ pub fn encode(image: &Image) -> Vec<u8> {
         offers: image.offers.iter().map(|o| registry::offer(o)).collect(),
         principals: image.principals.iter().map(|p| registry::principal_with_token(p)).collect(),
         agents: image.agents.iter().map(|a| agent(a)).collect(),
+        calendars: image.calendars.iter().map(|c| planning::calendar(c)).collect(),
         sessions_given: image.sessions_given,
         sessions: image.sessions.iter().map(|s| remote::session(s)).collect(),
         accounts: image.accounts.iter().map(|a| tally::account(a)).collect(),
@@ -127,6 +128,7 @@ pub fn decode(bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
             })
         })?,
         answers: s.answers.into_iter().map(|a| read_answer(a, &known)).collect::<Result<_, _>>()?,
+        calendars: all(s.calendars, planning::read_calendar)?,
         sessions_given: s.sessions_given,
         sessions: all(s.sessions, remote::read_session)?,
         accounts: all(s.accounts, tally::read_account)?,
@@ -183,6 +185,8 @@ fn station(s: &Station) -> pb::Station {
         machine: Some(registry::machine(&s.machine)),
         open: s.open.iter().map(window).collect(),
         notice_s: s.notice_s,
+        notice_periods: s.notices.iter().map(planning::notice).collect(),
+        blocks: s.blocks.iter().map(|b| planning::block(s.id(), b)).collect(),
         family: s.family.as_deref().map(str::to_owned),
         line: s.line.iter().map(occupation).collect(),
         state: registry::machine_state(s.state).into(),
@@ -204,6 +208,8 @@ fn read_station(s: pb::Station) -> Result<Station, Refusal> {
         machine: Arc::new(registry::read_machine(required("station.machine", s.machine)?)?),
         open: read_windows("station.open", &s.open)?,
         notice_s: s.notice_s,
+        notices: s.notice_periods.into_iter().map(planning::read_notice).collect::<Result<_, _>>()?,
+        blocks: s.blocks.into_iter().map(planning::read_block).collect::<Result<_, _>>()?,
         family: s.family.as_deref().map(Family::from),
         line: s.line.into_iter().map(read_occupation).collect::<Result<_, _>>()?,
         state: registry::read_machine_state(s.state),
@@ -403,6 +409,7 @@ fn answer(key: &AnswerKey, a: &Answer) -> pb::Answer {
             disturbed: lost.iter().map(registry::disturbed).collect(),
         }),
         Reply::Catalogue(c) => Wire::Catalogue(catalogue(c)),
+        Reply::Planned(p) => Wire::Planned(planning::planned(p)),
         Reply::Policy(p) => Wire::Policy(registry::policy(p)),
         Reply::Principal(p) => Wire::Principal(registry::principal_with_token(p)),
         Reply::Booking(b) => Wire::Booking(stored(b)),
@@ -458,6 +465,7 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
             o.disturbed.into_iter().map(read_disturbed).collect::<Result<_, _>>()?,
         ),
         Wire::Catalogue(c) => Reply::Catalogue(Arc::new(read_catalogue(c))),
+        Wire::Planned(p) => Reply::Planned(Arc::new(planning::read_planned(p)?)),
         Wire::Policy(p) => Reply::Policy(Arc::new(registry::read_policy(p)?)),
         Wire::Principal(p) => Reply::Principal(Arc::new(registry::read_principal_with_token(p)?)),
         Wire::Booking(b) => Reply::Booking(shared(read_stored(b)?, known)),
@@ -479,7 +487,7 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
     Ok((Arc::new(key), Arc::new(answer)))
 }
 
-fn read_disturbed(d: v1::DisturbedOperation) -> Result<Disturbed, Refusal> {
+pub(super) fn read_disturbed(d: v1::DisturbedOperation) -> Result<Disturbed, Refusal> {
     let w = required("disturbed.window", d.window)?;
     Ok(Disturbed {
         booking: BookingId::parse(&d.booking_id)?,

@@ -656,6 +656,10 @@ async fn empty(client: &Client, path: &str) -> Result<(), Status> {
         "ListPlants" => list_plants, "PutMachine" => put_machine, "ListMachines" => list_machines,
         "CreateOffer" => create_offer, "ListOffers" => list_offers, "WithdrawOffer" => withdraw_offer,
     );
+    call!(plants,
+        "GetCalendar" => get_calendar, "PutCalendar" => put_calendar, "BlockTime" => block_time,
+        "ImportMachines" => import_machines,
+    );
     call!(remote,
         "OpenSession" => open_session, "CloseSession" => close_session, "Operate" => operate,
         "GetSession" => get_session, "ListSessions" => list_sessions, "UploadProgram" => upload_program,

@@ -8,6 +8,7 @@ use millpool_proto::v1::booking_service_client::BookingServiceClient;
 use millpool_proto::v1::capacity_service_client::CapacityServiceClient;
 use millpool_proto::v1::catalogue_service_client::CatalogueServiceClient;
 use millpool_proto::v1::plan_service_client::PlanServiceClient;
+use millpool_proto::v1::plant_service_client::PlantServiceClient;
 use millpool_proto::v1::remote_service_client::RemoteServiceClient;
 use millpool_proto::v1::{self, GetStatusResponse};
 use std::collections::HashMap;
@@ -323,6 +324,10 @@ impl Client {
 
     pub fn catalogue(&self) -> CatalogueServiceClient<Line> {
         CatalogueServiceClient::new(self.line())
+    }
+
+    pub fn plants(&self) -> PlantServiceClient<Line> {
+        PlantServiceClient::new(self.line())
     }
 
     pub fn plan(&self) -> PlanServiceClient<Line> {

@@ -5,6 +5,7 @@
 mod agents;
 mod agreement;
 mod bad_input;
+mod calendars;
 mod catalogue;
 #[path = "../../../meters/tests/support/collector.rs"]
 mod collector;

@@ -209,6 +209,7 @@ impl World {
             notice_s: *r.one(&[0, 0, 600, 5 * HOUR]),
             open: Windows::default(),
             withdrawn: false,
+            standing: false,
             revision: 0,
         };
         if offer.expand("Asia/Shanghai").is_ok() {
@@ -585,6 +586,7 @@ fn any_offer(r: &mut Rng) -> Offer {
         open: Windows::union([Window::new(start, start + 60 * r.within(0, 100))]),
         withdrawn: r.chance(50),
         revision: r.next(),
+        standing: r.chance(50),
     }
 }
 

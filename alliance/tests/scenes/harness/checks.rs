@@ -33,6 +33,7 @@ impl Checked<'_> {
         self.check_time()?;
         self.check_bookings()?;
         self.check_optimised()?;
+        self.check_calendars()?;
         self.check_repeated_events()
     }
 
@@ -77,7 +78,8 @@ impl Checked<'_> {
     /// No booking is lost or silently changed; no promise is worsened by the system's own choice.
     fn check_bookings(&self) -> Result<(), String> {
         let own_choice =
-            !matches!(self.entry.command, Command::Report { .. } | Command::WithdrawOffer { .. });
+            !matches!(self.entry.command, Command::Report { .. } | Command::WithdrawOffer { .. })
+                && !planning::may_disturb(&self.entry.command);
         for was in self.passed.bookings().values() {
             let id = &was.id;
             let is = self.after.bookings().get(id).ok_or(format!("{id} is lost"))?;

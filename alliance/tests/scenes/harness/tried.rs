@@ -45,6 +45,9 @@ impl Run {
                 let machine = self.some_machine(dice);
                 Command::CreateOffer(self.offer(machine.as_str(), dice))
             }
+            Kind::Lend | Kind::PutCalendar | Kind::Block | Kind::Import | Kind::Roll => {
+                self.planning(kind, dice)?
+            }
             Kind::WithdrawOffer => {
                 let standing = |o: &&Arc<offer::Offer>| !o.withdrawn;
                 let ids: Vec<OfferId> =

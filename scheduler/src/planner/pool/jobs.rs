@@ -7,7 +7,7 @@ use millpool_alliance::pieces::Pieces;
 use millpool_alliance::price::{self, Reckoned};
 use millpool_alliance::window::{LATEST, ceil_tick};
 use millpool_alliance::{
-    Booking, Operation, Order, Reason, Refusal, State, Status, Step, TICK_S, Terms, eligibility,
+    Booking, Operation, Order, Reason, Refusal, State, Status, Step, TICK_S, Terms, Window, eligibility,
 };
 use millpool_solver as solver;
 
@@ -182,7 +182,10 @@ impl Pool {
         // What is held can be confirmed until its hold ends, and may be news to its plants until then.
         let untold_s = (booking.hold_expires_at - state.now()).max(0);
         let by_choice = |s: &Station| {
-            let told = state.frozen_until(s).max(state.earliest_start(s) + untold_s);
+            let told = state
+                .frozen_until(s)
+                .max(state.first_start(s) + untold_s)
+                .max(s.notice_ends(state.now() + untold_s));
             told.max(counted_on_from(state, s))
         };
         if let (Freedom::Unfrozen, Some(place)) = (freedom, &step.place) {
@@ -206,7 +209,7 @@ impl Pool {
             (Freedom::All, Some(place)) if place.machine == *s.id() => place.start,
             (Freedom::Unfrozen, _) => by_choice(s),
             _ if is_known(s) => state.now().max(counted_on_from(state, s)),
-            _ => (state.now() + untold_s + s.notice_s).max(counted_on_from(state, s)),
+            _ => s.notice_ends(state.now() + untold_s).max(counted_on_from(state, s)),
         });
         modes.retain(|mode| mode.earliest < self.tick_from(LATEST));
         if freedom == Freedom::Unfrozen && booking.is_greenest {
@@ -375,7 +378,7 @@ fn is_silent(state: &State, station: &Station) -> bool {
 /// would not hear of it. Outages are prolonged by an hour again and again, so who has been down for a day is not counted on for
 /// another day after its expected end. One that its plant has not prolonged is over: nobody there knows of it any more, as
 /// after the agent's computer was replaced.
-fn counted_on_from(state: &State, station: &Station) -> i64 {
+pub(super) fn counted_on_from(state: &State, station: &Station) -> i64 {
     let back = |down: &Down| down.until + (state.now() - down.since);
     let down = station.down.as_ref().filter(|down| state.now() < down.until + FORGOTTEN_S);
     if is_silent(state, station) { LATEST } else { down.map_or(0, back) }
@@ -384,6 +387,12 @@ fn counted_on_from(state: &State, station: &Station) -> i64 {
 /// From when on new work may begin on a machine, seconds since the Unix epoch.
 pub fn takes_work_from(state: &State, station: &Station) -> i64 {
     state.earliest_start(station).max(counted_on_from(state, station))
+}
+
+/// How long before it starts new work in `window` has to be booked, seconds.
+pub fn booked_ahead_s(state: &State, station: &Station, window: Window) -> i64 {
+    let notice_s = state.policy().lead_s.max(station.notice_for_s(window));
+    notice_s.max(counted_on_from(state, station) - state.now())
 }
 
 /// The latest end that a better plan may give it, or where it stands if that is later; None while a step has no place. A plan that

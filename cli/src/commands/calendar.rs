@@ -1,0 +1,253 @@
+//! `millpool calendar`: a plant's shifts, holidays and make-up workdays.
+
+use super::Desk;
+use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
+use super::repeat::RepeatArgs;
+use crate::client::Client;
+use crate::failure::Failure;
+use crate::output::{Output, Sheet};
+use crate::shown;
+use crate::written::{self, Clock, flag};
+use clap::{Args, Subcommand};
+use jiff::civil;
+use millpool_proto::v1::{
+    Calendar, CalendarDay, GetCalendarRequest, GetCalendarResponse, PutCalendarRequest, Shift,
+};
+use std::collections::BTreeMap;
+
+/// Most days in one range of dates.
+const RANGE_DAYS_MAX: usize = 366;
+const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
+
+/// A plant's shifts, holidays and make-up workdays.
+#[derive(Subcommand, Debug)]
+pub enum CalendarCommand {
+    /// Shows a plant's shifts, holidays, make-up workdays and blocked time
+    Show {
+        /// The plant
+        #[arg(long, value_name = "PLANT")]
+        plant: String,
+    },
+    /// Replaces the plant's weekly shifts, which standing offers without shifts of their own lend
+    #[command(after_help = "\
+Example:
+  millpool calendar set --plant yubei-2 --shift 'mon-fri 08:00-12:00' --shift 'mon-fri 13:00-17:00'")]
+    Set {
+        /// A weekly shift in the plant's time zone, e.g. 'mon-fri 08:00-17:00'
+        #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(written::shift))]
+        shifts: Vec<Shift>,
+        /// Which calendar, and how
+        #[command(flatten)]
+        change: ChangeArgs,
+    },
+    /// Adds holidays, on which no offer's shifts are lent
+    #[command(after_help = "\
+No shift begins on a holiday, and a night shift that begins the evening before ends at midnight.
+
+Example:
+  millpool calendar holiday --plant yubei-2 2027-02-05..2027-02-12 --name 春节")]
+    Holiday(DaysArgs),
+    /// Adds make-up workdays, which have the shifts of another weekday
+    #[command(after_help = "\
+Example:
+  millpool calendar workday --plant yubei-2 2027-02-20 --as fri")]
+    Workday {
+        /// The weekday whose shifts apply
+        #[arg(long = "as", value_name = "WEEKDAY", default_value = "mon", value_parser = flag(weekday))]
+        works_as: u32,
+        /// Which days
+        #[command(flatten)]
+        days: DaysArgs,
+    },
+}
+
+/// Which calendar to change, and how.
+#[derive(Args, Debug)]
+pub struct ChangeArgs {
+    /// The plant
+    #[arg(long, value_name = "PLANT")]
+    plant: String,
+    /// Only show the result and what would be displaced
+    #[arg(long, alias = "preview")]
+    dry_run: bool,
+    /// Go ahead even if booked work is displaced
+    #[arg(long)]
+    accept_disturbance: bool,
+    #[command(flatten)]
+    repeat: RepeatArgs,
+}
+
+/// Days to add or remove.
+#[derive(Args, Debug)]
+pub struct DaysArgs {
+    /// A date, or FIRST..LAST, in the plant's time zone
+    #[arg(required = true, value_name = "DATE", value_parser = flag(dates))]
+    dates: Vec<Period>,
+    /// A name for these days
+    #[arg(long, value_name = "TEXT")]
+    name: Option<String>,
+    /// Make them ordinary days again
+    #[arg(long, conflicts_with = "name")]
+    undo: bool,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+fn weekday(text: &str) -> Result<u32, String> {
+    match written::shift(&format!("{} 00:00-24:00", text.trim())).map(|shift| shift.weekdays).as_deref() {
+        Ok([day]) => Ok(*day),
+        _ => Err("one weekday, e.g. mon or fri".to_owned()),
+    }
+}
+
+fn dates(text: &str) -> Result<Period, String> {
+    let days = Period::read(text).ok().filter(|period| matches!(period, Period::Days(..)));
+    days.ok_or_else(|| {
+        "2027-01-01 or 2027-02-05..2027-02-12; for part of a day use 'millpool block'".to_owned()
+    })
+}
+
+/// Runs `calendar`.
+pub async fn run(command: &CalendarCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+    match command {
+        CalendarCommand::Show { plant } => {
+            let (answer, zone) = get(&desk.client()?, plant, desk).await?;
+            let calendar = answer.calendar.clone().unwrap_or_default();
+            desk.output.answer("GetCalendarResponse", &answer, |output| show(&calendar, &zone, output))
+        }
+        CalendarCommand::Set { shifts, change } => {
+            let set = |calendar: &mut Calendar, _: &Clock| {
+                calendar.shifts = shifts.clone();
+                Ok(())
+            };
+            put(change, desk, set).await
+        }
+        CalendarCommand::Holiday(days) => put(&days.change, desk, |c, clock| mark(c, days, 0, clock)).await,
+        CalendarCommand::Workday { works_as, days } => {
+            put(&days.change, desk, |c, clock| mark(c, days, *works_as, clock)).await
+        }
+    }
+}
+
+/// Reads a calendar and the name of its zone, and switches the output to that zone.
+async fn get(
+    client: &Client,
+    plant: &str,
+    desk: &mut Desk<'_>,
+) -> Result<(GetCalendarResponse, String), Failure> {
+    let answer =
+        client.get_calendar(GetCalendarRequest { plant_id: plant.to_owned(), consistency: None }).await?;
+    let plants = Plants::fetch(client, desk).await?;
+    desk.output.clock = plants.clock(plant, &desk.output.clock)?;
+    Ok((answer, plants.zone_name(plant)?.to_owned()))
+}
+
+async fn put(
+    args: &ChangeArgs,
+    desk: &mut Desk<'_>,
+    change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
+) -> Result<(), Failure> {
+    let client = desk.client()?;
+    let (found, zone) = get(&client, &args.plant, desk).await?;
+    let old = found.calendar.unwrap_or_default();
+    let (_, clock) = args.repeat.request(&desk.output.clock);
+    let mut calendar = old.clone();
+    change(&mut calendar, &clock)?;
+    // A preview of an unchanged calendar gives the same response as a write, and writes nothing.
+    let is_unchanged = calendar == old;
+    let preview = args.dry_run || is_unchanged;
+    let request = PutCalendarRequest {
+        request_id: args.repeat.id_at(&clock, preview, desk),
+        calendar: Some(Calendar { blocks: Vec::new(), ..calendar }),
+        expected_revision: old.revision,
+        preview,
+        accept_disturbance: args.accept_disturbance,
+    };
+    let answer = client.put_calendar(request).await;
+    if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
+        desk.output.notice(DISTURBANCE_HINT)?;
+    }
+    let answer = answer?;
+    desk.output.answer("PutCalendarResponse", &answer, |output| {
+        show(&answer.calendar.clone().unwrap_or_default(), &zone, output)?;
+        match is_unchanged {
+            true => Ok(output.line("The calendar already says this.")?),
+            false => plant_time::show_displaced(&answer.disturbed, args.dry_run, output),
+        }
+    })
+}
+
+/// Adds or removes days that work as the weekday `works_as`; 0 is a holiday.
+fn mark(calendar: &mut Calendar, args: &DaysArgs, works_as: u32, clock: &Clock) -> Result<(), String> {
+    let mut days: BTreeMap<String, CalendarDay> =
+        calendar.days.drain(..).map(|day| (day.date.clone(), day)).collect();
+    let today = plant_time::date(clock.now_s(), clock)?;
+    for period in &args.dates {
+        let dates =
+            period.dates(clock.now_s(), clock).map_err(|accepted| format!("DATE: accepted is {accepted}"))?;
+        let Some((first, last)) = dates else { continue };
+        let range =
+            std::iter::successors(Some(first), |day| day.tomorrow().ok()).take_while(|day| *day <= last);
+        let range: Vec<civil::Date> = range.take(RANGE_DAYS_MAX + 1).collect();
+        if range.len() > RANGE_DAYS_MAX {
+            return Err(format!(
+                "DATE {first}..{last}: accepted is a range of at most {RANGE_DAYS_MAX} days"
+            ));
+        }
+        if last < today && !args.undo {
+            return Err(format!("DATE {last} has passed; accepted is {today} or later"));
+        }
+        for date in range.iter().map(civil::Date::to_string) {
+            let old = days.remove(&date);
+            let is_same_kind = |old: &CalendarDay| (old.works_as_weekday == 0) == (works_as == 0);
+            let day = match args.undo {
+                true => old.filter(|old| !is_same_kind(old)),
+                false => {
+                    let name = args
+                        .name
+                        .clone()
+                        .or(old.filter(is_same_kind).map(|old| old.name))
+                        .unwrap_or_default();
+                    Some(CalendarDay { date: date.clone(), works_as_weekday: works_as, name })
+                }
+            };
+            days.extend(day.map(|day| (date, day)));
+        }
+    }
+    calendar.days = days.into_values().collect();
+    Ok(())
+}
+
+fn show(calendar: &Calendar, zone: &str, output: &mut Output) -> Result<(), Failure> {
+    let shifts: Vec<String> = calendar.shifts.iter().map(shown::shift).collect();
+    let shifts =
+        if shifts.is_empty() { "none ('millpool calendar set')".to_owned() } else { shifts.join("; ") };
+    output.line(format!("Calendar of {}", calendar.plant_id))?;
+    output.particulars(&[("time zone", zone.to_owned()), ("shifts", shifts)])?;
+    let mut days = Sheet::new(&["DATE", "DAY", "KIND", "NAME"]);
+    for day in &calendar.days {
+        let weekday =
+            day.date.parse::<civil::Date>().map(|date| date.strftime("%a").to_string()).unwrap_or_default();
+        let kind = match WEEKDAYS.get((day.works_as_weekday as usize).wrapping_sub(1)) {
+            Some(name) => format!("works as {name}"),
+            None => "holiday".to_owned(),
+        };
+        days.row([day.date.clone(), weekday, kind, day.name.clone()]);
+    }
+    // Blocks that several machines share take one row.
+    let mut shared = BTreeMap::<_, Vec<&str>>::new();
+    for block in &calendar.blocks {
+        let window = block.window.unwrap_or_default();
+        shared.entry((window.start_s, window.end_s, &block.reason)).or_default().push(&block.machine_id);
+    }
+    let mut blocks = Sheet::new(&["BLOCKED FROM", "UNTIL", "MACHINES", "REASON"]);
+    for ((start_s, end_s, reason), machines) in shared {
+        let [start, end] = [start_s, end_s].map(|second| shown::time(second, &output.clock));
+        blocks.row([start, end, machines.join(", "), reason.clone()]);
+    }
+    for sheet in [days, blocks].iter().filter(|sheet| !sheet.is_empty()) {
+        output.line("")?;
+        output.sheet(sheet)?;
+    }
+    Ok(())
+}

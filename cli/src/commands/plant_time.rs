@@ -1,0 +1,255 @@
+//! Times in a plant's zone, for `offers`, `block` and `calendar`: a planner's dates mean the plant's days, on any computer.
+
+use super::Desk;
+use super::pages::{LimitArgs, gather};
+use crate::client::Client;
+use crate::failure::Failure;
+use crate::output::{Output, Sheet};
+use crate::shown;
+use crate::written::{Clock, Stretch, When};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, civil};
+use millpool_proto::v1::{DisturbedOperation, ListMachinesRequest, ListPlantsRequest, Window};
+use std::collections::BTreeMap;
+
+/// The accepted forms of a period.
+const PERIOD: &str = "a day (2027-01-01), days (2027-01-01..2027-01-03, both included), or START..END with times of day, \
+                      e.g. 'sat 00:00..mon 00:00' or 'tomorrow 08:00..+10h'";
+
+/// A period as it was written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Period {
+    /// Whole days, the first and the last.
+    Days(When, When),
+    /// From one time to another.
+    Stretch(Stretch),
+}
+
+impl Period {
+    /// Reads a period.
+    pub fn read(text: &str) -> Result<Self, String> {
+        let day = |text: &str| {
+            let when = When::read(text).ok().filter(|_| !text.contains([':', '：']))?;
+            let time = match &when {
+                When::Local(local) => local.time(),
+                When::Day(_, time) | When::Weekday(_, time) => *time,
+                _ => return None,
+            };
+            (time == civil::Time::midnight()).then_some(when)
+        };
+        let (first, last) = text.split_once("..").unwrap_or((text, text));
+        match day(first).zip(day(last)) {
+            Some((first, last)) => Ok(Period::Days(first, last)),
+            None => Stretch::read(text).map(Period::Stretch).map_err(|_| PERIOD.to_owned()),
+        }
+    }
+
+    /// Its first and last date; None unless it is whole days. Weekdays are those after `after_s`.
+    pub fn dates(&self, after_s: i64, clock: &Clock) -> Result<Option<(civil::Date, civil::Date)>, String> {
+        let Period::Days(first, last) = self else { return Ok(None) };
+        let first_s = first.resolve_after_s(after_s, clock)?;
+        let (first, last) = (date(first_s, clock)?, date(last.resolve_after_s(first_s - 1, clock)?, clock)?);
+        if last < first {
+            Err("a last day that is not before the first".to_owned())
+        } else {
+            Ok(Some((first, last)))
+        }
+    }
+
+    /// Its start and end. Weekdays are those after `after_s`.
+    fn resolve(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), String> {
+        if let Period::Stretch(stretch) = self {
+            return stretch.resolve_after_s(after_s, clock);
+        }
+        let (first, last) = self.dates(after_s, clock)?.ok_or(PERIOD)?;
+        let start_of =
+            |day: civil::Date| When::Local(day.to_datetime(civil::Time::midnight())).resolve_s(clock);
+        Ok((start_of(first)?, start_of(last.tomorrow().map_err(|error| error.to_string())?)?))
+    }
+}
+
+/// The local date of a second.
+pub fn date(second: i64, clock: &Clock) -> Result<civil::Date, String> {
+    Ok(clock.zone.to_datetime(Timestamp::from_second(second).map_err(|error| error.to_string())?).date())
+}
+
+/// The windows of a flag's periods, with weekdays after `after_s`. A period that has passed is refused as a mistake.
+pub fn windows(flag: &str, written: &[Period], after_s: i64, clock: &Clock) -> Result<Vec<Window>, Failure> {
+    let window = |period: &Period| match period.resolve(after_s, clock)? {
+        (_, end_s) if end_s <= clock.now_s() => {
+            Err(format!("a stretch that is still to end, and not one until {}", shown::time(end_s, clock)))
+        }
+        (start_s, end_s) => Ok(Window { start_s, end_s }),
+    };
+    let windows: Result<Vec<Window>, String> = written.iter().map(window).collect();
+    Ok(windows.map_err(|accepted| format!("{flag}: accepted is {accepted}"))?)
+}
+
+/// The time that two windows have in common.
+pub fn common(one: &Window, other: &Window) -> Option<Window> {
+    let (start_s, end_s) = (one.start_s.max(other.start_s), one.end_s.min(other.end_s));
+    (start_s < end_s).then_some(Window { start_s, end_s })
+}
+
+/// Windows as text.
+pub fn stretches(windows: &[Window], clock: &Clock) -> String {
+    let stretch =
+        |w: &Window| format!("{} to {}", shown::time(w.start_s, clock), shown::time(w.end_s, clock));
+    windows.iter().map(stretch).collect::<Vec<_>>().join(", ")
+}
+
+/// The plant of each machine, and the time zone of each plant.
+pub struct Plants {
+    /// By machine: its plant.
+    pub of_machine: BTreeMap<String, String>,
+    zones: BTreeMap<String, String>,
+    /// `--utc` was given, and overrides the plants' zones.
+    is_utc: bool,
+}
+
+impl Plants {
+    /// Asks the coordinators.
+    pub async fn fetch(client: &Client, desk: &Desk<'_>) -> Result<Self, Failure> {
+        let all = LimitArgs { limit: 0 };
+        let (_, machines, _) = gather(all, async |page| {
+            let request = ListMachinesRequest { page: Some(page), ..Default::default() };
+            let answer = client.list_machines(request).await?;
+            Ok((answer.header, answer.machines, answer.next_page_token))
+        })
+        .await?;
+        let (_, plants, _) = gather(all, async |page| {
+            let answer =
+                client.list_plants(ListPlantsRequest { page: Some(page), ..Default::default() }).await?;
+            Ok((answer.header, answer.plants, answer.next_page_token))
+        })
+        .await?;
+        Ok(Plants {
+            of_machine: machines.into_iter().map(|machine| (machine.id, machine.plant_id)).collect(),
+            zones: plants.into_iter().map(|plant| (plant.id, plant.time_zone)).collect(),
+            is_utc: desk.invocation.iter().any(|word| word == "--utc"),
+        })
+    }
+
+    /// The name of a plant's time zone.
+    pub fn zone_name(&self, plant: &str) -> Result<&str, Failure> {
+        let unknown = || {
+            Failure::Usage(format!("there is no plant '{plant}'; 'millpool plants list' shows the plants"))
+        };
+        self.zones.get(plant).map(String::as_str).ok_or_else(unknown)
+    }
+
+    /// `clock` in a plant's time zone, or in UTC if `--utc` was given.
+    pub fn clock(&self, plant: &str, clock: &Clock) -> Result<Clock, Failure> {
+        let name = self.zone_name(plant)?;
+        let zone = if self.is_utc { Ok(TimeZone::UTC) } else { TimeZone::get(name) };
+        let zone = zone.map_err(|_| {
+            format!("plant {plant} is in time zone {name}, which is unknown here; upgrade millpool")
+        })?;
+        Ok(Clock { now: clock.now, zone })
+    }
+
+    /// The clock of a machine's plant; `clock` itself for an unknown machine, which the coordinator will refuse.
+    pub fn machine_clock(&self, machine: &str, clock: &Clock) -> Result<Clock, Failure> {
+        match self.of_machine.get(machine).filter(|plant| self.zones.contains_key(*plant)) {
+            Some(plant) => self.clock(plant, clock),
+            None => Ok(clock.clone()),
+        }
+    }
+}
+
+/// The sentence that names the time zone of the output.
+pub fn zone_note<'a>(clocks: impl IntoIterator<Item = &'a Clock>) -> String {
+    let mut names: Vec<&str> =
+        clocks.into_iter().map(|c| c.zone.iana_name().unwrap_or("local time")).collect();
+    names.sort_unstable();
+    names.dedup();
+    match names[..] {
+        [name] => format!("Times are in {name}."),
+        _ => format!("Times are in each plant's zone: {}.", names.join(", ")),
+    }
+}
+
+/// "1 operation" or "N operations".
+pub fn operations(count: usize) -> String {
+    if count == 1 { "1 operation".to_owned() } else { format!("{count} operations") }
+}
+
+/// Says what a change displaces, or would.
+pub fn show_displaced(
+    disturbed: &[DisturbedOperation],
+    is_dry_run: bool,
+    output: &mut Output,
+) -> Result<(), Failure> {
+    let count = operations(disturbed.len());
+    output.line(match (is_dry_run, disturbed.is_empty()) {
+        (true, true) => "No booked work would be displaced. Nothing was changed.".to_owned(),
+        (true, false) => {
+            format!("{count} would be displaced. Nothing was changed; add --accept-disturbance to go ahead.")
+        }
+        (false, true) => "No booked work was displaced.".to_owned(),
+        (false, false) => format!("{count} displaced, to be rescheduled:"),
+    })?;
+    show_disturbed(disturbed, output)
+}
+
+/// A table of displaced operations, if there are any.
+pub fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> Result<(), Failure> {
+    if disturbed.is_empty() {
+        return Ok(());
+    }
+    let mut sheet = Sheet::new(&["BOOKING", "OP", "MACHINE", "START", "END"]);
+    for disturbed in disturbed {
+        let operation = disturbed.operation.to_string();
+        let Some(window) = disturbed.window else {
+            sheet.row(["a part's next", &operation, "another member's", "–", "–"].map(str::to_owned));
+            continue;
+        };
+        sheet.row([
+            disturbed.booking_id.clone(),
+            operation,
+            disturbed.machine_id.clone(),
+            shown::time(window.start_s, &output.clock),
+            shown::time(window.end_s, &output.clock),
+        ]);
+    }
+    Ok(output.sheet(&sheet)?)
+}
+
+/// The reason with which a coordinator refuses to displace planned work, unless that is accepted.
+pub const WOULD_DISTURB: &str = "WOULD_DISTURB";
+
+/// What to do after such a refusal.
+pub const DISTURBANCE_HINT: &str =
+    "Nothing was changed. --dry-run lists the work that would be displaced; --accept-disturbance goes ahead.";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn shown(text: &str, zone: &str) -> Result<String, String> {
+        // A Wednesday.
+        let clock =
+            Clock { now: "2026-11-25T10:30:00+08:00".parse().unwrap(), zone: TimeZone::get(zone).unwrap() };
+        let (start_s, end_s) = Period::read(text)?.resolve(clock.now_s(), &clock)?;
+        Ok(stretches(&[Window { start_s, end_s }], &clock))
+    }
+
+    #[test]
+    fn a_date_is_the_whole_day_in_the_plants_zone() {
+        for (text, meant) in [
+            ("2027-01-01", "2027-01-01 00:00+08:00 to 2027-01-02 00:00+08:00"),
+            ("2027-01-01..2027-01-03", "2027-01-01 00:00+08:00 to 2027-01-04 00:00+08:00"),
+            ("today", "2026-11-25 00:00+08:00 to 2026-11-26 00:00+08:00"),
+            ("sat", "2026-11-28 00:00+08:00 to 2026-11-29 00:00+08:00"),
+            ("sat..mon", "2026-11-28 00:00+08:00 to 2026-12-01 00:00+08:00"),
+            ("sat 08:00..+6h", "2026-11-28 08:00+08:00 to 2026-11-28 14:00+08:00"),
+        ] {
+            assert_eq!(shown(text, "Asia/Shanghai").as_deref(), Ok(meant));
+        }
+        let short = "2027-03-28 00:00+01:00 to 2027-03-29 00:00+02:00";
+        assert_eq!(shown("2027-03-28", "Europe/Berlin").as_deref(), Ok(short));
+        for wrong in ["", "now", "+2d", "2027-01-01 08:00", "2027-01-03..2027-01-01", "m1"] {
+            assert!(shown(wrong, "Asia/Shanghai").is_err(), "{wrong}");
+        }
+    }
+}
