@@ -95,7 +95,8 @@ impl Buyer {
             0 => None,
             count => Some(self.mine[self.random.random_range(0..count)].clone()),
         };
-        match (self.random.random_range(0..11), one_of_mine) {
+        let calls = if self.world.borrow().is_upgraded() { 12 } else { 11 };
+        match (self.random.random_range(0..calls), one_of_mine) {
             (0..=4, _) | (_, None) => self.book().await,
             (5, Some(booking)) => self.confirm(booking).await,
             (6, Some(booking)) => self.cancel(booking).await,
@@ -105,8 +106,27 @@ impl Buyer {
                 self.quote(min_revision).await
             }
             (9, Some(booking)) => self.get(booking, None).await,
-            (_, Some(booking)) => self.operate(booking).await,
+            (10, Some(booking)) => self.operate(booking).await,
+            (_, Some(booking)) => self.amend(booking).await,
         }
+    }
+
+    /// Replaces a booking's order, or resolves a short delivery, whether the booking has one or not.
+    async fn amend(&mut self, booking: String) -> Answer {
+        let (began, request_id) = (turmoil::elapsed(), self.client.fresh_request_id());
+        let call = Call::Amend { request_id: request_id.clone(), booking: booking.clone() };
+        let answered = if self.random.random_bool(0.8) {
+            let order = Some(self.order());
+            let request =
+                v1::AmendBookingRequest { request_id, booking_id: booking, order, ..Default::default() };
+            self.client.amend_booking(request).await.map(|a| (a.header, a.booking))
+        } else {
+            let choice = self.random.random_range(1..=2);
+            let request =
+                v1::ResolveShortDeliveryRequest { request_id, booking_id: booking, choice, preview: false };
+            self.client.resolve_short_delivery(request).await.map(|a| (a.header, a.booking))
+        };
+        self.note(began, call, Answer::of(answered))
     }
 
     /// Begins a session for one of a booking's operations, asks something in it, and now and then ends it. The plants of
@@ -233,7 +253,27 @@ impl Buyer {
     fn order(&mut self) -> v1::Order {
         self.orders += 1;
         let scale = self.scale();
-        order(&mut self.random, format!("{}-{}", self.who, self.orders), scale)
+        let plain = order(&mut self.random, format!("{}-{}", self.who, self.orders), scale);
+        match self.world.borrow().is_upgraded() && self.random.random_bool(0.25) {
+            true => urgent(&mut self.random, plain, scale),
+            false => plain,
+        }
+    }
+}
+
+/// The order with more pieces, pauses and a wait, and due within hours: it is split, or moves other work, or is late.
+fn urgent(random: &mut StdRng, mut order: v1::Order, scale: i64) -> v1::Order {
+    for operation in &mut order.route {
+        operation.pause = v1::PauseRule::BetweenPieces.into();
+        operation.run_ms_per_piece = operation.run_s_per_piece * 250 + 500;
+        operation.wait_s = random.random_range(0..2) * 600;
+    }
+    let due_s = clock::now_s(scale) + random.random_range(3..9) * 3600;
+    v1::Order {
+        quantity: random.random_range(4..24),
+        machines_max: random.random_range(0..5),
+        due_s,
+        ..order
     }
 }
 

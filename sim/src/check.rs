@@ -8,11 +8,12 @@ use crate::buyer::{WATCHERS, watcher};
 use crate::history::{Answer, Call, Operation};
 use crate::plant::PLANTS;
 use crate::run::Summary;
+use crate::shown::{all_shown, is_as_it_was};
 use crate::world::{Plant, World, clock};
+use millpool_alliance::arrange::Change;
 use millpool_alliance::command::{Event, Happening, Request};
 use millpool_alliance::{
-    Booking, BookingId, Command, Entry, Format, Outcome, PlantId, Refusal, Reply, SessionId, State, Status,
-    invariants,
+    BookingId, Command, Entry, Format, Outcome, PlantId, Refusal, Reply, SessionId, State, Status, invariants,
 };
 use millpool_node_agent::dispatch::Dispatch;
 use millpool_node_agent::ground::Ground;
@@ -260,7 +261,7 @@ impl Replayed {
         let outcome = self.state.apply(revision, entry);
         let broken = invariants::violations(&self.state);
         wrong.extend(broken.into_iter().map(|rule| format!("revision {revision}: {rule}")));
-        self.note_changes(revision, &outcome, wrong);
+        self.note_changes(revision, entry, &outcome, wrong);
         self.note_delays(revision, &before, &outcome, wrong);
         self.note_forgotten(revision, &before, wrong);
         let unheard: BTreeSet<_> = self.state.silences().iter().map(|(plant, _)| plant.to_string()).collect();
@@ -277,7 +278,9 @@ impl Replayed {
             let booked = match &entry.command {
                 // Nothing is done under its id any more.
                 Command::Tick => None,
-                Command::Book { order, .. } => Some(order.reference.clone()),
+                Command::Book { order, .. } | Command::Arrange { change: Change::Book { order, .. }, .. } => {
+                    Some(order.reference.clone())
+                }
                 _ => Some(String::new()),
             };
             self.done.insert(request.id.clone(), booked);
@@ -292,17 +295,20 @@ impl Replayed {
         outcome.result
     }
 
-    /// Takes down which bookings an entry has changed; no promise gets worse.
-    fn note_changes(&mut self, revision: u64, outcome: &Outcome, wrong: &mut Vec<String>) {
+    /// Takes down which bookings an entry has changed; no promise gets worse unless its buyer amends it.
+    fn note_changes(&mut self, revision: u64, entry: &Entry, outcome: &Outcome, wrong: &mut Vec<String>) {
+        let amended = match &entry.command {
+            Command::Arrange { change: Change::Amend { booking, .. }, .. } => Some(*booking),
+            _ => None,
+        };
         for (id, booking) in &outcome.changes.bookings {
             let now = (booking.promise.by, booking.promise.price.total_fen());
-            let before = self.promised.insert(*id, now);
+            let before = self.promised.insert(*id, now).filter(|_| amended != Some(id.whole()));
             if let Some(before) = before.filter(|before| now.0 > before.0 || now.1 > before.1) {
                 wrong.push(format!("revision {revision}: {id} was promised {before:?}, and now {now:?}"));
             }
         }
-        let changed = outcome.changes.bookings.values();
-        let bookings: Vec<_> = changed.map(|b| wire::booking::booking(&self.state, b)).collect();
+        let bookings = all_shown(&self.state, outcome.changes.bookings.values());
         if !bookings.is_empty() {
             self.changes.insert(revision, bookings);
         }
@@ -332,6 +338,10 @@ impl Replayed {
     fn note_forgotten(&mut self, revision: u64, before: &State, wrong: &mut Vec<String>) {
         let (now, keep_s, known) = (self.state.now(), before.policy().history_keep_s, self.state.bookings());
         for id in before.bookings().iter().map(|(id, _)| id).filter(|id| known.get(*id).is_none()) {
+            // An amendment needs fewer sub-lots.
+            if known.get(&id.whole()).is_some_and(|first| first.amended_at == now) {
+                continue;
+            }
             let due = match self.over.remove(id).filter(|_| keep_s > 0) {
                 None => i64::MAX,
                 Some(since) => since.map_or(i64::MIN, |since| since + keep_s),
@@ -374,9 +384,7 @@ fn replay(world: &World, ending: &Ending, wrong: &mut Vec<String>) -> Replayed {
             }
         }
         for watched in world.history.watched.iter().filter(|watched| watched.after == revision) {
-            let bookings = replayed.state.bookings().values();
-            let present: Vec<_> = bookings.map(|b| wire::booking::booking(&replayed.state, b)).collect();
-            if watched.listed != present {
+            if watched.listed != all_shown(&replayed.state, replayed.state.bookings().values()) {
                 wrong.push(format!("{}: at {revision} not all is shown as it was", watched.who));
             }
         }
@@ -412,32 +420,27 @@ fn is_true(
         if request.as_ref().map(|request| request.id.as_str()) != Some(request_id) {
             return Err("another request is at that revision".into());
         }
-        return match (result, booking) {
+        return match (result.as_ref().map(Reply::lots), booking) {
             (Err(refusal), _) => Err(format!("the log refuses it: {refusal}")),
-            (Ok(Reply::Booking(applied)), _) if !is_asked(operation, &applied.order.reference) => {
+            (Ok([applied, ..]), _) if !is_asked(operation, &applied.order.reference) => {
                 Err(format!("order {} was booked", applied.order.reference))
             }
-            (Ok(Reply::Booking(applied)), Some(answered)) => is_as_it_was(answered, applied, state),
+            (Ok(lots @ [_, ..]), Some(answered)) => is_as_it_was(answered, lots, state),
             _ => Ok(()),
         };
     }
     let Some(answered) = booking else { return Ok(()) };
     let id = BookingId::parse(&answered.id).map_err(|refusal| refusal.to_string())?;
-    let Some(known) = state.bookings().get(&id) else {
+    let known = state.lots(&id);
+    if known.is_empty() {
         return Err(format!("there is no {id} at {revision}"));
-    };
-    // Who asks is told, too, what no entry says: an operation's time has passed, say.
-    let shown = v1::Booking { at_risk: answered.at_risk && known.at_risk(), ..(**answered).clone() };
-    is_as_it_was(&shown, known, state)
-}
-
-/// Whether a booking was shown as it was.
-fn is_as_it_was(shown: &v1::Booking, booking: &Booking, state: &State) -> Result<(), String> {
-    let was = wire::booking::booking(state, booking);
-    match *shown == was {
-        true => Ok(()),
-        false => Err(format!("it was {was:?} at that revision, not {shown:?}")),
     }
+    // Who asks is told, too, what no entry says: an operation's time has passed, say.
+    let shown = v1::Booking {
+        at_risk: answered.at_risk && known.iter().any(|lot| lot.at_risk()),
+        ..(**answered).clone()
+    };
+    is_as_it_was(&shown, &known, state)
 }
 
 fn is_asked(operation: &Operation, booked: &str) -> bool {
@@ -549,6 +552,8 @@ fn refused_rightly(replayed: &Replayed, operations: &[Operation], wrong: &mut Ve
                 let is_given_up = under_its_id.is_some_and(Option::is_none);
                 is_given_up || was_in_the_way(replayed, operations, operation, until)
             }
+            // Sent whatever the booking's status, and while other bookings take the time that it needs.
+            (Call::Amend { .. }, "WRONG_STATUS" | "NO_CAPACITY" | "PLACEMENT_CONFLICT") => true,
             // This is asked without a look at what can be. An error inside a node has no reason.
             (Call::Operate { .. }, reason) => !reason.is_empty(),
             (_, "UNKNOWN_ID") => is_forgotten(operation),

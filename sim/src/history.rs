@@ -35,6 +35,13 @@ pub enum Call {
         /// Which.
         booking: String,
     },
+    /// An amendment, or the buyer's choice on a short delivery.
+    Amend {
+        /// The request's id.
+        request_id: String,
+        /// Which.
+        booking: String,
+    },
     /// A booking, as fresh as can be.
     Get {
         /// Which.
@@ -61,6 +68,7 @@ impl Call {
             Call::Book { request_id, .. }
             | Call::Confirm { request_id, .. }
             | Call::Cancel { request_id, .. }
+            | Call::Amend { request_id, .. }
             | Call::Operate { request_id } => Some(request_id),
             Call::Quote | Call::QuoteStale { .. } | Call::Get { .. } | Call::GetStale { .. } => None,
         }
@@ -71,6 +79,7 @@ impl Call {
         match self {
             Call::Confirm { booking, .. }
             | Call::Cancel { booking, .. }
+            | Call::Amend { booking, .. }
             | Call::Get { booking }
             | Call::GetStale { booking, .. } => Some(booking),
             Call::Quote | Call::QuoteStale { .. } | Call::Book { .. } | Call::Operate { .. } => None,

@@ -21,6 +21,7 @@ mod operator;
 mod plant;
 mod quotes;
 mod run;
+mod shown;
 mod storm;
 mod world;
 

@@ -170,6 +170,12 @@ impl World {
         bookings.map(|booking| booking.revision).max().unwrap_or(0)
     }
 
+    /// Whether the cluster has committed the step to the newest format.
+    pub fn is_upgraded(&self) -> bool {
+        let mut running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
+        running.any(|handle| handle.look(|view| view.state.0.format()) == Format::NEWEST)
+    }
+
     /// The node that leads, by index: of those that take themselves for the leader the one with the newest term. One that was
     /// deposed while it was cut off, and removed, is never told.
     pub fn leader(&self) -> Option<usize> {
