@@ -9,7 +9,7 @@ say = @printf '\n== %s\n'
 
 .DEFAULT_GOAL := help
 .PHONY: help setup test-setup build demo test fmt clippy features breaking breaking-baseline upgrade-test node-setup unit doctest deps bench-load bench-agents bench-failures bench-etcd bench-beside-solver bench-failover bench-overload \
-	bench-year soak bench-fjsp \
+	bench-rush bench-year soak bench-fjsp \
 	fuzz fuzz-build second-stack second-stack-setup faults faults-bugs faults-setup sim sim-bugs sim-build bench-ablation bench-alliance bench-solver bench-kernels clean-demo
 
 help: ## Show this
@@ -224,6 +224,10 @@ bench-solver: ## Quotes, repair, limits, cancel and memory of the solver, agains
 bench-kernels: ## The solver's kernels, timed: placement, try, tabu move, check, bound
 	$(say) "Kernels"
 	@$(CARGO) bench --locked --quiet -p millpool-solver --bench kernels -- $(KERNELS)
+
+bench-rush: build ## Latency of 200 rush orders that move other work, among 300 machines
+	$(say) "Rush orders"
+	@target/release/millpool-load --rush 200 --machines 300 --solver off $(LOAD)
 
 bench-failover: build ## A hundred leaders killed under load (eleven minutes)
 	$(say) "Failover"
