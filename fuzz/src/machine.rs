@@ -62,7 +62,7 @@ fn configured() -> Options {
     let machines = config.agents.into_iter().flat_map(|agent| agent.machines);
     let read = machines.into_iter().find_map(|machine| match machine.adapter {
         Adapter::Mtconnect(options) => Some(Options { signals: BTreeMap::new(), ..*options }),
-        Adapter::Simulated(_) | Adapter::Manual(_) | Adapter::Opcua(_) | Adapter::Sparkplug(_) => None,
+        _ => None,
     });
     read.expect("a machine that is read by MTConnect")
 }

@@ -86,10 +86,14 @@ pub enum Adapter {
     Simulated(simulated::Options),
     /// It is read through MTConnect.
     Mtconnect(Box<mtconnect::Options>),
+    /// It is read through MTConnect, over HTTPS or with a password.
+    SecuredMtconnect(Box<mtconnect::Options>, mtconnect::Access),
     /// It is read through OPC UA.
     Opcua(Box<opcua::Options>),
     /// It is read through MQTT.
     Sparkplug(Box<sparkplug::Options>),
+    /// It is read from plain MQTT topics, with a silence timeout or retained values.
+    Gateway(Box<sparkplug::Options>, sparkplug::Gateway),
     /// It reports nothing; people tell what it does.
     Manual(manual::Options),
 }
@@ -99,9 +103,9 @@ impl Adapter {
     pub fn name(&self) -> &'static str {
         match self {
             Self::Simulated(_) => "simulated",
-            Self::Mtconnect(_) => "mtconnect",
+            Self::Mtconnect(_) | Self::SecuredMtconnect(..) => "mtconnect",
             Self::Opcua(_) => "opcua",
-            Self::Sparkplug(_) => "sparkplug",
+            Self::Sparkplug(_) | Self::Gateway(..) => "sparkplug",
             Self::Manual(_) => "manual",
         }
     }
@@ -225,6 +229,7 @@ impl Agent {
                 report.adapter = machine.adapter.name();
                 report.adapter_state = if fault.is_some() { "held" } else { "starting" }.to_owned();
                 report.machine_state = "unknown".to_owned();
+                report.config_faults = crate::config::ignored::settings(machine);
                 report.set_faults(&machine.id, fault.iter().cloned().collect());
             });
             held.extend(fault.map(|fault| (machine.id.clone(), fault)));
@@ -387,10 +392,11 @@ impl Agent {
     fn start_adapters(&self, stop: &CancellationToken) -> Result<(Adapters, Bids), AgentError> {
         let mut adapters = JoinSet::new();
         let mut ways = BTreeMap::new();
-        let client = mtconnect::client().map_err(|error| AgentError::Http {
+        let no_client = |error: reqwest::Error| AgentError::Http {
             plant: self.options.plant_id.clone(),
             why: error.to_string(),
-        })?;
+        };
+        let client = mtconnect::client().map_err(no_client)?;
         let shop = |machines: &[&str]| {
             let (mut shop, ways) =
                 Shop::open(self.clock, self.outbox.clone(), self.dispatch.watch(), self.health.clone());
@@ -417,13 +423,23 @@ impl Agent {
                     let (shop, _) = shop(&[&id]);
                     adapters.spawn(mtconnect::run(id, *options.clone(), client.clone(), shop, stop));
                 }
+                Adapter::SecuredMtconnect(options, access) => {
+                    let endpoint =
+                        mtconnect::endpoint::Endpoint::new(&options.url, access).map_err(no_client)?;
+                    let (shop, _) = shop(&[&id]);
+                    adapters.spawn(mtconnect::run_at(id, *options.clone(), endpoint, shop, stop));
+                }
                 Adapter::Opcua(options) => {
                     let opcua::Options { server, machine } = *options.clone();
                     join(&mut servers, server, (id, machine));
                 }
                 Adapter::Sparkplug(options) => {
                     let sparkplug::Options { broker, machine } = *options.clone();
-                    join(&mut brokers, broker, (id, machine));
+                    join(&mut brokers, broker, (id, (machine, sparkplug::Gateway::default())));
+                }
+                Adapter::Gateway(options, gateway) => {
+                    let sparkplug::Options { broker, machine } = *options.clone();
+                    join(&mut brokers, broker, (id, (machine, *gateway)));
                 }
                 Adapter::Manual(options) => {
                     let (shop, _) = shop(&[&id]);
@@ -440,7 +456,7 @@ impl Agent {
         }
         for (broker, machines) in brokers {
             let (shop, _) = shop(&ids(&machines));
-            adapters.spawn(sparkplug::run(broker, machines, shop, stop.clone()));
+            adapters.spawn(sparkplug::run_with_gateways(broker, machines, shop, stop.clone()));
         }
         Ok((adapters, ways))
     }

@@ -30,9 +30,9 @@ fn problem(adapter: &Adapter, bytes: &[u8]) -> Result<(), Problem> {
     let name = |(booking, operation): (&str, u32)| format!("{booking}/{operation}");
     let in_progress = if bytes.starts_with(b"{") {
         let own = match adapter {
-            Adapter::Mtconnect(_) => mtconnect::watch::check,
+            Adapter::Mtconnect(_) | Adapter::SecuredMtconnect(..) => mtconnect::watch::check,
             Adapter::Opcua(_) => opcua::watch::check,
-            Adapter::Sparkplug(_) => sparkplug::watch::check,
+            Adapter::Sparkplug(_) | Adapter::Gateway(..) => sparkplug::watch::check,
             Adapter::Manual(_) | Adapter::Simulated(_) => |_: &[u8]| Ok(()),
         };
         own(bytes).map_err(Problem::Unreadable)?;

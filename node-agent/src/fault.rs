@@ -1,6 +1,10 @@
 //! Named faults: conditions that need a person, shown in health, the console and the log.
 
+use crate::adapter::cut;
 use serde::{Deserialize, Serialize};
+
+/// Longest value that a fault quotes, bytes.
+const VALUE_BYTES_MAX: usize = 100;
 
 /// A fault and its remedy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +21,31 @@ impl Fault {
     /// A fault with a code, a message and a remedy.
     pub fn new(code: &str, message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self { code: code.to_owned(), message: message.into(), remedy: remedy.into() }
+    }
+
+    /// The connection to a machine failed for this cause.
+    pub fn no_connection(cause: &dyn std::fmt::Display) -> Self {
+        let remedy = "check the address, the network and that the server runs; the agent keeps trying";
+        Self::new("no_connection", cause.to_string(), remedy)
+    }
+
+    /// The configuration names something that the machine does not have.
+    pub fn mapping(cause: &dyn std::fmt::Display) -> Self {
+        let remedy = "correct the machine's settings and restart the agent; `millpool-node-agent probe URL` shows what it has";
+        Self::new("mapping", cause.to_string(), remedy)
+    }
+
+    /// A signal has a value without a meaning.
+    pub fn unmapped(signal: &str, value: &str) -> Self {
+        let message =
+            format!("{signal} is {:?}, which has no meaning for the agent", cut(value, VALUE_BYTES_MAX));
+        Self::new("unmapped_value", message, format!("add the value to signals.{signal}.values"))
+    }
+
+    /// A numeric signal has a value that is not a number.
+    pub fn not_a_number(signal: &str, value: &str) -> Self {
+        let message = format!("{signal} is {:?}, which is not a number", cut(value, VALUE_BYTES_MAX));
+        Self::new("not_a_number", message, format!("map signals.{signal} to a source that holds one number"))
     }
 }
 

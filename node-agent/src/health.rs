@@ -72,6 +72,9 @@ pub struct MachineReport {
     pub trouble: Option<String>,
     /// Faults that need a person. `trouble` repeats them as text.
     pub faults: Vec<Fault>,
+    /// Faults of its configuration, which last until the agent is restarted.
+    #[serde(skip)]
+    pub config_faults: Vec<Fault>,
     /// What was found on the machine.
     pub capability: String,
     /// The agent sees it, or is told of it.
@@ -123,7 +126,8 @@ impl Over {
 
 impl MachineReport {
     /// Replaces the machine's faults and its trouble, and logs the kinds of fault that are new.
-    pub fn set_faults(&mut self, machine_id: &str, faults: Vec<Fault>) {
+    pub fn set_faults(&mut self, machine_id: &str, mut faults: Vec<Fault>) {
+        faults.extend(self.config_faults.iter().cloned());
         for fault in faults.iter().filter(|fault| self.faults.iter().all(|known| known.code != fault.code)) {
             tracing::error!(
                 machine = machine_id,
@@ -136,6 +140,13 @@ impl MachineReport {
         let texts: Vec<_> = faults.iter().map(Fault::to_string).collect();
         self.trouble = (!texts.is_empty()).then(|| texts.join(" | "));
         self.faults = faults;
+    }
+
+    /// Records why the machine is not read. `trouble` is then this fault's message alone.
+    pub fn set_not_read(&mut self, machine_id: &str, fault: Fault) {
+        let message = fault.message.clone();
+        self.set_faults(machine_id, vec![fault]);
+        self.trouble = Some(message);
     }
 
     /// The operation at hand: booking and number.

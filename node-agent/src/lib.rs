@@ -20,7 +20,7 @@
 //! - [`outbox`]: events on disk, numbered, until the coordinator has applied them.
 //! - [`dispatch`]: the dispatch list on disk.
 //! - [`versioned`]: the format version of stored data. [`checkpoint`]: holds a machine whose checkpoint is unusable.
-//! - [`fault`]: named faults with their remedies.
+//! - [`fault`]: named faults with their remedies. [`probe`]: reads one endpoint and prints its configuration.
 //! - [`session`]: the stream to the coordinator.
 //! - [`config`], [`clock`], [`health`], [`http`], [`meters`], [`chance`]: what the name says. [`ground`]: the machine that it
 //!   runs on, or a simulation.
@@ -48,6 +48,7 @@ pub mod health;
 pub mod http;
 pub mod meters;
 pub mod outbox;
+pub mod probe;
 pub mod publish;
 pub mod remote;
 pub mod replay;

@@ -11,7 +11,7 @@ use millpool_node_agent::config::{self, Config, Overrides};
 use millpool_node_agent::console;
 use millpool_node_agent::ground::Ground;
 use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::{http, meters, publish, samples};
+use millpool_node_agent::{http, meters, probe, publish, samples};
 use std::collections::BTreeMap;
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
@@ -103,6 +103,8 @@ enum Command {
     Console(console::command::Flags),
     /// The raw samples of a machine, as they were read: a summary, or CSV.
     Samples(console::samples::Flags),
+    /// Read one endpoint, show its live values, and print a configuration block for it.
+    Probe(probe::Flags),
 }
 
 /// How long what is left may take once the agents have stopped.
@@ -121,7 +123,7 @@ Exit codes:
   0   stopped on request, or the configuration was checked and is good
   1   an agent failed while it ran: the disk is full, or cannot be written
   2   the command line cannot be understood
-  69  the HTTP address cannot be bound
+  69  the HTTP address cannot be bound, or probe cannot read its endpoint
   74  at the start something on disk was damaged, not writable, or in use by another process
   78  the configuration cannot be used; every problem is named
 
@@ -135,6 +137,10 @@ fn main() -> ExitCode {
     match flags.command.take() {
         Some(Command::Console(console)) => return ExitCode::from(open_console(console, &flags)),
         Some(Command::Samples(samples)) => return ExitCode::from(ask_samples(samples, &flags)),
+        Some(Command::Probe(probe)) => {
+            let folders = config::folders(&flags.config, flags.data_dir.as_deref()).unwrap_or_default();
+            return ExitCode::from(probe::run(&probe, &folders));
+        }
         None => {}
     }
     let config = match config::load(&flags.config, &overrides(&flags)) {
@@ -146,6 +152,9 @@ fn main() -> ExitCode {
     };
     if flags.check_config {
         for machine in config.agents.iter().flat_map(|agent| &agent.machines) {
+            for fault in config::ignored::settings(machine) {
+                eprintln!("{}: {fault}", machine.id);
+            }
             if let Some(folder) = machine.remote.as_ref().and_then(Rule::missing_folder) {
                 eprintln!("{}: remote.programs = {folder:?}: the folder is not there yet", machine.id);
             }

@@ -322,8 +322,9 @@ impl Refusal {
     fn document(&self) -> String {
         format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<MTConnectError xmlns=\"urn:mtconnect.org:MTConnectError:{SCHEMA}\">\
-             <Header instanceId=\"{}\" version=\"{SCHEMA}\" sender=\"millpool-mtconnect-replay\" bufferSize=\"0\"/>\
-             <Errors><Error errorCode=\"{}\">{}</Error></Errors></MTConnectError>\n",
+             <Header creationTime=\"{}\" instanceId=\"{}\" version=\"{SCHEMA}\" sender=\"millpool-mtconnect-replay\" \
+             bufferSize=\"1\"/><Errors><Error errorCode=\"{}\">{}</Error></Errors></MTConnectError>\n",
+            jiff::Timestamp::now(),
             self.instance_id,
             self.code,
             escape(&self.text)

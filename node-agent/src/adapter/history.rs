@@ -12,6 +12,7 @@ use super::job::{self, Follower, Listed, Told};
 use super::word::{Word, WordError};
 use super::{Happened, Power, cut};
 use crate::dispatch::Changeover;
+use crate::fault::Fault;
 use crate::health::Over;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, EvidenceGap, MachineState, StateChanged};
@@ -114,6 +115,11 @@ impl History {
     /// Operations of its list that are over.
     pub fn over(&self) -> &[Over] {
         self.follower.over()
+    }
+
+    /// The last implausible count, if it is recent.
+    pub fn count_fault(&self) -> Option<Fault> {
+        self.follower.count_fault()
     }
 
     /// The machine's items on the dispatch list.

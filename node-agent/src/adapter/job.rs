@@ -22,6 +22,7 @@
 mod beginning;
 pub mod by_hand;
 mod changeover;
+mod counting;
 mod ending;
 mod energy;
 mod listed;
@@ -127,6 +128,9 @@ struct Running {
     /// What of the work was done when so many were counted.
     #[serde(default)]
     counted_worked_ms: i64,
+    /// Up to when the counted pieces have used the elapsed time; its start, if none.
+    #[serde(default)]
+    explained_ms: Option<i64>,
     /// What it has cut beside the pieces that are counted.
     #[serde(default)]
     uncounted: Uncounted,
@@ -212,6 +216,11 @@ pub struct Follower {
     #[serde(default)]
     unseen_since_ms: Option<i64>,
     last_count: Option<f64>,
+    /// The reading before a leap, until the counter changes again.
+    #[serde(default)]
+    before_leap: Option<f64>,
+    #[serde(default)]
+    leap: Option<counting::Leap>,
     last_meter_wh: Option<f64>,
     /// What counter and meter showed before they fell, until they show something else.
     #[serde(default)]
@@ -323,7 +332,7 @@ impl Follower {
             Told::Meter(meter_wh) => self.meter(at_ms, meter_wh),
             Told::OtherMeters => {
                 (self.last_count, self.last_meter_wh, self.power_w) = (None, None, None);
-                self.before_fall = (None, None);
+                (self.before_fall, self.before_leap) = ((None, None), None);
             }
             Told::Time => {}
         }
@@ -434,52 +443,6 @@ impl Follower {
             self.own_until_ms = if was_own { Some(at_ms) } else { self.own_until_ms };
         } else if self.active_since_ms.is_none() {
             self.active_since_ms = Some(at_ms);
-        }
-    }
-
-    fn count(&mut self, at_ms: i64, count: f64, options: &Options, happened: &mut Vec<Happened>) {
-        let Some(last) = self.last_count.replace(count) else { return };
-        let mut more = risen(last, count, &mut self.before_fall.0);
-        if more <= 0.0 {
-            return;
-        }
-        if let Some((since_ms, before)) = self.goes_on.take() {
-            more += before;
-            self.active_since_ms = Some(since_ms);
-            self.begin(options, happened);
-        }
-        let running = self.running.as_mut().filter(|running| !running.miscounts && running.owns_until(at_ms));
-        let Some(running) = running else { return };
-        if running.is_warm_up(more) {
-            // In single steps a first piece shows as setup, and takes no less than another.
-            let setup_ms = i64::from(running.item.setup_s) * 1000;
-            if at_ms - running.started_ms >= setup_ms + running.item.piece_ms() {
-                running.uncounted.pass_over();
-            }
-            return;
-        }
-        let pieces = running.item.pieces();
-        let counted = f64::from(running.counted) + running.counted_part + more;
-        running.counts = true;
-        // Three thirds are one.
-        let whole = (counted + 0.01).min(f64::from(pieces)) as u32;
-        if whole > running.counted {
-            running.note_count(whole);
-        }
-        running.counted_part = (counted - f64::from(running.counted)).max(0.0);
-        if running.counted == pieces && options.bind && !running.by_job {
-            if running.is_last_piece(at_ms) {
-                self.finish(at_ms, at_ms, happened);
-                self.goes_on = active(self.state()).then_some((at_ms, counted - f64::from(pieces)));
-                return;
-            }
-            (running.counts, running.miscounts) = (false, true);
-            (running.counted, running.counted_part, running.counted_worked_ms) = (0, 0.0, 0);
-            running.uncounted = Uncounted::default();
-        }
-        if at_ms >= running.next_progress_ms - i64::from(options.progress_s) * 1000 + 60_000 {
-            running.next_progress_ms = at_ms + i64::from(options.progress_s) * 1000;
-            happened.push(running.progress(at_ms, options.bind));
         }
     }
 

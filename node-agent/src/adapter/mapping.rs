@@ -20,19 +20,52 @@ pub enum SignalFile {
 
 /// A signal in the config, in full.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "WrittenTable")]
 pub struct SignalTable {
-    /// The data item's id or name, the node's id or path, or the metric's name.
-    #[serde(alias = "item", alias = "node", alias = "metric")]
+    /// The data item's id or name, the node's id or path, or the metric's name. A `field` of a JSON payload follows after
+    /// `#`, which no MQTT topic contains.
     pub source: String,
     /// What values are multiplied by, e.g. 1000 where the source is in kW.
-    #[serde(default = "one")]
     pub scale: f64,
     /// The unit that the source must have on the machine; not checked without.
     pub unit: Option<String>,
     /// For `state`: the machine's state for each value of the source; any other value is unknown.
-    #[serde(default)]
     pub values: BTreeMap<String, String>,
+}
+
+/// A [`SignalTable`] as the file has it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WrittenTable {
+    #[serde(alias = "item", alias = "node", alias = "metric")]
+    source: String,
+    field: Option<String>,
+    #[serde(default = "one")]
+    scale: f64,
+    unit: Option<String>,
+    #[serde(default)]
+    values: BTreeMap<String, String>,
+}
+
+impl From<WrittenTable> for SignalTable {
+    fn from(WrittenTable { source, field, scale, unit, values }: WrittenTable) -> Self {
+        let source = field.map_or_else(|| source.clone(), |field| format!("{source}#{field}"));
+        Self { source, scale, unit, values }
+    }
+}
+
+/// What a table of `values` says of a value. Without an exact entry, `2.0` matches `2`, and `true` matches `1`.
+pub fn meaning<'a>(values: &'a BTreeMap<String, String>, value: &str) -> Option<&'a str> {
+    let number = |text: &str| match text.trim() {
+        "true" => Some(1.0),
+        "false" => Some(0.0),
+        text => text.parse::<f64>().ok(),
+    };
+    let equal = || {
+        let wanted = number(value)?;
+        values.iter().find(|(key, _)| number(key) == Some(wanted)).map(|(_, meaning)| meaning)
+    };
+    values.get(value).or_else(equal).map(String::as_str)
 }
 
 fn one() -> f64 {

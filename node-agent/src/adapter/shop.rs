@@ -7,12 +7,13 @@ use super::word::{Said, Word, WordError};
 use super::{Happened, cut};
 use crate::clock::Clock;
 use crate::dispatch::Kept;
+use crate::fault::Fault;
 use crate::health::Health;
 use crate::outbox::{Entry, Mark, Outbox, OutboxError};
 use crate::remote::Bid;
 use crate::samples::{Reading, Readings, Samples, Signal};
-use millpool_proto::v1::AgentEvent;
 use millpool_proto::v1::agent_event::What;
+use millpool_proto::v1::{AgentEvent, MachineState};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
@@ -22,6 +23,8 @@ use tokio::time::Instant;
 const MARK_EVERY: Duration = Duration::from_secs(60);
 /// Longest name of a program that is shown, bytes.
 const PROGRAM_LENGTH_MAX: usize = 200;
+/// A state that stays unknown for this long while data arrives is a fault, ms.
+const UNKNOWN_MAX_MS: i64 = 30_000;
 /// Words that wait for an adapter.
 pub const WORDS_MAX: usize = 16;
 
@@ -152,6 +155,14 @@ pub trait Watched {
     fn program(&self) -> Option<String> {
         None
     }
+    /// Faults in the values that it reads now.
+    fn faults(&self) -> Vec<Fault> {
+        Vec::new()
+    }
+    /// Why the state is unknown although the machine sends data; none if the machine itself reports nothing.
+    fn why_unknown(&self) -> Option<Fault> {
+        None
+    }
     /// What it reads now: its state, and every signal of the machine that is a number.
     fn read(&self) -> Vec<Reading>;
     /// What it has read, to be kept.
@@ -201,12 +212,14 @@ pub struct Post<W> {
     name: Arc<str>,
     /// When what it remembers was last put on disk.
     marked: Instant,
+    /// Since when the machine has been seen in the state unknown, plant time.
+    unknown_since_ms: Option<i64>,
 }
 
 impl<W: Watched> Post<W> {
     /// A post at a machine.
     pub fn new(id: String, watch: W) -> Self {
-        Self { name: id.as_str().into(), id, watch, marked: Instant::now() }
+        Self { name: id.as_str().into(), id, watch, marked: Instant::now(), unknown_since_ms: None }
     }
 
     /// The machine's items on another list.
@@ -236,6 +249,7 @@ impl<W: Watched> Post<W> {
             metrics::gauge!("millpool_agent_machine_load_percent", "machine" => self.id.clone()).set(load);
         }
         let program = self.watch.program();
+        let faults = self.faults(sight, shop.clock.now_ms());
         let history = self.watch.history();
         shop.health.machine(&self.id, |report| {
             report.adapter_state = sight.name().to_owned();
@@ -246,10 +260,21 @@ impl<W: Watched> Post<W> {
             report.there = sight != Sight::Lost;
             report.over = history.over().to_vec();
             if sight != Sight::Lost {
-                report.trouble = None;
+                report.set_faults(&self.id, faults);
             }
         });
         Ok(())
+    }
+
+    fn faults(&mut self, sight: Sight, now_ms: i64) -> Vec<Fault> {
+        let is_unknown = sight == Sight::Seen && self.watch.history().state() == MachineState::Unknown;
+        self.unknown_since_ms = is_unknown.then(|| self.unknown_since_ms.unwrap_or(now_ms));
+        let mut faults = self.watch.faults();
+        if self.unknown_since_ms.is_some_and(|since_ms| now_ms - since_ms >= UNKNOWN_MAX_MS) {
+            faults.extend(self.watch.why_unknown());
+        }
+        faults.extend(self.watch.history().count_fault());
+        faults
     }
 
     /// The machine is not seen any more, or still not.
@@ -281,11 +306,16 @@ impl<W: Watched> Post<W> {
 
     /// Shows what is in the way of the machine's reading.
     pub fn show(&self, trouble: &dyn std::fmt::Display, shop: &Shop) {
-        tracing::warn!(machine = self.id, why = %trouble, "the machine is not read");
+        self.show_fault(Fault::no_connection(trouble), shop);
+    }
+
+    /// Shows the fault that keeps the machine from being read.
+    pub fn show_fault(&self, fault: Fault, shop: &Shop) {
+        tracing::warn!(machine = self.id, why = fault.message, "the machine is not read");
         metrics::counter!("millpool_agent_adapter_troubles_total", "machine" => self.id.clone()).increment(1);
         shop.health.machine(&self.id, |report| {
             report.adapter_state = "reconnecting".to_owned();
-            report.trouble = Some(trouble.to_string());
+            report.set_not_read(&self.id, fault);
         });
     }
 }

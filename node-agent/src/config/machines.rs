@@ -1,11 +1,11 @@
 //! The machines' sections of the configuration: what may stand in them, and its checks.
 
 use super::broker::{self, BrokerFile, identity, topic_part};
-use super::{AgentFile, File, Found, MACHINES_MAX};
+use super::{AgentFile, File, Found, MACHINES_MAX, access};
 use crate::adapter::history::Rules;
 use crate::adapter::mapping::{STATES, SignalFile, SignalTable, state_named};
 use crate::adapter::simulated::recorded::Recorded;
-use crate::adapter::{Power, Time, manual, mtconnect, opcua, simulated, sparkplug};
+use crate::adapter::{Identity, Power, Time, manual, mtconnect, opcua, simulated, sparkplug};
 use crate::agent::{Adapter, Machine};
 use crate::remote::consent::Rule;
 use serde::Deserialize;
@@ -93,6 +93,14 @@ pub struct MtconnectFile {
     pub url: String,
     /// Name, uuid or id of the device; may be left out where there is but one.
     pub device: Option<String>,
+    /// PEM file of the authority that signed its certificate, with `https://`.
+    pub ca_file: Option<PathBuf>,
+    /// The user for basic authentication.
+    pub user: Option<String>,
+    /// A file with the user's password.
+    pub password_file: Option<PathBuf>,
+    /// Signals that are not read, although the device has them.
+    pub ignore: Vec<String>,
     /// Heartbeat asked of the MTConnect agent, ms.
     pub heartbeat_ms: Option<u64>,
     /// Least time between two documents, ms.
@@ -120,8 +128,10 @@ pub struct OpcuaFile {
     /// The machine's browse name among the server's machines, or its node as `nsu=URI;...`; may be left out
     /// where there is but one.
     pub machine: Option<String>,
-    /// `basic256sha256`, or `none` for a control that can do nothing else.
+    /// `basic256sha256`, `aes128sha256rsaoaep`, `aes256sha256rsapss`, or `none` for a control that can do nothing else.
     pub security: Option<String>,
+    /// `sign_and_encrypt`, or `sign`.
+    pub security_mode: Option<String>,
     /// A server's certificate among the trusted ones is enough; its names and dates are not looked at. For a
     /// control whose certificate names another address.
     pub pinned_certificate: Option<bool>,
@@ -165,6 +175,10 @@ pub struct SparkplugFile {
     pub cert_file: Option<PathBuf>,
     /// PEM file of the agent's key.
     pub key_file: Option<PathBuf>,
+    /// With plain topics: the machine is unknown after this long without a message, s.
+    pub silence_s: Option<u32>,
+    /// With plain topics: use the broker's retained values after connecting.
+    pub retained: bool,
     /// The agent's name on the broker.
     pub client_id: Option<String>,
     /// `source`: events carry the data's own time stamps. `arrival`: the time at which the agent saw them.
@@ -211,7 +225,7 @@ pub(super) fn resolve(field: &str, agent: &AgentFile, file: &File, found: &mut F
 fn client_ids(field: &str, machines: &[Machine], found: &mut Found) {
     let mut brokers: Vec<&sparkplug::Broker> = Vec::new();
     for machine in machines {
-        let Adapter::Sparkplug(options) = &machine.adapter else { continue };
+        let (Adapter::Sparkplug(options) | Adapter::Gateway(options, _)) = &machine.adapter else { continue };
         let broker = &options.broker;
         let name = |other: &&&sparkplug::Broker| {
             other.name() == broker.name() && other.client_id == broker.client_id
@@ -264,7 +278,15 @@ fn resolve_machine(
             Adapter::Simulated(simulated(field, &own, &file.simulated, power.unwrap_or_default(), found))
         }
         "mtconnect" => match &machine.mtconnect {
-            Some(own) => Adapter::Mtconnect(Box::new(mtconnect(field, own, power, found)?)),
+            Some(own) => {
+                let options = Box::new(mtconnect(field, own, power, found)?);
+                match access::mtconnect(&format!("{field}.mtconnect"), own, found)? {
+                    mtconnect::Access { ca_pem: None, identity: Identity::Anonymous } => {
+                        Adapter::Mtconnect(options)
+                    }
+                    access => Adapter::SecuredMtconnect(options, access),
+                }
+            }
             None => missing("mtconnect", "`url`")?,
         },
         "opcua" => match &machine.opcua {
@@ -272,7 +294,7 @@ fn resolve_machine(
             None => missing("opcua", "`url`")?,
         },
         "sparkplug" => match &machine.sparkplug {
-            Some(own) => Adapter::Sparkplug(Box::new(sparkplug(field, own, &agent.plant, power, found)?)),
+            Some(own) => gateway(field, own, sparkplug(field, own, &agent.plant, power, found)?, found)?,
             None => missing("sparkplug", "`broker`, `group`, `node` and `signals`")?,
         },
         "manual" => {
@@ -292,9 +314,19 @@ fn resolve_machine(
 /// What the plant allows of remote operation, where the adapter can do it at all.
 fn remote(field: &str, machine: &MachineFile, adapter: &Adapter, found: &mut Found) -> Option<Option<Rule>> {
     let Some(own) = &machine.remote else { return Some(None) };
-    if !matches!(adapter, Adapter::Opcua(_)) {
+    let Adapter::Opcua(options) = adapter else {
         let accepted = format!("none, with adapter = {:?}: it can only be read", adapter.name());
         return found.wrong(&format!("{field}.remote"), "a table", &accepted);
+    };
+    let is_too_weak = match options.server.security {
+        opcua::Security::None => options.server.identity != Identity::Anonymous,
+        opcua::Security::Chosen { sign_only, .. } => sign_only,
+        opcua::Security::Basic256Sha256 { .. } => false,
+    };
+    if is_too_weak {
+        let accepted =
+            "none with security_mode = \"sign\" or a password on an unsecured channel: these only read";
+        return found.wrong(&format!("{field}.remote"), "a table", accepted);
     }
     let mut standing = Vec::new();
     for (at, buyer) in own.standing.iter().enumerate() {
@@ -365,8 +397,23 @@ fn mtconnect(
 ) -> Option<mtconnect::Options> {
     let field = format!("{field}.mtconnect");
     let url = own.url.trim_end_matches('/');
-    if !url.starts_with("http://") || url.len() <= "http://".len() {
-        return found.wrong(&format!("{field}.url"), url, "http://host:port");
+    if url.strip_prefix("http://").or(url.strip_prefix("https://")).is_none_or(str::is_empty) {
+        return found.wrong(&format!("{field}.url"), url, "http://host:port or https://host:port");
+    }
+    let mut signals = signals(&field, &own.signals, &mtconnect::Signal::NAMED, found);
+    for name in &own.ignore {
+        let optional =
+            mtconnect::Signal::NAMED.iter().filter(|(signal, _)| *signal != mtconnect::Signal::Execution);
+        match optional.clone().find(|(_, named)| named == name) {
+            Some((signal, _)) if !own.signals.contains_key(name) => {
+                signals.insert(*signal, SignalFile::Source(String::new()).into());
+            }
+            _ => {
+                let names: Vec<_> = optional.map(|(_, name)| *name).collect();
+                let accepted = format!("a signal that is not mapped, one of {}", names.join(", "));
+                found.wrong::<()>(&format!("{field}.ignore"), name, &accepted);
+            }
+        }
     }
     let heartbeat_ms =
         found.within(&format!("{field}.heartbeat_ms"), own.heartbeat_ms.unwrap_or(5_000), 10, 300_000);
@@ -379,7 +426,7 @@ fn mtconnect(
         heartbeat_ms,
         interval_ms,
         time: time(&field, own.time.as_deref(), found)?,
-        signals: signals(&field, &own.signals, &mtconnect::Signal::NAMED, found),
+        signals,
         conditions: own.conditions.clone(),
         rules,
     })
@@ -395,15 +442,9 @@ fn opcua(field: &str, own: &OpcuaFile, power: Option<Power>, found: &mut Found) 
             "opc.tcp://host:port, and a path where the server has one",
         );
     }
-    let security = match own.security.as_deref() {
-        None | Some("basic256sha256") => {
-            opcua::Security::Basic256Sha256 { pinned: own.pinned_certificate.unwrap_or(false) }
-        }
-        Some("none") => opcua::Security::None,
-        Some(other) => found.wrong(&format!("{field}.security"), other, "basic256sha256 or none")?,
-    };
-    let readable = (security == opcua::Security::None).then_some("security = \"none\"");
-    let identity = identity(&field, own.user.as_deref(), own.password_file.as_deref(), readable, found)?;
+    let security = access::opcua(&field, own, found)?;
+    // Whether the password is encrypted depends on the server's token policy, which is checked on connecting.
+    let identity = identity(&field, own.user.as_deref(), own.password_file.as_deref(), None, found)?;
     let interval_ms =
         found.within(&format!("{field}.interval_ms"), own.interval_ms.unwrap_or(200), 10, 60_000);
     let rules = rules(&field, [own.progress_s, own.down_after_s], own.follow_dispatch, power, found);
@@ -456,12 +497,14 @@ fn sparkplug(
         state => states(&field, state, found),
     }
     for (signal, table) in &signals {
-        let good =
-            |topic: &str| !topic.is_empty() && !topic.starts_with(['$', '/']) && !topic.contains(['+', '#']);
-        if sparkplug::topic(table)
-            .is_some_and(|topic| !good(topic) || topic.starts_with(sparkplug::host::NAMESPACE))
-        {
-            let accepted = "topic: and one topic outside Sparkplug, without wildcards";
+        let good = |topic: &str| {
+            (1..=65_535).contains(&topic.len())
+                && !topic.contains(['+', '\0'])
+                && !topic.starts_with("$share/")
+                && !sparkplug::is_sparkplug(topic)
+        };
+        if sparkplug::topic(table).is_some_and(|topic| !good(topic)) || sparkplug::field(table) == Some("") {
+            let accepted = "topic: and one topic outside Sparkplug, without the wildcards + and #";
             found.wrong::<()>(&format!("{field}.signals.{}", signal.name()), &table.source, accepted);
         }
     }
@@ -474,6 +517,41 @@ fn sparkplug(
             signals,
             rules,
         },
+    })
+}
+
+fn gateway(
+    field: &str,
+    own: &SparkplugFile,
+    options: sparkplug::Options,
+    found: &mut Found,
+) -> Option<Adapter> {
+    let silence_s = own
+        .silence_s
+        .map(|silence_s| found.within(&format!("{field}.sparkplug.silence_s"), silence_s, 1, 86_400));
+    let gateway = sparkplug::Gateway {
+        silence: silence_s.map(|silence_s| Duration::from_secs(silence_s.into())),
+        retained: own.retained,
+    };
+    if silence_s.is_some() && options.machine.address.is_some() {
+        return found.wrong(
+            &format!("{field}.sparkplug.silence_s"),
+            silence_s,
+            "none for an edge node, which reports its own death",
+        );
+    }
+    if own.retained && options.machine.signals.values().all(|table| sparkplug::topic(table).is_none()) {
+        return found.wrong(
+            &format!("{field}.sparkplug.retained"),
+            true,
+            "false, unless a signal is a topic:",
+        );
+    }
+    let options = Box::new(options);
+    Some(if gateway == sparkplug::Gateway::default() {
+        Adapter::Sparkplug(options)
+    } else {
+        Adapter::Gateway(options, gateway)
     })
 }
 

@@ -5,7 +5,9 @@
 //! there, and what is accepted. What may stand in a machine's section is in [`machines`], what is published where in
 //! [`publish`], where meters are sent in [`otlp`], how long raw samples are kept in [`samples`].
 
+mod access;
 mod broker;
+pub mod ignored;
 pub mod machines;
 pub mod otlp;
 pub mod publish;
@@ -506,7 +508,7 @@ fn is_address(address: &str) -> bool {
         .is_some_and(|(host, digits)| !host.is_empty() && !host.contains('/') && port(digits))
 }
 
-fn is_loopback(address: &str) -> bool {
+pub(crate) fn is_loopback(address: &str) -> bool {
     let bare = address.trim_start_matches("http://").trim_start_matches("https://");
     let host = bare.rsplit_once(':').map_or(bare, |(host, _)| host).trim_matches(['[', ']']);
     host == "localhost" || host.parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback())

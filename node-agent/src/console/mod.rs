@@ -166,6 +166,9 @@ pub struct MachineListing {
     pub session: Option<String>,
     /// What went wrong last.
     pub trouble: Option<String>,
+    /// Its faults, with their remedies.
+    #[serde(default)]
+    pub faults: Vec<Fault>,
     /// Its work by start, and then what is over; at most [`ITEMS_MAX`] items.
     pub items: Vec<ItemListing>,
     /// Changeovers that belong to no operation, by start; at most [`ITEMS_MAX`].

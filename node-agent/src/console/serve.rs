@@ -324,6 +324,7 @@ fn machine_listing(id: String, report: MachineReport, kept: &Kept) -> MachineLis
         at_hand: report.operation,
         session: report.session,
         trouble: report.trouble,
+        faults: report.faults,
         items: items.collect(),
         changeovers: kept.changeovers_of(&id).into_iter().take(ITEMS_MAX).collect(),
         more,

@@ -81,6 +81,7 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
         at_hand,
         session,
         trouble,
+        faults,
         items,
         changeovers,
         more,
@@ -93,7 +94,10 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
     if let Some(session) = session {
         let _ = writeln!(words, "  may be operated from afar: session {session}");
     }
-    if let Some(trouble) = trouble {
+    for fault in faults {
+        let _ = writeln!(words, "  trouble: {}", printable(&fault.to_string()));
+    }
+    if let Some(trouble) = trouble.as_ref().filter(|_| faults.is_empty()) {
         let _ = writeln!(words, "  trouble: {}", printable(trouble));
     }
     let labels = items.iter().map(|item| item.name.as_str()).chain(changeovers.first().map(|_| CHANGEOVER));
@@ -208,6 +212,7 @@ mod tests {
                 at_hand: Some("b-2/0".to_owned()),
                 session: Some("s000007 of bo, for b-2/0".to_owned()),
                 trouble: None,
+                faults: Vec::new(),
                 items: vec![item("b-1/0", 0), item("b-2/0", 0), item("b-17/1", 86_400), item("b-3/0", 0)],
                 changeovers: Vec::new(),
                 more: 2,
@@ -244,6 +249,7 @@ lathe-3  producing  (manual, told at the console)  at hand: b-2/0
             at_hand: None,
             session: None,
             trouble: None,
+            faults: Vec::new(),
             items: vec![ItemListing { wait_s: 5_400, ..item("b000042/0", 0) }, outside],
             changeovers: vec![Changeover {
                 start_s: 7_200,

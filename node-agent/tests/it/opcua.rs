@@ -392,6 +392,7 @@ async fn what_cannot_be_read_is_named_and_the_rest_works_on() {
         ("no-node", with(Signal::Load, table("Monitoring/Spindle9/Load", 1.0, None))),
         ("no-space", with(Signal::Load, table("nsu=urn:elsewhere;s=Load", 1.0, None))),
         ("index", with(Signal::Load, table("ns=7;s=Load", 1.0, None))),
+        ("no-id", with(Signal::Load, table("i=999999", 1.0, None))),
         ("unit", with(Signal::Power, table("Monitoring/AcActivePowerTotal", 1.0, Some("WTT")))),
     ];
     let plant = plant(dir.path(), server(port), machines);
@@ -408,6 +409,7 @@ async fn what_cannot_be_read_is_named_and_the_rest_works_on() {
             "no-space",
             "load is mapped to \"nsu=urn:elsewhere;s=Load\", which the server does not have; its namespaces are",
         ),
+        ("no-id", "load is mapped to \"i=999999\", which the server does not have"),
         ("index", "\"ns=7;s=Load\" names a namespace by its index, which changes; write nsu=URI;..."),
         (
             "unit",

@@ -109,6 +109,11 @@ impl Follower {
             counted: 0,
             counted_part: 0.0,
             counted_worked_ms: 0,
+            // Nobody saw it start, so it gets the same allowance as an early start.
+            explained_ms: self
+                .unseen_since_ms
+                .filter(|_| begun_unseen)
+                .map(|since_ms| since_ms - MERGED_GAP_MS),
             uncounted: Uncounted::default(),
             counts: false,
             miscounts: false,

@@ -47,6 +47,13 @@ pub struct Device {
     pub items: Vec<DataItem>,
 }
 
+impl Device {
+    /// How requests name it: by name, else uuid, else id.
+    pub fn label(&self) -> &str {
+        [&self.name, &self.uuid].into_iter().find(|name| !name.is_empty()).unwrap_or(&self.id)
+    }
+}
+
 /// A data item.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DataItem {
@@ -66,7 +73,37 @@ pub struct DataItem {
     pub component: String,
     /// That component's name or id.
     pub component_name: String,
+    /// That component's place in the document, which tells components apart that have no id.
+    pub component_at: usize,
+    /// The component is, or belongs to, an axis or auxiliary equipment: its state is not the machine's.
+    pub is_peripheral: bool,
+    /// `VALUE` if empty; else `TIME_SERIES`, `DISCRETE`, `DATA_SET` or `TABLE`.
+    pub representation: String,
+    /// Each observation is an occurrence of its own, even if its value repeats.
+    pub discrete: bool,
 }
+
+/// Components that report on themselves and not on the machine, with everything inside them.
+const PERIPHERALS: [&str; 18] = [
+    "Axes",
+    "Linear",
+    "Rotary",
+    "Spindle",
+    "Auxiliaries",
+    "BarFeeder",
+    "Loader",
+    "WasteDisposal",
+    "ToolingDelivery",
+    "Feeder",
+    "Coolant",
+    "Cooling",
+    "Hydraulic",
+    "Pneumatic",
+    "Lubrication",
+    "Door",
+    "Interfaces",
+    "Adapters",
+];
 
 /// The head of a Streams document.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -105,12 +142,21 @@ pub struct Observation {
 pub enum Seen {
     /// A sample's or event's value.
     Value(String),
+    /// The entries of a data set that changed.
+    Entries {
+        /// The set was emptied first.
+        reset: bool,
+        /// Keys and values; no value for an entry that was removed.
+        entries: Vec<(String, Option<String>)>,
+    },
     /// A condition's level.
     Condition {
         /// E.g. `Fault`.
         level: Level,
         /// The controller's own code; empty where there is none.
         native_code: String,
+        /// Identifies one activation, from version 2.3; empty where there is none.
+        condition_id: String,
         /// In words.
         text: String,
     },
@@ -160,9 +206,11 @@ impl Tag<'_, '_> {
 
     fn get(&self, name: &str) -> Result<Option<String>, DocumentError> {
         let found = self.0.try_get_attribute(name).map_err(|error| malformed(&error))?;
-        let value =
-            found.map(|attribute| attribute.normalized_value(XmlVersion::Implicit1_0).map(Cow::into_owned));
-        value.transpose().map_err(|error| malformed(&error))
+        // A vendor's stray `&` in one attribute must not cost the document.
+        Ok(found.map(|attribute| {
+            let value = attribute.normalized_value(XmlVersion::Implicit1_0);
+            value.map_or_else(|_| attribute.value.to_string(), Cow::into_owned)
+        }))
     }
 
     fn need(&self, name: &str) -> Result<String, DocumentError> {
@@ -194,6 +242,7 @@ fn walk(
         )));
     }
     let mut reader = Reader::from_str(document);
+    reader.config_mut().allow_dangling_amp = true;
     let mut depth = 0;
     loop {
         match reader.read_event().map_err(|error| malformed(&error))? {
@@ -215,14 +264,11 @@ fn walk(
             Event::Text(text) => visit(Node::Text(text.xml_content(XmlVersion::Implicit1_0)), depth)?,
             Event::CData(text) => visit(Node::Text(Cow::Borrowed(&*text)), depth)?,
             Event::GeneralRef(reference) => {
-                let character = reference.resolve_char_ref().map_err(|error| malformed(&error))?;
-                let text = match character {
+                let text = match reference.resolve_char_ref().ok().flatten() {
                     Some(character) => Cow::Owned(character.to_string()),
-                    None => quick_xml::escape::resolve_predefined_entity(&reference)
-                        .map(Cow::Borrowed)
-                        .ok_or_else(|| {
-                            DocumentError::Malformed("an entity that XML does not define".to_owned())
-                        })?,
+                    None => Cow::Borrowed(
+                        quick_xml::escape::resolve_predefined_entity(&reference).unwrap_or("\u{fffd}"),
+                    ),
                 };
                 visit(Node::Text(text), depth)?;
             }
@@ -238,7 +284,8 @@ fn walk(
 /// Reads a Devices document.
 pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
     let mut devices: Vec<Device> = Vec::new();
-    let mut open: Vec<(String, String)> = Vec::new();
+    let mut open: Vec<(String, String, usize)> = Vec::new();
+    let mut elements = 0;
     let mut recognised = false;
     walk(document, |node, _| {
         match node {
@@ -247,7 +294,7 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                 match name.as_str() {
                     "MTConnectDevices" => recognised = true,
                     "Device" => devices.push(device(&tag)?),
-                    "Description" if open.last().is_some_and(|(parent, _)| parent == "Device") => {
+                    "Description" if open.last().is_some_and(|(parent, ..)| parent == "Device") => {
                         let words = [tag.get("manufacturer")?, tag.get("model")?, tag.get("serialNumber")?];
                         let words: Vec<_> = words.into_iter().flatten().collect();
                         if let Some(device) = devices.last_mut() {
@@ -255,7 +302,7 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                         }
                     }
                     // From version 1.7 the agent describes itself beside the devices. It is no machine.
-                    "DataItem" if open.iter().any(|(parent, _)| parent == "Agent") => {}
+                    "DataItem" if open.iter().any(|(parent, ..)| parent == "Agent") => {}
                     "DataItem" => {
                         let outside =
                             || DocumentError::Malformed("a DataItem stands outside a Device".to_owned());
@@ -268,7 +315,8 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                     _ => {}
                 }
                 let label = tag.get("name")?.or(tag.get("id")?).unwrap_or_default();
-                open.push((name, label));
+                elements += 1;
+                open.push((name, label, elements));
             }
             Node::Text(_) => {}
             Node::Close => {
@@ -292,8 +340,9 @@ fn device(tag: &Tag<'_, '_>) -> Result<Device, DocumentError> {
     })
 }
 
-fn data_item(tag: &Tag<'_, '_>, open: &[(String, String)]) -> Result<DataItem, DocumentError> {
-    let holder = open.iter().rev().find(|(name, _)| name != "DataItems").cloned().unwrap_or_default();
+fn data_item(tag: &Tag<'_, '_>, open: &[(String, String, usize)]) -> Result<DataItem, DocumentError> {
+    let holder = open.iter().rev().find(|(name, ..)| name != "DataItems").cloned().unwrap_or_default();
+    let representation = tag.get("representation")?.unwrap_or_default();
     Ok(DataItem {
         id: tag.need("id")?,
         name: tag.get("name")?,
@@ -303,6 +352,11 @@ fn data_item(tag: &Tag<'_, '_>, open: &[(String, String)]) -> Result<DataItem, D
         units: tag.get("units")?,
         component: holder.0,
         component_name: holder.1,
+        component_at: holder.2,
+        is_peripheral: open.iter().any(|(name, ..)| PERIPHERALS.contains(&name.as_str())),
+        discrete: representation == "DISCRETE"
+            || matches!(tag.get("discrete")?.as_deref(), Some("true" | "1")),
+        representation,
     })
 }
 
@@ -358,7 +412,14 @@ impl Reading {
         depth: usize,
         wanted: &impl Fn(&str) -> bool,
     ) -> Result<(), DocumentError> {
-        if self.open.is_some() {
+        if let Some((observation, opened)) = &mut self.open {
+            if let Seen::Entries { entries, .. } = &mut observation.seen
+                && depth == *opened + 1
+                && entries.len() < ITEMS_MAX
+            {
+                let is_removed = matches!(tag.get("removed")?.as_deref(), Some("true" | "1"));
+                entries.push((tag.get("key")?.unwrap_or_default(), (!is_removed).then(String::new)));
+            }
             return Ok(());
         }
         match tag.name() {
@@ -383,7 +444,7 @@ impl Reading {
                         let what = format!("more than {OBSERVATIONS_MAX} observations");
                         return Err(DocumentError::TooLarge(what));
                     }
-                    self.open = Some((observation(tag, name, item_id)?, depth));
+                    self.open = Some((observation(tag, name, item_id, self.header)?, depth));
                 }
             }
         }
@@ -392,9 +453,16 @@ impl Reading {
 
     fn text(&mut self, more: &str, depth: usize) {
         let into = match (&mut self.open, &mut self.error) {
-            (Some((observation, opened)), _) if depth == *opened => match &mut observation.seen {
-                Seen::Value(value) => value,
-                Seen::Condition { text, .. } => text,
+            (Some((observation, opened)), _) => match (&mut observation.seen, depth.checked_sub(*opened)) {
+                (Seen::Value(text) | Seen::Condition { text, .. }, Some(0)) => text,
+                (Seen::Entries { entries, .. }, Some(1)) => match entries.last_mut() {
+                    Some((_, Some(value))) => value,
+                    _ => return,
+                },
+                (seen, Some(0)) if more.trim() == "UNAVAILABLE" => {
+                    return *seen = Seen::Value(more.to_owned());
+                }
+                _ => return,
             },
             (None, Some((_, text))) if self.in_error => text,
             _ => return,
@@ -427,7 +495,12 @@ fn header(tag: &Tag<'_, '_>) -> Result<Header, DocumentError> {
     })
 }
 
-fn observation(tag: &Tag<'_, '_>, name: &str, item_id: String) -> Result<Observation, DocumentError> {
+fn observation(
+    tag: &Tag<'_, '_>,
+    name: &str,
+    item_id: String,
+    header: Option<Header>,
+) -> Result<Observation, DocumentError> {
     let stamp = tag.need("timestamp")?;
     let not_a_time = || DocumentError::Malformed(format!("timestamp {stamp:?} is not a time"));
     let level = match name {
@@ -440,14 +513,19 @@ fn observation(tag: &Tag<'_, '_>, name: &str, item_id: String) -> Result<Observa
     let seen = match level {
         Some(level) => {
             let native_code = tag.get("nativeCode")?.unwrap_or_default();
-            Seen::Condition { level, native_code, text: String::new() }
+            // The data item's own id names no activation.
+            let condition_id = tag.get("conditionId")?.filter(|id| *id != item_id).unwrap_or_default();
+            Seen::Condition { level, native_code, condition_id, text: String::new() }
+        }
+        None if name.ends_with("DataSet") => {
+            Seen::Entries { reset: tag.get("resetTriggered")?.is_some(), entries: Vec::new() }
         }
         None => Seen::Value(String::new()),
     };
     Ok(Observation {
         seq: tag.number("sequence")?,
         item_id,
-        at_ms: instant_ms(&stamp).ok_or_else(not_a_time)?,
+        at_ms: instant_ms(&stamp).or(header.and_then(|header| header.created_ms)).ok_or_else(not_a_time)?,
         seen,
     })
 }
@@ -483,8 +561,12 @@ mod tests {
         );
         let Ok(Document::Streams(header, seen)) = document else { panic!("{document:?}") };
         assert_eq!((header.instance_id, header.next_seq), (7, 9));
-        let fault =
-            Seen::Condition { level: Level::Fault, native_code: "70".into(), text: "FEED < 0".into() };
+        let fault = Seen::Condition {
+            level: Level::Fault,
+            native_code: "70".into(),
+            condition_id: String::new(),
+            text: "FEED < 0".into(),
+        };
         assert_eq!(seen[0].seen, fault);
         assert_eq!(seen[1].seen, Seen::Value("A & B!".into()));
         assert_eq!(seen[1].at_ms - seen[0].at_ms, 1250);

@@ -3,28 +3,33 @@
 //!
 //! - [`document`]: the XML documents, with limits. [`multipart`]: the stream's parts.
 //! - [`signals`]: which data item is which signal, and what state they amount to.
-//! - [`watch`]: a machine's history from documents.
+//! - [`endpoint`]: HTTP, TLS and basic authentication. [`watch`]: a machine's history from documents.
 //!
 //! [`run`] holds the line: it probes, reads on from where the watch stopped, and when it cannot
 //! (`OUT_OF_RANGE`, another instance), it reads everything as it is now and records a gap in the evidence.
 //! A line that is silent for twice the heartbeat is lost; a line that is back within that time is not
 //! worth mentioning.
 
+mod counter;
 pub mod document;
+pub mod endpoint;
 pub mod multipart;
 pub mod signals;
 pub mod watch;
 
+pub use endpoint::Access;
 pub use signals::Signal;
 
 use super::history::Rules;
 use super::mapping::SignalTable;
 use super::shop::{Post, Shop, Sight};
 use super::word::Said;
-use super::{Happened, Running, Time, cut};
+use super::{Happened, Running, Time};
 use crate::chance::{Backoff, Chance};
+use crate::fault::Fault;
 use crate::outbox::OutboxError;
 use document::{Device, Document, DocumentError, Header};
+use endpoint::{Endpoint, encode, http, text};
 use multipart::{Multipart, MultipartError};
 use signals::MappingError;
 use std::collections::BTreeMap;
@@ -70,7 +75,11 @@ pub struct Options {
 
 /// Why the line was given up.
 #[derive(Debug, thiserror::Error)]
-enum Trouble {
+pub(crate) enum Trouble {
+    #[error("the MTConnect agent refuses access: HTTP status {0}")]
+    Denied(reqwest::StatusCode),
+    #[error("{0}")]
+    Certificate(String),
     #[error("{0}")]
     Http(String),
     #[error("no answer within {0:?}")]
@@ -93,6 +102,27 @@ enum Trouble {
     Outbox(#[from] OutboxError),
 }
 
+impl Trouble {
+    pub(crate) fn fault(&self) -> Fault {
+        let (code, remedy) = match self {
+            Self::Mapping(_) | Self::Device { .. } => return Fault::mapping(self),
+            Self::Denied(_) => {
+                ("access_denied", "set `user` and `password_file` to an account that the server accepts")
+            }
+            Self::Certificate(_) => (
+                "certificate",
+                "set `ca_file` to the authority of the server's certificate, which must name the host in `url`",
+            ),
+            Self::Document(_) | Self::Multipart(_) | Self::TooLarge | Self::Refused { .. } => (
+                "bad_response",
+                "check that `url` is the MTConnect agent's address, without /probe or /current",
+            ),
+            _ => return Fault::no_connection(self),
+        };
+        Fault::new(code, self.to_string(), remedy)
+    }
+}
+
 /// Why a stream is left while the line is good.
 enum Left {
     /// It cannot be read on: another instance answers, or what was next has left the buffer.
@@ -103,15 +133,7 @@ enum Left {
 
 /// The HTTP client for MTConnect agents: no proxies, no redirects.
 pub fn client() -> Result<reqwest::Client, reqwest::Error> {
-    // It fails only if a provider is installed already.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    reqwest::Client::builder()
-        .tls_certs_only([])
-        .no_proxy()
-        .redirect(reqwest::redirect::Policy::none())
-        .connect_timeout(CONNECT_MAX)
-        .tcp_nodelay(true)
-        .build()
+    endpoint::client(None)
 }
 
 /// Watches one machine until `stop`.
@@ -122,11 +144,23 @@ pub fn run(
     shop: Shop,
     stop: CancellationToken,
 ) -> Running {
+    let endpoint = Endpoint::with_client(&options.url, client);
+    run_at(machine_id, options, endpoint, shop, stop)
+}
+
+/// As [`run`], through an endpoint that may need certificates and a password.
+pub fn run_at(
+    machine_id: String,
+    options: Options,
+    endpoint: Endpoint,
+    shop: Shop,
+    stop: CancellationToken,
+) -> Running {
     Box::pin(async move {
         let memory = shop.outbox.mark(&machine_id);
         let watch = Watch::new(options.clone(), memory.as_deref());
         let post = Post::new(machine_id, watch);
-        let mut line = Line { options, client, shop, post, heard: Instant::now() };
+        let mut line = Line { options, endpoint, shop, post, heard: Instant::now() };
         let mut backoff = Backoff::new(RETRY.0, RETRY.1, Chance::from_system());
         // A restart is a time in which nothing was seen.
         line.post.lose("the agent was started", &line.shop).await?;
@@ -137,10 +171,12 @@ pub fn run(
             };
             let delay = match &trouble {
                 Trouble::Outbox(error) => return Err(error.clone()),
-                Trouble::Mapping(_) | Trouble::Device { .. } => backoff.jittered(RETRY_SLOW),
+                Trouble::Mapping(_) | Trouble::Device { .. } | Trouble::Denied(_) => {
+                    backoff.jittered(RETRY_SLOW)
+                }
                 _ => backoff.delay(),
             };
-            line.post.show(&trouble, &line.shop);
+            line.post.show_fault(trouble.fault(), &line.shop);
             tokio::select! {
                 () = stop.cancelled() => return Ok(()),
                 lost = line.wait(delay) => lost?,
@@ -152,7 +188,7 @@ pub fn run(
 /// One machine's line.
 struct Line {
     options: Options,
-    client: reqwest::Client,
+    endpoint: Endpoint,
     shop: Shop,
     post: Post<Watch>,
     /// When the last document came.
@@ -199,8 +235,7 @@ impl Line {
         let capability = [device.description.as_str(), &device.uuid].join(" ").trim().to_owned();
         self.shop.health.machine(&self.post.id, |report| report.capability = capability);
         self.post.watch.set_mapping(mapping);
-        let names = [&device.name, &device.uuid, &device.id];
-        Ok(names.into_iter().find(|name| !name.is_empty()).cloned().unwrap_or_default())
+        Ok(device.label().to_owned())
     }
 
     /// Reads everything as it is now; if the machine was seen before, with a gap in the evidence.
@@ -239,7 +274,7 @@ impl Line {
         let content_type = response.headers().get(reqwest::header::CONTENT_TYPE);
         let content_type = content_type.and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned();
         if !content_type.starts_with("multipart/") {
-            let text = self.whole(response).await?;
+            let text = endpoint::whole(response).await?;
             return Ok(self.take_part(&text, true, backoff).await?.unwrap_or(Left::Polled));
         }
         let mut parts = Multipart::new(&content_type)?;
@@ -251,7 +286,7 @@ impl Line {
             while let Some(part) = parts.part()? {
                 heard = Instant::now();
                 let is_new = std::mem::take(&mut is_first);
-                if let Some(left) = self.take_part(&utf8(&part)?, is_new, backoff).await? {
+                if let Some(left) = self.take_part(&text(&part), is_new, backoff).await? {
                     return Ok(left);
                 }
             }
@@ -371,36 +406,11 @@ impl Line {
     }
 
     async fn get(&self, path: &str) -> Result<String, Trouble> {
-        let response = self.ask(path).await?;
-        self.whole(response).await
+        endpoint::whole(self.ask(path).await?).await
     }
 
     async fn ask(&self, path: &str) -> Result<reqwest::Response, Trouble> {
-        let sent = self.client.get(format!("{}/{path}", self.options.url)).send();
-        let sent = tokio::time::timeout(DOCUMENT_MAX.min(self.silence() + CONNECT_MAX), sent).await;
-        sent.map_err(|_| Trouble::TooLate(DOCUMENT_MAX))?.map_err(|error| http(&error))
-    }
-
-    /// The whole of an answer, up to the limit. Refusals come as documents too, whatever the status.
-    async fn whole(&self, mut response: reqwest::Response) -> Result<String, Trouble> {
-        let status = response.status();
-        let read = async {
-            let mut body = Vec::new();
-            while let Some(chunk) = response.chunk().await.map_err(|error| http(&error))? {
-                if body.len() + chunk.len() > document::DOCUMENT_BYTES_MAX {
-                    return Err(Trouble::TooLarge);
-                }
-                body.extend_from_slice(&chunk);
-            }
-            Ok(body)
-        };
-        let body =
-            tokio::time::timeout(DOCUMENT_MAX, read).await.map_err(|_| Trouble::TooLate(DOCUMENT_MAX))??;
-        let text = utf8(&body)?;
-        if !status.is_success() && !text.contains("MTConnectError") {
-            return Err(Trouble::Http(format!("HTTP status {status}")));
-        }
-        Ok(text)
+        self.endpoint.ask(path, DOCUMENT_MAX.min(self.silence() + CONNECT_MAX)).await
     }
 }
 
@@ -418,26 +428,5 @@ fn pick<'a>(devices: &'a [Device], wanted: Option<&str>) -> Result<&'a Device, T
     })
 }
 
-fn utf8(bytes: &[u8]) -> Result<String, DocumentError> {
-    let text = std::str::from_utf8(bytes).map_err(|error| DocumentError::Malformed(error.to_string()))?;
-    Ok(text.trim_start_matches('\u{feff}').to_owned())
-}
-
-fn http(error: &reqwest::Error) -> Trouble {
-    let mut words = error.to_string();
-    let mut source = std::error::Error::source(error);
-    while let Some(cause) = source {
-        words = format!("{words}: {cause}");
-        source = cause.source();
-    }
-    Trouble::Http(cut(&words, 500).to_owned())
-}
-
-/// A device's name in a URL.
-fn encode(name: &str) -> String {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let each = name
-        .bytes()
-        .map(|byte| if plain(byte) { (byte as char).to_string() } else { format!("%{byte:02X}") });
-    each.collect()
-}
+#[cfg(test)]
+mod tests;

@@ -4,6 +4,9 @@
 //! else by type. A mapped name that the model does not have is refused, with what is there; nothing is
 //! guessed. [`Signals`] holds the last value of each signal, and derives the machine's state from them.
 //!
+//! Items of axes and auxiliary equipment never stand for the machine's state or its count. Of several paths the most active
+//! one gives execution and mode. An availability that has never been AVAILABLE is disregarded once execution changes.
+//!
 //! The state, first match first:
 //!
 //! | what is seen | state |
@@ -22,12 +25,19 @@
 //! | execution READY, STOPPED, PROGRAM_COMPLETED | idle |
 //! | anything else | unknown |
 
+use super::counter::{self, Counter};
 use super::document::{DataItem, Device, Level, Observation, Seen};
 use crate::adapter::cut;
-use crate::adapter::mapping::SignalTable;
+use crate::adapter::mapping::{SignalTable, meaning, state_named};
+use crate::fault::Fault;
 use millpool_proto::v1::MachineState;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+mod diagnosis;
+
+/// Separates the native code from the condition id in the key of a fault.
+const ID_SEPARATOR: char = '\u{1f}';
 
 /// What the agent wants to know of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -78,6 +88,44 @@ impl Signal {
         Self::NAMED.iter().find(|(signal, _)| *signal == self).map_or("", |(_, name)| name)
     }
 
+    /// Whether its values are numbers.
+    pub fn is_number(self) -> bool {
+        matches!(self, Self::PartCount | Self::Load | Self::Power | Self::Energy)
+    }
+
+    /// The words that the standard defines for it; none for a number or a name.
+    pub fn words(self) -> &'static [&'static str] {
+        match self {
+            Self::Availability => &["AVAILABLE", "UNAVAILABLE"],
+            Self::Execution => &[
+                "ACTIVE",
+                "WAIT",
+                "INTERRUPTED",
+                "FEED_HOLD",
+                "PROGRAM_STOPPED",
+                "OPTIONAL_STOP",
+                "PROGRAM_OPTIONAL_STOP",
+                "READY",
+                "STOPPED",
+                "PROGRAM_COMPLETED",
+            ],
+            Self::Mode => {
+                &["AUTOMATIC", "MANUAL", "MANUAL_DATA_INPUT", "SEMI_AUTOMATIC", "EDIT", "FEED_HOLD"]
+            }
+            Self::FunctionalMode => {
+                &["PRODUCTION", "SETUP", "TEARDOWN", "MAINTENANCE", "PROCESS_DEVELOPMENT"]
+            }
+            Self::EmergencyStop => &["ARMED", "TRIGGERED"],
+            Self::PowerState => &["ON", "OFF"],
+            _ => &[],
+        }
+    }
+
+    /// Whether `values` may translate to this: one of its words or, for execution, a machine state.
+    pub fn accepts(self, word: &str) -> bool {
+        self.words().contains(&word) || (self == Self::Execution && state_named(word).is_some())
+    }
+
     /// The data item type that stands for it where the config names none.
     fn kind(self) -> &'static str {
         match self {
@@ -110,18 +158,32 @@ impl Signal {
 
     /// How well an item of the signal's type stands for it; of equals, the first in the model does.
     fn fits(self, item: &DataItem, device: &Device) -> Option<u8> {
-        if item.kind != self.kind() || item.category == "CONDITION" {
+        if item.kind != self.kind() || item.category == "CONDITION" || item.representation == "TABLE" {
             return None;
         }
+        if item.representation == "DATA_SET" && self != Self::PartCount {
+            return None;
+        }
+        let elsewhere = match self {
+            _ if !item.is_peripheral => 0,
+            Self::Load => 0,
+            // A bar feeder that is a device of its own has nothing else; a meter is often listed as auxiliary.
+            Self::Execution | Self::Power | Self::Energy => 10,
+            _ => return None,
+        };
         let sub_type = item.sub_type.as_deref();
-        match self {
+        let rank = match self {
             // A subprogram is not the program; nor is a rejected part a part.
             Self::Program => matches!(sub_type, None | Some("MAIN" | "ACTIVE")).then_some(0),
             Self::PartCount => match sub_type {
                 Some("GOOD") => Some(0),
                 None | Some("ALL") => Some(1),
+                Some("COMPLETE") => Some(2),
+                Some("REMAINING") => Some(3),
                 Some(_) => None,
-            },
+            }
+            .map(|rank| rank + 4 * u8::from(item.representation == "DATA_SET")),
+            Self::Availability => Some(u8::from(item.component != "Device")),
             // A rotary axis has a load too, and is no spindle: that one has a speed, or a name that says so.
             Self::Load => match item.component.as_str() {
                 "Spindle" => Some(0),
@@ -131,7 +193,8 @@ impl Signal {
             },
             Self::PowerState => matches!(sub_type, None | Some("LINE")).then_some(0),
             _ => Some(u8::from(sub_type.is_some_and(|sub_type| sub_type != "ACTUAL"))),
-        }
+        };
+        Some(rank? + elsewhere)
     }
 }
 
@@ -184,12 +247,47 @@ pub struct Mapping {
     /// Condition items that count, by id, with their names.
     conditions: BTreeMap<String, String>,
     has_mode: bool,
+    /// The execution and mode items of each path, if there are several.
+    paths: Vec<(String, Option<String>)>,
+    /// How the part counter reports, unless it is a plain count.
+    counter: Option<counter::Kind>,
+    /// The plant's translations of a vendor's values.
+    values: BTreeMap<Signal, BTreeMap<String, String>>,
+    /// Items that are reported as time series.
+    series: BTreeSet<String>,
+    /// Signals that the device has in a form that cannot be read.
+    unread: Vec<Fault>,
 }
 
 impl Mapping {
     /// Whether anything is to be learnt from this item.
     pub fn wants(&self, item_id: &str) -> bool {
-        self.items.contains_key(item_id) || self.conditions.contains_key(item_id)
+        self.items.contains_key(item_id)
+            || self.conditions.contains_key(item_id)
+            || self.of_path(item_id).is_some()
+    }
+
+    /// The signal that an item stands for on one of several paths.
+    fn of_path(&self, item_id: &str) -> Option<Signal> {
+        self.paths.iter().find_map(|(execution, mode)| match item_id {
+            _ if execution == item_id => Some(Signal::Execution),
+            _ => (mode.as_deref() == Some(item_id)).then_some(Signal::Mode),
+        })
+    }
+
+    /// The id of a signal's item.
+    pub fn item(&self, signal: Signal) -> Option<&str> {
+        self.items.iter().find(|(_, (mapped, _))| *mapped == signal).map(|(id, _)| id.as_str())
+    }
+
+    /// A value in the standard's words, as far as the plant translates it.
+    fn translated<'a>(&'a self, signal: Signal, value: &'a str) -> &'a str {
+        let meant = self.values.get(&signal).and_then(|values| meaning(values, value));
+        match meant.filter(|word| signal.accepts(word)) {
+            // So that the mode still decides between producing and setup.
+            Some("producing") => "ACTIVE",
+            meant => meant.unwrap_or(value),
+        }
     }
 
     /// Whether a signal has an item.
@@ -203,37 +301,69 @@ impl Mapping {
         let items = self.items.iter();
         let items = items.map(|(item, (signal, scale))| format!("{}={item}*{scale}\n", signal.name()));
         let conditions = self.conditions.keys().map(|item| format!("{item}\n"));
-        crc32c::crc32c(items.chain(conditions).collect::<String>().as_bytes())
+        let paths = self
+            .paths
+            .iter()
+            .map(|(execution, mode)| format!("path {execution} {}\n", mode.as_deref().unwrap_or("")));
+        let counter = self.counter.map(|kind| format!("counter {}\n", kind as u8));
+        let values = self.values.values().flatten().map(|(value, word)| format!("{value}={word}\n"));
+        crc32c::crc32c(
+            items.chain(conditions).chain(paths).chain(counter).chain(values).collect::<String>().as_bytes(),
+        )
     }
 
     /// In words: each signal and its item.
     pub fn describe(&self) -> String {
         let items = self.items.iter().map(|(item, (signal, _))| format!("{}={item}", signal.name()));
         let mut words: Vec<_> = items.collect();
+        words.extend((!self.paths.is_empty()).then(|| format!("{} paths", self.paths.len())));
         words.push(format!("{} conditions", self.conditions.len()));
         words.join(" ")
     }
 }
 
-/// Finds each signal's data item.
+/// Finds each signal's data item. A signal that is mapped to an empty name is left out.
 pub fn resolve(
     device: &Device,
     mapped: &BTreeMap<Signal, SignalTable>,
     conditions: Option<&[String]>,
 ) -> Result<Mapping, MappingError> {
     let mut mapping = Mapping::default();
+    let mut execution = None;
     for (signal, _) in Signal::NAMED {
-        let item = match mapped.get(&signal) {
-            Some(table) => Some((mapped_item(device, signal, table)?, table.scale)),
+        let (item, scale) = match mapped.get(&signal) {
+            Some(table) if table.source.is_empty() => continue,
+            Some(table) => (mapped_item(device, signal, table)?, Some(table.scale)),
             None => {
-                let fitting = device.items.iter().filter_map(|item| Some((signal.fits(item, device)?, item)));
-                let best = fitting.min_by_key(|(rank, _)| *rank);
-                best.and_then(|(_, item)| Some((item, signal.scale_of(item.units.as_deref())?)))
+                let Some(item) = best(device, signal, execution) else { continue };
+                (item, signal.scale_of(item.units.as_deref()))
             }
         };
-        if let Some((item, scale)) = item {
-            mapping.items.insert(item.id.clone(), (signal, scale));
+        let is_set = item.representation == "TABLE"
+            || (item.representation == "DATA_SET" && signal != Signal::PartCount);
+        let Some(scale) = scale.filter(|_| !is_set) else {
+            mapping.unread.push(diagnosis::unread(signal, item));
+            continue;
+        };
+        mapping.items.insert(item.id.clone(), (signal, scale));
+        mapping.series.extend((item.representation == "TIME_SERIES").then(|| item.id.clone()));
+        let values = mapped.get(&signal).map(|table| table.values.clone());
+        mapping.values.extend(values.filter(|values| !values.is_empty()).map(|values| (signal, values)));
+        match signal {
+            Signal::Execution => execution = Some(item),
+            Signal::PartCount => mapping.counter = counter::Kind::of(item),
+            _ => {}
         }
+    }
+    let is_path =
+        |item: &&DataItem| item.component == "Path" && Signal::Execution.fits(item, device) == Some(0);
+    let paths: Vec<_> = device.items.iter().filter(is_path).collect();
+    if paths.len() > 1 && !mapped.contains_key(&Signal::Execution) {
+        let mode = |path| match mapped.contains_key(&Signal::Mode) {
+            true => mapping.item(Signal::Mode).map(str::to_owned),
+            false => best(device, Signal::Mode, Some(path)).map(|mode| mode.id.clone()),
+        };
+        mapping.paths = paths.into_iter().map(|path| (path.id.clone(), mode(path))).collect();
     }
     if !mapping.has(Signal::Execution) {
         return Err(MappingError::NoExecution { there: names(device.items.iter()) });
@@ -257,6 +387,19 @@ pub fn resolve(
     let label = |item: &DataItem| item.name.clone().unwrap_or_else(|| item.id.clone());
     mapping.conditions = counted.into_iter().map(|item| (item.id.clone(), label(item))).collect();
     Ok(mapping)
+}
+
+/// The item that best stands for a signal. Of equals, one on the component of the `execution` item wins, then one outside
+/// the other paths.
+fn best<'a>(device: &'a Device, signal: Signal, execution: Option<&DataItem>) -> Option<&'a DataItem> {
+    let distance = |item: &DataItem| match execution {
+        Some(execution) if matches!(signal, Signal::Mode | Signal::Program) => {
+            (item.component_at != execution.component_at, item.component == "Path")
+        }
+        _ => (false, false),
+    };
+    let fitting = device.items.iter().filter_map(|item| Some((signal.fits(item, device)?, item)));
+    fitting.min_by_key(|(rank, item)| (*rank, distance(item))).map(|(_, item)| item)
 }
 
 fn is(item: &DataItem, wanted: &str) -> bool {
@@ -295,9 +438,20 @@ fn names<'a>(items: impl Iterator<Item = &'a DataItem>) -> String {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Signals {
     values: BTreeMap<Signal, String>,
-    /// Faults that stand: item id, native code, text.
+    /// Faults that stand: item id, native code with the condition id if there is one, text.
     faults: BTreeMap<String, BTreeMap<String, String>>,
     has_mode: bool,
+    /// The last execution and mode of each of several paths, by item id.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    paths: BTreeMap<String, String>,
+    #[serde(default)]
+    counter: Counter,
+    /// Availability has been AVAILABLE at some time.
+    #[serde(default)]
+    was_available: bool,
+    /// When availability and execution were last reported.
+    #[serde(default)]
+    reported_ms: (i64, i64),
 }
 
 impl Signals {
@@ -306,37 +460,110 @@ impl Signals {
         Self { has_mode: mapping.has_mode, ..Self::default() }
     }
 
-    /// Takes an observation in, and says which signal it was about, if it was about one.
-    pub fn take(&mut self, mapping: &Mapping, observation: &Observation) -> Option<Signal> {
-        match &observation.seen {
-            Seen::Value(value) => {
-                let (signal, scale) = mapping.items.get(&observation.item_id)?;
-                self.values.insert(*signal, scaled(value.trim(), *scale));
-                Some(*signal)
-            }
-            Seen::Condition { level, native_code, text } => {
-                if mapping.conditions.contains_key(&observation.item_id) {
-                    self.take_condition(&observation.item_id, *level, native_code, text.trim());
-                }
-                None
-            }
-        }
+    /// Starts over from the observations of a `current` document, and returns the signals that they were about.
+    pub fn take_current(&mut self, mapping: &Mapping, seen: &[Observation]) -> Vec<Signal> {
+        let counter = std::mem::take(&mut self.counter);
+        *self = Self { counter, was_available: self.was_available, ..Self::new(mapping) };
+        seen.iter().filter_map(|observation| self.read(mapping, observation, true)).collect()
     }
 
-    fn take_condition(&mut self, item_id: &str, level: Level, code: &str, text: &str) {
-        let standing = self.faults.entry(item_id.to_owned()).or_default();
-        match level {
-            Level::Fault => {
-                standing.insert(code.to_owned(), text.to_owned());
+    /// Takes an observation in, and says which signal it was about, if it was about one.
+    pub fn take(&mut self, mapping: &Mapping, observation: &Observation) -> Option<Signal> {
+        self.read(mapping, observation, false)
+    }
+
+    fn read(&mut self, mapping: &Mapping, observation: &Observation, is_snapshot: bool) -> Option<Signal> {
+        let Observation { item_id, seen, at_ms, .. } = observation;
+        if let Seen::Condition { level, native_code, condition_id, text } = seen {
+            if mapping.conditions.contains_key(item_id) {
+                self.take_condition(item_id, *level, (native_code, condition_id), text.trim());
             }
-            // It takes the place of the fault with the same code, or with none.
-            Level::Warning => drop(standing.remove(code)),
-            Level::Normal if !code.is_empty() => drop(standing.remove(code)),
-            Level::Normal | Level::Unavailable => standing.clear(),
+            return None;
+        }
+        let of_path = mapping.of_path(item_id);
+        let (signal, scale) = of_path.map(|signal| (signal, 1.0)).or(mapping.items.get(item_id).copied())?;
+        if let (Signal::PartCount, Some(kind)) = (signal, mapping.counter) {
+            let total = self.counter.take(kind, seen, is_snapshot);
+            self.values.insert(signal, (total * scale).to_string());
+            return Some(signal);
+        }
+        let Seen::Value(value) = seen else { return None };
+        let value = match mapping.series.contains(item_id) {
+            true => value.split_whitespace().next_back().unwrap_or("UNAVAILABLE"),
+            false => mapping.translated(signal, value.trim()),
+        };
+        match signal {
+            Signal::Availability => {
+                // The value before covers a checkpoint that has no such flag.
+                self.was_available |= value == "AVAILABLE" || self.value(signal) == Some("AVAILABLE");
+                self.reported_ms.0 = *at_ms;
+            }
+            Signal::Execution if value != "UNAVAILABLE" => self.reported_ms.1 = *at_ms,
+            _ => {}
+        }
+        if of_path.is_some() {
+            self.paths.insert(item_id.clone(), value.to_owned());
+            return self.merge_paths(mapping, item_id);
+        }
+        if mapping.paths.is_empty() || !matches!(signal, Signal::Execution | Signal::Mode) {
+            self.values.insert(signal, scaled(value, scale));
+            return Some(signal);
+        }
+        None
+    }
+
+    /// Takes execution and mode from the most active path; of equals, from the one whose item has just `changed`.
+    fn merge_paths(&mut self, mapping: &Mapping, changed: &str) -> Option<Signal> {
+        let value = |id: &String| self.paths.get(id).map_or("UNAVAILABLE", String::as_str);
+        let activity = |(execution, mode): &&(String, Option<String>)| {
+            let is_automatic = mode.as_ref().is_none_or(|mode| value(mode) == "AUTOMATIC");
+            let rank = match value(execution) {
+                "UNAVAILABLE" => 0,
+                "READY" | "STOPPED" | "PROGRAM_COMPLETED" => 1,
+                "ACTIVE" => 5 + u8::from(is_automatic),
+                // A path that waits for a held one does not make the machine produce.
+                "WAIT" => 2,
+                _ => 3,
+            };
+            (rank, execution == changed)
+        };
+        let (execution, mode) = mapping.paths.iter().max_by_key(activity)?;
+        let is_news = execution == changed;
+        let (execution, mode) =
+            (value(execution).to_owned(), mode.as_ref().map(|mode| value(mode).to_owned()));
+        self.has_mode = mode.is_some();
+        self.values.remove(&Signal::Mode);
+        self.values.extend(mode.map(|mode| (Signal::Mode, mode)));
+        let before = self.values.insert(Signal::Execution, execution.clone());
+        (is_news && before != Some(execution)).then_some(Signal::Execution)
+    }
+
+    fn take_condition(&mut self, item_id: &str, level: Level, (code, id): (&str, &str), text: &str) {
+        let standing = self.faults.entry(item_id.to_owned()).or_default();
+        // The condition id tells activations apart; without one on either side, the native code does.
+        let is_meant = |key: &str| match key.split_once(ID_SEPARATOR) {
+            Some((_, own_id)) if !id.is_empty() => own_id == id,
+            Some((own_code, _)) => own_code == code,
+            None => key == code,
+        };
+        match level {
+            Level::Unavailable => standing.clear(),
+            Level::Normal if code.is_empty() && id.is_empty() => standing.clear(),
+            Level::Normal | Level::Warning | Level::Fault => standing.retain(|key, _| !is_meant(key)),
+        }
+        if level == Level::Fault {
+            let key = if id.is_empty() { code.to_owned() } else { format!("{code}{ID_SEPARATOR}{id}") };
+            standing.insert(key, text.to_owned());
         }
         if standing.is_empty() {
             self.faults.remove(item_id);
         }
+    }
+
+    /// Whether the adapter updates execution but has never updated availability.
+    fn is_availability_unfed(&self) -> bool {
+        let is_unavailable = self.has(Signal::Availability) && self.value(Signal::Availability).is_none();
+        is_unavailable && !self.was_available && self.reported_ms.1 > self.reported_ms.0
     }
 
     /// A signal's value; nothing where it is not known.
@@ -359,8 +586,12 @@ impl Signals {
         if self.faults.is_empty() && self.value(Signal::EmergencyStop) == Some("TRIGGERED") {
             return "emergency stop".to_owned();
         }
-        let each: BTreeSet<_> =
-            self.faults.values().flatten().map(|(code, text)| format!("{code} {text}")).collect();
+        let each: BTreeSet<_> = self
+            .faults
+            .values()
+            .flatten()
+            .map(|(key, text)| format!("{} {text}", key.split(ID_SEPARATOR).next().unwrap_or(key)))
+            .collect();
         let words = each.iter().map(|words| words.trim()).collect::<Vec<_>>().join("; ");
         if words.is_empty() && !self.faults.is_empty() { "fault".to_owned() } else { words }
     }
@@ -368,7 +599,7 @@ impl Signals {
     /// The state that the signals amount to.
     pub fn state(&self) -> MachineState {
         let is = |signal: Signal, value: &str| self.values.get(&signal).is_some_and(|seen| seen == value);
-        if is(Signal::Availability, "UNAVAILABLE") {
+        if is(Signal::Availability, "UNAVAILABLE") && !self.is_availability_unfed() {
             return MachineState::Unknown;
         }
         if is(Signal::PowerState, "OFF") {
@@ -393,7 +624,7 @@ impl Signals {
                 _,
             ) => MachineState::Held,
             ("READY" | "STOPPED" | "PROGRAM_COMPLETED", _) => MachineState::Idle,
-            _ => MachineState::Unknown,
+            (translated, _) => state_named(translated).unwrap_or(MachineState::Unknown),
         }
     }
 }
@@ -406,122 +637,4 @@ fn scaled(value: &str, scale: f64) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::adapter::mapping::SignalFile;
-
-    fn state_of(values: &[(Signal, &str)], fault: bool, has_mode: bool) -> MachineState {
-        let values = values.iter().map(|(signal, value)| (*signal, (*value).to_owned())).collect();
-        let mut signals = Signals { values, has_mode, ..Signals::default() };
-        if fault {
-            signals.take_condition("c", Level::Fault, "7", "no oil");
-        }
-        signals.state()
-    }
-
-    #[test]
-    fn the_state_is_derived_as_the_table_says() {
-        use MachineState as State;
-        use Signal::{Availability, EmergencyStop, Execution, FunctionalMode, Mode, PowerState};
-        let auto = (Mode, "AUTOMATIC");
-        let on = (Availability, "AVAILABLE");
-        let cases: &[(&[(Signal, &str)], State)] = &[
-            (&[], State::Unknown),
-            (&[(Availability, "UNAVAILABLE"), (Execution, "ACTIVE"), auto], State::Unknown),
-            (&[on, (PowerState, "OFF"), (Execution, "UNAVAILABLE")], State::Off),
-            (&[on, (Execution, "UNAVAILABLE"), auto], State::Unknown),
-            (&[on, (Execution, "ACTIVE"), auto], State::Producing),
-            (&[(Execution, "WAIT"), auto], State::Producing),
-            (&[on, (Execution, "ACTIVE"), (Mode, "MANUAL_DATA_INPUT")], State::Setup),
-            (&[on, (Execution, "ACTIVE"), (Mode, "UNAVAILABLE")], State::Unknown),
-            (&[on, (Execution, "ACTIVE"), auto, (EmergencyStop, "TRIGGERED")], State::Blocked),
-            (&[on, (Execution, "ACTIVE"), auto, (EmergencyStop, "ARMED")], State::Producing),
-            (&[on, (Execution, "ACTIVE"), auto, (FunctionalMode, "MAINTENANCE")], State::Maintenance),
-            (&[on, (Execution, "READY"), auto, (FunctionalMode, "TEARDOWN")], State::Setup),
-            (&[on, (Execution, "FEED_HOLD"), auto], State::Held),
-            (&[on, (Execution, "INTERRUPTED"), auto], State::Held),
-            (&[on, (Execution, "OPTIONAL_STOP"), auto], State::Held),
-            (&[on, (Execution, "PROGRAM_COMPLETED"), auto], State::Idle),
-            (&[on, (Execution, "STOPPED"), (Mode, "MANUAL")], State::Idle),
-            (&[on, (Execution, "DANCING"), auto], State::Unknown),
-        ];
-        for (values, state) in cases {
-            assert_eq!(state_of(values, false, true), *state, "{values:?}");
-        }
-        assert_eq!(state_of(&[on, (Execution, "ACTIVE"), auto], true, true), State::Blocked);
-        assert_eq!(state_of(&[on, (Execution, "UNAVAILABLE"), auto], true, true), State::Unknown);
-        assert_eq!(state_of(&[on, (Execution, "ACTIVE")], false, false), State::Producing);
-    }
-
-    #[test]
-    fn a_fault_stands_until_its_code_or_the_whole_condition_is_normal() {
-        let mut signals = Signals::default();
-        signals.take_condition("c", Level::Fault, "1", "a");
-        signals.take_condition("c", Level::Fault, "2", "b");
-        assert_eq!(signals.faults(), "1 a; 2 b");
-        signals.take_condition("c", Level::Normal, "1", "");
-        assert_eq!(signals.faults(), "2 b");
-        signals.take_condition("d", Level::Warning, "9", "");
-        signals.take_condition("c", Level::Normal, "", "");
-        assert_eq!(signals.faults(), "");
-        // A limit that is passed twice has no code, and is a warning again on its way back.
-        signals.take_condition("c", Level::Fault, "", "hot");
-        signals.take_condition("c", Level::Warning, "", "warm");
-        assert_eq!(signals.faults(), "");
-    }
-
-    #[test]
-    fn what_is_not_mapped_is_read_in_the_models_unit_or_not_at_all() {
-        let item = |kind: &str, units: Option<&str>| DataItem {
-            id: kind.to_owned(),
-            kind: kind.to_owned(),
-            category: "SAMPLE".to_owned(),
-            units: units.map(str::to_owned),
-            ..DataItem::default()
-        };
-        let read = |kind: &str, units: Option<&str>| {
-            let device =
-                Device { items: vec![item("EXECUTION", None), item(kind, units)], ..Device::default() };
-            let mapping = resolve(&device, &BTreeMap::new(), None).unwrap();
-            let (signal, scale) = mapping.items.get(kind)?;
-            Some((*signal, scaled("7200", *scale)))
-        };
-        let energy = |wh: &str| Some((Signal::Energy, wh.to_owned()));
-        assert_eq!(read("ELECTRICAL_ENERGY", Some("WATT_SECOND")), energy("2"));
-        assert_eq!(read("ELECTRICAL_ENERGY", None), energy("2"), "as the standard has it");
-        assert_eq!(read("ELECTRICAL_ENERGY", Some("WATT_HOUR")), energy("7200"));
-        assert_eq!(read("ELECTRICAL_ENERGY", Some("KILOWATT_HOUR")), energy("7200000"));
-        assert_eq!(read("ELECTRICAL_ENERGY", Some("CALORIE")), None);
-        assert_eq!(read("WATTAGE", None), Some((Signal::Power, "7200".to_owned())));
-        assert_eq!(read("WATTAGE", Some("HORSEPOWER")), None);
-        assert_eq!(read("PART_COUNT", None), Some((Signal::PartCount, "7200".to_owned())));
-    }
-
-    #[test]
-    fn what_is_remembered_of_a_mapping_is_the_same_in_every_version() {
-        let items = [("e1".to_owned(), (Signal::Execution, 1.0))].into();
-        let conditions = [("hot".to_owned(), "Spindle too hot".to_owned())].into();
-        assert_eq!(Mapping { items, conditions, has_mode: false }.checksum(), 0x3fe4_e8a1);
-    }
-
-    #[test]
-    fn a_mapped_name_that_is_not_there_is_refused_with_what_is() {
-        let item = |id: &str, kind: &str| DataItem {
-            id: id.to_owned(),
-            kind: kind.to_owned(),
-            category: "EVENT".to_owned(),
-            ..DataItem::default()
-        };
-        let device =
-            Device { items: vec![item("e1", "EXECUTION"), item("m1", "MESSAGE")], ..Device::default() };
-        let wanted = SignalTable::from(SignalFile::Source("counter".to_owned()));
-        let refused = resolve(&device, &[(Signal::PartCount, wanted)].into(), None);
-        let Err(MappingError::NoItem { there, .. }) = refused else { panic!("{refused:?}") };
-        assert_eq!(there, "e1, m1");
-        let conditions = ["hot".to_owned()];
-        assert!(resolve(&device, &BTreeMap::new(), Some(&conditions)).is_err());
-        assert!(resolve(&device, &BTreeMap::new(), None).unwrap().has(Signal::Execution));
-        let bare = Device { items: vec![item("m1", "MESSAGE")], ..Device::default() };
-        assert!(matches!(resolve(&bare, &BTreeMap::new(), None), Err(MappingError::NoExecution { .. })));
-    }
-}
+mod tests;

@@ -15,6 +15,7 @@ use crate::adapter::history::History;
 use crate::adapter::job::Told;
 use crate::adapter::shop::Watched;
 use crate::adapter::{Happened, Time};
+use crate::fault::Fault;
 use crate::samples::{Reading, Readings};
 use crate::versioned::{self, Unreadable};
 use serde::{Deserialize, Serialize};
@@ -108,11 +109,7 @@ impl Watch {
                 self.memory.history.settle(told_ms, state, &[Told::OtherMeters], "", &mut happened);
             }
         }
-        self.memory.signals = Signals::new(&self.mapping);
-        let mut changed = Vec::new();
-        for observation in seen {
-            changed.extend(self.memory.signals.take(&self.mapping, observation));
-        }
+        let mut changed = self.memory.signals.take_current(&self.mapping, seen);
         // A completed program may have been completed long ago.
         changed.retain(|signal| *signal != Signal::Execution);
         self.settle(now_ms, &changed, &mut happened);
@@ -223,6 +220,14 @@ impl Watched for Watch {
 
     fn program(&self) -> Option<String> {
         self.memory.signals.value(Signal::Program).map(str::to_owned)
+    }
+
+    fn faults(&self) -> Vec<Fault> {
+        self.memory.signals.diagnose(&self.mapping)
+    }
+
+    fn why_unknown(&self) -> Option<Fault> {
+        self.memory.signals.why_unknown()
     }
 
     fn read(&self) -> Vec<Reading> {
@@ -364,7 +369,12 @@ mod tests {
             seen(3, "total", 5_000, "48210"),
         ];
         watch.current(header(4, 10_000), &now, 10_100, "");
-        let fault = Seen::Condition { level: Level::Fault, native_code: String::new(), text: String::new() };
+        let fault = Seen::Condition {
+            level: Level::Fault,
+            native_code: String::new(),
+            condition_id: String::new(),
+            text: String::new(),
+        };
         let fault = Observation { seen: fault, ..seen(4, "hot", 11_000, "") };
         watch.sample(header(5, 12_000), &[fault], 12_100);
         assert_eq!(watch.history().state(), MachineState::Blocked);

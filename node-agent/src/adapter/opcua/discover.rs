@@ -28,11 +28,19 @@ const VERSIONS_MAX: usize = 64;
 /// Longest list of names in a refusal, bytes.
 const NAMES_BYTES_MAX: usize = 2_000;
 /// Machine ids in the published nodesets.
-const MACHINES: u32 = 1001;
+pub(crate) const MACHINES: u32 = 1001;
 const MACHINE_TOOL_TYPE: u32 = 13;
 
 /// Where each standard variable stands below a machine, by generation; the first that is there is taken.
-const PLACES: [(Signal, &[&str]); 5] = [
+const PLACES: [(Signal, &[&str]); 6] = [
+    (
+        Signal::PartCount,
+        &[
+            "MachineryBuildingBlocks/OperationCounters/PartsProducedInLifetime",
+            "Monitoring/MachineTool/OperationCounters/PartsProducedInLifetime",
+            "Production/Statistics/PartsProducedInLifetime",
+        ],
+    ),
     (
         Signal::ItemState,
         &[

@@ -14,17 +14,20 @@
 //! Structures that are not known stay bytes: nothing a server can send breaks the line.
 
 pub mod discover;
+mod endpoint;
 pub mod jobs;
 pub mod operate;
 pub mod pki;
 pub mod session;
 pub mod signals;
 pub mod space;
+mod trouble;
 pub mod watch;
 
 pub use super::{Identity, Password};
 pub use opcua_types;
 pub use signals::Signal;
+pub use trouble::Trouble;
 
 use super::history::Rules;
 use super::mapping::SignalTable;
@@ -49,12 +52,6 @@ use watch::{Seen, Watch};
 
 /// How often a secure channel's keys are renewed, unless a test says otherwise.
 pub const CHANNEL_LIFETIME: Duration = Duration::from_secs(600);
-/// What a check of a trusted certificate may find, by its status code.
-const CERTIFICATE_WRONGS: [(&str, &str); 3] = [
-    ("BadCertificateHostNameInvalid", "does not name the address"),
-    ("BadCertificateTimeInvalid", "is out of date"),
-    ("BadCertificateUriInvalid", "names another application"),
-];
 /// First and longest delay between attempts.
 const RETRY: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(10));
 /// Delay after what a retry does not cure soon: certificates, a machine or node that is not there.
@@ -75,11 +72,31 @@ const TEXT_BYTES_MAX: usize = 4_096;
 pub enum Security {
     /// Not at all: for a control that can do nothing else, on a network of its own.
     None,
-    /// Signed and encrypted, Basic256Sha256.
+    /// A policy and mode of the plant's choice.
+    Chosen {
+        /// The policy.
+        policy: Policy,
+        /// Messages are signed, and not encrypted.
+        sign_only: bool,
+        /// A certificate among the trusted ones is enough; its names and dates are not looked at.
+        pinned: bool,
+    },
+    /// Signed and encrypted with Basic256Sha256 or, if the server lacks that, with one of the newer AES policies.
     Basic256Sha256 {
         /// A certificate among the trusted ones is enough; its names and dates are not looked at.
         pinned: bool,
     },
+}
+
+/// A security policy of OPC UA.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Policy {
+    /// Basic256Sha256, or else one of the AES policies.
+    Any,
+    /// Aes128_Sha256_RsaOaep.
+    Aes128,
+    /// Aes256_Sha256_RsaPss.
+    Aes256,
 }
 
 /// A server, and how it is spoken to. Machines behind equal ones share a session.
@@ -117,84 +134,6 @@ pub struct Options {
     pub server: Server,
     /// Itself.
     pub machine: MachineOptions,
-}
-
-/// Why the line was given up.
-#[derive(Debug, thiserror::Error)]
-pub enum Trouble {
-    /// The server, or the way to it, said so.
-    #[error("{0}")]
-    Service(#[from] opcua_types::Error),
-    /// The session could not be opened, or is over.
-    #[error("{0}")]
-    Refused(String),
-    /// No answer.
-    #[error("no answer within {0:?}")]
-    TooLate(Duration),
-    /// Nothing was published for too long.
-    #[error("the server has published nothing for {0:?}")]
-    Silent(Duration),
-    /// The server does not offer the wanted security.
-    #[error("the server does not offer {wanted}; it offers {there}")]
-    Endpoint {
-        /// What the config says.
-        wanted: String,
-        /// What is on offer.
-        there: String,
-    },
-    /// The server's certificate is not trusted yet.
-    #[error(
-        "the server's certificate is not trusted ({why}); compare the one in {rejected} with the server's own, and \
-         move it to {trusted}"
-    )]
-    Untrusted {
-        /// What the check said.
-        why: String,
-        /// Where it was put.
-        rejected: String,
-        /// Where it belongs.
-        trusted: String,
-    },
-    /// The server's certificate is trusted, and is for something else.
-    #[error(
-        "the server's certificate is trusted, but {why}: have one made that is valid and names the address in the url, \
-         or set pinned_certificate = true"
-    )]
-    Certificate {
-        /// What the check said.
-        why: String,
-    },
-    /// The machine is not there.
-    #[error("machine {wanted:?} is not there; the server has {there}")]
-    Machine {
-        /// What the config names.
-        wanted: String,
-        /// What is there.
-        there: String,
-    },
-    /// A mapping cannot be used, or one is needed.
-    #[error("{0}")]
-    Mapping(String),
-    /// The server does what it must not.
-    #[error("the server cannot be used: {0}")]
-    Unusable(String),
-    /// Events can be kept no more.
-    #[error(transparent)]
-    Outbox(#[from] OutboxError),
-}
-
-impl Trouble {
-    /// Whether somebody has to do something before another attempt can go better.
-    fn is_slow(&self) -> bool {
-        matches!(
-            self,
-            Self::Endpoint { .. }
-                | Self::Untrusted { .. }
-                | Self::Certificate { .. }
-                | Self::Machine { .. }
-                | Self::Mapping(_)
-        )
-    }
 }
 
 /// Watches the machines behind one server until `stop`.
@@ -291,7 +230,7 @@ impl Line {
         };
         let mut open = match opened {
             Ok(open) => open,
-            Err(trouble) => return self.explain(trouble),
+            Err(trouble) => return trouble,
         };
         let trouble = tokio::select! {
             () = stop.cancelled() => Trouble::Refused("stopped".to_owned()),
@@ -376,7 +315,7 @@ impl Line {
                     machine.phase = Phase::Missing { again: now + RETRY_SLOW };
                     // It may have been there a moment ago, before the line broke.
                     machine.post.lose("it is not there", &self.shop).await?;
-                    machine.post.show(&trouble, &self.shop);
+                    machine.post.show_fault(trouble.fault(), &self.shop);
                     last = Some(trouble);
                 }
                 Err(trouble) => return Err(trouble),
@@ -561,23 +500,9 @@ impl Line {
         Ok(near)
     }
 
-    /// Says more of a trouble, where the server's certificate is its cause.
-    fn explain(&self, trouble: Trouble) -> Trouble {
-        let words = trouble.to_string();
-        if words.contains("ntrusted") || words.contains("rejected directory") {
-            let show = |path: std::path::PathBuf| path.display().to_string();
-            let (rejected, trusted) = (show(self.pki.rejected()), show(self.pki.trusted()));
-            return Trouble::Untrusted { why: words, rejected, trusted };
-        }
-        match CERTIFICATE_WRONGS.iter().find(|(code, _)| words.contains(code)) {
-            Some((_, why)) => Trouble::Certificate { why: (*why).to_owned() },
-            None => trouble,
-        }
-    }
-
     fn give_up(&self, trouble: &Trouble) {
         tracing::warn!(url = self.server.url, "no line to the OPC UA server");
-        self.machines.iter().for_each(|machine| machine.post.show(trouble, &self.shop));
+        self.machines.iter().for_each(|machine| machine.post.show_fault(trouble.fault(), &self.shop));
     }
 
     /// Waits before the next attempt; machines that were not heard of for too long are lost meanwhile.
@@ -668,6 +593,10 @@ fn understood(value: Variant, namespaces: &[String]) -> Value {
             (Some(number), Some(uri)) => Value::Node(uri.clone(), number),
             _ => Value::Bad,
         },
+        // Many controls publish a scalar as an array of one.
+        Variant::Array(mut array) if matches!(array.values[..], [ref only] if !matches!(only, Variant::ExtensionObject(_) | Variant::Empty)) => {
+            understood(array.values.remove(0), namespaces)
+        }
         Variant::Array(_) | Variant::Empty => jobs::list(&value, namespaces).map_or(Value::Bad, Value::Jobs),
         Variant::String(_) | Variant::LocalizedText(_) => {
             Value::Text(cut(&space::words(&value), TEXT_BYTES_MAX).to_owned())

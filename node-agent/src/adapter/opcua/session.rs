@@ -9,6 +9,7 @@
 //! keeps what happens meanwhile. A new session within these attempts is as good as none: the server has
 //! restarted, and nothing that was found is to be relied on.
 
+use super::endpoint::{choose, explain, unreachable};
 use super::pki::Pki;
 use super::{Identity, Security, Server, Trouble};
 use futures::StreamExt;
@@ -16,11 +17,10 @@ use opcua_client::{
     Client, ClientBuilder, IdentityToken, MonitoredItemMap, OnSubscriptionNotificationCore, Session,
     SessionActivity, SessionConnectMode, SessionPollResult, SubscriptionActivity,
 };
-use opcua_crypto::SecurityPolicy;
 use opcua_types::{
-    DataChangeNotification, DataValue, EndpointDescription, MessageSecurityMode, MonitoredItemCreateRequest,
-    MonitoringMode, MonitoringParameters, NotificationMessage, ReadValueId, StatusChangeNotification,
-    StatusCode, TimestampsToReturn, UserTokenType,
+    DataChangeNotification, DataValue, EndpointDescription, MonitoredItemCreateRequest, MonitoringMode,
+    MonitoringParameters, NotificationMessage, ReadValueId, StatusChangeNotification, StatusCode,
+    TimestampsToReturn,
 };
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -86,8 +86,20 @@ impl Open {
         let mut client = client(server, pki)?;
         let offered =
             tokio::time::timeout(ANSWER_MAX, client.get_server_endpoints_from_url(server.url.as_str()));
-        let offered = offered.await.map_err(|_| Trouble::TooLate(ANSWER_MAX))??;
-        let endpoint = choose(offered, server)?;
+        let offered = match offered.await.map_err(|_| Trouble::TooLate(ANSWER_MAX))? {
+            Ok(offered) => offered,
+            Err(error) => return Err(unreachable(&server.url, error).await),
+        };
+        let endpoint = choose(&offered, server)?;
+        let opened = Self::open(&mut client, endpoint.clone(), server).await;
+        opened.map_err(|trouble| explain(trouble, &endpoint, pki))
+    }
+
+    async fn open(
+        client: &mut Client,
+        endpoint: EndpointDescription,
+        server: &Server,
+    ) -> Result<Self, Trouble> {
         let identity = match &server.identity {
             Identity::Anonymous => IdentityToken::Anonymous,
             Identity::User { name, password } => IdentityToken::new_user_name(name, password.as_str()),
@@ -298,7 +310,10 @@ fn client(server: &Server, pki: &Pki) -> Result<Client, Trouble> {
         .certificate_path("own/cert.der")
         .private_key_path("private/private.pem")
         .trust_server_certs(false)
-        .verify_server_certs(server.security != Security::Basic256Sha256 { pinned: true })
+        .verify_server_certs(!matches!(
+            server.security,
+            Security::Basic256Sha256 { pinned: true } | Security::Chosen { pinned: true, .. }
+        ))
         .session_retry_limit(attempts)
         .session_retry_initial(first)
         .session_retry_max(longest)
@@ -317,51 +332,6 @@ fn client(server: &Server, pki: &Pki) -> Result<Client, Trouble> {
         .max_string_length(STRING_BYTES_MAX)
         .max_byte_string_length(STRING_BYTES_MAX);
     builder.client().map_err(|why| Trouble::Unusable(why.join("; ")))
-}
-
-fn policy(security: Security) -> (SecurityPolicy, MessageSecurityMode) {
-    match security {
-        Security::None => (SecurityPolicy::None, MessageSecurityMode::None),
-        Security::Basic256Sha256 { .. } => {
-            (SecurityPolicy::Basic256Sha256, MessageSecurityMode::SignAndEncrypt)
-        }
-    }
-}
-
-/// The first endpoint on offer that has the wanted security and takes the wanted identity. It is dialled
-/// by the address in the config: servers announce names that are known to themselves alone.
-fn choose(offered: Vec<EndpointDescription>, server: &Server) -> Result<EndpointDescription, Trouble> {
-    let (policy, mode) = policy(server.security);
-    let token = match server.identity {
-        Identity::Anonymous => UserTokenType::Anonymous,
-        Identity::User { .. } => UserTokenType::UserName,
-    };
-    let takes = |offer: &EndpointDescription| match &offer.user_identity_tokens {
-        Some(tokens) => tokens.iter().any(|offered| offered.token_type == token),
-        None => token == UserTokenType::Anonymous,
-    };
-    let fits = |offer: &&EndpointDescription| {
-        offer.security_policy_uri.as_ref() == policy.to_uri() && offer.security_mode == mode && takes(offer)
-    };
-    let Some(chosen) = offered.iter().find(fits) else {
-        let who = if token == UserTokenType::Anonymous { "nobody's name" } else { "a user's name" };
-        return Err(Trouble::Endpoint {
-            wanted: format!("{policy} {mode:?} with {who}"),
-            there: list(&offered),
-        });
-    };
-    Ok(EndpointDescription { endpoint_url: server.url.as_str().into(), ..chosen.clone() })
-}
-
-fn describe(endpoint: &EndpointDescription) -> String {
-    let policy = endpoint.security_policy_uri.as_ref();
-    let policy = policy.rsplit_once('#').map_or(policy, |(_, name)| name);
-    format!("{policy} {:?}", endpoint.security_mode)
-}
-
-fn list(endpoints: &[EndpointDescription]) -> String {
-    let each: Vec<_> = endpoints.iter().map(describe).collect();
-    if each.is_empty() { "none".to_owned() } else { each.join(", ") }
 }
 
 #[cfg(test)]

@@ -29,7 +29,8 @@
 
 use super::jobs::{Job, JobState};
 use crate::adapter::job::{Listed, Standing, Told};
-use crate::adapter::mapping::state_named;
+use crate::adapter::mapping::{meaning, state_named};
+use crate::fault::Fault;
 use millpool_proto::v1::MachineState;
 use std::collections::BTreeMap;
 
@@ -50,7 +51,7 @@ pub enum Signal {
     ProgramState,
     /// JobOrderList of ISA-95 job control.
     Jobs,
-    /// Parts finished; only by mapping.
+    /// Parts finished: PartsProducedInLifetime, or a mapped node.
     PartCount,
     /// Load of the spindle, percent; only by mapping.
     Load,
@@ -78,6 +79,11 @@ impl Signal {
         (Self::Energy, "energy"),
         (Self::Door, "door"),
     ];
+
+    /// Whether its values are numbers.
+    pub fn is_number(self) -> bool {
+        matches!(self, Self::PartCount | Self::Load | Self::Power | Self::Energy)
+    }
 
     /// Its name in the config.
     pub fn name(self) -> &'static str {
@@ -300,7 +306,48 @@ impl Signals {
     }
 
     fn mapped(&self, states: &BTreeMap<String, String>) -> Option<MachineState> {
-        state_named(states.get(&self.values.get(&(Signal::State, Facet::Value))?.mapped()?)?)
+        state_named(meaning(states, &self.values.get(&(Signal::State, Facet::Value))?.mapped()?)?)
+    }
+
+    /// Values that cannot be used. `mapped` says whether the plant has mapped a signal, which must then have a value.
+    pub fn faults(&self, mapped: impl Fn(Signal) -> bool) -> Vec<Fault> {
+        let fault = |(signal, name): (Signal, &str)| {
+            let value = self.values.get(&(signal, Facet::Value))?;
+            let Some(text) = value.mapped() else {
+                let message =
+                    format!("the node of {name} has no good value, or one that is not a number or text");
+                let remedy = format!(
+                    "check the node on the control and the user's right to read it, or correct signals.{name}"
+                );
+                return (mapped(signal) && signal != Signal::Jobs)
+                    .then(|| Fault::new("no_value", message, remedy));
+            };
+            match signal {
+                Signal::State if meaning(self.states.as_ref()?, &text).is_none() => {
+                    Some(Fault::unmapped(name, &text))
+                }
+                Signal::Door if !self.doors.contains_key(&text) => Some(Fault::unmapped(name, &text)),
+                _ if signal.is_number() && self.number(signal).is_none() => {
+                    Some(Fault::not_a_number(name, &text))
+                }
+                _ => None,
+            }
+        };
+        Signal::NAMED.into_iter().filter_map(fault).collect()
+    }
+
+    /// Why the standard variables give no state.
+    pub fn why_unknown(&self) -> Option<Fault> {
+        let signal = if self.has(Signal::ItemState) { Signal::ItemState } else { Signal::ProgramState };
+        let message =
+            format!("the server answers, but {} has no value that the standard defines", signal.name());
+        self.states.is_none().then(|| {
+            Fault::new(
+                "state_unknown",
+                message,
+                "check the control, or map signals.state to a node that it updates",
+            )
+        })
     }
 
     /// Whether the machine has a signal.

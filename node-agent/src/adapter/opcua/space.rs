@@ -8,8 +8,8 @@ use super::Trouble;
 use opcua_client::Session;
 use opcua_types::{
     AttributeId, BrowseDescription, BrowseDirection, BrowseResultMask, DataValue, Identifier, NodeClass,
-    NodeId, ObjectId, ReadValueId, ReferenceDescription, ReferenceTypeId, TimestampsToReturn, VariableId,
-    Variant,
+    NodeId, ObjectId, ReadValueId, ReferenceDescription, ReferenceTypeId, StatusCode, TimestampsToReturn,
+    VariableId, Variant,
 };
 use std::collections::HashMap;
 
@@ -92,12 +92,28 @@ impl<'a> Space<'a> {
         }
         if let Some((uri, id)) = name.strip_prefix("nsu=").and_then(|rest| rest.split_once(';')) {
             let Some(index) = self.index(uri) else { return Ok(None) };
-            return Ok(format!("ns={index};{id}").parse().ok());
+            return self.existing(format!("ns={index};{id}").parse().ok()).await;
         }
         if ["i=", "s=", "g=", "b="].iter().any(|prefix| name.starts_with(prefix)) {
-            return Ok(name.parse().ok());
+            return self.existing(name.parse().ok()).await;
         }
         self.path(machine, name).await
+    }
+
+    /// The node, unless the server says that it has none of this id.
+    async fn existing(&self, node: Option<NodeId>) -> Result<Option<NodeId>, Trouble> {
+        let Some(node) = node else { return Ok(None) };
+        let wanted = ReadValueId {
+            node_id: node.clone(),
+            attribute_id: AttributeId::NodeClass as u32,
+            ..ReadValueId::default()
+        };
+        let read = self.session.read(&[wanted], TimestampsToReturn::Neither, 0.0).await?;
+        let status = read.first().and_then(|value| value.status);
+        let is_missing = status.is_some_and(|status| {
+            [StatusCode::BadNodeIdUnknown, StatusCode::BadNodeIdInvalid].contains(&status)
+        });
+        Ok((!is_missing).then_some(node))
     }
 
     /// The node at the end of a path of browse names.

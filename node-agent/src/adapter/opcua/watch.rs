@@ -12,6 +12,7 @@ use crate::adapter::job::Told;
 use crate::adapter::mapping::{self, SignalTable};
 use crate::adapter::shop::Watched;
 use crate::adapter::{Happened, Time};
+use crate::fault::Fault;
 use crate::samples::{Reading, Readings};
 use crate::versioned::{self, Unreadable};
 use serde::{Deserialize, Serialize};
@@ -53,6 +54,8 @@ pub struct Watch {
     time: Time,
     variables: Vec<Variable>,
     signals: Signals,
+    /// The signals that the plant has mapped.
+    mapped: BTreeSet<Signal>,
     /// The variables that have not told their first value.
     awaited: BTreeSet<usize>,
     /// Checksum of what counts and measures.
@@ -71,6 +74,7 @@ impl Watch {
             time: Time::Source,
             variables: Vec::new(),
             signals: Signals::default(),
+            mapped: BTreeSet::new(),
             awaited: BTreeSet::new(),
             meters: 0,
             memory,
@@ -98,6 +102,9 @@ impl Watch {
         self.signals = Signals::new(kinds, values(Signal::State)).with_doors(doors);
         self.awaited = (0..variables.len()).collect();
         self.meters = mapping::meters(signals.iter().map(|(signal, table)| (signal.name(), table)));
+        // 0 would mean that nothing counts, and hide a later change from the standard counter to a mapped one.
+        self.meters = self.meters.max(u32::from(self.signals.has(Signal::PartCount)));
+        self.mapped = signals.keys().copied().collect();
         self.variables = variables;
         self.memory.capability = Some(capability);
     }
@@ -196,6 +203,10 @@ impl Watch {
             // A gateway that has just begun shows 0, and is not sure: what it then reads would count as made at once.
             _ if !seen.sure && matches!(variable.signal, Signal::PartCount | Signal::Energy) => Value::Bad,
             Value::Number(number) => Value::Number(number * variable.scale),
+            Value::Text(text) if variable.signal.is_number() => text
+                .trim()
+                .parse()
+                .map_or(Value::Text(text), |number: f64| Value::Number(number * variable.scale)),
             other => other,
         };
         self.signals.take(variable.signal, variable.facet, value)
@@ -217,6 +228,14 @@ impl Watched for Watch {
 
     fn program(&self) -> Option<String> {
         self.signals.text(Signal::Program).map(str::to_owned)
+    }
+
+    fn faults(&self) -> Vec<Fault> {
+        if self.awaits() { Vec::new() } else { self.signals.faults(|signal| self.mapped.contains(&signal)) }
+    }
+
+    fn why_unknown(&self) -> Option<Fault> {
+        self.signals.why_unknown()
     }
 
     fn read(&self) -> Vec<Reading> {
@@ -480,5 +499,33 @@ mod tests {
         let again = Watch::new(Rules::default(), Some(&watch.memory()));
         assert_eq!(again.history().state(), MachineState::Producing);
         assert_eq!(again.capability(), Some(&Capability::default()));
+    }
+
+    #[test]
+    fn numbers_are_read_from_text_and_arrays_of_one_and_other_values_are_named() {
+        use opcua_types::{DataValue, NodeId, Variant};
+        let variable = |signal, scale| Variable { node: NodeId::null(), signal, facet: Facet::Value, scale };
+        let values = [("3".to_owned(), "producing".to_owned())].into();
+        let table = SignalTable { values, ..mapping::SignalFile::Source("s".into()).into() };
+        let mut watch = Watch::new(Rules::default(), None);
+        let variables = vec![variable(Signal::State, 1.0), variable(Signal::PartCount, 0.5)];
+        watch.begin(Capability::default(), variables, &[(Signal::State, table)].into(), Time::Arrival);
+        let mut read = |state: Variant, count: Variant| {
+            let seen = |at, value| super::super::seen(at, DataValue::value_only(value), &[]);
+            watch.gather(vec![seen(0, state), seen(1, count)]);
+            let codes: Vec<_> = watch.faults().into_iter().map(|fault| fault.code).collect();
+            (
+                mapping::state_name(watch.signals.state()),
+                watch.signals.number(Signal::PartCount),
+                codes.join(" "),
+            )
+        };
+        assert_eq!(read(vec![3_i32].into(), " 17".into()), ("producing", Some(8.5), String::new()));
+        assert_eq!(read("3.0".into(), vec![18_i32].into()), ("producing", Some(9.0), String::new()));
+        assert_eq!(
+            read(4_i32.into(), "many".into()),
+            ("unknown", None, "unmapped_value not_a_number".to_owned())
+        );
+        assert_eq!(read(vec![3_i32, 3].into(), 2_i32.into()), ("unknown", Some(1.0), "no_value".to_owned()));
     }
 }

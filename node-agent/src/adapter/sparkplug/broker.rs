@@ -8,6 +8,7 @@
 use super::host::{NAMESPACE, REBIRTH};
 use super::payload::{BOOLEAN, Content, Metric, PACKET_BYTES_MAX, Payload};
 use crate::adapter::Identity;
+use crate::fault::Fault;
 use crate::outbox::OutboxError;
 use rumqttc::{
     AsyncClient, ClientError, ConnectReturnCode, ConnectionError, Event, EventLoop, LastWill, MqttOptions,
@@ -19,7 +20,7 @@ use std::time::Duration;
 /// A sign of life at least so often, s; a broker that does not answer one within this time is given up.
 pub const KEEP_ALIVE_S: u16 = 4;
 /// How long opening the line may take, subscriptions included.
-const CONNECT_MAX: Duration = Duration::from_secs(10);
+pub(super) const CONNECT_MAX: Duration = Duration::from_secs(10);
 /// Filters in one request.
 const FILTERS_MAX: usize = 64;
 
@@ -59,6 +60,9 @@ pub enum Trouble {
     /// The line broke, or there is no way to the broker.
     #[error("{0}")]
     Line(Box<ConnectionError>),
+    /// As [`Trouble::Line`], with MQTT 3.1.1.
+    #[error("MQTT 3.1.1: {0}")]
+    OlderLine(String),
     /// The broker does not let the agent in.
     #[error("the broker refuses {who}: {why}")]
     Refused {
@@ -93,6 +97,26 @@ pub enum Trouble {
 }
 
 impl Trouble {
+    /// The fault to show, with its remedy.
+    pub fn fault(&self) -> Fault {
+        let (code, remedy) = match self {
+            Self::Mapping(_) => return Fault::mapping(self),
+            Self::Refused { .. } => (
+                "access_denied",
+                "check `user`, `password_file` and `client_id` against the broker's accounts",
+            ),
+            Self::Subscription { .. } => {
+                ("access_denied", "let this user read the topic in the broker's access list")
+            }
+            Self::Certificate(_) => (
+                "certificate",
+                "set `ca_file` to the authority of the broker's certificate, which must name the host",
+            ),
+            _ => return Fault::no_connection(self),
+        };
+        Fault::new(code, self.to_string(), remedy)
+    }
+
     /// Whether somebody has to do something before another attempt can go better.
     pub fn is_slow(&self) -> bool {
         matches!(self, Self::Refused { .. } | Self::Certificate(_) | Self::Subscription { .. })
@@ -125,6 +149,16 @@ impl Broker {
 
     /// Opens a line and subscribes.
     pub async fn connect(&self, opening: Opening) -> Result<Connection, Trouble> {
+        self.connect_retaining(opening, &BTreeSet::new()).await
+    }
+
+    /// As [`Broker::connect`]. The `retained` filters are subscribed to last, with their retained messages.
+    pub(super) async fn connect_retaining(
+        &self,
+        mut opening: Opening,
+        retained: &BTreeSet<String>,
+    ) -> Result<Connection, Trouble> {
+        opening.filters.retain(|filter| !retained.contains(filter));
         let Opening { filters, unsent_max, will } = opening;
         let requests_max = unsent_max + filters.len().div_ceil(FILTERS_MAX) + 1;
         let mut options = self.options();
@@ -135,6 +169,13 @@ impl Broker {
         let mut line = Connection { client, events };
         let opened = tokio::time::timeout(CONNECT_MAX, self.open(&mut line, &filters));
         opened.await.unwrap_or(Err(Trouble::TooLate(CONNECT_MAX)))?;
+        if !retained.is_empty() {
+            // The caller polls for the answer: retained messages may arrive before it.
+            let wanted = retained
+                .iter()
+                .map(|filter| wanted(filter).retain_forward_rule(RetainForwardRule::OnEverySubscribe));
+            line.client.try_subscribe_many(wanted).map_err(|error| Trouble::Request(Box::new(error)))?;
+        }
         Ok(line)
     }
 
@@ -175,12 +216,16 @@ impl Broker {
         options
     }
 
-    /// Says more of what went wrong, where somebody has to do something about it.
-    pub fn explain(&self, error: ConnectionError) -> Trouble {
-        let who = match &self.identity {
+    pub(super) fn who(&self) -> String {
+        match &self.identity {
             Identity::Anonymous => "anybody without a name".to_owned(),
             Identity::User { name, .. } => format!("the user {name:?}"),
-        };
+        }
+    }
+
+    /// Says more of what went wrong, where somebody has to do something about it.
+    pub fn explain(&self, error: ConnectionError) -> Trouble {
+        let who = self.who();
         match error {
             ConnectionError::ConnectionRefused(
                 code @ (ConnectReturnCode::BadUserNamePassword
@@ -213,9 +258,15 @@ pub fn ask_life(client: &AsyncClient, filter: &str) -> Result<(), ClientError> {
 
 /// Asks an edge node to be born again: the one thing that is ever published of what is read.
 pub fn ask_rebirth(client: &AsyncClient, group: &str, node: &str, now_ms: i64) -> Result<(), ClientError> {
+    let (topic, payload) = rebirth(group, node, now_ms);
+    client.try_publish(topic, payload, PublishOptions::at_most_once())
+}
+
+/// The topic and payload of a rebirth request.
+pub(super) fn rebirth(group: &str, node: &str, now_ms: i64) -> (String, Vec<u8>) {
     let mut rebirth = Metric::named(REBIRTH, BOOLEAN, Content::Boolean(true));
     rebirth.timestamp = u64::try_from(now_ms).ok();
     let payload = Payload { timestamp_ms: rebirth.timestamp, seq: None, metrics: vec![rebirth] };
     let topic = format!("{NAMESPACE}/{group}/NCMD/{node}");
-    client.try_publish(topic, payload.write(), PublishOptions::at_most_once())
+    (topic, payload.write())
 }

@@ -21,6 +21,7 @@
 
 use super::payload::{Metric, Payload};
 use super::signals::{Signal, Value};
+use super::template;
 use crate::adapter::mapping::SignalTable;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -144,6 +145,8 @@ struct Birth {
     /// The signals under each alias: of most metrics none.
     aliases: BTreeMap<u64, Vec<Signal>>,
     datatypes: BTreeMap<Signal, u32>,
+    /// The names of template instances by alias.
+    templates: BTreeMap<u64, String>,
     /// It has not all that is mapped, and is not read.
     lacking: bool,
 }
@@ -184,7 +187,8 @@ impl Place {
     }
 
     fn born(&mut self, payload: &Payload) -> News {
-        let mut birth = Birth::default();
+        let mut birth = Birth { templates: template::names(payload), ..Birth::default() };
+        let payload = &*template::expand(payload, &birth.templates);
         let mut seen = Vec::new();
         let mut wrong = None;
         for metric in &payload.metrics {
@@ -207,6 +211,7 @@ impl Place {
 
     /// The values that data carry; none where something in them is not known.
     fn read(&self, birth: &Birth, payload: &Payload) -> Option<Vec<Seen>> {
+        let payload = &*template::expand(payload, &birth.templates);
         let mut seen = Vec::new();
         for metric in &payload.metrics {
             let by_alias = metric.alias.and_then(|alias| birth.aliases.get(&alias));
@@ -286,6 +291,11 @@ impl Node {
         let why = self.wants.filter(|_| due)?;
         self.asked = Some((now, asks + 1));
         Some(why)
+    }
+
+    /// The sequence number of the next message, if it is known.
+    pub fn expected(&self) -> Option<u8> {
+        self.next_seq
     }
 
     /// Takes a message in.

@@ -2,14 +2,15 @@
 //!
 //! - [`payload`]: what a message carries. [`host`]: what an edge node's messages mean, in their order.
 //! - [`signals`]: what a machine's metrics amount to. [`watch`]: a machine's history from their values.
-//! - [`broker`]: the line to a broker.
+//! - [`broker`], [`reader`]: the connection. [`json`]: fields of gateways' payloads. [`template`]: Sparkplug templates.
 //!
 //! [`run`] serves all machines behind one broker over one connection. It subscribes to their edge nodes,
 //! asks each for a rebirth, because births are not kept for those who come late, and takes messages in as
 //! they come. A machine that was seen and is in doubt is given [`PATIENCE`] for a birth; after that its state
 //! is unknown. Whatever was missed meanwhile is a hole in the evidence.
 //!
-//! Retained messages are not asked for: what is kept by a broker says nothing of now. The agent is no primary
+//! Retained messages are used only where [`Gateway::retained`] says so, because they may be of any age.
+//! The agent is no primary
 //! host, so it neither publishes nor needs a STATE.
 //!
 //! **Nothing is written to a machine.** All that is ever published here is the request for a rebirth, to the edge
@@ -17,8 +18,12 @@
 
 pub mod broker;
 pub mod host;
+pub mod json;
 pub mod payload;
+pub mod reader;
+mod reorder;
 pub mod signals;
+pub mod template;
 pub mod watch;
 
 pub use broker::{Broker, Tls, Trouble};
@@ -30,11 +35,13 @@ use super::shop::{Post, Shop, Sight};
 use super::word::Said;
 use super::{Happened, Running, Time, cut};
 use crate::chance::{Backoff, Chance};
+use crate::fault::Fault;
 use crate::outbox::OutboxError;
-use broker::{Connection, Opening};
-use host::{NAMESPACE, News, Node, Place, Seen, Topic, What};
+use broker::Opening;
+use host::{Kind, NAMESPACE, News, Node, Place, Seen, Topic, What};
 use payload::Payload;
-use rumqttc::{Event, Packet, Publish};
+use reader::{Message, Requests};
+use reorder::Reorder;
 use signals::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -89,6 +96,15 @@ pub struct MachineOptions {
     pub rules: Rules,
 }
 
+/// Settings for a machine whose signals are plain topics.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Gateway {
+    /// The machine is unknown after this long without a message on any of its topics.
+    pub silence: Option<Duration>,
+    /// The broker's retained values are used after connecting.
+    pub retained: bool,
+}
+
 /// A machine behind a broker.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Options {
@@ -102,6 +118,17 @@ pub struct Options {
 pub fn run(
     broker: Broker,
     machines: Vec<(String, MachineOptions)>,
+    shop: Shop,
+    stop: CancellationToken,
+) -> Running {
+    let machines = machines.into_iter().map(|(id, options)| (id, (options, Gateway::default())));
+    run_with_gateways(broker, machines.collect(), shop, stop)
+}
+
+/// As [`run`], with each machine's gateway settings.
+pub fn run_with_gateways(
+    broker: Broker,
+    machines: Vec<(String, (MachineOptions, Gateway))>,
     shop: Shop,
     stop: CancellationToken,
 ) -> Running {
@@ -148,6 +175,9 @@ struct Machine {
     post: Post<Watch>,
     options: MachineOptions,
     phase: Phase,
+    gateway: Gateway,
+    /// When one of its plain topics last had a message.
+    heard: Instant,
 }
 
 /// One broker's line.
@@ -156,6 +186,8 @@ struct Line {
     machines: Vec<Machine>,
     /// The edge nodes, by group and name.
     nodes: BTreeMap<(String, String), Node>,
+    /// Their messages that came early.
+    early: BTreeMap<(String, String), Reorder>,
     shop: Shop,
     /// When the broker last sent anything.
     heard: Instant,
@@ -164,27 +196,27 @@ struct Line {
 }
 
 impl Line {
-    fn new(broker: Broker, machines: Vec<(String, MachineOptions)>, shop: Shop) -> Self {
+    fn new(broker: Broker, machines: Vec<(String, (MachineOptions, Gateway))>, shop: Shop) -> Self {
         let now = Instant::now();
         let mut places: BTreeMap<(String, String), Vec<Place>> = BTreeMap::new();
-        for (at, (_, options)) in machines.iter().enumerate() {
+        for (at, (_, (options, _))) in machines.iter().enumerate() {
             if let Some(Address { group, node, device }) = options.address.clone() {
                 let metrics = options.signals.iter().filter(|(_, table)| topic(table).is_none());
                 let metrics = metrics.map(|(signal, table)| (*signal, table.clone())).collect();
                 places.entry((group, node)).or_default().push(Place::new(at, device, metrics));
             }
         }
-        let machines = machines.into_iter().map(|(id, options)| {
+        let machines = machines.into_iter().map(|(id, (options, gateway))| {
             let memory = shop.outbox.mark(&id);
             let watch = Watch::new(options.rules, &options.signals, memory.as_deref());
             let names: Vec<_> = options.signals.keys().map(|signal| signal.name()).collect();
             shop.health.machine(&id, |report| report.capability = format!("mapped: {}", names.join(", ")));
             let phase = Phase::Awaited { since: now, missed: None };
-            Machine { post: Post::new(id, watch), options, phase }
+            Machine { post: Post::new(id, watch), options, phase, gateway, heard: now }
         });
         let machines = machines.collect();
         let nodes = places.into_iter().map(|(name, places)| (name, Node::new(places))).collect();
-        Self { broker, machines, nodes, shop, heard: now, strange: BTreeSet::new() }
+        Self { broker, machines, nodes, early: BTreeMap::new(), shop, heard: now, strange: BTreeSet::new() }
     }
 
     /// Connects, and reads until something goes wrong.
@@ -198,7 +230,13 @@ impl Line {
     async fn try_read(&mut self, backoff: &mut Backoff) -> Result<std::convert::Infallible, Trouble> {
         // Of all nodes rebirths may be asked at once.
         let opening = Opening { filters: self.filters(), unsent_max: self.nodes.len(), will: None };
-        let Connection { client, mut events } = self.broker.connect(opening).await?;
+        let retaining = self.machines.iter().filter(|machine| machine.gateway.retained);
+        let retained = retaining
+            .flat_map(|machine| machine.options.signals.values().filter_map(topic))
+            .map(str::to_owned)
+            .collect();
+        let broker = self.broker.clone();
+        let (client, mut events) = reader::connect(&broker, opening, &retained).await?;
         let opened = Instant::now();
         self.heard = opened;
         self.join();
@@ -206,7 +244,7 @@ impl Line {
         loop {
             // Dropped half-way through, a poll might lose what it has begun: so it lives on while time passes.
             let event = {
-                let mut poll = pin!(events.poll());
+                let mut poll = pin!(events.next(&broker));
                 loop {
                     tokio::select! {
                         event = &mut poll => break event,
@@ -221,12 +259,10 @@ impl Line {
                     }
                 }
             };
-            let Event::Incoming(packet) = event.map_err(|error| self.broker.explain(error))? else {
-                continue;
-            };
+            let message = event?;
             self.heard = Instant::now();
-            if let Packet::Publish(publish) = packet {
-                self.take(publish).await?;
+            if let Some(message) = message {
+                self.take(message).await?;
                 self.ask(&client);
             }
         }
@@ -235,10 +271,11 @@ impl Line {
     /// There is a line to the broker: births are awaited.
     fn join(&mut self) {
         self.nodes.values_mut().for_each(Node::rejoin);
+        self.early.clear();
         for machine in &self.machines {
             self.shop.health.machine(&machine.post.id, |report| {
                 report.adapter_state = "waiting".to_owned();
-                report.trouble = None;
+                report.set_faults(&machine.post.id, Vec::new());
             });
         }
     }
@@ -251,7 +288,7 @@ impl Line {
     }
 
     /// Asks for the rebirths that are due.
-    fn ask(&mut self, client: &rumqttc::AsyncClient) {
+    fn ask(&mut self, client: &Requests) {
         let now = Instant::now();
         for ((group, node), state) in &mut self.nodes {
             let Some(why) = state.ask(now) else { continue };
@@ -259,42 +296,91 @@ impl Line {
             metrics::counter!("millpool_agent_rebirths_asked_total", "node" => format!("{group}/{node}"))
                 .increment(1);
             let wall_ms = jiff::Timestamp::now().as_millisecond();
-            if let Err(error) = broker::ask_rebirth(client, group, node, wall_ms) {
+            if let Err(error) = client.ask_rebirth(group, node, wall_ms) {
                 tracing::warn!(group, node, %error, "a rebirth could not be asked");
             }
         }
     }
 
     /// Takes a message in.
-    async fn take(&mut self, publish: Publish) -> Result<(), OutboxError> {
+    async fn take(&mut self, message: Message) -> Result<(), OutboxError> {
         self.take_list();
-        let Publish { topic: name, payload: bytes, retain, .. } = publish;
-        let name = String::from_utf8_lossy(&name).into_owned();
-        if retain {
-            self.ignore("retained", &name, "a broker's memory says nothing of now");
-            return Ok(());
+        let Message { topic: name, payload: bytes, retained } = message;
+        if !is_sparkplug(&name) {
+            return self.take_flat(&name, &bytes, retained).await;
         }
-        if !name.starts_with(NAMESPACE) {
-            return self.take_flat(&name, &bytes).await;
+        if retained {
+            self.ignore("retained", &name, "a retained Sparkplug message may be of any age");
+            return Ok(());
         }
         let Some(topic) = Topic::parse(&name) else {
             self.ignore("topic", &name, "no topic of Sparkplug 3.0");
             return Ok(());
         };
-        let Some(node) = self.nodes.get_mut(&(topic.group.to_owned(), topic.node.to_owned())) else {
-            return Ok(());
-        };
+        let key = (topic.group.to_owned(), topic.node.to_owned());
+        let Some(expected) = self.nodes.get(&key).map(Node::expected) else { return Ok(()) };
         let payload = match Payload::read(bytes) {
             Ok(payload) => payload,
             Err(unreadable) => {
                 self.ignore("payload", &name, &unreadable.to_string());
+                self.show_unreadable(&topic, &unreadable);
                 return Ok(());
             }
         };
-        for News { machine, what } in node.take(&topic, &payload) {
-            self.learn(machine, what, &payload).await?;
+        let early = self.early.entry(key.clone()).or_default();
+        match (topic.kind, topic.device) {
+            (Kind::Command, _) => return Ok(()),
+            (Kind::Birth | Kind::Death, None) => self.take_early(&key, None).await?,
+            _ if early.holds(&payload, expected) => {
+                early.hold(name, payload, Instant::now());
+                return Ok(());
+            }
+            _ => {}
+        }
+        self.take_in_order(&key, &name, &payload).await?;
+        self.take_early(&key, Some(Instant::now())).await
+    }
+
+    async fn take_in_order(
+        &mut self,
+        node: &(String, String),
+        name: &str,
+        payload: &Payload,
+    ) -> Result<(), OutboxError> {
+        let (Some(node), Some(topic)) = (self.nodes.get_mut(node), Topic::parse(name)) else { return Ok(()) };
+        for News { machine, what } in node.take(&topic, payload) {
+            self.learn(machine, what, payload).await?;
         }
         Ok(())
+    }
+
+    /// Takes a node's early messages that are due `now`; all of them without a time.
+    async fn take_early(&mut self, node: &(String, String), now: Option<Instant>) -> Result<(), OutboxError> {
+        loop {
+            let expected = self.nodes.get(node).and_then(Node::expected);
+            let Some((name, payload)) = self.early.get_mut(node).and_then(|early| early.next(expected, now))
+            else {
+                return Ok(());
+            };
+            self.take_in_order(node, &name, &payload).await?;
+        }
+    }
+
+    /// Names a birth that cannot be read at the machines that wait for it.
+    fn show_unreadable(&self, topic: &Topic<'_>, why: &payload::Unreadable) {
+        let waits = |Address { group, node, device }: &Address| {
+            (group.as_str(), node.as_str()) == (topic.group, topic.node)
+                && (topic.device.is_none() || topic.device == device.as_deref())
+        };
+        let machines =
+            self.machines.iter().filter(|machine| machine.options.address.as_ref().is_some_and(waits));
+        for machine in machines.filter(|_| topic.kind == Kind::Birth) {
+            let remedy = "have the edge node publish Sparkplug B births within this limit, e.g. split into several devices";
+            machine.post.show_fault(
+                Fault::new("birth_unreadable", format!("its birth cannot be read: {why}"), remedy),
+                &self.shop,
+            );
+        }
     }
 
     /// Takes what a message says of a machine.
@@ -318,7 +404,7 @@ impl Line {
             What::Died(why) => self.lose(at, why).await,
             What::Lacks(words) => {
                 self.lose(at, "what is mapped was not there").await?;
-                self.machines[at].post.show(&Trouble::Mapping(words), &self.shop);
+                self.machines[at].post.show_fault(Fault::mapping(&words), &self.shop);
                 Ok(())
             }
         }
@@ -337,17 +423,37 @@ impl Line {
     }
 
     /// Takes the value of a topic outside Sparkplug. A machine that has nothing else is seen by it.
-    async fn take_flat(&mut self, name: &str, bytes: &[u8]) -> Result<(), OutboxError> {
+    async fn take_flat(&mut self, name: &str, bytes: &[u8], retained: bool) -> Result<(), OutboxError> {
         let now_ms = self.shop.clock.now_ms();
+        let document = std::sync::LazyLock::new(|| json::parse(bytes));
         for at in 0..self.machines.len() {
             let machine = &mut self.machines[at];
-            let signals = machine.options.signals.iter().filter(|(_, table)| topic(table) == Some(name));
-            let value = Value::flat(bytes);
-            let seen: Vec<_> = signals
-                .map(|(signal, _)| Seen { signal: *signal, at_ms: None, value: value.clone() })
-                .collect();
-            if seen.is_empty() {
+            let signals: Vec<_> =
+                machine.options.signals.iter().filter(|(_, table)| topic(table) == Some(name)).collect();
+            if signals.is_empty() {
                 continue;
+            }
+            if retained && !machine.gateway.retained {
+                self.ignore("retained", name, "retained values are used only with retained = true");
+                continue;
+            }
+            machine.heard = Instant::now();
+            let mut seen = Vec::new();
+            for (signal, table) in signals {
+                let value = match field(table) {
+                    None => Some(Value::flat(bytes)),
+                    Some(field) => {
+                        let value = document
+                            .as_ref()
+                            .ok()
+                            .and_then(|document| json::select(document, field))
+                            .map(json::value);
+                        let missing = value.is_none().then(|| missing_field(*signal, field, name, &document));
+                        machine.post.watch.note_field(*signal, missing);
+                        value
+                    }
+                };
+                seen.extend(value.map(|value| Seen { signal: *signal, at_ms: None, value }));
             }
             match (&machine.phase, &machine.options.address) {
                 (Phase::Watching, _) => {
@@ -367,8 +473,24 @@ impl Line {
     async fn pass_time(&mut self) -> Result<(), OutboxError> {
         self.take_list();
         let now_ms = self.shop.clock.now_ms();
+        for node in self.early.keys().cloned().collect::<Vec<_>>() {
+            self.take_early(&node, Some(Instant::now())).await?;
+        }
         for at in 0..self.machines.len() {
+            let Machine { gateway, heard, .. } = self.machines[at];
+            let silent_s = gateway
+                .silence
+                .filter(|silence| heard.elapsed() >= *silence)
+                .map(|silence| silence.as_secs());
             match &self.machines[at].phase {
+                Phase::Watching if silent_s.is_some() => {
+                    self.machines[at].post.watch.forget();
+                    self.lose(
+                        at,
+                        &format!("none of its topics has had a message for {} s", silent_s.unwrap_or(0)),
+                    )
+                    .await?;
+                }
                 // Whoever is not heard does not know what time has brought.
                 Phase::Watching if self.heard.elapsed() < HEARD_WITHIN => {
                     let happened = self.machines[at].post.watch.tell(Vec::new(), now_ms);
@@ -386,7 +508,11 @@ impl Line {
         let machine = &mut self.machines[at];
         let awaited = machine.awaited();
         self.shop.health.machine(&machine.post.id, |report| {
-            report.trouble.get_or_insert(awaited);
+            if report.faults.len() == report.config_faults.len() {
+                let remedy = "check that the gateway runs and publishes under these names, in messages of at most 1 MiB; \
+                              `millpool-node-agent probe URL` shows what the broker carries";
+                report.set_not_read(&machine.post.id, Fault::new("no_data", awaited, remedy));
+            }
         });
         machine.post.lose("it was in doubt for too long", &self.shop).await
     }
@@ -395,7 +521,9 @@ impl Line {
     async fn lose(&mut self, at: usize, why: &str) -> Result<(), OutboxError> {
         let machine = &mut self.machines[at];
         machine.phase = Phase::Awaited { since: Instant::now(), missed: Some(why.to_owned()) };
-        self.shop.health.machine(&machine.post.id, |report| report.trouble = Some(why.to_owned()));
+        let fault =
+            Fault::new("source_gone", why, "check the machine and its gateway; reading resumes by itself");
+        self.shop.health.machine(&machine.post.id, |report| report.set_not_read(&machine.post.id, fault));
         machine.post.lose(why, &self.shop).await
     }
 
@@ -467,7 +595,7 @@ impl Line {
         for machine in &mut self.machines {
             machine.doubt(Some("no line to the MQTT broker"));
             machine.post.watch.forget();
-            machine.post.show(trouble, &self.shop);
+            machine.post.show_fault(trouble.fault(), &self.shop);
         }
     }
 
@@ -515,5 +643,32 @@ impl Machine {
 
 /// The topic of a signal that is not Sparkplug's.
 pub fn topic(table: &SignalTable) -> Option<&str> {
-    table.source.strip_prefix(TOPIC)
+    table.source.strip_prefix(TOPIC)?.split('#').next()
+}
+
+/// The selector of a signal in a JSON payload.
+pub fn field(table: &SignalTable) -> Option<&str> {
+    Some(table.source.strip_prefix(TOPIC)?.split_once('#')?.1)
+}
+
+/// Whether a topic lies in Sparkplug's namespace.
+pub fn is_sparkplug(topic: &str) -> bool {
+    topic.split('/').next() == Some(NAMESPACE)
+}
+
+fn missing_field(
+    signal: Signal,
+    field: &str,
+    topic: &str,
+    document: &Result<serde_json::Value, serde_json::Error>,
+) -> Fault {
+    let there = match document {
+        Ok(document) => {
+            let names: Vec<_> = json::fields(document, 12).into_iter().map(|(name, _)| name).collect();
+            format!("the last one has {}", cut(&names.join(", "), 500))
+        }
+        Err(error) => format!("the last one is not JSON ({error})"),
+    };
+    let message = format!("no message on {topic} has had the field {field:?}; {there}");
+    Fault::new("missing_field", message, format!("correct signals.{}.field", signal.name()))
 }

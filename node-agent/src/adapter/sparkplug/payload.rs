@@ -1,7 +1,7 @@
 //! What a Sparkplug message carries: metrics with names or aliases, and a sequence number.
 //!
 //! The field numbers are those of `sparkplug_b.proto` in the Sparkplug 3.0.0 specification. Only what the
-//! agent reads is here; data sets, templates and whatever comes later are skipped. A message is counted
+//! agent reads is here; data sets and whatever comes later are skipped. A message is counted
 //! before it is taken apart: a megabyte of empty metrics would otherwise become a hundred.
 
 use bytes::Bytes;
@@ -87,6 +87,9 @@ pub struct Metric {
     /// The value.
     #[prost(oneof = "Content", tags = "10, 11, 12, 13, 14, 15")]
     pub content: Option<Content>,
+    /// A template's members, still encoded; see [`super::template`].
+    #[prost(bytes = "bytes", optional, tag = "18")]
+    pub template: Option<Bytes>,
 }
 
 /// A metric's value, as it is on the wire. Whole numbers are two's complement of their data type.

@@ -7,7 +7,8 @@
 use super::payload::{Content, Metric};
 use crate::adapter::cut;
 use crate::adapter::job::Told;
-use crate::adapter::mapping::state_named;
+use crate::adapter::mapping::{meaning, state_named};
+use crate::fault::Fault;
 use millpool_proto::v1::MachineState;
 use std::collections::BTreeMap;
 
@@ -164,8 +165,26 @@ impl Signals {
 
     /// The state that the state's value amounts to.
     pub fn state(&self) -> MachineState {
-        let name = self.words(Signal::State).and_then(|words| self.states.get(&words));
-        name.and_then(|name| state_named(name)).unwrap_or(MachineState::Unknown)
+        let name = self.words(Signal::State).and_then(|words| meaning(&self.states, &words));
+        name.and_then(state_named).unwrap_or(MachineState::Unknown)
+    }
+
+    /// Values that cannot be used.
+    pub fn faults(&self) -> Vec<Fault> {
+        let fault = |(signal, name): (Signal, &str)| {
+            let value = self.words(signal)?;
+            let mut fault = match signal {
+                Signal::State if meaning(&self.states, &value).is_none() => Fault::unmapped(name, &value),
+                Signal::State | Signal::Program => return None,
+                _ if self.number(signal).is_none() => Fault::not_a_number(name, &value),
+                _ => return None,
+            };
+            if value.starts_with(['{', '[']) {
+                fault.remedy = format!("the payload is JSON: name one value with signals.{name}.field");
+            }
+            Some(fault)
+        };
+        Signal::NAMED.into_iter().filter_map(fault).collect()
     }
 }
 

@@ -11,6 +11,7 @@ use crate::adapter::job::Told;
 use crate::adapter::mapping::{self, SignalTable};
 use crate::adapter::shop::Watched;
 use crate::adapter::{Happened, Time};
+use crate::fault::Fault;
 use crate::samples::{Reading, Readings};
 use crate::versioned::{self, Unreadable};
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,8 @@ pub struct Watch {
     meters: u32,
     memory: Memory,
     readings: Readings,
+    /// For each JSON field: why no message has had it yet, or none once one has.
+    fields: BTreeMap<Signal, Option<Fault>>,
 }
 
 impl Watch {
@@ -52,7 +55,15 @@ impl Watch {
         let states = signals.get(&Signal::State).map(|table| table.values.clone()).unwrap_or_default();
         let scales = signals.iter().map(|(signal, table)| (*signal, table.scale)).collect();
         let (signals, readings) = (Signals::new(states), Readings::default());
-        Self { time: Time::Arrival, scales, signals, meters, memory, readings }
+        Self { time: Time::Arrival, scales, signals, meters, memory, readings, fields: BTreeMap::new() }
+    }
+
+    /// Records whether a message had a signal's JSON field. Gateways leave unchanged fields out, so only a field that has
+    /// never been seen is a fault.
+    pub fn note_field(&mut self, signal: Signal, missing: Option<Fault>) {
+        if self.fields.get(&signal) != Some(&None) {
+            self.fields.insert(signal, missing);
+        }
     }
 
     /// What was known may have changed unseen.
@@ -122,6 +133,17 @@ impl Watched for Watch {
 
     fn program(&self) -> Option<String> {
         self.signals.words(Signal::Program)
+    }
+
+    fn faults(&self) -> Vec<Fault> {
+        self.fields.values().flatten().cloned().chain(self.signals.faults()).collect()
+    }
+
+    fn why_unknown(&self) -> Option<Fault> {
+        let remedy = "check the state's source and its quality at the gateway; if it is sent only on change, set retained = true";
+        let lacks_state = self.signals.words(Signal::State).is_none();
+        lacks_state
+            .then(|| Fault::new("state_unknown", "messages arrive, but the state has no good value", remedy))
     }
 
     fn read(&self) -> Vec<Reading> {

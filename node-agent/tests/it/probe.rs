@@ -1,0 +1,100 @@
+//! `probe` prints live values and a block that the configuration accepts.
+
+use crate::gateways::machines;
+use crate::support::counterpart::{Counterpart, free_port};
+use crate::support::mosquitto::{Edge, Mosquitto, options};
+use axum::http::{HeaderMap, StatusCode};
+use millpool_node_agent::agent::Adapter;
+use millpool_node_agent::probe::{Flags, probe};
+
+#[tokio::test]
+async fn an_mtconnect_agent_with_a_password() {
+    const CURRENT: &str = r#"<MTConnectStreams><Header instanceId="7" firstSequence="1" nextSequence="2"/>
+        <Execution dataItemId="run" sequence="1" timestamp="2027-01-04T08:00:00Z">READY</Execution></MTConnectStreams>"#;
+    let guarded = |body: &'static str| {
+        axum::routing::get(move |headers: HeaderMap| async move {
+            let is_known = headers.get("authorization").is_some_and(|value| value == "Basic b3A6dHJpYWw=");
+            if is_known { Ok(body) } else { Err(StatusCode::UNAUTHORIZED) }
+        })
+    };
+    let router = axum::Router::new()
+        .route("/probe", guarded(include_str!("../data/mtconnect/lathe-2.5.xml")))
+        .route("/lathe/current", guarded(CURRENT));
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let anonymous = Flags { url: format!("http://{}", listener.local_addr().unwrap()), ..Flags::default() };
+    tokio::spawn(async move { axum::serve(listener, router).await });
+    assert!(probe(&anonymous, &[]).await.unwrap_err().starts_with("access_denied"));
+    let password = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&password, "trial\n").unwrap();
+    let flags = Flags { user: Some("op".into()), password_file: Some(password.path().into()), ..anonymous };
+    let report = probe(&flags, &[]).await.unwrap();
+    assert!(report.contains("state: idle"), "{report}");
+    assert!(
+        matches!(&machines(&report).unwrap()[..], [only] if matches!(only.adapter, Adapter::SecuredMtconnect(..)))
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opc_ua_machine_tool_with_its_standard_counter() {
+    let (port, dir) = (free_port(), tempfile::tempdir().unwrap());
+    let _control = Counterpart::start("opcua_machine_tool.py", &["--port", &port.to_string()]).await;
+    let flags = Flags { url: format!("opc.tcp://127.0.0.1:{port}/millpool"), ..Flags::default() };
+    let report = probe(&flags, &[("p".to_owned(), dir.path().to_owned())]).await.unwrap();
+    assert!(report.contains("state: idle") && report.contains("part_count: 0"), "{report}");
+    assert_eq!(machines(&report).unwrap()[0].id, "5ax-01");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_json_gateway() {
+    let mosquitto = Mosquitto::open().await;
+    let gateway = Edge::start("gateway", options("gateway", mosquitto.port), None).await;
+    let payload = br#"{"state":"Idle","parts":17,"note":"a\nb"}"#.to_vec();
+    gateway
+        .client
+        .publish("/hall/cnc1", payload, rumqttc::PublishOptions::at_least_once().retain(true))
+        .await
+        .unwrap();
+    let flags = Flags { url: format!("mqtt://127.0.0.1:{}", mosquitto.port), seconds: 3, ..Flags::default() };
+    let report = probe(&flags, &[]).await.unwrap();
+    assert!(
+        report.contains(r#"field = "state", values = { "Idle" = "idle" }"#) && report.contains("parts: 17"),
+        "{report}"
+    );
+    assert_eq!(machines(&report).unwrap()[0].id, "hall-cnc1");
+}
+
+#[tokio::test]
+async fn an_mtconnect_agent_over_https_is_read_only_with_its_authority() {
+    use std::io::{Read as _, Write as _};
+    let [own, other] =
+        [(); 2].map(|()| rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap());
+    let key = rustls::pki_types::PrivatePkcs8KeyDer::from(own.signing_key.serialize_der());
+    let config = rustls::ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into());
+    let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
+    let config =
+        std::sync::Arc::new(config.with_single_cert(vec![own.cert.der().clone()], key.into()).unwrap());
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("https://{}", listener.local_addr().unwrap());
+    std::thread::spawn(move || {
+        for socket in listener.incoming().flatten() {
+            let mut tls =
+                rustls::StreamOwned::new(rustls::ServerConnection::new(config.clone()).unwrap(), socket);
+            let body = include_str!("../data/mtconnect/lathe-2.5.xml");
+            if tls.read(&mut [0; 4_096]).is_ok() {
+                let _ = write!(
+                    tls,
+                    "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
+                    body.len()
+                );
+                let _ = tls.flush();
+            }
+        }
+    });
+    let ca = tempfile::NamedTempFile::new().unwrap();
+    let flags = Flags { url, ca_file: Some(ca.path().into()), ..Flags::default() };
+    std::fs::write(&ca, other.cert.pem()).unwrap();
+    let refused = probe(&flags, &[]).await.unwrap_err();
+    assert!(refused.starts_with("certificate"), "{refused}");
+    std::fs::write(&ca, own.cert.pem()).unwrap();
+    assert_eq!(machines(&probe(&flags, &[]).await.unwrap()).unwrap()[0].id, "lathe");
+}
