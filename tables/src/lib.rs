@@ -1,4 +1,33 @@
 //! Spreadsheets in and out, and the parsers for values that people type.
+//!
+//! The crate does no I/O: the bytes of a file go in, and API messages or a list of [`Problem`]s come out.
+//!
+//! - [`values`] and [`text`]: single values and text encodings, shared with flags and order files.
+//! - [`Workbook`]: the cells of an xlsx, xls or CSV file.
+//! - [`machines`], [`calendar`] and [`orders`]: one reader for each kind of table.
+//! - [`booked`]: whether an order of a table is booked already.
+//! - [`export`], [`templates`] and [`write`](mod@write): tables for people to open.
+//!
+//! **Invariant:** a reader returns either every row of a table or every problem in it, never a part of the rows.
 
+pub mod booked;
+pub mod calendar;
+mod catalogue;
+mod cell;
+mod columns;
+pub mod export;
+mod header;
+pub mod machines;
+pub mod orders;
+mod problem;
+mod table;
+pub mod templates;
 pub mod text;
+mod units;
 pub mod values;
+mod workbook;
+mod working_hours;
+pub mod write;
+
+pub use problem::{Outcome, Problem, Read, Source};
+pub use workbook::{CELLS_MAX, FILE_BYTES_MAX, ROWS_MAX, UNPACKED_BYTES_MAX, Workbook};

@@ -1,6 +1,7 @@
 //! Text encodings and character widths.
 
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
+use sha2::{Digest as _, Sha256};
 use unicode_normalization::UnicodeNormalization;
 
 /// Decodes a text file: UTF-8, UTF-16 with or without a byte order mark, or GB18030 (which includes GBK).
@@ -10,7 +11,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, String> {
     let strictly = |encoding: &'static Encoding, bytes| {
         encoding
             .decode_without_bom_handling_and_without_replacement(bytes)
-            .filter(|text| !text.contains('\0'))
+            .filter(|text| text.matches('\0').count() * 50 <= text.len())
     };
     let text = match Encoding::for_bom(bytes) {
         Some((encoding, length)) => strictly(encoding, &bytes[length..]),
@@ -27,7 +28,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, String> {
 fn utf_16(bytes: &[u8]) -> Option<&'static Encoding> {
     let zeros = |offset: usize| bytes.iter().take(8192).skip(offset).step_by(2).filter(|b| **b == 0).count();
     match (zeros(0), zeros(1)) {
-        (0, 0) => None,
+        (even, odd) if (even + odd) * 50 <= bytes.len().min(8192) => None,
         (even, odd) if even > odd => Some(UTF_16BE),
         _ => Some(UTF_16LE),
     }
@@ -59,6 +60,32 @@ pub fn narrow(text: &str) -> String {
 /// [`narrow`] in lower case: the form in which names and units are compared.
 pub fn fold(text: &str) -> String {
     narrow(text).to_lowercase()
+}
+
+/// The letters and digits of a name, folded. Headers and keywords are looked up by this key.
+pub fn key(text: &str) -> String {
+    fold(text).chars().filter(|c| c.is_alphanumeric()).collect()
+}
+
+/// A user's text for a message: control characters are escaped, and a long text is shortened.
+pub fn excerpt(text: &str) -> String {
+    let mut shown = String::new();
+    for (index, c) in text.chars().enumerate() {
+        match c {
+            _ if index == 100 => return shown + "...",
+            c if c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}') => {
+                shown.extend(c.escape_default());
+            }
+            c => shown.push(c),
+        }
+    }
+    shown
+}
+
+/// The first `length` hexadecimal digits of a text's SHA-256. Ids are made from it, so it must never change.
+pub(crate) fn digest(text: &str, length: usize) -> String {
+    let digits = Sha256::digest(text).into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).take(length).collect()
 }
 
 #[cfg(test)]

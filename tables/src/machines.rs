@@ -1,0 +1,306 @@
+//! A plant's machine list: one row per machine.
+
+use crate::catalogue::Names;
+use crate::cell::{self, Record};
+use crate::columns::{Field, Kind};
+use crate::problem::{Outcome, Source};
+use crate::table::{self, Findings};
+use crate::text::{digest, fold, key};
+use crate::values::{self, Rounding};
+use crate::{Workbook, working_hours};
+use millpool_proto::v1::{Catalogue, Changeover, ImportedMachine, Machine, Offer};
+use std::collections::BTreeMap;
+
+/// What a machine list is read against.
+#[derive(Clone, Copy, Debug)]
+pub struct Plant<'a> {
+    /// The plant's id.
+    pub id: &'a str,
+    /// Its machines. They keep the properties for which the table has no value.
+    pub machines: &'a [Machine],
+    /// Their offers.
+    pub offers: &'a [Offer],
+    /// The alliance's catalogue.
+    pub catalogue: &'a Catalogue,
+}
+
+/// One row of a machine list.
+#[derive(Clone, Debug)]
+pub struct MachineRow {
+    /// The row for `ImportMachines`.
+    pub imported: ImportedMachine,
+    /// Where it is in the file.
+    pub source: Source,
+}
+
+/// The word in the shifts column for the shifts of the plant's calendar.
+pub(crate) const PLANT_SHIFTS: &str = "plant";
+/// The word in the shifts column for a machine that the table does not lend.
+pub(crate) const NO_SHIFTS: &str = "none";
+
+/// Reads a machine list.
+pub fn read(book: &Workbook, plant: Plant) -> Outcome<Vec<MachineRow>> {
+    let findings = Findings::default();
+    let reader = Reader {
+        plant,
+        classes: Names::classes(plant.catalogue),
+        materials: Names::new(&plant.catalogue.materials),
+        existing: plant.machines.iter().map(|machine| (machine.id.as_str(), machine)).collect(),
+    };
+    let mut rows = Vec::new();
+    let mut first_rows = BTreeMap::new();
+    for record in table::records(book, Kind::Machines, &findings)? {
+        let imported = reader.row(&record);
+        let id = imported.machine.as_ref().map(|machine| machine.id.clone()).filter(|id| !id.is_empty());
+        if let Some(id) = id {
+            if let Some(first) = first_rows.get(&id) {
+                let message = format!("row {first} has the id {id} too; give each machine its own id");
+                findings.problem(record.source.at(&[Field::Id, Field::Name], message));
+            }
+            first_rows.entry(id).or_insert(record.source.row);
+        }
+        rows.push(MachineRow { imported, source: record.source });
+    }
+    findings.finish(rows)
+}
+
+/// A valid id for what a plant calls a machine: `FX_01` becomes `fx-01`. A name that loses letters, such as `五轴1`, or is
+/// too long gets a hash of the whole name, so that different names keep different ids.
+pub fn id(typed: &str) -> String {
+    let folded = fold(typed);
+    let is_valid = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    if (1..=40).contains(&folded.len()) && folded.chars().all(|c| is_valid(c) || c == '-') {
+        return folded;
+    }
+    let plain = folded.split(|c| !is_valid(c)).filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-");
+    if (1..=40).contains(&plain.len()) && key(&folded).is_ascii() {
+        return plain;
+    }
+    let stem = format!("m-{plain}");
+    let words = folded.split_whitespace().collect::<String>();
+    format!("{}-{}", stem[..stem.len().min(20)].trim_end_matches('-'), digest(&words, 6))
+}
+
+/// The standing offer that an import gave a machine.
+pub(crate) fn imported_offer<'a>(offers: &'a [Offer], machine_id: &str) -> Option<&'a Offer> {
+    let is_imported = |offer: &Offer| offer.id.rsplit('/').next() == Some("imported");
+    offers.iter().find(|offer| {
+        offer.machine_id == machine_id && !offer.withdrawn && offer.standing && is_imported(offer)
+    })
+}
+
+struct Reader<'a> {
+    plant: Plant<'a>,
+    classes: Names<'a>,
+    materials: Names<'a>,
+    existing: BTreeMap<&'a str, &'a Machine>,
+}
+
+fn set<T>(property: &mut T, value: Option<T>) {
+    if let Some(value) = value {
+        *property = value;
+    }
+}
+
+impl Reader<'_> {
+    fn row(&self, record: &Record) -> ImportedMachine {
+        record.require(&[Field::Id, Field::Name], "'id' (设备编号) or 'name' (设备名称)");
+        let name = record.text(Field::Name, 100);
+        let typed = record.text(Field::Id, 100).or_else(|| name.clone());
+        let id = typed.as_deref().map(id).unwrap_or_default();
+        // The coordinator stores a machine as PLANT-ID if another plant has its id.
+        let old = self
+            .existing
+            .get(id.as_str())
+            .or_else(|| self.existing.get(format!("{}-{id}", self.plant.id).as_str()));
+        let mut machine = match old {
+            Some(old) => (*old).clone(),
+            None => self.new_machine(record, id, typed.unwrap_or_default()),
+        };
+        set(&mut machine.name, name);
+        self.capabilities(record, &mut machine);
+        setups(record, &mut machine);
+        prices_and_power(record, &mut machine);
+        if old.is_none() {
+            self.defaults(record, &mut machine);
+        }
+        self.lending(record, machine, old.is_none())
+    }
+
+    fn new_machine(&self, record: &Record, id: String, name: String) -> Machine {
+        // A name such as 数控车床 can stand in for the class.
+        let by_name = record.cell(Field::Name).and_then(|name| self.classes.id(&name.text));
+        if by_name.is_none() {
+            record.require(&[Field::Class], "'class' (设备类型)");
+        }
+        record.require(&[Field::Size, Field::X, Field::Diameter], "'envelope (mm)' (行程)");
+        record.require(&[Field::Rate], "'rate (CNY/h)' (单价)");
+        Machine {
+            id,
+            name,
+            plant_id: self.plant.id.to_owned(),
+            class_name: by_name.unwrap_or_default().to_owned(),
+            speed_permille: 1000,
+            ..Machine::default()
+        }
+    }
+
+    fn capabilities(&self, record: &Record, machine: &mut Machine) {
+        set(&mut machine.class_name, record.parse(Field::Class, |text| self.classes.class_name(text)));
+        set(&mut machine.axes, record.count(Field::Axes, 2..=9));
+        set(&mut machine.envelope, record.size(values::size).map(Some));
+        set(&mut machine.mass_max_g, record.mass_g(Rounding::Down));
+        set(&mut machine.tolerance_um, record.tolerance_um(Rounding::Up));
+        if !is_exported(record, Field::Material, &machine.materials) {
+            set(&mut machine.materials, record.parse(Field::Material, |text| self.material_list(text)));
+        }
+        set_list(record, Field::Certificates, &mut machine.certificates);
+        set(&mut machine.speed_permille, record.speed_permille());
+    }
+
+    /// Materials are also separated by slashes, and by spaces if every word is a material.
+    fn material_list(&self, text: &str) -> Result<Vec<String>, String> {
+        let is_known = |name: &str| self.materials.id(name).is_some();
+        let split = |item: String| match item {
+            _ if is_known(&item) => vec![item],
+            _ if item.split_whitespace().all(is_known) => {
+                item.split_whitespace().map(str::to_owned).collect()
+            }
+            _ => values::list(&item.replace(['/', '／', '|'], ",")),
+        };
+        let names = cell::names(&values::list(text).into_iter().flat_map(split).collect::<Vec<_>>())?;
+        if names.is_empty() { Err("at least one material".to_owned()) } else { Ok(names) }
+    }
+
+    /// Fills in what a new machine's row leaves out.
+    fn defaults(&self, record: &Record, machine: &mut Machine) {
+        if machine.axes == 0 {
+            machine.axes = match self.classes.id(&machine.class_name) {
+                Some("five-axis") => 5,
+                Some("lathe") => 2,
+                _ => 3,
+            };
+            record.note("default axes: 5 for five-axis machines, 2 for lathes, otherwise 3");
+        }
+        if machine.mass_max_g == 0 {
+            machine.mass_max_g = 100_000;
+            record.note("default max mass: 100 kg");
+        }
+        if machine.tolerance_um == 0 {
+            machine.tolerance_um = 50;
+            record.note("default tolerance: 0.05 mm");
+        }
+        if machine.materials.is_empty() {
+            machine.materials = vec!["aluminium".to_owned(), "steel".to_owned()];
+            record.note("default materials: aluminium and steel");
+        }
+        if !record.has(Field::SetupRate) {
+            machine.setup_rate_fen_per_hour = machine.rate_fen_per_hour;
+            record.note("default setup rate: the machine's rate");
+        }
+        if !record.has(Field::Changeover) {
+            record.note("default changeover: none, besides each order's own setup");
+        }
+        if machine.power.is_none() {
+            machine.power = Some(Default::default());
+            record.note("default power: 0, so quotes show no energy or carbon for the machine");
+        }
+    }
+
+    fn lending(&self, record: &Record, machine: Machine, is_new: bool) -> ImportedMachine {
+        let offer = imported_offer(self.plant.offers, &machine.id);
+        let notice_s =
+            record.duration_s(Field::Notice, 31).or(offer.map(|offer| offer.notice_s)).unwrap_or(0);
+        let mut row = ImportedMachine { machine: Some(machine), notice_s, ..ImportedMachine::default() };
+        let word = record.raw(Field::Shifts).map(|cell| key(&cell.text));
+        match word.as_deref() {
+            Some(PLANT_SHIFTS | "plantshifts" | "calendar" | "工厂日历" | "按工厂日历" | "工厂班次") => {
+                row.lend_plant_shifts = true
+            }
+            Some(NO_SHIFTS | "无" | "不共享") if offer.is_some() => {
+                record.note("an import does not stop lending a machine; use 'millpool offers withdraw'");
+            }
+            Some(NO_SHIFTS | "无" | "不共享") => {}
+            _ if [Field::Shifts, Field::Start, Field::End].iter().any(|field| record.has(*field)) => {
+                row.shifts = working_hours::shifts(record, Some(Field::Days)).unwrap_or_default();
+            }
+            _ if is_new => {
+                row.lend_plant_shifts = true;
+                record.note("default shifts: those of the plant's calendar ('millpool import calendar')");
+            }
+            // The offer is repeated, so that a new notice takes effect.
+            _ => {
+                row.shifts = offer.map(|offer| offer.shifts.clone()).unwrap_or_default();
+                row.lend_plant_shifts = offer.is_some() && row.shifts.is_empty();
+            }
+        }
+        row
+    }
+}
+
+/// Whether a cell is the export of a list. Such a cell is not split again, because a stored name may contain a separator.
+fn is_exported(record: &Record, field: Field, list: &[String]) -> bool {
+    record.raw(field).is_some_and(|cell| *cell.text == list.join(", "))
+}
+
+/// A blank cell empties the list.
+fn set_list(record: &Record, field: Field, list: &mut Vec<String>) {
+    if record.has_column(field) && !is_exported(record, field, list) {
+        *list = record.list(field).unwrap_or_default();
+    }
+}
+
+/// Changeover times as an export writes them.
+pub(crate) fn changeover_list(machine: &Machine) -> Vec<String> {
+    machine
+        .changeovers
+        .iter()
+        .map(|pair| format!("{}>{}={}min", pair.from, pair.to, pair.seconds / 60))
+        .collect()
+}
+
+fn setups(record: &Record, machine: &mut Machine) {
+    set_list(record, Field::Family, &mut machine.setup_families);
+    set(
+        &mut machine.changeover_default_s,
+        record.duration_s(Field::Changeover, 1).map(|s| s.next_multiple_of(60)),
+    );
+    let families = &machine.setup_families;
+    if !record.has_column(Field::Changeovers) {
+        machine.changeovers.retain(|pair| families.contains(&pair.from) && families.contains(&pair.to));
+    } else if !is_exported(record, Field::Changeovers, &changeover_list(machine)) {
+        let pair = |text: &String| {
+            let (families, time) = text.split_once('=')?;
+            let (from, to) = families.split_once('>')?;
+            let seconds = values::duration_s(time).ok()?;
+            Some(Changeover { from: from.trim().to_owned(), to: to.trim().to_owned(), seconds })
+        };
+        let pairs = |text: &str| values::list(text).iter().map(pair).collect::<Option<_>>();
+        let accepted = || "FROM>TO=TIME for each pair, e.g. F1>F2=45min, F2>F1=20min".to_owned();
+        machine.changeovers =
+            record.parse(Field::Changeovers, |text| pairs(text).ok_or_else(accepted)).unwrap_or_default();
+    }
+    if record.has_column(Field::InitialFamily) || !families.contains(&machine.initial_family) {
+        machine.initial_family = record.text(Field::InitialFamily, 40).unwrap_or_default();
+    }
+}
+
+fn prices_and_power(record: &Record, machine: &mut Machine) {
+    for (field, rate) in [
+        (Field::Rate, &mut machine.rate_fen_per_hour),
+        (Field::SetupRate, &mut machine.setup_rate_fen_per_hour),
+    ] {
+        set(rate, record.money_fen(field));
+        if *rate > 100_000_000 {
+            record.problem(field, "the rate is above the limit of 1,000,000 CNY/h");
+        }
+    }
+    let [idle, setup, cutting] =
+        [Field::IdlePower, Field::SetupPower, Field::CuttingPower].map(|field| record.power_w(field));
+    if idle.or(setup).or(cutting).is_some() {
+        let power = machine.power.get_or_insert_default();
+        set(&mut power.idle_w, idle);
+        set(&mut power.setup_w, setup);
+        set(&mut power.cutting_w, cutting);
+    }
+}

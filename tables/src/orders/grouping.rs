@@ -1,0 +1,135 @@
+//! Which rows belong to one order.
+
+use super::route::step_number;
+use crate::cell::Record;
+use crate::columns::Field;
+use crate::text::fold;
+use std::collections::HashMap;
+
+/// The cells that describe an order and not one of its steps.
+const HEAD: [Field; 9] = [
+    Field::Quantity,
+    Field::Material,
+    Field::Size,
+    Field::X,
+    Field::Y,
+    Field::Z,
+    Field::Diameter,
+    Field::Mass,
+    Field::Due,
+];
+/// The cells that describe a step.
+pub(super) const STEP: [Field; 8] = [
+    Field::Step,
+    Field::Operation,
+    Field::Class,
+    Field::Process,
+    Field::Setup,
+    Field::Run,
+    Field::RunPerLot,
+    Field::Wait,
+];
+
+/// The rows of one order.
+pub(super) struct Rows<'a> {
+    /// The order number; may be empty.
+    pub reference: String,
+    /// The part number; may be empty.
+    pub part: String,
+    /// Never empty.
+    pub records: Vec<&'a Record<'a>>,
+}
+
+/// Groups rows by order and part number. A row without them continues the order above if its other leading cells are blank
+/// or the same.
+pub(super) fn group<'a>(records: &'a [Record<'a>]) -> Vec<Rows<'a>> {
+    let mut groups: Vec<Rows> = Vec::new();
+    let mut by_name: HashMap<(String, String), usize> = HashMap::new();
+    let mut last_of: HashMap<String, usize> = HashMap::new();
+    let mut current: Option<usize> = None;
+    for record in records {
+        let above = current.filter(|at| groups[*at].last().source.sheet() == record.source.sheet());
+        let (reference, part) = (record.text(Field::Reference, 100), record.text(Field::Part, 80));
+        let is_unreadable = reference.is_none() && record.has(Field::Reference);
+        let (reference, known) = match (reference, &part, above) {
+            (Some(reference), Some(part), _) => {
+                let known = by_name.get(&(fold(&reference), fold(part))).copied();
+                (reference, known)
+            }
+            (Some(reference), None, _) => {
+                let known = last_of.get(&fold(&reference)).copied();
+                (reference, known)
+            }
+            // Another part of the order above.
+            (None, Some(part), Some(above)) if fold(part) != fold(&groups[above].part) => {
+                (groups[above].reference.clone(), None)
+            }
+            (None, _, Some(above)) if !is_unreadable && groups[above].is_continued_by(record) => {
+                (String::new(), Some(above))
+            }
+            (None, ..) => (String::new(), None),
+        };
+        let at = known.unwrap_or_else(|| {
+            let part = part.unwrap_or_default();
+            by_name.insert((fold(&reference), fold(&part)), groups.len());
+            groups.push(Rows { reference: reference.clone(), part, records: Vec::new() });
+            groups.len() - 1
+        });
+        last_of.insert(fold(&groups[at].reference), at);
+        groups[at].records.push(record);
+        current = Some(at);
+    }
+    groups
+}
+
+impl<'a> Rows<'a> {
+    pub fn first(&self) -> &'a Record<'a> {
+        self.records[0]
+    }
+
+    fn last(&self) -> &'a Record<'a> {
+        self.records[self.records.len() - 1]
+    }
+
+    /// Whether a row without an order number is a further step of this order.
+    fn is_continued_by(&self, record: &Record) -> bool {
+        let text = |record: &Record, field: Field| record.cell(field).map(|cell| fold(&cell.text));
+        let differs =
+            |field: &Field| record.has(*field) && text(record, *field) != text(self.first(), *field);
+        if HEAD.iter().any(differs) {
+            return false;
+        }
+        if !HEAD.iter().any(|field| record.cell(*field).is_some_and(|cell| !cell.merged)) {
+            return true;
+        }
+        // The leading cells are repeated. This is a second, equal order if its route starts again.
+        match (step_number(record), step_number(self.first())) {
+            (Some(step), Some(first)) => step != first,
+            _ => STEP.iter().any(|field| text(record, *field) != text(self.first(), *field)),
+        }
+    }
+
+    /// Reports that no row has a value for one of these fields.
+    pub fn require(&self, fields: &[Field], names: &str) {
+        if !self.records.iter().any(|record| fields.iter().any(|field| record.has(*field))) {
+            self.first().require(fields, names);
+        }
+    }
+
+    /// A value of the order. Rows that repeat it must agree.
+    pub fn agreed<T: PartialEq>(&self, fields: &[Field], read: impl Fn(&Record) -> Option<T>) -> Option<T> {
+        let is_copy =
+            |record: &Record| fields.iter().any(|field| record.cell(*field).is_some_and(|cell| cell.merged));
+        let own = self.records.iter().enumerate().filter(|(at, record)| *at == 0 || !is_copy(record));
+        let mut values = own.filter_map(|(_, record)| Some((record, read(record)?)));
+        let (first, value) = values.next()?;
+        for (record, _) in values.filter(|(_, other)| *other != value) {
+            let message = format!(
+                "row {} of the same order has another value; make them agree, or give this row its own order number",
+                first.source.row
+            );
+            record.findings.problem(record.source.at(fields, message));
+        }
+        Some(value)
+    }
+}

@@ -1,0 +1,100 @@
+//! What a reader returns: values with their place in the file, or problems.
+
+use crate::columns::Field;
+use crate::header::Header;
+use crate::text::excerpt;
+use std::fmt;
+use std::sync::Arc;
+
+/// A table's content, or every problem in it in the order of the file.
+pub type Outcome<T> = Result<Read<T>, Vec<Problem>>;
+
+/// A table that was read without problems.
+#[derive(Clone, Debug)]
+pub struct Read<T> {
+    /// Its content.
+    pub content: T,
+    /// Defaults that were used, and sheets, columns and rows that were ignored.
+    pub notes: Vec<String>,
+}
+
+/// Something to correct in a file. Users' text in it has its control characters escaped.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Problem {
+    /// The sheet; empty in a CSV file.
+    pub sheet: String,
+    /// The row as a spreadsheet numbers it; 0 for the whole file.
+    pub row: u32,
+    /// The column's letters; empty for the whole row.
+    pub column: String,
+    /// The column's header.
+    pub header: String,
+    /// What is wrong, and the remedy.
+    pub message: String,
+}
+
+impl Problem {
+    /// A problem of the whole file.
+    pub fn of_file(message: impl Into<String>) -> Self {
+        Self { message: message.into(), ..Self::default() }
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let place = [
+            (!self.sheet.is_empty()).then(|| format!("sheet '{}'", self.sheet)),
+            (self.row > 0).then(|| format!("row {}", self.row)),
+            (!self.column.is_empty()).then(|| format!("column {}", self.column)),
+        ];
+        let place = place.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        match (place.is_empty(), self.header.is_empty()) {
+            (true, _) => f.write_str(&self.message),
+            (false, true) => write!(f, "{place}: {}", self.message),
+            (false, false) => write!(f, "{place} '{}': {}", self.header, self.message),
+        }
+    }
+}
+
+/// The row that a value came from, so that a coordinator's refusal can name the cell.
+#[derive(Clone, Debug)]
+pub struct Source {
+    pub(crate) header: Arc<Header>,
+    pub(crate) row: u32,
+}
+
+impl Source {
+    /// The sheet; empty in a CSV file.
+    pub fn sheet(&self) -> &str {
+        &self.header.sheet
+    }
+
+    /// The row as a spreadsheet numbers it.
+    pub fn row(&self) -> u32 {
+        self.row
+    }
+
+    /// A problem in the cell that an API field, such as `machine.axes`, was read from; else in the row.
+    pub fn problem(&self, api_field: &str, message: &str) -> Problem {
+        let message = message.split(char::is_control).collect::<Vec<_>>().join(" ");
+        self.at(Field::of_api(api_field), message)
+    }
+
+    /// A problem in the first of these columns that the table has.
+    pub(crate) fn at(&self, fields: &[Field], message: String) -> Problem {
+        let column = fields.iter().find_map(|field| self.header.column(*field));
+        Problem {
+            sheet: self.header.sheet.clone(),
+            row: self.row,
+            column: column.map(|column| letters(column.index)).unwrap_or_default(),
+            header: column.map(|column| excerpt(&column.title)).unwrap_or_default(),
+            message,
+        }
+    }
+}
+
+/// A column's letters: 0 is A, 26 is AA.
+pub(crate) fn letters(index: u32) -> String {
+    let last = char::from(b'A' + (index % 26) as u8);
+    if index < 26 { last.to_string() } else { format!("{}{last}", letters(index / 26 - 1)) }
+}
