@@ -43,6 +43,9 @@ pub(crate) struct Args {
     /// A former version's millpool-scheduler, for rolling-upgrade [default: this one, held at the former format]
     #[arg(long, value_name = "FILE")]
     pub(crate) former: Option<PathBuf>,
+    /// The previous release's millpool, for rolling-upgrade: it books and lists at every stage of the upgrade
+    #[arg(long, value_name = "FILE")]
+    pub(crate) former_cli: Option<PathBuf>,
     /// Folder for storage and logs [default: a new one under the system's temporary folder]
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,

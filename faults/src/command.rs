@@ -11,13 +11,14 @@ use millpool_proto::v1::{BookRequest, BookResponse, Booking, Objective, Terms};
 use rand::RngExt as _;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::process::{Output, Stdio};
 use std::time::{Duration, Instant};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::{Child, Command};
 
 /// Who types.
-const BUYER: &str = "commander";
+pub(crate) const BUYER: &str = "commander";
 /// A command is done within this, whoever has died.
 const DONE_WITHIN: Duration = Duration::from_secs(5);
 /// The watch has told everything within this.
@@ -28,25 +29,15 @@ pub(crate) async fn run(run: &Run) -> anyhow::Result<Account> {
     let mut stage = Stage::busy(run).await?;
     let mut random = run.random();
     stage.acquaint(BUYER).await?;
-    let (mut watch, told) = watch(run, &stage).await?;
+    let program = run.bin_dir.join("millpool");
+    let (mut watch, told) = watch(&program, &stage).await?;
     let (mut booked, mut longest) = (BTreeSet::new(), Duration::ZERO);
     for round in 0..run.rounds {
         let victim = if round % 3 == 2 { random.random_range(0..3) } else { stage.leader().await? };
         let began = Instant::now();
         stage.cluster.kill_node(victim).await?;
-        let (request_id, reference) = (format!("typed-{round}"), format!("commander-{round}"));
-        let booking = book(run, &stage, &request_id, &reference).await?;
-        longest = longest.max(began.elapsed());
-        let id = booking.id.clone();
-        let terms = Some(Terms { objective: Objective::Cheapest.into(), ..Terms::default() });
-        let request =
-            BookRequest { request_id, order: booking.order.clone(), terms, ..BookRequest::default() };
-        stage.book().ledger.booked(BUYER, request, &booking);
-        let listed = done(run, &stage, &["list"]).await?;
-        let bookings = listed["bookings"].as_array().map_or(&[][..], Vec::as_slice);
-        if !bookings.iter().any(|booking| booking["id"] == *id) {
-            return Err(broken(format!("{id} was booked, and is not in the list right after it")));
-        }
+        let (id, booked_at) = book_and_list(&program, &stage, round).await?;
+        longest = longest.max(booked_at - began);
         booked.insert(id);
         stage.cluster.start_node(victim)?;
         stage.recovers(began, Instant::now()).await?;
@@ -67,28 +58,49 @@ pub(crate) async fn run(run: &Run) -> anyhow::Result<Account> {
     stage.finish().await
 }
 
+/// Books with `program` as [`BUYER`] and finds the booking in its list. Returns the booking's id and when it was booked.
+pub(crate) async fn book_and_list(
+    program: &Path,
+    stage: &Stage,
+    round: usize,
+) -> anyhow::Result<(String, Instant)> {
+    let (request_id, reference) = (format!("typed-{round}"), format!("commander-{round}"));
+    let booking = book(program, stage, &request_id, &reference).await?;
+    let booked_at = Instant::now();
+    let id = booking.id.clone();
+    let terms = Some(Terms { objective: Objective::Cheapest.into(), ..Terms::default() });
+    let request = BookRequest { request_id, order: booking.order.clone(), terms, ..BookRequest::default() };
+    stage.book().ledger.booked(BUYER, request, &booking);
+    let listed = done(program, stage, &["list"]).await?;
+    let bookings = listed["bookings"].as_array().map_or(&[][..], Vec::as_slice);
+    if !bookings.iter().any(|booking| booking["id"] == *id) {
+        return Err(broken(format!("{id} was booked, and is not in the list right after it")));
+    }
+    Ok((id, booked_at))
+}
+
 /// Types a booking. Answers with what was booked.
-async fn book(run: &Run, stage: &Stage, request_id: &str, reference: &str) -> anyhow::Result<Booking> {
+async fn book(program: &Path, stage: &Stage, request_id: &str, reference: &str) -> anyhow::Result<Booking> {
     let what = "book --quantity 1 --material steel --size 120x80x40 --mass 2kg --due +30d --op";
     let mut words: Vec<&str> = what.split(' ').collect();
     words.push("cmm family=F2 setup=5m run=3m");
     words.extend(["--request-id", request_id, "--reference", reference]);
-    let answer = done(run, stage, &words).await?;
+    let answer = done(program, stage, &words).await?;
     let clock = Clock { now: Timestamp::now(), zone: TimeZone::UTC };
     let answer: BookResponse = json::read("BookResponse", answer, &clock).map_err(anyhow::Error::msg)?;
     answer.booking.context("what was booked")
 }
 
-fn command(run: &Run, stage: &Stage, words: &[&str]) -> Command {
-    let mut command = Command::new(run.bin_dir.join("millpool"));
+fn command(program: &Path, stage: &Stage, words: &[&str]) -> Command {
+    let mut command = Command::new(program);
     command.args(words).arg("--json").arg("--endpoints").arg(stage.cluster.endpoints().join(","));
     command.env("MILLPOOL_TOKEN", format!("buyer:{BUYER}")).stdin(Stdio::null()).kill_on_drop(true);
     command
 }
 
 /// Runs a command, which must do what it is told. Answers with what it said.
-async fn done(run: &Run, stage: &Stage, words: &[&str]) -> anyhow::Result<Value> {
-    let mut command = command(run, stage, words);
+async fn done(program: &Path, stage: &Stage, words: &[&str]) -> anyhow::Result<Value> {
+    let mut command = command(program, stage, words);
     let said: Output = tokio::time::timeout(DONE_WITHIN, command.output())
         .await
         .map_err(|_| broken(format!("millpool {} was not done within {DONE_WITHIN:?}", words[0])))??;
@@ -115,8 +127,8 @@ impl Told {
 }
 
 /// `millpool watch`, and the bookings that it tells of.
-async fn watch(run: &Run, stage: &Stage) -> anyhow::Result<(Child, Told)> {
-    let mut watch = command(run, stage, &["watch"]);
+async fn watch(program: &Path, stage: &Stage) -> anyhow::Result<(Child, Told)> {
+    let mut watch = command(program, stage, &["watch"]);
     let mut process = watch.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let mut lines = BufReader::new(process.stdout.take().context("what the watch says")?).lines();
     let (to, told) = tokio::sync::watch::channel(BTreeSet::new());

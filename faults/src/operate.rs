@@ -1,6 +1,7 @@
 //! What operators do while buyers book: restarts, upgrades and replacements, one node after the other.
 
 use crate::check::broken;
+use crate::command;
 use crate::stage::{Account, Run, Stage};
 use anyhow::Context as _;
 use millpool_demo::cluster::{NODES, Version};
@@ -40,7 +41,8 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     let mut stage = Stage::set_up(run, options).await?;
     let former = raised(&stage).await?;
     stage.go_to_work().await?;
-    // What the version before the former one may have written is in them.
+    stage.acquaint(command::BUYER).await?;
+    // The upgraded nodes start from snapshots that the previous release wrote.
     for index in 0..NODES {
         stage.operator_at(index)?.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
     }
@@ -58,6 +60,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         let lead = stage.operator.transfer_leader(TransferLeaderRequest { node_id }).await;
         lead.map_err(|error| broken(format!("node {node_id} could not be given the lead: {error}")))?;
         stage.operator.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
+        use_former_cli(run, &mut stage, index).await?;
     }
     let began = Instant::now();
     let (present, took) = (raised(&stage).await?, began.elapsed());
@@ -68,7 +71,20 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     for index in 0..NODES {
         restart(&mut stage, index).await?;
     }
+    use_former_cli(run, &mut stage, NODES).await?;
     stage.finish().await
+}
+
+/// Books and lists with the previous release's command line, if one is given.
+async fn use_former_cli(run: &Run, stage: &mut Stage, round: usize) -> anyhow::Result<()> {
+    let Some(program) = &run.args.former_cli else { return Ok(()) };
+    let (id, _) = command::book_and_list(program, stage, round).await?;
+    let upgraded = NODES.min(round + 1);
+    stage
+        .account
+        .notes
+        .push(format!("the former command booked and listed {id} with {upgraded} nodes upgraded"));
+    Ok(())
 }
 
 /// The format that the cluster comes to write.

@@ -108,7 +108,9 @@ impl Cluster {
             command.arg(format!("--{flag}")).arg(value);
         };
         set("insecure-dev", "true");
-        set("cluster-id", "test");
+        if !self.settings.iter().any(|(flag, _)| flag == "cluster-id") {
+            set("cluster-id", "test");
+        }
         set("node-id", &node.id.to_string());
         set("data-dir", &self.data(index).display().to_string());
         set("public-listen", &local(node.public));
