@@ -12,6 +12,7 @@ use crate::order::{LOTS_MAX, Objective, Order, Terms};
 use crate::refusal::{Reason, Refusal, within};
 use crate::rules::{MOVES_MAX, conflict, unchanged};
 use crate::state::State;
+use crate::window::Window;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -294,6 +295,9 @@ impl State {
             machines.insert(m.machine.clone());
         }
         self.settle(machines)?;
+        for id in &added {
+            (0..order.route.len()).try_for_each(|k| self.check_notice(id, k))?;
+        }
         // Refusals reach the buyer, so they name no other booking.
         let others = |_| conflict("other work cannot make room for it within its promises".into());
         for id in self.changes.bookings.keys() {
@@ -324,7 +328,7 @@ impl State {
             let place = step.and_then(|step| step.place.as_ref()).filter(|place| {
                 self.stations
                     .get(&place.machine)
-                    .is_some_and(|station| place.start >= self.frozen_until(station))
+                    .is_some_and(|station| !self.is_frozen(station, Window::new(place.start, place.end)))
             });
             let Some(place) = place.filter(|_| moved.insert((m.booking, m.operation))) else {
                 return Err(conflict("other work that was to make room has changed or is frozen".into()));

@@ -100,7 +100,7 @@ impl State {
     pub(crate) fn seat_new(&mut self, id: &BookingId, placement: &[(MachineId, i64)]) -> Result<(), Refusal> {
         for (k, (machine, start)) in placement.iter().enumerate() {
             self.seat(id, k as u32, machine, *start)?;
-            let soonest = self.earliest_start(self.station(machine)?);
+            let soonest = self.first_start(self.station(machine)?);
             if *start < soonest {
                 return Err(conflict(format!(
                     "{machine} takes new work from {soonest} on, not from {start}"

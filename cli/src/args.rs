@@ -1,8 +1,8 @@
 //! The command line: every command, and what all of them share.
 
 use crate::commands::{
-    amend, backup, booking, catalogue, explain, kpi, machines, members, offers, operate, plan, quote, remote,
-    status, watch,
+    amend, backup, block, booking, calendar, catalogue, explain, export, import, kpi, machines, members,
+    offers, operate, plan, quote, remote, status, watch,
 };
 use crate::connection::ConnectionArgs;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -103,8 +103,13 @@ pub(crate) enum Command {
     Catalogue(catalogue::CatalogueCommand),
     /// A plant's shifts, holidays and make-up workdays: show, set, holiday, workday
     #[command(subcommand)]
-    Calendar(crate::commands::calendar::CalendarCommand),
-    Block(crate::commands::block::BlockArgs),
+    Calendar(calendar::CalendarCommand),
+    Block(block::BlockArgs),
+    /// Import a spreadsheet: machines, calendar, orders
+    #[command(subcommand)]
+    Import(import::ImportCommand),
+    Export(export::ExportArgs),
+    Template(export::TemplateArgs),
     Status(status::StatusArgs),
     /// Coordinators of the cluster: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]

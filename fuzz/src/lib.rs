@@ -6,7 +6,7 @@
 //!
 //! - [`store`]: what coordinators keep; [`peers`]: what they say to each other; [`services`]: the public API of a node;
 //! - [`machine`], [`opcua`]: what an agent hears; [`plant`]: what it is told and keeps; [`console`]: what it is asked;
-//! - [`people`]: what people write; [`files`]: small files of all of them;
+//! - [`people`]: what people write; [`tables`]: their spreadsheets; [`files`]: small files of all of them;
 //! - [`sample`]: the alliance that all of it is about; `node`: a leader with it; `seal`: checksums that fit what was changed.
 //!
 //! `tests/corpus.rs` gives every target its seeds, its corpus and some thousands of changed copies, on every run of the
@@ -24,6 +24,7 @@ pub mod sample;
 mod seal;
 pub mod services;
 pub mod store;
+pub mod tables;
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -41,7 +42,7 @@ pub struct Target {
 }
 
 /// All of them.
-pub const TARGETS: [Target; 24] = [
+pub const TARGETS: [Target; 25] = [
     Target { name: "entry", run: store::entry, seeds: store::entries },
     Target { name: "backup", run: store::backup, seeds: store::backups },
     Target { name: "state", run: store::state, seeds: store::states },
@@ -65,6 +66,7 @@ pub const TARGETS: [Target; 24] = [
     Target { name: "written", run: people::written, seeds: people::words },
     Target { name: "message", run: people::message, seeds: people::messages },
     Target { name: "instance", run: people::instance, seeds: people::instances },
+    Target { name: "tables", run: tables::read, seeds: tables::templates },
     Target { name: "fjs", run: people::fjs, seeds: people::shops },
 ];
 

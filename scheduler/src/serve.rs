@@ -22,7 +22,8 @@ use millpool_proto::v1::{
     admin_service_server::AdminServiceServer, agent_service_server::AgentServiceServer,
     amendment_service_server::AmendmentServiceServer, booking_service_server::BookingServiceServer,
     capacity_service_server::CapacityServiceServer, catalogue_service_server::CatalogueServiceServer,
-    plan_service_server::PlanServiceServer, plant_service_server::PlantServiceServer, remote_service_server::RemoteServiceServer,
+    plan_service_server::PlanServiceServer, plant_service_server::PlantServiceServer,
+    remote_service_server::RemoteServiceServer,
 };
 use std::collections::BTreeMap;
 use std::io;

@@ -288,7 +288,7 @@ async fn fetch(args: &ListArgs, client: &Client, page: Page) -> Result<Part<Book
         status: status.into(),
         at_risk_only: args.at_risk,
         page: Some(page),
-        consistency: None,
+        ..ListBookingsRequest::default()
     };
     let answer = client.list_bookings(request).await?;
     Ok((answer.header, answer.bookings, answer.next_page_token))

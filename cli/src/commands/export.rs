@@ -95,11 +95,16 @@ impl Target {
     }
 
     fn save(&self, table: &Table, replace: bool, output: &mut Output) -> Result<(), Failure> {
-        let Some(format) = self.format(output)? else { return Ok(output.answers.write_all(&table.write(Format::Csv)?)?) };
+        let Some(format) = self.format(output)? else {
+            return Ok(output.answers.write_all(&table.write(Format::Csv)?)?);
+        };
         let (bytes, name, rows) = (table.write(format)?, self.file.display(), table.rows.len());
-        let file = if replace { std::fs::File::create(&self.file) } else { std::fs::File::create_new(&self.file) };
+        let file =
+            if replace { std::fs::File::create(&self.file) } else { std::fs::File::create_new(&self.file) };
         file.and_then(|mut file| file.write_all(&bytes)).map_err(|error| match error.kind() {
-            std::io::ErrorKind::AlreadyExists => format!("{name} exists; a template does not replace a file, so choose another name"),
+            std::io::ErrorKind::AlreadyExists => {
+                format!("{name} exists; a template does not replace a file, so choose another name")
+            }
             _ => format!("{name}: {error}"),
         })?;
         if output.json {
@@ -132,7 +137,9 @@ pub async fn run(args: &ExportArgs, desk: &mut Desk<'_>) -> Result<(), Failure> 
     let table = match args.what {
         List::Bookings => {
             let mut all = bookings(&client, false).await?;
-            all.retain(|booking| args.plant.is_empty() || booking.assignments.iter().any(|at| at.plant_id == args.plant));
+            all.retain(|booking| {
+                args.plant.is_empty() || booking.assignments.iter().any(|at| at.plant_id == args.plant)
+            });
             export::bookings(&all, &zone, language)
         }
         List::Machines => {
@@ -145,7 +152,9 @@ pub async fn run(args: &ExportArgs, desk: &mut Desk<'_>) -> Result<(), Failure> 
             export::offers(&all, &zone, language)
         }
         List::Plan => {
-            let plan = client.get_plan(GetPlanRequest { plant_id: args.plant.clone(), ..Default::default() }).await?;
+            let plan = client
+                .get_plan(GetPlanRequest { plant_id: args.plant.clone(), ..Default::default() })
+                .await?;
             export::plan(&plan, &or_none(bookings(&client, false).await)?, &zone, language)
         }
     };
@@ -163,7 +172,9 @@ fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
 /// All bookings that the caller may see, or only its own.
 pub(super) async fn bookings(client: &Client, own_only: bool) -> Result<Vec<Booking>, Failure> {
     let all = gather(ALL, async |page| {
-        let answer = client.list_bookings(ListBookingsRequest { own_only, page: Some(page), ..Default::default() }).await?;
+        let answer = client
+            .list_bookings(ListBookingsRequest { own_only, page: Some(page), ..Default::default() })
+            .await?;
         Ok((answer.header, answer.bookings, answer.next_page_token))
     });
     Ok(all.await?.1)
@@ -172,7 +183,8 @@ pub(super) async fn bookings(client: &Client, own_only: bool) -> Result<Vec<Book
 /// All machines of a plant, or of every plant if `plant` is empty.
 pub(super) async fn machines(client: &Client, plant: &str) -> Result<Vec<Machine>, Failure> {
     let all = gather(ALL, async |page| {
-        let request = ListMachinesRequest { plant_id: plant.to_owned(), page: Some(page), ..Default::default() };
+        let request =
+            ListMachinesRequest { plant_id: plant.to_owned(), page: Some(page), ..Default::default() };
         let answer = client.list_machines(request).await?;
         Ok((answer.header, answer.machines, answer.next_page_token))
     });

@@ -8,6 +8,8 @@ pub mod booking;
 pub mod calendar;
 pub mod catalogue;
 pub mod explain;
+pub mod export;
+pub mod import;
 pub mod kpi;
 pub mod machines;
 pub mod members;

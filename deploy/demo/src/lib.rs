@@ -7,6 +7,7 @@
 //! - [`interrupt`]: breaking off.
 //! - [`ports`]: ports that are free, and stay so.
 //! - [`setup`]: the alliance, put through the public API.
+//! - [`spreadsheets`]: the alliance and an order list, loaded with `millpool import`.
 //! - [`small`]: small orders, where many are needed.
 //! - [`ledger`]: what clients were told; [`checks`]: whether it is so.
 //!
@@ -23,3 +24,4 @@ pub mod ledger;
 pub mod ports;
 pub mod setup;
 pub mod small;
+pub mod spreadsheets;

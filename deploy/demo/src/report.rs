@@ -292,3 +292,15 @@ fn written(s: i64, form: &str) -> String {
     let at = Timestamp::from_second(s).ok().zip(TimeZone::get(TIME_ZONE).ok());
     at.map_or_else(|| s.to_string(), |(at, zone)| at.to_zoned_datetime(zone).strftime(form).to_string())
 }
+
+/// What became of an imported order list.
+pub(crate) fn imported(bookings: &[millpool_proto::v1::Booking]) -> String {
+    let split = bookings.iter().filter(|booking| booking.assignments.iter().any(|at| at.sub_lot > 0)).count();
+    let orders = || bookings.iter().filter_map(|booking| Some((booking, booking.order.as_ref()?)));
+    let outside = orders().filter(|(_, order)| order.route.iter().any(|step| step.wait_s > 0)).count();
+    let in_time = orders().filter(|(booking, order)| booking.completes_at_s <= order.due_s).count();
+    format!(
+        "a buyer booked {} orders from a spreadsheet: {in_time} on time, {split} split across machines, {outside} with outside steps",
+        bookings.len()
+    )
+}

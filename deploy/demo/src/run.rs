@@ -14,7 +14,9 @@ use millpool_demo::checks::{Fault, agreement, evidence, logs, plan, promises, sa
 use millpool_demo::clock::{AllianceClock, wall_ms};
 use millpool_demo::cluster::{self, Cluster};
 use millpool_demo::interrupt::interrupted;
+use millpool_demo::ledger::Ledger;
 use millpool_demo::setup;
+use millpool_demo::spreadsheets::{self, Importer};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -51,6 +53,9 @@ struct Stage {
     operator: Client,
     market: Arc<Market>,
     observer: Observer,
+    importer: Importer,
+    /// The bookings of the imported order list, once it is imported.
+    imported: Option<Ledger>,
 }
 
 /// Runs the demonstration, and answers with the number of broken promises and invariants.
@@ -99,9 +104,15 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
 
     let operator = cluster.client("operator:demo", 0)?;
     setup::lengthen_memory(&operator, REQUEST_ID_KEEP_S, QUOTE_VALID_S).await?;
-    setup::create(&operator, &alliance).await.context("creating the alliance")?;
+    let importer = Importer {
+        program: bin_dir.join("millpool"),
+        endpoints: cluster.endpoints(),
+        folder: data_dir.join("tables"),
+    };
+    setup::wait_for_format(&operator, FIRST_LEADER).await?;
+    importer.alliance(&operator, &alliance).await.context("creating the alliance")?;
     screen.say(&format!(
-        "{} members lend {} machines for two weeks from {}; {} of their shift hours are their own work",
+        "{} members imported {} machines from spreadsheets; in the two weeks from {}, own work blocks {} of their shifts",
         alliance.members.len(),
         alliance.machines.len(),
         report::time(start_s),
@@ -115,7 +126,19 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
     ));
     let market = Market::open(&cluster, clock, start_s, wall_ms() as u64)?;
     let observer = Observer::start(cluster.client("operator:demo", 1)?);
-    Ok(Stage { args, bin_dir, alliance, clock, cluster, agents, operator, market, observer })
+    Ok(Stage {
+        args,
+        bin_dir,
+        alliance,
+        clock,
+        cluster,
+        agents,
+        operator,
+        market,
+        observer,
+        importer,
+        imported: None,
+    })
 }
 
 /// The folder that this binary and the others lie in.
@@ -168,6 +191,11 @@ async fn play(
         tick(stage, screen).await?;
         if *stopped.borrow() || left.is_some_and(|left| began.elapsed() >= left) {
             break;
+        }
+        if stage.imported.is_none() && began.elapsed() >= trading / 3 {
+            let (ledger, bookings) = stage.importer.orders(stage.clock.now_s()).await?;
+            screen.say(&report::imported(&bookings));
+            stage.imported = Some(ledger);
         }
         if outage.is_none() && began.elapsed() >= trading / 2 {
             screen.say("killing the leader with SIGKILL while the buyers go on");
@@ -222,7 +250,7 @@ async fn wait_for(buyers: &mut JoinSet<()>, stage: &mut Stage, screen: &mut Scre
 
 /// Ends everything, and checks everything.
 async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> anyhow::Result<Report> {
-    let Stage { args, bin_dir, alliance, cluster, agents, operator, market, observer, .. } = stage;
+    let Stage { args, bin_dir, alliance, cluster, agents, operator, market, observer, imported, .. } = stage;
     screen.clear();
     screen.say("the day is over; checking everything that was said");
     let clients = |buyer: &str| market.client_of(buyer);
@@ -237,7 +265,10 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     if in_doubt > 0 {
         faults.push(Fault::new("every request is answered in the end", format!("{in_doubt} are in doubt")));
     }
-    faults.extend(said::judge(&market.ledger, &evidence.bookings));
+    let (from_table, others): (Vec<_>, Vec<_>) =
+        evidence.bookings.iter().cloned().partition(|booking| booking.buyer == spreadsheets::BUYER);
+    faults.extend(said::judge(&market.ledger, &others));
+    faults.extend(said::judge(&imported.unwrap_or_default(), &from_table));
     faults.extend(plan::judge(&alliance, &evidence.policy, &evidence.plan, &evidence.bookings));
     let (promises, broken) = promises::judge(&evidence.bookings);
     faults.extend(broken);

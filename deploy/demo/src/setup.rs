@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 /// Requests on their way at once.
 const AT_ONCE: usize = 16;
 
-/// Creates members, plants, machines and offers in an empty alliance.
-pub async fn create(client: &Client, alliance: &Alliance) -> Result<(), ClientError> {
+/// Creates the members and their plants in an empty alliance.
+pub async fn create_plants(client: &Client, alliance: &Alliance) -> Result<(), ClientError> {
     let members = alliance.members.iter().map(async |member| {
         client
             .put_member(PutMemberRequest { member: Some(member.clone()), ..Default::default() })
@@ -25,7 +25,12 @@ pub async fn create(client: &Client, alliance: &Alliance) -> Result<(), ClientEr
     let plants = alliance.plants.iter().map(async |plant| {
         client.put_plant(PutPlantRequest { plant: Some(plant.clone()), ..Default::default() }).await.map(drop)
     });
-    stream::iter(plants).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
+    stream::iter(plants).buffer_unordered(AT_ONCE).try_collect::<()>().await
+}
+
+/// Creates members, plants, machines and offers in an empty alliance.
+pub async fn create(client: &Client, alliance: &Alliance) -> Result<(), ClientError> {
+    create_plants(client, alliance).await?;
     let machines = alliance.machines.iter().map(async |machine| {
         let request = PutMachineRequest { machine: Some(machine.clone()), ..Default::default() };
         client.put_machine(request).await.map(drop)

@@ -398,9 +398,9 @@ async fn list(
     };
     let whole = |b: &Arc<Booking>| Some(wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now));
     let id = |b: &&Arc<Booking>| b.id.to_string();
-    let (shown, next_page_token) = match caller.role {
-        Role::Buyer => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,
-        _ => page_of(state.bookings().from(after).map(|(_, b)| b).filter(wanted), &request.page, id)?,
+    let (shown, next_page_token) = match caller.role == Role::Buyer || request.own_only {
+        true => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,
+        false => page_of(state.bookings().from(after).map(|(_, b)| b).filter(wanted), &request.page, id)?,
     };
     Ok(v1::ListBookingsResponse {
         header: Some(core.header(view.revision)),

@@ -1,7 +1,9 @@
 //! Passing a request on to the leader, and executing one that was passed on.
 
 use super::answer::failed;
-use super::{Core, access, admin, amendment, booking, capacity, catalogue, plan, plant, programs, reasons, remote};
+use super::{
+    Core, access, admin, amendment, booking, capacity, catalogue, plan, plant, programs, reasons, remote,
+};
 use crate::consensus::{Forward, NodeId};
 use crate::wire::registry;
 use millpool_alliance::command::Caller;

@@ -40,7 +40,7 @@ impl Shop {
                 .await
                 .unwrap();
         }
-        Shop { cluster: cluster, operator, buyer, day }
+        Shop { cluster, operator, buyer, day }
     }
 
     /// Pieces of 12 minutes that pause between pieces, due at the end of `days` days.

@@ -122,9 +122,7 @@ fn listed(problems: &[Problem]) -> String {
 }
 
 fn problems_json(problems: &[Problem]) -> Value {
-    let one = |Problem { sheet, row, column, header, message }: &Problem| {
-        json!({ "sheet": sheet, "row": row, "column": column, "header": header, "message": message })
-    };
+    let one = |Problem { sheet, row, column, header, message }: &Problem| json!({ "sheet": sheet, "row": row, "column": column, "header": header, "message": message });
     problems.iter().map(one).collect()
 }
 

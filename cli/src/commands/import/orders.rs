@@ -11,7 +11,8 @@ use crate::written::Clock;
 use clap::Args;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use millpool_proto::v1::{
-    BookRequest, Booking, BookingStatus, Catalogue, Note, Objective, Obstacle, Option as Choice, Order, QuoteRequest, Terms,
+    BookRequest, Booking, BookingStatus, Catalogue, Note, Objective, Obstacle, Option as Choice, Order,
+    QuoteRequest, Terms,
 };
 use millpool_tables::booked::{Booked, Standing};
 use millpool_tables::orders::TableOrder;
@@ -50,7 +51,11 @@ pub fn book_request(order: &Order, request_id: String, objective: Objective) -> 
 
 /// What became of an order.
 enum State {
-    Quoted { option: Choice, notes: Vec<Note>, request_id: String },
+    Quoted {
+        option: Choice,
+        notes: Vec<Note>,
+        request_id: String,
+    },
     Booked(Booking, Vec<Note>),
     Existing(Booking),
     /// Its reference is booked with other content.
@@ -97,18 +102,34 @@ pub(super) async fn run(args: &OrdersArgs, desk: &mut Desk<'_>) -> Result<(), Fa
     let output = &mut desk.output;
     let problems: Vec<Problem> = states.iter().filter_map(State::problem).cloned().collect();
     if output.json {
-        let orders = orders.iter().zip(&states).map(|(order, state)| state.json(order)).collect::<Result<Vec<_>, _>>()?;
+        let orders = orders
+            .iter()
+            .zip(&states)
+            .map(|(order, state)| state.json(order))
+            .collect::<Result<Vec<_>, _>>()?;
         let errors = problems_json(&problems);
-        output.value(&json!({ "dry_run": args.table.dry_run, "orders": orders, "errors": errors, "notes": notes }))?;
+        output.value(
+            &json!({ "dry_run": args.table.dry_run, "orders": orders, "errors": errors, "notes": notes }),
+        )?;
     } else {
         print(&orders, &states, output)?;
-        if states.iter().any(|state| matches!(state, State::Quoted { .. })) && (!args.book || args.table.dry_run) {
+        if states.iter().any(|state| matches!(state, State::Quoted { .. }))
+            && (!args.book || args.table.dry_run)
+        {
             output.notice("Nothing was booked. Each quote stands alone: orders that need the same hours finish later together.")?;
         }
     }
     if !problems.is_empty() {
-        let effect = if args.book && is_blocked { "; nothing was booked (--skip-refused books the others)" } else { "" };
-        output.error(&format!("{} cannot be booked{effect}{}", counted(problems.len(), "order"), listed(&problems)))?;
+        let effect = if args.book && is_blocked {
+            "; nothing was booked (--skip-refused books the others)"
+        } else {
+            ""
+        };
+        output.error(&format!(
+            "{} cannot be booked{effect}{}",
+            counted(problems.len(), "order"),
+            listed(&problems)
+        ))?;
     }
     match interruption {
         Some(Failure::Client(error)) => Err(unfinished(error, output)),
@@ -130,7 +151,11 @@ impl Importer<'_> {
     }
 
     async fn quote(&self, order: &TableOrder, request_id: String) -> Result<State, Failure> {
-        let quote = match self.client.quote(QuoteRequest { order: Some(order.order.clone()), consistency: None }).await {
+        let quote = match self
+            .client
+            .quote(QuoteRequest { order: Some(order.order.clone()), consistency: None })
+            .await
+        {
             Ok(quote) => quote,
             Err(error) => return self.refused(order, error),
         };
@@ -144,7 +169,9 @@ impl Importer<'_> {
         Ok(match (best.or(quote.options.first()), quote.obstacles.first()) {
             (Some(option), _) => State::Quoted { option: option.clone(), notes: quote.notes, request_id },
             (None, Some(obstacle)) => State::Refused(obstructed(order, obstacle)),
-            (None, None) => State::Refused(order.problem("", "the machines that could make it have no open hours")),
+            (None, None) => {
+                State::Refused(order.problem("", "the machines that could make it have no open hours"))
+            }
         })
     }
 
@@ -160,7 +187,9 @@ impl Importer<'_> {
             };
             // Another import of the same order may have been faster, and taken the request id or the last free hours.
             let bookings = export::bookings(&self.client, true).await?;
-            if let Ok(state) = existing(order, Booked::new(&bookings, self.catalogue, self.clock).standing(order)) {
+            if let Ok(state) =
+                existing(order, Booked::new(&bookings, self.catalogue, self.clock).standing(order))
+            {
                 return Ok(state);
             }
             attempt += 1;
@@ -173,7 +202,9 @@ impl Importer<'_> {
     /// A refusal of the order as its state. Any other error ends the import.
     fn refused(&self, order: &TableOrder, error: ClientError) -> Result<State, Failure> {
         use tonic::Code::{PermissionDenied, Unauthenticated};
-        if error.kind != ErrorKind::Refused || matches!(error.details.code, PermissionDenied | Unauthenticated) {
+        if error.kind != ErrorKind::Refused
+            || matches!(error.details.code, PermissionDenied | Unauthenticated)
+        {
             return Err(error.into());
         }
         let field = error.metadata("field").unwrap_or_default();
@@ -215,7 +246,8 @@ fn obstructed(order: &TableOrder, obstacle: &Obstacle) -> Problem {
 
 impl State {
     fn outcome(&self) -> (Tone, &'static str) {
-        let is_over = |booking: &Booking| matches!(booking.status(), BookingStatus::Cancelled | BookingStatus::Expired);
+        let is_over =
+            |booking: &Booking| matches!(booking.status(), BookingStatus::Cancelled | BookingStatus::Expired);
         match self {
             Self::Quoted { .. } => (Tone::Plain, "quoted"),
             Self::Booked(..) => (Tone::Good, "booked"),
@@ -277,7 +309,9 @@ impl State {
 }
 
 fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result<(), Failure> {
-    let mut sheet = Sheet::new(&[">ROW", "ORDER", ">PIECES", "RESULT", "BOOKING", "DUE", "DONE", "PROMISED", "LATE BY", ">CNY"]);
+    let mut sheet = Sheet::new(&[
+        ">ROW", "ORDER", ">PIECES", "RESULT", "BOOKING", "DUE", "DONE", "PROMISED", "LATE BY", ">CNY",
+    ]);
     let time = |seconds| plain(shown::time(seconds, &output.clock));
     for (TableOrder { order, source, .. }, state) in orders.iter().zip(states) {
         let (tone, outcome) = state.outcome();
@@ -306,7 +340,8 @@ fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result
             output.line(format!("{reference}: {}", shown::legible(&note.text, "", &output.clock)))?;
         }
         if state.outcome().0 == Tone::Warn {
-            output.line(format!("{reference}: not booked again; give it a new reference to order it again"))?;
+            output
+                .line(format!("{reference}: not booked again; give it a new reference to order it again"))?;
         }
     }
     let outcomes = tally(states.iter().map(|state| state.outcome().1));

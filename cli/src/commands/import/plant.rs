@@ -6,7 +6,8 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use crate::written::shifts_text;
 use millpool_proto::v1::{
-    DisturbedOperation, GetCalendarRequest, ImportMachinesRequest, ImportOutcome, ImportResult, PutCalendarRequest,
+    DisturbedOperation, GetCalendarRequest, ImportMachinesRequest, ImportOutcome, ImportResult,
+    PutCalendarRequest,
 };
 use millpool_tables::machines::{MachineRow, Plant};
 use millpool_tables::{Problem, calendar, machines};
@@ -19,7 +20,12 @@ pub(super) async fn machines(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<()
     let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
     let plant_shifts = client.get_calendar(request).await?.calendar.unwrap_or_default().shifts;
     let (existing, offers) = (export::machines(&client, &args.plant).await?, export::offers(&client).await?);
-    let plant = Plant { id: &args.plant, machines: &existing, offers: &offers, catalogue: &catalogue(&client).await? };
+    let plant = Plant {
+        id: &args.plant,
+        machines: &existing,
+        offers: &offers,
+        catalogue: &catalogue(&client).await?,
+    };
     let (rows, mut notes) = args.table.checked(machines::read(&book, plant), output)?;
 
     let request = ImportMachinesRequest {
@@ -32,12 +38,14 @@ pub(super) async fn machines(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<()
     let answer = client.import_machines(request).await.map_err(|error| unfinished(error, output))?;
     let results = || rows.iter().zip(&answer.results);
     let refused = results().filter(|(_, result)| result.outcome() == ImportOutcome::Refused);
-    let problems: Vec<Problem> = refused.map(|(row, result)| row.source.problem(&result.field, &result.message)).collect();
+    let problems: Vec<Problem> =
+        refused.map(|(row, result)| row.source.problem(&result.field, &result.message)).collect();
     if !problems.is_empty() {
         return Err(args.table.invalid(&problems, output));
     }
     if plant_shifts.is_empty() && rows.iter().any(|row| row.imported.lend_plant_shifts) {
-        let note = "the plant's calendar has no shifts yet, so machines without shifts of their own take no work";
+        let note =
+            "the plant's calendar has no shifts yet, so machines without shifts of their own take no work";
         notes.push(note.to_owned());
         output.notice(format!("note: {note}"))?;
     }
@@ -55,16 +63,23 @@ pub(super) async fn machines(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<()
         let machines = results().map(one).collect::<Result<Vec<_>, Failure>>()?;
         let disturbed = disturbed_json(&answer.disturbed)?;
         let dry_run = args.table.dry_run;
-        return Ok(output.value(&json!({ "dry_run": dry_run, "machines": machines, "disturbed": disturbed, "notes": notes }))?);
+        return Ok(output.value(
+            &json!({ "dry_run": dry_run, "machines": machines, "disturbed": disturbed, "notes": notes }),
+        )?);
     }
     let mut sheet = Sheet::new(&[">ROW", "MACHINE", "NAME", "SHIFTS", "RESULT"]);
     for (row, result) in results() {
         let name = row.imported.machine.as_ref().map_or("", |machine| &machine.name);
-        let shifts = if row.imported.lend_plant_shifts { "the plant's".to_owned() } else { shifts_text(&row.imported.shifts) };
+        let shifts = if row.imported.lend_plant_shifts {
+            "the plant's".to_owned()
+        } else {
+            shifts_text(&row.imported.shifts)
+        };
         sheet.row([&row.source.row().to_string(), &result.machine_id, name, &shifts, outcome(result)]);
     }
     output.sheet(&sheet)?;
-    let summary = format!("{}: {}", counted(rows.len(), "machine"), tally(answer.results.iter().map(outcome)));
+    let summary =
+        format!("{}: {}", counted(rows.len(), "machine"), tally(answer.results.iter().map(outcome)));
     conclude(args, &summary, &answer.disturbed, output)
 }
 
@@ -108,12 +123,19 @@ pub(super) async fn calendar(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<()
             "notes": notes,
         }))?);
     }
-    output.line(format!("Shifts: {}", if new.shifts.is_empty() { "none".to_owned() } else { shifts_text(&new.shifts) }))?;
+    output.line(format!(
+        "Shifts: {}",
+        if new.shifts.is_empty() { "none".to_owned() } else { shifts_text(&new.shifts) }
+    ))?;
     let mut sheet = Sheet::new(&["DATE", "DAY", "NAME"]);
     for day in &new.days {
         let weekdays = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
         let weekday = (day.works_as_weekday as usize).checked_sub(1).and_then(|at| weekdays.get(at));
-        sheet.row([day.date.clone(), weekday.map_or("holiday".to_owned(), |name| format!("works as {name}")), day.name.clone()]);
+        sheet.row([
+            day.date.clone(),
+            weekday.map_or("holiday".to_owned(), |name| format!("works as {name}")),
+            day.name.clone(),
+        ]);
     }
     if !sheet.is_empty() {
         output.sheet(&sheet)?;
@@ -125,11 +147,21 @@ fn disturbed_json(disturbed: &[DisturbedOperation]) -> Result<Vec<serde_json::Va
     disturbed.iter().map(|operation| json_of("DisturbedOperation", operation)).collect()
 }
 
-fn conclude(args: &PlantArgs, summary: &str, disturbed: &[DisturbedOperation], output: &mut Output) -> Result<(), Failure> {
-    output.line(format!("{summary}.{}", if args.table.dry_run { " This was a dry run: nothing was changed." } else { "" }))?;
+fn conclude(
+    args: &PlantArgs,
+    summary: &str,
+    disturbed: &[DisturbedOperation],
+    output: &mut Output,
+) -> Result<(), Failure> {
+    output.line(format!(
+        "{summary}.{}",
+        if args.table.dry_run { " This was a dry run: nothing was changed." } else { "" }
+    ))?;
     match (counted(disturbed.len(), "booked operation"), args.table.dry_run) {
         _ if disturbed.is_empty() => Ok(()),
-        (count, true) => Ok(output.line(format!("It would displace {count}, which takes --accept-disturbance."))?),
+        (count, true) => {
+            Ok(output.line(format!("It would displace {count}, which takes --accept-disturbance."))?)
+        }
         (count, false) => Ok(output.line(format!("It displaced {count}."))?),
     }
 }

@@ -5,8 +5,8 @@
 use super::Fault;
 use crate::alliance::Alliance;
 use millpool_proto::v1::{
-    Assignment, Booking, BookingStatus, GetPlanResponse, Machine, Operation, OperationState, Order, Plant,
-    Policy, Size, Window,
+    Assignment, Booking, BookingStatus, GetPlanResponse, Machine, Operation, OperationState, Order,
+    PauseRule, Plant, Policy, Size, Window,
 };
 use std::collections::BTreeMap;
 
@@ -78,7 +78,10 @@ fn outside(plan: &GetPlanResponse, bookings: &[Booking]) -> Vec<Fault> {
         };
         let order = orders.get(entry.booking_id.as_str());
         let operation = order.and_then(|order| order.route.get(place.operation as usize));
-        let pauses = operation.is_some_and(|operation| operation.splittable);
+        let pauses = operation.is_some_and(|operation| match operation.pause() {
+            PauseRule::Unspecified => operation.splittable,
+            rule => rule != PauseRule::Never,
+        });
         let windows = open.get(entry.machine_id.as_str()).copied().unwrap_or_default();
         let inside = |window: &Window| {
             window.start_s <= place.start_s
@@ -109,8 +112,13 @@ impl Book<'_> {
         let fault = |place: &Assignment| {
             let machine = self.machines.get(place.machine_id.as_str())?;
             let operation = order.route.get(place.operation as usize)?;
-            let run_s = i64::from(operation.run_s_per_piece) * i64::from(order.quantity) * 1000;
-            let work_s = i64::from(operation.setup_s) + run_s / i64::from(machine.speed_permille.max(1));
+            let pieces = if place.sub_lot > 0 { place.sub_lot_quantity } else { order.quantity };
+            let piece_ms = match operation.run_ms_per_piece {
+                0 => i64::from(operation.run_s_per_piece) * 1000,
+                ms => i64::from(ms),
+            };
+            let run_s = piece_ms * i64::from(pieces) / i64::from(machine.speed_permille.max(1));
+            let work_s = i64::from(operation.setup_s + operation.run_s_per_lot) + run_s;
             let has_s = place.end_s - place.start_s - i64::from(place.changeover_s);
             if place.state() == OperationState::Planned && has_s < work_s {
                 let how = format!("{}/{} has {has_s} s for {work_s} s", booking.id, place.operation);
@@ -125,11 +133,18 @@ impl Book<'_> {
 
     fn out_of_order(&self, booking: &Booking) -> Vec<Fault> {
         let mut faults = Vec::new();
-        let release_s = booking.order.as_ref().map_or(0, |order| order.release_s);
+        let Some(order) = &booking.order else { return faults };
+        let wait_s =
+            |place: &Assignment| order.route.get(place.operation as usize).map_or(0, |step| step.wait_s);
         let to_come = |place: &&Assignment| place.state() == OperationState::Planned;
         for place in booking.assignments.iter().filter(to_come) {
-            let before = booking.assignments.iter().find(|other| other.operation + 1 == place.operation);
-            let ready_s = before.map_or(release_s, |before| before.end_s + self.trip_s(before, place));
+            let before = booking
+                .assignments
+                .iter()
+                .find(|other| (other.sub_lot, other.operation + 1) == (place.sub_lot, place.operation));
+            let ready_s = before.map_or(order.release_s, |before| {
+                before.end_s + i64::from(wait_s(before)) + self.trip_s(before, place)
+            });
             if place.start_s < ready_s {
                 let how = format!(
                     "{}/{} starts at {}, ready at {ready_s}",
@@ -169,9 +184,15 @@ fn lacks(order: &Order, operation: &Operation, machine: &Machine) -> Option<&'st
         ("room", edges(order.size).iter().zip(room).all(|(edge, room)| *edge <= room)),
         ("strength", order.mass_g <= machine.mass_max_g),
         ("precision", operation.tolerance_um == 0 || machine.tolerance_um <= operation.tolerance_um),
-        ("the material", machine.materials.contains(&order.material)),
+        (
+            "the material",
+            order.material_ids.iter().chain([&order.material]).any(|name| machine.materials.contains(name)),
+        ),
         ("a certificate", operation.certificates.iter().all(|name| machine.certificates.contains(name))),
-        ("the setup family", machine.setup_families.contains(&operation.setup_family)),
+        (
+            "the setup family",
+            operation.setup_family.is_empty() || machine.setup_families.contains(&operation.setup_family),
+        ),
         ("the buyer's leave", !order.excluded_plants.contains(&machine.plant_id)),
     ];
     checks.into_iter().find(|(_, met)| !met).map(|(lacks, _)| lacks)
@@ -229,6 +250,13 @@ mod tests {
     #[test]
     fn a_good_plan_has_no_fault() {
         assert!(rules(|_, _| ()).is_empty());
+    }
+
+    #[test]
+    fn a_skipped_outside_step_is_found() {
+        let found =
+            rules(|booking, _| booking.order.as_mut().expect("an order").route[0].wait_s = 2 * 86_400);
+        assert_eq!(found, [CHAIN]);
     }
 
     #[test]
