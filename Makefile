@@ -63,7 +63,7 @@ fmt:
 
 features:
 	$(say) "Dependency features"
-	@CARGO=$(CARGO) workspace-hack/check
+	@CARGO=$(CARGO) support/workspace-hack/check
 
 BUF_VERSION := 1.74.0
 BUF := target/buf-$(BUF_VERSION)/node_modules/.bin/buf
@@ -162,20 +162,20 @@ faults-setup: ## Install what faults needs besides (iproute2, nftables, e2fsprog
 	fi
 
 FUZZ_SECONDS ?= 60
-FUZZ ?= $(shell sed -n 's/.*Target { name: "\([a-z-]*\)".*/\1/p' fuzz/src/lib.rs)
+FUZZ ?= $(shell sed -n 's/.*Target { name: "\([a-z-]*\)".*/\1/p' testing/fuzz/src/lib.rs)
 
 fuzz: fuzz-build ## Bytes that nobody meant, for every reader: make fuzz FUZZ_SECONDS=3600 FUZZ="entry state"
 	@for target in $(FUZZ); do \
-		printf '\n== %s, %s s\n' $$target $(FUZZ_SECONDS); mkdir -p target/fuzz/$$target fuzz/corpus/$$target; \
+		printf '\n== %s, %s s\n' $$target $(FUZZ_SECONDS); mkdir -p target/fuzz/$$target testing/fuzz/corpus/$$target; \
 		MILLPOOL_FUZZ=$$target MILLPOOL_FUZZ_SEEDS=target/fuzz/$$target target/release/millpool-fuzz \
 			-max_total_time=$(FUZZ_SECONDS) -max_len=65536 -timeout=30 -rss_limit_mb=4096 -print_final_stats=1 \
 			-artifact_prefix=target/fuzz/found-$$target- -close_fd_mask=1 \
-			target/fuzz/$$target fuzz/corpus/$$target 2>target/fuzz/$$target.log || { tail -40 target/fuzz/$$target.log; exit 1; }; \
+			target/fuzz/$$target testing/fuzz/corpus/$$target 2>target/fuzz/$$target.log || { tail -40 target/fuzz/$$target.log; exit 1; }; \
 		grep -E 'stat::number_of_executed_units|stat::new_units_added|cov: ' target/fuzz/$$target.log | tail -3; done
 
 fuzz-build: setup
 	$(say) "Building the fuzzer (our own crates with coverage; the first time ten minutes)"
-	@RUSTC_WORKSPACE_WRAPPER=$(CURDIR)/fuzz/instrument $(CARGO) build --release --locked --quiet -p millpool-fuzz --features guided
+	@RUSTC_WORKSPACE_WRAPPER=$(CURDIR)/testing/fuzz/instrument $(CARGO) build --release --locked --quiet -p millpool-fuzz --features guided
 
 # Crates without an example are not told of; none in all of them is a failure.
 doctest:

@@ -294,7 +294,7 @@ fn written(s: i64, form: &str) -> String {
 }
 
 /// What became of an imported order list.
-pub(crate) fn imported(bookings: &[millpool_proto::v1::Booking]) -> String {
+pub(crate) fn imported(bookings: &[Booking]) -> String {
     let split = bookings.iter().filter(|booking| booking.assignments.iter().any(|at| at.sub_lot > 0)).count();
     let orders = || bookings.iter().filter_map(|booking| Some((booking, booking.order.as_ref()?)));
     let outside = orders().filter(|(_, order)| order.route.iter().any(|step| step.wait_s > 0)).count();

@@ -4,7 +4,7 @@
 
 mod analyst;
 mod binary;
-#[path = "../../../meters/tests/support/collector.rs"]
+#[path = "../../../support/meters/tests/support/collector.rs"]
 mod collector;
 mod config;
 mod console;

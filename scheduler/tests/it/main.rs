@@ -7,7 +7,7 @@ mod agreement;
 mod bad_input;
 mod calendars;
 mod catalogue;
-#[path = "../../../meters/tests/support/collector.rs"]
+#[path = "../../../support/meters/tests/support/collector.rs"]
 mod collector;
 mod flood;
 mod flow;

@@ -147,7 +147,7 @@ impl Importer<'_> {
             Ok(state) => Ok(state),
             Err(request_id) => self.quote(order, request_id).await,
         };
-        stream::iter(orders).map(|order| state(order)).buffered(QUOTES_AT_ONCE).try_collect().await
+        stream::iter(orders).map(&state).buffered(QUOTES_AT_ONCE).try_collect().await
     }
 
     async fn quote(&self, order: &TableOrder, request_id: String) -> Result<State, Failure> {

@@ -104,7 +104,7 @@ pub fn config(input: &[u8]) {
 
 /// The settings that are shipped as an example, the same with those that it only mentions, and those of a developer.
 pub fn configs() -> Vec<Vec<u8>> {
-    let example = include_str!("../../deploy/scheduler.toml");
+    let example = include_str!("../../../deploy/scheduler.toml");
     let is_setting = |line: &&str| line.split_once(" = ").is_some_and(|(name, _)| !name.contains(' '));
     let all: Vec<&str> =
         example.lines().map(|line| line.trim_start_matches("# ")).filter(is_setting).collect();
@@ -166,11 +166,11 @@ pub fn instances() -> Vec<Vec<u8>> {
     let read = solver::read_json(small).expect("a problem");
     let plan = solved(&read, small.len(), Options::default()).expect("a small one that has a plan");
     let hinted = format!("{small}\0{}", plan.write_json(&read));
-    [small, &hinted, include_str!("../../solver/tests/data/six-machines.json")].map(Into::into).into()
+    [small, &hinted, include_str!("../../../solver/tests/data/six-machines.json")].map(Into::into).into()
 }
 
 /// A job shop of the literature, and a tiny one.
 pub fn shops() -> Vec<Vec<u8>> {
     let tiny = b"2 2 1\n2 1 1 5 2 1 3 2 4\n1 2 1 2 2 3\n".to_vec();
-    vec![include_bytes!("../../solver/tests/data/mk01.fjs").to_vec(), tiny]
+    vec![include_bytes!("../../../solver/tests/data/mk01.fjs").to_vec(), tiny]
 }

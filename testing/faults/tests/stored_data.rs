@@ -17,7 +17,7 @@ const RECORDED_AT_MS: i64 = 1_798_362_870_000;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 fn fixture(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../scheduler/tests/fixtures/format-15").join(name)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scheduler/tests/fixtures/format-15").join(name)
 }
 
 fn output(command: &mut Command) -> Result<Vec<u8>, String> {

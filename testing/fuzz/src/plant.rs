@@ -20,7 +20,7 @@ use prost::Message as _;
 use std::sync::Arc;
 
 /// A configuration with a bit of everything.
-pub(crate) const CONFIG: &str = include_str!("../../node-agent/tests/data/good.toml");
+pub(crate) const CONFIG: &str = include_str!("../../../node-agent/tests/data/good.toml");
 
 /// When what is read arrives, ms since the Unix epoch.
 pub(crate) const ARRIVAL_MS: i64 = 1_577_836_900_000;
@@ -210,8 +210,8 @@ pub fn config(input: &[u8]) {
 pub fn configs() -> Vec<Vec<u8>> {
     let configs = [
         CONFIG,
-        include_str!("../../node-agent/examples/mtconnect.toml"),
-        include_str!("../../node-agent/examples/opcua.toml"),
+        include_str!("../../../node-agent/examples/mtconnect.toml"),
+        include_str!("../../../node-agent/examples/opcua.toml"),
         include_str!("../seeds/every-setting.toml"),
     ];
     for config in configs {
