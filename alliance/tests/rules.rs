@@ -271,7 +271,7 @@ fn an_order_that_nobody_could_make_is_refused_by_field() {
         ("order.quantity", with(&|o| o.quantity = i64::MAX)),
         ("order.mass_g", with(&|o| o.mass_g = u64::MAX)),
         ("order.size.z_mm", with(&|o| o.size.z_mm = 0)),
-        ("order.due_s", with(&|o| o.due = MONDAY)),
+        ("order.due_s", with(&|o| o.due = 0)),
         ("order.due_s", with(&|o| o.due = i64::MAX)),
         ("order.due_s", with(&|o| (o.release, o.due) = (EIGHT, EIGHT))),
         ("order.release_s", with(&|o| o.release = i64::MIN)),

@@ -48,6 +48,8 @@ pub(super) fn material<'a>(materials: &'a Section, key: &str) -> Option<&'a Item
         return Some(item);
     }
     let cuts: Vec<usize> = key.char_indices().map(|(at, _)| at).chain([key.len()]).collect();
+    // The most specific reading wins: "黄铜H62" is the grade H62, not brass in a temper.
+    let mut best: Option<(usize, &Item)> = None;
     for (i, &start) in cuts.iter().enumerate() {
         let head = &key[..start];
         let is_neutral = head.is_empty() || STANDARDS.contains(&head);
@@ -64,12 +66,15 @@ pub(super) fn material<'a>(materials: &'a Section, key: &str) -> Option<&'a Item
                 // A standard precedes a designation, not a word: "apc" is not PC.
                 None => head.is_empty() || name.contains(|c: char| c.is_ascii_digit()),
             };
-            if head_fits && is_qualifier(materials, &lineage, name, &key[end..]) {
-                return Some(item);
+            if head_fits
+                && is_qualifier(materials, &lineage, name, &key[end..])
+                && best.is_none_or(|(depth, _)| lineage.len() > depth)
+            {
+                best = Some((lineage.len(), item));
             }
         }
     }
-    None
+    best.map(|(_, item)| item)
 }
 
 /// Whether `tail` only qualifies `name`, whose item and groups are `lineage`.

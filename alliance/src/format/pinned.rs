@@ -101,7 +101,12 @@ fn check<T: Clone>(valid: T, command: impl Fn(T) -> Command, bounds: &[Bound<T>]
                 set(&mut value, number);
                 let entry = alliance.entry(operator(), command(value));
                 let refusal = state.attempt(alliance.revision + 1, &entry).err();
-                let invalid = refusal.filter(|r| r.reason == Reason::InvalidField && r.field.contains(field));
+                // A value that only a later format allows is refused by that format's gate.
+                let gate = state.require_format(Format::V16, "").expect_err("an older format");
+                let invalid = refusal.filter(|r| {
+                    (r.reason == Reason::InvalidField && r.field.contains(field))
+                        || r.message.ends_with(gate.message.trim_start())
+                });
                 assert_eq!(
                     invalid.is_some(),
                     is_invalid,

@@ -296,6 +296,8 @@ impl State {
                 break;
             }
             self.close(&id, "the booking's window is over");
+            // Closing removes the key. Removing it here too ends the loop even if the index is wrong.
+            self.sessions_by_end.take(&(closes_at, id));
         }
     }
 

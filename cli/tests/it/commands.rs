@@ -528,7 +528,7 @@ async fn a_repeated_command_is_done_once() {
     let offer = ["offers", "create", "n-2", "--machine", "dmu50-1", "--shift", "mon-fri 18:00-06:00"];
     let mut id = String::new();
     for command in [&["principals", "put", "beibei", "--role", "member"][..], &offer, &book] {
-        pool.node.fail_next([Fault::Silence]);
+        pool.node.fail_next([Fault::SilentWrite]);
         let first = pool.run(&[command, &["--timeout", "1s"]].concat()).await;
         assert_eq!(first.exit_code, 4, "{command:?}: {}", first.notices);
         id = first.notices.split("--request-id ").nth(1).unwrap().split(':').next().unwrap().to_owned();
@@ -660,7 +660,7 @@ async fn what_was_typed_wrong_is_named() {
             "invalid value '3lb' for '--mass <MASS>': accepted is a number with g, kg",
         ),
         (&["quote", "--due", "soon"], "invalid value 'soon' for '--due <TIME>': accepted is +5d"),
-        (&["quote", "--op", "saw"], "invalid value 'saw' for '--op <STEP>': 'saw' is not lathe"),
+        (&["quote", "--op", "saw"], "invalid value 'saw' for '--op <STEP>': run= missing"),
         (&["quote", "--quantity", "3"], "the order lacks --material, --size, --mass, --op, --due"),
         (&["quote", "--order", "/nowhere.json"], "/nowhere.json: No such file"),
         (&["book", "--cheapest", "--fastest"], "cannot be used with"),

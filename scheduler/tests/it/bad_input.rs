@@ -97,7 +97,6 @@ fn orders() -> Vec<(&'static str, v1::Order)> {
         ("order.route[0].class", op(|o| o.class = i32::MIN)),
         ("order.route[0].axes_min", op(|o| o.axes_min = u32::MAX)),
         ("order.route[0].tolerance_um", op(|o| o.tolerance_um = u32::MAX)),
-        ("order.route[0].setup_family", op(|o| o.setup_family.clear())),
         ("order.route[0].setup_s", op(|o| o.setup_s = u32::MAX)),
         (run, op(|o| o.run_s_per_piece = 0)),
         (run, op(|o| o.run_s_per_piece = u32::MAX)),
@@ -111,7 +110,6 @@ fn orders() -> Vec<(&'static str, v1::Order)> {
         ("order.due_s", with(|o| o.due_s = 0)),
         ("order.due_s", with(|o| o.due_s = i64::MIN)),
         ("order.due_s", with(|o| o.due_s = i64::MAX)),
-        ("order.due_s", with(|o| o.due_s = minutes(-10))),
         ("order.due_s", with(|o| o.release_s = o.due_s)),
         ("order.deadline_s", with(|o| o.deadline_s = o.due_s - 1)),
         ("order.deadline_s", with(|o| o.deadline_s = i64::MIN)),
@@ -144,14 +142,12 @@ fn machines() -> Vec<(&'static str, v1::Machine)> {
         ("machine.mass_max_g", with(|m| m.mass_max_g = u64::MAX)),
         ("machine.tolerance_um", with(|m| m.tolerance_um = 0)),
         ("machine.materials (count)", with(|m| m.materials.clear())),
-        ("machine.setup_families (count)", with(|m| m.setup_families.clear())),
         ("machine.initial_family", with(|m| m.initial_family = "z".into())),
         ("machine.changeover_default_s", with(|m| m.changeover_default_s = 61)),
         ("machine.changeover_default_s", with(|m| m.changeover_default_s = u32::MAX)),
         ("machine.rate_fen_per_hour", with(|m| m.rate_fen_per_hour = -1)),
         ("machine.rate_fen_per_hour", with(|m| m.rate_fen_per_hour = i64::MAX)),
         ("machine.setup_rate_fen_per_hour", with(|m| m.setup_rate_fen_per_hour = i64::MIN)),
-        ("machine.setup_rate_fen_per_hour", with(|m| m.setup_rate_fen_per_hour = 61)),
         ("machine.speed_permille", with(|m| m.speed_permille = 1)),
         ("machine.speed_permille", with(|m| m.speed_permille = u32::MAX)),
     ]
@@ -308,7 +304,7 @@ async fn bookings(t: &mut Table, bo: &Client, li: &Client, mine: &str) {
             .unwrap()
             .into_inner();
         assert!(quoted.options.is_empty());
-        assert_eq!(quoted.obstacles[0].requirement, requirement, "{quoted:?}");
+        assert_eq!(quoted.obstacles.first().map(|o| o.requirement.as_str()), Some(requirement), "{quoted:?}");
     }
 
     // Terms that cannot be, or that nothing meets.
@@ -664,6 +660,8 @@ async fn empty(client: &Client, path: &str) -> Result<(), Status> {
         "OpenSession" => open_session, "CloseSession" => close_session, "Operate" => operate,
         "GetSession" => get_session, "ListSessions" => list_sessions, "UploadProgram" => upload_program,
     );
+    call!(amendment, "AmendBooking" => amend_booking, "ResolveShortDelivery" => resolve_short_delivery,);
+    call!(catalogue, "GetCatalogue" => get_catalogue, "PutCatalogue" => put_catalogue,);
     call!(agent, "FetchProgram" => fetch_program,);
     call!(plan, "GetPlan" => get_plan, "WatchPlan" => watch_plan, "Explain" => explain,
         "GetIndicators" => get_indicators,

@@ -53,13 +53,20 @@ fn difference(old: &Value, new: &Value) -> Option<String> {
 struct Site {
     folder: tempfile::TempDir,
     addresses: Vec<String>,
+    /// At twice the speed from this epoch, the clocks showed [`RECORDED_AT_MS`] when the site was made.
+    epoch_ms: String,
     processes: Vec<Child>,
 }
 
 impl Site {
     fn new() -> Self {
         let addresses = free_ports(3).unwrap().iter().map(|port| format!("127.0.0.1:{port}")).collect();
-        Site { folder: tempfile::tempdir().unwrap(), addresses, processes: Vec::new() }
+        Site {
+            folder: tempfile::tempdir().unwrap(),
+            addresses,
+            epoch_ms: (2 * wall_ms() - RECORDED_AT_MS).to_string(),
+            processes: Vec::new(),
+        }
     }
 
     fn command(&self, name: &str) -> Command {
@@ -85,13 +92,7 @@ impl Site {
         {
             command.arg(flag).arg(address);
         }
-        // At twice the speed from this epoch, the alliance's clock shows RECORDED_AT_MS now.
-        command.args([
-            "--clock-scale",
-            "2",
-            "--clock-epoch-ms",
-            &(2 * wall_ms() - RECORDED_AT_MS).to_string(),
-        ]);
+        command.args(["--clock-scale", "2", "--clock-epoch-ms", &self.epoch_ms]);
         command
     }
 
@@ -175,7 +176,7 @@ fn a_killed_coordinator_keeps_its_log_tail_and_its_agent_delivers_the_pending_re
     let text = std::fs::read_to_string(&settings).unwrap().replace("127.0.0.1:21110", &site.addresses[0]);
     std::fs::write(settings, text).unwrap();
     let mut agent = site.command("millpool-node-agent");
-    agent.args(["-c", "agent.toml"]);
+    agent.args(["-c", "agent.toml", "--clock-scale", "2", "--clock-epoch", &site.epoch_ms]);
     site.start(agent);
     site.wait_until_none(|| site.difference_from("killed.json.gz"));
 }

@@ -102,5 +102,6 @@ targets! {
     written "written"
     message "message"
     instance "instance"
+    tables "tables"
     fjs "fjs"
 }

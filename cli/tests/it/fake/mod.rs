@@ -36,6 +36,8 @@ pub enum Fault {
     AnswerLost,
     /// The call is carried out, and the answer never comes.
     Silence,
+    /// Like `Silence`, for the next call that is not a read.
+    SilentWrite,
     /// "Ask again after so many milliseconds."
     Overloaded(u64),
     /// A plain refusal with details.
@@ -261,7 +263,12 @@ impl Service {
         carry_out: impl FnOnce(&mut State) -> Result<T, Status>,
     ) -> Result<Response<T>, Status> {
         self.calls.lock().unwrap().push(rpc);
-        let fault = self.faults.lock().unwrap().pop_front();
+        let is_read = rpc.starts_with("List") || rpc.starts_with("Get");
+        let fault = {
+            let mut faults = self.faults.lock().unwrap();
+            let is_for_later = is_read && matches!(faults.front(), Some(Fault::SilentWrite));
+            if is_for_later { None } else { faults.pop_front() }
+        };
         match fault {
             Some(Fault::Unavailable) => {
                 return Err(reason(Code::Unavailable, "NOT_LEADER", "this node does not lead"));
@@ -273,14 +280,14 @@ impl Service {
                 return Err(Status::with_error_details(Code::ResourceExhausted, "too much at once", details));
             }
             Some(Fault::Refused) => return Err(refusal()),
-            Some(Fault::AnswerLost | Fault::Silence) | None => {}
+            Some(Fault::AnswerLost | Fault::Silence | Fault::SilentWrite) | None => {}
         }
         let answer = carry_out(&mut self.cluster.state.lock().unwrap());
         match fault {
             Some(Fault::AnswerLost) => {
                 Err(reason(Code::DeadlineExceeded, "OUTCOME_UNKNOWN", "the write may still be applied"))
             }
-            Some(Fault::Silence) => {
+            Some(Fault::Silence | Fault::SilentWrite) => {
                 tokio::time::sleep(Duration::from_secs(3600)).await;
                 answer.map(Response::new)
             }

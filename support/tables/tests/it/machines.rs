@@ -82,7 +82,7 @@ fn all_problems_are_reported_together() {
     ];
     assert_problems(read(text, &[], &[]), &expected);
     assert_problems(
-        read("id,class,where\na,mill,x\nb,mill,y", &[], &[]),
+        read("id,class,where\na,mill,east\nb,mill,west", &[], &[]),
         &[("1", "envelope"), ("1", "rename one of C 'where'")],
     );
 }
