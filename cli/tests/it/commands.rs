@@ -698,6 +698,9 @@ async fn help_and_completions() {
           show         Shows one booking: its promise, its operations, what disturbed it
           list         Lists bookings
           cancel       Gives up what has not begun; the time goes back to the pool
+          amend        Changes a booking's order and gives a new promise. If that is refused, the old
+                       promise stands
+          delivery     Resolve a short delivery: accept, remake
           explain      Says why a booking is where it is, or why an order finds no better place, and what
                        would help
           watch        Prints changes as they come, and goes on through the death of the node that tells
@@ -710,6 +713,12 @@ async fn help_and_completions() {
           plants       Plants of the members: list, put
           machines     Machines of the plants: list, put
           offers       Windows of machines, lent to the alliance: list, create, except, withdraw
+          catalogue    Names of machine classes, materials and outside steps: show, add, remove
+          calendar     A plant's shifts, holidays and make-up workdays: show, set, holiday, workday
+          block        Blocks machine time for own work or maintenance
+          import       Import a spreadsheet: machines, calendar, orders
+          export       Writes a list as CSV or xlsx
+          template     Writes an example table to fill in and import
           status       Shows the nodes, the leader, how far each is, and the plan's figures
           nodes        Coordinators of the cluster: list, add, remove, transfer-leader, snapshot
           backup       Writes a backup of everything that the alliance knows, to be kept elsewhere

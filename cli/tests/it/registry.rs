@@ -91,6 +91,7 @@ async fn offers_are_listed_made_and_withdrawn() {
          OFFER      MACHINE   SHIFTS                FROM                     UNTIL                    WINDOWS   NOTICE   OPEN   STATE
         ──────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────
          nights-1   dmu50-1   mon-fri 18:00-06:00   2026-11-25 18:00+08:00   2026-11-30 06:00+08:00         5      2 h   60 h   lent
+        Times are in Asia/Shanghai.
     "#]]).await;
     let words = [
         "offers",
@@ -148,11 +149,12 @@ async fn offers_are_listed_made_and_withdrawn() {
     pool.shows(
         &["offers", "withdraw", "nights-1", "--preview"],
         expect![[r#"
-        Withdrawing nights-1 would take the place of 1 operation:
-         BOOKING   OP   MACHINE   START                    END
-        ──────────────────────────────────────────────────────────────────────────
-         B000001   0    dmu50-1   2026-11-25 11:30+08:00   2026-11-25 13:00+08:00
-    "#]],
+            Withdrawing nights-1 would take the place of 1 operation:
+             BOOKING   OP   MACHINE   START                    END
+            ──────────────────────────────────────────────────────────────────────────
+             B000001   0    dmu50-1   2026-11-25 11:30+08:00   2026-11-25 13:00+08:00
+            Times are in Asia/Shanghai.
+        "#]],
     )
     .await;
     let nothing = pool.run(&["offers", "create", "x", "--machine", "dmu50-1"]).await;
