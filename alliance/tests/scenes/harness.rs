@@ -93,7 +93,7 @@ pub const KINDS: [(u32, Kind); 37] = [
     (3, Kind::BookBlindly),
     (5, Kind::Confirm),
     (5, Kind::Cancel),
-    (10, Kind::MoveWell),
+    (18, Kind::MoveWell),
     (8, Kind::MoveBlindly),
     (8, Kind::Repair),
     (2, Kind::Attach),

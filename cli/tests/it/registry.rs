@@ -188,6 +188,7 @@ async fn some_time_is_taken_back_and_the_rest_stays_lent() {
          BOOKING   OP   MACHINE   START                    END
         ──────────────────────────────────────────────────────────────────────────
          B000001   0    dmu50-1   2026-11-25 11:30+08:00   2026-11-25 13:00+08:00
+        Times are in Asia/Shanghai.
     "#]],
     )
     .await;

@@ -117,7 +117,7 @@ fn pool(report: &Report) -> Vec<(&'static str, String)> {
             ),
         ),
         (
-            "of the time lent",
+            "of all time lent ahead",
             format!("{} booked ({} of {} h)", share(booked_s, lent_s), booked_s / 3600, lent_s / 3600),
         ),
     ]

@@ -41,11 +41,12 @@ impl Findings {
         let mut problems = self.problems.take();
         if !problems.is_empty() {
             problems.sort_by(|a, b| {
-                (&a.sheet, a.row, a.column.len(), &a.column).cmp(&(
+                (&a.sheet, a.row, a.column.len(), &a.column, &a.message).cmp(&(
                     &b.sheet,
                     b.row,
                     b.column.len(),
                     &b.column,
+                    &b.message,
                 ))
             });
             problems.dedup();

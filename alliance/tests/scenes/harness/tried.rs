@@ -231,7 +231,7 @@ impl Run {
             setup_families: families,
             changeovers,
             speed_permille: dice.of(&[700, 1000, 1000, 1400]),
-            rate_fen_per_hour: dice.of(&[0, 20_000, 36_000, 50_001]),
+            rate_fen_per_hour: dice.of(&[0, 0, 20_000, 36_000, 50_001]),
             power: PowerModel { cutting_w: dice.of(&[2_000, 10_000, 50_000]), ..plain.power },
             ..plain
         }
@@ -356,7 +356,12 @@ impl Run {
             4 => order.deadline = Some(dice.of(&[0, i64::MAX, i64::MIN])),
             _ => {}
         }
-        let mut terms = terms(dice.of(&[Objective::Fastest, Objective::Cheapest, Objective::Greenest]));
+        let mut terms = terms(dice.of(&[
+            Objective::Fastest,
+            Objective::Cheapest,
+            Objective::Greenest,
+            Objective::Greenest,
+        ]));
         if dice.one_in(6) {
             terms.promised_by = Some(dice.of(&[self.now + 6 * HOUR, self.now + 3 * DAY, i64::MIN, i64::MAX]));
         }
@@ -461,7 +466,9 @@ impl Run {
             if bookings.is_empty() {
                 break;
             }
-            let booking = bookings.swap_remove(dice.below(bookings.len()));
+            // Greenest bookings have one more rule to keep, so they move first.
+            let greenest = bookings.iter().position(|booking| booking.is_greenest);
+            let booking = bookings.swap_remove(greenest.unwrap_or_else(|| dice.below(bookings.len())));
             let first = (0..booking.steps.len()).find(|&k| which(&booking, k))?;
             let steps: Vec<usize> =
                 (first..booking.steps.len()).filter(|&k| booking.steps[k].is_planned()).collect();
