@@ -142,6 +142,9 @@ pub async fn run(command: &MachinesCommand, desk: &mut Desk<'_>) -> Result<(), F
             notice_rest(all.machines.len(), &all.next_page_token, &mut desk.output)
         }
         MachinesCommand::Put(args) => {
+            if let Some(file) = args.put.file.as_deref().filter(|file| super::import::is_table(file)) {
+                return super::import::machine_list(file, args.plant.as_deref(), desk).await;
+            }
             let (request_id, clock) = desk.request(&args.put.repeat);
             let (machine, there) = machine(args, &client, &clock).await?;
             let answer = if args.put.was_done(&there.machine, &machine) {

@@ -337,3 +337,15 @@ async fn principals_and_their_token() {
     )
     .await;
 }
+
+#[tokio::test]
+async fn a_spreadsheet_given_to_machines_put_is_read_as_a_table() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("machines.CSV");
+    std::fs::write(&file, "id,name,class\nfx-13,五轴13,five-axis\n").unwrap();
+    let refused = Pool::new().run(&["machines", "put", "--file", file.to_str().unwrap()]).await;
+    assert_eq!(refused.exit_code, 2, "{}", refused.notices);
+    for column in ["'envelope (mm)'", "'rate (CNY/h)'"] {
+        assert!(refused.notices.contains(column), "{}", refused.notices);
+    }
+}

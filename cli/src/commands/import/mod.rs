@@ -14,7 +14,7 @@ use millpool_proto::v1::{Catalogue, GetCatalogueRequest};
 use millpool_tables::{FILE_BYTES_MAX, Outcome, Problem, Workbook};
 use serde_json::{Value, json};
 use std::io::Read as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// What to import.
 #[derive(Subcommand, Debug)]
@@ -68,6 +68,31 @@ pub async fn run(command: &ImportCommand, desk: &mut Desk<'_>) -> Result<(), Fai
         ImportCommand::Calendar(args) => plant::calendar(args, desk).await,
         ImportCommand::Orders(args) => orders::run(args, desk).await,
     }
+}
+
+/// Whether a file's name says that it is a spreadsheet.
+pub(super) fn is_table(file: &Path) -> bool {
+    let extension = file.extension().unwrap_or_default();
+    ["csv", "tsv", "xls", "xlsx"].iter().any(|known| extension.eq_ignore_ascii_case(known))
+}
+
+/// Imports a spreadsheet that was given to `machines put --file`. Without a plant it only reports what is missing.
+pub(super) async fn machine_list(
+    file: &Path,
+    plant: Option<&str>,
+    desk: &mut Desk<'_>,
+) -> Result<(), Failure> {
+    let table = TableArgs { file: file.to_owned(), sheet: None, dry_run: false };
+    if let Some(plant) = plant {
+        let args = PlantArgs { table, plant: plant.to_owned(), accept_disturbance: false };
+        return plant::machines(&args, desk).await;
+    }
+    let book = table.open(&mut desk.output)?;
+    let catalogue = catalogue(&desk.client()?).await?;
+    let empty =
+        millpool_tables::machines::Plant { id: "", machines: &[], offers: &[], catalogue: &catalogue };
+    table.checked(millpool_tables::machines::read(&book, empty), &mut desk.output)?;
+    Err(Failure::Usage(format!("{} is a machine list; name its plant with --plant", file.display())))
 }
 
 /// Most problems that are printed for people; JSON has all of them.
