@@ -315,7 +315,7 @@ impl State {
         lost
     }
 
-    /// Works a machine's open time out anew: what is offered, less what is blocked or down. What was open before now stays as it
+    /// Recomputes a machine's open time: what is offered, less what is blocked or down. What was open before now stays as it
     /// was: work may have been done there of which nobody has told yet. Offers that were over before all that is on its line
     /// count no longer, so that it does not grow for ever. O(offers).
     pub(crate) fn recompute_open(&mut self, machine: &MachineId) {
