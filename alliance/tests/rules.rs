@@ -567,7 +567,7 @@ fn tooling_before_tooling_that_goes_is_judged_the_next_time() {
         station.put(Occupation { purpose, ..planned });
     }
     for left in [vec!["a", "c"], vec!["c"], vec!["c"]] {
-        assert_eq!(station.settle().broken, vec![]);
+        assert_eq!(station.recompute().broken, vec![]);
         assert_eq!(station.line.iter().map(|o| &*o.family).collect::<Vec<_>>(), left);
     }
 }

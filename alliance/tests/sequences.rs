@@ -8,7 +8,7 @@ mod scenes;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
-use scenes::harness::{KINDS, Kind, Step, Tally, quiet_panics, run, sequence};
+use scenes::harness::{KINDS, Kind, Step, UsageTotals, quiet_panics, run, sequence};
 
 fn cases() -> u32 {
     std::env::var("MILLPOOL_PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(3000)
@@ -47,7 +47,7 @@ fn a_sequence_that_failed_once_holds() {
 /// A harness that never gets through to a rule cannot find it broken.
 #[test]
 fn sequences_reach_every_kind_of_entry() {
-    let mut total = Tally::new();
+    let mut total = UsageTotals::new();
     let mut runner = TestRunner::deterministic();
     for world in 0..1500 {
         let steps = sequence().new_tree(&mut runner).expect("steps can be drawn").current();

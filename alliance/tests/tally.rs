@@ -2,11 +2,11 @@
 
 mod scenes;
 
-use millpool_alliance::account::Counted;
+use millpool_alliance::usage::Counted;
 use millpool_alliance::command::{Event, Happening};
 use millpool_alliance::line::MachineState::{self, *};
 use millpool_alliance::registry::Policy;
-use millpool_alliance::tally::{COUNT_MAX, Grain, SHIFTS_KEEP_S, Tally};
+use millpool_alliance::totals::{COUNT_MAX, Grain, SHIFTS_KEEP_S, UsageTotals};
 use millpool_alliance::*;
 use scenes::build::*;
 
@@ -38,18 +38,18 @@ fn is(alliance: &mut Alliance, now: i64, state: MachineState) {
     at(alliance, now, Happening::State(state));
 }
 
-fn of(alliance: &Alliance, grain: Grain) -> Vec<(i64, Tally)> {
+fn of(alliance: &Alliance, grain: Grain) -> Vec<(i64, UsageTotals)> {
     let tallies = alliance.state.tallies_of(&machine_id("m1"), grain, 0, i64::MAX);
     tallies.into_iter().map(|(start, Counted { tally, .. })| (start, tally)).collect()
 }
 
-fn whole(alliance: &Alliance) -> Tally {
-    let mut whole = Tally::default();
+fn whole(alliance: &Alliance) -> UsageTotals {
+    let mut whole = UsageTotals::default();
     of(alliance, Grain::Day).iter().for_each(|(_, tally)| whole += tally);
     whole
 }
 
-fn in_state(tally: &Tally, state: MachineState) -> i64 {
+fn in_state(tally: &UsageTotals, state: MachineState) -> i64 {
     tally.seconds_of(|spent| spent.state == state)
 }
 
@@ -341,7 +341,7 @@ fn attach(outbox: &str) -> Command {
 
 #[test]
 fn no_sum_overflows() {
-    let mut sum = Tally::default();
+    let mut sum = UsageTotals::default();
     sum.carbon_g = i64::MAX;
     let more = sum.clone();
     sum += &more;
@@ -366,7 +366,7 @@ fn what_turns_out_to_be_lost_counts_as_such_where_it_counted_as_good() {
     let before = of(&alliance, Grain::Shift)[1].1.clone();
     at(&mut alliance, EIGHT + 9 * HOUR, scrapped(&booking, 0));
     let shifts = of(&alliance, Grain::Shift);
-    let output = |tally: &Tally| (tally.pieces_good, tally.pieces_scrapped, tally.run_planned_good_s);
+    let output = |tally: &UsageTotals| (tally.pieces_good, tally.pieces_scrapped, tally.run_planned_good_s);
     assert_eq!((output(&before), output(&shifts[1].1)), ((1, 0, HOUR), (0, 1, 0)));
     assert_eq!((shifts[1].1.run_planned_s, shifts[1].1.busy_s()), (HOUR, HOUR));
     assert_eq!(output(&shifts[2].1), (0, 0, 0));

@@ -15,7 +15,7 @@ use axum::response::IntoResponse;
 use axum::routing::get;
 use connections::Limited;
 use futures::future::BoxFuture;
-use millpool_meters::PrometheusHandle;
+use millpool_metrics::PrometheusHandle;
 use serde::Serialize;
 use std::net::SocketAddr;
 use std::sync::Arc;

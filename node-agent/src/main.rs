@@ -3,8 +3,8 @@
 
 use anyhow::Context;
 use clap::{Parser, Subcommand};
-use millpool_meters::Showing;
-use millpool_meters::otlp::Collector;
+use millpool_metrics::Showing;
+use millpool_metrics::otlp::Collector;
 use millpool_node_agent::agent::Agent;
 use millpool_node_agent::config::otlp::OtlpFile;
 use millpool_node_agent::config::{self, Config, Overrides};

@@ -3,9 +3,9 @@
 
 use crate::http::Plant;
 use metrics::Unit;
-use millpool_meters::Kind::{Counter, Gauge, Histogram};
-use millpool_meters::otlp::{Collector, Source};
-use millpool_meters::{Again, Meter, Shown};
+use millpool_metrics::Kind::{Counter, Gauge, Histogram};
+use millpool_metrics::otlp::{Collector, Source};
+use millpool_metrics::{Again, Meter, Shown};
 
 /// Every meter: name, kind, unit, meaning (with its labels).
 pub const METERS: &[Meter] = &[
@@ -141,7 +141,7 @@ pub fn install(collector: Option<Collector>, plants: &[Plant]) -> Result<Shown, 
         namespace: None,
         instance,
     };
-    millpool_meters::install(METERS, collector.map(|collector| (collector, source)))
+    millpool_metrics::install(METERS, collector.map(|collector| (collector, source)))
 }
 
 /// Sets what is cheaper to count when somebody looks than at every change.

@@ -1,9 +1,8 @@
-//! The contract: the `.proto` files beneath `proto/proto`, and the types generated from them.
-//! No logic lives here.
+//! The `.proto` files under `proto/proto` and the types generated from them. No logic lives here.
 //!
-//! - [`log::v1`]: the consensus room's disk formats (`millpool.log.v1`).
-//! - [`v1`]: the public API and the peers' own service (`millpool.v1`);
-//! - [`log`]: what the consensus room keeps on disk; [`state`]: what the state machine keeps.
+//! - [`v1`]: the public API and the peer service.
+//! - [`web`]: bodies of the web listener's own routes.
+//! - [`log`] and [`state`]: the stored formats of the Raft log and of the state machine.
 
 // The field comments of the .proto files become the docs of the generated types.
 #![allow(missing_docs, clippy::all)]
@@ -27,6 +26,14 @@ pub mod state {
 /// Package `millpool.v1`: what clients, agents and peers speak.
 pub mod v1 {
     tonic::include_proto!("millpool.v1");
+}
+
+/// Bodies of the web listener's own routes.
+pub mod web {
+    /// Package `millpool.web.v1`: sign-in and spreadsheet previews.
+    pub mod v1 {
+        tonic::include_proto!("millpool.web.v1");
+    }
 }
 
 /// The encoded `FileDescriptorSet` of every file, for gRPC reflection.

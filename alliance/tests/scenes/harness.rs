@@ -180,7 +180,7 @@ struct Outbox {
 }
 
 /// How often each kind was accepted and refused, to see that the harness reaches everything.
-pub type Tally = BTreeMap<Kind, (u32, u32)>;
+pub type UsageTotals = BTreeMap<Kind, (u32, u32)>;
 
 thread_local! {
     static PANIC: RefCell<String> = const { RefCell::new(String::new()) };
@@ -208,11 +208,11 @@ struct Run {
     /// Since when each booking that is over and known is so; none if it was so before anybody took it down.
     over: BTreeMap<BookingId, Option<i64>>,
     given: u32,
-    tally: Tally,
+    tally: UsageTotals,
 }
 
 /// Runs a sequence on the alliance that `world` stands for. An error tells the whole story.
-pub fn run(world: u32, steps: &[Step]) -> Result<Tally, String> {
+pub fn run(world: u32, steps: &[Step]) -> Result<UsageTotals, String> {
     let mut run = Run {
         state: State::default(),
         twin: None,
@@ -225,7 +225,7 @@ pub fn run(world: u32, steps: &[Step]) -> Result<Tally, String> {
         answered: Vec::new(),
         over: BTreeMap::new(),
         given: 0,
-        tally: Tally::new(),
+        tally: UsageTotals::new(),
     };
     let outcome = catch_unwind(AssertUnwindSafe(|| run.all(world, steps)))
         .unwrap_or_else(|_| Err(PANIC.with_borrow_mut(std::mem::take)));

@@ -4,5 +4,5 @@
 #![allow(dead_code, reason = "no test uses all of it")]
 #![allow(clippy::result_large_err, reason = "as in the crate itself")]
 
-pub mod build;
+pub use millpool_alliance::sample as build;
 pub mod harness;

@@ -214,7 +214,7 @@ pub struct Config {
     /// Metrics and health.
     pub http_listen: Option<SocketAddr>,
     /// Where meters are sent.
-    pub otlp: Option<millpool_meters::otlp::Collector>,
+    pub otlp: Option<millpool_metrics::otlp::Collector>,
     /// Whether logs are JSON.
     pub log_json: bool,
     /// The tracing filter.

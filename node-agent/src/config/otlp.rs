@@ -1,7 +1,7 @@
 //! `[otlp]`: a collector of OpenTelemetry to which the agent's meters are sent.
 
 use super::Found;
-use millpool_meters::otlp::{Collector, Setting, Settings};
+use millpool_metrics::otlp::{Collector, Setting, Settings};
 use serde::Deserialize;
 use std::fmt::Debug;
 use std::path::PathBuf;

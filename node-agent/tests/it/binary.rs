@@ -1,7 +1,7 @@
 //! The binary: exit codes, health, metrics, a stop on a signal, work through a cut line; and, by hand, its
 //! footprint.
 
-use crate::collector::Collector;
+use millpool_testkit::collector::Collector;
 use crate::support::{Cable, Coordinator, counterpart::free_port};
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::replay::{self, Replay};

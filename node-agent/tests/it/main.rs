@@ -4,8 +4,6 @@
 
 mod analyst;
 mod binary;
-#[path = "../../../support/meters/tests/support/collector.rs"]
-mod collector;
 mod config;
 mod console;
 mod gateways;

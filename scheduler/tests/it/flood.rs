@@ -2,7 +2,7 @@
 
 use crate::agents::{Agent, started};
 use crate::harness::*;
-use millpool_alliance::answer::LARGE_BYTES_MAX;
+use millpool_alliance::idempotency::LARGE_BYTES_MAX;
 use millpool_proto::v1;
 use prost::Message as _;
 use std::sync::Arc;

@@ -7,8 +7,6 @@ mod agreement;
 mod bad_input;
 mod calendars;
 mod catalogue;
-#[path = "../../../support/meters/tests/support/collector.rs"]
-mod collector;
 mod flood;
 mod flow;
 mod harness;

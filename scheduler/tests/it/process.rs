@@ -1,7 +1,7 @@
 //! How the process begins and ends.
 
 use crate::agents::Agent;
-use crate::collector::Collector;
+use millpool_testkit::collector::Collector;
 use crate::harness::*;
 use millpool_proto::v1;
 use std::net::SocketAddr;

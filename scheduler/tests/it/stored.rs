@@ -51,7 +51,7 @@ fn every_entry_of_a_released_format_gives_the_outcome_and_hash_that_it_gave() {
 
 #[test]
 fn the_room_for_large_answers_never_changes() {
-    assert_eq!(millpool_alliance::answer::LARGE_BYTES_MAX, 128 << 20);
+    assert_eq!(millpool_alliance::idempotency::LARGE_BYTES_MAX, 128 << 20);
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl Bug {
 
     /// Plants what is not the disk's, or an echo's.
     pub fn plant(self) {
-        use millpool_alliance::planted::Bug as StateBug;
+        use millpool_alliance::injected::Bug as StateBug;
         use millpool_scheduler::planted::Bug as NodeBug;
         let (state, node): (&[StateBug], &[NodeBug]) = match self {
             Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards | Bug::CutAtEcho => (&[], &[]),
@@ -76,7 +76,7 @@ impl Bug {
             Bug::ForgetWork => (&[], &[NodeBug::ListForgetful]),
             Bug::StaySilent => (&[], &[NodeBug::SilenceForever]),
         };
-        millpool_alliance::planted::plant(state);
+        millpool_alliance::injected::plant(state);
         millpool_scheduler::planted::plant(node);
     }
 

@@ -116,7 +116,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         return Err((wrong, world));
     }
     if !bug.is_some_and(Bug::is_for_the_rules) {
-        millpool_alliance::planted::plant(&[]);
+        millpool_alliance::injected::plant(&[]);
     }
     ending
         .and_then(|ending| check::everything(&world.borrow(), &ending))

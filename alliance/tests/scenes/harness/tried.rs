@@ -438,7 +438,7 @@ impl Run {
                     work_s,
                     wanted.splittable,
                 ));
-                if !scratch.settle().broken.is_empty() {
+                if !scratch.recompute().broken.is_empty() {
                     continue;
                 }
                 let end = scratch.find(id, k as u32).map(|at| scratch.line[at].end)?;
@@ -475,7 +475,7 @@ impl Run {
             for &k in &steps {
                 for station in board.values_mut() {
                     station.take(&booking.id, k as u32);
-                    station.settle();
+                    station.recompute();
                 }
             }
             let earlier = first.checked_sub(1).and_then(|p| booking.steps[p].place.as_ref());

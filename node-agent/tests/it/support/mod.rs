@@ -7,7 +7,7 @@ pub mod counterpart;
 pub mod mosquitto;
 pub mod plant;
 
-use millpool_meters::PrometheusHandle;
+use millpool_metrics::PrometheusHandle;
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::dispatch::Dispatch;
 use millpool_node_agent::ground::Ground;

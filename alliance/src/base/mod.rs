@@ -1,0 +1,8 @@
+//! Basic types that know nothing of the business: ids, time windows, refusals and tables.
+
+pub mod digest;
+pub mod family;
+pub mod id;
+pub mod refusal;
+pub mod table;
+pub mod window;

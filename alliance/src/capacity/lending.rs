@@ -1,0 +1,474 @@
+//! Registry commands: members, plants, machines, offers, principals and the policy.
+
+use crate::booking::Booking;
+use crate::command::{Caller, Disturbed, Reply};
+use crate::format::Format;
+use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
+use crate::line::{Phase, Station, Use};
+use crate::notice;
+use crate::offer::{self, Offer};
+use crate::refusal::{Reason, Refusal, text, within};
+use crate::registry::{Machine, Member, Plant, Policy, Principal, Role, SETUP_FAMILIES_MAX};
+use crate::rules::TooSoon;
+use crate::state::State;
+use crate::window::{LATEST, Window, Windows, floor_tick};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Farthest that a plant may lie from the grid's origin, m.
+pub const GRID_MAX_M: i64 = 10_000_000;
+
+/// Most plants of a member.
+pub const PLANTS_MAX: i64 = 100;
+/// Most machines of a member.
+pub const MACHINES_MAX: i64 = 1_000;
+/// Most offers of a machine that are neither withdrawn nor over.
+pub const OFFERS_STANDING_MAX: i64 = 64;
+
+impl State {
+    pub(crate) fn put_member(&mut self, mut member: Member, expected: u64) -> Result<Reply, Refusal> {
+        text("member.name", &member.name, 1, 100)?;
+        expect("member", member.id.as_str(), self.members.get(&member.id).map(|m| m.revision), expected)?;
+        member.revision = self.revision;
+        let member = Arc::new(member);
+        self.members.put(member.id.clone(), member.clone());
+        Ok(Reply::Member(member))
+    }
+
+    pub(crate) fn put_plant(
+        &mut self,
+        caller: &Caller,
+        mut plant: Plant,
+        expected: u64,
+    ) -> Result<Reply, Refusal> {
+        let member = self.members.get(&plant.member);
+        let member = member.ok_or_else(|| Refusal::unknown("plant.member_id", &plant.member))?;
+        owns(caller, member.id.as_str(), "plant.member_id", &plant.member)?;
+        text("plant.name", &plant.name, 1, 100)?;
+        text("plant.grid_region", &plant.grid_region, 1, 40)?;
+        text("plant.time_zone", &plant.time_zone, 1, 64)?;
+        within("plant.east_m", plant.east_m, -GRID_MAX_M, GRID_MAX_M)?;
+        within("plant.north_m", plant.north_m, -GRID_MAX_M, GRID_MAX_M)?;
+        let old = self.plants.get(&plant.id);
+        expect("plant", plant.id.as_str(), old.map(|p| p.revision), expected)?;
+        if let Some(old) = old {
+            owns(caller, old.member.as_str(), "plant.id", &plant.id)?;
+            let moved = (old.east_m, old.north_m) != (plant.east_m, plant.north_m);
+            let inside = |m: &MachineId| self.stations.get(m).is_some_and(|s| s.machine.plant == plant.id);
+            if moved && let Some(booking) = self.counts_on(inside) {
+                return Err(Refusal::because(
+                    Reason::WouldDisturb,
+                    format!("{booking} is made in {}, which can move when it is done", plant.id),
+                ));
+            }
+        } else if self.format >= Format::V15 {
+            let others = self.plants.values().filter(|other| other.member == plant.member).count();
+            within("plants of the member (count)", others as i64, 0, PLANTS_MAX - 1)?;
+        }
+        plant.revision = self.revision;
+        let plant = Arc::new(plant);
+        self.plants.put(plant.id.clone(), plant.clone());
+        Ok(Reply::Plant(plant))
+    }
+
+    pub(crate) fn put_machine(
+        &mut self,
+        caller: &Caller,
+        mut machine: Machine,
+        expected: u64,
+    ) -> Result<Reply, Refusal> {
+        machine.check()?;
+        if machine.setup_families.is_empty() {
+            self.require_format(Format::V16, "a machine without setup families")?;
+        }
+        if machine.setup_rate_fen_per_hour % 60 != 0 {
+            self.require_format(Format::V16, "a setup rate that is not a multiple of 60 fen")?;
+        }
+        self.owns_plant(caller, &machine.plant, "machine.plant_id", &machine.plant)?;
+        self.classify(&mut machine)?;
+        let id = machine.id.clone();
+        machine.revision = self.revision;
+        self.check_families(&machine)?;
+        let old = self.stations.get(&id).cloned();
+        expect("machine", id.as_str(), old.as_ref().map(|s| s.machine.revision), expected)?;
+        let machine = Arc::new(machine);
+        let Some(old) = old else {
+            if self.format >= Format::V15 {
+                self.check_machines(&machine.plant)?;
+            }
+            self.stations.put(id.clone(), Arc::new(Station::new(machine.clone())));
+            self.changes.machines.insert(id);
+            return Ok(Reply::Machine(machine));
+        };
+        self.owns_plant(caller, &old.machine.plant, "machine.id", &id)?;
+        self.check_same_calendar(&old.machine, &machine.plant)?;
+        self.refit(&id, machine.clone())?;
+        Ok(Reply::Machine(machine))
+    }
+
+    /// Refuses to move a machine to a plant with another calendar while it has shifts that follow the present one.
+    fn check_same_calendar(&self, machine: &Machine, to: &PlantId) -> Result<(), Refusal> {
+        let (from, there) = (self.calendar(&machine.plant), self.calendar(to));
+        if (&from.shifts, &from.days) == (&there.shifts, &there.days) {
+            return Ok(());
+        }
+        let follows = |o: &&Arc<Offer>| o.machine == machine.id && o.has_shifts_after(self.now);
+        let Some(offer) = self.offers.values().find(follows) else { return Ok(()) };
+        let accepted = format!(
+            "{}, or a plant with the same calendar, until offer {} is withdrawn",
+            machine.plant,
+            offer.id.qualified(&machine.id)
+        );
+        Err(Refusal::invalid(Reason::InvalidField, "machine.plant_id", to, &accepted))
+    }
+
+    /// Refuses one more machine than a member may have.
+    fn check_machines(&self, plant: &PlantId) -> Result<(), Refusal> {
+        let member = |plant: &PlantId| self.plants.get(plant).map(|plant| &plant.member);
+        let owner = member(plant);
+        let others = self.stations.values().filter(|s| member(&s.machine.plant) == owner).count();
+        within("machines of the member (count)", others as i64, 0, MACHINES_MAX - 1)
+    }
+
+    /// Refuses more setup families than the alliance has room for.
+    fn check_families(&self, machine: &Machine) -> Result<(), Refusal> {
+        let others = self.stations.values().filter(|s| s.machine.id != machine.id);
+        if machine.setup_families.iter().all(|f| others.clone().any(|s| s.machine.setup_families.contains(f)))
+        {
+            return Ok(());
+        }
+        let known: BTreeSet<&String> = others.flat_map(|s| &s.machine.setup_families).collect();
+        let new: Vec<&String> = machine.setup_families.iter().filter(|f| !known.contains(f)).collect();
+        match new.first() {
+            Some(first) if known.len() + new.len() > SETUP_FAMILIES_MAX => Err(Refusal::invalid(
+                Reason::InvalidField,
+                "machine.setup_families",
+                first,
+                &format!("families of other machines, and at most {SETUP_FAMILIES_MAX} in the alliance"),
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// An open booking with a step, to come or done, on such a machine: its transport starts or ends there.
+    fn counts_on(&self, such: impl Fn(&MachineId) -> bool) -> Option<&BookingId> {
+        let there =
+            |b: &&Arc<Booking>| b.steps.iter().any(|s| s.place.as_ref().is_some_and(|p| such(&p.machine)));
+        self.open_bookings().find(there).map(|b| &b.id)
+    }
+
+    /// Gives a machine new properties, if all that is planned on it can stay, at the price that was promised.
+    fn refit(&mut self, id: &MachineId, machine: Arc<Machine>) -> Result<(), Refusal> {
+        let disturb = |how: String| {
+            Refusal::because(Reason::WouldDisturb, format!("work planned on {id} would not stand: {how}"))
+        };
+        let station = self.station(id)?.clone();
+        if machine.plant != station.machine.plant
+            && let Some(booking) = self.counts_on(|m| m == id)
+        {
+            return Err(disturb(format!("{booking} is made on it, in {}", station.machine.plant)));
+        }
+        for o in station.line.iter().filter(|o| o.phase == Phase::Planned) {
+            let Use::Work { booking, operation } = &o.purpose else { continue };
+            let booking = self.booking(booking)?;
+            let wanted = &booking.order.route[*operation as usize];
+            if let Some(unmet) = crate::eligibility::unmet(&booking.order, wanted, &machine) {
+                return Err(disturb(format!("{unmet} of operation {operation} of {}", booking.id)));
+            }
+            let quantity = booking.order.quantity;
+            let then =
+                crate::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
+            if (then.work_s, then.pieces, then.family) != (o.work_s, o.pieces, o.family) {
+                return Err(disturb(format!(
+                    "operation {operation} of {} would take another time",
+                    booking.id
+                )));
+            }
+        }
+        let before = self.clone();
+        let has_moved = machine.plant != station.machine.plant;
+        self.edit_station(id, |s| s.refit(machine));
+        if has_moved && station.down.is_some() {
+            // Nobody in its new plant knows of the outage, or could end it.
+            self.edit_station(id, |s| s.down = None);
+            self.recompute_open(id);
+        }
+        let touched = self.recompute([id.clone()].into()).map_err(|r| disturb(r.message))?;
+        let to_come = station.line.iter().filter(|o| o.phase != Phase::Done);
+        let work = to_come.filter_map(|o| o.operation()).map(|(booking, _)| booking);
+        self.check_bookings(&before, touched.into_iter().chain(work).collect())
+            .map_err(|r| disturb(r.message))
+    }
+
+    pub(crate) fn create_offer(&mut self, caller: &Caller, offer: Offer) -> Result<Reply, Refusal> {
+        if offer.standing {
+            let accepted = "false: a standing offer is created with its plant's time zone";
+            return Err(Refusal::invalid(Reason::InvalidField, "offer.standing", true, accepted));
+        }
+        offer.check()?;
+        self.add_offer(caller, offer)
+    }
+
+    /// Refuses one more offer than a machine may have.
+    pub(crate) fn check_offer_count(&self, machine: &MachineId) -> Result<(), Refusal> {
+        let lends = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && self.lends_until(o) > self.now;
+        let count = self.offers.values().filter(lends).count() as i64;
+        within("offers of the machine (count)", count, 0, OFFERS_STANDING_MAX - 1)
+    }
+
+    /// Until when an offer may lend time. Shifts that holidays have taken out come back when the calendar changes.
+    pub(crate) fn lends_until(&self, offer: &Offer) -> i64 {
+        let plant = self.stations.get(&offer.machine).map(|station| &station.machine.plant);
+        let has_calendar = plant.is_some_and(|plant| self.calendars.get(plant).is_some());
+        if has_calendar && !offer.shifts.is_empty() {
+            offer.ends_at().max(offer.until)
+        } else {
+            offer.ends_at()
+        }
+    }
+
+    /// Stores a checked offer whose windows are calculated.
+    pub(crate) fn add_offer(&mut self, caller: &Caller, mut offer: Offer) -> Result<Reply, Refusal> {
+        OfferId::parse(offer.id.as_str())?;
+        if !offer.standing {
+            offer.check_open()?;
+        }
+        let station = self.station(&offer.machine)?;
+        self.owns_plant(caller, &station.machine.plant, "offer.machine_id", &offer.machine)?;
+        self.forget_offers(&offer.machine);
+        offer.id = self.offer_key(&offer)?;
+        self.check_offer_count(&offer.machine)?;
+        if offer.ends_at() <= self.now {
+            return Err(Refusal::invalid(
+                Reason::InvalidField,
+                "offer.windows",
+                "all in the past",
+                &format!("at least one window that ends after {}", self.now),
+            ));
+        }
+        // What has gone by was not lent: nobody has worked in it.
+        offer.open = Windows::union(offer.open.between(floor_tick(self.now), LATEST));
+        offer.withdrawn = false;
+        offer.revision = self.revision;
+        let machine = offer.machine.clone();
+        let offer = Arc::new(offer);
+        self.offers.put(offer.id.clone(), offer.clone());
+        self.recompute_open(&machine);
+        // More open time can only let a splittable operation end sooner.
+        self.recompute([machine].into())?;
+        Ok(Reply::Offer(offer, Vec::new()))
+    }
+
+    pub(crate) fn withdraw_offer(
+        &mut self,
+        caller: &Caller,
+        id: &OfferId,
+        accept_disturbance: bool,
+    ) -> Result<Reply, Refusal> {
+        let offer = self.find_offer(caller, id)?;
+        self.owns_plant(caller, &self.station(&offer.machine)?.machine.plant, "offer_id", id)?;
+        if offer.withdrawn {
+            return Err(Refusal::invalid(
+                Reason::WrongStatus,
+                "offer_id",
+                id,
+                "an offer that is not withdrawn",
+            ));
+        }
+        let before = self.clone();
+        let (id, machine) = (&offer.id.clone(), offer.machine.clone());
+        let withdrawn = Offer { withdrawn: true, revision: self.revision, ..Offer::clone(offer) };
+        self.offers.put(id.clone(), Arc::new(withdrawn));
+        let disturbed = self.reopen([machine].into(), "its member took the offer back", &before);
+        check_accepted(&disturbed, accept_disturbance)?;
+        let offer = self.offers.get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
+        Ok(Reply::Offer(offer.clone(), disturbed))
+    }
+
+    /// What withdrawing an offer would disturb; changes nothing.
+    pub fn preview_withdraw(&self, caller: &Caller, id: &OfferId) -> Result<Vec<Disturbed>, Refusal> {
+        match self.clone().withdraw_offer(caller, id, true)? {
+            Reply::Offer(_, disturbed) => Ok(disturbed),
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    /// Operations that had a place before and have none now, or end later and make their booking late.
+    pub(crate) fn lost_since(&self, before: &State) -> Vec<Disturbed> {
+        let mut lost = Vec::new();
+        for (id, booking) in &self.changes.bookings {
+            let Some(old) = before.bookings.get(id) else { continue };
+            for (k, (step, was)) in booking.steps.iter().zip(&old.steps).enumerate() {
+                let Some(place) = &was.place else { continue };
+                let later = step.place.as_ref().is_some_and(|is| is.end > place.end)
+                    && booking.lateness_s() > old.lateness_s();
+                if step.place.is_none() || later {
+                    lost.push(Disturbed {
+                        booking: *id,
+                        operation: k as u32,
+                        machine: place.machine.clone(),
+                        window: Window::new(place.start, place.end),
+                    });
+                }
+            }
+        }
+        lost
+    }
+
+    /// Recomputes a machine's open time: what is offered, less what is blocked or down. What was open before now stays as it
+    /// was: work may have been done there of which nobody has told yet. Offers that were over before all that is on its line
+    /// count no longer, so that it does not grow for ever. O(offers).
+    pub(crate) fn recompute_open(&mut self, machine: &MachineId) {
+        let since = self.line_from(machine);
+        let counts = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && o.ends_at() > since;
+        let offers: Vec<Arc<Offer>> = self.offers.values().filter(counts).cloned().collect();
+        let (lent, notices) = if self.format >= Format::V16 {
+            let blocks = self.stations.get(machine).into_iter().flat_map(|s| s.blocks.iter());
+            (offer::joined(&offers).without(blocks.map(|block| block.window)), notice::of_offers(&offers))
+        } else {
+            (Windows::union(offers.iter().flat_map(|o| o.open.iter().copied())), Arc::default())
+        };
+        let notice_s = offers.iter().map(|o| o.notice_s).max().unwrap_or(0);
+        self.note_lent(machine, &lent);
+        let now = floor_tick(self.now);
+        self.edit_station(machine, |s| {
+            let open = lent.without(s.down.as_ref().map(|d| Window::new(d.since, d.until)));
+            s.set_open(Windows::union(s.open.between(since, now).chain(open.iter().copied())));
+            (s.notice_s, s.notices) = (notice_s, notices);
+        });
+    }
+
+    /// Gives the offers of an older format their own notice periods, when the format has risen to 16.
+    pub(crate) fn separate_notices(&mut self) {
+        let with_notice = self.stations.values().filter(|station| station.notice_s > 0);
+        for machine in with_notice.map(|station| station.id().clone()).collect::<Vec<_>>() {
+            let lends = |o: &&Arc<Offer>| {
+                o.machine == machine && !o.withdrawn && o.ends_at() > self.line_from(&machine)
+            };
+            let notices = notice::of_offers(&self.offers.values().filter(lends).cloned().collect::<Vec<_>>());
+            if !notices.is_empty() {
+                self.edit_station(&machine, |station| station.notices = notices);
+            }
+        }
+    }
+
+    /// When a machine's line begins, at the latest now: nothing on it counts on what was open before.
+    pub(crate) fn line_from(&self, machine: &MachineId) -> i64 {
+        let first = self.stations.get(machine).and_then(|s| s.line.first());
+        first.map_or(self.now, |occupation| occupation.start.min(self.now))
+    }
+
+    pub(crate) fn put_policy(&mut self, mut policy: Policy, expected: u64) -> Result<Reply, Refusal> {
+        policy.check()?;
+        if self.policy.revision != expected {
+            return Err(mismatch("policy", self.policy.revision, expected));
+        }
+        policy.revision = self.revision;
+        let takes = |policy: &Policy| (policy.transport.base_s, policy.transport.s_per_km);
+        let takes_as_long = takes(&policy) == takes(&self.policy);
+        let shifts = |policy: &Policy| (policy.day_start_s, policy.shift_s);
+        if shifts(&policy) != shifts(&self.policy) {
+            self.forget_stretches();
+        }
+        self.policy = Arc::new(policy);
+        let too_soon = |booking: &Arc<Booking>| Some((booking.id, self.chain_fault(booking)?));
+        if !takes_as_long
+            && let Some((id, TooSoon { operation, how, .. })) = self.open_bookings().find_map(too_soon)
+        {
+            let words = format!("with this transport tariff operation {operation} of {id} {how}");
+            return Err(Refusal::because(Reason::WouldDisturb, words));
+        }
+        Ok(Reply::Policy(self.policy.clone()))
+    }
+
+    pub(crate) fn put_principal(&mut self, principal: Principal) -> Result<Reply, Refusal> {
+        if principal.expires_at <= self.now {
+            return Err(Refusal::invalid(
+                Reason::InvalidField,
+                "principal.expires_at_s",
+                principal.expires_at,
+                &format!("after {}", self.now),
+            ));
+        }
+        let key = (principal.role, principal.id.clone());
+        if self.tokens.get(&principal.token_sha256).is_some_and(|holder| *holder != key) {
+            return Err(Refusal::because(Reason::AlreadyExists, "another principal has this token"));
+        }
+        if let Some(old) = self.principals.get(&key) {
+            self.tokens.take(&old.token_sha256);
+        }
+        self.tokens.put(principal.token_sha256, key.clone());
+        let principal = Arc::new(principal);
+        self.principals.put(key, principal.clone());
+        Ok(Reply::Principal(principal))
+    }
+
+    pub(crate) fn revoke_principal(&mut self, role: Role, id: &PrincipalId) -> Result<Reply, Refusal> {
+        let key = (role, id.clone());
+        let old = self.principals.get(&key).ok_or_else(|| Refusal::unknown("id", id))?;
+        let revoked = Arc::new(Principal { revoked: true, ..Principal::clone(old) });
+        self.principals.put(key, revoked.clone());
+        if role == Role::Buyer {
+            self.close_sessions_held_by(id, "its holder's access was taken away");
+        }
+        Ok(Reply::Principal(revoked))
+    }
+
+    pub(crate) fn owns_plant(
+        &self,
+        caller: &Caller,
+        plant: &PlantId,
+        field: &str,
+        given: impl ToString,
+    ) -> Result<(), Refusal> {
+        let plant = self.plants.get(plant).ok_or_else(|| Refusal::unknown(field, plant))?;
+        owns(caller, plant.member.as_str(), field, given)
+    }
+
+    /// Checks that a time zone is one that this binary knows; called before a plant enters the log.
+    pub fn check_time_zone(name: &str) -> Result<(), Refusal> {
+        offer::zone(name).map(|_| ())
+    }
+}
+
+/// A member changes its own things only; what is another's does not exist, and whose it is is not told.
+fn owns(caller: &Caller, member: &str, field: &str, given: impl ToString) -> Result<(), Refusal> {
+    match caller.role {
+        Role::Operator => Ok(()),
+        Role::Member if caller.id.as_str() == member => Ok(()),
+        _ => Err(Refusal::unknown(field, given)),
+    }
+}
+
+fn expect(what: &str, id: &str, found: Option<u64>, expected: u64) -> Result<(), Refusal> {
+    match found {
+        None if expected == 0 => Ok(()),
+        None => Err(Refusal::unknown(&format!("{what}.id"), id)),
+        Some(_) if expected == 0 => Err(Refusal::invalid(
+            Reason::AlreadyExists,
+            &format!("{what}.id"),
+            id,
+            "a new id, or expected_revision to replace what exists",
+        )),
+        Some(revision) if revision == expected => Ok(()),
+        Some(revision) => Err(mismatch(what, revision, expected)),
+    }
+}
+
+/// Refuses a change that displaces work, unless the caller accepts that.
+pub(crate) fn check_accepted(disturbed: &[Disturbed], accept_disturbance: bool) -> Result<(), Refusal> {
+    if disturbed.is_empty() || accept_disturbance {
+        return Ok(());
+    }
+    let accepted = format!("true, to disturb {} planned operations", disturbed.len());
+    Err(Refusal::invalid(Reason::WouldDisturb, "accept_disturbance", false, &accepted))
+}
+
+pub(crate) fn mismatch(what: &str, revision: u64, expected: u64) -> Refusal {
+    Refusal::invalid(
+        Reason::RevisionMismatch,
+        "expected_revision",
+        expected,
+        &format!("{revision}, the {what}'s present revision"),
+    )
+}

@@ -1,0 +1,307 @@
+//! Rules for sub-lots, rush orders, amendments and remakes.
+
+use super::*;
+use crate::booking::{Booking, Promise, Status, Step};
+use crate::command::{Caller, Reply};
+use crate::format::Format;
+use crate::id::{BookingId, MachineId, PrincipalId};
+use crate::lots::Whole;
+use crate::order::{Objective, Order, Terms};
+use crate::refusal::{Reason, Refusal, within};
+use crate::rules::{MOVES_MAX, conflict, unchanged};
+use crate::state::State;
+use crate::window::Window;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+impl State {
+    pub(crate) fn arrange(
+        &mut self,
+        caller: &Caller,
+        change: &Change,
+        layout: &Layout,
+    ) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "splitting, moving or amending work")?;
+        let before = self.clone();
+        let id = match change {
+            Change::Book { buyer, order, terms, hold_s } => {
+                self.check_new(buyer, order, *hold_s)?;
+                self.bookings_given += 1;
+                let id = BookingId::numbered(self.bookings_given);
+                let first = self.new_lot(id, buyer, order, terms, *hold_s, layout);
+                self.add_lots(&before, &first, layout)?;
+                self.promise_lots(&id, order, terms, None)?;
+                id
+            }
+            Change::Amend { booking, order, terms, keeps_lots } => {
+                let lots = self.lots_to_amend(caller, booking)?;
+                let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(booking))?;
+                self.check_order(order)?;
+                match keeps_lots {
+                    true => self.extend(&before, whole, order, terms, layout)?,
+                    false => self.replace(&before, whole, order, terms, layout)?,
+                }
+                booking.whole()
+            }
+            Change::Remake { booking } => {
+                let lots = self.lots_for(caller, booking)?;
+                let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(booking))?;
+                self.remake(&before, whole, layout)?;
+                booking.whole()
+            }
+        };
+        self.booking_reply(&id)
+    }
+
+    /// The lots of a booking that the caller can amend.
+    pub fn lots_to_amend(&self, caller: &Caller, id: &BookingId) -> Result<Vec<Arc<Booking>>, Refusal> {
+        let lots = self.lots_for(caller, id)?;
+        let standing = match Whole::of(&lots).map(|whole| whole.status()) {
+            _ if lots.iter().any(|lot| lot.is_remake) => "has been delivered short".to_owned(),
+            Some(Status::Held | Status::Confirmed) | None => return Ok(lots),
+            Some(status) => format!("is {status:?}").to_lowercase(),
+        };
+        let accepted = format!("a held or confirmed booking; this one {standing}, so book a new order");
+        Err(Refusal::invalid(Reason::WrongStatus, "booking_id", id.whole(), &accepted))
+    }
+
+    /// Refuses to place a booking again if a plant may already be making it as it was ordered.
+    pub fn check_replaceable(&self, whole: Whole<'_>) -> Result<(), Refusal> {
+        let is_offline = |lot: &Booking| lot.steps.iter().any(|step| self.is_listed_in_silence(lot, step));
+        let has_begun = |lot: &Booking| !lot.steps.iter().all(Step::is_planned) || self.may_have_begun(lot);
+        let why = match whole.lots {
+            lots if lots.iter().any(|lot| has_begun(lot)) => "has begun, or is due to have begun",
+            lots if lots.iter().any(|lot| is_offline(lot)) => "is on the list of a plant that is offline",
+            _ => return Ok(()),
+        };
+        let message = format!(
+            "{} {why}: its reference, due date, deadline and budget can still change and its quantity can rise, but \
+             nothing else",
+            whole.first.id
+        );
+        Err(Refusal::because(Reason::WrongStatus, message))
+    }
+
+    /// The same state with a booking's planned work taken off its machines, as an amendment that replaces it finds them.
+    pub fn without_work_of(&self, whole: Whole<'_>) -> Result<State, Refusal> {
+        let mut state = self.clone();
+        state.vacate_lots(whole)?;
+        Ok(state)
+    }
+
+    fn vacate_lots(&mut self, whole: Whole<'_>) -> Result<(), Refusal> {
+        let mut machines = BTreeSet::new();
+        for lot in whole.lots {
+            let mut lot = Booking::clone(lot);
+            for (k, step) in lot.steps.iter_mut().enumerate() {
+                let Some(place) = step.place.take() else { continue };
+                self.edit_station(&place.machine, |station| station.vacate(&lot.id, k as u32));
+                machines.insert(place.machine);
+            }
+            self.put_booking(lot);
+        }
+        self.recompute(machines).map(drop)
+    }
+
+    /// The model for the lots of a layout: the first one's id, and the order for all of their pieces.
+    fn new_lot(
+        &self,
+        id: BookingId,
+        buyer: &PrincipalId,
+        order: &Arc<Order>,
+        terms: &Terms,
+        hold_s: i64,
+        layout: &Layout,
+    ) -> Booking {
+        let starts = layout.lots.iter().flat_map(|lot| &lot.placement).map(|(_, start)| *start);
+        let (status, hold_expires_at) = self.held_for(hold_s, starts);
+        let is_greenest = terms.objective == Objective::Greenest;
+        Booking {
+            status,
+            hold_expires_at,
+            is_greenest,
+            ..Booking::unplaced(id, buyer.clone(), order.clone(), self.now)
+        }
+    }
+
+    fn replace(
+        &mut self,
+        before: &State,
+        whole: Whole<'_>,
+        order: &Arc<Order>,
+        terms: &Terms,
+        layout: &Layout,
+    ) -> Result<(), Refusal> {
+        self.check_replaceable(whole)?;
+        self.vacate_lots(whole)?;
+        for lot in whole.lots.iter().skip(layout.lots.len().max(1)) {
+            self.drop_lot(&lot.id);
+        }
+        let old = whole.first;
+        let hold_s = (old.hold_expires_at - self.now).max(0);
+        let first = self.new_lot(old.id, &old.buyer, order, terms, hold_s, layout);
+        self.add_lots(
+            before,
+            &Booking { created_at: old.created_at, amended_at: self.now, ..first },
+            layout,
+        )?;
+        self.promise_lots(&old.id, order, terms, None)
+    }
+
+    fn extend(
+        &mut self,
+        before: &State,
+        whole: Whole<'_>,
+        order: &Arc<Order>,
+        terms: &Terms,
+        layout: &Layout,
+    ) -> Result<(), Refusal> {
+        let (old, added) = (whole.first, order.quantity - whole.quantity());
+        if !old.order.is_same_work(order) || added < 0 {
+            return Err(conflict(format!("the lots of {} do not make the amended order", old.id)));
+        }
+        let hold_s = (old.hold_expires_at - self.now).max(0);
+        let next = old.id.with_lot(whole.lots.len() as u8);
+        let model = self.new_lot(next, &old.buyer, &Arc::new(order.lot_of(added)), terms, hold_s, layout);
+        for lot in whole.lots {
+            self.put_booking(Booking {
+                order: Arc::new(order.lot_of(lot.order.quantity)),
+                is_split: lot.is_split || added > 0,
+                hold_expires_at: model.hold_expires_at,
+                ..Booking::clone(lot)
+            });
+        }
+        self.add_lots(before, &model, layout)?;
+        // A new reference or budget must not turn a broken promise into a kept one.
+        let is_as_due = added == 0 && (old.order.due, old.order.deadline) == (order.due, order.deadline);
+        self.promise_lots(&old.id, order, terms, is_as_due.then_some(old.promise.by))
+    }
+
+    fn remake(&mut self, before: &State, whole: Whole<'_>, layout: &Layout) -> Result<(), Refusal> {
+        let order = Arc::new(whole.remake_order()?);
+        self.check_room()?;
+        for lot in whole.lots.iter().filter(|lot| !lot.is_split) {
+            self.put_booking(Booking { is_split: true, ..Booking::clone(lot) });
+        }
+        let next = whole.first.id.with_lot(whole.lots.len() as u8);
+        let model = Booking::unplaced(next, whole.first.buyer.clone(), order.clone(), self.now);
+        self.add_lots(before, &Booking { is_remake: true, ..model }, layout)?;
+        let added = self.lots(&next).split_off(whole.lots.len());
+        let completes_at = Whole::of(&added).and_then(|added| added.completes_at());
+        let by = self.promise_within(&order, &Terms::default(), 0, completes_at)?;
+        self.set_promised_time(&added, by);
+        Ok(())
+    }
+
+    /// Places the lots of a layout, which share `model`'s quantity and are numbered from its id on, and makes its moves.
+    fn add_lots(&mut self, before: &State, model: &Booking, layout: &Layout) -> Result<(), Refusal> {
+        let (order, from) = (&model.order, usize::from(model.id.lot()));
+        within("sub-lots (count)", layout.lots.len() as i64, 0, order.lots_max())?;
+        within("lots of the booking (count)", (from + layout.lots.len()) as i64, 1, ALL_LOTS_MAX as i64)?;
+        for lot in &layout.lots {
+            within("sub_lot_quantity", lot.quantity, 1, order.lot_size_max())?;
+        }
+        if layout.lots.iter().map(|lot| lot.quantity).sum::<i64>() != order.quantity
+            || layout.lots.iter().any(|lot| lot.placement.len() != order.route.len())
+        {
+            return Err(conflict(
+                "the lots must add up to the quantity, and each must place every operation".into(),
+            ));
+        }
+        let mut machines = self.lift(before, model.id, layout)?;
+        let mut added = BTreeSet::new();
+        for (index, lot) in (from..).zip(&layout.lots) {
+            let id = model.id.with_lot(index as u8);
+            let order = Arc::new(order.lot_of(lot.quantity));
+            let chain: Vec<MachineId> = lot.placement.iter().map(|(machine, _)| machine.clone()).collect();
+            let (price, carbon) = self.price(&order, &chain)?;
+            let promise = Promise { by: i64::MAX, price, carbon };
+            let is_split = from + layout.lots.len() > 1;
+            self.put_booking(Booking { id, order, promise, is_split, ..model.clone() });
+            self.seat_new(&id, &lot.placement)?;
+            machines.extend(chain);
+            added.insert(id);
+        }
+        for m in &layout.moves {
+            self.seat(&m.booking, m.operation, &m.machine, m.start)?;
+            let station = self.station(&m.machine)?;
+            if m.start < self.frozen_until(station).max(self.earliest_start(station)) {
+                return Err(conflict(format!("{} would get other work inside its frozen time", m.machine)));
+            }
+            machines.insert(m.machine.clone());
+        }
+        self.recompute(machines)?;
+        for id in &added {
+            (0..order.route.len()).try_for_each(|k| self.check_notice(id, k))?;
+        }
+        // Refusals reach the buyer, so they name no other booking.
+        let others = |_| conflict("other work cannot make room for it within its promises".into());
+        for id in self.changes.bookings.keys() {
+            match added.contains(id) {
+                true => self.check_booking(id, None)?,
+                false => self.check_booking(id, before.bookings.get(id)).map_err(others)?,
+            }
+        }
+        layout.moves.iter().try_for_each(|m| self.must_stay_greenest(before, &m.booking)).map_err(others)
+    }
+
+    /// Takes the operations that move off their machines, and returns those machines.
+    fn lift(
+        &mut self,
+        before: &State,
+        own: BookingId,
+        layout: &Layout,
+    ) -> Result<BTreeSet<MachineId>, Refusal> {
+        within("moves (count)", layout.moves.len() as i64, 0, MOVES_MAX as i64)?;
+        let (mut machines, mut moved) = (BTreeSet::new(), BTreeSet::new());
+        for m in &layout.moves {
+            let movable = before.bookings.get(&m.booking).filter(|lot| {
+                let is_current = unchanged(&lot.id, lot.revision, layout.base_revision).is_ok();
+                is_current && lot.is_open() && lot.id.whole() != own.whole()
+            });
+            let step =
+                movable.and_then(|lot| lot.steps.get(m.operation as usize)).filter(|step| step.is_planned());
+            let place = step.and_then(|step| step.place.as_ref()).filter(|place| {
+                self.stations
+                    .get(&place.machine)
+                    .is_some_and(|station| !self.is_frozen(station, Window::new(place.start, place.end)))
+            });
+            let Some(place) = place.filter(|_| moved.insert((m.booking, m.operation))) else {
+                return Err(conflict("other work that was to make room has changed or is frozen".into()));
+            };
+            self.edit_station(&place.machine, |station| station.vacate(&m.booking, m.operation));
+            machines.insert(place.machine.clone());
+        }
+        self.recompute(machines.clone())?;
+        Ok(machines)
+    }
+
+    /// Gives all lots of a booking one promised time, within the terms: the `kept` one, or a new one.
+    fn promise_lots(
+        &mut self,
+        id: &BookingId,
+        order: &Order,
+        terms: &Terms,
+        kept: Option<i64>,
+    ) -> Result<(), Refusal> {
+        let lots = self.lots(id);
+        let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(id))?;
+        let Some(completes_at) = kept.or(whole.completes_at()) else {
+            let message =
+                format!("{id} is being rescheduled after a disturbance; amend it once it has a place again");
+            return Err(Refusal::because(Reason::WrongStatus, message));
+        };
+        let by = self.promise_within(order, terms, whole.promise().price.total_fen(), Some(completes_at))?;
+        self.set_promised_time(&lots, kept.unwrap_or(by));
+        Ok(())
+    }
+
+    fn set_promised_time(&mut self, lots: &[Arc<Booking>], by: i64) {
+        for lot in lots {
+            self.put_booking(Booking {
+                promise: Promise { by, ..lot.promise.clone() },
+                ..Booking::clone(lot)
+            });
+        }
+    }
+}

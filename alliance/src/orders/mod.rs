@@ -1,0 +1,11 @@
+//! Orders and bookings: what is asked, promised, changed and kept.
+
+pub mod arrange;
+pub mod booking;
+pub(crate) mod cancellation;
+pub mod eligibility;
+pub mod lots;
+pub mod order;
+pub mod pieces;
+pub mod price;
+pub mod retention;

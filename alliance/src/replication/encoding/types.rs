@@ -1,0 +1,322 @@
+//! The encoding of every stored type. The order of fields and the numbers are part of the storage formats.
+//!
+//! The `with` blocks hold fields that formats 14 and 15 encode without a tag. New fields go under `later`.
+
+use super::{Encode, Sink, Unset, checksum, encode};
+use crate::usage::{UsageTracker, Counted, Stretch};
+use crate::idempotency::{Answer, AnswerKey, Asked};
+use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
+use crate::calendar::{Block, Calendar, CalendarDay};
+use crate::catalogue::{Catalogue, Item, Section};
+use crate::command::{Caller, Disturbed, PlanFigures, Reply};
+use crate::family::Family;
+use crate::format::Format;
+use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::import::Imported;
+use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
+use crate::notice::Notice;
+use crate::offer::{Offer, Shift};
+use crate::order::{Operation, Order};
+use crate::pieces::Pieces;
+use crate::planning::Planned;
+use crate::price::{Carbon, Price};
+use crate::program::Sha256;
+use crate::registry::{Changeover, Machine, MachineClass, PowerModel, Size};
+use crate::registry::{GridFactor, Member, Plant, Policy, Principal, Role, TransportTariff};
+use crate::remote::{Closed, Interlock, Outcome, RemoteCommand, Session, TakenBack, Verb, Verdict};
+use crate::restoration::Restoration;
+use crate::state::{Agent, Optimisation, Outbox, State};
+use crate::table::Table;
+use crate::totals::{Grain, Spent, UsageTotals};
+use crate::window::{Window, Windows};
+
+// The state.
+
+encode! {
+    struct State { now, bookings_given, plan_revision, policy, optimisation }
+    with |sink,
+        members, plants, stations, offers, principals, bookings, agents, answers,
+        format, restorations, sessions_given, sessions, accounts, tallies, silences, format_since,
+    | {
+        // The first eight tables are encoded as a list.
+        sink.word(8);
+        ((members, plants, stations, offers), (principals, bookings, agents, answers)).encode(sink);
+        ((format, restorations, sessions_given, sessions), (accounts, tallies, silences)).encode(sink);
+        if *format >= Format::V15 {
+            format_since.encode(sink);
+        }
+    }
+    later { 40: calendars, 50: catalogue }
+    // The revision also moves with entries that change nothing; the rest is derived from the tables.
+    skip {
+        revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
+        sessions_by_end, open_sessions, tokens,
+    }
+}
+
+impl<K: Ord + Clone + Encode, V: Clone + Encode> Encode for Table<K, V> {
+    fn encode<S: Sink>(&self, sink: &mut S) {
+        sink.word(self.checksum());
+    }
+}
+
+impl<K: Ord + Clone, V: Clone> Unset for Table<K, V> {
+    fn is_unset(&self) -> bool {
+        self.is_empty()
+    }
+}
+
+encode! { struct Restoration { cluster, revision, state_at, at, reason } }
+encode! { struct Optimisation { committed_revision, figures, moved, at } }
+encode! { struct PlanFigures { base_revision, cost_before_fen, cost_fen, bound_fen, took_ms } }
+encode! { struct Agent { plant, agent, outbox, applied_seq, earlier } }
+encode! { struct Outbox { id, applied_seq } }
+
+// Ids and times.
+
+/// Encodes a type as the value that a method returns.
+macro_rules! by_method {
+    ($method:ident: $($name:ty),*) => {$(
+        impl Encode for $name {
+            fn encode<S: Sink>(&self, sink: &mut S) {
+                self.$method().encode(sink);
+            }
+        }
+    )*};
+}
+
+by_method!(as_str: MemberId, PlantId, MachineId, OfferId, PrincipalId);
+by_method!(number: Format, SessionId);
+
+impl Encode for Family {
+    fn encode<S: Sink>(&self, sink: &mut S) {
+        str::encode(self, sink);
+    }
+}
+
+encode! { struct BookingId(number) later { 1: lot } }
+encode! { struct Window { start, end } }
+encode! { struct Windows(windows) }
+
+// Members, plants, principals and the policy.
+
+encode! { struct Member { id, name, revision } }
+encode! { struct Plant { id, member, name, time_zone, east_m, north_m, grid_region, revision } }
+encode! { enum Role { Buyer = 0, Member = 1, Agent = 2, Operator = 3, Auditor = 4 } }
+encode! { struct Principal { id, role, token_sha256, expires_at, revoked } }
+encode! { struct GridFactor { region, year, mg_per_kwh, basis, source } }
+encode! { struct TransportTariff { base_s, s_per_km, base_fen, fen_per_km, g_per_km } }
+encode! {
+    struct Policy {
+        freeze_s, lead_s, promise_slack_s, quote_valid_s, tardiness_fen_per_minute, transport, grid_factors,
+        request_id_keep_s, holds_max_per_buyer, revision,
+    }
+    with |sink, history_keep_s, day_start_s, shift_s| {
+        if *history_keep_s != 0 {
+            history_keep_s.encode(sink);
+        }
+        if (*day_start_s, *shift_s) != (0, 0) {
+            (day_start_s, shift_s).encode(sink);
+        }
+    }
+    later {}
+}
+
+// The catalogue.
+
+encode! { struct Item { id, aliases, group } }
+encode! { struct Catalogue { classes, materials, outside_steps, revision } }
+
+impl Encode for Section {
+    fn encode<S: Sink>(&self, sink: &mut S) {
+        self.items().encode(sink);
+    }
+}
+
+// Calendars.
+
+encode! { struct Calendar { plant, shifts, days, revision } }
+encode! { struct CalendarDay { day, works_as, name } }
+encode! { struct Block { window, reason } }
+encode! { struct Notice { notice_s, open } }
+encode! { enum Imported { Created = 0, Updated = 1, Unchanged = 2 } }
+encode! { struct Planned { calendar, imported, disturbed } }
+
+// Machines.
+
+encode! { enum MachineClass { Lathe = 0, Mill = 1, FiveAxis = 2, Grinder = 3, Cmm = 4, Other(id) = 5 } }
+encode! { struct Size { x_mm, y_mm, z_mm } }
+encode! { struct PowerModel { idle_w, setup_w, cutting_w } }
+encode! { struct Changeover { from, to, seconds } }
+encode! {
+    struct Machine {
+        id, plant, name, class, axes, envelope, mass_max_g, tolerance_um, materials, certificates, setup_families,
+        changeovers, changeover_default_s, initial_family, rate_fen_per_hour, setup_rate_fen_per_hour,
+        speed_permille, power, revision,
+    }
+    later { 50: material_ids }
+}
+
+// Offers.
+
+encode! { struct Shift { weekdays, start_minute, end_minute } }
+encode! {
+    struct Offer { id, machine, shifts, from, until, windows, except, notice_s, open, withdrawn, revision }
+    later { 40: standing }
+}
+
+// Machine schedules.
+
+encode! {
+    struct Station { machine, open, notice_s, family, line, state, state_since, down, revision }
+    later { 40: notices, 41: blocks }
+}
+encode! { struct Down { since, until, reason } }
+encode! {
+    enum MachineState {
+        Unknown = 0, Off = 1, Idle = 2, Setup = 3, Producing = 4, Held = 5, Blocked = 6, Maintenance = 7,
+    }
+}
+encode! { enum Use { Work { booking, operation } = 0, Tooling = 1 } }
+encode! { enum Phase { Planned = 0, Running = 1, Done = 2 } }
+encode! {
+    struct Occupation {}
+    with |sink, start, end, family, purpose, changeover_s, work_s, splittable, phase| {
+        // Hashed separately, so that the processor can overlap the occupations of a long line.
+        sink.word(checksum(&((start, end, family, purpose), (changeover_s, work_s, splittable, phase))));
+    }
+    later { 1: pieces }
+}
+encode! { struct Pieces { count, run_ms, speed_permille, lead_s } }
+
+// Orders and bookings.
+
+encode! {
+    struct Operation {
+        class, axes_min, tolerance_um, certificates, setup_family, setup_s, run_s_per_piece, splittable,
+    }
+    later { 1: between_pieces, 2: run_ms_per_piece, 3: run_s_per_lot, 4: wait_s, 5: outside_step }
+}
+encode! {
+    struct Order {
+        reference, quantity, material, size, mass_g, route, release, due, deadline, budget_fen, excluded_plants,
+    }
+    later { 1: machines_max, 2: wait_before_s, 3: outside_step_before, 50: material_ids }
+}
+encode! {
+    struct Booking {
+        id, buyer, order, status, steps, promise, hold_expires_at, disturbances, created_at, revision,
+    }
+    with |sink, over_at, is_greenest| {
+        if *over_at != 0 {
+            over_at.encode(sink);
+        }
+        if *is_greenest {
+            is_greenest.encode(sink);
+        }
+    }
+    later { 1: is_split, 2: is_remake, 3: accepted_short, 4: amended_at }
+}
+encode! { enum Status { Held = 0, Confirmed = 1, Completed = 2, Cancelled = 3, Expired = 4 } }
+encode! { struct Promise { by, price, carbon } }
+encode! { struct Price { processing_fen, setup_fen, transport_fen } }
+encode! { struct Carbon { machine_g, transport_g, energy_wh, grid_factors } }
+encode! {
+    struct Step { place, progress, pieces_scrapped, left }
+    with |sink, listed_at, unlisted| {
+        if *listed_at != 0 {
+            listed_at.encode(sink);
+        }
+        if let Some(unlisted) = unlisted {
+            unlisted.encode(sink);
+        }
+    }
+    later {}
+}
+encode! { struct Place { machine, start, end, changeover_s } }
+encode! {
+    enum Progress {
+        Planned = 0,
+        Running { started_at, pieces_good } = 1,
+        Finished { started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured } = 2,
+    }
+}
+encode! { struct Disturbance { kind, at, machine, operation, reason } }
+encode! { enum DisturbanceKind { Breakdown = 0, Overrun = 1, Scrap = 2, OfferWithdrawn = 3, LatePart = 4 } }
+
+// Remembered answers.
+
+/// Only the key: the lookup hash is derived from it.
+impl Encode for Asked {
+    fn encode<S: Sink>(&self, sink: &mut S) {
+        self.key.encode(sink);
+    }
+}
+
+encode! { struct AnswerKey { caller, method, id } }
+encode! { struct Caller { role, id } }
+encode! { struct Answer { fingerprint, revision, expires_at, reply } }
+encode! { struct Disturbed { booking, operation, machine, window } }
+encode! {
+    enum Reply {
+        Done = 0,
+        Member(member) = 1,
+        Plant(plant) = 2,
+        Machine(machine) = 3,
+        Offer(offer, disturbed) = 4,
+        Policy(policy) = 5,
+        Principal(principal) = 6,
+        Booking(booking) = 7,
+        Plan(moved) = 8,
+        Applied(seq, skipped) = 9,
+        Remote(session, nonce) = 10,
+        Catalogue(catalogue) = 50,
+        Lots(lots) = 30,
+        Planned(planned) = 40,
+    }
+}
+
+// Machine time accounts.
+
+encode! {
+    struct UsageTracker { machine, since, until, in_hand, lent }
+    with |sink, lately| {
+        if !lately.is_empty() {
+            lately.encode(sink);
+        }
+    }
+}
+encode! { struct Stretch { since, state, in_hand } }
+encode! { struct Counted { end, tally } }
+encode! { enum Grain { Shift = 0, Day = 1 } }
+encode! { struct Spent { state, in_hand, lent } }
+encode! {
+    struct UsageTotals {
+        seconds, pieces_good, pieces_scrapped, run_planned_s, run_planned_good_s, energy_measured_wh,
+        energy_modelled_wh, carbon_g,
+    }
+}
+
+// Remote operation.
+
+encode! { struct Session { id, booking, operation, machine, plant, holder, opened_at, closes_at, closed, commands } }
+encode! { struct Closed { at, because } }
+encode! {
+    struct RemoteCommand { verb, by, asked_at, valid_s, program, outcome }
+    with |sink, sha256, bytes, consent_s, taken_back| {
+        if (sha256, bytes, consent_s, taken_back) != (&None, &0, &0, &None) {
+            (sha256, bytes, consent_s, taken_back).encode(sink);
+        }
+    }
+}
+encode! {
+    enum Verb {
+        Store = 0, Update = 1, Cancel = 2, Clear = 3, Start = 4, Resume = 5, Pause = 6, RevokeStart = 7, Stop = 8,
+        Abort = 9, Put = 10, Release = 11, Discard = 12, Consent = 13, Withdraw = 14,
+    }
+}
+encode! { struct Sha256(bytes) }
+encode! { struct TakenBack { at, words } }
+encode! { struct Outcome { verdict, at, words, consent, interlocks, return_status } }
+encode! { enum Verdict { Refused = 0, Done = 1, Rejected = 2, Unknown = 3 } }
+encode! { struct Interlock { name, holds, seen } }

@@ -1,0 +1,245 @@
+//! Rescheduling after reports and disturbances.
+//!
+//! Whatever is impossible by now is put off by some minutes on its machine, if that breaks no promise; else it loses its place,
+//! with the disturbance on record, and waits for a repair. Nothing else moves.
+
+use crate::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
+use crate::id::{BookingId, MachineId};
+use crate::line::{Occupation, Phase, Station, Use};
+use crate::rules::TooSoon;
+use crate::state::State;
+use crate::window::{Windows, ceil_tick};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Work is put off by this at most for one thing that happens, seconds. For more, another machine may be the sooner one.
+pub const PUT_OFF_MAX_S: i64 = 3600;
+/// Who writes up a day's work in the evening, or the next morning, has told of it by then, seconds after its time.
+pub(crate) const TOLD_WITHIN_S: i64 = 86_400;
+
+/// What happened, to be put on record with every booking that it touches.
+#[derive(Clone)]
+pub(crate) struct Cause<'a> {
+    pub(crate) kind: DisturbanceKind,
+    pub(crate) machine: MachineId,
+    pub(crate) reason: String,
+    /// The state before it happened, to tell what has become late by it.
+    pub(crate) before: &'a State,
+}
+
+impl State {
+    /// Makes the plan whole again after something happened to `machines` and `bookings`: what can no longer
+    /// stand where it is is put off there, or else loses its place, and no more than that.
+    pub(crate) fn give_way(
+        &mut self,
+        mut machines: BTreeSet<MachineId>,
+        mut bookings: BTreeSet<BookingId>,
+        cause: &Cause,
+    ) {
+        while !machines.is_empty() || !bookings.is_empty() {
+            while let Some(next) = machines.pop_first() {
+                bookings.extend(self.clear_line(&next, cause));
+            }
+            while let Some(next) = bookings.pop_first() {
+                machines.extend(self.clear_chain(&next, cause));
+            }
+        }
+    }
+
+    /// What pauses while its machine is closed would wait for as long as that is closed now, though it is due. Where that is no
+    /// matter of minutes, or breaks a promise that was kept, it loses its place, as what does not pause does by the rule.
+    /// Answers with the bookings.
+    pub(crate) fn displace_kept_waiting(&mut self, cause: &Cause) -> BTreeSet<BookingId> {
+        let Some(station) = self.stations.get(&cause.machine) else { return BTreeSet::new() };
+        let is_due = |o: &&Occupation| o.phase == Phase::Planned && o.splittable && o.start <= self.now;
+        // An outage may be prolonged again and again, by half an hour each time.
+        let lent = self.offers.values().filter(|offer| offer.machine == cause.machine && !offer.withdrawn);
+        let is_long = station.down.as_ref().is_some_and(|down| {
+            Windows::union(lent.flat_map(|offer| offer.open.between(down.since, down.until))).total()
+                > PUT_OFF_MAX_S
+        });
+        let due = station.line.iter().filter(is_due);
+        let kept_waiting: Vec<(BookingId, u32)> = due
+            .filter_map(|o| {
+                let (id, operation) = o.operation()?;
+                let booking = self.bookings.get(&id)?;
+                let stood_until = booking.steps.get(operation as usize)?.place.as_ref()?.end;
+                let latest = match stood_until <= booking.work_due() {
+                    _ if is_long => stood_until,
+                    true => booking.work_due().min(stood_until + PUT_OFF_MAX_S),
+                    false => stood_until + PUT_OFF_MAX_S,
+                };
+                let end = o.end_in(&station.open, o.changeover_s);
+                end.is_none_or(|end| end > latest).then_some((id, operation))
+            })
+            .collect();
+        kept_waiting.iter().for_each(|(id, operation)| drop(self.displace(id, *operation, cause)));
+        kept_waiting.into_iter().map(|(id, _)| id).collect()
+    }
+
+    /// Puts off or displaces what breaks the rule on a line. Answers with the bookings whose places changed.
+    fn clear_line(&mut self, machine: &MachineId, cause: &Cause) -> BTreeSet<BookingId> {
+        let mut touched = BTreeSet::new();
+        let mut changed = Vec::new();
+        loop {
+            let broken = self.edit_station(machine, |s| {
+                let settled = s.recompute();
+                changed.extend(settled.changed);
+                let first = settled.broken.into_iter().next()?;
+                match &s.line[first.index].purpose {
+                    Use::Work { booking, operation } => Some(Some((*booking, *operation))),
+                    Use::Tooling => {
+                        s.remove_tooling(first.index);
+                        Some(None)
+                    }
+                }
+            });
+            match broken.flatten() {
+                None => break,
+                Some(None) => {}
+                Some(Some((booking, operation))) => {
+                    if self.put_off(&booking, operation, i64::MIN, cause).as_ref() != Some(machine)
+                        && self.displace(&booking, operation, cause).as_ref() != Some(machine)
+                    {
+                        self.edit_station(machine, |s| s.take(&booking, operation));
+                    }
+                    touched.insert(booking);
+                }
+            }
+        }
+        touched.extend(self.sync(machine, changed));
+        touched
+    }
+
+    /// Puts off or displaces what its part cannot reach in time. Answers with the machines whose lines change. What
+    /// has become late by it, or later, has the cause on record.
+    fn clear_chain(&mut self, id: &BookingId, cause: &Cause) -> BTreeSet<MachineId> {
+        let mut machines = BTreeSet::new();
+        while let Some(booking) = self.bookings.get(id) {
+            let Some(TooSoon { operation, possible, .. }) = self.chain_fault(booking) else { break };
+            let late = Cause { kind: DisturbanceKind::LatePart, ..cause.clone() };
+            let put_off = self.put_off(id, operation, possible, &late);
+            machines.extend(put_off.or_else(|| self.displace(id, operation, &late)));
+        }
+        self.note_lateness(id, cause);
+        machines
+    }
+
+    /// Puts the cause on record with a booking that has become late by it, or later, unless that was done already.
+    fn note_lateness(&mut self, id: &BookingId, cause: &Cause) {
+        if let (Some(was), Some(is)) = (cause.before.bookings.get(id), self.bookings.get(id))
+            && is.lateness_s() > was.lateness_s().or(is.lateness_s())
+            && is.disturbances == was.disturbances
+        {
+            let mut booking = Booking::clone(is);
+            let operation = booking.steps.iter().position(|s| !s.is_finished()).unwrap_or(0) as u32;
+            self.record(&mut booking, operation, cause);
+            self.put_booking(booking);
+        }
+    }
+
+    /// Puts a cause on record. When pieces were lost is remembered longest: plants tell by it what to make anew.
+    pub(crate) fn record(&self, booking: &mut Booking, operation: u32, cause: &Cause) {
+        let Cause { kind, machine, reason, .. } = cause.clone();
+        if booking.disturbances.len() == DISTURBANCES_MAX {
+            let is_less = |d: &Disturbance| d.kind != DisturbanceKind::Scrap;
+            booking.disturbances.remove(booking.disturbances.iter().position(is_less).unwrap_or(0));
+        }
+        booking.disturbances.push(Disturbance { kind, at: self.now, machine, operation, reason });
+    }
+
+    /// Puts planned work off on its machine, until `soonest` at least, and what stands behind it with it: where that is a
+    /// matter of minutes, and breaks no promise. Answers with the machine; None where it cannot stay there.
+    ///
+    /// It ends: whatever gives way begins later each time, and never by more than [`PUT_OFF_MAX_S`] than it did before
+    /// all this.
+    fn put_off(&mut self, id: &BookingId, operation: u32, soonest: i64, cause: &Cause) -> Option<MachineId> {
+        let place = self.bookings.get(id)?.steps.get(operation as usize)?.place.clone()?;
+        let mut station = Station::clone(self.stations.get(&place.machine)?);
+        station.prune(self.now);
+        let moved = station.put_off(id, operation, ceil_tick(soonest.max(place.start)))?;
+        let is_later = station.find(id, operation).is_some_and(|at| station.line[at].start > place.start);
+        let moved = self.moved(&station, &moved, cause)?;
+        if !is_later || !moved.values().all(|b| b.id == *id || self.chain_fault(b).is_none()) {
+            return None;
+        }
+        for (id, booking) in moved {
+            self.put_booking(booking);
+            self.note_lateness(&id, cause);
+        }
+        self.edit_station(&place.machine, |s| s.line = station.line);
+        Some(place.machine)
+    }
+
+    /// The bookings of operations that have other times on `station` than they had; None if one begins much later than
+    /// before the cause, or ends after its promise. What was late before the cause may end as much later as it may begin.
+    fn moved(
+        &self,
+        station: &Station,
+        moved: &[(BookingId, u32, usize)],
+        cause: &Cause,
+    ) -> Option<BTreeMap<BookingId, Booking>> {
+        let mut bookings = BTreeMap::new();
+        for (id, operation, at) in moved {
+            let (occupation, k) = (&station.line[*at], *operation as usize);
+            let place = crate::rules::place_of(station.id(), occupation);
+            let known = self.bookings.get(id)?;
+            if known.steps.get(k)?.place.as_ref() == Some(&place) {
+                continue;
+            }
+            let here = |state: &State| {
+                let place = state.bookings.get(id)?.steps.get(k)?.place.clone();
+                place.filter(|place| place.machine == *station.id())
+            };
+            let before = here(cause.before).or_else(|| here(self))?;
+            let was_late = cause.before.bookings.get(id).is_some_and(|was| was.lateness_s() > Some(0));
+            let latest = match was_late {
+                true => known.work_due().max(before.end + PUT_OFF_MAX_S),
+                false => known.work_due(),
+            };
+            if place.start > before.start + PUT_OFF_MAX_S || place.end > latest {
+                return None;
+            }
+            let booking = bookings.entry(*id).or_insert_with(|| Booking::clone(known));
+            booking.steps[k].place = Some(place);
+        }
+        Some(bookings)
+    }
+
+    /// Takes an operation's place and puts the cause on record. Answers with the machine that it leaves.
+    pub(crate) fn displace(&mut self, id: &BookingId, operation: u32, cause: &Cause) -> Option<MachineId> {
+        let mut booking = Booking::clone(self.bookings.get(id)?);
+        let place = booking.steps.get_mut(operation as usize)?.place.take()?;
+        self.record(&mut booking, operation, cause);
+        self.put_booking(booking);
+        self.edit_station(&place.machine, |s| s.vacate(id, operation));
+        Some(place.machine)
+    }
+
+    /// Why planned work is stranded: an outage keeps it from being made where it stands, and it was not, as nobody has told so
+    /// within a day of its time; or its plant was cut off before it could hear of it, and has a day left for that at most.
+    pub fn stranded_by(&self, booking: &Booking, step: &Step) -> Option<&str> {
+        let is_soon = |place: &Place| place.start < self.now + TOLD_WITHIN_S;
+        if self.is_unheard_of(booking, step) && step.place.as_ref().is_some_and(is_soon) {
+            return Some("the plant was cut off before it could hear of this");
+        }
+        let is_long_over = |place: &&Place| self.now >= place.end + TOLD_WITHIN_S;
+        let place = step.place.as_ref().filter(is_long_over)?;
+        let down = self.stations.get(&place.machine)?.down.as_ref()?;
+        step.is_planned().then_some(&down.reason)
+    }
+
+    /// Puts on record with work that a repair has just moved why it was stranded `before`, if it was: it was displaced like
+    /// what was to come then.
+    pub(crate) fn note_stranded(&mut self, before: &State, id: &BookingId, operation: u32) {
+        let stranded = before.bookings.get(id).and_then(|was| {
+            let step = was.steps.get(operation as usize)?;
+            Some((before.stranded_by(was, step)?, step.place.as_ref()?))
+        });
+        let booking = self.bookings.get(id).map(|booking| Booking::clone(booking));
+        let (Some((reason, place)), Some(mut booking)) = (stranded, booking) else { return };
+        let (machine, reason) = (place.machine.clone(), reason.to_owned());
+        let cause = Cause { kind: DisturbanceKind::Breakdown, machine, reason, before };
+        self.record(&mut booking, operation, &cause);
+        self.put_booking(booking);
+    }
+}

@@ -1,0 +1,10 @@
+//! The shop floor: progress reports, machine usage and remote operation.
+
+pub(crate) mod in_progress;
+pub mod offline;
+pub mod program;
+pub mod progress;
+pub mod remote;
+pub(crate) mod scrap;
+pub mod totals;
+pub mod usage;

@@ -1,0 +1,526 @@
+//! Progress reports from plants. A report is a fact, so the plan adapts to it ([`crate::rescheduling`]).
+
+use crate::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
+use crate::command::{Event, Happening, Reply};
+use crate::rescheduling::Cause;
+use crate::id::{BookingId, MachineId, PlantId};
+use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
+use crate::injected::{Bug, planted};
+use crate::price::{self, Reckoned};
+use crate::refusal::{Reason, Refusal, text};
+use crate::state::{Agent, State};
+use crate::window::{TICK_S, ceil_tick, floor_tick};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// A machine that is down for nobody knows how long is taken to be down this long, seconds.
+pub const DOWN_UNKNOWN_S: i64 = 8 * 3600;
+/// An operation may end this much after its time before the plan gives way, seconds.
+pub const OVERRUN_GRACE_S: i64 = TICK_S;
+/// Most events in one entry.
+pub const EVENTS_MAX: usize = 256;
+
+/// Longest that an operation is taken to have occupied a machine, seconds.
+pub const MEASURED_MAX_S: i64 = crate::order::AHEAD_MAX_S;
+/// Most energy that an operation is taken to have used, Wh.
+pub const ENERGY_MAX_WH: u64 = 1_000_000_000_000;
+/// Longest reason that is kept, characters.
+pub const REASON_LENGTH_MAX: usize = 200;
+
+impl State {
+    pub(crate) fn attach_agent(
+        &mut self,
+        plant: PlantId,
+        agent: String,
+        outbox: String,
+    ) -> Result<Reply, Refusal> {
+        self.plant(&plant)?;
+        text("agent_id", &agent, 1, 40)?;
+        text("outbox_id", &outbox, 1, 64)?;
+        let known = self.agents.get(&plant);
+        // What another one has last told may have changed since, and this one does not say when.
+        let is_other = known.is_some_and(|known| known.outbox != outbox);
+        let attached = match known {
+            Some(known) => known.with_outbox(agent, outbox),
+            None => Agent { plant: plant.clone(), agent, outbox, applied_seq: 0, earlier: Vec::new() },
+        };
+        let applied_seq = attached.applied_seq;
+        if applied_seq == 0 || is_other {
+            self.leave_untold(&plant);
+        }
+        self.agents.put(plant, Arc::new(attached));
+        Ok(Reply::Applied(applied_seq, Vec::new()))
+    }
+
+    /// Applies the events that follow on what is applied; those before it are repeated and skipped.
+    pub(crate) fn report(
+        &mut self,
+        plant: &PlantId,
+        outbox: &str,
+        events: &[Event],
+    ) -> Result<Reply, Refusal> {
+        let known = self.agents.get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
+        if known.outbox != outbox {
+            return Err(Refusal::because(
+                Reason::AgentAlreadyConnected,
+                format!("{plant} is served by {} with another outbox since", known.agent),
+            ));
+        }
+        if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
+            self.require_format(crate::Format::V16, "a report on a sub-lot")?;
+        }
+        let mut agent = Agent::clone(known);
+        let mut refused = Vec::new();
+        let mut in_hand = BTreeMap::new();
+        for (at, event) in events.iter().take(EVENTS_MAX).enumerate() {
+            if event.seq <= agent.applied_seq && !planted(Bug::EventsRepeated) {
+                continue;
+            }
+            if event.seq > agent.applied_seq + 1 {
+                return Err(Refusal::invalid(
+                    Reason::EventGap,
+                    "seq",
+                    event.seq,
+                    &format!("{}, the next in the outbox", agent.applied_seq + 1),
+                ));
+            }
+            agent.applied_seq = event.seq;
+            match self.happen(plant, event, &events[at + 1..]) {
+                Ok(()) => in_hand.extend(event.what.in_hand().map(|operation| (operation, event.at))),
+                Err(refusal) => refused.push((event.seq, refusal.message)),
+            }
+        }
+        // Only now: what was delivered late may have ended long ago, and says so further on.
+        for ((booking, operation), told_of) in in_hand {
+            self.work_until_now(&booking, operation, told_of);
+        }
+        let applied = agent.applied_seq;
+        self.agents.put(plant.clone(), Arc::new(agent));
+        Ok(Reply::Applied(applied, refused))
+    }
+
+    /// One thing that happened, and what is told after it: all that follows from it, or nothing.
+    fn happen(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Result<(), Refusal> {
+        let station = self.station(&event.machine)?;
+        if station.machine.plant != *plant {
+            return Err(Refusal::unknown("machine_id", &event.machine));
+        }
+        // Most of what is reported. It disturbs nothing, and is spared a copy of the state to compare with.
+        if let Happening::State(state) = event.what {
+            self.turn(&event.machine, event.at, state);
+            return Ok(());
+        }
+        if is_over(event, later) {
+            return Ok(());
+        }
+        let before = self.clone();
+        if let Some([ended, lost]) = self.without_a_piece(event) {
+            let outcome = self.happen(plant, &ended, later).and_then(|()| self.happen(plant, &lost, later));
+            if outcome.is_err() {
+                *self = before;
+            }
+            return outcome;
+        }
+        let outcome = self.befall(&before, plant, event);
+        match &outcome {
+            Ok(()) => self.count(&before, event),
+            Err(_) => *self = before,
+        }
+        outcome
+    }
+
+    /// A machine's state is another since then.
+    pub(crate) fn turn(&mut self, machine: &MachineId, at: i64, state: MachineState) {
+        let Some(station) = self.stations.get(machine) else { return };
+        let since = self.plausible(at, station.state_since);
+        self.count_until(machine, since);
+        if let Some(station) = self.stations.get_mut(machine).map(Arc::make_mut) {
+            (station.state, station.state_since) = (state, since);
+            self.changes.machines.insert(machine.clone());
+        }
+    }
+
+    fn befall(&mut self, before: &State, plant: &PlantId, event: &Event) -> Result<(), Refusal> {
+        let at = event.at;
+        let machine = &event.machine;
+        let cause =
+            |kind, reason: &str| Cause { kind, machine: machine.clone(), reason: told(reason), before };
+        match &event.what {
+            Happening::State(_) | Happening::Gap { .. } => Ok(()),
+            Happening::Operated { session, nonce, outcome, taken_back } => {
+                self.operated(plant, session, *nonce, outcome, *taken_back)
+            }
+            Happening::Started { booking, operation } => {
+                let cause = cause(DisturbanceKind::LatePart, "work began later than planned, or elsewhere");
+                self.started(booking, *operation, at, &cause)
+            }
+            Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
+                let cause = cause(DisturbanceKind::Overrun, "the operation takes longer than planned");
+                let open = &self.station(machine)?.open;
+                let goes_on = left.map_or(0, |left| {
+                    let work_s = left.work_s.clamp(0, crate::order::OPERATION_MAX_S);
+                    open.go_on(self.plausible(left.at, 0), work_s)
+                });
+                self.goes_on(booking, *operation, *pieces_good, goes_on.max(*expected_end), &cause)
+            }
+            Happening::Finished {
+                booking,
+                operation,
+                pieces_good,
+                pieces_scrapped,
+                measured_s,
+                energy_wh,
+                energy_measured,
+            } => {
+                let done = Progress::Finished {
+                    started_at: at,
+                    finished_at: at,
+                    pieces_good: *pieces_good,
+                    measured_s: (*measured_s).clamp(0, MEASURED_MAX_S),
+                    energy_wh: (*energy_wh).min(ENERGY_MAX_WH),
+                    energy_measured: *energy_measured,
+                };
+                let cause = cause(DisturbanceKind::Overrun, "the operation ended later than planned");
+                self.finished(booking, *operation, *pieces_scrapped, done, at, &cause)
+            }
+            Happening::Scrapped { booking, operation, pieces_scrapped, reason } => {
+                let cause = cause(DisturbanceKind::Scrap, reason);
+                self.scrapped(booking, *operation, *pieces_scrapped, &cause)
+            }
+            Happening::Down { reason, expected_until, .. } => {
+                self.goes_down(*expected_until, &cause(DisturbanceKind::Breakdown, reason));
+                Ok(())
+            }
+            Happening::Up => {
+                self.comes_up(at, &cause(DisturbanceKind::Breakdown, "the machine came back"));
+                Ok(())
+            }
+        }
+    }
+
+    /// When something happened that cannot have happened before `earliest`, nor later than now. A time that
+    /// cannot be tells nothing, so it happened when it was heard of: an old date must not show a machine
+    /// free that works, nor a late booking in time.
+    pub(crate) fn plausible(&self, at: i64, earliest: i64) -> i64 {
+        if (earliest..=self.now).contains(&at) { at } else { self.now }
+    }
+
+    /// The booking of an operation, as far as the plant of `machine` may know of it. What it may not know of does not
+    /// exist, before anything else is looked at: what is refused must tell a competitor nothing.
+    pub(crate) fn known_to(
+        &self,
+        machine: &MachineId,
+        id: &BookingId,
+        operation: u32,
+    ) -> Result<&Arc<Booking>, Refusal> {
+        let booking = self.booking(id)?;
+        match booking.steps.get(operation as usize) {
+            Some(step) if self.may_report(machine, step) => Ok(booking),
+            _ => Err(Refusal::unknown_booking(id)),
+        }
+    }
+
+    /// A booking and the index of an operation that is to be done, or is in hand.
+    fn step(&self, machine: &MachineId, id: &BookingId, operation: u32) -> Result<(Booking, usize), Refusal> {
+        let booking = self.known_to(machine, id, operation)?;
+        if booking.status != Status::Confirmed {
+            return Err(Refusal::because(
+                Reason::WrongStatus,
+                format!("operation {operation} of {id} ({:?}) is not to be done", booking.status),
+            ));
+        }
+        Ok((Booking::clone(booking), operation as usize))
+    }
+
+    /// Whether the plant of `machine` may report on an operation: the plant where it is; and while it has
+    /// not begun, also one where it was before, which may be cut off with an older dispatch list and make
+    /// it. What has happened is believed.
+    fn may_report(&self, machine: &MachineId, step: &Step) -> bool {
+        let plant = |id: &MachineId| self.stations.get(id).map(|s| &s.machine.plant);
+        let Some(reporter) = plant(machine) else { return false };
+        let here = step.place.as_ref().and_then(|p| plant(&p.machine)) == Some(reporter);
+        here || (step.is_planned() && step.left.contains(reporter))
+    }
+
+    fn started(&mut self, id: &BookingId, operation: u32, at: i64, cause: &Cause) -> Result<(), Refusal> {
+        let booking = self.known_to(&cause.machine, id, operation)?;
+        self.are_there_still(&cause.machine, booking, operation, at)?;
+        let machines = self.begin(&cause.machine, id, operation, at)?;
+        self.give_way(machines, [*id].into(), cause);
+        Ok(())
+    }
+
+    /// Puts an operation in hand. Answers with the machines whose lines change by it.
+    fn begin(
+        &mut self,
+        machine: &MachineId,
+        id: &BookingId,
+        operation: u32,
+        at: i64,
+    ) -> Result<BTreeSet<MachineId>, Refusal> {
+        let (mut booking, k) = self.step(machine, id, operation)?;
+        if !booking.steps[k].is_planned() {
+            return Err(Refusal::because(
+                Reason::WrongStatus,
+                format!("operation {operation} of {id} has begun before"),
+            ));
+        }
+        let at = self.plausible(at, booking.created_at);
+        let mut machines = BTreeSet::from([machine.clone()]);
+        let occupation = self.occupation_as_begun(&booking, k, machine, at)?;
+        if let Some(place) = booking.steps[k].place.take() {
+            self.edit_station(&place.machine, |s| match place.machine == *machine {
+                true => s.take(id, operation),
+                false => s.vacate(id, operation),
+            });
+            machines.insert(place.machine);
+        }
+        booking.steps[k].progress = Progress::Running { started_at: at, pieces_good: 0 };
+        booking.steps[k].place = Some(crate::rules::place_of(machine, &occupation));
+        self.put_booking(booking);
+        self.hand_over(machine, id, operation, at);
+        self.occupy(machine, occupation);
+        Ok(machines)
+    }
+
+    /// The occupation of an operation that begins at `at`: as planned if it begins in time, sooner over if
+    /// it begins much sooner, else as long as it takes. What cuts by then has had its setup, which nobody saw.
+    fn occupation_as_begun(
+        &self,
+        booking: &Booking,
+        k: usize,
+        machine: &MachineId,
+        at: i64,
+    ) -> Result<Occupation, Refusal> {
+        let station = self.station(machine)?;
+        let wanted = &booking.order.route[k];
+        let Reckoned { run_s, .. } = price::reckon(wanted, booking.order.quantity, &station.machine);
+        let planned = booking.steps[k].place.as_ref().filter(|p| p.machine == *machine);
+        let changeover_s = planned.map_or(0, |p| p.changeover_s);
+        let start = floor_tick(at);
+        let fresh =
+            Occupation::of((booking.id, k as u32), wanted, booking.order.quantity, &station.machine, start);
+        let reckoned = self.expected_end(station, &Occupation { changeover_s, ..fresh });
+        let is_set_up = station.state == MachineState::Producing;
+        let end = match planned {
+            Some(place) if start <= place.start || is_in_time(start, place.start) => place.end.min(reckoned),
+            Some(place) if is_set_up => {
+                place.end.max(self.reported_end(station, start, ceil_tick(run_s), wanted.splittable))
+            }
+            _ => reckoned,
+        };
+        Ok(Occupation { end: end.max(start + TICK_S), changeover_s, phase: Phase::Running, ..fresh })
+    }
+
+    /// Puts what is in hand on the machine's line; what was in hand before it has ended by then.
+    pub(crate) fn occupy(&mut self, machine: &MachineId, occupation: Occupation) {
+        self.edit_station(machine, |station| {
+            for other in &mut station.line {
+                if other.phase != Phase::Planned && other.start < occupation.start {
+                    other.end = other.end.min(occupation.start);
+                }
+            }
+            station.put(occupation);
+        });
+    }
+
+    /// The booking and the place of an operation in work.
+    pub(crate) fn in_work(
+        &self,
+        machine: &MachineId,
+        id: &BookingId,
+        operation: u32,
+    ) -> Result<(Booking, Place), Refusal> {
+        let (booking, k) = self.step(machine, id, operation)?;
+        match (&booking.steps[k].progress, booking.steps[k].place.clone()) {
+            (Progress::Running { .. }, Some(place)) => Ok((booking, place)),
+            _ => Err(Refusal::because(
+                Reason::WrongStatus,
+                format!("operation {operation} of {id} is not in work"),
+            )),
+        }
+    }
+
+    fn goes_on(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        pieces: u32,
+        expected_end: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (mut booking, place) = self.in_work(&cause.machine, id, operation)?;
+        if let Progress::Running { pieces_good, .. } = &mut booking.steps[operation as usize].progress {
+            *pieces_good = pieces;
+        }
+        self.put_booking(booking);
+        let expected_end = ceil_tick(expected_end.clamp(0, self.now + crate::order::OPERATION_MAX_S));
+        if self.takes_up_again(id, operation, expected_end, cause) {
+            return Ok(());
+        }
+        // It comes no nearer than the work should take.
+        let soonest = self.soonest_end(id, operation).filter(|_| expected_end > 0);
+        let end = expected_end.max(soonest.map_or(place.end, |soonest| soonest.min(place.end)));
+        if (end - place.end).abs() > OVERRUN_GRACE_S {
+            self.ends_at(id, operation, place, end, cause);
+        }
+        Ok(())
+    }
+
+    fn finished(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        scrapped: u32,
+        mut done: Progress,
+        at: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (booking, k) = self.step(&cause.machine, id, operation)?;
+        if booking.steps[k].is_finished() {
+            return Err(Refusal::because(
+                Reason::WrongStatus,
+                format!("operation {operation} of {id} is finished already"),
+            ));
+        }
+        let at = self.plausible(at, booking.steps[k].started_at().unwrap_or(booking.created_at));
+        let mut machines = BTreeSet::new();
+        if booking.steps[k].is_planned() {
+            self.are_there_still(&cause.machine, &booking, operation, at)?;
+            // The start was never seen: it began as planned, and at the latest when it ended.
+            let planned = booking.steps[k].place.as_ref().filter(|p| p.machine == cause.machine);
+            let began = planned.map_or(at, |p| p.start.min(at));
+            machines = self.begin(&cause.machine, id, operation, began)?;
+        }
+        let (mut booking, mut place) = self.in_work(&cause.machine, id, operation)?;
+        let step = &mut booking.steps[k];
+        if let (
+            Progress::Running { started_at: began, .. },
+            Progress::Finished { started_at, finished_at, .. },
+        ) = (&step.progress, &mut done)
+        {
+            *started_at = *began;
+            *finished_at = at.max(*began);
+        }
+        let ends = if is_in_time(at, place.end) { ceil_tick(at).min(place.end) } else { ceil_tick(at) };
+        let end = ends.max(place.start);
+        place.end = end;
+        step.progress = done;
+        step.pieces_scrapped = step.pieces_scrapped.saturating_add(scrapped);
+        step.place = Some(place.clone());
+        if booking.steps.iter().all(|s| s.is_finished()) {
+            booking.status = Status::Completed;
+        }
+        self.put_booking(booking);
+        self.edit_occupation(&place.machine, id, operation, |o| {
+            o.end = end.max(o.start);
+            o.phase = Phase::Done;
+        });
+        machines.insert(place.machine);
+        self.give_way(machines, [*id].into(), cause);
+        Ok(())
+    }
+
+    pub(crate) fn edit_occupation(
+        &mut self,
+        machine: &MachineId,
+        id: &BookingId,
+        operation: u32,
+        edit: impl FnOnce(&mut Occupation),
+    ) {
+        self.edit_station(machine, |s| {
+            if let Some(at) = s.find(id, operation) {
+                edit(&mut s.line[at]);
+            }
+        });
+    }
+
+    fn goes_down(&mut self, until: i64, cause: &Cause) {
+        let latest = self.now + crate::order::AHEAD_MAX_S;
+        let until = if until > self.now { until.min(latest) } else { self.now + DOWN_UNKNOWN_S };
+        let down = self.stations.get(&cause.machine).and_then(|station| station.down.as_ref());
+        let since = down.map_or(self.now, |down| down.since);
+        let down = Down { since, until, reason: cause.reason.clone() };
+        self.wait_until(until, Some(down), cause);
+    }
+
+    fn comes_up(&mut self, at: i64, cause: &Cause) {
+        let (machine, now) = (&cause.machine, self.now);
+        let down = self.stations.get(machine).and_then(|station| station.down.as_ref());
+        let since = down.map(|down| down.since);
+        self.wait_until(now, None, cause);
+        let Some(since) = since else { return };
+        let back = self.plausible(at, since);
+        // What is in hand takes longer by that, and its end comes no nearer than so.
+        self.edit_station(machine, |Station { open, line, .. }| {
+            for o in line.iter_mut().filter(|o| o.phase == Phase::Running) {
+                let from = since.max(o.start);
+                o.work_s += match o.splittable {
+                    true => open.between(from, back).map(|window| window.length()).sum(),
+                    false => (back - from).max(0),
+                };
+            }
+        });
+    }
+
+    /// The machine of `cause` works again from `until` on: what is in hand waits till then, and goes on.
+    /// It may have been waiting already, for another time.
+    fn wait_until(&mut self, until: i64, down: Option<Down>, cause: &Cause) {
+        let (machine, now) = (&cause.machine, self.now);
+        let mut waiting = Vec::new();
+        self.edit_station(machine, |s| {
+            let expected = s.down.as_ref().map_or(now, |d| d.until.max(now));
+            let last = s.line.iter_mut().rfind(|o| o.phase != Phase::Planned);
+            if let Some(last) = last.filter(|o| down.is_some() && o.phase == Phase::Running) {
+                // It waits, too, where it should be over by now: nobody has told that it is.
+                last.end = last.end.max(now + TICK_S);
+            }
+            for o in s.line.iter_mut().filter(|o| o.phase == Phase::Running && o.end > now) {
+                let (left, open_s) = match o.end > expected {
+                    true => (o.end - expected, s.open.work_between(expected, o.end)),
+                    false => (o.end - now, o.end - now),
+                };
+                o.end = ceil_tick(until + left);
+                if let Use::Work { booking, operation } = &o.purpose {
+                    let pausing_s = o.splittable.then_some(open_s);
+                    waiting.push((*booking, *operation, o.end, pausing_s));
+                }
+            }
+            s.down = down;
+        });
+        self.recompute_open(machine);
+        let mut bookings = self.displace_kept_waiting(cause);
+        for (id, operation, mut end, pausing_s) in waiting {
+            // Only now it is known when the machine is open.
+            if let (Some(open_s), Some(station)) = (pausing_s, self.stations.get(machine)) {
+                end = ceil_tick(station.open.go_on(until, open_s));
+                self.edit_occupation(machine, &id, operation, |o| o.end = end);
+            }
+            let Some(mut booking) = self.bookings.get(&id).map(|b| Booking::clone(b)) else { continue };
+            if let Some(place) = booking.steps.get_mut(operation as usize).and_then(|s| s.place.as_mut()) {
+                place.end = end;
+            }
+            self.put_booking(booking);
+            bookings.insert(id);
+        }
+        self.give_way([machine.clone()].into(), bookings, cause);
+    }
+}
+
+/// Whether a machine that went down is up again by the time that this is told: so its agent says, or tells the end in the same
+/// report. A plant that was cut off tells both hours late, and no work need leave the machine any more.
+fn is_over(event: &Event, later: &[Event]) -> bool {
+    let Happening::Down { is_over, .. } = event.what else { return false };
+    let comes_up = |later: &Event| later.machine == event.machine && later.what == Happening::Up;
+    is_over || later.iter().any(comes_up)
+}
+
+/// Whether what begins or ends at `at` is so little late that it takes nobody's time.
+fn is_in_time(at: i64, planned: i64) -> bool {
+    at <= planned + OVERRUN_GRACE_S
+}
+
+/// What a plant gives as a reason, fit to be kept: a report is not refused for its wording.
+fn told(reason: &str) -> String {
+    reason.chars().map(|c| if c.is_control() { ' ' } else { c }).take(REASON_LENGTH_MAX).collect()
+}

@@ -1,0 +1,384 @@
+//! openraft's way to one peer: votes, the stream of appends, the handing over of leadership, snapshots.
+//!
+//! An append stream is one call for thousands of requests, so each request has a deadline of its own.
+
+use super::{CallError, Lane, Peers, failed, hung_up};
+use crate::coalesce::Company;
+use crate::revocable_stream::{Lender, lend};
+use crate::snapshot::{Body, Passed};
+use crate::types::{Addresses, LogId, Member, NodeId, Types, Vote};
+use crate::{format, limits};
+use futures::{FutureExt as _, Stream, StreamExt as _};
+use millpool_proto::v1::peer_service_client::PeerServiceClient;
+use millpool_proto::v1::{
+    self as pb, peer_append_response, peer_snapshot_chunk, peer_transfer_leader_response,
+};
+use openraft::base::{BoxFuture, BoxStream};
+use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
+use openraft::network::{
+    Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption,
+    RaftNetworkFactory,
+};
+use openraft::raft::{
+    AppendEntriesRequest, SnapshotResponse, StreamAppendError, StreamAppendResult, TransferLeaderError,
+    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+};
+use openraft::type_config::alias::SnapshotOf;
+use openraft::{ErrorSubject, ErrorVerb, RPCTypes, StorageError};
+use std::collections::VecDeque;
+use std::future::Future;
+use std::io;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::time::Instant;
+use tonic::transport::Channel;
+use tonic::{Code, Response, Status};
+
+impl RaftNetworkFactory<Types> for Peers {
+    type Network = Link;
+
+    async fn new_client(&mut self, target: NodeId, node: &Member) -> Link {
+        Link { peers: self.clone(), target, addresses: node.addresses.clone(), store_id: node.store_id }
+    }
+}
+
+/// openraft's way to one peer.
+pub(in crate::consensus) struct Link {
+    peers: Peers,
+    target: NodeId,
+    addresses: Addresses,
+    store_id: u64,
+}
+
+impl Link {
+    fn address(&self) -> Option<pb::PeerAddress> {
+        self.peers.address(self.target, self.store_id)
+    }
+
+    fn rpc_error(&self, action: RPCTypes, error: CallError) -> RPCError<Types> {
+        match error {
+            CallError::Deadline(timeout) => {
+                RPCError::Timeout(Timeout { action, id: self.peers.node_id(), target: self.target, timeout })
+            }
+            CallError::Status(status) if status.code() == Code::FailedPrecondition => {
+                self.peers.refused(self.target, &self.addresses.peers, status.message());
+                RPCError::Unreachable(Unreachable::from_string(status.message()))
+            }
+            CallError::Status(status) if status.code() != Code::Unavailable => {
+                RPCError::Network(NetworkError::from_string(status))
+            }
+            other => RPCError::Unreachable(Unreachable::from_string(other)),
+        }
+    }
+
+    async fn unary<T, F>(
+        &self,
+        rpc: &'static str,
+        action: RPCTypes,
+        option: &RPCOption,
+        call: impl FnOnce(PeerServiceClient<Channel>) -> F,
+    ) -> Result<T, RPCError<Types>>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        let target = (self.addresses.peers.as_str(), Lane::Log);
+        self.peers.call(rpc, target, option.soft_ttl(), call).await.map_err(|e| self.rpc_error(action, e))
+    }
+
+    fn vote_request(&self, rpc: &VoteRequest<Types>) -> pb::PeerVoteRequest {
+        pb::PeerVoteRequest {
+            address: self.address(),
+            vote: Some(format::vote(&rpc.vote)),
+            last_log_id: rpc.last_log_id.as_ref().map(format::log_id),
+            leadership_transfer: rpc.leadership_transfer,
+        }
+    }
+}
+
+fn protocol(what: &str) -> RPCError<Types> {
+    RPCError::Network(NetworkError::from_string(format!("the peer's answer lacks {what}")))
+}
+
+fn read_vote_response(response: pb::PeerVoteResponse) -> Result<VoteResponse<Types>, RPCError<Types>> {
+    let vote = response.vote.as_ref().map(format::read_vote).ok_or_else(|| protocol("a vote"))?;
+    let last = response.last_log_id.as_ref().map(format::read_log_id);
+    Ok(VoteResponse::new(vote, last, response.granted))
+}
+
+impl NetBackoff<Types> for Link {
+    fn backoff(&self) -> Option<Backoff> {
+        None
+    }
+}
+
+impl NetVote<Types> for Link {
+    async fn vote(
+        &mut self,
+        rpc: VoteRequest<Types>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        let request = self.vote_request(&rpc);
+        let call = |mut client: PeerServiceClient<Channel>| async move { client.vote(request).await };
+        read_vote_response(self.unary("Vote", RPCTypes::Vote, &option, call).await?)
+    }
+
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<Types>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Types>, RPCError<Types>> {
+        let request = self.vote_request(&rpc);
+        let call = |mut client: PeerServiceClient<Channel>| async move { client.pre_vote(request).await };
+        read_vote_response(self.unary("PreVote", RPCTypes::Vote, &option, call).await?)
+    }
+}
+
+impl NetTransferLeader<Types> for Link {
+    async fn transfer_leader(
+        &mut self,
+        req: TransferLeaderRequest<Types>,
+        option: RPCOption,
+    ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
+        use peer_transfer_leader_response::Result as Outcome;
+        let request = pb::PeerTransferLeaderRequest {
+            address: self.address(),
+            from_leader: Some(format::vote(req.from_leader())),
+            to_node_id: *req.to_node_id(),
+            last_log_id: req.last_log_id().map(format::log_id),
+        };
+        let call =
+            |mut client: PeerServiceClient<Channel>| async move { client.transfer_leader(request).await };
+        let response = self.unary("TransferLeader", RPCTypes::TransferLeader, &option, call).await?;
+        let vote = |vote: Option<millpool_proto::log::v1::Vote>| vote.as_ref().map(format::read_vote);
+        match response.result.ok_or_else(|| protocol("a result"))? {
+            Outcome::Accepted(_) => Ok(Ok(())),
+            Outcome::VoteChanged(changed) => Ok(Err(TransferLeaderError::VoteChanged {
+                expected: vote(changed.expected).ok_or_else(|| protocol("a vote"))?,
+                actual: vote(changed.actual).ok_or_else(|| protocol("a vote"))?,
+            })),
+            Outcome::LogBehind(behind) => Ok(Err(TransferLeaderError::LogNotFlushed {
+                expected: behind.expected.as_ref().map(format::read_log_id),
+                actual: behind.actual.as_ref().map(format::read_log_id),
+            })),
+        }
+    }
+}
+
+/// When the unanswered requests of an append stream were sent.
+#[derive(Clone, Default)]
+struct Unanswered(Arc<Mutex<VecDeque<Instant>>>);
+
+impl Unanswered {
+    fn sent(&self) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).push_back(Instant::now());
+    }
+
+    fn answered(&self) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
+    }
+
+    fn oldest(&self) -> Option<Instant> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).front().copied()
+    }
+}
+
+fn append_request(
+    address: Option<pb::PeerAddress>,
+    request: AppendEntriesRequest<Types>,
+) -> pb::PeerAppendRequest {
+    pb::PeerAppendRequest {
+        address,
+        vote: Some(format::vote(&request.vote)),
+        previous: request.prev_log_id.as_ref().map(format::log_id),
+        entries: request.entries.iter().map(format::entry).collect(),
+        committed: request.leader_commit.as_ref().map(format::log_id),
+    }
+}
+
+fn read_append_response(
+    response: pb::PeerAppendResponse,
+) -> Result<StreamAppendResult<Types>, RPCError<Types>> {
+    use peer_append_response::Result as Outcome;
+    match response.result.ok_or_else(|| protocol("a result"))? {
+        Outcome::Matched(matched) => Ok(Ok(matched.last.as_ref().map(format::read_log_id))),
+        Outcome::Conflict(conflict) => {
+            let expected: LogId =
+                conflict.expected.as_ref().map(format::read_log_id).ok_or_else(|| protocol("a place"))?;
+            Ok(Err(StreamAppendError::Conflict(expected)))
+        }
+        Outcome::HigherVote(vote) => Ok(Err(StreamAppendError::HigherVote(format::read_vote(&vote)))),
+    }
+}
+
+impl NetStreamAppend<Types> for Link {
+    fn stream_append<'s, S>(
+        &'s mut self,
+        mut input: S,
+        option: RPCOption,
+    ) -> BoxFuture<
+        's,
+        Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>,
+    >
+    where
+        S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
+    {
+        async move {
+            // The first request is taken before anything can fail: its backoff is what keeps a
+            // dead peer from being dialled thousands of times a second.
+            let Some(first) = input.next().await else {
+                return Ok(futures::stream::empty().boxed());
+            };
+            let deadline = option.soft_ttl().max(self.peers.0.append_stall);
+            let unanswered = Unanswered::default();
+            let (address, sent) = (self.address(), unanswered.clone());
+            // The first counts as sent though the peer hang up before it is.
+            unanswered.sent();
+            let first = append_request(address.clone(), first);
+            let says_nothing = |request: &AppendEntriesRequest<Types>| request.entries.is_empty();
+            let later = Company::of(input, says_nothing, limits::COMMIT_ALONE_WAIT).map(move |request| {
+                sent.sent();
+                append_request(address.clone(), request)
+            });
+            let (lent, requests) = lend(futures::stream::iter([first]).chain(later));
+            let error = |e| self.rpc_error(RPCTypes::AppendEntries, e);
+            let channel = self.peers.channel(&self.addresses.peers, Lane::Log).map_err(error)?;
+            let open =
+                |mut client: PeerServiceClient<Channel>| async move { client.append_stream(requests).await };
+            let answers =
+                self.peers.call_on(&channel, "AppendStream", deadline, open).await.map_err(error)?;
+            let answers = Answers { link: self, channel, answers, unanswered, deadline, _lent: lent };
+            Ok(futures::stream::unfold(Some(answers), |answers| async move { answers?.next().await }).boxed())
+        }
+        .boxed()
+    }
+}
+
+/// The answers of an append stream, with a deadline for each.
+struct Answers<'s, S> {
+    link: &'s Link,
+    channel: Arc<Channel>,
+    answers: tonic::Streaming<pb::PeerAppendResponse>,
+    unanswered: Unanswered,
+    deadline: Duration,
+    /// The requests are taken back with the answers.
+    _lent: Lender<S>,
+}
+
+type Answered<'s, S> = Option<(Result<StreamAppendResult<Types>, RPCError<Types>>, Option<Answers<'s, S>>)>;
+
+impl<'s, S> Answers<'s, S> {
+    /// The next answer; nothing follows one that is not a success.
+    async fn next(mut self) -> Answered<'s, S> {
+        let answer = tokio::select! {
+            biased;
+            answer = self.answers.message() => answer,
+            () = stalled(&self.unanswered, self.deadline) => {
+                self.link.peers.hang_up(&self.channel);
+                failed("AppendStream");
+                let error = self.link.rpc_error(RPCTypes::AppendEntries, CallError::Deadline(self.deadline));
+                return Some((Err(error), None));
+            }
+        };
+        if let Ok(Some(_)) = answer {
+            self.unanswered.answered();
+        }
+        match answer {
+            Ok(Some(answer)) => match read_append_response(answer) {
+                Ok(Ok(matched)) => Some((Ok(Ok(matched)), Some(self))),
+                last => Some((last, None)),
+            },
+            // An end before all is answered is no success: openraft would take up again what it sent last, which may
+            // be an order that it has done long ago.
+            Ok(None) if self.unanswered.oldest().is_some() => {
+                failed("AppendStream");
+                Some((Err(self.link.rpc_error(RPCTypes::AppendEntries, hung_up())), None))
+            }
+            Ok(None) => None,
+            Err(status) => {
+                failed("AppendStream");
+                let error = self.link.rpc_error(RPCTypes::AppendEntries, CallError::Status(Box::new(status)));
+                Some((Err(error), None))
+            }
+        }
+    }
+}
+
+/// Returns once a request has waited too long for its answer.
+async fn stalled(unanswered: &Unanswered, deadline: Duration) {
+    loop {
+        let wait_until = match unanswered.oldest() {
+            Some(sent) if sent.elapsed() >= deadline => return,
+            Some(sent) => sent + deadline,
+            // Whatever is sent from now on has the whole deadline.
+            None => Instant::now() + deadline,
+        };
+        tokio::time::sleep_until(wait_until).await;
+    }
+}
+
+impl NetSnapshot<Types> for Link {
+    type SnapshotData = Passed;
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: SnapshotOf<Types, Passed>,
+        cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
+        option: RPCOption,
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        tokio::select! {
+            sent = self.send_snapshot(vote, snapshot.snapshot, option.soft_ttl()) => sent,
+            closed = cancel => Err(StreamingError::Closed(closed)),
+        }
+    }
+}
+
+impl Link {
+    async fn send_snapshot(
+        &self,
+        vote: Vote,
+        snapshot: Passed,
+        time_min: Duration,
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        let begun = Instant::now();
+        // A peer that is down for long is tried every second: the state is read only for one that answers, whatever it says.
+        let there = self.peers.state_hash(self.target, 0).await;
+        there.map_err(|e| self.rpc_error(RPCTypes::InstallSnapshot, e))?;
+        let Body { header, state } = snapshot.whole().await.map_err(unread)?;
+        let (node, bytes) = (self.target, state.len());
+        let start = pb::PeerSnapshotStart {
+            address: self.address(),
+            vote: Some(format::vote(&vote)),
+            header: Some(header),
+        };
+        let chunks = (0..state.len()).step_by(limits::SNAPSHOT_CHUNK_BYTES).map(move |at| {
+            let end = (at + limits::SNAPSHOT_CHUNK_BYTES).min(state.len());
+            peer_snapshot_chunk::Part::Body(state.slice(at..end))
+        });
+        let parts = std::iter::once(peer_snapshot_chunk::Part::Start(start)).chain(chunks);
+        let messages = futures::stream::iter(parts.map(|part| pb::PeerSnapshotChunk { part: Some(part) }));
+        let target = (self.addresses.peers.as_str(), Lane::Bulk);
+        let deadline =
+            time_min.max(Duration::from_secs(bytes as u64 / limits::SNAPSHOT_BYTES_PER_SECOND_MIN));
+        let call =
+            |mut client: PeerServiceClient<Channel>| async move { client.install_snapshot(messages).await };
+        let response = self.peers.call("InstallSnapshot", target, deadline, call).await;
+        let response = response.map_err(|e| self.rpc_error(RPCTypes::InstallSnapshot, e))?;
+        let vote = response.vote.as_ref().map(format::read_vote).ok_or_else(|| protocol("a vote"))?;
+        metrics::histogram!("millpool_snapshot_send_seconds").record(begun.elapsed().as_secs_f64());
+        tracing::info!(node, bytes, seconds = begun.elapsed().as_secs_f64(), "snapshot sent");
+        Ok(SnapshotResponse::new(vote))
+    }
+}
+
+/// A snapshot that cannot be read stops the node, unless newer ones have taken its place.
+fn unread(e: io::Error) -> StreamingError<Types> {
+    match e.kind() {
+        io::ErrorKind::NotFound => StreamingError::Network(NetworkError::from_string(e)),
+        _ => StreamingError::StorageError(StorageError::from_io_error(
+            ErrorSubject::Snapshot(None),
+            ErrorVerb::Read,
+            e,
+        )),
+    }
+}

@@ -1,0 +1,78 @@
+//! A scratch copy of the plan, on which lots are placed one after another.
+
+use crate::pool::Pool;
+use millpool_alliance::line::{Occupation, Station};
+use millpool_alliance::{BookingId, MachineId, Order, State};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The pool with edits that are undone by [`Draft::reset`], and when the draft is dropped.
+pub(super) struct Draft<'a> {
+    pub(super) state: &'a State,
+    pub(super) pool: &'a mut Pool,
+    edited: BTreeMap<MachineId, Station>,
+}
+
+impl<'a> Draft<'a> {
+    pub(super) fn new(state: &'a State, pool: &'a mut Pool) -> Self {
+        Draft { state, pool, edited: BTreeMap::new() }
+    }
+
+    pub(super) fn reset(&mut self) {
+        for machine in std::mem::take(&mut self.edited).keys() {
+            self.pool.refresh(self.state, machine);
+        }
+    }
+
+    /// Takes these bookings' operations, each from the given index on, off their machines. The state machine does the same in
+    /// the same order, so both leave the same changeovers behind.
+    pub(super) fn lift(&mut self, lifted: &BTreeMap<BookingId, usize>) {
+        let (state, mut machines) = (self.state, BTreeSet::new());
+        for (booking, from) in lifted.iter().filter_map(|(id, from)| Some((state.bookings().get(id)?, from)))
+        {
+            for (k, step) in booking.steps.iter().enumerate().skip(*from) {
+                let Some(place) = &step.place else { continue };
+                if let Some(station) = self.station(&place.machine) {
+                    station.vacate(&booking.id, k as u32);
+                    machines.insert(&place.machine);
+                }
+            }
+        }
+        machines.into_iter().for_each(|machine| self.publish(machine));
+    }
+
+    /// Puts a lot's operations, from index `from` on, into these seats.
+    pub(super) fn occupy(&mut self, id: BookingId, order: &Order, from: usize, seats: &[(MachineId, i64)]) {
+        for (k, (machine, start)) in (from..).zip(seats) {
+            let Some(station) = self.station(machine) else { continue };
+            station.put(Occupation::of(
+                (id, k as u32),
+                &order.route[k],
+                order.quantity,
+                &station.machine,
+                *start,
+            ));
+        }
+        let machines: BTreeSet<&MachineId> = seats.iter().map(|(machine, _)| machine).collect();
+        machines.into_iter().for_each(|machine| self.publish(machine));
+    }
+
+    fn station(&mut self, id: &MachineId) -> Option<&mut Station> {
+        let known = self.state.stations().get(id)?;
+        let station = self.edited.entry(id.clone()).or_insert_with(|| Station::clone(known));
+        station.prune(self.state.now());
+        Some(station)
+    }
+
+    fn publish(&mut self, id: &MachineId) {
+        if let Some(station) = self.edited.get_mut(id) {
+            station.settle();
+            self.pool.pretend(station.clone());
+        }
+    }
+}
+
+impl Drop for Draft<'_> {
+    fn drop(&mut self) {
+        self.reset();
+    }
+}

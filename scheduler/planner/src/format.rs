@@ -1,0 +1,36 @@
+//! Raises the storage format before a leader serves its first request.
+//!
+//! [`crate::upgrade`] raises it in the background, a moment after the election. Without this step, a client of a new or freshly
+//! upgraded cluster would be refused the newest features during that moment.
+
+use super::Planner;
+use crate::upgrade::supported_above;
+use millpool_alliance::{Command, Entry};
+use std::time::Duration;
+
+/// How long the first request of a term waits for the members' answers.
+const MEMBERS_DEADLINE: Duration = Duration::from_secs(1);
+
+impl Planner {
+    /// Tries once per term, so that an unreachable or older member delays only one request.
+    pub(super) async fn raise_format_first(&mut self) {
+        let leadership = self.consensus.leadership();
+        if !leadership.is_ready || self.format_checked_in.replace(leadership.term) == Some(leadership.term) {
+            return;
+        }
+        let (from, newest) = self.consensus.look(|view| (view.state.0.format(), view.state.1));
+        if from >= newest {
+            return;
+        }
+        let supported = tokio::time::timeout(MEMBERS_DEADLINE, supported_above(&self.consensus, from)).await;
+        let Ok(Some(to)) = supported else { return };
+        let (at, caller) = (self.clock.now_s(), crate::operator());
+        // Later entries follow this one in the log, so nothing waits for its commit.
+        match self.commit(Entry { at, caller, request: None, command: Command::RaiseFormat { to } }).await {
+            Ok(_) => tracing::info!(
+                "every coordinator understands format {to}: the cluster writes it from here on"
+            ),
+            Err(failure) => tracing::warn!(%failure, "the format stays {from}"),
+        }
+    }
+}

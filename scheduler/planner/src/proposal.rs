@@ -1,0 +1,179 @@
+//! Proposals: the log entry for a booking, an amendment or a remake that needs a search, tried out on a copy of the state.
+
+use super::arrange::{self, Fit};
+use super::handle::BookingRequest;
+use super::notes::{self, Note};
+use super::pool::Pool;
+use super::quote::{self, Candidate, Quoted};
+use millpool_alliance::arrange::{Change, Layout};
+use millpool_alliance::command::Caller;
+use millpool_alliance::lots::Whole;
+use millpool_alliance::{
+    Booking, BookingId, Command, Entry, Format, Objective, Order, Refusal, State, Terms,
+};
+use std::sync::Arc;
+
+/// A command that the state accepted, and the booking that came of it.
+#[derive(Clone, Debug)]
+pub struct Proposal {
+    /// What to commit.
+    pub command: Command,
+    /// The booking's lots afterwards.
+    pub lots: Vec<Arc<Booking>>,
+}
+
+impl Proposal {
+    /// Tries `command` on a copy of `state`.
+    pub fn of(state: &State, caller: &Caller, command: Command) -> Result<Proposal, Refusal> {
+        let entry = Entry { at: state.now(), caller: caller.clone(), request: None, command };
+        let reply = state.clone().attempt(state.revision() + 1, &entry)?.result?;
+        Ok(Proposal { lots: reply.lots().to_vec(), command: entry.command })
+    }
+
+    fn arranged(
+        state: &State,
+        caller: &Caller,
+        change: &Change,
+        layout: &Layout,
+    ) -> Result<Proposal, Refusal> {
+        Proposal::of(state, caller, Command::Arrange { change: change.clone(), layout: layout.clone() })
+    }
+
+    fn completes_at(&self) -> Option<i64> {
+        Whole::of(&self.lots)?.completes_at()
+    }
+}
+
+/// What a search found, and what splitting would achieve beyond that.
+pub struct Searched {
+    /// The best layout, or why there is none.
+    pub fit: Result<Fit, Refusal>,
+    /// Set if the order is late or refused, and more sub-lots than it allows would help.
+    pub advice: Option<Note>,
+}
+
+/// Searches `planned`, which is `state` as the new lots find it, for a layout that `state` accepts for `change`.
+fn search(
+    state: &State,
+    planned: &State,
+    caller: &Caller,
+    change: &Change,
+    order: &Order,
+    terms: &Terms,
+) -> Searched {
+    let mut pool = Pool::build(planned, state.now());
+    let is_valid = |layout: &Layout| Proposal::arranged(state, caller, change, layout).is_ok();
+    let fit = arrange::best(planned, &mut pool, order, terms, &is_valid);
+    let may_help = fit.as_ref().map_or_else(arrange::may_overcome, |_| true);
+    let split =
+        may_help.then(|| arrange::if_split(planned, &mut pool, order, terms, fit.as_ref().ok())).flatten();
+    Searched { fit, advice: split.map(|split| notes::split_would_help(order, &split)) }
+}
+
+impl Searched {
+    /// The layout, or the refusal with the advice.
+    fn fit(self) -> Result<Fit, Refusal> {
+        self.fit.map_err(|refusal| notes::advised(refusal, self.advice.as_ref()))
+    }
+}
+
+/// The search for a new booking.
+pub fn booking(state: &State, caller: &Caller, wish: &BookingRequest) -> Searched {
+    search(state, &state.as_of(state.now() + wish.hold_s), caller, &wish.change(), &wish.order, &wish.terms)
+}
+
+/// A quote for an order that is late or refused as one lot: the option that the search finds, and the plain options that are
+/// cheaper or greener.
+pub fn quote(state: &State, caller: &Caller, order: &Order) -> Result<Quoted, Refusal> {
+    let plain = quote::quoted(state, &Pool::build(state, state.now()), order, state.now());
+    let (buyer, order) = (caller.id.clone(), Arc::new(order.clone()));
+    let wish = BookingRequest { buyer, order: order.clone(), terms: Terms::default(), quoted: None, hold_s: 0 };
+    let Searched { fit, advice } = booking(state, caller, &wish);
+    let Some(fit) = fit.ok().filter(|fit| !fit.is_plain()) else {
+        let plain = plain.map_err(|refusal| notes::advised(refusal, advice.as_ref()))?;
+        return Ok(Quoted { notes: advice.into_iter().collect(), ..plain });
+    };
+    let found = Candidate::of_lots(&Proposal::arranged(state, caller, &wish.change(), &fit.layout)?.lots);
+    let measures = |option: &Candidate| (option.price.total_fen(), option.carbon.total_g());
+    let (fen, grams) = measures(&found);
+    let later = plain.into_iter().flat_map(|plain| plain.options).map(|(option, _)| option);
+    let better = later.filter(|option| measures(option).0 < fen || measures(option).1 < grams);
+    let mut options: Vec<Candidate> = std::iter::once(found).chain(better).collect();
+    // Between the soonest and the cheapest, drop the second soonest first.
+    options.drain(1..=options.len().saturating_sub(quote::OPTIONS_MAX));
+    options.iter_mut().for_each(|option| option.best_for.clear());
+    let mut mark = |objective, by: fn(&Candidate) -> i64| {
+        options
+            .iter_mut()
+            .min_by_key(|option| by(option))
+            .into_iter()
+            .for_each(|best| best.best_for.push(objective));
+    };
+    mark(Objective::Fastest, |option| option.completes_at);
+    mark(Objective::Cheapest, |option| option.price.total_fen());
+    mark(Objective::Greenest, |option| option.carbon.total_g());
+    let notes =
+        (!fit.layout.moves.is_empty()).then(notes::moved_other_work).into_iter().chain(advice).collect();
+    Ok(Quoted { notes, ..quote::promised(state, &order, options, state.now()) })
+}
+
+/// An amendment. Work stays where it is if only dates and limits change and it still meets them, or if it may have begun;
+/// otherwise the whole order is placed again.
+pub fn amendment(
+    state: &State,
+    caller: &Caller,
+    booking: BookingId,
+    order: Arc<Order>,
+    terms: &Terms,
+) -> Result<Proposal, Refusal> {
+    state.require_format(Format::V16, "amending a booking")?;
+    let lots = state.lots_to_amend(caller, &booking)?;
+    let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
+    state.check_order(&order)?;
+    // The same material stays what it was when it was booked, whatever the catalogue says by now.
+    let order = match &whole.first.order {
+        old if old.material == order.material => {
+            Arc::new(Order { material_ids: old.material_ids.clone(), ..Order::clone(&order) })
+        }
+        _ => order,
+    };
+    let change =
+        |keeps_lots| Change::Amend { booking, order: order.clone(), terms: terms.clone(), keeps_lots };
+    let confirmed_at = whole.first.hold_expires_at;
+    let propose = |planned: &State, change: &Change, order: &Order| {
+        let fit = search(state, &planned.as_of(confirmed_at), caller, change, order, terms).fit()?;
+        Proposal::arranged(state, caller, change, &fit.layout)
+    };
+    let added = Some(order.quantity - whole.quantity()).filter(|_| whole.first.order.is_same_work(&order));
+    let kept =
+        (added == Some(0)).then(|| Proposal::arranged(state, caller, &change(true), &Layout::default()));
+    if let Err(has_begun) = state.check_replaceable(whole) {
+        return match (kept, added) {
+            (Some(kept), _) => kept,
+            (None, Some(added)) if added > 0 => propose(state, &change(true), &order.lot_of(added)),
+            _ => Err(has_begun),
+        };
+    }
+    let kept = kept
+        .and_then(Result::ok)
+        .filter(|_| lots.len() as i64 <= order.lots_max().max(whole.first.order.lots_max()));
+    if let Some(kept) = kept.as_ref().filter(|kept| kept.completes_at().is_some_and(|end| end <= order.due)) {
+        return Ok(kept.clone());
+    }
+    let replaced = propose(&state.without_work_of(whole)?, &change(false), &order);
+    match (kept, replaced) {
+        (Some(kept), Ok(replaced)) if replaced.completes_at() < kept.completes_at() => Ok(replaced),
+        (Some(kept), _) => Ok(kept),
+        (None, replaced) => replaced,
+    }
+}
+
+/// The remake of the pieces missing from a short delivery.
+pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Proposal, Refusal> {
+    state.require_format(Format::V16, "a remake")?;
+    let lots = state.lots_for(caller, &booking)?;
+    let order = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?.remake_order()?;
+    let change = Change::Remake { booking };
+    let fit = search(state, state, caller, &change, &order, &Terms::default()).fit?;
+    Proposal::arranged(state, caller, &change, &fit.layout)
+}

@@ -1,0 +1,139 @@
+//! The slow path: late bookings and quotes, amendments and remakes. Their searches run beside the planner on a copy of the
+//! state, and only the result passes through the planner, which checks it like any other entry.
+
+use super::arrange;
+use super::handle::{Failure, Handle, Intent, BookingRequest};
+use super::notes;
+use super::proposal::{self, Proposal};
+use super::quote::Quoted;
+use super::turns::Work;
+use millpool_alliance::arrange::{Layout, Lot};
+use millpool_alliance::command::{Caller, Request};
+use millpool_alliance::{Command, Order, Outcome, Reason, Refusal, State};
+use std::sync::Arc;
+
+/// How far ahead of the clock each attempt plans, seconds. A layout is refused if the plan changes under it, or if its first
+/// start comes within the lead time while it is computed.
+const AHEAD_S: [i64; 4] = [0, 0, 120, 600];
+
+type Answered = Result<Arc<Outcome>, Failure>;
+
+/// Whether a layout was refused because the plan has changed since it was computed.
+fn is_stale(answer: &Answered) -> bool {
+    let is_conflict = |reason| matches!(reason, Reason::PlacementConflict | Reason::PromiseWorsened);
+    matches!(answer, Err(Failure::Refused(refusal)) if is_conflict(refusal.reason))
+}
+
+impl Handle {
+    /// Books the sub-lots of a quoted option if their time is still free, else like [`Handle::book`].
+    pub async fn book_lots(
+        &self,
+        caller: Caller,
+        request: Option<Request>,
+        wish: BookingRequest,
+        lots: Vec<Lot>,
+    ) -> Answered {
+        match self.put_layout(&caller, &request, &wish, Layout { lots, ..Layout::default() }).await {
+            Err(Failure::Refused(_)) => self.book(caller, request, wish).await,
+            answer => self.conclude(caller, request, answer).await,
+        }
+    }
+
+    async fn put_layout(
+        &self,
+        caller: &Caller,
+        request: &Option<Request>,
+        wish: &BookingRequest,
+        layout: Layout,
+    ) -> Answered {
+        let command = Command::Arrange { change: wish.change(), layout };
+        self.put(caller.clone(), request.clone(), Intent::Do(Box::new(command))).await
+    }
+
+    /// Books an order that is late or refused as one lot. If the search finds nothing better, or cannot run because too many
+    /// wait for it, the order is booked late or refused after all.
+    pub(super) async fn book_late(&self, caller: &Caller, request: &Option<Request>, wish: BookingRequest) -> Answered {
+        let mut advice = None;
+        for ahead_s in AHEAD_S {
+            let state = self.state(Some(caller.clone()), ahead_s).await?;
+            let (buyer, wanted) = (caller.clone(), wish.clone());
+            let search = move || proposal::booking(&state, &buyer, &wanted);
+            let Ok(searched) = self.turns.run(Work::LongQuote, caller.clone(), search).await else { break };
+            advice = searched.advice;
+            let Some(fit) = searched.fit.ok().filter(|fit| !fit.is_plain()) else { break };
+            let answer = self.put_layout(caller, request, &wish, fit.layout).await;
+            if !is_stale(&answer) {
+                return answer;
+            }
+        }
+        match self.put(caller.clone(), request.clone(), Intent::Book(wish)).await {
+            Err(Failure::Refused(refusal)) if arrange::may_overcome(&refusal) => {
+                Err(notes::advised(refusal, advice.as_ref()).into())
+            }
+            answer => answer,
+        }
+    }
+
+    /// Improves on a `plain` quote that is late or refused, by a search on the state that `state` gives.
+    pub async fn improve_quote(
+        &self,
+        caller: Caller,
+        order: &Order,
+        plain: Result<Quoted, Failure>,
+        state: impl FnOnce() -> State + Send + 'static,
+    ) -> Result<Quoted, Failure> {
+        let is_wanting = match &plain {
+            Ok(quoted) => quoted.options.iter().all(|(option, _)| option.completes_at > order.due),
+            Err(Failure::Refused(refusal)) => arrange::may_overcome(refusal),
+            Err(_) => false,
+        };
+        if !is_wanting {
+            return plain;
+        }
+        let (buyer, order) = (caller.clone(), order.clone());
+        match self.turns.run(Work::LongQuote, caller, move || proposal::quote(&state(), &buyer, &order)).await
+        {
+            Ok(quoted) => Ok(quoted?),
+            Err(_) => plain,
+        }
+    }
+
+    /// What `propose` makes of the live state; nothing is committed.
+    pub async fn preview(
+        &self,
+        caller: Caller,
+        propose: impl FnOnce(&State, &Caller) -> Result<Proposal, Refusal> + Send + 'static,
+    ) -> Result<Proposal, Failure> {
+        let state = self.state(Some(caller.clone()), 0).await?;
+        Ok(self.turns.run(Work::LongQuote, caller.clone(), move || propose(&state, &caller)).await??)
+    }
+
+    /// Commits what `propose` makes of the live state, and proposes again if the plan changes in between.
+    pub async fn commit(
+        &self,
+        caller: Caller,
+        request: Request,
+        propose: impl FnOnce(&State, &Caller) -> Result<Proposal, Refusal> + Clone + Send + 'static,
+    ) -> Answered {
+        let mut answer = Err(Failure::Overloaded);
+        for ahead_s in AHEAD_S {
+            let state = self.state(Some(caller.clone()), ahead_s).await?;
+            let is_repeated = state.answered(&caller, Some(&request)).is_some();
+            let (propose, asker) = (propose.clone(), caller.clone());
+            let proposed =
+                self.turns.run(Work::LongQuote, caller.clone(), move || propose(&state, &asker)).await?;
+            answer = match proposed {
+                Ok(Proposal { command, .. }) => {
+                    self.put(caller.clone(), Some(request.clone()), Intent::Do(Box::new(command))).await
+                }
+                // The first try has changed the booking, and its response stands.
+                Err(refusal) if is_repeated => return self.settle(caller, request, refusal).await,
+                Err(refusal) => Err(refusal.into()),
+            };
+            if !is_stale(&answer) {
+                break;
+            }
+        }
+        self.conclude(caller, Some(request), answer).await
+    }
+}

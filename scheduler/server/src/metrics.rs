@@ -1,0 +1,277 @@
+//! What a coordinator counts and times: one table of names, units and meanings. `/metrics` shows them with
+//! their help, and a collector is told them where one is named; a test holds the table against the code.
+
+use crate::api::{self, Core};
+use crate::config::{BadSetting, Config};
+use crate::consensus::limits;
+use crate::tokens::{operators_until, tokens_ending};
+use crate::watch::REVISIONS_KEPT;
+use crate::{planner, today};
+use metrics::Unit;
+use millpool_alliance::idempotency::{ANSWERS_MAX, LARGE_BYTES_MAX};
+use millpool_alliance::registry::Role;
+use millpool_alliance::retention::{BOOKINGS_OPEN_MAX, BOOKINGS_OVER_MAX};
+use millpool_metrics::Kind::{Counter, Gauge, Histogram};
+use millpool_metrics::otlp::{Collector, Source};
+use millpool_metrics::{Meter, Shown};
+
+/// Every meter: name, kind, unit, meaning (with its labels).
+pub const METERS: &[Meter] = &[
+    ("millpool_rpc_total", Counter, Unit::Count, "Requests answered, by path and code"),
+    (
+        "millpool_rpc_seconds",
+        Histogram,
+        Unit::Seconds,
+        "Time to answer a request, by path; of a stream, to open it",
+    ),
+    ("millpool_refusals_total", Counter, Unit::Count, "Commands refused by the rules, by reason"),
+    (
+        "millpool_planner_queue",
+        Gauge,
+        Unit::Count,
+        "Questions and commands in the longest of the planner's queues",
+    ),
+    (
+        "millpool_planner_overdue_total",
+        Counter,
+        Unit::Count,
+        "Of these, refused as they had waited for too long",
+    ),
+    (
+        "millpool_planner_panics_total",
+        Counter,
+        Unit::Count,
+        "Times the planner stumbled and began anew; should be 0",
+    ),
+    (
+        "millpool_bookings_placed_anew_total",
+        Counter,
+        Unit::Count,
+        "Bookings whose first place was taken in between",
+    ),
+    (
+        "millpool_plan_cost_fen",
+        Gauge,
+        Unit::Count,
+        "Cost of the movable and frozen work after the last optimisation, fen",
+    ),
+    ("millpool_plan_bound_fen", Gauge, Unit::Count, "Proven lower bound on that cost, fen"),
+    ("millpool_plan_moves_total", Counter, Unit::Count, "Operations that optimisations moved"),
+    (
+        "millpool_plans_overtaken_total",
+        Counter,
+        Unit::Count,
+        "Improved plans given up, as the state had moved on",
+    ),
+    ("millpool_solver_errors_total", Counter, Unit::Count, "Optimisations that failed; should be 0"),
+    ("millpool_format", Gauge, Unit::Count, "Format in which the cluster writes log and snapshots"),
+    ("millpool_machines", Gauge, Unit::Count, "Machines known"),
+    ("millpool_bookings", Gauge, Unit::Count, "Bookings known"),
+    ("millpool_bookings_open", Gauge, Unit::Count, "Bookings held or confirmed with work to come"),
+    ("millpool_bookings_over", Gauge, Unit::Count, "Bookings known of which nothing is to come"),
+    (
+        "millpool_bookings_at_risk",
+        Gauge,
+        Unit::Count,
+        "Open bookings that miss their promise as things stand, or whose time has passed unbegun",
+    ),
+    (
+        "millpool_bookings_overdue",
+        Gauge,
+        Unit::Count,
+        "Open bookings whose promise is over, and nobody has told that they are done",
+    ),
+    ("millpool_request_ids", Gauge, Unit::Count, "Request ids whose answers are remembered"),
+    (
+        "millpool_large_answer_bytes",
+        Gauge,
+        Unit::Bytes,
+        "Bytes in large answers that are remembered, of the caller who has most",
+    ),
+    (
+        "millpool_limit",
+        Gauge,
+        Unit::Count,
+        "The most that there can be of what is bounded, by the name of its meter",
+    ),
+    ("millpool_memory_bytes", Gauge, Unit::Bytes, "Memory that this node has in use (resident)"),
+    ("millpool_proposals_in_flight", Gauge, Unit::Count, "Entries on their way into the log"),
+    ("millpool_proposals_in_flight_bytes", Gauge, Unit::Bytes, "Bytes of entries on their way into the log"),
+    ("millpool_connections", Gauge, Unit::Count, "Connections of clients and agents that are open"),
+    ("millpool_peer_connections", Gauge, Unit::Count, "Connections of other coordinators that are open"),
+    (
+        "millpool_http_connections",
+        Gauge,
+        Unit::Count,
+        "Connections that are open of those who read metrics and health",
+    ),
+    (
+        "millpool_caller_bytes",
+        Gauge,
+        Unit::Bytes,
+        "Bytes in open requests, and answers not taken, of the caller who has most",
+    ),
+    (
+        "millpool_caller_turns",
+        Gauge,
+        Unit::Count,
+        "Explanations, reports or quotes of this node's own that are open, of the caller who has most",
+    ),
+    (
+        "millpool_operator_token_seconds",
+        Gauge,
+        Unit::Seconds,
+        "Time until the last operator's token ends; 0 where no operator has access",
+    ),
+    ("millpool_tokens_ending", Gauge, Unit::Count, "Tokens in force that end within 14 days, by role"),
+    ("millpool_watch_revisions", Gauge, Unit::Count, "Revisions whose changes are kept for watchers"),
+    ("millpool_log_entries", Gauge, Unit::Count, "Entries in this node's log, which a snapshot makes fewer"),
+    ("millpool_log_cache_bytes", Gauge, Unit::Bytes, "Bytes of the log's newest entries in memory"),
+    ("millpool_agents_connected", Gauge, Unit::Count, "Plants' agents attached to this node"),
+    (
+        "millpool_plants_silent",
+        Gauge,
+        Unit::Count,
+        "Plants with time to lend or work to do, whose agents have been away for silent_after_s or never came",
+    ),
+    ("millpool_agent_events_total", Counter, Unit::Count, "Events that agents reported and the log took"),
+    (
+        "millpool_machines_unknown_total",
+        Counter,
+        Unit::Count,
+        "Machines that an agent named as it attached, and that its plant does not have in the registry",
+    ),
+    (
+        "millpool_evidence_gaps_total",
+        Counter,
+        Unit::Count,
+        "Gaps that agents reported in their machines' evidence",
+    ),
+    (
+        "millpool_lists_unkept_total",
+        Counter,
+        Unit::Count,
+        "Dispatch lists that an agent could not keep on its disk",
+    ),
+    (
+        "millpool_day_seconds",
+        Gauge,
+        Unit::Seconds,
+        "Machines' time since the alliance's day began, by plant and term of ISO 22400-2",
+    ),
+    (
+        "millpool_day_run_seconds",
+        Gauge,
+        Unit::Seconds,
+        "What the pieces made that day should have run, by plant, all and the good ones",
+    ),
+    ("millpool_day_pieces", Gauge, Unit::Count, "Pieces of operations that ended that day, by plant"),
+    ("millpool_day_energy_wh", Gauge, Unit::Count, "Their energy, Wh, by plant and where it comes from"),
+    ("millpool_day_carbon_g", Gauge, Unit::Count, "Its emissions, g CO2e, by plant"),
+    ("millpool_consensus_term", Gauge, Unit::Count, "Raft term"),
+    ("millpool_consensus_is_leader", Gauge, Unit::Count, "1 on the leader, else 0"),
+    ("millpool_consensus_applied_index", Gauge, Unit::Count, "Last log index applied"),
+    ("millpool_consensus_applied_total", Counter, Unit::Count, "Log entries applied"),
+    ("millpool_consensus_apply_seconds", Histogram, Unit::Seconds, "Time to apply a batch of entries"),
+    (
+        "millpool_consensus_hashes_equal_total",
+        Counter,
+        Unit::Count,
+        "Times this node's state hash was that of most nodes",
+    ),
+    ("millpool_log_sync_seconds", Histogram, Unit::Seconds, "Time for a write to the log with its fsync"),
+    ("millpool_log_group_entries", Histogram, Unit::Count, "Entries that shared an fsync"),
+    ("millpool_log_bytes_total", Counter, Unit::Bytes, "Bytes written to the log"),
+    ("millpool_log_last_index", Gauge, Unit::Count, "Last log index on this disk"),
+    (
+        "millpool_peer_rpc_errors_total",
+        Counter,
+        Unit::Count,
+        "Calls to other coordinators that failed, by rpc",
+    ),
+    ("millpool_snapshot_build_seconds", Histogram, Unit::Seconds, "Time to build a snapshot"),
+    ("millpool_snapshot_write_seconds", Histogram, Unit::Seconds, "Time to write a snapshot to disk"),
+    ("millpool_snapshot_send_seconds", Histogram, Unit::Seconds, "Time to send a snapshot to a follower"),
+    ("millpool_snapshot_bytes", Gauge, Unit::Bytes, "Size of the last snapshot"),
+];
+
+/// Sets what is cheaper to count when somebody looks than at every change.
+pub fn gauges(core: &Core) {
+    let view = core.consensus.state();
+    let state = &view.state.0;
+    let status = core.consensus.status();
+    let (proposals, proposal_bytes) = core.consensus.in_flight();
+    let now = core.clock.now_s();
+    let operator_s = operators_until(state).saturating_sub(now).max(0);
+    for (name, value) in [
+        ("millpool_format", state.format().number() as usize),
+        ("millpool_machines", state.stations().len()),
+        ("millpool_bookings", state.bookings().len()),
+        ("millpool_bookings_open", state.open_bookings().count()),
+        ("millpool_bookings_over", state.over_len()),
+        ("millpool_bookings_at_risk", state.open_bookings().filter(|b| b.is_in_doubt(now)).count()),
+        ("millpool_bookings_overdue", state.open_bookings().filter(|b| b.is_overdue(now)).count()),
+        ("millpool_plants_silent", api::plants_silent(state, now)),
+        ("millpool_operator_token_seconds", operator_s as usize),
+        ("millpool_request_ids", state.answers_len()),
+        ("millpool_large_answer_bytes", state.large_answer_bytes()),
+        ("millpool_memory_bytes", memory_bytes()),
+        ("millpool_proposals_in_flight", proposals),
+        ("millpool_proposals_in_flight_bytes", proposal_bytes),
+        ("millpool_caller_bytes", core.held.most()),
+        ("millpool_caller_turns", core.planner.turns.most()),
+        ("millpool_watch_revisions", core.history.kept()),
+        ("millpool_log_entries", status.last_log_index.saturating_sub(status.purged_index) as usize),
+    ] {
+        metrics::gauge!(name).set(value as f64);
+    }
+    for role in [Role::Buyer, Role::Member, Role::Agent, Role::Operator, Role::Auditor] {
+        let name = format!("{role:?}").to_lowercase();
+        metrics::gauge!("millpool_tokens_ending", "role" => name).set(tokens_ending(state, role, now) as f64);
+    }
+    // What is bounded, by the name of its meter, and how much of it there can be.
+    for (of, limit) in [
+        ("millpool_planner_queue", planner::QUEUE_MAX as u64),
+        ("millpool_proposals_in_flight", limits::PROPOSALS_IN_FLIGHT_MAX as u64),
+        ("millpool_proposals_in_flight_bytes", limits::PROPOSAL_BYTES_IN_FLIGHT_MAX as u64),
+        ("millpool_caller_bytes", api::HELD_MAX as u64),
+        ("millpool_caller_turns", planner::TURNS_MAX as u64),
+        ("millpool_log_cache_bytes", limits::LOG_CACHE_BYTES_MAX as u64),
+        ("millpool_bookings_open", BOOKINGS_OPEN_MAX as u64),
+        ("millpool_bookings_over", BOOKINGS_OVER_MAX as u64),
+        ("millpool_request_ids", ANSWERS_MAX as u64),
+        ("millpool_large_answer_bytes", LARGE_BYTES_MAX as u64),
+        ("millpool_watch_revisions", REVISIONS_KEPT as u64),
+        ("millpool_snapshot_bytes", limits::SNAPSHOT_BYTES_MAX),
+    ] {
+        metrics::gauge!("millpool_limit", "of" => of).set(limit as f64);
+    }
+    today::meter(&state.as_of(core.clock.now_s()));
+}
+
+/// Memory that this process has in use, bytes; 0 where the system does not tell it as Linux does.
+fn memory_bytes() -> usize {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let resident = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.trim().strip_suffix(" kB"));
+    resident.and_then(|kib| kib.parse().ok()).map_or(0, |kib: usize| kib * 1024)
+}
+
+/// Where meters are sent, if anywhere. Reads the collector's authority's certificate.
+pub fn collector(config: &Config) -> Result<Option<Collector>, BadSetting> {
+    let collector = config.otlp.as_ref().map(|otlp| otlp.collector().map_err(|e| BadSetting::otlp(otlp, e)));
+    collector.transpose()
+}
+
+/// Begins to count, for the whole process. None the second time: several nodes in one process (tests do so) share the
+/// first one's meters, and the first one's collector.
+pub fn install(config: &Config) -> Result<Option<Shown>, BadSetting> {
+    let source = || Source {
+        service: env!("CARGO_PKG_NAME"),
+        version: env!("CARGO_PKG_VERSION"),
+        namespace: Some(config.cluster_id.clone()),
+        instance: config.node_id.to_string(),
+    };
+    let collector = collector(config)?.map(|collector| (collector, source()));
+    let shown = millpool_metrics::install(METERS, collector);
+    Ok(shown.inspect_err(|e| tracing::warn!("no meters of this node's own: {e}")).ok())
+}

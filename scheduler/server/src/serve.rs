@@ -1,0 +1,473 @@
+//! Starting and stopping a coordinator: listeners, the consensus room, the planner, the services.
+
+use crate::api::{self, Access, Core, Forwarded};
+use crate::clock::Clock;
+use crate::config::{BadSetting, Config, FirstMember, Tls};
+use crate::consensus::{
+    self, Addresses, MembershipError, StartError, StopReason, Storage, Transport, limits,
+};
+use crate::planner::{self, Schedule};
+use crate::replica::Replica;
+use crate::{certificate, connections, meters, tokens, upgrade};
+use axum::extract::State as Shared;
+use axum::http::StatusCode;
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::Response;
+use axum::routing::get;
+use futures::Stream;
+use futures::future::BoxFuture;
+use millpool_alliance::{Format, State};
+use millpool_metrics::PrometheusHandle;
+use millpool_proto::v1::{
+    admin_service_server::AdminServiceServer, agent_service_server::AgentServiceServer,
+    amendment_service_server::AmendmentServiceServer, booking_service_server::BookingServiceServer,
+    capacity_service_server::CapacityServiceServer, catalogue_service_server::CatalogueServiceServer,
+    plan_service_server::PlanServiceServer, plant_service_server::PlantServiceServer,
+    remote_service_server::RemoteServiceServer,
+};
+use std::collections::BTreeMap;
+use std::io;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+use tonic::Status;
+use tonic::service::Routes;
+use tonic::transport::server::{Connected, TcpIncoming};
+use tonic::transport::{Certificate, ClientTlsConfig, Identity, Server, ServerTlsConfig};
+
+/// Streams of one client connection at once.
+const STREAMS_PER_CONNECTION_MAX: u32 = 1024;
+/// Requests of one client connection at once.
+const REQUESTS_PER_CONNECTION_MAX: usize = 256;
+/// Largest question of health, which everybody may ask, and of what there is, bytes.
+const QUESTION_BYTES_MAX: usize = 1024;
+/// How long a client may take to make a connection secure.
+const HANDSHAKE: Duration = Duration::from_secs(10);
+/// How long a healthy node may take to hear from a majority.
+const HEALTH_WAIT: Duration = Duration::from_secs(2);
+/// How often a node sees to its health for those who watch it.
+const HEALTH_EVERY: Duration = Duration::from_secs(1);
+/// How long open requests may take at shutdown.
+const DRAIN: Duration = Duration::from_secs(5);
+/// How often the first members are sought.
+const LOOK_AGAIN: Duration = Duration::from_millis(300);
+
+/// Why a coordinator could not start, or stopped by itself.
+#[derive(Debug, thiserror::Error)]
+pub enum Failed {
+    /// A listener's address cannot be had.
+    #[error("cannot listen on {address} ({what}): {source}")]
+    Listen {
+        /// Which listener.
+        what: &'static str,
+        /// Where.
+        address: SocketAddr,
+        /// Why not.
+        source: io::Error,
+    },
+    /// The data folder cannot be used.
+    #[error("data folder {folder}: {source}")]
+    Data {
+        /// Which.
+        folder: String,
+        /// Why not.
+        source: StartError,
+    },
+    /// A certificate or token file cannot be used.
+    #[error("{setting} {file}: {source}")]
+    File {
+        /// Which setting names it.
+        setting: &'static str,
+        /// The file.
+        file: String,
+        /// Why not.
+        source: io::Error,
+    },
+    /// A setting is wrong that could not be checked without a look at the disk.
+    #[error("{0}")]
+    Setting(#[from] BadSetting),
+    /// TLS cannot be set up with these certificates.
+    #[error("the certificates do not serve: {0}")]
+    Tls(String),
+    /// The planner's thread cannot be started.
+    #[error("cannot start the planner's thread: {0}")]
+    Planner(io::Error),
+    /// The node stopped by itself.
+    #[error("{0}")]
+    Stopped(StopReason),
+}
+
+/// What a coordinator stands on: a folder, sockets and the wall clock, or a simulation's.
+pub struct Environment {
+    /// How it takes part in its cluster.
+    pub options: consensus::Options,
+    /// Its disks, and where slow work runs.
+    pub storage: Storage,
+    /// The way to its peers.
+    pub transport: Transport,
+    /// The alliance's clock.
+    pub clock: Clock,
+    /// How the plan is improved in the background.
+    pub schedule: Schedule,
+    /// How long a plant's agent is away before the plant counts as silent.
+    pub silent_after: Duration,
+    /// The newest format of log and snapshots that it reads, and so lets its cluster write.
+    pub reads: Format,
+}
+
+/// Puts a coordinator's parts together. It takes part in its cluster once its peers reach
+/// [`peer_service`](consensus::Handle::peer_service).
+pub fn assemble(ground: Environment, access: Access) -> BoxFuture<'static, Result<Core, StartError>> {
+    Box::pin(async move {
+        let Environment { mut options, storage, transport, clock, schedule, silent_after, reads } = ground;
+        options.format_max = reads.number();
+        options.format_min = Format::OLDEST.number();
+        let offload = storage.offload;
+        let forwarded = Forwarded::default();
+        let (state, forward) = (Replica(State::default(), reads), Arc::new(forwarded.clone()));
+        let node = consensus::start(options, state, storage, transport, forward).await?;
+        let planner = planner::start(node.clone(), clock, schedule, offload).map_err(StartError::Planner)?;
+        tokio::spawn(upgrade::run(node.clone(), planner.clone()));
+        let core = Core::new(node, planner, clock, access, silent_after);
+        forwarded.begin(core.clone());
+        Ok(core)
+    })
+}
+
+/// Runs a coordinator until `shutdown` resolves, or until it has to stop by itself.
+pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'static, Result<(), Failed>> {
+    Box::pin(async move {
+        let shown = crate::metrics::install(&config)?;
+        let recorder = shown.as_ref().map(|shown| shown.prometheus.clone());
+        let public = listen("public", config.public_listen).await?;
+        let peers = if config.single { None } else { Some(listen("peers", config.peer_listen).await?) };
+        let metrics = listen("metrics", config.metrics_listen).await?;
+        let clock = match config.clock_scale {
+            1 => Clock::wall(),
+            scale => Clock::scaled(config.clock_epoch_ms, scale),
+        };
+        if config.insecure_dev {
+            tracing::warn!("INSECURE DEVELOPMENT MODE: no certificates, callers are who they say they are");
+        }
+        let (public_server, peers_server) = (server(&config, false)?, server(&config, true)?);
+        // It may be the others' that are wrong, and clients are served all the same.
+        if let Err(wrong) = certificate::check(&config) {
+            tracing::error!("{wrong}");
+        }
+        let data = |source| Failed::Data { folder: config.data_dir.display().to_string(), source };
+        let storage = Storage::open(&config.data_dir).map_err(|e| data(StartError::Storage(e)))?;
+        let ground = Environment {
+            options: options(&config).map_err(data)?,
+            storage,
+            transport: config.tls.as_ref().map_or_else(|| Ok(Transport::plain()), peer_transport)?,
+            clock,
+            schedule: Schedule {
+                every: Duration::from_millis(config.optimise_every_ms),
+                time_limit: Duration::from_millis(config.optimise_for_ms),
+                threads: config.solver_threads,
+                tries: None,
+            },
+            silent_after: Duration::from_secs(config.silent_after_s),
+            reads: config.format_max,
+        };
+        let core = assemble(ground, Access { insecure_dev: config.insecure_dev }).await;
+        let core = core.map_err(|source| match source {
+            StartError::Planner(e) => Failed::Planner(e),
+            source => data(source),
+        })?;
+        let node = core.consensus.clone();
+
+        let (stopping, stop) = watch::channel(false);
+        let public = connections::limited(incoming(public), connections::CLIENTS);
+        let public = serve_public(core.clone(), public, public_server, stop.clone());
+        let mut tasks = vec![tokio::spawn(public)];
+        if let Some(listener) = peers {
+            let listener = connections::limited(incoming(listener), connections::PEERS);
+            let peers = serve_peers(node.clone(), listener, peers_server, stop.clone());
+            tasks.push(tokio::spawn(peers));
+        }
+        let metrics = connections::Http::limited(incoming(metrics), connections::READERS);
+        tasks.push(tokio::spawn(serve_metrics(core.clone(), recorder, metrics, stop.clone())));
+        let looked_at = core.clone();
+        let showing = shown.map(|shown| shown.begin(Box::new(move || crate::metrics::gauges(&looked_at))));
+        tokio::spawn(form_cluster(node.clone(), config.initial_cluster.clone()));
+        tokio::spawn(tokens::first_operator(core, config.clone()));
+        tracing::info!(
+            node = config.node_id,
+            cluster = config.cluster_id,
+            public = %config.public_listen,
+            metrics = %config.metrics_listen,
+            "coordinator started"
+        );
+        let outcome = tokio::select! {
+            () = shutdown => Ok(()),
+            reason = node.stop_reason() => Err(Failed::Stopped(reason)),
+        };
+        tracing::info!("stopping");
+        // Leadership goes first, so that clients find the next leader before their requests end here.
+        node.shutdown().await;
+        stopping.send_replace(true);
+        let drained = futures::future::join_all(tasks);
+        if tokio::time::timeout(DRAIN, drained).await.is_err() {
+            tracing::info!("open streams are cut");
+        }
+        if let Some(showing) = showing {
+            showing.end().await;
+        }
+        outcome
+    })
+}
+
+async fn listen(what: &'static str, address: SocketAddr) -> Result<TcpListener, Failed> {
+    TcpListener::bind(address).await.map_err(|source| Failed::Listen { what, address, source })
+}
+
+fn incoming(listener: TcpListener) -> TcpIncoming {
+    TcpIncoming::from(listener).with_nodelay(Some(true))
+}
+
+/// How a node takes part in its cluster.
+pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
+    let mut random = [0_u8; 8];
+    getrandom::fill(&mut random).map_err(|e| StartError::Core(format!("no randomness: {e}")))?;
+    let fresh_store_id = u64::from_le_bytes(random) | 1;
+    let mut options = consensus::Options::new(&config.cluster_id, config.node_id, fresh_store_id);
+    options.snapshot_every_entries = config.snapshot_every;
+    Ok(options)
+}
+
+fn read(setting: &'static str, file: &Path) -> Result<Vec<u8>, Failed> {
+    millpool_files::read(file).map_err(|source| unread(setting, file, source))
+}
+
+fn unread(setting: &'static str, file: &Path, source: io::Error) -> Failed {
+    Failed::File { setting, file: file.display().to_string(), source }
+}
+
+fn identity(tls: &Tls) -> Result<Identity, Failed> {
+    Ok(Identity::from_pem(read("tls_cert", &tls.cert)?, read("tls_key", &tls.key)?))
+}
+
+fn server_tls(tls: &Tls, peers: bool) -> Result<ServerTlsConfig, Failed> {
+    let config = ServerTlsConfig::new().identity(identity(tls)?).timeout(HANDSHAKE);
+    Ok(match (&tls.peer_ca, peers) {
+        // Only holders of the peers' authority's certificates may speak as coordinators.
+        (Some(ca), true) => config.client_ca_root(Certificate::from_pem(read("peer_ca", ca)?)),
+        _ => config,
+    })
+}
+
+fn peer_transport(tls: &Tls) -> Result<Transport, Failed> {
+    // A host that is frozen takes the connection, and answers nothing.
+    let mut config = ClientTlsConfig::new().identity(identity(tls)?).timeout(limits::CONNECT_DEADLINE);
+    if let Some(ca) = &tls.peer_ca {
+        config = config.ca_certificate(Certificate::from_pem(read("peer_ca", ca)?));
+    }
+    Ok(Transport::tls(config))
+}
+
+/// Reads every file that the settings name, as a start does.
+pub fn check_files(config: &Config) -> Result<(), Failed> {
+    server(config, false)?;
+    server(config, true)?;
+    crate::metrics::collector(config)?;
+    certificate::check(config).map_err(Failed::Tls)?;
+    let Some(file) = &config.operator_token_file else { return Ok(()) };
+    match tokens::operator_token(file) {
+        Err(e) if e.kind() == io::ErrorKind::NotFound && config.single => Ok(()),
+        read => read.map(drop).map_err(|source| unread("operator_token_file", file, source)),
+    }
+}
+
+async fn stopped(mut stop: watch::Receiver<bool>) {
+    let _ = stop.wait_for(|stopping| *stopping).await;
+}
+
+/// How any listener is served, but for TLS.
+pub fn plain_server() -> Server {
+    Server::builder()
+        .tcp_nodelay(true)
+        .http2_keepalive_interval(Some(Duration::from_secs(10)))
+        .http2_keepalive_timeout(Some(Duration::from_secs(10)))
+}
+
+/// The same, with TLS where the configuration has certificates.
+fn server(config: &Config, peers: bool) -> Result<Server, Failed> {
+    let Some(tls) = &config.tls else { return Ok(plain_server()) };
+    plain_server().tls_config(server_tls(tls, peers)?).map_err(|e| Failed::Tls(told(&e)))
+}
+
+/// An error with its causes: the first alone says next to nothing.
+fn told(mut error: &dyn std::error::Error) -> String {
+    let mut told = error.to_string();
+    while let Some(cause) = error.source() {
+        told = format!("{told}: {cause}");
+        error = cause;
+    }
+    told
+}
+
+fn report(what: &str, served: Result<(), tonic::transport::Error>) {
+    if let Err(e) = served {
+        tracing::error!(what, error = %e, "the listener failed");
+    }
+}
+
+/// What tells of the services. The contract is read once: the simulation and the fuzzer start nodes by the thousand.
+static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
+    let reflection = tonic_reflection::server::Builder::configure()
+        .register_encoded_file_descriptor_set(millpool_proto::DESCRIPTORS)
+        .build_v1()
+        .expect("the contract's own description");
+    Routes::new(reflection.max_decoding_message_size(QUESTION_BYTES_MAX))
+});
+
+/// The services of the public API, and what tells of them.
+pub fn services(core: &Core) -> Routes {
+    macro_rules! sized {
+        ($service:ident) => {
+            $service::new(core.clone()).max_decoding_message_size(api::MESSAGE_BYTES_READ_MAX)
+        };
+    }
+    let routes = REFLECTION
+        .clone()
+        .add_service(sized!(BookingServiceServer))
+        .add_service(sized!(AmendmentServiceServer))
+        .add_service(sized!(CapacityServiceServer))
+        .add_service(sized!(CatalogueServiceServer))
+        .add_service(sized!(PlanServiceServer))
+        .add_service(sized!(PlantServiceServer))
+        .add_service(sized!(AgentServiceServer))
+        .add_service(sized!(RemoteServiceServer))
+        .add_service(sized!(AdminServiceServer));
+    routes.into_axum_router().layer(from_fn_with_state(core.clone(), received)).into()
+}
+
+async fn received(Shared(core): Shared<Core>, request: axum::extract::Request, next: Next) -> Response {
+    core.receive(request, next).await.unwrap_or_else(Status::into_http)
+}
+
+/// Serves the public API on what comes in, until told to stop.
+pub async fn serve_public<I, IO, E>(core: Core, incoming: I, server: Server, stop: watch::Receiver<bool>)
+where
+    I: Stream<Item = Result<IO, E>>,
+    IO: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
+    E: Into<Box<dyn std::error::Error + Send + Sync>>,
+{
+    let (health, health_service) = tonic_health::server::health_reporter();
+    tokio::spawn(report_health(core.clone(), health));
+    let served = server
+        .concurrency_limit_per_connection(REQUESTS_PER_CONNECTION_MAX)
+        .max_concurrent_streams(STREAMS_PER_CONNECTION_MAX)
+        .add_routes(services(&core))
+        .add_service(health_service.max_decoding_message_size(QUESTION_BYTES_MAX))
+        .serve_with_incoming_shutdown(incoming, stopped(stop));
+    report("public", served.await);
+}
+
+/// Whether a node can serve: a majority has just told it, or its leader, that all is as they know it. One that is cut off
+/// still knows whom it last followed.
+async fn is_healthy(core: &Core) -> bool {
+    matches!(tokio::time::timeout(HEALTH_WAIT, core.consensus.linearize()).await, Ok(Ok(_)))
+}
+
+/// Clients that look at a node's health go elsewhere while it cannot serve.
+async fn report_health(core: Core, health: tonic_health::server::HealthReporter) {
+    let mut serving = false;
+    loop {
+        let status = match serving {
+            true => tonic_health::ServingStatus::Serving,
+            false => tonic_health::ServingStatus::NotServing,
+        };
+        health.set_service_status("", status).await;
+        health.set_service_status("millpool.v1.BookingService", status).await;
+        while is_healthy(&core).await == serving {
+            tokio::time::sleep(HEALTH_EVERY).await;
+        }
+        serving = !serving;
+    }
+}
+
+/// Serves the other coordinators on what comes in, until told to stop.
+async fn serve_peers<I, IO, E>(
+    node: consensus::Handle<Replica>,
+    incoming: I,
+    mut server: Server,
+    stop: watch::Receiver<bool>,
+) where
+    I: Stream<Item = Result<IO, E>>,
+    IO: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
+    E: Into<Box<dyn std::error::Error + Send + Sync>>,
+{
+    let served =
+        server.add_service(node.peer_service()).serve_with_incoming_shutdown(incoming, stopped(stop));
+    report("peers", served.await);
+}
+
+async fn serve_metrics(
+    core: Core,
+    recorder: Option<PrometheusHandle>,
+    listener: connections::Http,
+    stop: watch::Receiver<bool>,
+) {
+    let metrics = move |Shared(core): Shared<Core>| async move {
+        crate::metrics::gauges(&core);
+        recorder.map(|r| r.render()).unwrap_or_default()
+    };
+    let app =
+        axum::Router::new().route("/metrics", get(metrics)).route("/health", get(health)).with_state(core);
+    let served = axum::serve(listener, app).with_graceful_shutdown(stopped(stop)).await;
+    if let Err(e) = served {
+        tracing::error!(error = %e, "the metrics listener failed");
+    }
+}
+
+async fn health(Shared(core): Shared<Core>) -> (StatusCode, String) {
+    let leadership = core.consensus.leadership();
+    let leader = leadership.leader.map(|l| l.node_id);
+    let code = if is_healthy(&core).await { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    let text = format!(
+        "{{\"node\":{},\"leader\":{},\"term\":{},\"revision\":{}}}\n",
+        core.consensus.node_id(),
+        leader.map_or("null".into(), |id| id.to_string()),
+        leadership.term,
+        core.consensus.revision()
+    );
+    (code, text)
+}
+
+/// On an empty data folder: the first of the configured members forms the cluster, once all are up.
+pub fn form_cluster(
+    node: consensus::Handle<Replica>,
+    initial_cluster: Vec<FirstMember>,
+) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        let first = initial_cluster.iter().map(|m| m.node_id).min();
+        if first != Some(node.node_id()) {
+            return;
+        }
+        let members: BTreeMap<u64, Addresses> =
+            initial_cluster.iter().map(|m| (m.node_id, m.addresses())).collect();
+        let mut told = String::new();
+        loop {
+            let why = match node.initialize(members.clone()).await {
+                Ok(()) => return tracing::info!(members = members.len(), "cluster formed"),
+                Err(MembershipError::AlreadyInitialized | MembershipError::Stopped(_)) => return,
+                Err(MembershipError::Refused(why)) => format!(
+                    "the cluster cannot be formed: {why}. If this node was a member before, its disk is not mounted, or \
+                     was replaced"
+                ),
+                Err(e) => format!("waiting for the first members: {e}"),
+            };
+            if why != told {
+                tracing::warn!("{why}");
+                told = why;
+            }
+            tokio::time::sleep(LOOK_AGAIN).await;
+        }
+    })
+}

@@ -1,0 +1,565 @@
+//! `BookingService`.
+
+use super::access::Standing;
+use super::status::{self, failed, reasons, refused};
+use super::order::{self, Automatic};
+use super::stream::{self, Answers, Gone, Writer};
+use super::{Core, WATCH_PROGRESS, key, page_of};
+use crate::planner::notes;
+use crate::planner::pool::booked_ahead_s;
+use crate::planner::quote::{Candidate, Quoted, is_long};
+use crate::planner::{Failure, BookingRequest};
+use crate::wire::{booking as wire, required};
+use millpool_alliance::arrange::Lot;
+use millpool_alliance::command::Caller;
+use millpool_alliance::lots::Whole;
+use millpool_alliance::refusal::within;
+use millpool_alliance::registry::Role;
+use millpool_alliance::window::LATEST;
+use millpool_alliance::{
+    Booking, BookingId, Command, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, State,
+    Terms,
+};
+use millpool_proto::v1::{self, booking_service_server::BookingService};
+use std::sync::Arc;
+use tokio::time::Instant;
+use tonic::{Code, Request, Response, Status};
+
+pub(super) const QUOTE: &str = "/millpool.v1.BookingService/Quote";
+pub(super) const BOOK: &str = "/millpool.v1.BookingService/Book";
+pub(super) const CONFIRM: &str = "/millpool.v1.BookingService/ConfirmBooking";
+pub(super) const CANCEL: &str = "/millpool.v1.BookingService/CancelBooking";
+const GET: &str = "/millpool.v1.BookingService/GetBooking";
+const LIST: &str = "/millpool.v1.BookingService/ListBookings";
+const WATCH: &str = "/millpool.v1.BookingService/WatchBookings";
+
+#[tonic::async_trait]
+impl BookingService for Core {
+    async fn quote(&self, request: Request<v1::QuoteRequest>) -> Result<Response<v1::QuoteResponse>, Status> {
+        match request.get_ref().consistency.is_some_and(|asked| asked.serializable) {
+            true => self.local(QUOTE, request, quote_here).await,
+            false => self.led(QUOTE, request, quote).await,
+        }
+    }
+
+    async fn book(&self, request: Request<v1::BookRequest>) -> Result<Response<v1::BookResponse>, Status> {
+        self.led(BOOK, request, book).await
+    }
+
+    async fn confirm_booking(
+        &self,
+        request: Request<v1::ConfirmBookingRequest>,
+    ) -> Result<Response<v1::ConfirmBookingResponse>, Status> {
+        self.led(CONFIRM, request, confirm).await
+    }
+
+    async fn cancel_booking(
+        &self,
+        request: Request<v1::CancelBookingRequest>,
+    ) -> Result<Response<v1::CancelBookingResponse>, Status> {
+        self.led(CANCEL, request, cancel).await
+    }
+
+    async fn get_booking(
+        &self,
+        request: Request<v1::GetBookingRequest>,
+    ) -> Result<Response<v1::GetBookingResponse>, Status> {
+        self.local(GET, request, get).await
+    }
+
+    async fn list_bookings(
+        &self,
+        request: Request<v1::ListBookingsRequest>,
+    ) -> Result<Response<v1::ListBookingsResponse>, Status> {
+        self.local(LIST, request, list).await
+    }
+
+    type WatchBookingsStream = Answers<v1::WatchBookingsResponse>;
+
+    async fn watch_bookings(
+        &self,
+        request: Request<v1::WatchBookingsRequest>,
+    ) -> Result<Response<Self::WatchBookingsStream>, Status> {
+        self.local(WATCH, request, watch).await
+    }
+}
+
+pub(super) async fn quote(
+    core: Core,
+    caller: Caller,
+    request: v1::QuoteRequest,
+) -> Result<v1::QuoteResponse, Status> {
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read(&core, request.order).map_err(|r| refused(&r))?;
+    // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
+    if is_long(&order) {
+        return quote_applied(&core, caller, &order, &automatic).await;
+    }
+    let quoted = core.planner.quote(caller.clone(), order.clone()).await;
+    let quoted = improved(&core, caller, &order, &automatic, quoted).await;
+    core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, &order, quoted))
+}
+
+/// A quote on what this node has applied, whoever leads.
+async fn quote_here(
+    core: Core,
+    caller: Caller,
+    request: v1::QuoteRequest,
+) -> Result<v1::QuoteResponse, Status> {
+    core.read(request.consistency).await?;
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read(&core, request.order).map_err(|r| refused(&r))?;
+    quote_applied(&core, caller, &order, &automatic).await
+}
+
+/// A quote with what the slow path finds if it is late or refused, and with its notes.
+async fn improved(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+    plain: Result<Quoted, Failure>,
+) -> Result<Quoted, Failure> {
+    let (consensus, clock) = (core.consensus.clone(), core.clock);
+    let newest = move || {
+        let view = consensus.state();
+        view.state.0.seen_at(view.revision).as_of(clock.now_s())
+    };
+    let mut quoted = core.planner.improve_quote(caller, order, plain, newest).await?;
+    let soonest = quoted.options.first().map(|(option, _)| option);
+    let first =
+        soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
+    quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
+    Ok(quoted)
+}
+
+async fn quote_applied(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+) -> Result<v1::QuoteResponse, Status> {
+    let consensus = core.consensus.clone();
+    let quoted = core.quotes.quote(caller.clone(), move || consensus.state(), order.clone()).await;
+    let (view, quoted) = quoted.map_err(status::failure)?;
+    let quoted = improved(core, caller, order, automatic, quoted.map_err(Failure::Refused)).await;
+    quote_answer(core, &view.state.0, view.revision, order, quoted)
+}
+
+/// `revision` is the applied one.
+fn quote_answer(
+    core: &Core,
+    state: &State,
+    revision: u64,
+    order: &Order,
+    quoted: Result<Quoted, Failure>,
+) -> Result<v1::QuoteResponse, Status> {
+    match quoted {
+        Ok(quoted) => Ok(options(core, state, revision, order, &quoted)),
+        // That nothing fits is an answer to a quote, not a failure of it.
+        Err(Failure::Refused(refusal)) if refusal.reason == Reason::NoEligibleMachine => {
+            Ok(v1::QuoteResponse {
+                header: Some(core.header(revision)),
+                options: Vec::new(),
+                obstacles: refusal.obstacles.iter().map(wire::obstacle).collect(),
+                ..Default::default()
+            })
+        }
+        Err(failure) => Err(status::failure(failure)),
+    }
+}
+
+fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Quoted) -> v1::QuoteResponse {
+    // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
+    let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
+        let window = millpool_alliance::Window::new(*start, *end);
+        let lead = state.stations().get(machine).map(|s| booked_ahead_s(state, s, window));
+        start - lead.unwrap_or(0)
+    };
+    let operations = order.route.len();
+    let option = |(c, promised_by_s): &(Candidate, i64)| v1::Option {
+        best_for: c.best_for.iter().map(|o| wire::objective(*o).into()).collect(),
+        assignments: c
+            .seats
+            .iter()
+            .enumerate()
+            .map(|(k, (machine, start))| v1::Assignment {
+                operation: (k % operations) as u32,
+                sub_lot: if c.sub_lots.is_empty() { 0 } else { (k / operations + 1) as u32 },
+                sub_lot_quantity: c.sub_lots.get(k / operations).map_or(0, |quantity| *quantity as u32),
+                machine_id: machine.to_string(),
+                plant_id: wire::plant_of(state, machine),
+                start_s: *start,
+                end_s: c.ends[k],
+                changeover_s: c.changeovers_s[k] as u32,
+                ..v1::Assignment::default()
+            })
+            .collect(),
+        completes_at_s: c.completes_at,
+        promised_by_s: *promised_by_s,
+        price: Some(wire::price(&c.price)),
+        carbon: Some(wire::carbon(&c.carbon)),
+        valid_until_s: c
+            .seats
+            .iter()
+            .zip(&c.ends)
+            .map(bookable_until)
+            .fold(quoted.now + state.policy().quote_valid_s, i64::min),
+        flexible_promised_by_s: state.promise_by(order, &Terms::default(), c.completes_at),
+    };
+    v1::QuoteResponse {
+        header: Some(core.header(revision)),
+        options: quoted.options.iter().map(option).collect(),
+        obstacles: Vec::new(),
+        notes: order::shown(quoted.notes.clone()),
+    }
+}
+
+pub(super) async fn book(
+    core: Core,
+    caller: Caller,
+    request: v1::BookRequest,
+) -> Result<v1::BookResponse, Status> {
+    let body = v1::BookRequest { request_id: String::new(), ..request.clone() };
+    let key = key(BOOK, &request.request_id, &body)?;
+    let automatic = Automatic::of(request.order.as_ref());
+    let read = read_wish(&core, &caller, request);
+    let terms = read.as_ref().map(|(wish, _)| wish.terms.clone()).unwrap_or_default();
+    let outcome = match read {
+        Ok((wish, lots)) if lots.is_empty() => {
+            core.planner.book(caller, Some(key), wish).await.map_err(status::failure)?
+        }
+        Ok((wish, lots)) => {
+            Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await.map_err(status::failure)?
+        }
+        Err(refusal) => core.refuse(caller, key, refusal).await?,
+    };
+    let (header, booking) = booked(&core, &outcome)?;
+    let whole = outcome.result.as_ref().ok().and_then(|reply| Whole::of(reply.lots()));
+    let notes = whole.map(|whole| [notes::of_booking(whole, &terms), automatic.notes(&whole.first.order)]);
+    let notes = order::shown(notes.into_iter().flatten().flatten());
+    Ok(v1::BookResponse { header: Some(header), booking: Some(booking), notes })
+}
+
+/// A client's order. The plants that it excludes must exist: a wrong name would exclude nobody, and any number of them
+/// would be kept.
+pub(super) fn read_order(core: &Core, order: Option<v1::Order>) -> Result<Order, Refusal> {
+    let mut order = required("order", order)?;
+    core.consensus.look(|view| super::catalogue::resolve_order(&view.state.0, &mut order))?;
+    let order = wire::read_order(order)?;
+    let exists = |state: &State, plant: &PlantId| state.plants().get(plant).is_some();
+    let unknown = core
+        .consensus
+        .look(|view| order.excluded_plants.iter().find(|plant| !exists(&view.state.0, plant)).cloned());
+    unknown.map_or(Ok(order), |plant| Err(Refusal::unknown("order.excluded_plants", plant)))
+}
+
+pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {
+    let terms = wire::read_terms(terms)?;
+    within("terms.promised_by_s", terms.promised_by.unwrap_or(0), 0, LATEST)?;
+    within("terms.price_max_fen", terms.price_max_fen.unwrap_or(0), 0, i64::MAX)?;
+    Ok(terms)
+}
+
+/// What is to be booked, and the sub-lots of its option if that has several.
+fn read_wish(core: &Core, caller: &Caller, request: v1::BookRequest) -> Result<(BookingRequest, Vec<Lot>), Refusal> {
+    let order = order::read(core, request.order)?;
+    let mut terms = read_terms(request.terms)?;
+    let (mut quoted, mut lots) = (None, Vec::new());
+    if let Some(option) = request.option {
+        for lot in option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).filter(|lot| lot[0].sub_lot > 0)
+        {
+            lots.push(Lot {
+                quantity: lot[0].sub_lot_quantity.into(),
+                placement: read_seats(lot, order.route.len())?,
+            });
+        }
+        if lots.is_empty() {
+            quoted = Some(read_seats(&option.assignments, order.route.len())?);
+        }
+        // An option booked as quoted is owed what it said, wherever it is placed in the end.
+        if let Some(price) = option.price {
+            // What is free may cost a fen then: a limit of 0 is none, in the log as well.
+            let said = price.total_fen.max(1);
+            terms.price_max_fen = Some(terms.price_max_fen.map_or(said, |most| most.min(said)));
+        }
+        if option.promised_by_s > 0 {
+            let said = option.promised_by_s;
+            terms.promised_by = Some(terms.promised_by.map_or(said, |by| by.min(said)));
+        }
+    }
+    let (buyer, hold_s) = (caller.id.clone(), request.hold_s.into());
+    Ok((BookingRequest { buyer, order: Arc::new(order), terms, quoted, hold_s }, lots))
+}
+
+fn read_seats(assignments: &[v1::Assignment], operations: usize) -> Result<Vec<(MachineId, i64)>, Refusal> {
+    if assignments.len() != operations {
+        return Err(Refusal::invalid(
+            Reason::InvalidField,
+            "option.assignments (count)",
+            assignments.len(),
+            &format!("{operations}, one an operation of the route"),
+        ));
+    }
+    assignments.iter().map(|a| Ok((MachineId::parse(&a.machine_id)?, a.start_s))).collect()
+}
+
+/// The booking in an outcome, as it was when it was done.
+fn booked(core: &Core, outcome: &Outcome) -> Result<(v1::Header, v1::Booking), Status> {
+    let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
+    Ok((core.header(outcome.revision), shown_lots(core, lots)?))
+}
+
+/// The booking that these are the lots of.
+pub(super) fn shown_lots(core: &Core, lots: &[Arc<Booking>]) -> Result<v1::Booking, Status> {
+    let whole = Whole::of(lots)
+        .ok_or_else(|| Status::internal("a booking's command was answered with something else"))?;
+    Ok(core.consensus.look(|view| wire::whole(&view.state.0, whole)))
+}
+
+pub(super) async fn confirm(
+    core: Core,
+    caller: Caller,
+    request: v1::ConfirmBookingRequest,
+) -> Result<v1::ConfirmBookingResponse, Status> {
+    let body = v1::ConfirmBookingRequest { request_id: String::new(), ..request.clone() };
+    let key = key(CONFIRM, &request.request_id, &body)?;
+    let command = Command::Confirm { booking: read_id(&request.booking_id)? };
+    let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
+    Ok(v1::ConfirmBookingResponse { header: Some(header), booking: Some(booking) })
+}
+
+pub(super) async fn cancel(
+    core: Core,
+    caller: Caller,
+    request: v1::CancelBookingRequest,
+) -> Result<v1::CancelBookingResponse, Status> {
+    let body = v1::CancelBookingRequest { request_id: String::new(), ..request.clone() };
+    let key = key(CANCEL, &request.request_id, &body)?;
+    let command = Command::Cancel { booking: read_id(&request.booking_id)?, reason: request.reason };
+    let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
+    Ok(v1::CancelBookingResponse { header: Some(header), booking: Some(booking) })
+}
+
+pub(super) fn read_id(id: &str) -> Result<BookingId, Status> {
+    BookingId::parse(id).map_err(|refusal| refused(&refusal))
+}
+
+/// The booking, if the caller may see it. Another's does not exist.
+pub(super) fn visible<'a>(
+    state: &'a State,
+    caller: &Caller,
+    id: &BookingId,
+) -> Result<&'a Arc<Booking>, Status> {
+    state
+        .bookings()
+        .get(id)
+        .filter(|b| caller.role != Role::Buyer || b.buyer == caller.id)
+        .ok_or_else(|| refused(&Refusal::unknown_booking(id)))
+}
+
+async fn get(
+    core: Core,
+    caller: Caller,
+    request: v1::GetBookingRequest,
+) -> Result<v1::GetBookingResponse, Status> {
+    let view = core.read(request.consistency).await?;
+    let state = &view.state.0;
+    let lots = state.lots(&visible(state, &caller, &read_id(&request.booking_id)?)?.id);
+    Ok(v1::GetBookingResponse {
+        header: Some(core.header(view.revision)),
+        booking: Whole::of(&lots).map(|whole| wire::whole_by(state, whole, core.clock.now_s())),
+    })
+}
+
+async fn list(
+    core: Core,
+    caller: Caller,
+    request: v1::ListBookingsRequest,
+) -> Result<v1::ListBookingsResponse, Status> {
+    let status = match request.status {
+        0 => None,
+        status => Some(wire::read_status(status).map_err(|refusal| refused(&refusal))?),
+    };
+    let view = core.read(request.consistency).await?;
+    let (state, now) = (&view.state.0, core.clock.now_s());
+    let after = match request.page.as_ref().map_or("", |p| &p.token) {
+        "" => BookingId::numbered(0),
+        token => BookingId::parse(token).map_err(|_| refused(&bad_token(token)))?,
+    };
+    let matches = |lots: &[Arc<Booking>]| {
+        status.is_none_or(|status| Whole::of(lots).is_some_and(|whole| whole.status() == status))
+            && (!request.at_risk_only || lots.iter().any(|lot| lot.is_in_doubt(now)))
+    };
+    let wanted = |b: &&Arc<Booking>| match b.is_split {
+        _ if b.id <= after => false,
+        true => b.id.lot() == 0 && matches(&state.lots(&b.id)),
+        false => matches(std::slice::from_ref(*b)),
+    };
+    let whole = |b: &Arc<Booking>| Some(wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now));
+    let id = |b: &&Arc<Booking>| b.id.to_string();
+    let (shown, next_page_token) = match caller.role == Role::Buyer || request.own_only {
+        true => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,
+        false => page_of(state.bookings().from(after).map(|(_, b)| b).filter(wanted), &request.page, id)?,
+    };
+    Ok(v1::ListBookingsResponse {
+        header: Some(core.header(view.revision)),
+        bookings: shown.into_iter().filter_map(whole).collect(),
+        next_page_token,
+    })
+}
+
+fn bad_token(token: &str) -> Refusal {
+    Refusal::invalid(Reason::InvalidField, "page.token", token, "a next_page_token as it was given")
+}
+
+/// Whose bookings a watcher sees, which, and by what right.
+struct Scope {
+    standing: Standing,
+    buyer: Option<PrincipalId>,
+    booking: Option<BookingId>,
+}
+
+impl Scope {
+    fn holds(&self, b: &Booking) -> bool {
+        self.buyer.as_ref().is_none_or(|buyer| b.buyer == *buyer)
+            && self.booking.as_ref().is_none_or(|id| b.id.whole() == id.whole())
+    }
+}
+
+async fn watch(
+    core: Core,
+    caller: Caller,
+    request: v1::WatchBookingsRequest,
+) -> Result<Answers<v1::WatchBookingsResponse>, Status> {
+    let booking = match request.booking_id.as_str() {
+        "" => None,
+        id => Some(read_id(id)?),
+    };
+    let buyer = (caller.role == Role::Buyer).then(|| caller.id.clone());
+    let scope = Scope { standing: core.standing(&caller), buyer, booking };
+    core.linearize().await?;
+    if let Some(id) = &scope.booking {
+        visible(&core.applied(), &caller, id)?;
+    }
+    let from = request.start_revision.checked_sub(1);
+    if let Some(after) = from {
+        core.history.after(after).map_err(compacted)?;
+    }
+    let (writer, answers) = stream::channel(core.held.of(&caller));
+    tokio::spawn(async move {
+        let after = match from {
+            Some(after) => after,
+            None => present(&core, &scope, &writer).await?,
+        };
+        follow(&core, &scope, &writer, after).await
+    });
+    Ok(answers)
+}
+
+pub(super) fn compacted(e: crate::watch::Compacted) -> Status {
+    let oldest = e.complete_after + 1;
+    failed(
+        Code::OutOfRange,
+        reasons::COMPACTED,
+        format!("revisions before {oldest} are no longer kept; read the present state and watch from there"),
+        &[("compacted_revision", oldest.to_string())],
+    )
+}
+
+/// Bookings of one message, so that it stays well below what a client accepts, and little waits for one who reads no more.
+const BOOKINGS_PER_MESSAGE: usize = 100;
+
+/// The present state of all that the watcher sees, in at least one message. Answers with its revision.
+async fn present(
+    core: &Core,
+    scope: &Scope,
+    writer: &Writer<v1::WatchBookingsResponse>,
+) -> Result<u64, Gone> {
+    let view = core.consensus.state();
+    let state = &view.state.0;
+    let all: Box<dyn Iterator<Item = &Arc<Booking>> + Send> = match &scope.buyer {
+        Some(buyer) => Box::new(state.bookings_of(buyer, BookingId::numbered(0))),
+        None => Box::new(state.bookings().values()),
+    };
+    let shown: Vec<&Arc<Booking>> = all.filter(|b| scope.holds(b)).collect();
+    if shown.is_empty() {
+        let header = Some(core.header(view.revision));
+        writer.send(v1::WatchBookingsResponse { header, ..Default::default() }, 0).await?;
+    }
+    tell(core, writer, view.revision, &shown, 0).await?;
+    Ok(view.revision)
+}
+
+/// Sends bookings as they are at a revision, in as many messages as it takes; the watcher has all up to `had`.
+async fn tell(
+    core: &Core,
+    writer: &Writer<v1::WatchBookingsResponse>,
+    revision: u64,
+    lots: &[&Arc<Booking>],
+    had: u64,
+) -> Result<(), Gone> {
+    let bookings: Vec<&[&Arc<Booking>]> = lots.chunk_by(|a, b| a.id.whole() == b.id.whole()).collect();
+    let mut parts = bookings.chunks(BOOKINGS_PER_MESSAGE).peekable();
+    while let Some(part) = parts.next() {
+        let wire = |lots: &&[&Arc<Booking>]| {
+            shown_lots(core, &lots.iter().copied().cloned().collect::<Vec<_>>()).ok()
+        };
+        let message = v1::WatchBookingsResponse {
+            header: Some(core.header(revision)),
+            bookings: part.iter().filter_map(wire).collect(),
+            continued: parts.peek().is_some(),
+        };
+        writer.send(message, had).await?;
+    }
+    Ok(())
+}
+
+async fn follow(
+    core: &Core,
+    scope: &Scope,
+    writer: &Writer<v1::WatchBookingsResponse>,
+    mut after: u64,
+) -> Result<(), Gone> {
+    let mut told = Instant::now();
+    loop {
+        if let Err(refused) = core.still_admits(&scope.standing) {
+            writer.end(refused);
+            return Ok(());
+        }
+        let revised = match core.history.after(after) {
+            Ok(revised) => revised,
+            Err(e) => {
+                writer.end(compacted(e));
+                return Ok(());
+            }
+        };
+        for (revision, changes) in revised {
+            let shown: Vec<_> = changes.bookings.values().filter(|b| scope.holds(b)).collect();
+            if !shown.is_empty() {
+                tell(core, writer, revision, &shown, after).await?;
+                told = Instant::now();
+            }
+            after = revision;
+        }
+        tokio::select! {
+            moved = core.history.wait_after(after) => if !moved {
+                writer.end(status::failure(Failure::Stopped));
+                return Ok(());
+            },
+            // However much happens to others meanwhile.
+            () = tokio::time::sleep_until(told + WATCH_PROGRESS) => {
+                // A node that has lost its cluster, or is no member any more, has no news, and does not say so.
+                if let Err(lost) = core.linearize().await {
+                    writer.end(lost);
+                    return Ok(());
+                }
+                // A start in the future does not make the present later than it is.
+                let header = Some(core.header(after.min(core.history.newest())));
+                writer.send(v1::WatchBookingsResponse { header, ..Default::default() }, after).await?;
+                told = Instant::now();
+            }
+            () = writer.closed() => return Err(Gone),
+        }
+    }
+}

@@ -1,0 +1,301 @@
+//! `PlantService`, and the leader's task that rolls standing offers forward.
+
+use super::status::{self, refused};
+use super::capacity::{sees_plant, shown};
+use super::{Core, catalogue, key, operator};
+use crate::consensus::limits::ENTRY_BYTES_MAX;
+use crate::planner::Work;
+use crate::wire::{self, planning, required};
+use millpool_alliance::calendar::Calendar;
+use millpool_alliance::command::{Caller, Request as RequestKey};
+use millpool_alliance::import::{IMPORT_ROWS_MAX, Import, RowRefusals};
+use millpool_alliance::planning::{Blocking, Planned, Planning};
+use millpool_alliance::refusal::within;
+use millpool_alliance::{Command, Entry, Format, Outcome, PlantId, Reason, Refusal, Reply, State};
+use millpool_proto::v1::{self, plant_service_server::PlantService};
+use std::sync::Arc;
+use std::time::Duration;
+use tonic::{Request, Response, Status};
+
+const GET_CALENDAR: &str = "/millpool.v1.PlantService/GetCalendar";
+pub(super) const PUT_CALENDAR: &str = "/millpool.v1.PlantService/PutCalendar";
+pub(super) const BLOCK_TIME: &str = "/millpool.v1.PlantService/BlockTime";
+pub(super) const IMPORT_MACHINES: &str = "/millpool.v1.PlantService/ImportMachines";
+
+/// How often the leader looks for standing offers to extend.
+const ROLL_EVERY: Duration = Duration::from_secs(2);
+/// Space in a log entry for its request id and method, bytes.
+const REQUEST_KEY_BYTES: usize = 512;
+
+#[tonic::async_trait]
+impl PlantService for Core {
+    async fn get_calendar(
+        &self,
+        request: Request<v1::GetCalendarRequest>,
+    ) -> Result<Response<v1::GetCalendarResponse>, Status> {
+        self.local(GET_CALENDAR, request, get_calendar).await
+    }
+
+    async fn put_calendar(
+        &self,
+        request: Request<v1::PutCalendarRequest>,
+    ) -> Result<Response<v1::PutCalendarResponse>, Status> {
+        self.led(PUT_CALENDAR, request, put_calendar).await
+    }
+
+    async fn block_time(
+        &self,
+        request: Request<v1::BlockTimeRequest>,
+    ) -> Result<Response<v1::BlockTimeResponse>, Status> {
+        self.led(BLOCK_TIME, request, block_time).await
+    }
+
+    async fn import_machines(
+        &self,
+        request: Request<v1::ImportMachinesRequest>,
+    ) -> Result<Response<v1::ImportMachinesResponse>, Status> {
+        self.led(IMPORT_MACHINES, request, import_machines).await
+    }
+}
+
+/// Refuses a plant that does not exist or that the caller does not see, in the same words.
+fn check_visible(state: &State, caller: &Caller, field: &str, plant: &PlantId) -> Result<(), Refusal> {
+    match state.plants().get(plant).is_some() && sees_plant(state, caller, plant) {
+        true => Ok(()),
+        false => Err(Refusal::unknown(field, plant)),
+    }
+}
+
+/// A calendar with the blocks of its plant that have not passed.
+fn with_blocks(state: &State, calendar: &Calendar, now: i64) -> v1::Calendar {
+    let stations = state.stations().values().filter(|s| s.machine.plant == calendar.plant);
+    let blocks = stations.flat_map(|s| {
+        s.blocks.iter().filter(|block| block.window.end > now).map(|block| planning::block(s.id(), block))
+    });
+    v1::Calendar { blocks: blocks.collect(), ..planning::calendar(calendar) }
+}
+
+async fn get_calendar(
+    core: Core,
+    caller: Caller,
+    request: v1::GetCalendarRequest,
+) -> Result<v1::GetCalendarResponse, Status> {
+    let plant = PlantId::parse(&request.plant_id).map_err(|r| refused(&r))?;
+    let view = core.read(request.consistency).await?;
+    let state = &view.state.0;
+    check_visible(state, &caller, "plant_id", &plant).map_err(|r| refused(&r))?;
+    Ok(v1::GetCalendarResponse {
+        header: Some(core.header(view.revision)),
+        calendar: Some(with_blocks(state, &state.calendar(&plant), core.clock.now_s())),
+    })
+}
+
+pub(super) async fn put_calendar(
+    core: Core,
+    caller: Caller,
+    request: v1::PutCalendarRequest,
+) -> Result<v1::PutCalendarResponse, Status> {
+    let body = v1::PutCalendarRequest { request_id: String::new(), ..request.clone() };
+    let key = (!request.preview).then(|| key(PUT_CALENDAR, &request.request_id, &body)).transpose()?;
+    let calendar = required("calendar", request.calendar).and_then(planning::read_calendar);
+    let calendar = calendar.map_err(|r| refused(&r))?;
+    core.linearize().await?;
+    let (state, now) = (core.applied(), core.clock.now_s());
+    let zone = check_visible(&state, &caller, "calendar.plant_id", &calendar.plant)
+        .and_then(|()| state.zone_offsets(&calendar.plant, now));
+    let command = zone.map(|zone| Planning::PutCalendar {
+        calendar,
+        expected_revision: request.expected_revision,
+        zone,
+        accept_disturbance: request.accept_disturbance || request.preview,
+    });
+    let (revision, planned) = core.plan(&caller, key, command).await?;
+    let mut calendar = planned.calendar.as_ref().map(|calendar| with_blocks(&state, calendar, now));
+    if let Some(calendar) = calendar.as_mut().filter(|_| request.preview) {
+        calendar.revision = request.expected_revision;
+    }
+    Ok(v1::PutCalendarResponse {
+        header: Some(core.header(revision)),
+        calendar,
+        disturbed: core.disturbed(&caller, &planned),
+    })
+}
+
+pub(super) async fn block_time(
+    core: Core,
+    caller: Caller,
+    request: v1::BlockTimeRequest,
+) -> Result<v1::BlockTimeResponse, Status> {
+    let body = v1::BlockTimeRequest { request_id: String::new(), ..request.clone() };
+    let key = (!request.preview).then(|| key(BLOCK_TIME, &request.request_id, &body)).transpose()?;
+    let blocking = planning::read_blocking(body).map_err(|r| refused(&r))?;
+    if request.preview {
+        core.linearize().await?;
+    }
+    let accept_disturbance = request.accept_disturbance || request.preview;
+    let command = Planning::Block(Blocking { accept_disturbance, ..blocking });
+    let (revision, planned) = core.plan(&caller, key, Ok(command)).await?;
+    Ok(v1::BlockTimeResponse {
+        header: Some(core.header(revision)),
+        disturbed: core.disturbed(&caller, &planned),
+    })
+}
+
+pub(super) async fn import_machines(
+    core: Core,
+    caller: Caller,
+    request: v1::ImportMachinesRequest,
+) -> Result<v1::ImportMachinesResponse, Status> {
+    let body = v1::ImportMachinesRequest { request_id: String::new(), ..request.clone() };
+    let key = (!request.preview).then(|| key(IMPORT_MACHINES, &request.request_id, &body)).transpose()?;
+    let count = request.machines.len() as i64;
+    within("machines (count)", count, 1, IMPORT_ROWS_MAX as i64).map_err(|r| refused(&r))?;
+    core.linearize().await?;
+    let (state, now, by) = (core.applied(), core.clock.now_s(), caller.clone());
+    let revision = state.revision();
+    let checked =
+        core.planner.turns.run(Work::Report, caller.clone(), move || check_import(&state, &by, now, body));
+    let checked = checked.await.map_err(status::failure)?;
+    let response = |revision, planned: &Planned, results| v1::ImportMachinesResponse {
+        header: Some(core.header(revision)),
+        results,
+        disturbed: core.disturbed(&caller, planned),
+    };
+    let done = match (checked, key) {
+        (Err(refusal), None) => return Err(refused(&refusal)),
+        (Err(refusal), Some(key)) => core.refuse(caller.clone(), key, refusal).await?,
+        (Ok((_, planned, refusals)), None) => {
+            return Ok(response(revision, &planned, results(&request.machines, &planned, &refusals)));
+        }
+        (Ok((import, planned, refusals)), Some(key)) => match refusals.iter().flatten().next() {
+            None => {
+                core.execute(caller.clone(), key, Command::Planning(Box::new(Planning::Import(import))))
+                    .await?
+            }
+            // An earlier attempt with this request id may have succeeded; then its result stands.
+            Some(first) => match core.refuse(caller.clone(), key, first.clone()).await {
+                Err(status) if status::reason(&status).as_deref() == Some(first.reason.code()) => {
+                    return Ok(response(revision, &planned, results(&request.machines, &planned, &refusals)));
+                }
+                earlier => earlier?,
+            },
+        },
+    };
+    let planned = planned_by(&done);
+    Ok(response(done.revision, &planned, planned.imported.iter().map(planning::imported).collect()))
+}
+
+/// Reads an import and tries it on a copy of the state. Returns the readable rows, what they would do, and the refusals of
+/// all rows.
+fn check_import(
+    state: &State,
+    caller: &Caller,
+    now: i64,
+    request: v1::ImportMachinesRequest,
+) -> Result<(Import, Planned, RowRefusals), Refusal> {
+    state.require_format(Format::V16, "a machine import")?;
+    let plant = PlantId::parse(&request.plant_id)?;
+    check_visible(state, caller, "plant_id", &plant)?;
+    let (mut rows, mut refusals) = (Vec::new(), RowRefusals::new());
+    for row in request.machines {
+        let row = planning::read_row(&plant, row, |machine| catalogue::read_machine(state, machine));
+        refusals.push(row.map(|row| rows.push(row)).err());
+    }
+    let zone = state.zone_offsets(&plant, now)?;
+    let import = Import { plant, rows, zone, accept_disturbance: request.accept_disturbance };
+    let command = Command::Planning(Box::new(Planning::Import(import.clone())));
+    let entry = Entry { at: now, caller: caller.clone(), request: None, command };
+    let (bytes, most) =
+        (wire::command::encode(&entry, state.format()).len(), ENTRY_BYTES_MAX - REQUEST_KEY_BYTES);
+    if bytes > most {
+        let accepted = format!("at most {most}: split the machine list, and import each part");
+        return Err(Refusal::invalid(Reason::InvalidField, "machines (bytes)", bytes, &accepted));
+    }
+    let (planned, of_readable) = state.preview_import(caller, now, &import)?;
+    refusals
+        .iter_mut()
+        .filter(|row| row.is_none())
+        .zip(of_readable)
+        .for_each(|(row, refusal)| *row = refusal);
+    Ok((import, planned, refusals))
+}
+
+/// The result of every row, in order.
+fn results(rows: &[v1::ImportedMachine], planned: &Planned, refusals: &RowRefusals) -> Vec<v1::ImportResult> {
+    let mut accepted = planned.imported.iter().map(planning::imported);
+    let result = |(row, refusal): (&v1::ImportedMachine, &Option<Refusal>)| match refusal {
+        None => accepted.next(),
+        Some(refusal) => Some(v1::ImportResult {
+            machine_id: row.machine.as_ref().map(|machine| machine.id.clone()).unwrap_or_default(),
+            outcome: v1::ImportOutcome::Refused.into(),
+            field: if refusal.field == "machine_id" { "machine.id".into() } else { refusal.field.clone() },
+            message: refusal.message.clone(),
+        }),
+    };
+    rows.iter().zip(refusals).filter_map(result).collect()
+}
+
+fn planned_by(outcome: &Outcome) -> Arc<Planned> {
+    match &outcome.result {
+        Ok(Reply::Planned(planned)) => planned.clone(),
+        _ => Arc::default(),
+    }
+}
+
+impl Core {
+    /// Executes a command; without a request key, tries it on a copy of the state. Returns the revision and the result.
+    async fn plan(
+        &self,
+        caller: &Caller,
+        key: Option<RequestKey>,
+        command: Result<Planning, Refusal>,
+    ) -> Result<(u64, Arc<Planned>), Status> {
+        let command = command.map(|command| Command::Planning(Box::new(command)));
+        if let Some(key) = key {
+            let outcome = self.execute_if(caller.clone(), key, command).await?;
+            return Ok((outcome.revision, planned_by(&outcome)));
+        }
+        let command = command.map_err(|r| refused(&r))?;
+        let entry = Entry { at: self.clock.now_s(), caller: caller.clone(), request: None, command };
+        let mut state = self.applied();
+        let revision = state.revision();
+        let tried =
+            self.planner.turns.run(Work::Report, caller.clone(), move || state.attempt(revision + 1, &entry));
+        let outcome = tried.await.map_err(status::failure)?.map_err(|r| refused(&r))?;
+        Ok((revision, planned_by(&outcome)))
+    }
+
+    fn disturbed(&self, caller: &Caller, planned: &Planned) -> Vec<v1::DisturbedOperation> {
+        self.consensus
+            .look(|view| planned.disturbed.iter().map(|d| shown(&view.state.0, caller, d)).collect())
+    }
+
+    /// Keeps standing offers at their full reach while this node leads. What is due follows from the state and the clock
+    /// alone, so a new leader continues, also after any downtime.
+    pub(super) async fn roll_standing_offers(self) {
+        let roll = async {
+            loop {
+                tokio::time::sleep(ROLL_EVERY).await;
+                if !self.consensus.leadership().is_ready {
+                    continue;
+                }
+                let now = self.clock.now_s();
+                for plant in self.consensus.look(|view| view.state.0.plants_to_roll(now)) {
+                    if let Err(failure) = self.roll(&plant).await {
+                        tracing::warn!(%plant, %failure, "standing offers were not extended; will retry");
+                    }
+                }
+            }
+        };
+        tokio::select! {
+            _ = self.consensus.stop_reason() => {}
+            () = roll => {}
+        }
+    }
+
+    async fn roll(&self, plant: &PlantId) -> Result<(), crate::planner::Failure> {
+        let zone = self.applied().zone_offsets(plant, self.clock.now_s())?;
+        let command = Command::Planning(Box::new(Planning::Roll { plant: plant.clone(), zone }));
+        self.planner.execute(operator(), None, command).await.map(drop)
+    }
+}

@@ -1,0 +1,102 @@
+//! Server streams: a task writes, the client reads; a client that reads too slowly is dropped with a word.
+
+use super::status::{failed, reasons};
+use super::quota::{Quota, Room};
+use std::pin::Pin;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_stream::{Stream, StreamExt as _};
+use tonic::{Code, Status};
+
+/// Messages that wait for a slow reader.
+pub const BACKLOG_MAX: usize = 64;
+/// How long the writer waits for a slow reader before it drops it.
+pub const SLOW_READER: Duration = Duration::from_secs(10);
+
+/// A stream of answers.
+pub type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+
+/// What waits for its reader, with the room that it takes until then.
+type Waiting<T> = (Result<T, Status>, Option<Room>);
+
+/// The writing end.
+pub struct Writer<T> {
+    to: mpsc::Sender<Waiting<T>>,
+    /// Room for how it ends, however slow the reader is: a stream that ends without a word has told everything.
+    last_word: Mutex<Option<mpsc::OwnedPermit<Waiting<T>>>>,
+    reader: Quota,
+}
+
+/// The reader has gone, or was dropped.
+pub struct Gone;
+
+/// A stream to this reader, and its writing end.
+pub fn channel<T: Send + 'static>(reader: Quota) -> (Writer<T>, Answers<T>) {
+    let (to, from) = mpsc::channel(BACKLOG_MAX + 1);
+    let last_word = Mutex::new(to.clone().try_reserve_owned().ok());
+    (Writer { to, last_word, reader }, Box::pin(ReceiverStream::new(from).map(|(answer, _room)| answer)))
+}
+
+impl<T: prost::Message> Writer<T> {
+    /// Sends a message; `revision` is the last one that the reader has if it is dropped here.
+    pub async fn send(&self, message: T, revision: u64) -> Result<(), Gone> {
+        let sent = async {
+            let room = self.reader.wait_for_room(message.encoded_len()).await;
+            self.to.send((Ok(message), Some(room))).await
+        };
+        match tokio::time::timeout(SLOW_READER, sent).await {
+            Ok(sent) => sent.map_err(|_| Gone),
+            Err(_) => {
+                let status = failed(
+                    Code::ResourceExhausted,
+                    reasons::WATCHER_TOO_SLOW,
+                    "the reader is too slow; resume from the last revision",
+                    &[("last_revision", revision.to_string())],
+                );
+                self.end(status);
+                Err(Gone)
+            }
+        }
+    }
+
+    /// Ends the stream with a status, which the reader has once it has read what came before.
+    pub fn end(&self, status: Status) {
+        let last_word = self.last_word.lock().unwrap_or_else(PoisonError::into_inner).take();
+        if let Some(room) = last_word {
+            drop(room.send((Err(status), None)));
+        }
+    }
+
+    /// Waits until the reader has gone.
+    pub async fn closed(&self) {
+        self.to.closed().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tonic_types::StatusExt as _;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_reader_that_pauses_for_too_long_is_told_so_once_it_reads_again() {
+        let (writer, mut answers) = channel(Quota::default());
+        for message in 0..BACKLOG_MAX as u64 {
+            assert!(writer.send(message, 7).await.is_ok());
+        }
+        assert!(writer.send(BACKLOG_MAX as u64, 7).await.is_err());
+        drop(writer);
+        for message in 0..BACKLOG_MAX as u64 {
+            assert_eq!(answers.next().await.and_then(Result::ok), Some(message));
+        }
+        let status = answers.next().await.and_then(Result::err).expect("it does not end without a word");
+        let why = status.get_details_error_info().expect("there is a reason");
+        assert_eq!(
+            (why.reason.as_str(), why.metadata["last_revision"].as_str()),
+            (reasons::WATCHER_TOO_SLOW, "7")
+        );
+        assert!(answers.next().await.is_none());
+    }
+}

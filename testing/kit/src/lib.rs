@@ -1,0 +1,3 @@
+//! Test helpers that several crates share. Sample alliances are in `millpool_alliance::sample`.
+
+pub mod collector;
