@@ -1,4 +1,4 @@
-//! Whether an order of a table is booked already. Orders are recognised by their reference.
+//! Duplicate detection for imports: matches a table's orders to existing bookings by reference.
 
 use crate::catalogue::Names;
 use crate::orders::TableOrder;

@@ -1,4 +1,4 @@
-//! Looking names up in the alliance's catalogue, to report unknown ones by cell. The coordinator has the last word.
+//! Catalogue lookup, to report unknown names by cell. The coordinator validates them again.
 
 use crate::text::{key, narrow};
 use crate::values;

@@ -1,4 +1,4 @@
-//! The columns of each kind of table, and the names that they go by.
+//! Column definitions: the fields of each kind of table, and their accepted header names.
 
 use crate::units::Dimension;
 
@@ -67,6 +67,10 @@ pub(crate) enum Field {
     RunPerLot,
     Wait,
     Pause,
+    Contact,
+    Phone,
+    DeliveryAddress,
+    PlantNote,
 }
 
 use Field as F;
@@ -274,6 +278,14 @@ const ORDERS: Names = &[
         外协等待 委外周期 委外时间 等待时长 间隔时间",
     ),
     (F::Pause, "pause pauserule 暂停规则 暂停 中断规则"),
+    (F::Contact, "contact contactname contactperson 联系人 收货人"),
+    (F::Phone, "phone contactphone phonenumber telephone tel 联系电话 联系方式 电话 手机号 手机"),
+    (
+        F::DeliveryAddress,
+        "deliveryaddress deliverto shippingaddress shipto 收货地址 送货地址 交货地址 交货地点",
+    ),
+    // A plain "note" or "备注" column is ignored: such remarks are often internal, and plants see this text.
+    (F::PlantNote, "notetoplant noteforplant 给工厂的备注"),
 ];
 
 impl Kind {
@@ -323,6 +335,10 @@ impl Field {
     /// The columns that an API field, such as `order.route[0].setup_s`, can come from.
     pub fn of_api(path: &str) -> &'static [Self] {
         const FIELDS: &[(&str, &[Field])] = &[
+            ("contact_name", &[F::Contact]),
+            ("contact_phone", &[F::Phone]),
+            ("delivery_address", &[F::DeliveryAddress]),
+            ("details.note", &[F::PlantNote]),
             ("class", &[F::Class, F::Process, F::Operation]),
             ("axes", &[F::Axes]),
             ("size", &[F::Size, F::X]),

@@ -1,4 +1,4 @@
-//! What a reader returns: values with their place in the file, or problems.
+//! Reader results: values with their position in the file, or problems.
 
 use crate::columns::Field;
 use crate::header::Header;

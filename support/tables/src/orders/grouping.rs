@@ -1,4 +1,4 @@
-//! Which rows belong to one order.
+//! Grouping of rows into orders.
 
 use super::route::step_number;
 use crate::cell::Record;

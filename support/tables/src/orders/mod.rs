@@ -5,13 +5,14 @@ mod route;
 
 use crate::Workbook;
 use crate::catalogue::Names;
+use crate::cell;
 use crate::columns::{Field, Kind};
 use crate::problem::{Outcome, Problem, Source};
 use crate::table::{self, Findings};
 use crate::text::{digest, fold};
 use crate::values::{self, Clock, Rounding, When};
 use grouping::Rows;
-use millpool_proto::v1::{Catalogue, Order};
+use millpool_proto::v1::{Catalogue, Order, OrderDetails};
 use std::collections::HashMap;
 
 /// The value of `Order.machines_max` that splits a lot as needed.
@@ -128,8 +129,34 @@ fn head(rows: &Rows) -> Order {
             .agreed(&[Field::Excluded], |record| record.list(Field::Excluded))
             .unwrap_or_default(),
         machines_max: machines_max.unwrap_or(AS_NEEDED),
+        details: details(rows),
         ..Order::default()
     }
+}
+
+/// The contact, delivery address and note, if the order has any.
+fn details(rows: &Rows) -> Option<OrderDetails> {
+    let text = |field: Field, most: usize| {
+        rows.agreed(&[field], |record| record.text(field, most)).unwrap_or_default()
+    };
+    let details = OrderDetails {
+        drawings: Vec::new(),
+        contact_name: text(Field::Contact, 100),
+        contact_phone: rows
+            .agreed(&[Field::Phone], |record| record.parse(Field::Phone, phone))
+            .unwrap_or_default(),
+        delivery_address: text(Field::DeliveryAddress, 300),
+        note: text(Field::PlantNote, 1000),
+    };
+    (details != OrderDetails::default()).then_some(details)
+}
+
+/// Excel saves a long number to CSV as 1.38E+10, which has lost its digits.
+fn phone(text: &str) -> Result<String, String> {
+    if text.contains("E+") && text.parse::<f64>().is_ok() {
+        return Err("all digits of the phone number; format the column as text and type it again".to_owned());
+    }
+    cell::name(text, 100)
 }
 
 /// Sets the order's release, due date and deadline, and returns them as written.

@@ -28,7 +28,7 @@ pub use when::{Clock, Stretch, TIME, WINDOW, When};
 pub fn flag<T>(
     read: impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static,
 ) -> impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static {
-    move |text| read(text).map_err(|accepted| format!("accepted is {accepted}"))
+    move |text| read(text).map_err(|accepted| format!("expected {accepted}"))
 }
 
 /// Removes the longest of `words` that `rest` starts with, and the spaces after it. Returns the word's value.

@@ -129,7 +129,7 @@ pub fn duration_s(text: &str) -> Result<u32, String> {
 
 /// A duration above zero, for fields in which 0 means none.
 pub fn some_duration_s(text: &str) -> Result<u32, String> {
-    duration_s(text).and_then(|s| if s > 0 { Ok(s) } else { Err("more than nothing".to_owned()) })
+    duration_s(text).and_then(|s| if s > 0 { Ok(s) } else { Err("a value above 0".to_owned()) })
 }
 
 /// What a mass may look like.
@@ -195,5 +195,5 @@ pub fn money_fen(text: &str) -> Result<i64, String> {
 
 /// An amount above zero, for fields in which 0 means no limit.
 pub fn some_money_fen(text: &str) -> Result<i64, String> {
-    money_fen(text).and_then(|fen| if fen > 0 { Ok(fen) } else { Err("more than nothing".to_owned()) })
+    money_fen(text).and_then(|fen| if fen > 0 { Ok(fen) } else { Err("a value above 0".to_owned()) })
 }

@@ -1,3 +1,5 @@
+//! Tests of the value parsers.
+
 use super::*;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_proto::v1::{MachineClass, PauseRule, Role, Shift, Size};

@@ -60,7 +60,7 @@ impl When {
         }
         if text.contains('[') {
             // What is read next leaves the zone out.
-            return Err("a time in a known time zone, as 2026-11-28T17:00[Asia/Shanghai]".to_owned());
+            return Err("a time in a known time zone, e.g. 2026-11-28T17:00[Asia/Shanghai]".to_owned());
         }
         if let Ok(local) = text.parse::<civil::DateTime>() {
             return Ok(Self::Local(local));
@@ -157,7 +157,7 @@ impl Stretch {
         let next = self.after_s(after_s, clock)?;
         match (&self.start, &self.end) {
             (When::Weekday(from, start), When::Weekday(to, end)) if from == to && end < start => {
-                Err("an end after the start; the next morning is the next weekday's".to_owned())
+                Err("an end after the start; for the next morning, name the next weekday".to_owned())
             }
             (When::Weekday(..), When::Weekday(..) | When::In(_)) if after_s <= clock.now_s() => {
                 let begun = self.after_s(after_s - 7 * DAY_S, clock)?;

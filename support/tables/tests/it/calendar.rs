@@ -1,3 +1,5 @@
+//! Tests of calendar tables.
+
 use crate::{assert_problems, book};
 use millpool_proto::v1::Calendar;
 use millpool_tables::values::shifts_text;

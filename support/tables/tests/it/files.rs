@@ -1,3 +1,5 @@
+//! Tests of file formats, encodings and limits.
+
 use crate::assert_problems;
 use crate::orders::{LIST, orders, read};
 use millpool_tables::{FILE_BYTES_MAX, Workbook};

@@ -1,3 +1,5 @@
+//! Tests of machine lists and templates.
+
 use crate::{assert_problems, book, catalogue};
 use millpool_proto::v1::{Changeover, ImportedMachine, Machine, MachineClass, Offer, PowerModel, Size};
 use millpool_tables::machines::{self, MachineRow, Plant};

@@ -1,5 +1,9 @@
+//! Tests of order lists.
+
 use crate::{assert_problems, book, catalogue, clock};
-use millpool_proto::v1::{Booking, BookingStatus, MachineClass, Operation, Order, PauseRule, Size};
+use millpool_proto::v1::{
+    Booking, BookingStatus, MachineClass, Operation, Order, OrderDetails, PauseRule, Size,
+};
 use millpool_tables::Outcome;
 use millpool_tables::booked::{Booked, Standing};
 use millpool_tables::orders::{self, TableOrder};
@@ -106,6 +110,31 @@ fn a_decimal_comma_is_read_only_where_it_is_unambiguous() {
     assert_eq!(orders(table("1,250", "7.5"))[0].mass_g, 1_250_000);
     assert_eq!(orders(table("1.250,5", "7"))[0].mass_g, 1_250_500);
     assert_problems(read(table("1,250", "7")), &[("G2", "write 1250 or 1.2500")]);
+}
+
+#[test]
+fn contact_and_address_columns_become_details_and_remarks_stay_private() {
+    let table = |titles: &str, phone: &str| {
+        format!(
+            "order,qty,material,size,due,process,run (s),{titles}\n\
+             A,5,steel,1x1x1,+9d,lathe,60,采购部,{phone},渝北区 8 号,去毛刺,内部\n,,,,,mill,60,,,,,\n\
+             B,5,steel,1x1x1,+9d,lathe,60,,,,,内部"
+        )
+    };
+    let expected = OrderDetails {
+        drawings: Vec::new(),
+        contact_name: "采购部".into(),
+        contact_phone: "023-5550100".into(),
+        delivery_address: "渝北区 8 号".into(),
+        note: "去毛刺".into(),
+    };
+    let english = "Contact,Phone,Delivery address,Note to plant,note";
+    for titles in [english, "联系人,联系电话,收货地址,给工厂的备注,备注"] {
+        let details: Vec<_> =
+            orders(table(titles, "023-5550100")).into_iter().map(|order| order.details).collect();
+        assert_eq!(details, [Some(expected.clone()), None], "{titles}");
+    }
+    assert_problems(read(table(english, "1.38E+10")), &[("I2", "all digits")]);
 }
 
 fn booking(order: &Order, status: BookingStatus) -> Booking {
