@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Measures millpool-solve, and its peer in the same run.
 
-    bench.py fjsp      [--seconds 10] [--families mk,dpp,la,behnke] [--every 1] [--peer-every 0]
+    bench.py fjsp      --data DIR [--seconds 10] [--families mk,dpp,la,behnke] [--every 1] [--peer-every 0]
     bench.py alliance  [--seconds 60] [--machines 12,60,300,3000] [--seeds 1,2,3] [--peer]
     bench.py ablation  [--seconds 60] [--machines 12,60,300] [--seeds 1]
-    bench.py records   schedules shorter than any published: each checked
+    bench.py records   --data DIR   schedules shorter than any published: each checked
 
 Every plan is checked here, by code that shares nothing with the solver. The peer is
 OR-Tools CP-SAT (pip install -r requirements.txt) with as many workers as millpool-solve has threads; where its
@@ -93,13 +93,13 @@ def mean(values):
 
 
 def fjsp(args):
-    known = [row for row in best_known() if any(row["family"].startswith(f) for f in args.families)]
+    known = [row for row in best_known(args) if any(row["family"].startswith(f) for f in args.families)]
     by_family, news, peers = {}, [], args.peer_every and peer_is_there()
     with tempfile.TemporaryDirectory() as folder:
         for n, row in enumerate(known):
             if n % args.every:
                 continue
-            file, lb, ub = HERE / f"fjsp/{row['instance']}.fjs", int(row["lb"]), int(row["ub"])
+            file, lb, ub = args.data / f"fjsp/{row['instance']}.fjs", int(row["lb"]), int(row["ub"])
             told = millpool(file, args, Path(folder) / "plan.json", lambda plan: makespan(read_fjs(file), plan))
             cost, bound = told["objective"], told["bound"]
             entry = {"gap": cost / ub - 1, "bound": 1 - bound / lb, "reached": bound >= lb, "own": 1 - bound / cost}
@@ -123,17 +123,17 @@ def fjsp(args):
         print("\n".join(news))
 
 
-def best_known():
-    with open(HERE / "fjsp/best-known.csv") as file:
+def best_known(args):
+    with open(args.data / "fjsp/best-known.csv") as file:
         return list(csv.DictReader(file))
 
 
 def records(args):
     print("| instance | found | published makespan | published bound |\n|---|---|---|---|")
-    for row in best_known():
+    for row in best_known(args):
         plan = HERE / f"records/{row['instance']}.json"
         if plan.exists():
-            found = makespan(read_fjs(HERE / f"fjsp/{row['instance']}.fjs"), json.loads(plan.read_text()))
+            found = makespan(read_fjs(args.data / f"fjsp/{row['instance']}.fjs"), json.loads(plan.read_text()))
             assert found < int(row["ub"]), f"{row['instance']} is no record"
             print(f"| {row['instance']} | {found} | {row['ub']} | {row['lb']} |")
 
@@ -166,7 +166,7 @@ def ablation(args):
 def alliance(args):
     peers = args.peer and peer_is_there()
     print(f"{args.seconds} s, {args.threads} threads; costs in millions of fen\n")
-    print("| machines | seed | operations | first come | cost | of first come | bound | gap | tries/s | peer | of the peer |")
+    print("| machines | seed | operations | first come | cost | of first come | bound | gap | iterations/s | peer | of the peer |")
     print("|---|---|---|---|---|---|---|---|---|---|---|")
     for machines, seed, file, instance, plan in drawn(args):
         price = lambda plan: recount.cost_of(instance, plan)
@@ -188,7 +188,10 @@ def numbers(text):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     kinds = parser.add_subparsers(required=True)
-    kinds.add_parser("records").set_defaults(run=records)
+    data = {"type": Path, "required": True, "metavar": "DIR", "help": "the public data folder, which has fjsp/"}
+    sub = kinds.add_parser("records")
+    sub.set_defaults(run=records)
+    sub.add_argument("--data", **data)
     for kind, seconds in [(fjsp, 10), (alliance, 60), (ablation, 60)]:
         sub = kinds.add_parser(kind.__name__)
         sub.set_defaults(run=kind)
@@ -196,6 +199,7 @@ def main():
         sub.add_argument("--threads", type=int, default=2)
         sub.add_argument("--seed", type=int, default=1, help="of the search")
         if kind is fjsp:
+            sub.add_argument("--data", **data)
             sub.add_argument("--families", type=lambda t: t.split(","), default=["mk", "dpp", "la", "behnke"])
             sub.add_argument("--every", type=int, default=1, help="only every so many instances")
             sub.add_argument("--peer-every", type=int, default=0, help="the peer on every so many instances; 0: never")

@@ -1,5 +1,5 @@
-//! Many plants' agents at once, each machine with a change of state a second: how soon the leader knows of each, whether
-//! every one arrives, and what it costs the coordinators.
+//! Agent workload: many plants report machine state changes at once. Measures delivery latency, loss and coordinator
+//! CPU.
 //!
 //! A change is put into an agent's outbox as its adapters do it, and counts as known when the leader says that it is
 //! applied, which a majority has on disk by then.
@@ -7,10 +7,10 @@
 use crate::args::Args;
 use crate::asked;
 use crate::floor::{Floor, Voice};
-use crate::marks;
 use crate::report::Results;
 use crate::sample::{Done, Sample};
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_proto::v1::agent_event::What;
@@ -63,8 +63,8 @@ pub(crate) async fn run(
     ));
     // Where days take seconds, coordinators have a day's work to do in them.
     if args.scale == 1 {
-        results.hold(&marks::CHANGES, sample.ms(0.99) / 1000.0);
-        results.hold(&marks::CORES, cores.iter().sum());
+        results.check(&targets::CHANGES, sample.ms(0.99) / 1000.0);
+        results.check(&targets::CORES, cores.iter().sum());
     }
     check(stage, plants).await?;
     asked::run(stage, &plant_id(0), results).await?;
@@ -186,7 +186,7 @@ async fn report(
                 }
             }
             () = tokio::time::sleep_until((until + PATIENCE).into()) => {
-                anyhow::bail!("{} changes of {} are not applied", waiting.len(), plant_id(plant));
+                anyhow::bail!("{} changes of {} were not applied in time", waiting.len(), plant_id(plant));
             }
         }
         if last == MACHINES && waiting.is_empty() {
@@ -212,7 +212,11 @@ async fn check(stage: &Stage, plants: usize) -> anyhow::Result<()> {
             break;
         }
     }
-    ensure!(known == plants * MACHINES, "{known} of {} machines are known as they are", plants * MACHINES);
+    ensure!(
+        known == plants * MACHINES,
+        "{known} of {} machines have their last reported state",
+        plants * MACHINES
+    );
     Ok(())
 }
 

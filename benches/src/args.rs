@@ -1,4 +1,4 @@
-//! The command line.
+//! Command-line definition.
 
 use clap::builder::RangedU64ValueParser;
 use clap::{Parser, ValueEnum};
@@ -7,9 +7,9 @@ use std::ops::RangeBounds;
 use std::path::PathBuf;
 
 /// Over the runs that exclude each other.
-const RUNS: &str = "Instead of bookings, quotes and reads, one of";
+const RUNS: &str = "Other workloads (choose one)";
 
-/// Measures a cluster of three coordinators on this machine, or one that is pointed to.
+/// Benchmark a three-coordinator cluster started on this machine, or an existing cluster.
 #[derive(Parser, Clone, Debug)]
 #[command(
     name = "millpool-load",
@@ -18,82 +18,83 @@ const RUNS: &str = "Instead of bookings, quotes and reads, one of";
     after_help = "\
 Examples:
   millpool-load                                  bookings, quotes and reads at 1, 16 and 64 clients
-  millpool-load --clients 1024 --rate 500        the same and watches, with 500 requests a second
-  millpool-load --beside solver --machines 300   bookings while the solver never rests, and without it
-  millpool-load --overload 10 --solver off       ten times more than it bears
-  millpool-load --agents 300 --scale 10000       plants' agents, in an alliance whose days take nine seconds
+  millpool-load --clients 1024 --rate 500        the same plus watches, at 500 requests per second
+  millpool-load --beside solver --machines 300   bookings with the solver always running, and without it
+  millpool-load --overload 10 --solver off       ten times the peak throughput
+  millpool-load --agents 300 --scale 10000       300 plant agents, with a day compressed to nine seconds
 
-Latencies are a client's own, retries included. Without --rate a client asks again as soon as it is answered; \
-at a rate the clock starts when a request was due, so that a stall is seen by all who come during it.
+Latency is measured at the client and includes retries. Without --rate, each client sends its next request as soon \
+as it gets a response. With --rate, latency counts from when a request was due, so a stall affects every request \
+that arrives during it.
 
-Exit codes: 0 done, and every mark reached that the run has; 1 one was missed; 2 it could not be carried out."
+Exit codes: 0 all targets reached; 1 a target was missed; 2 the run failed."
 )]
 pub(crate) struct Args {
-    /// Coordinators to measure, in the alliance that they have; without it, three are started
+    /// Benchmark these coordinators with their existing data [default: start three]
     #[arg(long, value_name = "HOST:PORT,...", value_delimiter = ',', conflicts_with = "run")]
     pub(crate) endpoints: Vec<String>,
-    /// Clients at once, one measurement each
+    /// Numbers of concurrent clients; each is one measurement
     #[arg(long, value_name = "N,...", value_delimiter = ',', default_value = "1,16,64", value_parser = count(1..))]
     pub(crate) clients: Vec<usize>,
-    /// Length of a measurement
+    /// Duration of each measurement
     #[arg(long, value_name = "SECONDS", default_value_t = 8, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) seconds: u64,
-    /// Requests a second, whoever still waits; clients then follow their bookings, too
+    /// Send this many requests per second regardless of responses (open loop); clients also watch their bookings
     #[arg(long, value_name = "R", conflicts_with = "run", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) rate: Option<u32>,
-    /// Machines of the alliance
+    /// Number of machines in the alliance
     #[arg(long, value_name = "N", default_value_t = 60, value_parser = count(23..=5000))]
     pub(crate) machines: usize,
-    /// Operations of each order [default: one, and two in three of ten]
+    /// Operations per order [default: one, or two for 30 % of orders]
     #[arg(long, value_name = "N", value_parser = count(1..=16))]
     pub(crate) operations: Option<usize>,
-    /// When the solver works: never, five seconds of every ten, or without a rest
+    /// When the solver runs: never (off), five seconds in every ten (usual), or continuously (always)
     #[arg(long, value_name = "WHEN", default_value = "usual")]
     pub(crate) solver: Solver,
     /// Spread clients over all nodes instead of preferring the leader
     #[arg(long)]
     pub(crate) spread: bool,
-    /// With --overload: clients take only the processor time that coordinators leave, as if they had machines of their own
+    /// With --overload: run the clients at the lowest priority, to approximate clients on separate machines
     #[arg(long, requires = "overload")]
     pub(crate) yielding: bool,
-    /// Everything that is drawn comes from this number
+    /// Random seed
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,
-    /// What coordinators log
+    /// Log filter for the coordinators
     #[arg(long, value_name = "FILTER", default_value = "warn")]
     pub(crate) log: String,
-    /// Write the results here too
+    /// Also write the results to this file as JSON
     #[arg(long, value_name = "FILE")]
     pub(crate) json: Option<PathBuf>,
-    /// Folder for storage and logs, on a disk [default: a new one beside this program]
+    /// Folder for storage and logs, on a real disk [default: a new folder beside this program]
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
 
-    /// Bookings beside puts into three members of etcd, or beside a solver that never rests, in turn
+    /// Compare bookings with puts into a three-node etcd cluster, or with and without the solver
     #[arg(long, value_name = "WHAT", group = "run", help_heading = RUNS)]
     pub(crate) beside: Option<Beside>,
-    /// So many times what is got done at most, asked once, and what still is
+    /// Offer this multiple of the peak throughput, without retries, and measure goodput
     #[arg(long, value_name = "FACTOR", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) overload: Option<u32>,
-    /// Seven tenths of what is got done at most for so long, with a look at the nodes every minute
+    /// Run at 70 % of the peak throughput for this long, sampling memory every minute
     #[arg(long, value_name = "MINUTES", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) soak: Option<u64>,
-    /// So many bookings, most of which are over, and snapshots and starts beside them
+    /// Load this many bookings, mostly closed, then measure snapshots and restarts
     #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) year: Option<u64>,
-    /// The leader killed this often under load, and the time without a booking
+    /// Kill the leader this many times under load, and measure failover time
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) kills: Option<u32>,
-    /// So many machines that fail, one after the other, and how soon everybody knows what comes of it
+    /// Fail this many machines in turn, and measure how soon plants and buyers are notified
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) failures: Option<usize>,
-    /// This many rush orders, each of which has to move other work, on a pool whose first week is full
+    /// Book this many rush orders, each of which must move other work, when the first week is full
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) rush: Option<usize>,
-    /// Agents of so many plants, each of ten machines with a change of state a second
+    /// Run agents for this many plants, each with ten machines that change state once a second
     #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) agents: Option<usize>,
-    /// With --agents: seconds of the alliance in one of the wall; in a minute, what a week leaves behind
+    /// With --agents: run the alliance's clock this many times faster than real time
     #[arg(long, value_name = "FACTOR", default_value_t = 1, requires = "agents", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=100_000))]
     pub(crate) scale: i64,
 }
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_of_nothing_is_refused_as_it_would_reach_its_marks() {
+    fn a_run_of_nothing_is_refused_as_it_would_reach_its_targets() {
         for flag in ["--clients", "--seconds", "--soak", "--year", "--kills", "--failures", "--agents"] {
             let is_taken = |value| Args::try_parse_from(["millpool-load", flag, value]).is_ok();
             assert!(is_taken("1") && !is_taken("0"), "{flag}");

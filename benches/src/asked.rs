@@ -1,5 +1,4 @@
-//! How soon those are answered who ask what machines did with their time: indicators, taken together in several ways, and
-//! the leader's page of metrics.
+//! Latency of indicator queries and of the leader's metrics page.
 
 use crate::report::Results;
 use crate::sample::{Done, Sample};
@@ -40,11 +39,13 @@ pub(crate) async fn run(stage: &Stage, plant: &str, results: &mut Results) -> an
         ensure!(rows > 0, "no indicators of {what}");
         results.add(&format!("indicators of {what}, {rows} rows"), 1, &sample);
     }
-    let address = stage.metrics_address().context("a cluster of its own")?;
+    let address =
+        stage.metrics_address().context("this workload needs a cluster started by millpool-load")?;
     let (mut sample, mut bytes) = (Sample::new()?, 0);
     for _ in 0..TIMES {
         let since = Instant::now();
-        bytes = tokio::time::timeout(PATIENCE, page(address)).await.context("the page of metrics")??;
+        bytes =
+            tokio::time::timeout(PATIENCE, page(address)).await.context("fetching the metrics page")??;
         add(&mut sample, since);
     }
     results.add(&format!("the leader's metrics, {} KiB", bytes >> 10), 1, &sample);
@@ -62,6 +63,6 @@ async fn page(address: &str) -> anyhow::Result<usize> {
     stream.write_all(format!("GET /metrics HTTP/1.0\r\nHost: {address}\r\n\r\n").as_bytes()).await?;
     let mut page = String::new();
     stream.read_to_string(&mut page).await?;
-    ensure!(page.contains("millpool_plants_silent"), "that is no page of metrics: {page:.100}");
+    ensure!(page.contains("millpool_plants_silent"), "unexpected metrics page: {page:.100}");
     Ok(page.len())
 }

@@ -1,13 +1,13 @@
-//! Bookings beside something else, in turn on this machine, several times over: etcd's puts, or a solver that never rests.
+//! Comparison workloads: bookings against etcd puts, and with and without a continuously running solver.
 
 use crate::args::{Args, Solver};
 use crate::calls::{self, PEAK_CLIENTS};
 use crate::etcd::Etcd;
-use crate::marks;
 use crate::pace::{Pace, drive};
 use crate::report::{Results, median};
 use crate::sample::Done;
 use crate::stage::Stage;
+use crate::targets;
 
 /// How often each has its turn.
 const REPEATS: usize = 3;
@@ -29,7 +29,7 @@ pub(crate) async fn etcd(stage: &Stage, args: &Args, results: &mut Results) -> a
             results.add_pair(clients, &puts, &calls::book(stage, pace, clients).await?);
         }
     }
-    results.hold_pairs();
+    results.check_pairs();
     Ok(())
 }
 
@@ -54,6 +54,6 @@ pub(crate) async fn solver(args: &Args, results: &mut Results) -> anyhow::Result
             stage.tear_down().await?;
         }
     }
-    results.hold(&marks::BESIDE_SOLVER, median(beside) / median(alone));
+    results.check(&targets::BESIDE_SOLVER, median(beside) / median(alone));
     Ok(())
 }

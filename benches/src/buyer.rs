@@ -1,4 +1,4 @@
-//! A buyer with connections and orders of its own.
+//! A simulated buyer with its own connections and orders.
 
 use millpool_cli::client::{Client, ClientError};
 use millpool_demo::small::Orders;

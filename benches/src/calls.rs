@@ -1,4 +1,4 @@
-//! Bookings, quotes and reads, one after the other, at a number of clients; at a rate, watches of the bookings, too.
+//! The default workload: bookings, quotes and reads, plus watches at a fixed rate.
 
 use crate::args::Args;
 use crate::buyer::{Buyer, Made};

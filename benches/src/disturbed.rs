@@ -1,4 +1,4 @@
-//! Machines that fail, one after the other: how soon the plants and the buyers know where the work goes now.
+//! Machine-failure workload: the time until dispatch lists and buyers reflect the repaired plan.
 //!
 //! A failure is put into its agent's outbox as adapters do it. From there the clock runs until every operation that stood on
 //! the failed machine stands elsewhere, or later, on the lists that the plants' agents have kept, and until the buyers' watch
@@ -7,10 +7,10 @@
 use crate::args::Args;
 use crate::calls;
 use crate::floor::{Floor, Voice};
-use crate::marks;
 use crate::report::Results;
 use crate::sample::{Done, Sample};
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::{Context as _, bail};
 use millpool_cli::client::WatchEvent;
 use millpool_demo::clock::wall_ms;
@@ -58,9 +58,11 @@ pub(crate) async fn run(
         known.listen(PAUSE).await?;
         if let Some(ended) = beside.try_join_next() {
             ended??;
-            bail!("a plant reports no more");
+            bail!("an agent stopped reporting");
         }
-        let failure = known.next_failure(&floor, number).context("no machine has work to lose")?;
+        let failure = known
+            .next_failure(&floor, number)
+            .context("no machine has work that a failure would displace")?;
         let safe: Vec<_> = failure.fallen.iter().filter(|item| !known.is_at_risk(item)).cloned().collect();
         failure.tell(&floor).await?;
         let (listed, told) = known.until_told(&failure).await?;
@@ -74,7 +76,7 @@ pub(crate) async fn run(
     beside.shutdown().await;
     results.add("from a failure to the plants' lists", floor.plants.len(), &lists);
     results.add("from a failure to the buyers", floor.plants.len(), &buyers);
-    results.hold(&marks::LISTS, lists.ms(0.99) / 1000.0);
+    results.check(&targets::LISTS, lists.ms(0.99) / 1000.0);
     results.note(format!(
         "{count} failures among {} machines; {moved} operations had to move; {} bookings were at risk then that had not been",
         args.machines,
@@ -178,7 +180,7 @@ impl Known {
     async fn listen(&mut self, span: Duration) -> anyhow::Result<()> {
         let until = tokio::time::Instant::now() + span;
         while let Ok(news) = tokio::time::timeout_at(until, self.news.recv()).await {
-            self.take(news.context("nobody tells anything any more")?);
+            self.take(news.context("the dispatch list and booking streams have closed")?);
         }
         Ok(())
     }
@@ -228,9 +230,10 @@ impl Known {
                 return Ok((listed, told));
             }
             match tokio::time::timeout_at(deadline.into(), self.news.recv()).await {
-                Ok(news) => self.take(news.context("nobody tells anything any more")?),
+                Ok(news) => self.take(news.context("the dispatch list and booking streams have closed")?),
                 Err(_) => bail!(
-                    "{PATIENCE:?} after {} failed, listed after {listed:?}, told after {told:?}",
+                    "timed out {PATIENCE:?} after {} failed; dispatch lists updated after {listed:?}, \
+                     buyers notified after {told:?}",
                     failure.machine
                 ),
             }

@@ -1,4 +1,4 @@
-//! Three members of etcd on this machine, and clients that put into them: the peer that bookings are measured beside.
+//! A local three-node etcd cluster and its clients: the baseline for bookings.
 
 use anyhow::{Context as _, ensure};
 use millpool_demo::cluster::spawn;

@@ -1,5 +1,4 @@
-//! The shop floor of a measurement: the shipped agents in this process, of machines that report nothing by themselves, so
-//! that it is the measurement that says what happens to them.
+//! In-process plant agents whose machine events come from the workload.
 //!
 //! In reality every agent has a disk of its own: here what they keep is in memory (`/dev/shm`, where there is one).
 
@@ -112,7 +111,7 @@ fn folder() -> anyhow::Result<PathBuf> {
     let memory = Path::new("/dev/shm");
     let root = if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() };
     let dir = root.join(format!("millpool-agents-{}", std::process::id()));
-    std::fs::create_dir_all(&dir).with_context(|| format!("making {}", dir.display()))?;
+    std::fs::create_dir_all(&dir).with_context(|| format!("creating {}", dir.display()))?;
     Ok(dir)
 }
 

@@ -1,8 +1,8 @@
-//! The leader killed under load: how long nobody could book, then and when it came back.
+//! Failover workload: booking downtime when the leader is killed under load, and when it restarts.
 
-use crate::marks;
-use crate::report::{Results, in_99_of_100};
+use crate::report::{Results, p99};
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::{Context as _, ensure};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -43,7 +43,7 @@ pub(crate) async fn run(stage: &mut Stage, kills: u32, results: &mut Results) ->
             );
         };
         eprintln!(
-            "kill {kill} of {kills}: node {} died, {:.3} s without a booking",
+            "kill {kill} of {kills}: node {} killed, {:.3} s without a booking",
             leader + 1,
             gap.as_secs_f64()
         );
@@ -56,7 +56,7 @@ pub(crate) async fn run(stage: &mut Stage, kills: u32, results: &mut Results) ->
     }
     let pause = pause.as_secs_f64();
     results.note(format!("at most {pause:.2} s without a booking while the dead came back"));
-    results.hold(&marks::FAILOVER, in_99_of_100(results.failovers.clone()));
+    results.check(&targets::FAILOVER, p99(results.failovers.clone()));
     let _ = stop.send(true);
     while let Some(ended) = clients.join_next().await {
         ended.context("a client")?;

@@ -1,4 +1,4 @@
-//! `millpool-load`: what a cluster of three coordinators bears, with every write on their disks.
+//! `millpool-load`: throughput, latency and failover benchmarks of a three-coordinator cluster with durable writes.
 //!
 //! - [`args`]: the command line. [`stage`]: the cluster, the alliance, the clients. [`buyer`]: one of them.
 //! - [`pace`]: how requests come: again as soon as they are answered, or at a rate, whoever still waits.
@@ -8,7 +8,7 @@
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
 //! - [`rush`]: orders that move other work.
-//! - [`report`]: the table and the JSON. [`marks`]: what is to be reached.
+//! - [`report`]: the table and the JSON. [`labels`]: printed wording. [`targets`]: performance targets.
 
 mod agents;
 mod args;
@@ -20,7 +20,7 @@ mod disturbed;
 mod etcd;
 mod floor;
 mod kills;
-mod marks;
+mod labels;
 mod overload;
 mod pace;
 mod report;
@@ -28,6 +28,7 @@ mod rush;
 mod sample;
 mod soak;
 mod stage;
+mod targets;
 mod watches;
 mod year;
 
@@ -39,7 +40,7 @@ use report::Results;
 use stage::Stage;
 use std::process::ExitCode;
 
-/// A mark was missed.
+/// A target was missed.
 const EXIT_MISSED: u8 = 1;
 /// The run could not be carried out.
 const EXIT_FAILED: u8 = 2;
@@ -65,11 +66,12 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs what is asked for, and answers whether every mark was reached.
+/// Runs what is asked for, and answers whether every target was reached.
 async fn run(args: Args) -> anyhow::Result<bool> {
     anyhow::ensure!(
         args.overload.is_none() || args.solver != Solver::Usual,
-        "--overload takes --solver off or always: one that works and rests in turn would fall on peak or overload by chance"
+        "--overload needs --solver off or --solver always: an intermittent solver would skew the peak or \
+         the overload measurement at random"
     );
     let mut results = Results::new(&args);
     if args.beside == Some(Beside::Solver) {

@@ -1,15 +1,15 @@
-//! Many times more than a cluster bears: what still gets done, how the rest is told, and how soon it is over.
+//! Overload workload: goodput, refusals and recovery time at a multiple of the peak throughput.
 //!
 //! Peak and overload take turns, as a machine's speed changes within minutes: each overload is held against the peak just before.
 
 use crate::args::Args;
 use crate::buyer::Buyer;
 use crate::calls;
-use crate::marks;
 use crate::pace::{AT_ONCE_MAX, NOT_SENT, Pace};
 use crate::report::{Results, median};
 use crate::sample::Sample;
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::{Context as _, ensure};
 use rustix::process::{Pid, setpriority_process};
 use std::time::{Duration, Instant};
@@ -97,7 +97,7 @@ async fn overload(stage: &Stage, pace: Pace, peak: f64, usual: Duration) -> anyh
     Ok(Round { peak, goodput, offered, beside, recovered })
 }
 
-/// Holds the rounds against the marks: what was made by the one in the middle, answers by all, everything else by the worst.
+/// Holds the rounds against the targets: what was made by the one in the middle, answers by all, everything else by the worst.
 fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result<()> {
     let (mut offered, mut beside) = (Sample::new()?, Sample::new()?);
     for round in rounds {
@@ -114,13 +114,14 @@ fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result
     let listed = |times: &[f64]| times.iter().map(|t| format!("{t:.2}")).collect::<Vec<_>>().join(", ");
     results.note(format!("of {factor} times the peak there arrived, round by round: {}", listed(&came)));
     results.note(format!("and there were made: {}", listed(&goodput)));
-    results.hold(&marks::ARRIVED, 100.0 * came.into_iter().fold(f64::INFINITY, f64::min) / f64::from(factor));
-    results.hold(&marks::GOODPUT, 100.0 * median(goodput));
-    results.hold(&marks::ANSWERED, 100.0 * answered(&offered) as f64 / arrived(&offered) as f64);
+    results
+        .check(&targets::ARRIVED, 100.0 * came.into_iter().fold(f64::INFINITY, f64::min) / f64::from(factor));
+    results.check(&targets::GOODPUT, 100.0 * median(goodput));
+    results.check(&targets::ANSWERED, 100.0 * answered(&offered) as f64 / arrived(&offered) as f64);
     // He asks little while he is kept waiting: among all rounds, one that locked him out would hardly show.
     let got = rounds.iter().map(|r| made(&r.beside) as f64 / arrived(&r.beside).max(1) as f64);
-    results.hold(&marks::BYSTANDER, 100.0 * got.fold(f64::INFINITY, f64::min));
-    results.hold(&marks::RECOVERY, rounds.iter().map(|r| r.recovered.as_secs_f64()).fold(0.0, f64::max));
+    results.check(&targets::BYSTANDER, 100.0 * got.fold(f64::INFINITY, f64::min));
+    results.check(&targets::RECOVERY, rounds.iter().map(|r| r.recovered.as_secs_f64()).fold(0.0, f64::max));
     Ok(())
 }
 
@@ -144,7 +145,7 @@ async fn calm_again(lone: &Buyer, over: Instant, usual: Duration) -> anyhow::Res
     // Later than `over`, by as long as the last answers took.
     let (mut since, mut in_a_row) = (Instant::now(), 0);
     while in_a_row < CALM_IN_A_ROW {
-        ensure!(over.elapsed() < PATIENCE, "not as fast as before within {PATIENCE:?}");
+        ensure!(over.elapsed() < PATIENCE, "latency did not recover within {PATIENCE:?}");
         let began = Instant::now();
         let is_made = lone.book().await.is_ok();
         match is_made && began.elapsed() <= usual {

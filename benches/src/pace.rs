@@ -1,4 +1,4 @@
-//! How requests come: from clients that ask again as soon as they are answered, or at a rate, whoever still waits.
+//! Load generation: closed-loop clients, or open-loop arrivals at a fixed rate.
 //!
 //! At a rate the clock starts when a request was due, so that a stall is seen by everyone who comes during it.
 
@@ -74,11 +74,13 @@ pub(crate) async fn drive<C>(
     if let Some((reason, count)) =
         sample.told().find(|(how, _)| ["INVALID_FIELD", "REQUEST_ID_REUSED"].contains(how))
     {
-        bail!("{count} requests were refused as {reason}: the generator asks for what it may not");
+        bail!("{count} requests were refused as {reason}: the load generator sent invalid requests");
     }
     let no_room = sample.refused.get("NO_CAPACITY").copied().unwrap_or(0);
     if no_room * 100 > sample.latency_us.len() {
-        bail!("{no_room} requests were refused for want of room: refusals would be measured");
+        bail!(
+            "{no_room} requests were refused for lack of capacity, which invalidates the measurement; add --machines"
+        );
     }
     Ok(sample)
 }

@@ -1,8 +1,9 @@
-//! The results, as a table and as JSON.
+//! Result reporting, as tables and as JSON.
 
 use crate::args::{Args, Beside, Solver};
-use crate::marks::{self, Held, Mark};
+use crate::labels::label;
 use crate::sample::Sample;
+use crate::targets::{self, Outcome, Target};
 use comfy_table::{Table, presets};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -28,8 +29,9 @@ pub(crate) struct Results {
     pub(crate) failovers: Vec<f64>,
     /// What else was seen, in words.
     notes: Vec<String>,
-    /// Figures beside the marks of this run.
-    marks: Vec<Held>,
+    /// The run's targets and their outcomes.
+    #[serde(rename = "marks")]
+    targets: Vec<Outcome>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -92,47 +94,50 @@ impl Results {
             pairs: Vec::new(),
             failovers: Vec::new(),
             notes: Vec::new(),
-            marks: Vec::new(),
+            targets: Vec::new(),
         }
     }
 
     /// Takes a measurement, and says it.
     pub(crate) fn add(&mut self, what: &str, clients: usize, sample: &Sample) {
         let measured = Measured::of(sample);
-        eprintln!("{what} at {clients}: {:.0} a second", measured.per_second);
+        eprintln!("{}, {clients} clients: {:.0} per second", label(what), measured.per_second);
         self.measurements.push(Measurement { what: what.to_owned(), clients, measured });
     }
 
     /// Takes what is worth telling, and says it.
     pub(crate) fn note(&mut self, note: String) {
-        eprintln!("{note}");
+        eprintln!("{}", label(&note));
         self.notes.push(note);
     }
 
     /// Takes what was measured side by side, and says it.
     pub(crate) fn add_pair(&mut self, clients: usize, puts: &Sample, booked: &Sample) {
         let (puts, booked) = (Measured::of(puts), Measured::of(booked));
-        eprintln!("at {clients}: {:.0} puts and {:.0} bookings a second", puts.per_second, booked.per_second);
+        eprintln!(
+            "{clients} clients: {:.0} puts and {:.0} bookings per second",
+            puts.per_second, booked.per_second
+        );
         self.pairs.push(Pair { clients, puts, booked });
     }
 
-    /// Holds a figure against its mark, and says how that came out.
-    pub(crate) fn hold(&mut self, mark: &Mark, figure: f64) {
-        let held = mark.hold(figure);
-        eprintln!("{held}");
-        self.marks.push(held);
+    /// Compares a value with its target, and prints the outcome.
+    pub(crate) fn check(&mut self, target: &Target, figure: f64) {
+        let outcome = target.check(figure);
+        eprintln!("{outcome}");
+        self.targets.push(outcome);
     }
 
-    /// Holds what was measured side by side against its marks, where it is worst.
-    pub(crate) fn hold_pairs(&mut self) {
+    /// Compares the worst of the side-by-side measurements with their targets.
+    pub(crate) fn check_pairs(&mut self) {
         let ratios = |of: fn(&Measured) -> f64| -> Vec<f64> {
             let ratio = |pair: &&Pair| of(&pair.booked) / of(&pair.puts);
             self.by_clients().values().map(|pairs| median(pairs.iter().map(ratio).collect())).collect()
         };
         let rate = ratios(|m| m.per_second).into_iter().fold(f64::INFINITY, f64::min);
-        let p99 = ratios(|m| m.p99_ms).into_iter().fold(0.0, f64::max);
-        self.hold(&marks::RATE_OF_PUTS, rate);
-        self.hold(&marks::P99_OF_PUTS, p99);
+        let latency = ratios(|m| m.p99_ms).into_iter().fold(0.0, f64::max);
+        self.check(&targets::RATE_OF_PUTS, rate);
+        self.check(&targets::P99_OF_PUTS, latency);
     }
 
     fn by_clients(&self) -> BTreeMap<usize, Vec<&Pair>> {
@@ -143,9 +148,9 @@ impl Results {
         pairs
     }
 
-    /// Whether this run has reached its marks.
+    /// Whether this run has reached its targets.
     pub(crate) fn reached_all(&self) -> bool {
-        self.marks.iter().all(|held| held.is_reached)
+        self.targets.iter().all(|outcome| outcome.is_reached)
     }
 }
 
@@ -161,8 +166,8 @@ pub(crate) fn table(results: &Results) -> String {
     if !results.failovers.is_empty() {
         text.push(failovers(&results.failovers));
     }
-    text.extend(results.notes.iter().cloned());
-    text.extend(results.marks.iter().map(Held::to_string));
+    text.extend(results.notes.iter().map(|note| label(note)));
+    text.extend(results.targets.iter().map(Outcome::to_string));
     text.join("\n")
 }
 
@@ -170,16 +175,16 @@ fn measurements(results: &Results) -> String {
     let mut table = Table::new();
     table.load_style(presets::UTF8_HORIZONTAL_ONLY);
     table.set_header([
-        "what",
+        "workload",
         "clients",
-        "a second",
+        "per second",
         "p50 ms",
         "p99 ms",
         "p99.9 ms",
         "max ms",
-        "busy us",
+        "CPU µs",
         "refused",
-        "unanswered",
+        "no response",
     ]);
     for Measurement { what, clients, measured: m } in &results.measurements {
         let counts = |counts: &BTreeMap<String, u64>| {
@@ -187,7 +192,7 @@ fn measurements(results: &Results) -> String {
             if each.is_empty() { "0".to_owned() } else { each.join(", ") }
         };
         table.add_row([
-            what.clone(),
+            label(what),
             clients.to_string(),
             format!("{:.0}", m.per_second),
             format!("{:.2}", m.p50_ms),
@@ -202,8 +207,9 @@ fn measurements(results: &Results) -> String {
     let operations = results.operations.map_or("1 or 2".to_owned(), |count| count.to_string());
     let led = if results.leader_preferred { "the leader" } else { "all nodes" };
     format!(
-        "{table}\n{} machines, orders of {operations} operations, three coordinators and the clients on {} cores, \
-         every write on their disks, clients at {led}; busy: time on processors for each, whoever used it",
+        "{table}\n{} machines, orders of {operations} operations; three coordinators and the clients \
+         share {} cores; every write is synced to disk; clients connect to {led}. CPU: total processor \
+         time per request.",
         results.machines, results.cores
     )
 }
@@ -216,13 +222,13 @@ fn side_by_side(results: &Results) -> String {
         "puts/s",
         "p50 ms",
         "p99 ms",
-        "busy us",
+        "CPU µs",
         "bookings/s",
         "p50 ms",
         "p99 ms",
-        "busy us",
-        "of the puts",
-        "not answered well",
+        "CPU µs",
+        "bookings/puts",
+        "failed",
     ]);
     for (clients, pairs) in results.by_clients() {
         let of = |figure: &dyn Fn(&Pair) -> f64| median(pairs.iter().map(|p| figure(p)).collect());
@@ -242,20 +248,20 @@ fn side_by_side(results: &Results) -> String {
         ]);
     }
     format!(
-        "{table}\n{} machines; medians; three members each and the clients on {} cores, every write on their disks; busy: \
-         time on processors for each, whoever used it",
+        "{table}\n{} machines; medians; three nodes of each system and the clients share {} cores; every \
+         write is synced to disk. CPU: total processor time per request.",
         results.machines, results.cores
     )
 }
 
-/// The figure in the middle, which is no number where there is none.
+/// The median, or NaN without values.
 pub(crate) fn median(mut figures: Vec<f64>) -> f64 {
     figures.sort_by(f64::total_cmp);
     figures.get(figures.len() / 2).copied().unwrap_or(f64::NAN)
 }
 
-/// What 99 of 100 figures do not exceed.
-pub(crate) fn in_99_of_100(mut figures: Vec<f64>) -> f64 {
+/// The 99th percentile.
+pub(crate) fn p99(mut figures: Vec<f64>) -> f64 {
     figures.sort_by(f64::total_cmp);
     figures[(figures.len() * 99).div_ceil(100) - 1]
 }
@@ -264,7 +270,7 @@ fn failovers(gaps: &[f64]) -> String {
     let mut sorted = gaps.to_vec();
     sorted.sort_by(f64::total_cmp);
     format!(
-        "{} leaders killed: {:.2} s without a booking in the middle, {:.2} s at best, {:.2} s at worst",
+        "{} leaders killed: failover median {:.2} s, minimum {:.2} s, maximum {:.2} s",
         sorted.len(),
         sorted[sorted.len() / 2],
         sorted[0],

@@ -1,9 +1,9 @@
 //! Rush orders: the latency of bookings that can meet their deadline only if other work moves.
 
 use crate::args::Args;
-use crate::marks;
-use crate::report::{Results, in_99_of_100};
+use crate::report::{Results, p99};
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::ensure;
 use millpool_cli::client::{Client, ErrorKind};
 use millpool_demo::small::Orders;
@@ -52,7 +52,11 @@ pub(crate) async fn run(
             break;
         }
     }
-    ensure!(took_ms.len() == count, "only {} of the orders drawn needed other work to move", took_ms.len());
+    ensure!(
+        took_ms.len() == count,
+        "only {} of the generated orders needed other work to move",
+        took_ms.len()
+    );
     took_ms.sort_by(f64::total_cmp);
     let (median, max) = (took_ms[count / 2], took_ms[count - 1]);
     results.note(format!(
@@ -60,7 +64,7 @@ pub(crate) async fn run(
          median {median:.1} ms, maximum {max:.1} ms",
         count - refused
     ));
-    results.hold(&marks::RUSH, in_99_of_100(took_ms));
+    results.check(&targets::RUSH, p99(took_ms));
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! What a measurement saw.
+//! Latency histogram and error counts of one measurement.
 
 use anyhow::Context as _;
 use hdrhistogram::Histogram;

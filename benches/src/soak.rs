@@ -1,11 +1,11 @@
-//! Most of what a cluster bears, for long: whether anything grows that should not.
+//! Soak workload: sustained load, to detect memory growth.
 
 use crate::args::Args;
 use crate::calls::{self, PEAK_CLIENTS};
-use crate::marks;
 use crate::pace::{Pace, drive};
 use crate::report::{Results, median};
 use crate::stage::Stage;
+use crate::targets;
 use std::time::Duration;
 
 /// Of the peak, of bookings and cancellations together.
@@ -42,10 +42,10 @@ pub(crate) async fn run(
         // The leader, who optimises, takes now more and now less: a node in the middle says whether it adds up.
         looks.push((booked, median(bytes.iter().map(|bytes| *bytes as f64).collect()) as u64));
     }
-    results.hold(&marks::IN_VAIN, in_vain as f64);
+    results.check(&targets::IN_VAIN, in_vain as f64);
     // At first memory grows with what is remembered for a while.
     if let Some(bytes) = slope(&looks[looks.len() / 3..]) {
-        results.hold(&marks::MEMORY, bytes / 1024.0);
+        results.check(&targets::MEMORY, bytes / 1024.0);
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The cluster, the alliance and the clients that a measurement needs.
+//! Benchmark setup: the cluster, the alliance and the clients.
 
 use crate::args::{Args, Solver};
 use crate::buyer::Buyer;
@@ -81,7 +81,7 @@ impl Stage {
             None => bin_dir.join(format!("millpool-load-{}", std::process::id())),
         };
         ensure!(!data_dir.exists(), "{} exists; name a new folder with --data", data_dir.display());
-        std::fs::create_dir_all(&data_dir).with_context(|| format!("making {}", data_dir.display()))?;
+        std::fs::create_dir_all(&data_dir).with_context(|| format!("creating {}", data_dir.display()))?;
         self.temporary = args.data.is_none().then(|| data_dir.clone());
         let mut options = Options::new(bin_dir, data_dir);
         match args.solver {
@@ -94,7 +94,11 @@ impl Stage {
         let mut cluster = Cluster::start(options)?;
         self.leader = cluster.wait_for_leader(LEADER_WAIT).await?;
         self.endpoints = cluster.endpoints();
-        eprintln!("three coordinators on {}; node {} leads", self.endpoints.join(", "), self.leader + 1);
+        eprintln!(
+            "three coordinators on {}; node {} is the leader",
+            self.endpoints.join(", "),
+            self.leader + 1
+        );
         self.own = Some(cluster);
         Ok(())
     }
@@ -133,7 +137,7 @@ impl Stage {
         self.own
             .as_ref()
             .map(|own| own.folder(0).parent().unwrap_or(own.folder(0)))
-            .context("a cluster of its own")
+            .context("this workload needs a cluster started by millpool-load")
     }
 
     /// Where the coordinators are.
@@ -170,7 +174,7 @@ impl Stage {
 
     /// The cluster that was started here.
     pub(crate) fn cluster(&mut self) -> anyhow::Result<&mut Cluster> {
-        self.own.as_mut().context("a cluster that was started here")
+        self.own.as_mut().context("this workload needs a cluster started by millpool-load")
     }
 
     /// The resident memory of each coordinator that was started here, bytes.

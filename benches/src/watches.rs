@@ -1,4 +1,4 @@
-//! Buyers who follow their bookings: how soon after the answer a booking reaches its buyer's watch.
+//! Watch latency: the time from a booking's response to its event on the buyer's watch.
 //!
 //! When it was committed nobody is told. The answer is a sign of it that may come after the watch's, which counts as no time.
 

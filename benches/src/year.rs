@@ -1,13 +1,12 @@
-//! A year of an alliance: many bookings are known, and most of them are over. What a snapshot of all that costs whoever
-//! books meanwhile, and how long a node takes to start on it.
+//! Large-state workload: snapshot impact and restart time with a year of mostly closed bookings.
 
 use crate::args::Args;
 use crate::calls;
-use crate::marks;
 use crate::pace::Pace;
 use crate::report::{Results, median};
 use crate::sample::Sample;
 use crate::stage::Stage;
+use crate::targets;
 use anyhow::Context as _;
 use millpool_demo::cluster::NODES;
 use millpool_proto::v1::TakeSnapshotRequest;
@@ -44,7 +43,7 @@ pub(crate) async fn run(
         calm.push(quiet.ms(0.99));
         busy.push(beside.ms(0.99));
     }
-    results.hold(&marks::BESIDE_SNAPSHOTS, median(busy) / median(calm));
+    results.check(&targets::BESIDE_SNAPSHOTS, median(busy) / median(calm));
     starts(stage, results).await?;
     let mib: Vec<String> = stage.resident_bytes().iter().map(|bytes| format!("{}", bytes >> 20)).collect();
     results.note(format!("resident memory of the nodes: {} MiB", mib.join(", ")));
@@ -99,7 +98,7 @@ async fn starts(stage: &mut Stage, results: &mut Results) -> anyhow::Result<()> 
         cluster.wait_until_level(PATIENCE).await?;
         took.push(began.elapsed().as_secs_f64());
     }
-    results.hold(&marks::ONE_START, median(took));
+    results.check(&targets::ONE_START, median(took));
     let cluster = stage.cluster()?;
     for index in 0..NODES {
         cluster.kill_node(index).await?;
@@ -112,6 +111,6 @@ async fn starts(stage: &mut Stage, results: &mut Results) -> anyhow::Result<()> 
     for buyer in stage.buyers(1)? {
         buyer.book().await?;
     }
-    results.hold(&marks::ALL_START, began.elapsed().as_secs_f64());
+    results.check(&targets::ALL_START, began.elapsed().as_secs_f64());
     Ok(())
 }

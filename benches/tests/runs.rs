@@ -1,5 +1,5 @@
 //! The load generator's runs in miniature, each against a cluster of its own: a new rule of the coordinator must not leave a figure
-//! without the command that repeats it. Nothing is timed here, so a mark may be missed.
+//! without the command that repeats it. Nothing is timed here, so a target may be missed.
 //!
 //! Not here, as they take half a minute at the least: `--beside`, `--overload`, `--year` and `--soak`.
 
@@ -18,7 +18,7 @@ fn tells(flags: &str, expected: &str) {
 
 #[test]
 fn bookings_are_watched_quoted_and_read() {
-    tells("--clients 2 --rate 50", "from a booking's answer to its watch");
+    tells("--clients 2 --rate 50", "booking response to watch event");
 }
 
 #[test]
@@ -28,7 +28,7 @@ fn more_plants_report_than_one_member_may_have() {
 
 #[test]
 fn a_machine_fails() {
-    tells("--failures 1", "from a failure to the plants' lists");
+    tells("--failures 1", "machine failure to dispatch lists");
 }
 
 #[test]

@@ -1,37 +1,35 @@
-//! Draws an alliance's week from a seed, in the exchange format.
+//! Generates an alliance instance from a seed, in the exchange format.
 //!
 //! `cargo run --release -p millpool-solver --example alliance_instance -- --machines 60 --seed 1 > week.json`
 
-mod alliance;
-
 use clap::Parser;
-use millpool_solver::{first_come, write_json};
+use millpool_solver::{first_come, generate, write_json};
 use std::path::PathBuf;
 
-/// Draws an alliance's week.
+/// Generate an alliance instance and print it as JSON.
 #[derive(Parser)]
 struct Arguments {
-    /// How many machines it has.
+    /// Number of machines.
     #[arg(long, default_value_t = 60)]
     machines: usize,
-    /// What it is drawn from.
+    /// Random seed.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// How many days it spans.
+    /// Number of days.
     #[arg(long, default_value_t = 7)]
     days: i64,
-    /// Percent of the open time that the work asked for would fill.
+    /// Demand, as a percentage of the open time.
     #[arg(long, default_value_t = 60)]
     asked: i64,
-    /// Where the plan of somebody goes who serves first come, first served: each order when it arrives, each
-    /// operation where it alone is cheapest.
+    /// Also write a first-come, first-served plan to this file: each order is placed on arrival, and each operation
+    /// where it alone is cheapest.
     #[arg(long)]
     first_come: Option<PathBuf>,
 }
 
 fn main() -> std::io::Result<()> {
     let arguments = Arguments::parse();
-    let instance = alliance::alliance(arguments.machines, arguments.seed, arguments.days, arguments.asked);
+    let instance = generate::alliance(arguments.machines, arguments.seed, arguments.days, arguments.asked);
     println!("{}", write_json(&instance));
     match arguments.first_come {
         Some(path) => std::fs::write(path, first_come(&instance).write_json(&instance)),

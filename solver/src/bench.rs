@@ -1,4 +1,4 @@
-//! Handles by which `benches/kernels.rs` times what is private: one call, one step. No part of the crate's interface.
+//! Single-step entry points into private solver code, for the criterion benchmarks. Not a stable interface.
 
 use crate::bound::Bound;
 use crate::greedy;
@@ -7,13 +7,13 @@ use crate::search::Search;
 use crate::state::State;
 use crate::{Fen, Instance};
 
-/// How far from hot to cold the tries are made.
+/// How far from hot to cold the iterations are made.
 const HALF_WAY: f64 = 0.5;
 /// Jobs of a bound's pass at a time.
 const JOBS: usize = 16;
 
-/// One try of the search, from a plan that was inserted job by job.
-pub fn tries(instance: &Instance) -> impl FnMut() + '_ {
+/// One iteration of the search, from a plan that was inserted job by job.
+pub fn iterations(instance: &Instance) -> impl FnMut() + '_ {
     let mut state = State::empty(instance);
     let order = greedy::insertion_order(instance);
     greedy::insert_all(&mut state, &mut Placer::default(), &order, &|| false);
@@ -22,6 +22,9 @@ pub fn tries(instance: &Instance) -> impl FnMut() + '_ {
         search.attempt(HALF_WAY);
     }
 }
+
+#[doc(hidden)]
+pub use iterations as tries;
 
 /// One move of the tabu search, from a dispatched start.
 pub fn moves(instance: &Instance) -> impl FnMut() + use<> {

@@ -1,4 +1,4 @@
-//! When a machine is open.
+//! Machine calendars: open windows.
 //!
 //! A calendar is a list of open windows with the open time that lies before each, so that the end of
 //! an occupation is found by bisection however many closed spells it bridges.

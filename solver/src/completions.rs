@@ -1,4 +1,4 @@
-//! The makespan of a plan under change.
+//! Incremental makespan of a plan during search.
 
 use crate::Tick;
 

@@ -1,4 +1,4 @@
-//! The text format of the public flexible job shops.
+//! Reader for the standard flexible job shop text format (`.fjs`).
 
 use crate::{
     Calendar, Instance, Job, Machine, Malformed, Mode, Objective, Op, SetupMatrix, Shop, TICK_MAX, Tick,
@@ -34,7 +34,7 @@ impl<'a> Numbers<'a> {
         match text.parse::<i64>() {
             Ok(x) if (least..=most).contains(&x) => Ok(x),
             Ok(x) => {
-                let reason = format!("{what} is {x}, allowed are {least} to {most}");
+                let reason = format!("{what} is {x}, expected {least} to {most}");
                 Err(Malformed::new(format!("line {line}"), reason))
             }
             Err(_) => {
@@ -60,7 +60,7 @@ pub fn read_fjs(name: &str, text: &str) -> Result<Instance, Malformed> {
         jobs.push(Job { id: j.to_string(), ops, ..Job::default() });
     }
     if let Some(&(line, text)) = numbers.tokens.get(numbers.at) {
-        return Err(Malformed::new(format!("line {line}"), format!("\"{text}\" stands after the last job")));
+        return Err(Malformed::new(format!("line {line}"), format!("\"{text}\" follows the last job")));
     }
     let longest = |op: &Op| op.modes.iter().map(|m| m.duration).max().unwrap_or(0);
     let horizon: Tick = jobs.iter().flat_map(|job| &job.ops).map(longest).sum();

@@ -266,7 +266,7 @@ fn machines_from_wire(wire: Vec<WireMachine>) -> Result<(Vec<Machine>, Places), 
         let calendar = Calendar::new(m.open).map_err(|e| Malformed::new(format!("machines[{i}].open"), e))?;
         let count = m.places.unwrap_or(1);
         if !(1..=PLACES_MAX).contains(&count) {
-            let reason = format!("there are {count}, allowed are 1 to {PLACES_MAX}");
+            let reason = format!("there are {count}, expected 1 to {PLACES_MAX}");
             return Err(Malformed::new(format!("machines[{i}].places"), reason));
         }
         let machine = Machine {
@@ -493,7 +493,7 @@ impl Plan {
             })?;
             let ops = instance.jobs[job].ops.len();
             if a.op >= ops {
-                let reason = format!("{} is none of the {ops} operations of \"{}\"", a.op, a.job);
+                let reason = format!("{} is not one of the {ops} operations of \"{}\"", a.op, a.job);
                 return Err(Malformed::new(format!("assignments[{i}].op"), reason));
             }
             if [a.start, a.end].iter().any(|t| !(0..=TICK_MAX).contains(t)) {

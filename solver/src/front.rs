@@ -1,4 +1,4 @@
-//! Dominance among placements, their time aside: cost, what is charged, carbon.
+//! Pareto dominance among placements by cost, charge and carbon.
 
 use crate::Fen;
 

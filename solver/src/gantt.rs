@@ -1,4 +1,4 @@
-//! A plan as a picture: a self-contained SVG, one row a machine.
+//! Gantt chart of a plan as a self-contained SVG, one row per machine.
 //!
 //! Rows are grouped by plant (by class where there is one plant), closed time is shaded, setups are
 //! hatched, a job keeps its colour wherever it runs, and a late job has a dark red outline.
@@ -159,7 +159,7 @@ impl<'a> Chart<'a> {
     fn subtitle(&self, plan: &Plan) -> String {
         let kept = self.instance.jobs.len() - plan.rejected.len();
         let mut parts = vec![format!("{} machines", self.instance.shop.machines.len())];
-        parts.push(format!("{kept} of {} jobs kept", self.instance.jobs.len()));
+        parts.push(format!("{kept} of {} jobs scheduled", self.instance.jobs.len()));
         if let Some(cost) = plan.objective {
             parts.push(match self.instance.objective {
                 Objective::COST => format!("cost {} CNY", grouped(cost / 100)),
@@ -296,7 +296,10 @@ impl<'a> Chart<'a> {
         let entries = [
             ("fill=\"#fbfcfd\" stroke=\"#9aa7b4\" stroke-width=\"0.7\"", "open"),
             ("fill=\"#e3e7eb\" stroke=\"#9aa7b4\" stroke-width=\"0.7\"", "closed"),
-            ("fill=\"hsl(210,52%,68%)\" stroke=\"#5b6770\" stroke-width=\"0.5\"", "work (one colour a job)"),
+            (
+                "fill=\"hsl(210,52%,68%)\" stroke=\"#5b6770\" stroke-width=\"0.5\"",
+                "work (one colour per job)",
+            ),
             ("fill=\"url(#setup)\" stroke=\"#5b6770\" stroke-width=\"0.5\"", "setup"),
             ("fill=\"hsl(40,52%,68%)\" stroke=\"#b3261e\" stroke-width=\"1.6\"", "of a late job"),
         ];

@@ -1,4 +1,4 @@
-//! Starting plans: first come, first served, and insertion job by job.
+//! Construction heuristics: first come, first served, and job-by-job insertion.
 
 use crate::place::Placer;
 use crate::resource::Span;

@@ -1,4 +1,4 @@
-//! Millpool's solver: an instance goes in, a plan with a proven lower bound comes out.
+//! Millpool's scheduling solver: takes an instance and returns a plan with a proven lower bound.
 //!
 //! The map:
 //!
@@ -7,13 +7,14 @@
 //! - [`Calendar`]: when a machine is open; [`Pause`]: where work may stop for a break;
 //!   [`Lines`]: what stands on each machine;
 //! - [`place`]: Pareto-optimal placements of one job while the rest stands still. Quotes,
-//!   construction, repair and search all go through it, and but for quotes what stands may make way (`way`);
+//!   construction, repair and search all go through it, and except in quotes it may right-shift other work (`right_shift`);
 //! - [`solve`]: starting plans (`greedy`), search (`state`, `search`), the integer master (`master`), a lower
 //!   bound by pricing machine time (`bound`), and how they take turns (`run`);
 //! - the makespan's own search and proofs, for flexible job shops (`makespan`);
 //! - what machine time is worth by that (`prices`);
 //! - where promises cannot be kept: a smallest set of them that clashes (`conflict`);
 //! - [`explain`]: why a job is refused or late, and what would help;
+//! - [`generate`]: seeded instances for benchmarks and tests;
 //! - [`verify`]: the rules from the format's text alone.
 //!
 //! Invariants. `verify` shares no code with the search. Nothing here knows members, the wire or
@@ -32,6 +33,7 @@ mod fjs;
 mod format;
 mod front;
 mod gantt;
+pub mod generate;
 mod greedy;
 mod lines;
 mod makespan;
@@ -45,6 +47,7 @@ mod prices;
 mod printable;
 mod random;
 mod resource;
+mod right_shift;
 mod run;
 mod search;
 mod solve;
@@ -53,7 +56,6 @@ mod stragglers;
 #[cfg(test)]
 mod tiny;
 mod verify;
-mod way;
 mod windows;
 
 pub use calendar::Calendar;

@@ -1,4 +1,4 @@
-//! What stands on each machine, what of the resources it takes, and the one rule of editing it.
+//! Machine schedules: the operations on each machine, their resource use, and the rule for editing them.
 //!
 //! An occupation's setup depends on the family before it, so whatever is put in front of it or taken
 //! away changes it. The rule: a follower keeps its start, its setup and end are computed anew, and
@@ -91,7 +91,7 @@ impl Occupation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     /// It would overlap another occupation.
-    #[error("operation {op} of job {job} stands in the way on machine {machine}", job = .by.job, op = .by.op)]
+    #[error("operation {op} of job {job} is in the way on machine {machine}", job = .by.job, op = .by.op)]
     Overlaps {
         /// The machine.
         machine: usize,
@@ -107,7 +107,7 @@ pub enum Refusal {
         start: Tick,
     },
     /// The follower would end later.
-    #[error("operation {op} of job {job} behind it on machine {machine} would end later", job = .follower.job, op = .follower.op)]
+    #[error("operation {op} of job {job} after it on machine {machine} would end later", job = .follower.job, op = .follower.op)]
     Delays {
         /// The machine.
         machine: usize,

@@ -1,4 +1,4 @@
-//! `millpool-solve`: an instance file in, a checked plan with its bound out.
+//! `millpool-solve`: reads an instance file and writes a verified plan with its lower bound.
 
 mod command;
 
@@ -20,82 +20,81 @@ use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::{flag, low_level};
 
 const AFTER_HELP: &str = "\
-Ctrl-C (or SIGTERM) ends the search early: the best plan so far is written. A second one ends the command at once.
+Ctrl-C or SIGTERM stops the search and writes the best plan so far. A second signal exits immediately.
 
-Standard output ends with one line of JSON (before it stand the explanation that is asked for and what machine time is worth): instance, status (optimal, time limit, iteration limit, cancelled), \
-objective, bound, gap, seconds, found_by, iterations, accepted, rejected, late. Everything said on the way goes to \
-standard error: the log where it is asked for, a bar where that is a terminal.
+The last line of standard output is JSON with: instance, status (optimal, time limit, iteration limit, cancelled), \
+objective, bound, gap, seconds, found_by, iterations, accepted, rejected, late. With --explain, the explanation and \
+machine time prices come before it. The log and the progress bar go to standard error.
 
 Exit codes:
   0  a plan was found and written
-  1  a promised job cannot be kept: the jobs are named, with promises that clash; nothing is written
-  2  the command line is wrong
+  1  the promised jobs cannot all be scheduled; the conflicting jobs are listed and nothing is written
+  2  usage error
   3  a file cannot be read, is malformed, or cannot be written
-  4  the solver failed
-  5  cancelled by a signal: the best plan so far is written, if every promised job had its place by then";
+  4  internal solver error
+  5  cancelled by a signal; the best plan so far is written if it schedules every promised job";
 /// As a shell has it for a command that SIGINT has ended.
 const KILLED: i32 = 130;
 
-/// Plans an alliance instance (JSON) or a flexible job shop (.fjs), and proves how good the plan is.
+/// Schedule an alliance instance (JSON) or a flexible job shop (.fjs), and prove a lower bound.
 #[derive(Parser)]
 #[command(version, after_help = AFTER_HELP)]
 struct Arguments {
-    /// The instance: an alliance as JSON, or a flexible job shop in its text format (.fjs), whose makespan is then
-    /// made short.
+    /// The instance: an alliance in JSON, or a flexible job shop in .fjs format, for which the makespan is minimised.
     instance: PathBuf,
-    /// Wall-clock seconds to spend; where they are too few for a first plan, jobs are left out of it.
+    /// Time limit in seconds. If it is too short to build a first plan, some jobs are left out.
     #[arg(long, default_value_t = 10.0, value_parser = seconds)]
     seconds: f64,
-    /// Threads to use.
+    /// Number of threads.
     #[arg(long, default_value_t = 1, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(1..=1024))]
     threads: usize,
-    /// Seed of the search.
+    /// Random seed.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Stop after this many search tries. The result is the same on every run, unless --seconds are over before.
+    /// Stop after this many search iterations. The result is deterministic unless the time limit is reached first.
     #[arg(long)]
     iterations: Option<u64>,
-    /// A plan to start from, as --out writes it. What of it does not hold is named and repaired.
+    /// A starting plan, as written by --out. Constraint violations in it are reported and repaired.
     #[arg(long)]
     hint: Option<PathBuf>,
-    /// Where the plan goes, as JSON.
+    /// Write the plan to this file as JSON.
     #[arg(long)]
     out: Option<PathBuf>,
-    /// Where a Gantt chart of the plan goes, as SVG.
+    /// Write a Gantt chart to this file as SVG.
     #[arg(long)]
     gantt: Option<PathBuf>,
-    /// Where the plan goes as a table (CSV), a row an operation.
+    /// Write the plan to this file as CSV, one row per operation.
     #[arg(long)]
     csv: Option<PathBuf>,
-    /// What to minimise instead of what the instance says: measures with their weights, as in
-    /// `makespan=10,late=500`. Measures: cost, tardiness and rejection in fen, makespan and setup in ticks, late in
-    /// jobs, carbon in grams. What is not named does not count, but for rejections, which weigh 1.
+    /// Override the instance's objective with weighted measures, e.g. `makespan=10,late=500`. Measures: cost, tardiness
+    /// and rejection in fen, makespan and setup in ticks, late in jobs, carbon in grams. Omitted measures have weight
+    /// 0, except rejection, which has weight 1.
     #[arg(long, value_name = "NAME=WEIGHT,...")]
     objective: Option<Objective>,
-    /// Weigh each operation that is moved against the hint with this many fen.
+    /// Penalty in fen for each operation that differs from the hint.
     #[arg(long, default_value_t = 0)]
     stability: i64,
-    /// Move no operation against the hint for less than this many fen.
+    /// Minimum saving in fen for moving an operation away from the hint.
     #[arg(long, default_value_t = 0)]
     worth: i64,
-    /// Say of this job, by its id, why it is refused, late or where it is, and what would help. With a hint
-    /// that is said of the hint, and nothing is solved.
+    /// Explain why the job with this id is rejected, late or scheduled as it is, and what would help. With --hint,
+    /// explains the hint without solving.
     #[arg(long, value_name = "JOB")]
     explain: Option<String>,
     /// Run at the lowest scheduling priority.
     #[arg(long)]
     idle: bool,
-    /// Do without a part of the solver, to see what it is good for.
+    /// Disable one component, for ablation: search, master or bound.
     #[arg(long, value_name = "PART", value_parser = part)]
     without: Option<Part>,
-    /// Print a log to standard error: a line where a better plan or bound is found, and a summary.
+    /// Log each improvement of the plan or bound, and a summary, to standard error.
     #[arg(long)]
     log: bool,
 }
 
 fn seconds(text: &str) -> Result<f64, String> {
     let time = text.parse().ok().filter(|time| (0.0..=1e9).contains(time));
-    time.ok_or_else(|| "accepted: a number of seconds from 0 to 1e9".to_owned())
+    time.ok_or_else(|| "expected a number of seconds from 0 to 1e9".to_owned())
 }
 
 fn part(text: &str) -> Result<Part, String> {
@@ -103,7 +102,7 @@ fn part(text: &str) -> Result<Part, String> {
         "search" => Ok(Part::Search),
         "master" => Ok(Part::Master),
         "bound" => Ok(Part::Bound),
-        _ => Err("accepted: search, master, bound".to_owned()),
+        _ => Err("expected search, master or bound".to_owned()),
     }
 }
 
@@ -151,7 +150,7 @@ fn listen(cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
         flag::register(signal, cancel.clone())
     };
     let heard = [SIGINT, SIGTERM].into_iter().try_for_each(|signal| listen(signal).map(|_| ()));
-    heard.context("cannot listen for signals").map_err(Failure::Solver)
+    heard.context("cannot install signal handlers").map_err(Failure::Solver)
 }
 
 fn run(arguments: &Arguments, cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
@@ -200,7 +199,7 @@ fn status(options: &Options, solution: &Solution) -> &'static str {
         "optimal"
     } else if options.cancel.load(Ordering::Relaxed) {
         "cancelled"
-    } else if options.iterations.is_some_and(|tries| solution.iterations >= tries) {
+    } else if options.iterations.is_some_and(|iterations| solution.iterations >= iterations) {
         "iteration limit"
     } else {
         "time limit"
@@ -214,15 +213,18 @@ fn load(path: &Path) -> anyhow::Result<Instance> {
 }
 
 fn options(arguments: &Arguments, instance: &Instance) -> anyhow::Result<Options> {
-    let incumbent = match &arguments.hint {
-        Some(path) => {
-            let text =
-                std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
-            let plan = Plan::read_json(instance, &text);
-            Some(plan.with_context(|| format!("{} is no plan for {}", path.display(), instance.name))?)
-        }
-        None => None,
-    };
+    let incumbent =
+        match &arguments.hint {
+            Some(path) => {
+                let text = std::fs::read_to_string(path)
+                    .with_context(|| format!("cannot read {}", path.display()))?;
+                let plan = Plan::read_json(instance, &text);
+                Some(plan.with_context(|| {
+                    format!("{} is not a valid plan for {}", path.display(), instance.name)
+                })?)
+            }
+            None => None,
+        };
     Ok(Options {
         time_limit: Duration::from_secs_f64(arguments.seconds),
         iterations: arguments.iterations,

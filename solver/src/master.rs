@@ -1,4 +1,4 @@
-//! The set-packing master: a plan better than the pieces it is assembled from.
+//! Set-packing master problem that recombines placements into a better plan.
 //!
 //! The search leaves columns behind: a job's chain, as it stood in some plan; and so does the bound: the chain that a
 //! job would have at its prices. The master takes some neighbouring jobs, puts them back in many orders for columns

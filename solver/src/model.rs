@@ -1,4 +1,4 @@
-//! What a plan is computed from: plants, machines, jobs.
+//! The instance model: plants, machines and jobs, and their validation.
 //!
 //! The types mirror the exchange format. All numbers are integers, and [`Instance::check`] bounds
 //! their magnitudes once, so that no arithmetic on a checked instance can overflow.
@@ -36,7 +36,7 @@ impl SetupMatrix {
                 return Err(format!("row {f} has {} entries, there are {families} families", row.len()));
             }
             if let Some(g) = row.iter().position(|t| !(0..=TICK_MAX).contains(t)) {
-                return Err(format!("entry [{f}][{g}] is {}, allowed are 0 to {TICK_MAX}", row[g]));
+                return Err(format!("entry [{f}][{g}] is {}, expected 0 to {TICK_MAX}", row[g]));
             }
             ticks.extend_from_slice(row);
         }
@@ -334,7 +334,7 @@ fn within(place: impl Display, name: &str, value: i64, least: i64, most: i64) ->
     if (least..=most).contains(&value) {
         return Ok(());
     }
-    refuse(place, format_args!("{name} is {value}, allowed are {least} to {most}"))
+    refuse(place, format_args!("{name} is {value}, expected {least} to {most}"))
 }
 
 #[inline]
@@ -392,13 +392,13 @@ impl Instance {
         for (j, job) in self.jobs.iter().enumerate() {
             self.check_job(job).map_err(|e| Malformed::new(format!("jobs[{j}]{}", e.place), e.reason))?;
             if !ids.insert(job.id.as_str()) {
-                return Err(Malformed::new(format!("jobs[{j}].id"), format!("\"{}\" is taken", job.id)));
+                return Err(Malformed::new(format!("jobs[{j}].id"), format!("\"{}\" is used twice", job.id)));
             }
         }
         if self.dearest_job() * (self.jobs.len() as i128) >= TOTAL_MAX
             || u32::try_from(self.jobs.len()).is_err()
         {
-            return Err(Malformed::new("jobs", "their costs together are beyond 64-bit arithmetic"));
+            return Err(Malformed::new("jobs", "their total cost overflows a 64-bit integer"));
         }
         Ok(())
     }
@@ -471,7 +471,7 @@ impl Instance {
                     && *m == Machine { place: before.place.map(|p| p + 1), ..before.clone() }
             });
             if !next_place && (!ids.insert(m.id.as_str()) || m.place.is_some_and(|p| p > 0)) {
-                return Err(Malformed::new(format!("{place}.id"), format!("\"{}\" is taken", m.id)));
+                return Err(Malformed::new(format!("{place}.id"), format!("\"{}\" is used twice", m.id)));
             }
             index(&place, "plant", m.plant, self.shop.plants.len())?;
             index(&place, "setup matrix", m.setup, self.shop.setups.len())?;
@@ -492,7 +492,7 @@ impl Instance {
         let mut ids = HashSet::new();
         for (i, resource) in self.shop.resources.iter().enumerate() {
             if !ids.insert(resource.id.as_str()) {
-                let reason = format!("\"{}\" is taken", resource.id);
+                let reason = format!("\"{}\" is used twice", resource.id);
                 return Err(Malformed::new(format!("resources[{i}].id"), reason));
             }
             within(format_args!("resources[{i}]"), "units", resource.units.into(), 1, u32::MAX.into())?;
@@ -538,7 +538,7 @@ impl Instance {
 
     fn check_op(&self, op: &Op) -> Result<(), Malformed> {
         if op.modes.is_empty() {
-            return Err(Malformed::new(".modes", "there is no machine to do it on"));
+            return Err(Malformed::new(".modes", "it has no eligible machine"));
         }
         for (i, mode) in op.modes.iter().enumerate() {
             let place = format_args!(".modes[{i}]");
@@ -580,7 +580,8 @@ impl Instance {
             let others = [(place > 0).then_some(first), next.map(|_| mode.machine + 1)];
             for other in others.into_iter().flatten() {
                 if op.mode_on(other) != Some(&Mode { machine: other, ..mode.clone() }) {
-                    let reason = format!("the places of \"{}\" do not do it alike", machines[other].id);
+                    let reason =
+                        format!("the places of \"{}\" have different modes for it", machines[other].id);
                     return Err(Malformed::new(format!(".modes[{i}]"), reason));
                 }
             }

@@ -1,4 +1,4 @@
-//! What is minimised: measures, each with an integer weight, and an instance with the weights worked in.
+//! The objective: weighted measures, and an instance with the weights applied.
 //!
 //! Most measures are sums over operations, changeovers, trips and jobs. [`Instance::weighed`] works their weights
 //! into the costs there, so that the search, the master and the bound know one cost only. The makespan is no such
@@ -72,7 +72,7 @@ impl Objective {
         let most = Objective::WEIGHT_MAX;
         match self.weights().into_iter().find(|(_, weight)| !(0..=most).contains(weight)) {
             Some((name, weight)) => {
-                let reason = format!("the weight is {weight}, allowed are 0 to {most}");
+                let reason = format!("the weight is {weight}, expected 0 to {most}");
                 Err(Malformed::new(format!("objective.{name}"), reason))
             }
             None => Ok(()),
@@ -101,7 +101,7 @@ impl FromStr for Objective {
     fn from_str(text: &str) -> Result<Objective, String> {
         let mut read = Objective::none();
         for part in text.split(',') {
-            let wrong = || format!("\"{part}\" is no weight; accepted: {}", Objective::accepted());
+            let wrong = || format!("\"{part}\" is not a weight; expected {}", Objective::accepted());
             let (name, weight) = part.split_once('=').ok_or_else(wrong)?;
             let slot = match name.trim() {
                 "cost" => &mut read.cost,
@@ -210,7 +210,7 @@ impl Instance {
                 mode.cost = sum(&[(weights.cost, mode.cost), (weights.carbon, mode.carbon)]);
             }
         }
-        let too_large = |e: Malformed| Malformed::new(e.place, format!("{}, its weight included", e.reason));
+        let too_large = |e: Malformed| Malformed::new(e.place, format!("{}, including its weight", e.reason));
         weighed.check().map_err(too_large)?;
         Ok(Cow::Owned(weighed))
     }
@@ -230,7 +230,7 @@ mod tests {
         assert_eq!("makespan=1".parse(), Ok(Objective::MAKESPAN));
         for wrong in ["", "cost", "cost=-1", "cost=1048577", "price=1", "cost=1;late=2"] {
             let told = wrong.parse::<Objective>().unwrap_err();
-            assert!(told.contains("is no weight; accepted: NAME=WEIGHT, with a NAME of cost,"), "{told}");
+            assert!(told.contains("is not a weight; expected NAME=WEIGHT, with a NAME of cost,"), "{told}");
         }
     }
 
@@ -240,6 +240,6 @@ mod tests {
         instance.jobs[0].tardiness_weight = crate::FEN_MAX;
         instance.objective.tardiness = 2;
         let told = instance.weighed().unwrap_err().to_string();
-        assert!(told.contains("tardiness_weight") && told.contains("its weight included"), "{told}");
+        assert!(told.contains("tardiness_weight") && told.contains("including its weight"), "{told}");
     }
 }

@@ -1,4 +1,4 @@
-//! Where an occupation may pause while its machine is closed.
+//! Pause rules: where an operation may be interrupted while its machine is closed.
 
 use crate::Tick;
 

@@ -1,4 +1,4 @@
-//! What machine time is worth, by class of machines and day: the prices behind the bound, in a form that people read.
+//! Shadow prices of machine time by class and day, from the bound's multipliers.
 
 use std::collections::BTreeMap;
 use std::fmt::{Display, Formatter, Result};

@@ -1,4 +1,4 @@
-//! Users' text in terminals and drawings.
+//! Escaping of user text for terminals and charts.
 
 /// The text with each character that a terminal would act on, or that XML forbids, written as `\uXXXX`: control
 /// characters, line separators and overrides of the writing direction. Inside a JSON string that keeps the value.

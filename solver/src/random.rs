@@ -1,4 +1,4 @@
-//! The search's own generator, so that a seed means the same plan in every version.
+//! Random number generator, kept in this crate so that a seed gives the same plan in every version.
 
 /// SplitMix64.
 #[derive(Clone, Debug)]

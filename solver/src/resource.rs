@@ -1,4 +1,4 @@
-//! Resources beside the machines: fixtures, operators, gauges; and how many units of one are taken when.
+//! Secondary resources (fixtures, operators, gauges) and their usage profiles.
 
 use crate::{Calendar, Mode, Op, Pause, Shop, Tick};
 

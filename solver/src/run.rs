@@ -1,5 +1,4 @@
-//! The ways of running: search and bound by turns on one thread, or each on a thread of its own, with the master now
-//! and then; or counted, so that every run is the same.
+//! Run control: how search, bound and master share threads and time.
 
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -38,7 +37,7 @@ impl Watch<'_> {
 }
 
 /// Tries between two looks at the clock.
-const TRIES_PER_LOOK: u64 = 32;
+const ITERATIONS_PER_LOOK: u64 = 32;
 /// Jobs of a bound pass between two looks at the clock.
 const JOBS_PER_LOOK: usize = 16;
 /// Search and bound take turns on one thread: this long each.
@@ -52,7 +51,7 @@ const MASTER_SHARE: f64 = 0.04;
 /// With a thread for it, a master may take this long; then the bound has its turn for as long as the master took.
 const MASTER_LIMIT: Duration = Duration::from_millis(500);
 /// Tries for each job that a round takes at least, and how many rounds there are at most.
-const TRIES_PER_ROUND: f64 = 2000.0;
+const ITERATIONS_PER_ROUND: f64 = 2000.0;
 const ROUNDS_MAX: f64 = 24.0;
 /// How far from hot to cold plans are worth the master's attention.
 const COLD_FROM: f64 = 0.85;
@@ -72,9 +71,11 @@ pub(crate) struct Rounds {
 }
 
 impl Rounds {
-    /// As many as the tries that are expected allow.
-    pub(crate) fn expecting(tries: f64, jobs: usize) -> Rounds {
-        Rounds { count: (tries / jobs.max(1) as f64 / TRIES_PER_ROUND).floor().clamp(1.0, ROUNDS_MAX) }
+    /// As many as the iterations that are expected allow.
+    pub(crate) fn expecting(iterations: f64, jobs: usize) -> Rounds {
+        Rounds {
+            count: (iterations / jobs.max(1) as f64 / ITERATIONS_PER_ROUND).floor().clamp(1.0, ROUNDS_MAX),
+        }
     }
 
     /// Which round it is after a share of the whole, and how far from hot to cold.
@@ -130,24 +131,24 @@ impl<'a> Run<'a, '_> {
             cost,
             missing: search.best_missing(),
             bound: bound.min(cost),
-            iterations: search.tries,
+            iterations: search.iterations,
             found_by,
         });
     }
 
-    /// A fixed number of tries, then a fixed number of passes: the same result on every run.
-    pub(crate) fn counted(&mut self, search: &mut Search<'a>, tries: u64) -> Proof {
+    /// A fixed number of iterations, then a fixed number of passes: the same result on every run.
+    pub(crate) fn counted(&mut self, search: &mut Search<'a>, iterations: u64) -> Proof {
         let incumbent = search.best_cost();
-        self.rounds = Rounds::expecting(tries as f64, self.instance.jobs.len());
+        self.rounds = Rounds::expecting(iterations as f64, self.instance.jobs.len());
         while self.options.searches()
-            && search.tries < tries
-            && !(search.tries.is_multiple_of(TRIES_PER_LOOK) && self.over())
+            && search.iterations < iterations
+            && !(search.iterations.is_multiple_of(ITERATIONS_PER_LOOK) && self.over())
         {
-            let progress = self.progress(search, search.tries as f64 / tries as f64);
+            let progress = self.progress(search, search.iterations as f64 / iterations as f64);
             search.attempt(progress);
         }
         let mut bound = self.options.bound(self.instance, self.watch);
-        let passes = 20 + tries / (10 * self.instance.jobs.len().max(1) as u64);
+        let passes = 20 + iterations / (10 * self.instance.jobs.len().max(1) as u64);
         while bound.passes < passes && !self.over() {
             if bound.passes + 1 == passes {
                 bound.sharpen();
@@ -217,10 +218,10 @@ impl<'a> Run<'a, '_> {
             }
             if share < SETTLED_AT {
                 self.rounds =
-                    Rounds::expecting(search.tries as f64 / share.max(1e-9), self.instance.jobs.len());
+                    Rounds::expecting(search.iterations as f64 / share.max(1e-9), self.instance.jobs.len());
             }
             let progress = self.progress(search, share);
-            for _ in 0..TRIES_PER_LOOK {
+            for _ in 0..ITERATIONS_PER_LOOK {
                 search.attempt(progress);
             }
         }

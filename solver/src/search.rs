@@ -1,11 +1,11 @@
-//! Remove and reinsert, under annealing.
+//! Large neighbourhood search (remove and reinsert) with simulated annealing.
 //!
 //! A try takes a few neighbouring jobs out of the plan and puts them, and perhaps some rejected ones,
 //! back one by one where each adds least. It is kept if the plan weighs less than a threshold a
-//! little above what it weighed before; the threshold's slack cools as the time or the tries run
+//! little above what it weighed before; the threshold's slack cools as the time or the iterations run
 //! out. A try allocates nothing: its buffers live here.
 //!
-//! While promises are broken, all tries are about them, and they go back first: whoever then finds no place may be
+//! While promises are broken, all iterations are about them, and they go back first: whoever then finds no place may be
 //! easier to place elsewhere. Where moves weigh, that way out of a narrow place would look too dear, so more and more
 //! moves are allowed the longer nothing is mended. Afterwards what has moved tries to get home.
 
@@ -27,16 +27,16 @@ const STRING_MAX: usize = 5;
 const HOMEWARDS_MAX: usize = 12;
 /// Jobs looked at to find one that stands elsewhere than before.
 const LOOKS_FOR_MOVED: usize = 16;
-/// Broken promises have the tries to themselves for so many rounds, if they stay broken; each begins at the best plan.
+/// Broken promises have the iterations to themselves for so many rounds, if they stay broken; each begins at the best plan.
 const RESCUE_ROUNDS: u64 = 5;
 /// Tries of a round.
-const RESCUE_TRIES: u64 = 20_000;
-/// How many moves such a try may come to add, as the annealing allows cost, and after how many tries in vain. At
+const RESCUE_ITERATIONS: u64 = 20_000;
+/// How many moves such a try may come to add, as the annealing allows cost, and after how many iterations in vain. At
 /// once it would move much that need not move.
 const RESCUE_MOVES: f64 = 6.0;
 const RESCUE_WARMS: u64 = 4_000;
 /// Tries between two pulls of the whole plan to the left.
-const TRIES_PER_SHIFT: u64 = 4096;
+const ITERATIONS_PER_SHIFT: u64 = 4096;
 
 /// The best plan met: chains, cost and weight.
 #[derive(Clone, Debug)]
@@ -83,7 +83,7 @@ pub(crate) struct Search<'a> {
     removed: Vec<u32>,
     waiting: Vec<(Weight, u32)>,
     found_by: &'static str,
-    pub(crate) tries: u64,
+    pub(crate) iterations: u64,
     /// The try that mended a broken promise last.
     mended_at: u64,
 }
@@ -118,7 +118,7 @@ impl<'a> Search<'a> {
             removed: Vec::new(),
             waiting: Vec::new(),
             found_by: "search",
-            tries: 0,
+            iterations: 0,
             mended_at: 0,
         };
         search.look_for_broken();
@@ -137,15 +137,15 @@ impl<'a> Search<'a> {
 
     /// One try; `progress` runs from 0 to 1 over the whole search. True where the best plan improved.
     pub(crate) fn attempt(&mut self, progress: f64) -> bool {
-        self.tries += 1;
+        self.iterations += 1;
         if self.instance.jobs.is_empty() {
             return false;
         }
-        if !self.broken.is_empty() && (self.tries - self.mended_at).is_multiple_of(RESCUE_TRIES) {
+        if !self.broken.is_empty() && (self.iterations - self.mended_at).is_multiple_of(RESCUE_ITERATIONS) {
             self.return_to_best();
         }
         self.state.mark();
-        if self.tries.is_multiple_of(TRIES_PER_SHIFT) && !self.state.is_anchored() {
+        if self.iterations.is_multiple_of(ITERATIONS_PER_SHIFT) && !self.state.is_anchored() {
             self.state.shift_left();
             return self.accept();
         }
@@ -176,7 +176,7 @@ impl<'a> Search<'a> {
             return false;
         }
         if self.state.missing() < self.best.missing {
-            self.mended_at = self.tries;
+            self.mended_at = self.iterations;
         }
         self.best.weight = self.state.weight();
         self.best.cost = self.state.cost();
@@ -291,11 +291,11 @@ impl<'a> Search<'a> {
         best
     }
 
-    /// While promises are broken and have the tries to themselves: the moves that a try may add.
+    /// While promises are broken and have the iterations to themselves: the moves that a try may add.
     fn rescue(&self) -> Option<f64> {
-        let vain = self.tries - self.mended_at;
-        let rescues = !self.broken.is_empty() && vain < RESCUE_ROUNDS * RESCUE_TRIES;
-        rescues.then(|| RESCUE_MOVES * ((vain % RESCUE_TRIES) as f64 / RESCUE_WARMS as f64).min(1.0))
+        let vain = self.iterations - self.mended_at;
+        let rescues = !self.broken.is_empty() && vain < RESCUE_ROUNDS * RESCUE_ITERATIONS;
+        rescues.then(|| RESCUE_MOVES * ((vain % RESCUE_ITERATIONS) as f64 / RESCUE_WARMS as f64).min(1.0))
     }
 
     /// Whom a try is about: a promise that is broken, while there is one, but not for ever; else anybody,

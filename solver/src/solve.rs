@@ -1,4 +1,4 @@
-//! `solve`: from an instance to a plan with a bound, anytime.
+//! `solve`: the anytime entry point, from an instance to a plan with a lower bound.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -15,14 +15,14 @@ use crate::state::State;
 use crate::{Fen, Fixed, Instance, Malformed, Plan, Priced, Prices, verify};
 
 /// Tries to send a moved operation home, or to make it worth its move.
-const TRIES_PER_MOVE: usize = 100;
+const ITERATIONS_PER_MOVE: usize = 100;
 
 /// How to solve.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// Wall-clock limit.
     pub time_limit: Duration,
-    /// Limit on search tries; with it the result depends on nothing but the instance and the seed.
+    /// Limit on search iterations; with it the result depends on nothing but the instance and the seed.
     pub iterations: Option<u64>,
     /// Threads to use, at least 1.
     pub threads: usize,
@@ -105,7 +105,7 @@ pub struct Progress {
     pub missing: usize,
     /// The bound so far.
     pub bound: Fen,
-    /// Search tries so far.
+    /// Search iterations so far.
     pub iterations: u64,
     /// What found the best plan.
     pub found_by: &'static str,
@@ -126,7 +126,7 @@ pub struct Solution {
     pub prices: Prices,
     /// What found it.
     pub found_by: &'static str,
-    /// Search tries made.
+    /// Search iterations made.
     pub iterations: u64,
     /// Operations that stand elsewhere than in the incumbent.
     pub moved: usize,
@@ -148,7 +148,7 @@ pub enum SolveError {
     #[error("malformed instance: {0}")]
     Malformed(#[from] Malformed),
     /// No plan that keeps these promised jobs was found.
-    #[error("no plan was found that keeps the promised jobs {}: {conflict}", .jobs.join(", "))]
+    #[error("no plan was found that schedules the promised jobs {}: {conflict}", .jobs.join(", "))]
     Unkeepable {
         /// Their ids.
         jobs: Vec<String>,
@@ -158,13 +158,13 @@ pub enum SolveError {
         plan: Box<Plan>,
     },
     /// It was cancelled before every promised job had been given a place.
-    #[error("cancelled before every promised job had a place: {missing} are without")]
+    #[error("cancelled before every promised job was scheduled; unscheduled: {missing}")]
     Cancelled {
         /// How many had none.
         missing: usize,
     },
     /// The solver's own plan fails the checker; a defect.
-    #[error("the solver made a plan that breaks a rule: {0}")]
+    #[error("internal error: the plan violates a constraint: {0}")]
     Broken(String),
 }
 
@@ -204,7 +204,7 @@ pub fn solve(
     };
     let mut search = Search::new(state, options.seed);
     let proof = match (options.iterations, options.threads) {
-        (Some(tries), _) => run.counted(&mut search, tries),
+        (Some(iterations), _) => run.counted(&mut search, iterations),
         (None, 0 | 1) => run.sliced(&mut search),
         (None, _) => run.parallel(&mut search),
     };
@@ -218,7 +218,7 @@ pub fn solve(
         {
             let Solution { bound, prices, found_by, iterations, moved, .. } = solution;
             let homewards = send_home(search.best_state(), incumbent, options, moved);
-            let (iterations, moved) = (iterations + homewards.tries, homewards.best_moved());
+            let (iterations, moved) = (iterations + homewards.iterations, homewards.best_moved());
             let (checked, proof) = (Checked::new(asked, &homewards), Proof { bound, prices });
             told(asked, checked, (proof, found_by), (iterations, moved), started)
         }
@@ -234,7 +234,7 @@ fn send_home<'a>(mut found: State<'a>, incumbent: &Plan, options: &Options, move
     [&mut found, &mut stood].into_iter().for_each(|state| state.anchor(incumbent, options.worth));
     let watch = Watch { started: Instant::now(), limit: options.time_limit / 10, cancel: &options.cancel };
     let mut search = Search::new(found, options.seed);
-    for _ in 0..TRIES_PER_MOVE * moved {
+    for _ in 0..ITERATIONS_PER_MOVE * moved {
         if options.iterations.is_none() && watch.is_over() {
             break;
         }
@@ -353,13 +353,13 @@ fn finish(
                 greedy::insert_all(&mut kept, &mut Placer::default(), &order, &|| false);
                 if kept.missing() > 0 {
                     return Err(SolveError::Broken(
-                        "jobs that were kept alone are not kept among others".into(),
+                        "jobs that are feasible on their own became infeasible in the full plan".into(),
                     ));
                 }
                 let plan = kept.plan();
                 let verdict = verify(instance, &plan);
                 let (checked, moved) = (Checked { plan, verdict }, kept.moved() as usize);
-                return told(instance, checked, (found.0, "conflict"), (search.tries, moved), started);
+                return told(instance, checked, (found.0, "conflict"), (search.iterations, moved), started);
             }
             Found::Conflict(conflict) => {
                 plan.rejected = rejected;
@@ -370,8 +370,8 @@ fn finish(
         }
     }
     let moved = if options.incumbent.is_some() { search.best_moved() } else { 0 };
-    let solution = told(instance, checked, found, (search.tries, moved), started)?;
-    assert_eq!(solution.cost, search.best_cost(), "what the search reckons and what the checker does");
+    let solution = told(instance, checked, found, (search.iterations, moved), started)?;
+    assert_eq!(solution.cost, search.best_cost(), "the search's cost differs from the verifier's");
     Ok(solution)
 }
 

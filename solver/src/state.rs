@@ -1,4 +1,4 @@
-//! A plan under change: the lines, each job's steps, and the exact cost, kept by increments.
+//! Search state: machine schedules, job placements and the incrementally maintained cost.
 //!
 //! Every change is journalled, so that a try that does not please is undone by walking back. The
 //! placer judges a chain with everything else standing still; here the change is carried out, with
@@ -8,7 +8,7 @@ mod lay;
 
 use crate::completions::Completions;
 use crate::place::{Placer, Query};
-use crate::way::Standing;
+use crate::right_shift::Standing;
 use crate::{Assignment, Cost, Fen, Fixed, Instance, Lines, Occupation, Plan, Step, Tick};
 
 /// What a plan is judged by: its cost in fen, moves, and broken promises, of which each is worth more than all else.

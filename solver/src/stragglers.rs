@@ -1,4 +1,4 @@
-//! Threads that outlive the solve that began them.
+//! Background threads that outlive their solve.
 //!
 //! HiGHS cannot be interrupted, so a solve that is cancelled, or is done early, leaves its HiGHS
 //! threads to their own time limits. A process that ends while one still runs may crash in HiGHS's

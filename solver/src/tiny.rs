@@ -1,4 +1,4 @@
-//! Small random shops for the tests: every rule in play, few enough ticks to enumerate.
+//! Small random instances for tests, which use every constraint and can be enumerated.
 
 use crate::random::Random;
 use crate::{

@@ -1,4 +1,4 @@
-//! The rules, from the exchange format's text alone.
+//! The plan verifier: an independent implementation of the exchange format's constraints.
 //!
 //! Nothing here is shared with the search, not even the calendar's bisection: a mistake there must
 //! not be able to hide here. Slow and plain on purpose.
@@ -154,7 +154,7 @@ impl Checker<'_> {
             let known = self.instance.jobs.get(a.job).is_some_and(|job| a.op < job.ops.len());
             let in_time = (0..=crate::TICK_MAX).contains(&a.start) && (0..=crate::TICK_MAX).contains(&a.end);
             if !in_time {
-                self.breach(None, None, format!("{}/{} stands outside of time", a.job, a.op));
+                self.breach(None, None, format!("{}/{} has a time out of range", a.job, a.op));
             } else if !known || a.machine >= lines.len() {
                 let machine = self.instance.shop.machines.get(a.machine);
                 let job = self.instance.jobs.get(a.job).map_or(a.job.to_string(), |job| job.id.clone());
@@ -185,7 +185,7 @@ impl Checker<'_> {
                 self.breach(Some(a.job), Some(a.op), what);
             }
             if next >= matrix.families() {
-                self.breach(Some(a.job), Some(a.op), format!("{} does not know its family", machine.id));
+                self.breach(Some(a.job), Some(a.op), format!("{} does not support its family", machine.id));
                 continue;
             }
             let setup = matrix.ticks(family, next);
@@ -225,7 +225,7 @@ impl Checker<'_> {
             let windows = instance.shop.machines[a.machine].calendar.windows();
             let worked = open_in_both(windows, windows, from, until);
             if open_in_both(windows, resource.calendar.windows(), from, until) < worked {
-                let what = format!("needs {} over [{from}, {until}), which is not there", resource.id);
+                let what = format!("needs {} over [{from}, {until}), which is unavailable", resource.id);
                 self.breach(Some(j), Some(k), what);
             }
         }
@@ -241,7 +241,7 @@ impl Checker<'_> {
             return;
         }
         if placed.iter().any(Option::is_none) {
-            self.breach(Some(j), None, "neither whole nor rejected");
+            self.breach(Some(j), None, "neither fully scheduled nor rejected");
             return;
         }
         let mut at = job.origin;
@@ -445,11 +445,11 @@ mod tests {
         type Breach<'a> = (&'a str, &'a dyn Fn(&mut Instance, &mut Plan));
         let breaches: [Breach<'_>; 11] = [
             ("assigned twice", &|_, p| p.assignments.push(last(p))),
-            ("neither whole", &|_, p| p.assignments.truncate(p.assignments.len() - 1)),
+            ("neither fully", &|_, p| p.assignments.truncate(p.assignments.len() - 1)),
             ("both rejected", &|_, p| p.rejected.push(last(p).job)),
             ("may not be rejected", &|i, p| i.jobs[p.rejected[0]].rejection_cost = None),
             ("unknown", &|_, p| p.assignments[0].machine = 99),
-            ("outside of time", &|_, p| p.assignments[0].end = i64::MAX),
+            ("out of range", &|_, p| p.assignments[0].end = i64::MAX),
             ("its part arrives", &|i, p| i.jobs[last(p).job].release = 59),
             ("deadline", &|i, p| i.jobs[last(p).job].deadline = Some(0)),
             ("budget", &|i, p| {

@@ -1,4 +1,4 @@
-//! When each operation of a job can run, whatever stands on the lines and whatever the others choose.
+//! Time windows of operations, independent of the rest of the plan.
 //!
 //! Bounds on empty lines without changeovers: nothing that a plan can do lies outside of them. Calendars,
 //! waits, travel, release, deadline, budget, notice and frozen operations all count; resources do not.

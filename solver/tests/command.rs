@@ -1,4 +1,6 @@
-//! `millpool-solve` as scripts and people meet it: exit codes, signals, the log, hints, tables.
+//! Tests of the `millpool-solve` binary: exit codes, signals, the log, hints and CSV output.
+
+mod common;
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
@@ -8,7 +10,7 @@ use millpool_solver::{Instance, Plan, read_json, verify, write_json};
 use rustix::process::{Pid, Signal, kill_process};
 
 const ALLIANCE: &str = include_str!("data/six-machines.json");
-const MK01: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/mk01.fjs");
+const JOB_SHOP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/ten-jobs.fjs");
 
 fn command() -> Command {
     Command::new(env!("CARGO_BIN_EXE_millpool-solve"))
@@ -130,7 +132,7 @@ fn a_hint_that_breaks_rules_is_repaired_by_name() {
     let told = run(&[&file, "--iterations", "10", "--hint", &hint]);
     let name = format!("{}/{}: ends at", instance.jobs[job].id, plan.assignments[0].op);
     assert_eq!(told.code, Some(0), "{}", told.stderr);
-    for part in ["the hint breaks the rules in ", &name, "repaired, it costs", "it claims"] {
+    for part in ["and will be repaired:", &name, "after repair it costs", "the hint states"] {
         assert!(told.stderr.contains(part), "{part}: {}", told.stderr);
     }
     plan.assignments.clear();
@@ -212,18 +214,23 @@ fn an_idle_search_leaves_its_core_free_for_others_and_no_other_search_does() {
 
 #[test]
 fn the_log_reads_from_head_to_summary_and_is_all_that_is_said() {
-    let told = run(&[MK01, "--seconds", "120", "--threads", "2", "--log"]);
+    check_log(JOB_SHOP, "instance    ten-jobs", "6 machines, 10 jobs, 50 operations", 36);
+}
+
+#[test]
+#[ignore = "needs public data: make conformance DATA=DIR"]
+fn conformance_mk01_is_solved_to_its_published_optimum() {
+    check_log(&common::public_fjsp("mk01.fjs"), "instance    mk01", "6 machines, 10 jobs, 55 operations", 40);
+}
+
+fn check_log(file: &str, name: &str, size: &str, optimum: i64) {
+    let told = run(&[file, "--seconds", "120", "--threads", "2", "--log"]);
     assert_eq!((told.code, told.line()["status"].as_str()), (Some(0), Some("optimal")), "{}", told.stderr);
-    for part in [
-        "instance    mk01",
-        "6 machines, 10 jobs, 55 operations",
-        "makespan",
-        "found by",
-        "status      optimal",
-    ] {
+    assert_eq!(told.line()["objective"], optimum);
+    for part in [name, size, "makespan", "found by", "status      optimal"] {
         assert!(told.stderr.contains(part), "{part}: {}", told.stderr);
     }
-    let quiet = run(&[MK01, "--iterations", "100"]);
+    let quiet = run(&[file, "--iterations", "100"]);
     assert_eq!((quiet.stderr.as_str(), quiet.stdout.lines().count()), ("", 1));
 }
 
@@ -237,7 +244,7 @@ fn a_promise_that_cannot_be_kept_is_an_exit_code_of_its_own() {
     let told = run(&[&file, "--iterations", "100", "--log", "--out", &out]);
     assert_eq!((told.code, told.stdout.as_str()), (Some(1), ""));
     assert!(told.stderr.contains(&instance.jobs[1].id) && !Path::new(&out).exists(), "{}", told.stderr);
-    assert!(told.stderr.contains("promised jobs have no place yet"), "{}", told.stderr);
+    assert!(told.stderr.contains("promised jobs are still unscheduled"), "{}", told.stderr);
     let help = run(&["--help"]).stdout;
     assert!([".fjs", "Exit codes:", "Ctrl-C"].iter().all(|part| help.contains(part)), "{help}");
 }

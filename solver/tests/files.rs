@@ -1,4 +1,6 @@
-//! Files in, files out: what the readers take and refuse, and the command from end to end.
+//! Tests of the file formats: what the readers accept and reject, and the binary end to end.
+
+mod common;
 
 use std::process::Command;
 
@@ -6,7 +8,7 @@ use millpool_solver::{Plan, read_fjs, read_instance, read_json, verify, write_js
 use proptest::prelude::*;
 
 const ALLIANCE: &str = include_str!("data/six-machines.json");
-const MK01: &str = include_str!("data/mk01.fjs");
+const JOB_SHOP: &str = include_str!("data/ten-jobs.fjs");
 
 fn refusal(text: &str) -> String {
     read_json(text).expect_err("the file is malformed").to_string()
@@ -52,15 +54,15 @@ fn each_planted_fault_is_told_with_its_place() {
 
 #[test]
 fn the_text_format_is_refused_where_it_is_wrong() {
-    let instance = read_fjs("mk01", MK01).unwrap();
+    let instance = read_fjs("ten-jobs", JOB_SHOP).unwrap();
     assert_eq!((instance.jobs.len(), instance.shop.machines.len()), (10, 6));
     for (text, want) in [
         ("", "line 1: the file ends where the number of jobs should be"),
         ("2 2 1\n1 1 1 5\n", "line 2: the file ends where job 2's number of operations should be"),
-        ("1 2 1\n1 1 3 5\n", "line 2: operation 1 of job 1: a machine is 3, allowed are 1 to 2"),
+        ("1 2 1\n1 1 3 5\n", "line 2: operation 1 of job 1: a machine is 3, expected 1 to 2"),
         ("1 2 1\n1 1 2 -5\n", "line 2: operation 1 of job 1: a duration is -5"),
         ("1 2 1\n1 1 2 x\n", "line 2: operation 1 of job 1: a duration is \"x\", not a number"),
-        ("1 2 1\n1 1 2 5 7\n", "line 2: \"7\" stands after the last job"),
+        ("1 2 1\n1 1 2 5 7\n", "line 2: \"7\" follows the last job"),
     ] {
         let told = read_fjs("bad", text).expect_err(text).to_string();
         assert!(told.starts_with(want), "{told}");
@@ -78,37 +80,47 @@ fn run(arguments: &[&str]) -> (Option<i32>, String, String) {
 
 #[test]
 fn the_command_writes_a_plan_that_holds() {
+    let data = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/");
+    check_written_plan(&format!("{data}six-machines.json"), i64::MAX);
+    check_written_plan(&format!("{data}ten-jobs.fjs"), 38);
+}
+
+#[test]
+#[ignore = "needs public data: make conformance DATA=DIR"]
+fn conformance_the_command_writes_a_valid_plan_for_mk01() {
+    check_written_plan(&common::public_fjsp("mk01.fjs"), 42);
+}
+
+/// Solves a file, verifies the plan and that its objective is at most `most`, and solves again from that plan.
+#[allow(clippy::unwrap_used)]
+fn check_written_plan(instance_path: &str, most: i64) {
     let dir = tempfile::tempdir().unwrap();
     let path = |name: &str| dir.path().join(name).to_str().unwrap().to_owned();
-    let data = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/");
-    for (file, most) in [("six-machines.json", i64::MAX), ("mk01.fjs", 42)] {
-        let (instance_path, plan_path, gantt_path) =
-            (format!("{data}{file}"), path("plan.json"), path("gantt.svg"));
-        let (code, stdout, stderr) = run(&[
-            &instance_path,
-            "--iterations",
-            "20000",
-            "--threads",
-            "2",
-            "--out",
-            &plan_path,
-            "--gantt",
-            &gantt_path,
-            "--log",
-        ]);
-        assert_eq!(code, Some(0), "{stderr}");
-        let instance = read_instance("x", &std::fs::read_to_string(&instance_path).unwrap()).unwrap();
-        let plan = Plan::read_json(&instance, &std::fs::read_to_string(&plan_path).unwrap()).unwrap();
-        let priced = verify(&instance, &plan).unwrap();
-        let line: serde_json::Value = serde_json::from_str(&stdout).unwrap();
-        let objective = line["objective"].as_i64().unwrap();
-        assert_eq!(objective, priced.objective(instance.objective));
-        assert!(line["bound"].as_i64().unwrap() <= objective && objective <= most);
-        assert!(std::fs::read_to_string(&gantt_path).unwrap().ends_with("</svg>\n"));
-        let (again, second, _) = run(&[&instance_path, "--iterations", "2000", "--hint", &plan_path]);
-        let line: serde_json::Value = serde_json::from_str(&second).unwrap();
-        assert!(again == Some(0) && line["objective"].as_i64().unwrap() <= objective.max(42));
-    }
+    let (plan_path, gantt_path) = (path("plan.json"), path("gantt.svg"));
+    let (code, stdout, stderr) = run(&[
+        instance_path,
+        "--iterations",
+        "20000",
+        "--threads",
+        "2",
+        "--out",
+        &plan_path,
+        "--gantt",
+        &gantt_path,
+        "--log",
+    ]);
+    assert_eq!(code, Some(0), "{stderr}");
+    let instance = read_instance("x", &std::fs::read_to_string(instance_path).unwrap()).unwrap();
+    let plan = Plan::read_json(&instance, &std::fs::read_to_string(&plan_path).unwrap()).unwrap();
+    let priced = verify(&instance, &plan).unwrap();
+    let line: serde_json::Value = serde_json::from_str(&stdout).unwrap();
+    let objective = line["objective"].as_i64().unwrap();
+    assert_eq!(objective, priced.objective(instance.objective));
+    assert!(line["bound"].as_i64().unwrap() <= objective && objective <= most);
+    assert!(std::fs::read_to_string(&gantt_path).unwrap().ends_with("</svg>\n"));
+    let (again, second, _) = run(&[instance_path, "--iterations", "2000", "--hint", &plan_path]);
+    let line: serde_json::Value = serde_json::from_str(&second).unwrap();
+    assert!(again == Some(0) && line["objective"].as_i64().unwrap() <= objective.max(most.min(42)));
 }
 
 #[test]
@@ -123,7 +135,7 @@ fn the_command_explains_a_job() {
     let last = solved.trim_end().rfind('\n').unwrap() + 1;
     let (explained, result) = solved.split_at(last);
     // What solving has priced stands between the two.
-    let (explained, prices) = explained.split_at(explained.find("What an hour").unwrap());
+    let (explained, prices) = explained.split_at(explained.find("Price of an hour").unwrap());
     assert!(result.starts_with('{') && explained.starts_with(job), "{solved}");
     assert!(prices.contains("day ") && prices.contains("\nlathe "), "{prices}");
     // The hint is explained as it is, and nothing is solved.
@@ -144,9 +156,9 @@ fn the_command_names_a_promise_that_cannot_be_kept() {
     std::fs::write(&path, value.to_string()).unwrap();
     let (code, stdout, stderr) = run(&[&path, "--iterations", "200", "--explain", &id]);
     assert_eq!(code, Some(1), "{stderr}");
-    assert!(stderr.contains(&format!("{id} cannot be kept, even alone: it ends on day ")), "{stderr}");
-    assert!(stdout.starts_with(&format!("{id} is promised, and is not in the plan.")), "{stdout}");
-    assert!(stdout.contains("would be done too late, even with nothing else to do"), "{stdout}");
+    assert!(stderr.contains(&format!("{id} is infeasible, even alone: it ends on day ")), "{stderr}");
+    assert!(stdout.starts_with(&format!("{id} is promised but not scheduled.")), "{stdout}");
+    assert!(stdout.contains("would finish too late, even with no other work"), "{stdout}");
 }
 
 #[test]
@@ -157,27 +169,40 @@ fn the_command_says_what_is_wrong() {
     assert_eq!(run(&["--what"]).0, Some(2));
 }
 
+/// A position, a kind of edit (insert, truncate or overwrite) and its text.
+type Edit = (prop::sample::Index, u8, String);
+
+fn edits() -> impl Strategy<Value = Vec<Edit>> {
+    prop::collection::vec((any::<prop::sample::Index>(), 0u8..4, "[-0-9eE.,:\\[\\]{}\" a]{1,12}"), 1..5)
+}
+
+/// A reader may accept or reject an edited file, and must not panic.
+fn read_edited(mut text: String, edits: Vec<Edit>) {
+    for (at, kind, piece) in edits {
+        let at = at.index(text.len());
+        match kind {
+            0 => text.insert_str(at, &piece),
+            1 => text.truncate(at.max(1)),
+            _ => text.replace_range(at..(at + piece.len()).min(text.len()), &piece),
+        }
+    }
+    if let Ok(instance) = read_instance("x", &text) {
+        let _ = Plan::read_json(&instance, &text);
+        let _ = verify(&instance, &Plan::default());
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Bytes changed, cut out or put in: a reader may take or refuse the file, and never panics.
     #[test]
-    fn readers_survive_anything(
-        alliance: bool,
-        edits in prop::collection::vec((any::<prop::sample::Index>(), 0u8..4, "[-0-9eE.,:\\[\\]{}\" a]{1,12}"), 1..5),
-    ) {
-        let mut text = if alliance { ALLIANCE.to_owned() } else { MK01.to_owned() };
-        for (at, kind, piece) in edits {
-            let at = at.index(text.len());
-            match kind {
-                0 => text.insert_str(at, &piece),
-                1 => text.truncate(at.max(1)),
-                _ => text.replace_range(at..(at + piece.len()).min(text.len()), &piece),
-            }
-        }
-        if let Ok(instance) = read_instance("x", &text) {
-            let _ = Plan::read_json(&instance, &text);
-            let _ = verify(&instance, &Plan::default());
-        }
+    fn readers_survive_anything(alliance: bool, edits in edits()) {
+        read_edited(if alliance { ALLIANCE } else { JOB_SHOP }.to_owned(), edits);
+    }
+
+    #[test]
+    #[ignore = "needs public data: make conformance DATA=DIR"]
+    fn conformance_readers_survive_edits_of_mk01(edits in edits()) {
+        read_edited(std::fs::read_to_string(common::public_fjsp("mk01.fjs")).unwrap(), edits);
     }
 }

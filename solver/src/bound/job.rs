@@ -1,4 +1,4 @@
-//! One job by itself at given prices, exactly: a dynamic program over time cells of `grain` ticks.
+//! Job subproblem of the Lagrangian bound.
 //!
 //! An operation that begins inside a cell is let begin at the cell's start for all that follows, and pays the
 //! least that any start in the cell would pay. At grain 1 nothing is lost; a coarser grain errs downward, and is

@@ -1,4 +1,4 @@
-//! What a machine can earn at most at given prices: a dearest path through the families that it may be set up for.
+//! Machine subproblem of the Lagrangian bound: a longest path over setup families.
 //!
 //! In every open tick the machine is set up for one family, and earns that family's price, or changes over, and
 //! earns nothing and pays. Any plan's line is such a path: it is set up for an operation's family while it works

@@ -1,4 +1,4 @@
-//! A lower bound on the cost of any plan, by pricing machine time.
+//! Lagrangian lower bound on plan cost, by pricing machine time.
 //!
 //! Machine time is cut into buckets. Instead of forbidding that a bucket is used beyond its open ticks, its use
 //! is charged for, and offering it is paid for: every open tick of an occupation costs the bucket's price, and

@@ -1,4 +1,4 @@
-//! What a machine can earn at most by whole operations: its open windows, packed as dearly as they can be.
+//! Knapsack bound on what a machine can earn from whole operations in its open windows.
 //!
 //! An operation that may not pause lies whole in one open window, its changeover included. It pays a toll there,
 //! which the machine earns that packs it into that window, less what changeovers cost. Any plan's line is such a

@@ -1,4 +1,4 @@
-//! That no bound is above what a plan costs.
+//! Tests that no lower bound exceeds the cost of a plan.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};

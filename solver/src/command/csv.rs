@@ -1,4 +1,4 @@
-//! A plan as a table for spreadsheets, as RFC 4180 has it: a row an operation, and one for each rejected job.
+//! CSV output (RFC 4180): one row per operation, and one per rejected job.
 
 use millpool_solver::{Assignment, Instance, Plan, Tick};
 

@@ -1,5 +1,4 @@
-//! The command's `--explain`: which job is meant; its explanation, and what the time is worth that it asks for, on
-//! standard output.
+//! `--explain`: prints a job's explanation and the prices of the machine time it needs.
 
 use std::io::Write;
 
@@ -29,6 +28,6 @@ pub(crate) fn print_prices(instance: &Instance, prices: &Prices, job: usize) -> 
     }
     let asked = printable_lines(&asked.to_string());
     let unit = if instance.objective == Objective::COST { "CNY" } else { "hundredths of the objective" };
-    write!(std::io::stdout(), "What an hour of machine time is worth, in {unit}, by class and day:\n{asked}")
+    write!(std::io::stdout(), "Price of an hour of machine time, in {unit}, by class and day:\n{asked}")
         .context("cannot write to standard output")
 }

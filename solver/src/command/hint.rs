@@ -1,4 +1,4 @@
-//! What of a hint does not hold, by name, and what repairing it comes to.
+//! Hint diagnostics: the constraints that a starting plan violates, and its cost after repair.
 
 use millpool_solver::{Instance, Objective, Plan, Progress, Violation, verify};
 
@@ -29,9 +29,8 @@ impl Hint {
             return Vec::new();
         }
         let count = self.breaches.len();
-        let places =
-            if count == 1 { "one place".to_owned() } else { format!("{} places", grouped(count as i64)) };
-        let mut lines = vec![format!("the hint breaks the rules in {places} and is repaired:")];
+        let violations = format!("{} violation{}", grouped(count as i64), if count == 1 { "" } else { "s" });
+        let mut lines = vec![format!("the hint has {violations} and will be repaired:")];
         lines.extend(self.breaches.iter().take(TOLD_MAX).map(|breach| format!("  {breach}")));
         if count > TOLD_MAX {
             lines.push(format!("  and {} more", grouped((count - TOLD_MAX) as i64)));
@@ -48,18 +47,18 @@ impl Hint {
             false => "costs",
             true => "has a makespan of",
         };
-        let mut line = format!("repaired, it {what} {}", grouped(p.cost));
+        let mut line = format!("after repair it {what} {}", grouped(p.cost));
         if let Some(claimed) = self.claimed {
             let more = p.cost.saturating_sub(claimed);
             let than = if more < 0 { "less" } else { "more" };
             let by = grouped(more.saturating_abs());
             line += &match more {
-                0 => ", as it claims".to_owned(),
-                _ => format!(", {by} {than} than the {} that it claims", grouped(claimed)),
+                0 => ", as the hint states".to_owned(),
+                _ => format!(", {by} {than} than the {} that the hint states", grouped(claimed)),
             };
         }
         if p.missing > 0 {
-            line += &format!("; {} promised jobs have no place in it yet", p.missing);
+            line += &format!("; {} promised jobs are still unscheduled", p.missing);
         }
         Some(line)
     }

@@ -1,4 +1,4 @@
-//! The log that experts read, and the progress bar of a terminal; both on standard error, the bar below the log.
+//! The solver log and the terminal progress bar, both on standard error.
 //!
 //! A line where the incumbent (marked with a star) or the bound has moved, at most some a second; a head before them
 //! and a summary behind.
@@ -72,9 +72,10 @@ impl Log {
             Objective::MAKESPAN => "objective   makespan in ticks".to_owned(),
             weights => format!("objective   {weights}; ticks of {} s", instance.tick_seconds),
         });
-        let tries = options.iterations.map_or(String::new(), |n| format!(" or {} tries", grouped(n as i64)));
+        let iterations =
+            options.iterations.map_or(String::new(), |n| format!(" or {} iterations", grouped(n as i64)));
         self.line(&format!(
-            "options     threads {}, seed {}, limit {} s{tries}",
+            "options     threads {}, seed {}, limit {} s{iterations}",
             options.threads,
             options.seed,
             options.time_limit.as_secs_f64()
@@ -82,7 +83,7 @@ impl Log {
         self.line("");
         self.line(&format!(
             "{:>9} {:>17} {:>17} {:>8} {:>13}  found by",
-            "time", "incumbent", "bound", "gap", "tries"
+            "time", "incumbent", "bound", "gap", "iterations"
         ));
     }
 
@@ -101,7 +102,7 @@ impl Log {
         let found_by = match (better, p.missing) {
             (false, _) => "bound".to_owned(),
             (true, 0) => p.found_by.to_owned(),
-            (true, n) => format!("{}; {n} promised jobs have no place yet", p.found_by),
+            (true, n) => format!("{}; {n} promised jobs are still unscheduled", p.found_by),
         };
         self.line(&format!(
             "{}{:>7.1}s {:>17} {:>17} {:>8} {:>13}  {found_by}",
@@ -131,14 +132,14 @@ impl Log {
             self.line(&format!("jobs        {}", jobs(plan, priced.accepted, priced.late)));
         }
         if options.incumbent.is_some() {
-            self.line(&format!("moved       {} operations against the hint", grouped(s.moved as i64)));
+            self.line(&format!("moved       {} operations relative to the hint", grouped(s.moved as i64)));
         }
         for (i, row) in s.prices.to_string().lines().enumerate() {
-            self.line(&format!("{:<11} {row}", if i == 0 { "an hour at" } else { "" }));
+            self.line(&format!("{:<11} {row}", if i == 0 { "hour price" } else { "" }));
         }
         let seconds = s.elapsed.as_secs_f64();
         let rate = (s.iterations as f64 / seconds.max(1e-9)) as i64;
-        self.line(&format!("tries       {} ({} a second)", grouped(s.iterations as i64), grouped(rate)));
+        self.line(&format!("iterations  {} ({} per second)", grouped(s.iterations as i64), grouped(rate)));
         self.line(&format!("time        {seconds:.2} s"));
     }
 

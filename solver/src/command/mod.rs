@@ -1,4 +1,4 @@
-//! What `millpool-solve` says and writes beside the plan itself.
+//! Output of `millpool-solve`: log, CSV, hint diagnostics and explanations.
 
 pub(crate) mod csv;
 pub(crate) mod explain;

@@ -1,4 +1,4 @@
-//! Whether some jobs can be kept together, all others left out: by proof, by a plan, or not known.
+//! Feasibility of a subset of jobs: proven infeasible, feasible with a plan, or unknown.
 
 use super::Limits;
 use super::exact::{Answer, Enumeration};
@@ -11,10 +11,10 @@ use crate::{Fixed, Instance, Job, SetupMatrix, Shop, Tick};
 
 /// The most operations that are enumerated.
 const ENUMERATED_MAX: usize = 64;
-/// Search tries for each job, before jobs that have found no plan are taken to clash.
-const TRIES_PER_JOB: usize = 200;
+/// Search iterations for each job, before jobs that have found no plan are taken to clash.
+const ITERATIONS_PER_JOB: usize = 200;
 /// Tries between two looks at the clock.
-const TRIES_PER_LOOK: usize = 8;
+const ITERATIONS_PER_LOOK: usize = 8;
 
 /// Whether jobs can be kept together.
 pub(super) enum Verdict {
@@ -149,12 +149,12 @@ fn inserted(small: &Instance, limits: &Limits<'_>) -> Option<Vec<Vec<Fixed>>> {
 /// A plan by search, if one keeps all.
 fn searched(small: &Instance, limits: &Limits<'_>) -> Option<Vec<Vec<Fixed>>> {
     let mut search = Search::new(State::load(small, greedy::frozen_chains(small)), 1);
-    let tries = TRIES_PER_JOB * small.jobs.len();
-    for i in 0..tries {
-        if i.is_multiple_of(TRIES_PER_LOOK) && limits.spent() {
+    let iterations = ITERATIONS_PER_JOB * small.jobs.len();
+    for i in 0..iterations {
+        if i.is_multiple_of(ITERATIONS_PER_LOOK) && limits.spent() {
             return None;
         }
-        if search.attempt(i as f64 / tries as f64) {
+        if search.attempt(i as f64 / iterations as f64) {
             let best = chains(&search.best_state());
             if best.is_some() {
                 return best;

@@ -1,4 +1,4 @@
-//! Whether a few jobs can be kept together, by enumeration.
+//! Exact feasibility of a few jobs by enumeration.
 //!
 //! Operations are appended one by one, each as early as the last one on its machine and its part allow.
 //! Ends grow with starts, so whatever can be kept can be kept that way. Of two partial plans with the same

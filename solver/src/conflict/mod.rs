@@ -1,4 +1,4 @@
-//! Promises that cannot be kept together: a set of them that is as small as can be shown.
+//! Conflict analysis: a minimal set of promised jobs that cannot all be scheduled.
 //!
 //! Around a job that found no place, the promised and frozen jobs that crowd it most are added until they
 //! clash; then each is left out in turn and stays out if the rest still clash. `decide` says whether jobs
@@ -87,16 +87,16 @@ impl Display for Conflict {
             ids.push(&more);
         }
         let clash = match (ids.len(), self.proven) {
-            (1, true) if self.in_any_company => "cannot be kept, even alone",
-            (1, true) => "cannot be kept alone",
-            (1, false) => "found no place",
-            (_, true) if self.in_any_company => "cannot be kept together",
-            (_, true) => "cannot be kept together without others beside them",
-            (_, false) => "were not kept together by any plan that was tried",
+            (1, true) if self.in_any_company => "is infeasible, even alone",
+            (1, true) => "is infeasible without other jobs",
+            (1, false) => "could not be scheduled",
+            (_, true) if self.in_any_company => "are infeasible together",
+            (_, true) => "are infeasible together without other jobs",
+            (_, false) => "were not scheduled together in any plan found",
         };
         write!(f, "{} {clash}", listed(&ids, "and"))?;
         if self.minimal && ids.len() > 1 {
-            write!(f, "; without any one of them the others can")?;
+            write!(f, "; removing any one of them resolves the conflict")?;
         }
         let clock = Clock { tick_seconds: self.tick_seconds };
         match &self.shortage {
@@ -108,13 +108,13 @@ impl Display for Conflict {
                         write!(f, ": it ends on {end} at the earliest, after its deadline")
                     }
                     Some(Constraint::Budget) => {
-                        write!(f, ": it is charged {} at least, more than its budget", Money(*charge))
+                        write!(f, ": its price is at least {}, which exceeds its budget", Money(*charge))
                     }
                     Some(Constraint::Release | Constraint::Calendar) => {
-                        write!(f, ": from its release on its machines are not open for long enough")
+                        write!(f, ": its machines are not open long enough after its release")
                     }
-                    Some(constraint) => write!(f, ": what rules it out is {}", constraint.name()),
-                    None => write!(f, ": no single term rules it out"),
+                    Some(constraint) => write!(f, ": it is ruled out by {}", constraint.name()),
+                    None => write!(f, ": no single constraint rules it out"),
                 }
             }
             None => Ok(()),
@@ -137,7 +137,7 @@ impl Conflict {
                 let least = clock.span(least);
                 write!(
                     f,
-                    ": they need {pieces} times {least} or more without a pause {on}, where there is room for {room}"
+                    ": they need {pieces} uninterrupted slots of at least {least} {on}, but only {room} fit"
                 )
             }
         }

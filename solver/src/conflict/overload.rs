@@ -1,5 +1,4 @@
-//! Too much work for the open time of some machines between two ticks: a proof that promises clash, and one
-//! that people understand.
+//! Overload checking: proofs that the work in an interval exceeds the open machine time.
 //!
 //! Counted is the work that has to be done wholly between the ticks, on those machines, by the bounds of
 //! `windows`, with the least changeover there is. So what is overloaded is so in any company.

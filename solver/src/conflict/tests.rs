@@ -1,4 +1,4 @@
-//! What is proven is checked against a plain enumeration, judged by `verify` alone.
+//! Tests of conflict proofs against brute-force enumeration.
 
 use super::decide::least_changeovers;
 use super::exact::{Answer, Enumeration};
@@ -282,12 +282,12 @@ fn what_is_short_is_told_in_a_sentence() {
             _ => panic!("four times six do not fit"),
         }
     };
-    let whole = "cannot be kept together; without any one of them the others can: they need";
+    let whole = "are infeasible together; removing any one of them resolves the conflict: they need";
     assert_eq!(
         told(&[(0, 10), (12, 22)], 22),
         format!(
-            "J0, J1 and J2 {whole} 3 times 6 min or more without a pause on M0 between day 1, 00:00 and day 1, \
-             00:22, where there is room for 2"
+            "J0, J1 and J2 {whole} 3 uninterrupted slots of at least 6 min on M0 between day 1, 00:00 and day 1, \
+             00:22, but only 2 fit"
         )
     );
     assert_eq!(
@@ -298,6 +298,6 @@ fn what_is_short_is_told_in_a_sentence() {
     );
     assert_eq!(
         told(&[(0, 30)], 5),
-        "J0 cannot be kept, even alone: it ends on day 1, 00:06 at the earliest, after its deadline"
+        "J0 is infeasible, even alone: it ends on day 1, 00:06 at the earliest, after its deadline"
     );
 }

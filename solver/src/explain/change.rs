@@ -1,4 +1,4 @@
-//! The smallest change that suffices, of each kind.
+//! Minimal changes that make a job feasible or on time.
 //!
 //! A change of one number is monotone: more of it only adds placements. So the least amount is read off
 //! the front where the front holds it (a later deadline, a higher worth), and bisected for with the search

@@ -1,4 +1,4 @@
-//! Which machines are ruled out for each operation, and what each operation waits for.
+//! Machine exclusions and waiting times for each operation of an explained job.
 //!
 //! Of each mode it is asked what holds whatever the other operations choose: the earliest its part can be
 //! there, the latest it may end for the rest to be done, the least that the rest is charged. So a mode that

@@ -1,4 +1,4 @@
-//! Why a job is refused, late or where it is, and what would help.
+//! Explanations: why a job is rejected, late or scheduled as it is, and what would help.
 //!
 //! Everything is said by the placement search itself: the job is taken off the lines, the rest stands
 //! still, and the search is run as things are, then with one constraint relaxed at a time (`relax`), then

@@ -1,4 +1,4 @@
-//! The placement search with one thing relaxed, everything else standing still.
+//! Constraint relaxation: the placement search with one constraint removed and the rest of the plan fixed.
 //!
 //! "Standing still" is meant to the tick: other work is a span on its machine, with the changeover it
 //! begins with. A relaxation changes what the job at hand meets, and gives nothing to others.

@@ -1,3 +1,5 @@
+//! Tests of explanations.
+//!
 //! Claims are checked by doing what they say: the change is made to the instance by other means than the
 //! explanation's own, the job is placed again, and the rules are asked.
 

@@ -1,4 +1,4 @@
-//! An explanation in sentences that a planner can read.
+//! Text rendering of explanations.
 
 use std::fmt::{Display, Formatter, Result};
 
@@ -14,10 +14,7 @@ impl Display for Explanation {
         self.verdict_line(f, clock)?;
         self.as_is_line(f, clock)?;
         if self.leant_on {
-            writeln!(
-                f,
-                "Work behind it relies on the changeover that it leaves; that work is taken to stand."
-            )?;
+            writeln!(f, "Later work depends on the setup that it leaves, and is assumed not to move.")?;
         }
         for (k, op) in self.ops.iter().enumerate() {
             op_lines(f, clock, op, (k + 1, self.ops.len()), self.verdict)?;
@@ -32,35 +29,37 @@ impl Explanation {
         let job = &self.job;
         match self.verdict {
             Verdict::LeftOut { rejection_cost: None } => {
-                writeln!(f, "{job} is promised, and is not in the plan.")
+                writeln!(f, "{job} is promised but not scheduled.")
             }
             Verdict::LeftOut { rejection_cost: Some(cost) } => {
-                writeln!(f, "{job} is left out of the plan, which costs {}.", Money(cost))
+                writeln!(f, "{job} is rejected, at a penalty of {}.", Money(cost))
             }
             Verdict::Late { completion, due } => {
                 let (end, due, late) = (clock.at(completion), clock.at(due), clock.span(completion - due));
-                writeln!(f, "{job} ends on {end}, {late} after it is due on {due}.")
+                writeln!(f, "{job} ends on {end}, {late} late; it is due on {due}.")
             }
             Verdict::InTime { completion, due } => {
                 let (end, due) = (clock.at(completion), clock.at(due));
-                writeln!(f, "{job} ends on {end}, in time: it is due on {due}.")
+                writeln!(f, "{job} ends on {end}, on time; it is due on {due}.")
             }
         }
     }
 
     fn as_is_line(&self, f: &mut Formatter<'_>, clock: Clock) -> Result {
         let Some(ends) = self.as_is else {
-            return writeln!(f, "With everything else as it is, there is no place for it.");
+            return writeln!(f, "With the rest of the plan unchanged, it cannot be scheduled.");
         };
         let Ends { earliest, cheapest } = ends;
-        write!(f, "With everything else as it is, it could {}", clock.ends(&earliest))?;
+        write!(f, "With the rest of the plan unchanged, it could {}", clock.ends(&earliest))?;
         if cheapest != earliest {
-            write!(f, " at the earliest, or {} at the cheapest", clock.ends(&cheapest))?;
+            write!(f, " at the earliest, or {} at the lowest cost", clock.ends(&cheapest))?;
         }
         match (self.verdict, self.as_is_suffices) {
-            (Verdict::LeftOut { rejection_cost: Some(_) }, false) => writeln!(f, ": more than it is worth."),
-            (Verdict::LeftOut { .. }, true) => writeln!(f, ": the plan has room for it."),
-            (Verdict::Late { .. }, true) => writeln!(f, ": it could be in time."),
+            (Verdict::LeftOut { rejection_cost: Some(_) }, false) => {
+                writeln!(f, ", which exceeds its rejection penalty.")
+            }
+            (Verdict::LeftOut { .. }, true) => writeln!(f, ", so the plan has capacity for it."),
+            (Verdict::Late { .. }, true) => writeln!(f, ", so it could be on time."),
             _ => writeln!(f, "."),
         }
     }
@@ -68,7 +67,7 @@ impl Explanation {
     fn constraint_lines(&self, f: &mut Formatter<'_>, clock: Clock) -> Result {
         let (helping, idle): (Vec<&Relaxed>, Vec<&Relaxed>) = self.relaxed.iter().partition(|r| r.helps);
         if let Some(binding) = self.binding() {
-            writeln!(f, "What binds most is {}.", binding.constraint.name())?;
+            writeln!(f, "Tightest constraint: {}.", binding.constraint.name())?;
         }
         let others = helping.iter().find(|r| r.constraint == Constraint::OptionalWork).map(|r| r.ends);
         for relaxed in helping {
@@ -92,7 +91,7 @@ impl Explanation {
                     |r| if r.constraint == Constraint::Capacity { "other work" } else { r.constraint.name() },
                 )
                 .collect();
-            writeln!(f, "Nothing is gained by giving up, alone, {}.", listed(&names, "or"))?;
+            writeln!(f, "No gain from relaxing only {}.", listed(&names, "or"))?;
         }
         Ok(())
     }
@@ -102,9 +101,9 @@ impl Explanation {
             return Ok(());
         }
         if self.relaxations.is_empty() {
-            return writeln!(f, "No change of its own terms, of hours or of other work would suffice.");
+            return writeln!(f, "No change to its terms, to opening hours or to other work is enough.");
         }
-        writeln!(f, "What would suffice, the cheapest plan first:")?;
+        writeln!(f, "Changes that would be enough, cheapest first:")?;
         for Relaxation { changes, outcome } in &self.relaxations {
             let told: Vec<String> = changes.iter().map(|change| told(change, clock)).collect();
             writeln!(f, "  {}: it would {}.", told.join(" and "), clock.ends(outcome))?;
@@ -117,16 +116,16 @@ impl Constraint {
     /// What it is called in a sentence.
     pub fn name(self) -> &'static str {
         match self {
-            Constraint::Freeze => "what is frozen of it",
+            Constraint::Freeze => "its frozen operations",
             Constraint::Deadline => "its deadline",
             Constraint::Budget => "its budget",
             Constraint::Release => "its release",
-            Constraint::Earliest => "the notice that machines ask for",
+            Constraint::Earliest => "the machines' notice periods",
             Constraint::Pausing => "the rule that it may not pause",
-            Constraint::Calendar => "the machines' hours",
+            Constraint::Calendar => "the machines' opening hours",
             Constraint::Setup => "changeovers",
             Constraint::Transport => "transport",
-            Constraint::Resources => "what it needs besides machines",
+            Constraint::Resources => "its additional resources",
             Constraint::OptionalWork => "other work that is not promised",
             Constraint::Capacity => "other work, promised work included",
         }
@@ -141,7 +140,7 @@ fn op_lines(
     verdict: Verdict,
 ) -> Result {
     let machines = counted(op.modes.len(), "machine");
-    write!(f, "Operation {number} of {of}: {machines} may do it")?;
+    write!(f, "Operation {number} of {of}: {machines} eligible")?;
     let mut reasons: Vec<Exclusion> = op.modes.iter().filter_map(|mode| mode.excluded).collect();
     reasons.sort_unstable();
     let mut parts = Vec::new();
@@ -150,7 +149,7 @@ fn op_lines(
     }
     let usable = op.modes.len() - reasons.len();
     let (when, parts) =
-        (if matches!(verdict, Verdict::Late { .. }) { "to be in time, " } else { "" }, parts.join(", "));
+        (if matches!(verdict, Verdict::Late { .. }) { "to be on time, " } else { "" }, parts.join(", "));
     match (parts.is_empty(), usable) {
         (true, _) => writeln!(f, ", none ruled out.")?,
         (false, 0) => writeln!(f, "; {when}{parts}; none is left.")?,
@@ -168,21 +167,21 @@ fn place_line(f: &mut Formatter<'_>, clock: Clock, place: &Place, left_out: bool
     write!(f, "  It {verb} on {machine} from {start} to {end}")?;
     let w = &place.wait;
     let causes = [
-        (w.required, "of required wait after the operation before"),
-        (w.travel, "on its way"),
-        (w.not_before, "until the machine takes it"),
+        (w.required, "of required wait after the previous operation"),
+        (w.travel, "in transport"),
+        (w.not_before, "for the machine's notice period"),
         (w.occupied, "while the machine does other work"),
         (w.closed, "while the machine is closed"),
-        (w.too_short, "while the machine is free, too briefly"),
-        (w.lacking, "while something else that it needs is taken or away"),
-        (w.unused, "while the machine could have begun"),
+        (w.too_short, "in gaps that are too short"),
+        (w.lacking, "while a required resource is unavailable"),
+        (w.unused, "while the machine is idle"),
         (w.changeover, "of changeover"),
     ];
     let told = causes.into_iter().filter(|cause| cause.0 > 0);
     let told: Vec<String> = told.map(|(time, cause)| format!("{} {cause}", clock.span(time))).collect();
     match told.is_empty() {
-        true => writeln!(f, ", without a wait."),
-        false => writeln!(f, "; before its work {} go by: {}.", clock.span(w.total()), told.join(", ")),
+        true => writeln!(f, ", without waiting."),
+        false => writeln!(f, ", after waiting {}: {}.", clock.span(w.total()), told.join(", ")),
     }
 }
 
@@ -191,33 +190,33 @@ fn excluded(why: Exclusion, one: bool) -> &'static str {
         (Exclusion::Frozen, _) => "ruled out because it is frozen",
         (Exclusion::NoWindow, true) => "has no open window that is long enough",
         (Exclusion::NoWindow, false) => "have no open window that is long enough",
-        (Exclusion::OverBudget, true) => "is beyond the budget",
-        (Exclusion::OverBudget, false) => "are beyond the budget",
-        (Exclusion::NotReached, _) => "never reached, as no machine is left for the operation before",
-        (Exclusion::NotBefore, true) => "takes it only when it is too late",
-        (Exclusion::NotBefore, false) => "take it only when it is too late",
-        (Exclusion::TooLate, true) => "would be done too late, even with nothing else to do",
-        (Exclusion::TooLate, false) => "would be done too late, even with nothing else to do",
-        (Exclusion::Lacking, _) => "without what else it needs in time",
-        (Exclusion::Taken, true) => "is taken by other work",
-        (Exclusion::Taken, false) => "are taken by other work",
+        (Exclusion::OverBudget, true) => "is over budget",
+        (Exclusion::OverBudget, false) => "are over budget",
+        (Exclusion::NotReached, _) => "unreachable, because no machine is left for the previous operation",
+        (Exclusion::NotBefore, true) => "needs too much notice",
+        (Exclusion::NotBefore, false) => "need too much notice",
+        (Exclusion::TooLate, true) => "would finish too late, even with no other work",
+        (Exclusion::TooLate, false) => "would finish too late, even with no other work",
+        (Exclusion::Lacking, _) => "without a required resource in time",
+        (Exclusion::Taken, true) => "is occupied by other work",
+        (Exclusion::Taken, false) => "are occupied by other work",
     }
 }
 
 fn without(constraint: Constraint) -> &'static str {
     match constraint {
-        Constraint::Freeze => "Were none of it frozen",
+        Constraint::Freeze => "If none of it were frozen",
         Constraint::Deadline => "Without a deadline",
         Constraint::Budget => "Without a budget",
-        Constraint::Release => "Could it begin at once",
-        Constraint::Earliest => "Did machines ask for no notice",
-        Constraint::Pausing => "Could it pause while machines are closed",
-        Constraint::Calendar => "Were machines never closed",
+        Constraint::Release => "If it could start immediately",
+        Constraint::Earliest => "Without notice periods",
+        Constraint::Pausing => "If it could pause while machines are closed",
+        Constraint::Calendar => "If machines were always open",
         Constraint::Setup => "Without changeovers",
-        Constraint::Transport => "Did parts travel in no time",
-        Constraint::Resources => "Did it need nothing but machines",
-        Constraint::OptionalWork => "With only promised work beside it",
-        Constraint::Capacity => "With no other work beside it",
+        Constraint::Transport => "Without transport times",
+        Constraint::Resources => "Without its additional resources",
+        Constraint::OptionalWork => "With only promised work in the plan",
+        Constraint::Capacity => "With no other work in the plan",
     }
 }
 
@@ -226,14 +225,14 @@ fn told(change: &Change, clock: Clock) -> String {
         Change::DeadlineLater(by) => format!("a deadline {} later", clock.span(*by)),
         Change::BudgetMore(by) => format!("a budget {} higher", Money(*by)),
         Change::ReleaseEarlier(by) => format!("a release {} earlier", clock.span(*by)),
-        Change::MachinesEarlier(by) => format!("machines that take it {} earlier", clock.span(*by)),
+        Change::MachinesEarlier(by) => format!("machines available {} earlier", clock.span(*by)),
         Change::MayPause(ops) => {
             let numbers: Vec<String> = ops.iter().map(|k| (k + 1).to_string()).collect();
             let numbers: Vec<&str> = numbers.iter().map(String::as_str).collect();
             let noun = if ops.len() == 1 { "operation" } else { "operations" };
             format!("{noun} {} pausing while the machine is closed", listed(&numbers, "and"))
         }
-        Change::Thaw => "its frozen operations free to move".into(),
+        Change::Thaw => "unfreezing its operations".into(),
         Change::Overtime(spans) => {
             let span = |s: &super::Overtime| {
                 format!("{} open from {} to {}", s.name, clock.at(s.from), clock.at(s.until))
@@ -241,12 +240,12 @@ fn told(change: &Change, clock: Clock) -> String {
             spans.iter().map(span).collect::<Vec<_>>().join(" and ")
         }
         Change::OthersGiveWay { jobs, promised: 0 } => {
-            format!("{} giving way, none of them promised", counted(*jobs, "other job"))
+            format!("displacing {}, none of them promised", counted(*jobs, "other job"))
         }
         Change::OthersGiveWay { jobs, promised } => {
-            format!("{} giving way, {promised} of them promised", counted(*jobs, "other job"))
+            format!("displacing {}, {promised} of them promised", counted(*jobs, "other job"))
         }
-        Change::WorthMore(by) => format!("leaving it out costing {} more", Money(*by)),
+        Change::WorthMore(by) => format!("a rejection penalty {} higher", Money(*by)),
     }
 }
 
@@ -304,7 +303,7 @@ impl Clock {
         let units = [(s / DAY, "d"), (s % DAY / 3600, "h"), (s % 3600 / 60, "min"), (s % 60, "s")];
         let told: Vec<String> =
             units.iter().filter(|unit| unit.0 > 0).map(|(n, unit)| format!("{n} {unit}")).collect();
-        if told.is_empty() { "no time".into() } else { told.join(" ") }
+        if told.is_empty() { "0 s".into() } else { told.join(" ") }
     }
 
     fn ends(self, outcome: &Outcome) -> String {

@@ -1,4 +1,4 @@
-//! The best schedules met, kept apart from each other, and what lies between them.
+//! Elite pool of diverse schedules.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, PoisonError};

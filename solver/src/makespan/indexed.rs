@@ -1,4 +1,4 @@
-//! Refuting a makespan: is there any schedule that short?
+//! Time-indexed model that refutes a candidate makespan.
 //!
 //! For a makespan that is asked for, each operation can begin only between its head and what its tail leaves. One
 //! binary variable for each operation, machine and tick in there, so that the program is small where the question

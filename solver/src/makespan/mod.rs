@@ -1,4 +1,4 @@
-//! The makespan: the flexible job shop, with machines that are always open.
+//! Makespan solver for flexible job shops, whose machines are always open.
 //!
 //! Each thread searches by itself (`tabu`) from one start after another. The first starts are dispatched, each
 //! later one lies between two schedules of the elite that all threads share (`elite`): path relinking. A lower
@@ -421,11 +421,22 @@ mod tests {
 
     #[test]
     fn where_moves_are_counted_the_proof_ends_by_itself_and_repeats() {
-        let text = include_str!("../../../benches/solver/fjsp/mk06.fjs");
-        let instance = crate::read_fjs("mk06", text).unwrap();
+        assert_proof_repeats(&crate::generate::flexible_job_shop(1, 10, 15, 10).unwrap());
+    }
+
+    #[test]
+    #[ignore = "needs public data: make conformance DATA=DIR"]
+    fn conformance_the_proof_for_mk06_ends_by_itself_and_repeats() {
+        let data = std::env::var("MILLPOOL_DATA").expect("set MILLPOOL_DATA to the public data folder");
+        let path = format!("{data}/fjsp/mk06.fjs");
+        let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
+        assert_proof_repeats(&crate::read_fjs("mk06", &text).unwrap());
+    }
+
+    fn assert_proof_repeats(instance: &Instance) {
         let bound = || {
             let options = Options { time_limit: Duration::from_secs(300), ..counted(100) };
-            let solution = crate::solve(&instance, &options, |_| ()).unwrap();
+            let solution = crate::solve(instance, &options, |_| ()).unwrap();
             assert!(solution.elapsed < options.time_limit, "the clock has ended it");
             solution.bound
         };

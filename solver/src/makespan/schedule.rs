@@ -1,4 +1,4 @@
-//! An order of operations on each machine, and what follows from it: heads, tails, the makespan.
+//! Disjunctive-graph schedule: machine sequences, heads, tails and makespan.
 
 use crate::random::Random;
 use crate::{Assignment, Instance, Plan, Tick};

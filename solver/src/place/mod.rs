@@ -1,4 +1,4 @@
-//! Placements: the best chains for one job while everything else stands still.
+//! Job placement: the Pareto-optimal schedules for one job with the rest of the plan fixed.
 //!
 //! Whoever asks for quotes is given all that are worth telling ([`place`]), whoever books the one that is best for him
 //! ([`place_best`]). [`search`] finds them, for what a [`query`] asks, and gives up early by what the [`rest`] of a route needs.

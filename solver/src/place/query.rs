@@ -1,7 +1,7 @@
-//! What is asked of a search: for which job, on which lines, by which measures, within which limits.
+//! Placement queries: the job, machine schedules, objectives and limits of a search.
 
 use super::{Aim, Cost};
-use crate::way::Standing;
+use crate::right_shift::Standing;
 use crate::{Fen, Fixed, Job, Lines, Op, Shop, Tick};
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The least that the rest of a route takes, costs and is charged, by which a search gives up chains early.
+//! Lower bounds on the remaining time, cost and charge of a route, for pruning.
 //!
 //! Whoever wants one placement has it by plant, trips included: a shortest path backwards over plants, in
 //! O(modes x plants). Without the trips nearly every chain of a long route stays hopeful until its end. Quotes, which want the

@@ -1,10 +1,10 @@
-//! The search for placements of one job.
+//! Labelling search for the placements of one job.
 //!
 //! A label-setting shortest path. Layer `k` holds labels for "operations up to `k` are placed": the
 //! machine and gap of operation `k`, when it ends, what the chain costs so far. A label is extended
 //! to every gap of every machine that may do the next operation, at the earliest start the gap
 //! allows and at which whatever else it needs is free: within a gap the setups on both sides are given, so later
-//! is never better. A search may also have the gap's followers make way (`way`). Of labels that stand at the same
+//! is never better. A search may also have the gap's followers make way (`right_shift`). Of labels that stand at the same
 //! plant, one that is neither earlier nor cheaper is dropped; a quote also keeps what is greener, and a search under a
 //! budget what is charged less.
 //!

@@ -1,4 +1,4 @@
-//! Held against every chain at every tick, on small instances.
+//! Tests of placement against exhaustive enumeration on small instances.
 
 use super::*;
 use crate::random::Random;

@@ -175,7 +175,7 @@ fn promises_that_cannot_be_kept_are_named() {
             assert_eq!((&jobs, &conflict.ids), (&vec!["J2".to_owned()], &jobs));
             assert!(conflict.proven && conflict.minimal, "{conflict:?}");
             let told = conflict.to_string();
-            assert!(told.starts_with("J2 cannot be kept, even alone: it ends on day 1"), "{told}");
+            assert!(told.starts_with("J2 is infeasible, even alone: it ends on day 1"), "{told}");
         }
         other => panic!("{other:?}"),
     }

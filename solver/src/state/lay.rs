@@ -1,3 +1,5 @@
+//! Plan repair: builds a valid plan from placements that may conflict.
+//!
 //! Makes a plan out of chains that may not go together: lays each operation where it is said to stand, and leaves out
 //! what breaks a rule or stands in another's way.
 

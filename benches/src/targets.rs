@@ -1,0 +1,179 @@
+//! Performance targets. A run that misses one exits with code 1.
+
+use Limit::{Least, Most};
+use serde::Serialize;
+
+/// A limit on a measured value.
+pub(crate) struct Target {
+    /// The printed name.
+    label: &'static str,
+    /// The name in `--json` output, which scripts match on.
+    json_name: &'static str,
+    limit: Limit,
+    unit: &'static str,
+}
+
+enum Limit {
+    Least(f64),
+    Most(f64),
+}
+
+pub(crate) const RATE_OF_PUTS: Target = Target {
+    label: "booking throughput relative to etcd puts, worst case",
+    json_name: "bookings a second, of etcd's puts, at worst",
+    limit: Least(1.0),
+    unit: "times",
+};
+pub(crate) const P99_OF_PUTS: Target = Target {
+    label: "p99 booking latency relative to an etcd put, worst case",
+    json_name: "p99 of a booking, of a put's, at worst",
+    limit: Most(1.0),
+    unit: "times",
+};
+pub(crate) const BESIDE_SOLVER: Target = Target {
+    label: "p99 booking latency with the solver always running, relative to without",
+    json_name: "p99 of a booking while the solver never rests, of p99 without it",
+    limit: Most(1.5),
+    unit: "times",
+};
+pub(crate) const BESIDE_SNAPSHOTS: Target = Target {
+    label: "p99 booking latency during continuous snapshots, relative to without",
+    json_name: "p99 of a booking beside one snapshot after the other, of p99 without",
+    limit: Most(2.0),
+    unit: "times",
+};
+pub(crate) const ARRIVED: Target = Target {
+    label: "share of the planned overload actually sent, worst round",
+    json_name: "what this machine could send of the overload that was due, at worst",
+    limit: Least(95.0),
+    unit: "%",
+};
+pub(crate) const GOODPUT: Target = Target {
+    label: "goodput under overload, relative to the peak",
+    json_name: "bookings made under overload, of the peak",
+    limit: Least(80.0),
+    unit: "%",
+};
+pub(crate) const ANSWERED: Target = Target {
+    label: "requests under overload that were booked, or refused with a retry delay",
+    json_name: "what arrived under overload and was booked, or refused with a delay",
+    limit: Least(99.0),
+    unit: "%",
+};
+pub(crate) const BYSTANDER: Target = Target {
+    label: "another buyer's success rate under overload, no retries, worst round",
+    json_name: "bookings that another buyer asked for meanwhile, once each, and got, at worst",
+    limit: Least(99.0),
+    unit: "%",
+};
+pub(crate) const RECOVERY: Target = Target {
+    label: "time for latency to recover after the overload",
+    json_name: "from the last arrival until a lone client is as fast as before",
+    limit: Most(5.0),
+    unit: "s",
+};
+pub(crate) const FAILOVER: Target = Target {
+    label: "p99 leader failover time",
+    json_name: "without a booking, in 99 of 100 deaths of a leader",
+    limit: Most(1.5),
+    unit: "s",
+};
+pub(crate) const ONE_START: Target = Target {
+    label: "time for one restarted node to catch up",
+    json_name: "one node killed and started, until it is level",
+    limit: Most(10.0),
+    unit: "s",
+};
+pub(crate) const ALL_START: Target = Target {
+    label: "time from restarting all three nodes to the first booking",
+    json_name: "all three killed and started, until a booking",
+    limit: Most(10.0),
+    unit: "s",
+};
+pub(crate) const IN_VAIN: Target = Target {
+    label: "failed requests",
+    json_name: "asked for and not made",
+    limit: Most(0.0),
+    unit: "bookings",
+};
+pub(crate) const MEMORY: Target = Target {
+    label: "memory growth per booking and node",
+    json_name: "memory that each booking leaves behind on a node",
+    limit: Most(0.1),
+    unit: "KiB",
+};
+pub(crate) const CHANGES: Target = Target {
+    label: "p99 latency from a machine state change to the leader",
+    json_name: "from a machine's change to the leader's view, in 99 of 100",
+    limit: Most(1.0),
+    unit: "s",
+};
+pub(crate) const CORES: Target = Target {
+    label: "total CPU use of the coordinators",
+    json_name: "kept busy by all coordinators",
+    limit: Most(1.0),
+    unit: "cores",
+};
+pub(crate) const RUSH: Target = Target {
+    label: "p99 latency of a rush order",
+    json_name: "p99 of a rush order",
+    limit: Most(500.0),
+    unit: "ms",
+};
+pub(crate) const LISTS: Target = Target {
+    label: "p99 latency from a machine failure to the dispatch lists",
+    json_name: "from a failure to the plants' lists, in 99 of 100",
+    limit: Most(3.0),
+    unit: "s",
+};
+
+/// A measured value compared with its target.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Outcome {
+    #[serde(skip)]
+    label: &'static str,
+    what: &'static str,
+    figure: f64,
+    unit: &'static str,
+    #[serde(rename = "mark")]
+    target: f64,
+    pub(crate) is_reached: bool,
+}
+
+impl Target {
+    /// Compares a value with the target. NaN misses it.
+    pub(crate) fn check(&self, figure: f64) -> Outcome {
+        let (target, is_reached) = match self.limit {
+            Least(least) => (least, figure >= least),
+            Most(most) => (most, figure <= most),
+        };
+        Outcome { label: self.label, what: self.json_name, figure, unit: self.unit, target, is_reached }
+    }
+}
+
+impl std::fmt::Display for Outcome {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self { label, figure, unit, target, is_reached, .. } = self;
+        let outcome = if *is_reached { "reached" } else { "MISSED " };
+        write!(f, "{outcome}  {label}: {figure:.2} {unit} (target: {target})")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{GOODPUT, RECOVERY};
+
+    #[test]
+    fn a_target_is_reached_at_its_limit_and_missed_beyond_it_or_without_a_figure() {
+        for (target, reached, missed) in [(GOODPUT, 80.0, 79.9), (RECOVERY, 5.0, 5.1)] {
+            assert!(target.check(reached).is_reached);
+            assert!(!target.check(missed).is_reached && !target.check(f64::NAN).is_reached);
+        }
+        let said = "MISSED   goodput under overload, relative to the peak: 47.00 % (target: 80)";
+        assert_eq!(GOODPUT.check(47.0).to_string(), said);
+        let json = serde_json::json!({
+            "what": "bookings made under overload, of the peak", "figure": 47.0, "unit": "%", "mark": 80.0, "is_reached": false,
+        });
+        assert_eq!(serde_json::to_value(GOODPUT.check(47.0)).unwrap(), json);
+    }
+}
