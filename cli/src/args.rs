@@ -1,13 +1,13 @@
-//! The command line: every command, and what all of them share.
+//! Command-line definition: the subcommands and the global options.
 
 use crate::commands::{
-    amend, backup, block, booking, calendar, catalogue, explain, export, import, kpi, machines, members,
-    offers, operate, plan, quote, remote, status, watch,
+    amend, backup, block, booking, calendar, catalogue, drawings, explain, export, import, kpi, machines,
+    members, offers, operate, people, plan, quote, remote, status, watch,
 };
 use crate::connection::ConnectionArgs;
 use clap::{Parser, Subcommand, ValueEnum};
 
-/// Books, lends, follows and runs the idle hours of an alliance's machines.
+/// Book, lend and manage idle machine time in an alliance of plants.
 #[derive(Parser, Debug)]
 #[command(
     name = "millpool",
@@ -20,20 +20,24 @@ Getting started:
   export MILLPOOL_CA=~/.millpool/ca.pem MILLPOOL_TOKEN_FILE=~/.millpool/token
   millpool quote --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \\
       --op \"five-axis family=F1 setup=20m run=6m tol=20\" --op \"cmm family=F2 run=90s\" --due +5d
-  millpool book  <the same> --cheapest
+  millpool book  <same options> --cheapest
   millpool watch
 
-Quantities: times as +5d, 'fri 17:00', 2026-11-28T17:00:00+08:00; durations as 90s, 20m, 1h30m, 5d; \
-money in CNY as 1,234.56; sizes as 200x120x60 mm; masses as 800g, 3kg.
+Value formats:
+  time      +5d, 'fri 17:00', 2026-11-28T17:00:00+08:00
+  duration  90s, 20m, 1h30m, 5d
+  money     1,234.56 (CNY)
+  size      200x120x60 (mm)
+  mass      800g, 3kg
 
 Exit codes:
-  0  done
-  1  refused: a coordinator said no, and why
-  2  not understood: a flag, a value or a file cannot be used
-  3  unavailable: no coordinator could serve, and nothing has happened
-  4  outcome unknown: a write may have happened; what is printed says how to find out
-A write that Ctrl-C breaks off prints the same, and dies of the signal: a shell has 130. What \
-is asked of 'nodes' prints nothing then, and may still be done: see 'millpool status'."
+  0  success
+  1  refused: the request was rejected, and the reason is printed
+  2  usage error: a flag, value or file is invalid
+  3  unavailable: no coordinator could handle the request, and nothing changed
+  4  outcome unknown: a write may have been applied; the message says how to check
+A write interrupted by Ctrl-C prints the same advice and exits by the signal (shell status 130).
+An interrupted 'nodes' command prints nothing and may still complete; check 'millpool status'."
 )]
 pub struct Cli {
     #[command(flatten)]
@@ -44,22 +48,22 @@ pub struct Cli {
     pub(crate) command: Command,
 }
 
-/// How answers are shown.
+/// Output options.
 #[derive(clap::Args, Clone, Copy, Debug)]
 #[command(next_help_heading = "Display")]
 pub(crate) struct DisplayArgs {
-    /// Answer in JSON, by the field names of the contract
+    /// Print JSON, using the API's field names
     #[arg(long, global = true)]
     pub(crate) json: bool,
-    /// Read and show times in UTC instead of the local time zone
+    /// Read and print times in UTC instead of the local time zone
     #[arg(long, global = true)]
     pub(crate) utc: bool,
-    /// Colours; auto means on a terminal, unless NO_COLOR is set
+    /// When to use colour; auto means on a terminal, unless NO_COLOR is set
     #[arg(long, global = true, value_enum, default_value_t = Colour::Auto)]
     pub(crate) color: Colour,
 }
 
-/// When answers are coloured.
+/// When output is coloured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Colour {
     Auto,
@@ -79,29 +83,32 @@ pub(crate) enum Command {
     /// Resolve a short delivery: accept, remake
     #[command(subcommand)]
     Delivery(amend::DeliveryCommand),
+    /// Download a booking's drawings: get
+    #[command(subcommand)]
+    Drawings(drawings::DrawingsCommand),
     Explain(explain::ExplainArgs),
     Watch(watch::WatchArgs),
-    /// Operate a machine from afar: open, close, list, show, store, start, pause and the rest
+    /// Operate a machine remotely: open, close, list, show, store, start, pause and more
     #[command(subcommand)]
     Remote(remote::RemoteCommand),
     Plan(plan::PlanArgs),
     Kpi(kpi::KpiArgs),
-    /// Members of the alliance: list, put
+    /// Manage alliance members: list, put
     #[command(subcommand)]
     Members(members::MembersCommand),
-    /// Plants of the members: list, put
+    /// Manage plants: list, put
     #[command(subcommand)]
     Plants(members::PlantsCommand),
-    /// Machines of the plants: list, put
+    /// Manage machines: list, put
     #[command(subcommand)]
     Machines(machines::MachinesCommand),
-    /// Windows of machines, lent to the alliance: list, create, except, withdraw
+    /// Manage offers of machine time: list, create, except, withdraw
     #[command(subcommand)]
     Offers(offers::OffersCommand),
-    /// Names of machine classes, materials and outside steps: show, add, remove
+    /// Manage machine classes, materials and outside steps: show, add, remove
     #[command(subcommand, alias = "catalog")]
     Catalogue(catalogue::CatalogueCommand),
-    /// A plant's shifts, holidays and make-up workdays: show, set, holiday, workday
+    /// Manage a plant's shifts and holidays: show, set, holiday, workday
     #[command(subcommand)]
     Calendar(calendar::CalendarCommand),
     Block(block::BlockArgs),
@@ -111,25 +118,28 @@ pub(crate) enum Command {
     Export(export::ExportArgs),
     Template(export::TemplateArgs),
     Status(status::StatusArgs),
-    /// Coordinators of the cluster: list, add, remove, transfer-leader, snapshot
+    /// Manage cluster nodes: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]
     Nodes(operate::NodesCommand),
     Backup(backup::BackupArgs),
-    /// Tells how a backup is restored
+    /// Show how to restore a backup
     Restore {
-        /// The backup
+        /// The backup file
         file: Option<std::path::PathBuf>,
     },
-    /// Who may call: list, put, revoke
+    /// Manage API identities and their tokens: list, put, revoke
     #[command(subcommand)]
     Principals(operate::PrincipalsCommand),
-    /// The rules that the alliance has given itself: get, put
+    /// Manage web app users: list, invite, approve, reset, sign-out and more
+    #[command(subcommand)]
+    People(people::PeopleCommand),
+    /// Manage the alliance's policy: get, put
     #[command(subcommand)]
     Policy(operate::PolicyCommand),
-    /// Prints a completion script for a shell
+    /// Print a shell completion script
     #[command(after_help = "Example:\n  millpool completions bash > /etc/bash_completion.d/millpool")]
     Completions {
-        /// Which
+        /// The shell
         shell: clap_complete::Shell,
     },
 }

@@ -1,9 +1,8 @@
-//! Which cluster a command speaks to, and as whom: from flags, the environment, and a configuration
-//! file, in that order.
+//! Connection settings (endpoints, TLS, token) from flags, the environment and the configuration file, in that order.
 
 use crate::client::{Client, ClientOptions, TlsOptions};
 use crate::failure::Failure;
-use crate::written::{self, flag};
+use crate::parse::{self, flag};
 use clap::Args;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
@@ -26,10 +25,10 @@ pub struct ConnectionArgs {
         value_delimiter = ','
     )]
     pub endpoints: Vec<String>,
-    /// File with the certificates to trust, PEM; turns TLS on, without which no token leaves this host
+    /// CA certificates (PEM); enables TLS, which is required to send a token to another host
     #[arg(long, global = true, value_name = "FILE", env = "MILLPOOL_CA", hide_env_values = true)]
     pub ca: Option<PathBuf>,
-    /// Name in the coordinators' certificates, where it is not their host
+    /// Expected name in the coordinators' certificates, if not the host name
     #[arg(
         long,
         global = true,
@@ -38,11 +37,11 @@ pub struct ConnectionArgs {
         hide_env_values = true
     )]
     pub tls_server_name: Option<String>,
-    /// File with the bearer token [env: MILLPOOL_TOKEN, the token itself, or else MILLPOOL_TOKEN_FILE]
+    /// File with the bearer token [env: MILLPOOL_TOKEN for the token itself, or MILLPOOL_TOKEN_FILE]
     #[arg(long, global = true, value_name = "FILE")]
     pub token_file: Option<PathBuf>,
-    /// Longest that a call may take, over all its attempts
-    #[arg(long, global = true, value_name = "DURATION", value_parser = flag(written::duration_s))]
+    /// Time limit for a call, including retries
+    #[arg(long, global = true, value_name = "DURATION", value_parser = flag(parse::duration_s))]
     pub timeout: Option<u32>,
     /// Configuration file [default: millpool/config.toml in the user's configuration folder]
     #[arg(long, global = true, value_name = "FILE", env = "MILLPOOL_CLI_CONFIG", hide_env_values = true)]
@@ -112,8 +111,9 @@ impl ConnectionArgs {
             (None, Some(token), _) => Some(token.trim().to_owned()),
             (None, None, None) => None,
         };
-        let of_file = file.timeout.as_deref().map(written::duration_s).transpose();
-        let of_file = of_file.map_err(|accepted| format!("timeout in the configuration: {accepted}"))?;
+        let of_file = file.timeout.as_deref().map(parse::duration_s).transpose();
+        let of_file = of_file
+            .map_err(|accepted| format!("invalid timeout in the configuration file: expected {accepted}"))?;
         if let Some(seconds) = self.timeout.or(of_file) {
             options.deadline = Duration::from_secs(u64::from(seconds));
             options.attempt_timeout = options.attempt_timeout.min(options.deadline);

@@ -1,10 +1,10 @@
-//! How a command ends when it does not succeed: what it prints, and its exit code.
+//! Command failures: their messages and exit codes.
 
 use crate::client::error::REQUEST_ID_REUSED;
 use crate::client::{ClientError, ErrorKind};
+use crate::display::legible;
 use crate::output::{Output, printable};
-use crate::shown::legible;
-use crate::written::Clock;
+use crate::parse::Clock;
 use std::fmt;
 use std::io;
 use tonic::Code;
@@ -52,7 +52,7 @@ impl Failure {
             error.kind == ErrorKind::Unavailable || error.details.code == Code::Unauthenticated
         };
         let why = match self {
-            Self::Output(error) => format!("the answer could not be written: {error}"),
+            Self::Output(error) => format!("cannot write the output: {error}"),
             // Also where it fails before it writes: the earlier try may have come further.
             Self::Client(error) if is_repeated && learns_nothing(&error) => error.to_string(),
             told => return told,
@@ -98,7 +98,7 @@ impl Failure {
                 advise_repeating(request_id, output)
             }
             Self::Output(told) if told.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-            Self::Output(told) => output.error(&format!("the answer could not be written: {told}")),
+            Self::Output(told) => output.error(&format!("cannot write the output: {told}")),
         }
     }
 }
@@ -128,8 +128,9 @@ fn advise_repeating(request_id: &str, output: &mut Output) -> io::Result<()> {
     let request_id = printable(request_id);
     writeln!(
         output.notices,
-        "Repeat the command with --request-id {request_id}: it tells what happened, and does nothing twice.\n\
-         That holds for a day after the first try, unless the alliance's policy says otherwise."
+        "Repeat the command with --request-id {request_id}: it reports the outcome and applies nothing \
+         twice.\nThis is safe for one day after the first attempt, unless the alliance's policy sets \
+         another period."
     )
 }
 
@@ -140,14 +141,14 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
         (ErrorKind::OutcomeUnknown, None) => {
             writeln!(output.notices, "See 'millpool status' before you repeat it.")
         }
-        (ErrorKind::Unavailable, _) => writeln!(
+        (ErrorKind::Unavailable, _) if error.details.code != Code::DataLoss => writeln!(
             output.notices,
-            "Coordinators are named by --endpoints, MILLPOOL_ENDPOINTS or the configuration file; if they speak TLS, \
-             the authority of their certificates by --ca or MILLPOOL_CA."
+            "Set the coordinators with --endpoints, MILLPOOL_ENDPOINTS or the configuration file. If they \
+             use TLS, set their certificate authority (CA) with --ca or MILLPOOL_CA."
         ),
         (ErrorKind::Refused, _) if error.reason() == REQUEST_ID_REUSED => {
             let list = if error.details.rpc == "Book" { " ('millpool list --limit 0')" } else { "" };
-            writeln!(output.notices, "Look at what there is{list} before you ask anew.")
+            writeln!(output.notices, "Check the current state{list} before you send a new request.")
         }
         _ => Ok(()),
     }
@@ -159,7 +160,7 @@ impl fmt::Display for Failure {
             Self::Client(error) => error.fmt(f),
             Self::Usage(told) | Self::Forgotten(told) => f.write_str(told),
             Self::Refused => f.write_str("refused"),
-            Self::InDoubt => f.write_str("it may or may not be done"),
+            Self::InDoubt => f.write_str("outcome unknown"),
             Self::Untold { why, .. } => f.write_str(why),
             Self::Output(error) => error.fmt(f),
         }

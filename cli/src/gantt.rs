@@ -1,4 +1,4 @@
-//! The plan drawn as one self-contained SVG: machines as rows, time across, one colour a booking.
+//! Gantt chart of the plan as a self-contained SVG: one row per machine, one colour per booking.
 //!
 //! The share beside a machine's name is the part of its open time in the chart that is booked.
 //!
@@ -6,9 +6,9 @@
 //! hatched, running work outlined, finished work pale. Hovering over a bar tells its particulars.
 
 use crate::commands::status::gap;
-use crate::drawing::{Drawing, escaped, fitting};
-use crate::shown;
-use crate::written::Clock;
+use crate::display;
+use crate::parse::Clock;
+use crate::svg::{Canvas, escaped, fitting};
 use jiff::{Timestamp, ZonedDateTime};
 use millpool_proto::v1::{
     Assignment, GetPlanResponse, MachineClass, OperationState, Optimisation, PlanEntry, PlanRow, PlanSummary,
@@ -73,8 +73,8 @@ pub fn svg(plan: &GetPlanResponse, asked: (i64, i64), grouping: Grouping, clock:
     let groups = groups(&plan.rows, grouping);
     let height =
         ROWS_TOP + groups.iter().map(|(_, rows)| GROUP_ROW + ROW * rows.len() as f64).sum::<f64>() + LEGEND;
-    let drawing = Drawing::new("Millpool plan", (WIDTH, height), PATTERNS);
-    let mut chart = Chart { from_s, until_s, clock, drawing };
+    let canvas = Canvas::new("Millpool plan", (WIDTH, height), PATTERNS);
+    let mut chart = Chart { from_s, until_s, clock, canvas };
     chart.heading(plan);
     let bottom = height - LEGEND;
     chart.axis_labels();
@@ -83,7 +83,7 @@ pub fn svg(plan: &GetPlanResponse, asked: (i64, i64), grouping: Grouping, clock:
     chart.bars(plan, &groups);
     chart.now_line(bottom);
     chart.legend(bottom);
-    chart.drawing.finish()
+    chart.canvas.finish()
 }
 
 /// The rows in groups, groups by name.
@@ -116,7 +116,7 @@ struct Chart<'a> {
     from_s: i64,
     until_s: i64,
     clock: &'a Clock,
-    drawing: Drawing,
+    canvas: Canvas,
 }
 
 impl Chart<'_> {
@@ -133,25 +133,25 @@ impl Chart<'_> {
     fn heading(&mut self, plan: &GetPlanResponse) {
         let header = plan.header.clone().unwrap_or_default();
         let revision = plan.summary.as_ref().map_or(header.revision, |summary| summary.revision);
-        self.drawing.text("h1", MARGIN, 44.0, "Plan of the pool");
+        self.canvas.text("h1", MARGIN, 44.0, "Production plan");
         let zone = self.clock.zone.iana_name().map_or(String::new(), |name| format!(" ({name})"));
         let under = format!(
             "{}revision {}, {} to {}{zone}",
             if header.cluster_id.is_empty() { String::new() } else { format!("{}, ", header.cluster_id) },
-            shown::grouped(revision),
-            shown::time(self.from_s, self.clock),
-            shown::time(self.until_s, self.clock)
+            display::grouped(revision),
+            display::time(self.from_s, self.clock),
+            display::time(self.until_s, self.clock)
         );
-        self.drawing.text("sub", MARGIN, 66.0, &under);
+        self.canvas.text("sub", MARGIN, 66.0, &under);
         let Some(summary) = &plan.summary else { return };
         let mut x = MARGIN;
         for (name, value, bad) in figures(summary) {
-            self.drawing.text("k", x, 94.0, name);
-            self.drawing.text(if bad { "v bad" } else { "v" }, x, 115.0, &value);
+            self.canvas.text("k", x, 94.0, name);
+            self.canvas.text(if bad { "v bad" } else { "v" }, x, 115.0, &value);
             x += 40.0 + (value.chars().count() as f64 * 9.6).max(name.chars().count() as f64 * 6.6);
         }
         if let Some(last) = &summary.last_optimisation {
-            self.drawing.text("sub", MARGIN, 139.0, &optimised(last, self.clock));
+            self.canvas.text("sub", MARGIN, 139.0, &optimised(last, self.clock));
         }
     }
 
@@ -164,17 +164,17 @@ impl Chart<'_> {
             let under_now = (x + 18.0 - self.x(self.clock.now_s())).abs() < 34.0 && self.shows_now();
             if step < 24 && x < CHART_RIGHT - 34.0 && !under_now {
                 let hour = local.strftime("%H:%M").to_string();
-                self.drawing.text("hour", x + 3.0, AXIS_TOP + 36.0, &hour);
+                self.canvas.text("hour", x + 3.0, AXIS_TOP + 36.0, &hour);
             }
             if midnight && x < CHART_RIGHT - 40.0 {
                 let day = local.strftime("%a %-d %b").to_string();
-                self.drawing.text("day", x + 3.0, AXIS_TOP + 16.0, &day);
+                self.canvas.text("day", x + 3.0, AXIS_TOP + 16.0, &day);
             }
         }
         // The first day begins before the chart does.
         let room = self.ticks(24).iter().map(|(at_s, _)| self.x(*at_s)).fold(CHART_RIGHT, f64::min);
         if let Some(first) = self.local(self.from_s).filter(|_| room - CHART_LEFT > 84.0) {
-            self.drawing.text(
+            self.canvas.text(
                 "day",
                 CHART_LEFT + 3.0,
                 AXIS_TOP + 16.0,
@@ -189,13 +189,13 @@ impl Chart<'_> {
             let x = self.x(at_s);
             let (top, stroke) =
                 if midnight { (AXIS_TOP + 4.0, "#aeb8c6") } else { (AXIS_TOP + 26.0, "#d9dfe7") };
-            self.drawing.put(format_args!(
+            self.canvas.put(format_args!(
                 "<path d=\"M{x:.1} {top:.1}V{bottom:.1}\" stroke=\"{stroke}\" stroke-width=\"{}\"/>",
                 if midnight { "1" } else { ".6" }
             ));
         }
         let right = CHART_RIGHT;
-        self.drawing.put(format_args!(
+        self.canvas.put(format_args!(
             "<path d=\"M{CHART_LEFT} {ROWS_TOP}V{bottom:.1}H{right}V{ROWS_TOP}Z\" fill=\"none\" stroke=\"#c3cbd7\"/>"
         ));
     }
@@ -235,15 +235,15 @@ impl Chart<'_> {
         let booked = booked(plan, (self.from_s, self.until_s));
         let mut top = ROWS_TOP;
         for (name, rows) in groups {
-            self.drawing.rect(
+            self.canvas.rect(
                 (MARGIN - 8.0, top),
                 (CHART_RIGHT - MARGIN + 8.0, GROUP_ROW),
                 "fill=\"#f4f6f9\"",
             );
-            self.drawing.text("group", MARGIN, top + 21.0, &fitting(name, 28));
+            self.canvas.text("group", MARGIN, top + 21.0, &fitting(name, 28));
             let open_s: i64 = rows.iter().map(|row| self.open_s(&row.open)).sum();
             let booked_s: i64 = rows.iter().filter_map(|row| booked.get(row.machine_id.as_str())).sum();
-            self.drawing.text_end("note", CHART_LEFT - 12.0, top + 21.0, &percent(booked_s, open_s));
+            self.canvas.text_end("note", CHART_LEFT - 12.0, top + 21.0, &percent(booked_s, open_s));
             top += GROUP_ROW;
             for row in rows {
                 self.row(row, top, grouping, booked.get(row.machine_id.as_str()).copied().unwrap_or(0));
@@ -253,28 +253,28 @@ impl Chart<'_> {
     }
 
     fn row(&mut self, row: &PlanRow, top: f64, grouping: Grouping, booked_s: i64) {
-        self.drawing.text("row", MARGIN + 10.0, top + 19.5, &fitting(&row.machine_id, 17));
+        self.canvas.text("row", MARGIN + 10.0, top + 19.5, &fitting(&row.machine_id, 17));
         let kind = match grouping {
-            Grouping::Plant => shown::named_class(row.class(), &row.class_name),
+            Grouping::Plant => display::named_class(row.class(), &row.class_name),
             Grouping::Class => &row.plant_id,
         };
         let kind: String = kind.chars().take(11).collect();
-        self.drawing.text("note", MARGIN + 128.0, top + 19.5, &kind);
-        self.drawing.text_end(
+        self.canvas.text("note", MARGIN + 128.0, top + 19.5, &kind);
+        self.canvas.text_end(
             "note",
             CHART_LEFT - 12.0,
             top + 19.5,
             &percent(booked_s, self.open_s(&row.open)),
         );
-        self.drawing.rect((CHART_LEFT, top), (CHART_RIGHT - CHART_LEFT, ROW), "fill=\"#e6eaf0\"");
+        self.canvas.rect((CHART_LEFT, top), (CHART_RIGHT - CHART_LEFT, ROW), "fill=\"#e6eaf0\"");
         for window in &row.open {
             let (start, end) = (self.x(window.start_s), self.x(window.end_s));
             if end > start {
-                self.drawing.rect((start, top), (end - start, ROW), "fill=\"#fff\"");
+                self.canvas.rect((start, top), (end - start, ROW), "fill=\"#fff\"");
             }
         }
         let under = top + ROW;
-        self.drawing.put(format_args!(
+        self.canvas.put(format_args!(
             "<path d=\"M{CHART_LEFT} {under:.1}H{CHART_RIGHT}\" stroke=\"#dfe4ec\" stroke-width=\".8\"/>"
         ));
     }
@@ -316,16 +316,16 @@ impl Chart<'_> {
         if end_s <= self.from_s || start_s >= self.until_s {
             return;
         }
-        let (from, to) = (shown::time(start_s, self.clock), shown::time(end_s, self.clock));
+        let (from, to) = (display::time(start_s, self.clock), display::time(end_s, self.clock));
         let title = format!(
             "Changeover to family {}\n{}: {from} to {to}",
             changeover.setup_family, changeover.machine_id
         );
         let (start, end) = (self.x(start_s), self.x(end_s));
-        self.drawing.put(format_args!("<g><title>{}</title>", escaped(&title)));
+        self.canvas.put(format_args!("<g><title>{}</title>", escaped(&title)));
         let dark = "rx=\"3\" fill=\"#0c1420\" fill-opacity=\".6\"";
-        self.drawing.rect((start + 0.5, row_top + 4.0), ((end - start - 1.0).max(2.0), ROW - 8.0), dark);
-        self.drawing.put(format_args!("</g>"));
+        self.canvas.rect((start + 0.5, row_top + 4.0), ((end - start - 1.0).max(2.0), ROW - 8.0), dark);
+        self.canvas.put(format_args!("</g>"));
     }
 
     fn bar(&mut self, entry: &PlanEntry, place: &Assignment, row_top: f64) {
@@ -339,41 +339,41 @@ impl Chart<'_> {
         let running = state == OperationState::Running;
         let fill = colour(&entry.booking_id);
         let pale = if state == OperationState::Finished { " opacity=\".42\"" } else { "" };
-        self.drawing.put(format_args!("<g{pale}><title>{}</title>", escaped(&self.told(entry, place))));
-        self.drawing.rect((x, top), (width, height), &format!("rx=\"3\" fill=\"{fill}\""));
+        self.canvas.put(format_args!("<g{pale}><title>{}</title>", escaped(&self.told(entry, place))));
+        self.canvas.rect((x, top), (width, height), &format!("rx=\"3\" fill=\"{fill}\""));
         let changeover = self.x(place.start_s + i64::from(place.changeover_s)) - start;
         if changeover > 1.0 {
             let dark = "rx=\"3\" fill=\"#0c1420\" fill-opacity=\".38\"";
-            self.drawing.rect((x, top), (changeover.min(width), height), dark);
+            self.canvas.rect((x, top), (changeover.min(width), height), dark);
         }
         if entry.frozen && state == OperationState::Planned {
-            self.drawing.rect((x, top), (width, height), "rx=\"3\" fill=\"url(#frozen)\"");
+            self.canvas.rect((x, top), (width, height), "rx=\"3\" fill=\"url(#frozen)\"");
         }
         if running {
             let outline = "rx=\"3\" fill=\"none\" stroke=\"#0c1420\" stroke-width=\"2\"";
-            self.drawing.rect((x, top), (width, height), outline);
+            self.canvas.rect((x, top), (width, height), outline);
         }
         let room = width - changeover.max(0.0);
         if let Some(label) = label(entry, place, running, room) {
-            self.drawing.text("bar", x + changeover.max(0.0) + 5.0, top + 15.0, &label);
+            self.canvas.text("bar", x + changeover.max(0.0) + 5.0, top + 15.0, &label);
         }
-        self.drawing.put(format_args!("</g>"));
+        self.canvas.put(format_args!("</g>"));
     }
 
     /// What hovering over a bar tells.
     fn told(&self, entry: &PlanEntry, place: &Assignment) -> String {
-        let (start, end) = (shown::time(place.start_s, self.clock), shown::time(place.end_s, self.clock));
+        let (start, end) = (display::time(place.start_s, self.clock), display::time(place.end_s, self.clock));
         let when = format!(
             "{}: {start} to {end} ({})",
             entry.machine_id,
-            shown::duration(place.end_s - place.start_s)
+            display::duration(place.end_s - place.start_s)
         );
         let frozen = if entry.frozen { ", frozen" } else { "" };
         let changeover = match place.changeover_s {
             0 => String::new(),
-            seconds => format!(", {} changeover", shown::duration(i64::from(seconds))),
+            seconds => format!(", {} changeover", display::duration(i64::from(seconds))),
         };
-        let state = shown::operation_state(place.state());
+        let state = display::operation_state(place.state());
         let (booking, family) =
             (lot_name(entry), if entry.setup_family.is_empty() { "none" } else { &entry.setup_family });
         format!(
@@ -392,12 +392,12 @@ impl Chart<'_> {
         }
         let x = self.x(self.clock.now_s());
         let top = ROWS_TOP - 20.0;
-        self.drawing.put(format_args!(
+        self.canvas.put(format_args!(
             "<path d=\"M{x:.1} {:.1}V{bottom:.1}\" stroke=\"#d92d3c\" stroke-width=\"1.6\"/>",
             top + 16.0
         ));
-        self.drawing.rect((x - 17.0, top), (34.0, 17.0), "rx=\"8.5\" fill=\"#d92d3c\"");
-        self.drawing.put(format_args!(
+        self.canvas.rect((x - 17.0, top), (34.0, 17.0), "rx=\"8.5\" fill=\"#d92d3c\"");
+        self.canvas.put(format_args!(
             "<text class=\"now\" x=\"{x:.1}\" y=\"{:.1}\" text-anchor=\"middle\">now</text>",
             top + 12.4
         ));
@@ -427,9 +427,9 @@ impl Chart<'_> {
         ];
         for (name, layers) in items {
             for (width, rest) in layers {
-                self.drawing.rect((x, top), (width, 14.0), &rest);
+                self.canvas.rect((x, top), (width, 14.0), &rest);
             }
-            self.drawing.text("sub", x + 36.0, top + 11.5, name);
+            self.canvas.text("sub", x + 36.0, top + 11.5, name);
             x += 36.0 + 30.0 + name.chars().count() as f64 * 6.7;
         }
     }
@@ -439,11 +439,11 @@ impl Chart<'_> {
 fn figures(summary: &PlanSummary) -> Vec<(&'static str, String, bool)> {
     let risk = summary.bookings_at_risk;
     vec![
-        ("PLAN COSTS, ALL WORK TO COME", shown::money(summary.cost_fen), false),
-        ("OPEN TIME BOOKED, FROM NOW ON", shown::share(summary.booked_s, summary.open_s), false),
-        ("OPEN BOOKINGS", shown::grouped(u64::from(summary.bookings_open)), false),
-        ("ASSIGNMENTS", shown::grouped(u64::from(summary.assignments)), false),
-        ("AT RISK", shown::grouped(u64::from(risk)), risk > 0),
+        ("COST OF REMAINING WORK", display::money(summary.cost_fen), false),
+        ("FUTURE OPEN TIME BOOKED", display::share(summary.booked_s, summary.open_s), false),
+        ("OPEN BOOKINGS", display::grouped(u64::from(summary.bookings_open)), false),
+        ("ASSIGNMENTS", display::grouped(u64::from(summary.assignments)), false),
+        ("AT RISK", display::grouped(u64::from(risk)), risk > 0),
     ]
 }
 
@@ -451,12 +451,12 @@ fn figures(summary: &PlanSummary) -> Vec<(&'static str, String, bool)> {
 /// those above the chart.
 fn optimised(last: &Optimisation, clock: &Clock) -> String {
     format!(
-        "Last optimisation, at {}: what had not begun cost {} before and {} after; no plan that could be made of it then costs less \
-         than {} (gap {})",
-        shown::time(last.at_s, clock),
-        shown::money(last.cost_before_fen),
-        shown::money(last.cost_fen),
-        shown::money(last.bound_fen),
+        "Last optimisation, at {}: work not yet started cost {} before and {} after; lower bound {} (gap \
+         {})",
+        display::time(last.at_s, clock),
+        display::money(last.cost_before_fen),
+        display::money(last.cost_fen),
+        display::money(last.bound_fen),
         gap(last.cost_fen, last.bound_fen)
     )
 }

@@ -1,12 +1,12 @@
-//! The contract's messages as JSON, by the field names of the .proto files, and files of them read.
+//! API messages as JSON, with the field names of the .proto files, and reading them from JSON or TOML files.
 //!
 //! Written: every field, also those at their default, 64-bit integers as numbers, enums by their names
 //! in the contract. Read: the same, as JSON or TOML; and where the contract wants a number or a box, the
 //! form that a person would write on the command line is understood too: `"due_s": "+5d"`,
 //! `"setup_s": "20m"`, `"size": "200x120x60"`, `"class": "five-axis"`.
 
+use crate::parse::{self, Clock, When};
 use crate::route;
-use crate::written::{self, Clock, When};
 use millpool_tables::text::{decode, narrow};
 use millpool_tables::values;
 use prost::Message;
@@ -23,7 +23,7 @@ fn descriptor(name: &str) -> Result<MessageDescriptor, String> {
     POOL.get_or_init(|| DescriptorPool::decode(millpool_proto::DESCRIPTORS).ok())
         .as_ref()
         .and_then(|pool| pool.get_message_by_name(&format!("millpool.v1.{name}")))
-        .ok_or_else(|| format!("the contract has no message {name}"))
+        .ok_or_else(|| format!("the API has no message {name}"))
 }
 
 /// A message as JSON. `name` is its name in the contract, e.g. "Booking".
@@ -157,6 +157,11 @@ fn understand_one(field: &FieldDescriptor, value: &mut Value, clock: &Clock, at:
     let Value::String(text) = &*value else {
         return match field.kind() {
             Kind::Message(inner) => understand(&inner, value, clock, at),
+            // A phone number is often typed without quotes.
+            Kind::String if field.name() == "contact_phone" && value.is_u64() => {
+                *value = value.to_string().into();
+                Ok(())
+            }
             _ => Ok(()),
         };
     };
@@ -165,8 +170,11 @@ fn understand_one(field: &FieldDescriptor, value: &mut Value, clock: &Clock, at:
             values::pause_rule(text).map(|rule| rule.as_str_name().into())
         }
         Kind::Enum(of) => Ok(Value::from(enum_name(&of, text))),
-        Kind::Message(inner) if inner.name() == "Size" => written::workpiece(text)
+        Kind::Message(inner) if inner.name() == "Size" => parse::workpiece(text)
             .map(|size| serde_json::json!({"x_mm": size.x_mm, "y_mm": size.y_mm, "z_mm": size.z_mm})),
+        Kind::Message(inner) if inner.name() == "Drawing" => {
+            Err("an uploaded drawing; attach files with --drawing".to_owned())
+        }
         Kind::Uint32 | Kind::Uint64 | Kind::Int64
             if text.parse::<i64>().is_err() || is_ambiguous(field, text) =>
         {
@@ -200,31 +208,31 @@ fn number(field: &FieldDescriptor, text: &str, clock: &Clock) -> Result<Value, S
     let (name, kind) = (field.name(), field.kind());
     if is_ambiguous(field, text) {
         let accepted = match is_money(field) {
-            true => "clear: write fen without quotes, or an amount with its unit, as '320 CNY'",
-            false => "clear: write seconds since 1970 without quotes, or a date as 2026-11-28",
+            true => "a clear amount: write fen without quotes, or add the unit, as in '320 CNY'",
+            false => "a clear time: write a Unix timestamp without quotes, or a date such as 2026-11-28",
         };
         return Err(accepted.to_owned());
     }
     // As on the command line: who ends with a day means all of it, and a duration counts from the start.
     if name == "end_s" && (!text.contains(':') || text.trim_start().starts_with('+')) {
-        return Err("an end with its time of day, as '2026-11-28 17:00'".to_owned());
+        return Err("an end time with a time of day, such as '2026-11-28 17:00'".to_owned());
     }
     if name.ends_with("_s") && kind == Kind::Int64 {
         When::read(text)?.resolve_s(clock).map(Value::from)
     } else if ["_s", "_s_per_lot"].iter().any(|end| name.ends_with(end))
         || ["seconds", "s_per_km"].contains(&name)
     {
-        written::duration_s(text).map(Value::from)
+        parse::duration_s(text).map(Value::from)
     } else if name == "run_ms_per_piece" {
         values::duration_ms(text).map(Value::from)
     } else if name == "machines_max" {
         route::machines_max(text).map(Value::from)
     } else if is_money(field) {
-        written::money_fen(text).map(Value::from)
+        parse::money_fen(text).map(Value::from)
     } else if name.starts_with("mass") {
-        written::mass_g(text).map(Value::from)
+        parse::mass_g(text).map(Value::from)
     } else if name.ends_with("_um") {
-        written::tolerance_um(text).map(Value::from)
+        parse::tolerance_um(text).map(Value::from)
     } else {
         values::count(text).map(Value::from)
     }
@@ -309,9 +317,9 @@ mod tests {
             (
                 "Order",
                 json!({"budget_fen": "320"}),
-                "budget_fen '320' is not clear: write fen without quotes",
+                "budget_fen '320' is not a clear amount: write fen without quotes",
             ),
-            ("Order", json!({"due_s": "20261223"}), "due_s '20261223' is not clear"),
+            ("Order", json!({"due_s": "20261223"}), "due_s '20261223' is not a clear time"),
             ("Order", json!(["an order?"]), ""),
             ("Policy", json!({"transport": {"base_s": "soon"}}), "transport.base_s 'soon'"),
         ];

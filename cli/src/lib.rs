@@ -1,47 +1,50 @@
-//! The `millpool` command and the client library that it stands on.
+//! The `millpool` command and its client library.
 //!
 //! Entry points: [`run`] is the whole command, with its streams, clock and environment as parameters,
 //! so that tests run it in-process; [`client::Client`] is for programs.
 //!
 //! - [`client`]: the coordinators' public API for Rust programs: retries, failover, watches, errors.
 //! - [`args`]: the command line; [`connection`]: which cluster and as whom.
-//! - [`commands`]: one file a command, or a few that tell one story.
+//! - [`commands`]: one file per command or group of commands.
 //! - [`order`]: an order from flags or a file; [`route`]: its steps.
-//! - [`written`] and [`shown`]: how people write and read quantities and times.
-//! - [`json`]: the contract's messages as JSON and TOML.
-//! - [`gantt`]: the plan drawn as SVG; [`spent`]: what machines did with their time; [`drawing`]: what both draw with.
+//! - [`parse`] and [`display`]: parsing and formatting of quantities and times.
+//! - [`json`]: API messages as JSON and TOML.
+//! - [`gantt`]: the plan as SVG; [`spent`]: machine time by state as SVG; [`svg`]: the writer that both use.
 //! - [`output`]: tables, sentences, JSON, colour; [`failure`]: errors and exit codes.
 //!
 //! **Invariant:** nothing here knows the solver, the replicated state or any other crate than the
-//! contract: what the command can do, any client can.
+//! API: what the command can do, any client can.
 
 pub mod args;
 pub mod client;
 pub mod commands;
 pub mod connection;
-pub mod drawing;
+pub mod display;
 pub mod failure;
 pub mod gantt;
 pub mod json;
 pub mod order;
 pub mod output;
+pub mod parse;
 pub mod route;
-pub mod shown;
 pub mod spent;
-pub mod written;
+pub mod svg;
+
+#[doc(hidden)]
+pub use self::{display as shown, parse as written, svg as drawing};
 
 use args::{Cli, Command};
 use clap::{CommandFactory as _, Parser as _};
-use commands::Desk;
+use commands::Context;
 use connection::Environment;
 use failure::{EXIT_OK, EXIT_USAGE, Failure};
 use futures::future::LocalBoxFuture;
 use jiff::tz::TimeZone;
 use output::Output;
+use parse::Clock;
 use std::io::Write;
 use std::sync::Arc;
 use tokio::sync::SetOnce;
-use written::Clock;
 
 /// What surrounds a run of the command.
 pub struct Surroundings<'a> {
@@ -65,7 +68,7 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
     Box::pin(async move {
         let cli = match Cli::try_parse_from(&words) {
             Ok(cli) => cli,
-            Err(told) => return print_told(&told, &words, around),
+            Err(told) => return print_usage(&told, &words, around),
         };
         let (display, mut clock) = (cli.display, around.clock);
         if display.utc {
@@ -77,7 +80,7 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
             args::Colour::Auto => around.terminal.is_some() && std::env::var_os("NO_COLOR").is_none(),
         };
         let (writes, interrupted) = (Arc::new(SetOnce::new()), around.interrupted);
-        let mut desk = Desk {
+        let mut context = Context {
             connection: cli.connection,
             environment: around.environment,
             output: Output {
@@ -94,23 +97,26 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
         let broken_off = async {
             let request_id = writes.wait().await.clone();
             interrupted.await;
-            Failure::Untold { why: "broken off; it may have been done, or may yet be".to_owned(), request_id }
+            Failure::Untold {
+                why: "interrupted; the change may have been applied, or may still be".to_owned(),
+                request_id,
+            }
         };
         let ended = tokio::select! {
             biased;
-            ended = dispatch(&cli.command, &mut desk) => ended,
+            ended = dispatch(&cli.command, &mut context) => ended,
             failure = broken_off => Err(failure),
         };
-        let ended = ended.and_then(|()| desk.output.answers.flush().map_err(Failure::Output));
+        let ended = ended.and_then(|()| context.output.answers.flush().map_err(Failure::Output));
         let ended = ended.map_err(|failure| match writes.get() {
-            Some(request_id) => failure.of_write(request_id, desk.is_repeated()),
+            Some(request_id) => failure.of_write(request_id, context.is_repeated()),
             None => failure,
         });
         match ended {
             Ok(()) => EXIT_OK,
             Err(failure) => {
                 // Where notices cannot be written either, the exit code has to do.
-                let _unwritten = failure.print(&mut desk.output);
+                let _unwritten = failure.print(&mut context.output);
                 failure.exit_code()
             }
         }
@@ -118,7 +124,7 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
 }
 
 /// Help, the version, or what was wrong with the command line.
-fn print_told(told: &clap::Error, words: &[String], around: Surroundings<'_>) -> u8 {
+fn print_usage(told: &clap::Error, words: &[String], around: Surroundings<'_>) -> u8 {
     // The message quotes the command line between its own colour codes, so it is made again from escaped words.
     let escaped: Vec<String> = words.iter().map(|word| output::printable(word)).collect();
     let again = (escaped != words).then(|| Cli::try_parse_from(&escaped).err()).flatten();
@@ -132,42 +138,44 @@ fn print_told(told: &clap::Error, words: &[String], around: Surroundings<'_>) ->
     if told.use_stderr() { EXIT_USAGE } else { EXIT_OK }
 }
 
-async fn dispatch(command: &Command, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    commands::repeat::still_known(desk).await?;
+async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Failure> {
+    commands::repeat::still_known(context).await?;
     match command {
-        Command::Quote(args) => commands::quote::run(args, desk).await,
-        Command::Book(args) => commands::booking::book(args, desk).await,
-        Command::Confirm(args) => commands::booking::confirm(args, desk).await,
-        Command::Show(args) => commands::booking::show(args, desk).await,
-        Command::List(args) => commands::booking::list(args, desk).await,
-        Command::Cancel(args) => commands::booking::cancel(args, desk).await,
-        Command::Amend(args) => commands::amend::amend(args, desk).await,
-        Command::Delivery(command) => commands::amend::delivery(command, desk).await,
-        Command::Explain(args) => commands::explain::run(args, desk).await,
-        Command::Remote(command) => commands::remote::run(command, desk).await,
-        Command::Watch(args) => commands::watch::run(args, desk).await,
-        Command::Plan(args) => commands::plan::run(args, desk).await,
-        Command::Kpi(args) => commands::kpi::run(args, desk).await,
-        Command::Members(command) => commands::members::members(command, desk).await,
-        Command::Plants(command) => commands::members::plants(command, desk).await,
-        Command::Machines(command) => commands::machines::run(command, desk).await,
-        Command::Offers(command) => commands::offers::run(command, desk).await,
-        Command::Catalogue(command) => commands::catalogue::run(command, desk).await,
-        Command::Calendar(command) => commands::calendar::run(command, desk).await,
-        Command::Block(args) => commands::block::run(args, desk).await,
-        Command::Import(command) => commands::import::run(command, desk).await,
-        Command::Export(args) => commands::export::run(args, desk).await,
-        Command::Template(args) => commands::export::template(args, &mut desk.output),
-        Command::Status(_) => commands::status::run(desk).await,
-        Command::Nodes(command) => commands::operate::nodes(command, desk).await,
-        Command::Backup(args) => commands::backup::run(args, desk).await,
+        Command::Quote(args) => commands::quote::run(args, context).await,
+        Command::Book(args) => commands::booking::book(args, context).await,
+        Command::Confirm(args) => commands::booking::confirm(args, context).await,
+        Command::Show(args) => commands::booking::show(args, context).await,
+        Command::List(args) => commands::booking::list(args, context).await,
+        Command::Cancel(args) => commands::booking::cancel(args, context).await,
+        Command::Amend(args) => commands::amend::amend(args, context).await,
+        Command::Delivery(command) => commands::amend::delivery(command, context).await,
+        Command::Drawings(command) => commands::drawings::run(command, context).await,
+        Command::Explain(args) => commands::explain::run(args, context).await,
+        Command::Remote(command) => commands::remote::run(command, context).await,
+        Command::Watch(args) => commands::watch::run(args, context).await,
+        Command::Plan(args) => commands::plan::run(args, context).await,
+        Command::Kpi(args) => commands::kpi::run(args, context).await,
+        Command::Members(command) => commands::members::members(command, context).await,
+        Command::Plants(command) => commands::members::plants(command, context).await,
+        Command::Machines(command) => commands::machines::run(command, context).await,
+        Command::Offers(command) => commands::offers::run(command, context).await,
+        Command::Catalogue(command) => commands::catalogue::run(command, context).await,
+        Command::Calendar(command) => commands::calendar::run(command, context).await,
+        Command::Block(args) => commands::block::run(args, context).await,
+        Command::Import(command) => commands::import::run(command, context).await,
+        Command::Export(args) => commands::export::run(args, context).await,
+        Command::Template(args) => commands::export::template(args, &mut context.output),
+        Command::Status(_) => commands::status::run(context).await,
+        Command::Nodes(command) => commands::operate::nodes(command, context).await,
+        Command::Backup(args) => commands::backup::run(args, context).await,
         Command::Restore { file } => Err(commands::backup::elsewhere(file.as_deref())),
-        Command::Principals(command) => commands::operate::principals(command, desk).await,
-        Command::Policy(command) => commands::operate::policy(command, desk).await,
+        Command::Principals(command) => commands::operate::principals(command, context).await,
+        Command::People(command) => commands::people::run(command, context).await,
+        Command::Policy(command) => commands::operate::policy(command, context).await,
         Command::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(*shell, &mut Cli::command(), "millpool", &mut script);
-            Ok(desk.output.answers.write_all(&script)?)
+            Ok(context.output.answers.write_all(&script)?)
         }
     }
 }

@@ -1,9 +1,9 @@
-//! The binary `millpool`: hands the process's words, streams, clock and environment to the library.
+//! Entry point of `millpool`: passes the process's arguments, streams, clock and environment to the library.
 
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::connection::Environment;
 use millpool_cli::failure::EXIT_USAGE;
-use millpool_cli::written::Clock;
+use millpool_cli::parse::Clock;
 use millpool_cli::{Surroundings, run};
 use signal_hook::consts::SIGINT;
 use signal_hook::low_level::emulate_default_handler;
@@ -17,7 +17,7 @@ fn main() -> ExitCode {
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
-            eprintln!("error: no runtime: {error}");
+            eprintln!("error: cannot start the async runtime: {error}");
             return ExitCode::FAILURE;
         }
     };
@@ -53,7 +53,7 @@ fn here() -> Result<TimeZone, String> {
     match TimeZone::try_system() {
         // A path that is not there, as in a small container, means nothing else.
         Err(error) if !named.is_empty() && !named.starts_with([':', '/']) => {
-            Err(format!("TZ is '{named}', which is no known time zone, as Asia/Shanghai is: {error}"))
+            Err(format!("TZ '{named}' is not a known time zone; use a name such as Asia/Shanghai: {error}"))
         }
         found => Ok(found.unwrap_or(TimeZone::UTC)),
     }

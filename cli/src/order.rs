@@ -1,7 +1,7 @@
-//! An order from flags, from a file, or from a file with flags that change it.
+//! Order input: flags, a file, or a file with flags that override it.
 
 use crate::failure::Failure;
-use crate::written::{self, Clock, When, flag};
+use crate::parse::{self, Clock, When, flag};
 use crate::{json, route};
 use clap::Args;
 use millpool_proto::v1::{Operation, Order, PauseRule, Size};
@@ -15,25 +15,25 @@ pub use crate::route::operation;
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Order")]
 pub struct OrderArgs {
-    /// Order as a JSON or TOML file ('-' reads JSON from standard input); the flags below change it
+    /// Read the order from a JSON or TOML file ('-' reads standard input); the flags below override it
     #[arg(long, value_name = "FILE")]
     pub order: Option<PathBuf>,
-    /// Your own reference, for people
+    /// Your reference, e.g. a purchase order number
     #[arg(long, value_name = "TEXT")]
     pub reference: Option<String>,
-    /// Pieces
+    /// Number of pieces
     #[arg(long, value_name = "N", value_parser = flag(values::count))]
     pub quantity: Option<u32>,
     /// Material, e.g. aluminium, 6061-T6, 45钢
     #[arg(long, value_name = "NAME")]
     pub material: Option<String>,
     /// Outer size of the raw workpiece, mm, e.g. 200x120x60.5, Φ50x200
-    #[arg(long, value_name = "XxYxZ", value_parser = flag(written::workpiece))]
+    #[arg(long, value_name = "XxYxZ", value_parser = flag(parse::workpiece))]
     pub size: Option<Size>,
     /// Mass of the raw workpiece, e.g. 3kg, 800g
-    #[arg(long, value_name = "MASS", value_parser = flag(written::mass_g))]
+    #[arg(long, value_name = "MASS", value_parser = flag(parse::mass_g))]
     pub mass: Option<u64>,
-    /// One step of the route, repeated in sequence: a class, then run=6m (per piece) or lot=2h (per lot), and as needed
+    /// One step of the route; repeat in sequence. Give a class, then run=6m (per piece) or lot=2h (per lot), and as needed
     /// setup=20m family=F1 wait=2d pause=never|pieces|anywhere tol=20 (µm) axes=5 cert=AS9100. An outside step is a name and
     /// a wait: 'heat-treatment wait=2d'. Replaces the whole route
     #[arg(long = "op", value_name = "STEP", value_parser = operation)]
@@ -48,16 +48,16 @@ pub struct OrderArgs {
     /// Earliest start [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     pub release: Option<When>,
-    /// Wanted by: +5d, 'fri 17:00', 2026-11-28 (its beginning). Later is possible, but costs the plan
+    /// Due date: +5d, 'fri 17:00' or 2026-11-28 (00:00). Later completion is allowed but penalised
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     pub due: Option<When>,
-    /// No use later than this; a day alone is its beginning
+    /// Hard deadline; a date alone means 00:00
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     pub deadline: Option<When>,
-    /// Most that it may cost, CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(written::some_money_fen))]
+    /// Maximum price, in CNY
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
     pub budget: Option<i64>,
-    /// A plant that shall not see or make it, besides those of a file; repeat for more
+    /// A plant that must not see or make the order, in addition to those in the file; repeatable
     #[arg(long, value_name = "PLANT")]
     pub exclude: Vec<String>,
 }
@@ -73,10 +73,13 @@ impl OrderArgs {
         Ok(order)
     }
 
-    /// A booked order with these flags applied, or replaced by the file.
+    /// A booked order with these flags applied, or replaced by the file. A file without `details` keeps the booked
+    /// ones.
     pub fn amend(&self, mut order: Order, clock: &Clock) -> Result<Order, Failure> {
         if self.order.is_some() {
-            return self.read(clock);
+            let mut replacement = self.read(clock)?;
+            replacement.details = replacement.details.or(order.details);
+            return Ok(replacement);
         }
         self.change(&mut order, clock)?;
         // A repeated command starts from the amended order, and must send the same request.
@@ -103,7 +106,7 @@ impl OrderArgs {
             return Ok(Order::default());
         }
         Err(Failure::Usage(format!(
-            "the order lacks {}; say them, or name a file with --order\n\
+            "the order is missing {}; add these flags, or give a file with --order\n\
              For example: --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \
              --op \"five-axis family=F1 setup=20m run=6m tol=20\" --due +5d",
             missing.join(", ")
@@ -234,6 +237,6 @@ mod tests {
         let args =
             OrderArgs { quantity: Some(3), material: Some("steel".to_owned()), ..OrderArgs::default() };
         let told = args.read(&clock).unwrap_err().to_string();
-        assert!(told.starts_with("the order lacks --size, --mass, --op, --due"), "{told}");
+        assert!(told.starts_with("the order is missing --size, --mass, --op, --due"), "{told}");
     }
 }

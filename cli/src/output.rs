@@ -1,9 +1,8 @@
-//! Where a command's answers go: tables and sentences for people, JSON for programs; colour only where
-//! a person looks.
+//! Command output: tables and text for people, JSON for programs, and colour on terminals.
 
 use crate::failure::Failure;
 use crate::json;
-use crate::written::Clock;
+use crate::parse::Clock;
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, LineStyle, Table, TableStyle};
 use prost::Message;
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! The steps of a route as users write them: machine operations, and outside steps between them.
 
-use crate::shown;
-use crate::written;
+use crate::display;
+use crate::parse;
 use millpool_proto::v1::{MachineClass, Operation, Order, PauseRule};
 use millpool_tables::text::{fold, narrow};
 use millpool_tables::values;
@@ -12,7 +12,7 @@ const KEYS: &str = "family=, setup=, run=, lot=, wait=, pause=, tol=, axes=, cer
 
 /// The `class` and `class_name` fields for a class as typed. The server resolves names that are not built in.
 pub fn class(name: &str) -> (MachineClass, String) {
-    match written::class(name) {
+    match parse::class(name) {
         Ok(class) => (class, String::new()),
         Err(_) => (MachineClass::Unspecified, name.trim().to_owned()),
     }
@@ -26,7 +26,7 @@ pub fn operation(text: &str) -> Result<Operation, String> {
     let name_ends = words.iter().position(|word| word.contains('=') || fold(word) == "splittable");
     let (name, settings) = words.split_at(name_ends.unwrap_or(words.len()));
     if name.is_empty() {
-        return Err(format!("accepted is {STEP}"));
+        return Err(format!("expected {STEP}"));
     }
     let (class, class_name) = class(&name.join(" "));
     let mut step = Operation { class: class.into(), class_name, ..Operation::default() };
@@ -39,7 +39,7 @@ pub fn operation(text: &str) -> Result<Operation, String> {
     if has_run_time(&step) || is_outside(&step) {
         return Ok(step);
     }
-    Err(format!("run= missing (or lot= for a fixed time per lot); accepted is {STEP}"))
+    Err(format!("run= missing (or lot= for a fixed time per lot); expected {STEP}"))
 }
 
 fn set(step: &mut Operation, word: &str) -> Result<(), String> {
@@ -47,12 +47,12 @@ fn set(step: &mut Operation, word: &str) -> Result<(), String> {
     let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
     match fold(key).as_str() {
         "family" => step.setup_family = value.to_owned(),
-        "setup" => step.setup_s = written::duration_s(value).map_err(bad)?,
+        "setup" => step.setup_s = parse::duration_s(value).map_err(bad)?,
         "run" => (step.run_s_per_piece, step.run_ms_per_piece) = run_time(value).map_err(bad)?,
-        "lot" => step.run_s_per_lot = written::duration_s(value).map_err(bad)?,
-        "wait" => step.wait_s = written::duration_s(value).map_err(bad)?,
+        "lot" => step.run_s_per_lot = parse::duration_s(value).map_err(bad)?,
+        "wait" => step.wait_s = parse::duration_s(value).map_err(bad)?,
         "pause" => step.set_pause(values::pause_rule(value).map_err(bad)?),
-        "tol" | "tolerance" => step.tolerance_um = written::tolerance_um(value).map_err(bad)?,
+        "tol" | "tolerance" => step.tolerance_um = parse::tolerance_um(value).map_err(bad)?,
         "axes" => {
             step.axes_min = values::count(value).map_err(|_| bad("a number of axes, 2 to 9".to_owned()))?
         }
@@ -123,7 +123,7 @@ pub fn fold_outside_steps(order: &mut Order) -> Result<(), String> {
 pub fn wait_in_words(wait_s: u32, outside_step: &str) -> String {
     match wait_s {
         0 => outside_step.to_owned(),
-        _ => format!("{} {outside_step}", shown::duration(wait_s.into())).trim_end().to_owned(),
+        _ => format!("{} {outside_step}", display::duration(wait_s.into())).trim_end().to_owned(),
     }
 }
 
@@ -141,13 +141,14 @@ pub fn pause_in_words(step: &Operation) -> &'static str {
 pub fn in_words(order: &Order) -> String {
     let mut lines = vec![wait_in_words(order.wait_before_s, &order.outside_step_before)];
     for step in &order.route {
-        let time = |seconds: u32| if seconds == 0 { String::new() } else { shown::duration(seconds.into()) };
+        let time =
+            |seconds: u32| if seconds == 0 { String::new() } else { display::duration(seconds.into()) };
         let number = |number: u32| if number == 0 { String::new() } else { number.to_string() };
         let run = match step.run_ms_per_piece {
             0 => time(step.run_s_per_piece),
             ms => format!("{} s", f64::from(ms) / 1000.0),
         };
-        let mut line = shown::named_class(step.class(), &step.class_name).to_owned();
+        let mut line = display::named_class(step.class(), &step.class_name).to_owned();
         for (name, value) in [
             ("family", step.setup_family.clone()),
             ("setup", time(step.setup_s)),

@@ -1,4 +1,4 @@
-//! A backup on its way here: the file's bytes piece by piece, and whether they are all.
+//! Backup download: streams the state file and verifies its length and checksum.
 
 use super::error::{ClientError, ErrorDetails, ErrorKind};
 use super::retry::{Attempts, Repeat};
@@ -39,7 +39,7 @@ impl Client {
         let mut backup = Backup { client: self.clone(), stream, at, start, bytes: 0, crc32c: 0 };
         match backup.part().await? {
             Part::Start(start) => Ok(Backup { start, ..backup }),
-            _ => Err(backup.cut("it does not begin as a backup does")),
+            _ => Err(backup.cut("the stream has no header")),
         }
     }
 }
@@ -59,25 +59,25 @@ impl Backup {
                 Ok(Some(bytes))
             }
             Part::End(end) if self.bytes == self.start.bytes && self.crc32c == end.crc32c => Ok(None),
-            Part::End(_) => {
-                Err(self.cut("what arrived is not what was sent: its length or checksum is wrong"))
-            }
-            Part::Start(_) => Err(self.cut("it begins twice")),
+            Part::End(_) => Err(self.cut("the length or checksum does not match")),
+            Part::Start(_) => Err(self.cut("the stream has a second header")),
         }
     }
 
     async fn part(&mut self) -> Result<Part, ClientError> {
         let said = match tokio::time::timeout(SILENCE_MAX, self.stream.message()).await {
-            Ok(Ok(Some(message))) => return message.part.ok_or_else(|| self.cut("a piece of it is empty")),
-            Ok(Ok(None)) => Status::unavailable("the coordinator ended it before it was whole"),
+            Ok(Ok(Some(message))) => return message.part.ok_or_else(|| self.cut("a message is empty")),
+            Ok(Ok(None)) => {
+                Status::unavailable("the coordinator closed the stream before the backup was complete")
+            }
             Ok(Err(status)) => status,
-            Err(_) => Status::unavailable(format!("nothing was heard for {SILENCE_MAX:?}")),
+            Err(_) => Status::unavailable(format!("no data received for {SILENCE_MAX:?}")),
         };
         Err(self.failed(&said))
     }
 
     fn cut(&self, why: &str) -> ClientError {
-        self.failed(&Status::data_loss(format!("the backup cannot be used: {why}")))
+        self.failed(&Status::data_loss(format!("invalid backup: {why}")))
     }
 
     fn failed(&self, said: &Status) -> ClientError {

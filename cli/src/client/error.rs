@@ -1,5 +1,5 @@
-//! What a failed call says: what was tried, where, how often, and the coordinator's own reason with
-//! the field, the value and what would have been accepted.
+//! Client errors: the RPC, endpoint and attempts, and the coordinator's reason with the field, value and accepted
+//! values.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -82,7 +82,7 @@ impl ClientError {
         let mut details = ErrorDetails::none("");
         details.reason = "USAGE".to_owned();
         details.code = Code::InvalidArgument;
-        details.message = format!("{field} '{value}' cannot be used");
+        details.message = format!("invalid {field} '{value}'");
         for (key, text) in [("field", field), ("value", value), ("accepted", accepted)] {
             details.metadata.insert(key.to_owned(), text.to_owned());
         }
@@ -205,7 +205,7 @@ impl fmt::Display for ClientError {
             }
             ErrorKind::Unavailable => write!(
                 f,
-                "{} found no coordinator that could serve it ({}, last {}, {:.1} s): {}",
+                "{} failed: no coordinator is available ({}, last {}, {:.1} s): {}",
                 details.rpc,
                 attempts(details.attempts),
                 details.endpoint,
@@ -214,7 +214,7 @@ impl fmt::Display for ClientError {
             )?,
             ErrorKind::OutcomeUnknown => write!(
                 f,
-                "{} got no answer ({}, last {}, {:.1} s), and may have happened: {}",
+                "{} got no response ({}, last {}, {:.1} s) and may have been applied: {}",
                 details.rpc,
                 attempts(details.attempts),
                 details.endpoint,

@@ -1,5 +1,4 @@
-//! The client of the coordinators' public API: what the `millpool` command, the load generator and
-//! the demo speak through.
+//! Client for the coordinators' public API, used by the `millpool` command, the load generator and the demo.
 //!
 //! A [`Client`] knows a list of endpoints and prefers one of them. A call goes to the preferred
 //! endpoint; when that one cannot serve it, everybody moves on to the next. Retrying is safe because
@@ -10,7 +9,7 @@
 //! Not here: what a person types or reads. Nothing in this module prints, or reads a file or the
 //! environment.
 //!
-//! # A booking, followed until it is over
+//! # Example: book an order and watch it until it closes
 //!
 //! Nodes may die meanwhile: nothing here has to know.
 //!
@@ -38,6 +37,7 @@
 //! ```
 
 pub mod backup;
+pub mod drawings;
 pub mod error;
 pub mod retry;
 mod rpc;
@@ -72,8 +72,8 @@ const HANDSHAKE_MAX: Duration = Duration::from_secs(2);
 const PONG_MAX: Duration = Duration::from_secs(5);
 
 /// Where a client sends a token.
-const TOKEN_ACCEPTED: &str = "with a token: TLS (--ca FILE or MILLPOOL_CA), or an endpoint on this host \
-                              (localhost, 127.0.0.1, [::1]); else the token would cross the network in clear";
+const TOKEN_ACCEPTED: &str = "TLS (--ca FILE or MILLPOOL_CA) or a local endpoint (localhost, 127.0.0.1, [::1]); otherwise the token \
+ would be sent unencrypted";
 
 /// How a client finds the coordinators and how long it tries.
 #[derive(Clone)]
@@ -170,7 +170,7 @@ impl Client {
         let count = options.endpoints.len();
         if count == 0 || count > ENDPOINTS_MAX || channels.len() != count {
             let told = options.endpoints.join(",");
-            return Err(ClientError::usage("endpoints", &told, "1 to 64 of host:port"));
+            return Err(ClientError::usage("endpoints", &told, "1 to 64 addresses of the form host:port"));
         }
         let authorization = options.token.as_deref().map(authorization).transpose()?;
         let random = options.seed.map_or_else(rand::make_rng, StdRng::seed_from_u64);
@@ -301,7 +301,7 @@ fn channel(address: &str, options: &ClientOptions) -> Result<Channel, ClientErro
     let bad = |accepted: &str| ClientError::usage("endpoint", address, accepted);
     let bare = address.strip_prefix("https://").or_else(|| address.strip_prefix("http://"));
     if address.starts_with("https://") && options.tls.is_none() {
-        return Err(bad("https:// together with a CA"));
+        return Err(bad("https:// only with a CA certificate (--ca FILE)"));
     }
     let host_port = bare.unwrap_or(address).trim_end_matches('/');
     if !host_port.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
@@ -326,7 +326,7 @@ fn channel(address: &str, options: &ClientOptions) -> Result<Channel, ClientErro
         }
         endpoint = endpoint
             .tls_config(config)
-            .map_err(|error| ClientError::usage("ca", &error.to_string(), "certificates in PEM"))?;
+            .map_err(|error| ClientError::usage("ca", &error.to_string(), "PEM certificates"))?;
     }
     Ok(endpoint.connect_lazy())
 }

@@ -1,4 +1,4 @@
-//! When a call is tried again, where, and after what pause.
+//! Retry policy: when a call is retried, on which endpoint, and after what backoff.
 //!
 //! A refusal is an answer and is never retried. A node that cannot serve, a connection that breaks and
 //! an answer that does not come are reasons to try the next endpoint with the same request id. An
@@ -96,6 +96,10 @@ pub(crate) struct Attempts<'a> {
     unknown: bool,
     /// The answer is a stream, which lives on: the coordinator is told no deadline.
     streaming: bool,
+    /// Extra time for each attempt to send a large request.
+    transfer_time: Duration,
+    /// Time spent in failed transfers, which does not count against the deadline.
+    transfer_spent: Duration,
 }
 
 impl<'a> Attempts<'a> {
@@ -114,12 +118,19 @@ impl<'a> Attempts<'a> {
             count: 0,
             unknown: repeat == Repeat::Write && client.shared.options.in_doubt,
             streaming: false,
+            transfer_time: Duration::ZERO,
+            transfer_spent: Duration::ZERO,
         }
     }
 
     /// For an answer that is a stream.
     pub(crate) fn streaming(self) -> Self {
         Self { streaming: true, ..self }
+    }
+
+    /// For an upload: each attempt gets `transfer_time` on top of the usual timeout.
+    pub(crate) fn uploading(self, transfer_time: Duration) -> Self {
+        Self { transfer_time, ..self.streaming() }
     }
 
     /// Tries until there is an answer, a refusal, or no time left.
@@ -134,7 +145,7 @@ impl<'a> Attempts<'a> {
         loop {
             let at = self.client.preferred();
             let shared = &self.client.shared;
-            let patience = self.patience();
+            let (patience, sent_at) = (self.patience().saturating_add(self.transfer_time), Instant::now());
             let mut request = self.client.request(body.clone());
             if !self.streaming {
                 request.set_timeout(patience);
@@ -147,8 +158,9 @@ impl<'a> Attempts<'a> {
             let status = match tokio::time::timeout(patience, sent).await {
                 Ok(Ok(answer)) => return Ok((answer.into_inner(), at)),
                 Ok(Err(status)) => status,
-                Err(_) => Status::deadline_exceeded(format!("no answer within {patience:?}")),
+                Err(_) => Status::deadline_exceeded(format!("no response within {patience:?}")),
             };
+            self.transfer_spent = (self.transfer_spent + sent_at.elapsed()).min(self.transfer_time);
             let pause = self.judge(at, &status)?;
             tokio::time::sleep(pause).await;
         }
@@ -209,7 +221,12 @@ impl<'a> Attempts<'a> {
     }
 
     fn left(&self) -> Duration {
-        self.client.shared.options.deadline.saturating_sub(self.began.elapsed())
+        self.client
+            .shared
+            .options
+            .deadline
+            .saturating_add(self.transfer_spent)
+            .saturating_sub(self.began.elapsed())
     }
 
     fn failed(&self, kind: ErrorKind, at: usize, details: ErrorDetails) -> ClientError {

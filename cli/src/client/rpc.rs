@@ -1,5 +1,5 @@
-//! Every RPC as a method of [`Client`], from one table: its kind of repetition, service, name, request
-//! and answer.
+//! Unary and watch RPCs as methods of [`Client`], generated from one table of retry class, service, request and
+//! response.
 
 use super::retry::{Attempts, Repeat};
 use super::watch::{Follow, Watch};
@@ -8,8 +8,9 @@ use futures::future::BoxFuture;
 use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
     booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
-    catalogue_service_client::CatalogueServiceClient, plan_service_client::PlanServiceClient,
-    plant_service_client::PlantServiceClient, remote_service_client::RemoteServiceClient, *,
+    catalogue_service_client::CatalogueServiceClient, people_service_client::PeopleServiceClient,
+    plan_service_client::PlanServiceClient, plant_service_client::PlantServiceClient,
+    remote_service_client::RemoteServiceClient, shop_floor_service_client::ShopFloorServiceClient, *,
 };
 
 /// A request with a request id.
@@ -48,6 +49,8 @@ write!(
     OpenSessionRequest,
     CloseSessionRequest,
     OperateRequest,
+    InvitePersonRequest,
+    UpdatePersonRequest,
 );
 
 /// Fills in an empty request id, and answers with the id.
@@ -166,6 +169,16 @@ methods! {
     read RemoteServiceClient get_session "GetSession" (GetSessionRequest) -> GetSessionResponse;
     /// One page of sessions.
     read RemoteServiceClient list_sessions "ListSessions" (ListSessionsRequest) -> ListSessionsResponse;
+
+    /// One job, as a plant that is assigned to it sees it.
+    read ShopFloorServiceClient get_job "GetJob" (GetJobRequest) -> GetJobResponse;
+
+    /// Adds a web app user. An empty request id is filled in.
+    write PeopleServiceClient invite_person "InvitePerson" (InvitePersonRequest) -> InvitePersonResponse;
+    /// Approves, resets, signs out, disables, enables or removes a user. An empty request id is filled in.
+    write PeopleServiceClient update_person "UpdatePerson" (UpdatePersonRequest) -> UpdatePersonResponse;
+    /// One page of users.
+    read PeopleServiceClient list_people "ListPeople" (ListPeopleRequest) -> ListPeopleResponse;
 
     /// What the answering node knows of the cluster.
     read AdminServiceClient get_status "GetStatus" (GetStatusRequest) -> GetStatusResponse;

@@ -1,4 +1,4 @@
-//! Watches that outlive the node that serves them.
+//! Watch streams that resume on another node after a failure.
 //!
 //! A watch remembers the last revision that it has seen. When its stream is cut, it goes on at the next
 //! revision on another endpoint, so that nothing is missed and nothing comes twice. When that revision
@@ -98,9 +98,9 @@ impl<Q: Follow> Watch<Q> {
                 self.seen(&answer);
                 return Ok(WatchEvent::Changed(answer));
             }
-            Ok(Ok(None)) => Status::unavailable("the coordinator ended the stream"),
+            Ok(Ok(None)) => Status::unavailable("the coordinator closed the stream"),
             Ok(Err(status)) => status,
-            Err(_) => Status::unavailable(format!("nothing was heard for {silence_max:?}")),
+            Err(_) => Status::unavailable(format!("no data received for {silence_max:?}")),
         };
         self.stream = None;
         self.endings += 1;
@@ -169,7 +169,7 @@ impl<Q: Follow> Watch<Q> {
 }
 
 /// Whether a stream that ended so would end so on every endpoint.
-fn refused_for_good(code: Code) -> bool {
+pub(super) fn refused_for_good(code: Code) -> bool {
     matches!(
         code,
         Code::InvalidArgument

@@ -1,13 +1,13 @@
 //! `millpool block`: takes time out of every offer of some machines, or gives it back.
 
-use super::Desk;
+use super::Context;
 use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
 use clap::Args;
 use millpool_proto::v1::{BlockTimeRequest, GetCalendarRequest, Window};
 
-/// Blocks machine time for own work or maintenance
+/// Block machine time for your own work or maintenance
 #[derive(Args, Debug)]
 #[command(
     override_usage = "millpool block [OPTIONS] <MACHINE>... <WHEN>...\n       millpool block [OPTIONS] --plant <PLANT> <WHEN>...",
@@ -22,22 +22,22 @@ Examples:
   millpool block dmu50-1 2027-01-15 --undo"
 )]
 pub struct BlockArgs {
-    /// The machines, then when
+    /// The machines, followed by the periods to block
     #[arg(required = true, value_name = "MACHINE|WHEN")]
     words: Vec<String>,
-    /// All machines that this plant has now
+    /// Block all current machines of this plant
     #[arg(long, value_name = "PLANT")]
     plant: Option<String>,
-    /// Why; buyers do not see it
+    /// Reason for the block; buyers do not see it
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
-    /// Give this time back to the offers
+    /// Unblock this time
     #[arg(long, conflicts_with = "reason")]
     undo: bool,
-    /// Only show what would be displaced
+    /// Show what would be displaced without changing anything
     #[arg(long, alias = "preview")]
     dry_run: bool,
-    /// Go ahead even if booked work is displaced
+    /// Proceed even if booked work is displaced
     #[arg(long)]
     accept_disturbance: bool,
     #[command(flatten)]
@@ -45,12 +45,12 @@ pub struct BlockArgs {
 }
 
 /// Runs `block`.
-pub async fn run(args: &BlockArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
-    let plants = Plants::fetch(&client, desk).await?;
+pub async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
+    let plants = Plants::fetch(&client, context).await?;
     let (plant, machine_ids, periods) = targets(args, &plants)?;
-    desk.output.clock = plants.clock(&plant, &desk.output.clock)?;
-    let (_, clock) = args.repeat.request(&desk.output.clock);
+    context.output.clock = plants.clock(&plant, &context.output.clock)?;
+    let (_, clock) = args.repeat.request(&context.output.clock);
     let windows = plant_time::windows("WHEN", &periods, clock.now_s(), &clock)?;
     let when = plant_time::stretches(&windows, &clock);
     let which = match (&args.plant, machine_ids.len()) {
@@ -68,7 +68,7 @@ pub async fn run(args: &BlockArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
         }
     }
     let request = BlockTimeRequest {
-        request_id: args.repeat.id_at(&clock, args.dry_run, desk),
+        request_id: args.repeat.id_at(&clock, args.dry_run, context),
         machine_ids,
         windows,
         reason: args.reason.clone(),
@@ -78,10 +78,10 @@ pub async fn run(args: &BlockArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
     };
     let answer = client.block_time(request).await;
     if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
-        desk.output.notice(DISTURBANCE_HINT)?;
+        context.output.notice(DISTURBANCE_HINT)?;
     }
     let answer = answer?;
-    desk.output.answer("BlockTimeResponse", &answer, |output| {
+    context.output.answer("BlockTimeResponse", &answer, |output| {
         let done = match (args.dry_run, args.undo) {
             (false, false) => "Blocked",
             (false, true) => "Unblocked",
@@ -102,9 +102,11 @@ fn targets(args: &BlockArgs, plants: &Plants) -> Result<(String, Vec<String>, Ve
     let period = |word: &String| {
         Period::read(word).map_err(|accepted| match (plants.of_machine.contains_key(word), &args.plant) {
             (true, Some(_)) => format!("name either machines ({word}) or --plant, not both"),
-            (true, None) => format!("say when after the machines, e.g. 'millpool block {word} 2027-01-15'"),
+            (true, None) => {
+                format!("give a period after the machines, e.g. 'millpool block {word} 2027-01-15'")
+            }
             (false, _) => format!(
-                "'{}' is neither a machine in 'millpool machines list' nor a time; accepted is {accepted}",
+                "'{}' is neither a machine in 'millpool machines list' nor a time; expected {accepted}",
                 word.escape_debug()
             ),
         })
@@ -121,11 +123,11 @@ fn targets(args: &BlockArgs, plants: &Plants) -> Result<(String, Vec<String>, Ve
     }
     let mut of_machines = machines.iter().filter_map(|machine| plants.of_machine.get(machine));
     let plant =
-        of_machines.next().ok_or_else(|| "name the machines before the time, or say --plant".to_owned())?;
+        of_machines.next().ok_or_else(|| "name the machines before the time, or use --plant".to_owned())?;
     match of_machines.find(|other| *other != plant) {
         None => Ok((plant.clone(), machines.to_vec(), periods)),
-        Some(other) => Err(Failure::Usage(format!(
-            "the machines are in {plant} and {other}; block one plant's at a time"
-        ))),
+        Some(other) => {
+            Err(Failure::Usage(format!("the machines are in {plant} and {other}; block one plant at a time")))
+        }
     }
 }

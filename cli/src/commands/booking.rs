@@ -1,16 +1,17 @@
 //! `millpool book`, `confirm`, `show`, `list` and `cancel`: a buyer's bookings.
 
+use super::details::{self, DetailsArgs, DrawingFiles};
 use super::pages::{LimitArgs, Part, gather, notice_rest};
-use super::quote::{assignments, in_words, notes};
+use super::quote::{SAVED_DRAWINGS, assignments, in_words, notes};
 use super::repeat::RepeatArgs;
-use super::{Desk, json_of};
+use super::{Context, json_of};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::json;
 use crate::order::OrderArgs;
 use crate::output::{Output, Sheet, Tone};
-use crate::written::{self, Clock, When, flag};
-use crate::{route, shown};
+use crate::parse::{self, Clock, When, flag};
+use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     BookRequest, Booking, BookingStatus, CancelBookingRequest, ConfirmBookingRequest, Delivery,
@@ -20,89 +21,101 @@ use millpool_proto::v1::{
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
-/// Books an order within terms, and prints the promise.
+/// Book an order and print the promise.
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Without a choice it books the cheapest that is done when it is due; if nothing is, the cheapest that is \
-done by --by, or without that the soonest. Of a kept quote it takes what is marked as the cheapest there, \
-which may be late. An option of it is taken as it is while its time is free; if somebody was quicker, it is \
-placed anew, but never later or dearer than the option promised.
+By default, this books the cheapest option that meets the due date. If none does, it books the cheapest that meets \
+--by, or the earliest if --by is not given. With a saved quote it books the option marked cheapest, which may be \
+late. A saved option is booked as quoted while its time is still free; otherwise it is rescheduled, but never later \
+or at a higher price than quoted.
 
 Examples:
   millpool book --order bracket.toml --cheapest --by 'fri 17:00' --at-most 5000
+  millpool book --order bracket.toml --drawing bracket.pdf --contact Purchasing --phone 023-5550100
   millpool quote --order bracket.toml --save quote.json
   millpool book --quote quote.json --option 2 --hold 2h
   millpool confirm b000042")]
 pub struct BookArgs {
     #[command(flatten)]
     order: OrderArgs,
-    /// File kept by 'millpool quote --save'
+    /// A quote saved by 'millpool quote --save'
     #[arg(long, value_name = "FILE", conflicts_with = "OrderArgs", help_heading = "Choice")]
     quote: Option<PathBuf>,
-    /// Take the option of the kept quote with this number
+    /// Book this option of the saved quote
     #[arg(long, value_name = "N", group = "choice", help_heading = "Choice",
           value_parser = clap::value_parser!(u32).range(1..))]
     option: Option<u32>,
-    /// Take the lowest price of what is done when it is due; if nothing is, by --by
+    /// Choose the lowest price that meets the due date, or else --by
     #[arg(long, group = "choice", help_heading = "Choice")]
     cheapest: bool,
-    /// Take the earliest completion
+    /// Choose the earliest completion
     #[arg(long, group = "choice", help_heading = "Choice")]
     fastest: bool,
-    /// Take the least carbon of what is done when it is due; if nothing is, by --by
+    /// Choose the lowest emissions that meet the due date, or else --by
     #[arg(long, group = "choice", help_heading = "Choice")]
     greenest: bool,
-    /// Only if it is promised by this; a day alone is its beginning
+    /// Book only if promised by this time; a date alone means 00:00
     #[arg(long, value_name = "TIME", value_parser = flag(When::read), help_heading = "Terms")]
     by: Option<When>,
-    /// Only if it costs no more than this, CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(written::some_money_fen), help_heading = "Terms")]
+    /// Book only if the price is at most this, in CNY
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen), help_heading = "Terms")]
     at_most: Option<i64>,
-    /// Hold the capacity for this long instead of confirming, at most 1d; the work begins no sooner than after that
-    #[arg(long, value_name = "DURATION", value_parser = flag(written::some_duration_s), help_heading = "Terms")]
+    /// Hold the capacity for this long (at most 1d) instead of confirming; work starts after the hold period
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s), help_heading = "Terms")]
     hold: Option<u32>,
     #[command(flatten)]
     repeat: RepeatArgs,
+    #[command(flatten)]
+    order_details: DetailsArgs,
 }
 
 /// Books.
-pub async fn book(args: &BookArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, clock) = desk.request(&args.repeat);
-    let (order, option) = match (&args.quote, args.option) {
+pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (request_id, clock) = context.request(&args.repeat);
+    let (mut order, option, saved_drawings) = match (&args.quote, args.option) {
         (Some(path), number) => kept_quote(path, number, objective(args), &clock)?,
-        (None, None) => (args.order.read(&clock)?, None),
+        (None, None) => (args.order.read(&clock)?, None, Vec::new()),
         (None, Some(number)) => {
             return Err(Failure::Usage(format!(
-                "--option {number}: of which quote? 'millpool quote --save FILE' keeps one, --quote FILE names it; or \
-                 say --cheapest, --fastest or --greenest"
+                "--option {number} needs --quote FILE (from 'millpool quote --save FILE'); or use \
+                 --cheapest, --fastest or --greenest"
             )));
         }
     };
     let terms = terms(args, option.as_ref(), &clock)?;
+    args.order_details.apply(&mut order)?;
+    let given = &args.order_details.drawings;
+    let files = DrawingFiles::check(if given.is_empty() { &saved_drawings } else { given })?;
+    let client = context.client()?;
+    files.upload(&mut order, &client).await?;
     let request = BookRequest {
         request_id,
-        order: Some(order),
+        order: Some(order.clone()),
         terms: Some(terms),
         option,
         hold_s: args.hold.unwrap_or(0),
     };
-    let booked = desk.client()?.book(request).await?;
-    desk.output.answer("BookResponse", &booked, |output| {
+    let booked = client.book(request).await?;
+    details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
+    context.output.answer("BookResponse", &booked, |output| {
         print(booked.booking.as_ref(), output)?;
         notes(&booked.notes, output)
     })
 }
 
-/// The order of a kept quote, and its option: that with a number, counted from 1, or the best by a measure.
+/// A saved quote's order, one option (by its number from 1, or the best by a measure) and the drawings to upload.
 fn kept_quote(
     path: &Path,
     number: Option<u32>,
     measure: Objective,
     clock: &Clock,
-) -> Result<(Order, Option<Choice>), Failure> {
+) -> Result<(Order, Option<Choice>, Vec<PathBuf>), Failure> {
     let told = |error: String| format!("--quote {}: {error}", path.display());
     let mut kept = json::file(path)?;
-    let mut part = |name: &str| kept.get_mut(name).map(Value::take).ok_or_else(|| told(format!("no {name}")));
+    let drawings = kept.get(SAVED_DRAWINGS).cloned().map(serde_json::from_value::<Vec<PathBuf>>).transpose();
+    let drawings = drawings.map_err(|error| told(format!("{SAVED_DRAWINGS}: {error}")))?.unwrap_or_default();
+    let mut part =
+        |name: &str| kept.get_mut(name).map(Value::take).ok_or_else(|| told(format!("'{name}' is missing")));
     let order = json::read("Order", part("order")?, clock).map_err(told)?;
     let options = serde_json::json!({ "options": part("options")? });
     let quote: QuoteResponse = json::read("QuoteResponse", options, clock).map_err(told)?;
@@ -110,14 +123,14 @@ fn kept_quote(
         Some(number) => chosen(number, quote.options)?,
         None => best(measure, quote.options).map_err(told)?,
     };
-    Ok((order, Some(option)))
+    Ok((order, Some(option), drawings))
 }
 
 /// What was quoted is what is booked, also where only a measure is named.
 fn best(measure: Objective, options: Vec<Choice>) -> Result<Choice, String> {
     let mut options = options.into_iter();
     options.find(|option| option.best_for().any(|best| best == measure)).ok_or_else(|| {
-        format!("no option of it is the {}; say which with --option", shown::objective(measure))
+        format!("no option is marked {}; choose one with --option", display::objective(measure))
     })
 }
 
@@ -125,7 +138,7 @@ fn chosen(number: u32, options: Vec<Choice>) -> Result<Choice, Failure> {
     let count = options.len();
     options.into_iter().nth(number as usize - 1).ok_or_else(|| {
         Failure::Usage(match count {
-            0 => "--option: the quote has no options; 'millpool quote' says why".to_owned(),
+            0 => "--option: the quote has no options; run 'millpool quote' to see why".to_owned(),
             _ => format!("--option {number}: the quote has options 1 to {count}"),
         })
     })
@@ -160,7 +173,7 @@ fn terms(args: &BookArgs, option: Option<&Choice>, clock: &Clock) -> Result<Term
     })
 }
 
-/// Turns a hold into a confirmed booking.
+/// Confirm a held booking.
 #[derive(Args, Debug)]
 pub struct ConfirmArgs {
     /// The held booking, e.g. b000042
@@ -170,14 +183,14 @@ pub struct ConfirmArgs {
 }
 
 /// Confirms.
-pub async fn confirm(args: &ConfirmArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, _) = desk.request(&args.repeat);
+pub async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (request_id, _) = context.request(&args.repeat);
     let request = ConfirmBookingRequest { request_id, booking_id: args.booking.clone() };
-    let answer = desk.client()?.confirm_booking(request).await?;
-    desk.output.answer("ConfirmBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    let answer = context.client()?.confirm_booking(request).await?;
+    context.output.answer("ConfirmBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
 }
 
-/// Shows one booking: its promise, its operations, what disturbed it.
+/// Show a booking with its promise, operations, details and disturbances.
 #[derive(Args, Debug)]
 pub struct ShowArgs {
     /// The booking, e.g. b000042
@@ -185,21 +198,21 @@ pub struct ShowArgs {
 }
 
 /// Shows one booking.
-pub async fn show(args: &ShowArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = GetBookingRequest { booking_id: args.booking.clone(), consistency: None };
-    let answer = desk.client()?.get_booking(request).await?;
-    desk.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    let answer = context.client()?.get_booking(request).await?;
+    context.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
 }
 
-/// Gives up what has not begun; the time goes back to the pool.
+/// Cancel a booking that has not started and release its machine time.
 ///
-/// Once it is due it may have begun, and at a plant that is not heard it may be made a day before that: then it takes an
-/// operator, who may also give up what is in work.
+/// Work that is due may already have started, and an offline plant may start it up to a day early. Only an operator can
+/// cancel such work, or work in progress.
 #[derive(Args, Debug)]
 pub struct CancelArgs {
     /// The booking, e.g. b000042
     booking: String,
-    /// Why, in words, at most 200 characters; the booking does not keep it
+    /// Reason, at most 200 characters; it is not stored with the booking
     #[arg(long, value_name = "TEXT", default_value = "")]
     reason: String,
     #[command(flatten)]
@@ -207,12 +220,12 @@ pub struct CancelArgs {
 }
 
 /// Cancels.
-pub async fn cancel(args: &CancelArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, _) = desk.request(&args.repeat);
+pub async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (request_id, _) = context.request(&args.repeat);
     let request =
         CancelBookingRequest { request_id, booking_id: args.booking.clone(), reason: args.reason.clone() };
-    let answer = desk.client()?.cancel_booking(request).await?;
-    desk.output.answer("CancelBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    let answer = context.client()?.cancel_booking(request).await?;
+    context.output.answer("CancelBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
 }
 
 /// Where a booking stands, as a filter.
@@ -225,14 +238,14 @@ enum Status {
     Expired,
 }
 
-/// Lists bookings.
+/// List bookings.
 #[derive(Args, Debug)]
-#[command(after_help = "--json is written page by page: it is whole only if the exit code is 0.")]
+#[command(after_help = "--json output is written page by page, and is complete only if the exit code is 0.")]
 pub struct ListArgs {
-    /// Only those in this status
+    /// Only bookings with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
-    /// Only those at risk
+    /// Only bookings whose promise is at risk
     #[arg(long)]
     at_risk: bool,
     #[command(flatten)]
@@ -240,8 +253,8 @@ pub struct ListArgs {
 }
 
 /// Lists bookings.
-pub async fn list(args: &ListArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (client, output) = (desk.client()?, &mut desk.output);
+pub async fn list(args: &ListArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (client, output) = (context.client()?, &mut context.output);
     if output.json {
         return list_json(args, &client, output).await;
     }
@@ -301,10 +314,10 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
         "STATUS",
         ">PIECES",
         "MATERIAL",
-        "DONE BY PLAN",
+        "PLANNED END",
         "LATE BY",
         "PROMISED BY",
-        ">AT MOST",
+        ">MAX PRICE",
         ">AMOUNT DUE",
     ]);
     for booking in bookings {
@@ -316,18 +329,18 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             status(booking),
             (Tone::Plain, pieces(booking)),
             (Tone::Plain, order.material),
-            (Tone::Plain, shown::time(booking.completes_at_s, &output.clock)),
+            (Tone::Plain, display::time(booking.completes_at_s, &output.clock)),
             (Tone::Warn, late_by(booking)),
-            (Tone::Plain, shown::time(promise.map_or(0, |promise| promise.by_s), &output.clock)),
+            (Tone::Plain, display::time(promise.map_or(0, |promise| promise.by_s), &output.clock)),
             (
                 Tone::Plain,
                 promise
                     .and_then(|promise| promise.price)
-                    .map_or_else(String::new, |price| shown::money(price.total_fen)),
+                    .map_or_else(String::new, |price| display::money(price.total_fen)),
             ),
             (
                 Tone::Plain,
-                booking.delivery.map_or_else(String::new, |delivery| shown::money(delivery.amount_due_fen)),
+                booking.delivery.map_or_else(String::new, |delivery| display::money(delivery.amount_due_fen)),
             ),
         ]);
     }
@@ -344,9 +357,9 @@ fn short_delivery(booking: &Booking) -> Option<Delivery> {
 
 /// The ordered pieces: "500", or "400 of 500" after a short delivery.
 fn pieces(booking: &Booking) -> String {
-    let ordered = shown::grouped(booking.order.as_ref().map_or(0, |order| order.quantity.into()));
+    let ordered = display::grouped(booking.order.as_ref().map_or(0, |order| order.quantity.into()));
     match short_delivery(booking) {
-        Some(delivery) => format!("{} of {ordered}", shown::grouped(delivery.pieces_good.into())),
+        Some(delivery) => format!("{} of {ordered}", display::grouped(delivery.pieces_good.into())),
         None => ordered,
     }
 }
@@ -356,7 +369,7 @@ pub(super) fn late_by(booking: &Booking) -> String {
     let is_dropped = matches!(booking.status(), BookingStatus::Cancelled | BookingStatus::Expired);
     match booking.order.as_ref().map(|order| order.due_s) {
         Some(due_s) if !is_dropped && (1..booking.completes_at_s).contains(&due_s) => {
-            shown::duration(booking.completes_at_s - due_s)
+            display::duration(booking.completes_at_s - due_s)
         }
         _ => String::new(),
     }
@@ -365,12 +378,12 @@ pub(super) fn late_by(booking: &Booking) -> String {
 fn delivered(booking: &Booking) -> String {
     let Some(delivery) = booking.delivery else { return String::new() };
     let accepted = if delivery.accepted_short { ", accepted" } else { "" };
-    format!("{} pieces{accepted}; amount due {}", pieces(booking), shown::money(delivery.amount_due_fen))
+    format!("{} pieces{accepted}; amount due {}", pieces(booking), display::money(delivery.amount_due_fen))
 }
 
 /// A booking's status in words, and the tone that it calls for.
 pub fn status(booking: &Booking) -> (Tone, String) {
-    let words = shown::booking_status(booking.status());
+    let words = display::booking_status(booking.status());
     if booking.at_risk {
         return (Tone::Bad, format!("{words}, at risk"));
     }
@@ -389,7 +402,7 @@ pub fn status(booking: &Booking) -> (Tone, String) {
 pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> {
     let Some(booking) = booking else { return Ok(()) };
     let clock = output.clock.clone();
-    let at = |s: i64| format!("{} ({})", shown::time(s, &clock), shown::relative(s, &clock));
+    let at = |s: i64| format!("{} ({})", display::time(s, &clock), display::relative(s, &clock));
     let order = booking.order.clone().unwrap_or_default();
     let (tone, words) = status(booking);
     let heading = format!("{}  {}", output.paint(Tone::Strong, &booking.id), output.paint(tone, &words));
@@ -397,25 +410,25 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     let held = booking.status() == BookingStatus::Held;
     let promise = booking.promise.as_ref().map_or_else(String::new, |promise| {
         let price = promise.price.unwrap_or_default();
-        format!("done by {}, at no more than {}", at(promise.by_s), price_in_words(&price))
+        format!("done by {}, for at most {}", at(promise.by_s), price_in_words(&price))
     });
     let carbon = booking.promise.as_ref().and_then(|promise| promise.carbon.as_ref());
     let carbon = carbon.map_or_else(String::new, |carbon| {
-        format!("{} CO2e as quoted ({})", shown::carbon(carbon.total_g), carbon.grid_factors.join(", "))
+        format!("{} CO2e as quoted ({})", display::carbon(carbon.total_g), carbon.grid_factors.join(", "))
     });
     let or_nothing = |s: i64| if s == 0 { String::new() } else { at(s) };
     output.particulars(&[
         ("reference", order.reference.clone()),
         ("order", in_words(&order)),
-        ("first waits", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
-        ("wanted by", or_nothing(order.due_s)),
-        ("no use after", or_nothing(order.deadline_s)),
-        (if held { "would promise" } else { "promise" }, promise),
+        ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
+        ("due", or_nothing(order.due_s)),
+        ("deadline", or_nothing(order.deadline_s)),
+        (if held { "held promise" } else { "promise" }, promise),
         ("planned", planned(booking, &at)),
         ("late by", late_by(booking)),
         ("delivered", delivered(booking)),
         ("carbon", carbon),
-        ("hold runs out", or_nothing(booking.hold_expires_at_s)),
+        ("hold expires", or_nothing(booking.hold_expires_at_s)),
         ("booked", or_nothing(booking.created_at_s)),
     ])?;
     if !booking.assignments.is_empty() {
@@ -423,6 +436,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
         let sheet = assignments(&order, &booking.assignments, output, true);
         output.sheet(&sheet)?;
     }
+    details::print(&order, output)?;
     if !booking.disturbances.is_empty() {
         output.line("\nDisturbances")?;
         let sheet = disturbances(booking, output);
@@ -444,31 +458,31 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
 fn price_in_words(price: &Price) -> String {
     format!(
         "{} ({} processing, {} setup, {} transport)",
-        shown::money(price.total_fen),
-        shown::amount(price.processing_fen),
-        shown::amount(price.setup_fen),
-        shown::amount(price.transport_fen)
+        display::money(price.total_fen),
+        display::amount(price.processing_fen),
+        display::amount(price.setup_fen),
+        display::amount(price.transport_fen)
     )
 }
 
 fn planned(booking: &Booking, at: &impl Fn(i64) -> String) -> String {
     let open = matches!(booking.status(), BookingStatus::Held | BookingStatus::Confirmed);
     match (booking.completes_at_s, booking.promise.as_ref()) {
-        (0, _) if open => "an operation has no place".to_owned(),
+        (0, _) if open => "an operation is unscheduled".to_owned(),
         (0, _) => String::new(),
         (done, Some(promise)) if done > promise.by_s => {
-            format!("done {}, {} after the promise", at(done), shown::duration(done - promise.by_s))
+            format!("done {}, {} after the promise", at(done), display::duration(done - promise.by_s))
         }
         (done, _) => format!("done {}", at(done)),
     }
 }
 
 fn disturbances(booking: &Booking, output: &Output) -> Sheet {
-    let mut sheet = Sheet::new(&["WHEN", "WHAT", "MACHINE", "OP", "REASON"]);
+    let mut sheet = Sheet::new(&["TIME", "KIND", "MACHINE", "OP", "REASON"]);
     for disturbance in &booking.disturbances {
         sheet.row([
-            shown::time(disturbance.at_s, &output.clock),
-            shown::disturbance(disturbance.kind()).to_owned(),
+            display::time(disturbance.at_s, &output.clock),
+            display::disturbance(disturbance.kind()).to_owned(),
             disturbance.machine_id.clone(),
             disturbance.operation.to_string(),
             disturbance.reason.clone(),

@@ -1,13 +1,13 @@
 //! `millpool calendar`: a plant's shifts, holidays and make-up workdays.
 
-use super::Desk;
+use super::Context;
 use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
 use super::repeat::RepeatArgs;
 use crate::client::Client;
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::shown;
-use crate::written::{self, Clock, flag};
+use crate::parse::{self, Clock, flag};
 use clap::{Args, Subcommand};
 use jiff::civil;
 use millpool_proto::v1::{
@@ -22,32 +22,32 @@ const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Frid
 /// A plant's shifts, holidays and make-up workdays.
 #[derive(Subcommand, Debug)]
 pub enum CalendarCommand {
-    /// Shows a plant's shifts, holidays, make-up workdays and blocked time
+    /// Show a plant's shifts, holidays, make-up workdays and blocked time
     Show {
         /// The plant
         #[arg(long, value_name = "PLANT")]
         plant: String,
     },
-    /// Replaces the plant's weekly shifts, which standing offers without shifts of their own lend
+    /// Replace the plant's weekly shifts, which apply to standing offers that have no shifts of their own
     #[command(after_help = "\
 Example:
   millpool calendar set --plant yubei-2 --shift 'mon-fri 08:00-12:00' --shift 'mon-fri 13:00-17:00'")]
     Set {
         /// A weekly shift in the plant's time zone, e.g. 'mon-fri 08:00-17:00'
-        #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(written::shift))]
+        #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(parse::shift))]
         shifts: Vec<Shift>,
         /// Which calendar, and how
         #[command(flatten)]
         change: ChangeArgs,
     },
-    /// Adds holidays, on which no offer's shifts are lent
+    /// Add holidays, on which no shifts are offered
     #[command(after_help = "\
 No shift begins on a holiday, and a night shift that begins the evening before ends at midnight.
 
 Example:
   millpool calendar holiday --plant yubei-2 2027-02-05..2027-02-12 --name 春节")]
     Holiday(DaysArgs),
-    /// Adds make-up workdays, which have the shifts of another weekday
+    /// Add make-up workdays, which use the shifts of another weekday
     #[command(after_help = "\
 Example:
   millpool calendar workday --plant yubei-2 2027-02-20 --as fri")]
@@ -67,10 +67,10 @@ pub struct ChangeArgs {
     /// The plant
     #[arg(long, value_name = "PLANT")]
     plant: String,
-    /// Only show the result and what would be displaced
+    /// Show the result and what would be displaced without changing anything
     #[arg(long, alias = "preview")]
     dry_run: bool,
-    /// Go ahead even if booked work is displaced
+    /// Proceed even if booked work is displaced
     #[arg(long)]
     accept_disturbance: bool,
     #[command(flatten)]
@@ -94,7 +94,7 @@ pub struct DaysArgs {
 }
 
 fn weekday(text: &str) -> Result<u32, String> {
-    match written::shift(&format!("{} 00:00-24:00", text.trim())).map(|shift| shift.weekdays).as_deref() {
+    match parse::shift(&format!("{} 00:00-24:00", text.trim())).map(|shift| shift.weekdays).as_deref() {
         Ok([day]) => Ok(*day),
         _ => Err("one weekday, e.g. mon or fri".to_owned()),
     }
@@ -108,23 +108,25 @@ fn dates(text: &str) -> Result<Period, String> {
 }
 
 /// Runs `calendar`.
-pub async fn run(command: &CalendarCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(command: &CalendarCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
         CalendarCommand::Show { plant } => {
-            let (answer, zone) = get(&desk.client()?, plant, desk).await?;
+            let (answer, zone) = get(&context.client()?, plant, context).await?;
             let calendar = answer.calendar.clone().unwrap_or_default();
-            desk.output.answer("GetCalendarResponse", &answer, |output| show(&calendar, &zone, output))
+            context.output.answer("GetCalendarResponse", &answer, |output| show(&calendar, &zone, output))
         }
         CalendarCommand::Set { shifts, change } => {
             let set = |calendar: &mut Calendar, _: &Clock| {
                 calendar.shifts = shifts.clone();
                 Ok(())
             };
-            put(change, desk, set).await
+            put(change, context, set).await
         }
-        CalendarCommand::Holiday(days) => put(&days.change, desk, |c, clock| mark(c, days, 0, clock)).await,
+        CalendarCommand::Holiday(days) => {
+            put(&days.change, context, |c, clock| mark(c, days, 0, clock)).await
+        }
         CalendarCommand::Workday { works_as, days } => {
-            put(&days.change, desk, |c, clock| mark(c, days, *works_as, clock)).await
+            put(&days.change, context, |c, clock| mark(c, days, *works_as, clock)).await
         }
     }
 }
@@ -133,31 +135,31 @@ pub async fn run(command: &CalendarCommand, desk: &mut Desk<'_>) -> Result<(), F
 async fn get(
     client: &Client,
     plant: &str,
-    desk: &mut Desk<'_>,
+    context: &mut Context<'_>,
 ) -> Result<(GetCalendarResponse, String), Failure> {
     let answer =
         client.get_calendar(GetCalendarRequest { plant_id: plant.to_owned(), consistency: None }).await?;
-    let plants = Plants::fetch(client, desk).await?;
-    desk.output.clock = plants.clock(plant, &desk.output.clock)?;
+    let plants = Plants::fetch(client, context).await?;
+    context.output.clock = plants.clock(plant, &context.output.clock)?;
     Ok((answer, plants.zone_name(plant)?.to_owned()))
 }
 
 async fn put(
     args: &ChangeArgs,
-    desk: &mut Desk<'_>,
+    context: &mut Context<'_>,
     change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
 ) -> Result<(), Failure> {
-    let client = desk.client()?;
-    let (found, zone) = get(&client, &args.plant, desk).await?;
+    let client = context.client()?;
+    let (found, zone) = get(&client, &args.plant, context).await?;
     let old = found.calendar.unwrap_or_default();
-    let (_, clock) = args.repeat.request(&desk.output.clock);
+    let (_, clock) = args.repeat.request(&context.output.clock);
     let mut calendar = old.clone();
     change(&mut calendar, &clock)?;
     // A preview of an unchanged calendar gives the same response as a write, and writes nothing.
     let is_unchanged = calendar == old;
     let preview = args.dry_run || is_unchanged;
     let request = PutCalendarRequest {
-        request_id: args.repeat.id_at(&clock, preview, desk),
+        request_id: args.repeat.id_at(&clock, preview, context),
         calendar: Some(Calendar { blocks: Vec::new(), ..calendar }),
         expected_revision: old.revision,
         preview,
@@ -165,13 +167,13 @@ async fn put(
     };
     let answer = client.put_calendar(request).await;
     if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
-        desk.output.notice(DISTURBANCE_HINT)?;
+        context.output.notice(DISTURBANCE_HINT)?;
     }
     let answer = answer?;
-    desk.output.answer("PutCalendarResponse", &answer, |output| {
+    context.output.answer("PutCalendarResponse", &answer, |output| {
         show(&answer.calendar.clone().unwrap_or_default(), &zone, output)?;
         match is_unchanged {
-            true => Ok(output.line("The calendar already says this.")?),
+            true => Ok(output.line("The calendar is already up to date.")?),
             false => plant_time::show_displaced(&answer.disturbed, args.dry_run, output),
         }
     })
@@ -184,18 +186,16 @@ fn mark(calendar: &mut Calendar, args: &DaysArgs, works_as: u32, clock: &Clock) 
     let today = plant_time::date(clock.now_s(), clock)?;
     for period in &args.dates {
         let dates =
-            period.dates(clock.now_s(), clock).map_err(|accepted| format!("DATE: accepted is {accepted}"))?;
+            period.dates(clock.now_s(), clock).map_err(|accepted| format!("DATE: expected {accepted}"))?;
         let Some((first, last)) = dates else { continue };
         let range =
             std::iter::successors(Some(first), |day| day.tomorrow().ok()).take_while(|day| *day <= last);
         let range: Vec<civil::Date> = range.take(RANGE_DAYS_MAX + 1).collect();
         if range.len() > RANGE_DAYS_MAX {
-            return Err(format!(
-                "DATE {first}..{last}: accepted is a range of at most {RANGE_DAYS_MAX} days"
-            ));
+            return Err(format!("DATE {first}..{last}: expected a range of at most {RANGE_DAYS_MAX} days"));
         }
         if last < today && !args.undo {
-            return Err(format!("DATE {last} has passed; accepted is {today} or later"));
+            return Err(format!("DATE {last} has passed; expected {today} or later"));
         }
         for date in range.iter().map(civil::Date::to_string) {
             let old = days.remove(&date);
@@ -219,7 +219,7 @@ fn mark(calendar: &mut Calendar, args: &DaysArgs, works_as: u32, clock: &Clock) 
 }
 
 fn show(calendar: &Calendar, zone: &str, output: &mut Output) -> Result<(), Failure> {
-    let shifts: Vec<String> = calendar.shifts.iter().map(shown::shift).collect();
+    let shifts: Vec<String> = calendar.shifts.iter().map(display::shift).collect();
     let shifts =
         if shifts.is_empty() { "none ('millpool calendar set')".to_owned() } else { shifts.join("; ") };
     output.line(format!("Calendar of {}", calendar.plant_id))?;
@@ -242,7 +242,7 @@ fn show(calendar: &Calendar, zone: &str, output: &mut Output) -> Result<(), Fail
     }
     let mut blocks = Sheet::new(&["BLOCKED FROM", "UNTIL", "MACHINES", "REASON"]);
     for ((start_s, end_s, reason), machines) in shared {
-        let [start, end] = [start_s, end_s].map(|second| shown::time(second, &output.clock));
+        let [start, end] = [start_s, end_s].map(|second| display::time(second, &output.clock));
         blocks.row([start, end, machines.join(", "), reason.clone()]);
     }
     for sheet in [days, blocks].iter().filter(|sheet| !sheet.is_empty()) {

@@ -1,6 +1,6 @@
 //! `millpool catalogue`: the alliance's names for machine classes, materials and outside steps.
 
-use super::Desk;
+use super::Context;
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
@@ -14,7 +14,7 @@ use millpool_tables::values::list;
 /// The catalogue's commands.
 #[derive(Subcommand, Debug)]
 pub enum CatalogueCommand {
-    /// Lists the catalogue
+    /// List the catalogue
     #[command(alias = "list")]
     Show {
         /// Only this kind
@@ -23,14 +23,14 @@ pub enum CatalogueCommand {
         #[arg(long, value_name = "TEXT", default_value = "")]
         find: String,
     },
-    /// Adds an entry, or adds aliases or a group to an existing one (operators only)
+    /// Add an entry, or add aliases or a group to an existing one (operators only)
     #[command(after_help = "\
 Examples:
   millpool catalogue add class deep-hole-drill --alias '深孔钻,gun drill'
   millpool catalogue add material 35SiMn --group alloy-steel
   millpool catalogue add step laser-hardening --alias 激光淬火")]
     Add(AddArgs),
-    /// Removes an entry by its id, or one alias (operators only). Names that machines use cannot be removed
+    /// Remove an entry by its id, or one alias (operators only). Names that machines use cannot be removed
     Remove(EntryArgs),
 }
 
@@ -69,9 +69,9 @@ impl Kind {
 /// One entry.
 #[derive(Args, Debug)]
 pub struct EntryArgs {
-    /// Its kind
+    /// The kind of entry
     kind: Kind,
-    /// Its id or an alias
+    /// The entry's id or an alias
     name: String,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -82,7 +82,7 @@ pub struct EntryArgs {
 pub struct AddArgs {
     #[command(flatten)]
     entry: EntryArgs,
-    /// Other names for it; repeat for more
+    /// Aliases for the entry; repeatable
     #[arg(long, value_name = "NAME,...", alias = "aliases")]
     alias: Vec<String>,
     /// The material group that it belongs to, e.g. aluminium; '' for none
@@ -91,11 +91,11 @@ pub struct AddArgs {
 }
 
 /// Runs `catalogue`.
-pub async fn run(command: &CatalogueCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(command: &CatalogueCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
-        CatalogueCommand::Show { kind, find } => show(*kind, &key(find), desk).await,
-        CatalogueCommand::Add(args) => edit(&args.entry, desk, |entries| Ok(add(args, entries))).await,
-        CatalogueCommand::Remove(args) => edit(args, desk, |entries| remove(args, entries)).await,
+        CatalogueCommand::Show { kind, find } => show(*kind, &key(find), context).await,
+        CatalogueCommand::Add(args) => edit(&args.entry, context, |entries| Ok(add(args, entries))).await,
+        CatalogueCommand::Remove(args) => edit(args, context, |entries| remove(args, entries)).await,
     }
 }
 
@@ -114,8 +114,8 @@ pub(super) fn position(entries: &[CatalogueEntry], name: &str) -> Option<usize> 
     entries.iter().position(|entry| names(entry).any(|known| key(known) == name))
 }
 
-async fn show(only: Option<Kind>, part: &str, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let mut answer = desk.client()?.get_catalogue(GetCatalogueRequest::default()).await?;
+async fn show(only: Option<Kind>, part: &str, context: &mut Context<'_>) -> Result<(), Failure> {
+    let mut answer = context.client()?.get_catalogue(GetCatalogueRequest::default()).await?;
     let mut sheet = Sheet::new(&["KIND", "ID", "GROUP", "ALIASES"]);
     for &kind in Kind::value_variants() {
         let entries = kind.of(answer.catalogue.get_or_insert_default());
@@ -132,7 +132,7 @@ async fn show(only: Option<Kind>, part: &str, desk: &mut Desk<'_>) -> Result<(),
             ]);
         }
     }
-    desk.output.answer("GetCatalogueResponse", &answer, |output: &mut Output| match sheet.is_empty() {
+    context.output.answer("GetCatalogueResponse", &answer, |output: &mut Output| match sheet.is_empty() {
         true => Ok(output.line("No entry matches.")?),
         false => Ok(output.sheet(&sheet)?),
     })
@@ -141,10 +141,10 @@ async fn show(only: Option<Kind>, part: &str, desk: &mut Desk<'_>) -> Result<(),
 /// Reads the catalogue, lets `change` edit one section and describe the result, and stores it if it differs.
 async fn edit(
     args: &EntryArgs,
-    desk: &mut Desk<'_>,
+    context: &mut Context<'_>,
     change: impl FnOnce(&mut Vec<CatalogueEntry>) -> Result<String, Failure>,
 ) -> Result<(), Failure> {
-    let ((request_id, _), client) = (desk.request(&args.repeat), desk.client()?);
+    let ((request_id, _), client) = (context.request(&args.repeat), context.client()?);
     let known = client.get_catalogue(GetCatalogueRequest::default()).await?;
     let mut catalogue = known.catalogue.clone().unwrap_or_default();
     let result = change(args.kind.of(&mut catalogue))?;
@@ -155,7 +155,7 @@ async fn edit(
             client.put_catalogue(PutCatalogueRequest { request_id, catalogue, expected_revision }).await?
         }
     };
-    desk.output.answer("PutCatalogueResponse", &answer, |output| Ok(output.line(result)?))
+    context.output.answer("PutCatalogueResponse", &answer, |output| Ok(output.line(result)?))
 }
 
 fn add(args: &AddArgs, entries: &mut Vec<CatalogueEntry>) -> String {

@@ -1,15 +1,15 @@
-//! `millpool explain`: why a booking is where it is, or why an order finds no place, and what would help.
+//! `millpool explain`: why a booking is scheduled as it is, or why an order cannot be scheduled, and what would help.
 
-use super::Desk;
+use super::Context;
 use super::quote::obstacles;
+use crate::display;
 use crate::failure::Failure;
 use crate::order::OrderArgs;
 use crate::output::{Output, Sheet};
-use crate::shown;
 use clap::Args;
 use millpool_proto::v1::{ExplainRequest, ExplainResponse};
 
-/// Says why a booking is where it is, or why an order finds no better place, and what would help.
+/// Explain why a booking or order cannot finish sooner, and what would help.
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Examples:
@@ -24,33 +24,33 @@ pub struct ExplainArgs {
 }
 
 /// Runs it.
-pub async fn run(args: &ExplainArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(args: &ExplainArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = match &args.booking {
         Some(booking_id) => ExplainRequest { booking_id: booking_id.clone(), order: None },
         None => {
-            let order = args.order.read(&desk.output.clock)?;
+            let order = args.order.read(&context.output.clock)?;
             ExplainRequest { booking_id: String::new(), order: Some(order) }
         }
     };
-    let answer = desk.client()?.explain(request).await?;
-    desk.output.answer("ExplainResponse", &answer, |output| print(&answer, output))
+    let answer = context.client()?.explain(request).await?;
+    context.output.answer("ExplainResponse", &answer, |output| print(&answer, output))
 }
 
 fn print(answer: &ExplainResponse, output: &mut Output) -> Result<(), Failure> {
     for reason in &answer.reasons {
-        output.line(format!("- {}", shown::legible(reason, "", &output.clock)))?;
+        output.line(format!("- {}", display::legible(reason, "", &output.clock)))?;
     }
     obstacles(&answer.obstacles, output)?;
     if answer.relaxations.is_empty() {
         return Ok(());
     }
     output.line("\nWhat would help")?;
-    let mut sheet = Sheet::new(&["WITHOUT", "DONE", ">PRICE"]);
+    let mut sheet = Sheet::new(&["IF RELAXED", "DONE", ">PRICE"]);
     for relaxation in &answer.relaxations {
         sheet.row([
             relaxation.what.clone(),
-            shown::time(relaxation.completes_at_s, &output.clock),
-            shown::money(relaxation.price_fen),
+            display::time(relaxation.completes_at_s, &output.clock),
+            display::money(relaxation.price_fen),
         ]);
     }
     Ok(output.sheet(&sheet)?)

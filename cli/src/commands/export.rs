@@ -1,6 +1,6 @@
 //! `millpool export` and `millpool template`: lists and example tables as CSV or xlsx.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather};
 use crate::client::Client;
 use crate::failure::Failure;
@@ -16,16 +16,16 @@ use std::path::PathBuf;
 
 const ALL: LimitArgs = LimitArgs { limit: 0 };
 
-/// Writes a list as CSV or xlsx.
+/// Export a list as CSV or xlsx.
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  millpool export bookings bookings.xlsx --lang zh\n  \
                         millpool export plan dispatch.csv --plant hall")]
 pub struct ExportArgs {
-    /// Which list
+    /// The list to export
     what: List,
     #[command(flatten)]
     target: Target,
-    /// Only what concerns this plant
+    /// Only rows for this plant
     #[arg(long, value_name = "PLANT", default_value = "", hide_default_value = true)]
     plant: String,
 }
@@ -43,11 +43,11 @@ enum List {
     Plan,
 }
 
-/// Writes an example table to fill in and import.
+/// Write an example spreadsheet to fill in and import.
 #[derive(Args, Debug)]
 #[command(after_help = "Example:\n  millpool template orders orders.xlsx --lang zh")]
 pub struct TemplateArgs {
-    /// Which table
+    /// The kind of spreadsheet
     what: Template,
     #[command(flatten)]
     target: Target,
@@ -62,7 +62,7 @@ enum Template {
 
 #[derive(Args, Debug)]
 struct Target {
-    /// A name that ends in .xlsx or .csv; '-' writes CSV to standard output
+    /// Output file ending in .xlsx or .csv; '-' writes CSV to standard output
     file: PathBuf,
     /// Language of the headers
     #[arg(long, value_enum, default_value_t = Lang::En)]
@@ -131,9 +131,10 @@ pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure>
 }
 
 /// Runs `export`.
-pub async fn run(args: &ExportArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    args.target.format(&desk.output)?;
-    let (client, zone, language) = (desk.client()?, desk.output.clock.zone.clone(), args.target.language());
+pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    args.target.format(&context.output)?;
+    let (client, zone, language) =
+        (context.client()?, context.output.clock.zone.clone(), args.target.language());
     let table = match args.what {
         List::Bookings => {
             let mut all = bookings(&client, false).await?;
@@ -158,7 +159,7 @@ pub async fn run(args: &ExportArgs, desk: &mut Desk<'_>) -> Result<(), Failure> 
             export::plan(&plan, &or_none(bookings(&client, false).await)?, &zone, language)
         }
     };
-    args.target.save(&table, true, &mut desk.output)
+    args.target.save(&table, true, &mut context.output)
 }
 
 /// A list that only adds details is empty for a role that may not read it.

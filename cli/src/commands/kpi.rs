@@ -1,11 +1,11 @@
-//! `millpool kpi`: what machines did with their time, as a table, and as CSV for who reckons on.
+//! `millpool kpi`: machine utilisation and OEE (ISO 22400-2) as a table, CSV or SVG.
 
-use super::{Desk, save};
+use super::{Context, save};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
+use crate::parse::{self, When, flag};
 use crate::spent;
-use crate::written::{self, When, flag};
 use clap::{Args, ValueEnum};
 use jiff::ToSpan as _;
 use millpool_proto::v1::{
@@ -13,26 +13,25 @@ use millpool_proto::v1::{
 };
 use std::path::PathBuf;
 
-/// Shows what machines did with their time: the indicators of ISO 22400-2.
+/// Show machine utilisation, OEE and the other ISO 22400-2 indicators.
 #[derive(Args, Debug)]
 #[command(after_help = "\
-allocation      with an operation in hand, of the time lent less maintenance (AUBT / PBT) \
-utilisation     producing, of the time with an operation in hand (APT / AUBT) \
-availability    producing, of the time lent less maintenance (APT / PBT) \
-effectiveness   what the pieces made should have run, of the time producing (PRI x PQ / APT) \
-quality         good pieces of those made (GQ / PQ) \
-OEE             availability x effectiveness x quality \
-setup           setting up, of setting up and producing (AUST / (APT + AUST)) \
-unknown         of the time lent, what nobody knows; it counts as neither production nor setup
+allocation      busy time / lent time less maintenance (AUBT / PBT)
+utilisation     production time / busy time (APT / AUBT)
+availability    production time / lent time less maintenance (APT / PBT)
+effectiveness   planned run time of the pieces made / production time (PRI x PQ / APT)
+quality         good pieces / pieces made (GQ / PQ)
+OEE             availability x effectiveness x quality
+setup           setup time / setup and production time (AUST / (APT + AUST))
+unknown         share of lent time with no reported state; counts as neither production nor setup
 
-Days and shifts are the alliance's, as its policy says. Those that begin in the time asked for count, and \
-whole, so that twelve months add up to a year; of a time shorter than one, or up to now, also the one in \
-which it begins. \
-An operation in hand outside of the time lent is in no share. \
-Energy is of operations that ended: measured at the machine, else from its power model.
+A machine is busy while an operation is in progress. Busy time outside the lent time is not part of any ratio. Days \
+and shifts are defined by the alliance's policy. Every day or shift that starts within the period counts in full, so \
+twelve months add up to a year. If the period is shorter than one, or ends now, the one in which it starts counts \
+too. Energy covers finished operations; it is measured at the machine, or else estimated from its power model.
 
-A member sees its own machines. Only without --by, --each shift and filters does it see the whole alliance, \
-on days on which three members or more worked: for its own together, --member says so.
+A member sees its own machines. Without --by, --each shift or a filter, it sees totals for the whole alliance, for \
+days on which at least three members worked. Use --member for the total of your own machines.
 
 Examples:
   millpool kpi
@@ -50,25 +49,25 @@ pub struct KpiArgs {
     /// Only this machine
     #[arg(long, value_name = "MACHINE", default_value = "")]
     machine: String,
-    /// A row for each of these; without, one for all
+    /// Group rows by this [default: one row for all machines]
     #[arg(long, value_enum, value_name = "GROUP")]
     by: Option<By>,
-    /// A row for each of these; without, one for the whole time
+    /// Split rows by this [default: one row for the whole period]
     #[arg(long, value_enum, value_name = "GRAIN")]
     each: Option<Each>,
-    /// The last of the time, up to now
-    #[arg(long, value_name = "DURATION", value_parser = flag(written::duration_s), default_value = "7d", conflicts_with_all = ["from", "until"])]
+    /// Length of the period, ending now
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "7d", conflicts_with_all = ["from", "until"])]
     last: u32,
-    /// From this time on; a weekday is the last one, not the next
+    /// Start of the period; a weekday means the most recent one
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     from: Option<When>,
-    /// Up to this time [default: now]
+    /// End of the period [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read), requires = "from")]
     until: Option<When>,
-    /// As CSV: seconds, pieces, Wh and g, times in seconds since the Unix epoch
+    /// Print CSV, in seconds, pieces, Wh and g, with Unix timestamps
     #[arg(long)]
     csv: bool,
-    /// Draw the time lent by what the machines did in it, a bar for each row, into this file ('-' for standard output)
+    /// Write a chart of lent time by machine state, one bar per row, to this file ('-' for standard output)
     #[arg(long, value_name = "FILE", conflicts_with = "csv")]
     svg: Option<PathBuf>,
 }
@@ -89,16 +88,16 @@ enum Each {
 }
 
 /// Runs it.
-pub async fn run(args: &KpiArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let request = request(args, desk)?;
-    let answer = desk.client()?.get_indicators(request).await?;
-    let output = &mut desk.output;
+pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let request = request(args, context)?;
+    let answer = context.client()?.get_indicators(request).await?;
+    let output = &mut context.output;
     if args.csv {
         return csv(&answer.indicators, output);
     }
     if let Some(path) = &args.svg {
         if answer.indicators.is_empty() {
-            output.notice("Nothing is known of that time, and nothing was drawn.")?;
+            output.notice("No data for this period; no chart was written.")?;
             return Err(Failure::Refused);
         }
         let drawn = spent::svg(&answer.indicators, args.by.is_some(), &output.clock);
@@ -107,15 +106,15 @@ pub async fn run(args: &KpiArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
     }
     output.answer("GetIndicatorsResponse", &answer, |output| {
         match (answer.indicators.as_slice(), args.by, args.each) {
-            ([], ..) => Ok(output.line("Nothing is known of that time.")?),
+            ([], ..) => Ok(output.line("No data for this period.")?),
             ([whole], None, None) => particulars(whole, output),
             (rows, ..) => table(rows, args, output),
         }
     })
 }
 
-fn request(args: &KpiArgs, desk: &Desk<'_>) -> Result<GetIndicatorsRequest, Failure> {
-    let clock = &desk.output.clock;
+fn request(args: &KpiArgs, context: &Context<'_>) -> Result<GetIndicatorsRequest, Failure> {
+    let clock = &context.output.clock;
     let week_ago_s =
         clock.now.to_zoned_datetime(clock.zone.clone()).saturating_sub(1.week()).timestamp().as_second();
     let time = |flag: &str, when: &When, after_s: i64| {
@@ -126,8 +125,8 @@ fn request(args: &KpiArgs, desk: &Desk<'_>) -> Result<GetIndicatorsRequest, Fail
         None => clock.now_s() - i64::from(args.last),
     };
     if from_s > clock.now_s() {
-        let ahead = shown::time(from_s, clock);
-        return Err(Failure::Usage(format!("--from {ahead} lies ahead; accepted is a time up to now")));
+        let ahead = display::time(from_s, clock);
+        return Err(Failure::Usage(format!("--from {ahead} is in the future; give a time up to now")));
     }
     Ok(GetIndicatorsRequest {
         member_id: args.member.clone(),
@@ -157,49 +156,55 @@ fn particulars(i: &Indicators, output: &mut Output) -> Result<(), Failure> {
     let span = format!(
         "{} machines from {} to {}",
         i.machines,
-        shown::time(i.start_s, &output.clock),
-        shown::time(i.end_s, &output.clock)
+        display::time(i.start_s, &output.clock),
+        display::time(i.end_s, &output.clock)
     );
     output.line(output.paint(Tone::Strong, &span))?;
     let of = |what: &str, part: i64, name: &str, whole: i64| {
         format!(
             "{:>7}  {what} {}, {name} {}",
-            shown::share(part, whole),
-            shown::duration(part),
-            shown::duration(whole)
+            display::share(part, whole),
+            display::duration(part),
+            display::duration(whole)
         )
     };
     let made = i.pieces_good + i.pieces_scrapped;
     output.particulars(&[
-        ("allocation", of("in hand", i.busy_s, "lent", i.planned_busy_s)),
-        ("utilisation", of("producing", i.production_s, "in hand", i.busy_s)),
+        ("allocation", of("busy", i.busy_s, "lent", i.planned_busy_s)),
+        ("utilisation", of("producing", i.production_s, "busy", i.busy_s)),
         ("availability", of("producing", i.production_s, "lent", i.planned_busy_s)),
-        ("effectiveness", of("should have run", i.run_planned_s, "producing", i.production_s)),
-        ("quality", format!("{:>7}  {} good of {made}", shown::share(i.pieces_good, made), i.pieces_good)),
-        ("OEE", format!("{:>7}", shown::ratio(i.oee))),
-        ("setup", of("setting up", i.setup_s, "with producing", i.setup_s + i.production_s)),
+        ("effectiveness", of("planned run time", i.run_planned_s, "producing", i.production_s)),
+        ("quality", format!("{:>7}  {} good of {made}", display::share(i.pieces_good, made), i.pieces_good)),
+        ("OEE", format!("{:>7}", display::ratio(i.oee))),
+        ("setup", of("setup", i.setup_s, "setup and producing", i.setup_s + i.production_s)),
         ("unknown", of("unknown", i.unknown_s, "lent", i.planned_busy_s)),
-        ("besides", format!("{:>7}  in hand while not lent, in no share", shown::duration(i.busy_besides_s))),
+        (
+            "not lent",
+            format!(
+                "{:>7}  busy outside lent time; not part of any ratio",
+                display::duration(i.busy_besides_s)
+            ),
+        ),
         ("energy", energy(i)),
-        ("emissions", shown::carbon(i.carbon_g)),
+        ("emissions", display::carbon(i.carbon_g)),
     ])?;
     output.line("")?;
-    let mut sheet = Sheet::new(&["STATE", ">TIME", ">SHARE", ">LENT", ">IN HAND"]);
+    let mut sheet = Sheet::new(&["STATE", ">TIME", ">SHARE", ">LENT", ">BUSY"]);
     let all: i64 = i.states.iter().map(|state| state.seconds).sum();
     for state in &i.states {
         sheet.row([
-            shown::machine_state(state.state()).to_owned(),
-            shown::duration(state.seconds),
-            shown::share(state.seconds, all),
-            shown::duration(state.lent_s),
-            shown::duration(state.in_hand_s),
+            display::machine_state(state.state()).to_owned(),
+            display::duration(state.seconds),
+            display::share(state.seconds, all),
+            display::duration(state.lent_s),
+            display::duration(state.in_hand_s),
         ]);
     }
     Ok(output.sheet(&sheet)?)
 }
 
 fn energy(i: &Indicators) -> String {
-    let wh = |wh: i64| shown::energy(wh.unsigned_abs());
+    let wh = |wh: i64| display::energy(wh.unsigned_abs());
     format!(
         "{} ({} measured, {} modelled)",
         wh(i.energy_measured_wh + i.energy_modelled_wh),
@@ -236,14 +241,14 @@ fn table(rows: &[Indicators], args: &KpiArgs, output: &mut Output) -> Result<(),
     for i in rows {
         let energy_wh = i.energy_measured_wh + i.energy_modelled_wh;
         let named = args.by.map(|_| (Tone::Strong, i.group_id.clone()));
-        let begun = args.each.map(|_| (Tone::Plain, shown::time(i.start_s, &output.clock)));
+        let begun = args.each.map(|_| (Tone::Plain, display::time(i.start_s, &output.clock)));
         let shares =
             [i.allocation, i.utilisation, i.availability, i.effectiveness, i.quality, i.oee, i.setup_ratio];
-        let figures = shares.map(shown::ratio).into_iter().chain([
-            shown::share(i.unknown_s, i.planned_busy_s),
-            shown::energy(energy_wh.unsigned_abs()),
-            shown::share(i.energy_measured_wh, energy_wh),
-            shown::carbon(i.carbon_g),
+        let figures = shares.map(display::ratio).into_iter().chain([
+            display::share(i.unknown_s, i.planned_busy_s),
+            display::energy(energy_wh.unsigned_abs()),
+            display::share(i.energy_measured_wh, energy_wh),
+            display::carbon(i.carbon_g),
         ]);
         let figures = figures.map(|figure| (Tone::Plain, figure));
         sheet.toned(named.into_iter().chain(begun).chain(figures).collect());
@@ -265,7 +270,7 @@ const STATES: [MachineState; 8] = [
 
 /// Numbers as they came; ids hold nothing that would need quotes.
 fn csv(rows: &[Indicators], output: &mut Output) -> Result<(), Failure> {
-    let states = STATES.map(|state| format!("state_{}_s", shown::machine_state(state)));
+    let states = STATES.map(|state| format!("state_{}_s", display::machine_state(state)));
     output.line(format!(
         "group_id,start_s,end_s,machines,planned_busy_s,busy_s,production_s,setup_s,lent_unknown_s,busy_besides_s,{},\
         pieces_good,pieces_scrapped,run_planned_s,energy_measured_wh,energy_modelled_wh,carbon_g,\

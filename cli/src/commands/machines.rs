@@ -1,13 +1,13 @@
-//! `millpool machines`: what the pool can do.
+//! `millpool machines`: listing, creating and updating machines.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_full_file, lacks, set};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::written::{self, Clock, flag};
-use crate::{route, shown};
+use crate::parse::{self, Clock, flag};
+use crate::{display, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     Changeover, GetCatalogueRequest, ListMachinesRequest, ListMachinesResponse, Machine, MachineClass,
@@ -20,12 +20,12 @@ use std::collections::BTreeSet;
 /// The machines of the plants.
 #[derive(Subcommand, Debug)]
 pub enum MachinesCommand {
-    /// Lists machines
+    /// List machines
     List(ListMachinesArgs),
-    /// Creates or changes a machine
+    /// Create or update a machine
     #[command(after_help = "\
-Flags change what is there; to create a machine, name its plant, its class, what it can do, and what work and setups on it \
-take and cost. Rates may change at any time; new ones count for what is booked from then on.
+Flags update an existing machine. To create one, give its plant, class, capabilities, changeover time and rates. \
+Rates can change at any time; new rates apply to later bookings.
 
 Examples:
   millpool machines put dmu50-1 --plant yubei-2 --name 'DMU 50 no. 1' --class five-axis --axes 5 \\
@@ -53,56 +53,56 @@ pub struct ListMachinesArgs {
 /// A machine, as flags.
 #[derive(Args, Debug)]
 pub struct PutMachineArgs {
-    /// Its id: lower-case letters, digits and dashes
+    /// Machine id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
-    /// The plant that it stands in
+    /// The machine's plant
     #[arg(long, value_name = "PLANT")]
     plant: Option<String>,
-    /// The name that people read
+    /// Display name
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
-    /// Its class, by any name in the catalogue, e.g. lathe, five-axis, wire-edm, 加工中心
+    /// Machine class, by any name in the catalogue, e.g. lathe, five-axis, wire-edm, 加工中心
     #[arg(long, value_name = "CLASS")]
     class: Option<String>,
-    /// Axes that move together
+    /// Number of simultaneous axes
     #[arg(long, value_name = "N", value_parser = flag(values::count))]
     axes: Option<u32>,
     /// Work envelope, mm, e.g. 500x450x400
-    #[arg(long, value_name = "XxYxZ", value_parser = flag(written::size))]
+    #[arg(long, value_name = "XxYxZ", value_parser = flag(parse::size))]
     envelope: Option<Size>,
-    /// Largest mass of a workpiece, e.g. 300kg
-    #[arg(long, value_name = "MASS", value_parser = flag(written::mass_g))]
+    /// Maximum workpiece mass, e.g. 300kg
+    #[arg(long, value_name = "MASS", value_parser = flag(parse::mass_g))]
     mass_max: Option<u64>,
-    /// Finest tolerance that it holds, µm
-    #[arg(long, value_name = "UM", value_parser = flag(written::tolerance_um))]
+    /// Finest achievable tolerance, µm
+    #[arg(long, value_name = "UM", value_parser = flag(parse::tolerance_um))]
     tolerance: Option<u32>,
-    /// Materials that it may cut; replaces the whole list
+    /// Materials it can process; replaces the whole list
     #[arg(long, value_name = "NAME,...")]
     materials: Vec<String>,
-    /// Certificates that it holds; replaces the whole list
+    /// Its certificates; replaces the whole list
     #[arg(long, value_name = "NAME,...")]
     certificates: Vec<String>,
-    /// Setup families that it can be set up for; replaces the whole list, and drops changeover times of others. With none ('') it
-    /// takes every family
+    /// Supported setup families; replaces the whole list and drops changeover times for other families. An empty list
+    /// ('') accepts every family
     #[arg(long, value_name = "NAME,...")]
     families: Vec<String>,
-    /// A changeover time that differs from the default, e.g. 'F1>F2=45m'; repeat for more. Those of other pairs stay
+    /// Changeover time for one pair of families, e.g. 'F1>F2=45m'; repeatable. Other pairs are kept
     #[arg(long = "changeover", value_name = "FROM>TO=DURATION", value_parser = flag(changeover))]
     changeovers: Vec<Changeover>,
-    /// Changeover time between two different families
-    #[arg(long, value_name = "DURATION", value_parser = flag(written::duration_s))]
+    /// Default changeover time between two different families
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
     changeover_default: Option<u32>,
-    /// The family that it is set up for when it is registered; later that follows from its work
+    /// Setup family at registration; afterwards it follows the machine's work
     #[arg(long, value_name = "NAME")]
     initial_family: Option<String>,
-    /// Price of an hour of processing, CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(written::money_fen))]
+    /// Processing rate, CNY per hour
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
     rate: Option<i64>,
-    /// Price of an hour of setup, CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(written::money_fen))]
+    /// Setup rate, CNY per hour
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
     setup_rate: Option<i64>,
-    /// Speed against the catalogue's run time, in thousandths
+    /// Speed relative to the standard run time, in thousandths (1000 is standard)
     #[arg(long, value_name = "PERMILLE", value_parser = flag(values::count))]
     speed: Option<u32>,
     /// Power while idle, in setup and cutting, W, e.g. 900/1500/9000
@@ -116,7 +116,7 @@ fn changeover(text: &str) -> Result<Changeover, String> {
     let read = || {
         let (families, time) = text.split_once('=')?;
         let (from, to) = families.split_once('>')?;
-        let seconds = written::duration_s(time).ok()?;
+        let seconds = parse::duration_s(time).ok()?;
         Some(Changeover { from: from.trim().to_owned(), to: to.trim().to_owned(), seconds })
     };
     read().ok_or_else(|| "FROM>TO=DURATION, e.g. 'F1>F2=45m'".to_owned())
@@ -128,24 +128,24 @@ fn power(text: &str) -> Result<PowerModel, String> {
         Some([idle_w, setup_w, cutting_w]) => {
             Ok(PowerModel { idle_w: *idle_w, setup_w: *setup_w, cutting_w: *cutting_w })
         }
-        _ => Err("three numbers of W: idle/setup/cutting, e.g. 900/1500/9000".to_owned()),
+        _ => Err("three values in watts as idle/setup/cutting, e.g. 900/1500/9000".to_owned()),
     }
 }
 
 /// Runs `machines`.
-pub async fn run(command: &MachinesCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+pub async fn run(command: &MachinesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     match command {
         MachinesCommand::List(args) => {
             let all = list(&client, &args.plant, args.class.as_deref(), args.limit).await?;
-            desk.output.answer("ListMachinesResponse", &all, |output| show(&all.machines, output))?;
-            notice_rest(all.machines.len(), &all.next_page_token, &mut desk.output)
+            context.output.answer("ListMachinesResponse", &all, |output| show(&all.machines, output))?;
+            notice_rest(all.machines.len(), &all.next_page_token, &mut context.output)
         }
         MachinesCommand::Put(args) => {
             if let Some(file) = args.put.file.as_deref().filter(|file| super::import::is_table(file)) {
-                return super::import::machine_list(file, args.plant.as_deref(), desk).await;
+                return super::import::machine_list(file, args.plant.as_deref(), context).await;
             }
-            let (request_id, clock) = desk.request(&args.put.repeat);
+            let (request_id, clock) = context.request(&args.put.repeat);
             let (machine, there) = machine(args, &client, &clock).await?;
             let answer = if args.put.was_done(&there.machine, &machine) {
                 there
@@ -154,7 +154,8 @@ pub async fn run(command: &MachinesCommand, desk: &mut Desk<'_>) -> Result<(), F
                 let request = PutMachineRequest { request_id, expected_revision, machine: Some(machine) };
                 client.put_machine(request).await?
             };
-            desk.output
+            context
+                .output
                 .answer("PutMachineResponse", &answer, |output| show(answer.machine.as_slice(), output))
         }
     }
@@ -223,7 +224,7 @@ async fn machine(
             client.get_catalogue(GetCatalogueRequest::default()).await?.catalogue.unwrap_or_default().classes;
         let named =
             super::catalogue::position(&classes, &machine.class_name).map(|at| classes[at].id.as_str());
-        if named == Some(shown::named_class(stored.class(), &stored.class_name)) {
+        if named == Some(display::named_class(stored.class(), &stored.class_name)) {
             (machine.class, machine.class_name) = (stored.class, stored.class_name.clone());
         }
     }
@@ -302,7 +303,7 @@ fn show(machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
         "CLASS",
         ">AXES",
         "ENVELOPE MM",
-        ">UP TO",
+        ">MAX MASS",
         ">TOL µM",
         "FAMILIES",
         "MATERIALS",
@@ -312,14 +313,14 @@ fn show(machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&columns);
     for machine in machines {
         let rate =
-            if machine.redacted { WITHHELD.to_owned() } else { shown::amount(machine.rate_fen_per_hour) };
+            if machine.redacted { WITHHELD.to_owned() } else { display::amount(machine.rate_fen_per_hour) };
         sheet.toned(vec![
             (Tone::Strong, machine.id.clone()),
             (Tone::Plain, machine.plant_id.clone()),
-            (Tone::Plain, shown::named_class(machine.class(), &machine.class_name).to_owned()),
+            (Tone::Plain, display::named_class(machine.class(), &machine.class_name).to_owned()),
             (Tone::Plain, machine.axes.to_string()),
-            (Tone::Plain, shown::size(machine.envelope.as_ref())),
-            (Tone::Plain, shown::mass(machine.mass_max_g)),
+            (Tone::Plain, display::size(machine.envelope.as_ref())),
+            (Tone::Plain, display::mass(machine.mass_max_g)),
             (Tone::Plain, machine.tolerance_um.to_string()),
             (Tone::Plain, machine.setup_families.join(" ")),
             (Tone::Plain, machine.materials.join(" ")),
@@ -336,8 +337,8 @@ fn state(machine: &Machine, output: &Output) -> (Tone, String) {
     }
     if machine.down {
         let until = match machine.down_until_s {
-            0 => "nobody knows until when".to_owned(),
-            until => format!("until {}", shown::time(until, &output.clock)),
+            0 => "end time unknown".to_owned(),
+            until => format!("until {}", display::time(until, &output.clock)),
         };
         return (Tone::Bad, format!("down, {until}"));
     }
@@ -346,7 +347,7 @@ fn state(machine: &Machine, output: &Output) -> (Tone, String) {
         MachineState::Blocked | MachineState::Held => Tone::Warn,
         _ => Tone::Good,
     };
-    (tone, shown::machine_state(machine.state()).to_owned())
+    (tone, display::machine_state(machine.state()).to_owned())
 }
 
 #[cfg(test)]

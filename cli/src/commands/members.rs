@@ -1,12 +1,12 @@
-//! `millpool members` and `millpool plants`: who lends, and where.
+//! `millpool members` and `millpool plants`: listing, creating and updating members and their plants.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_file, lacks, set};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::written::Clock;
+use crate::parse::Clock;
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     ListMembersRequest, ListMembersResponse, ListPlantsRequest, ListPlantsResponse, Member, Plant,
@@ -16,9 +16,9 @@ use millpool_proto::v1::{
 /// The members of the alliance.
 #[derive(Subcommand, Debug)]
 pub enum MembersCommand {
-    /// Lists members
+    /// List members
     List(LimitArgs),
-    /// Creates or changes a member
+    /// Create or update a member
     #[command(
         after_help = "Example:\n  millpool members put liangjiang-precision --name 'Liangjiang Precision'"
     )]
@@ -28,10 +28,10 @@ pub enum MembersCommand {
 /// A member, as flags.
 #[derive(Args, Debug)]
 pub struct PutMemberArgs {
-    /// Its id: lower-case letters, digits and dashes
+    /// Id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
-    /// The name that people read
+    /// Display name
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
     #[command(flatten)]
@@ -39,16 +39,18 @@ pub struct PutMemberArgs {
 }
 
 /// Runs `members`.
-pub async fn members(command: &MembersCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+pub async fn members(command: &MembersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     match command {
         MembersCommand::List(limit) => {
             let all = list_members(&client, *limit).await?;
-            desk.output.answer("ListMembersResponse", &all, |output| show_members(&all.members, output))?;
-            notice_rest(all.members.len(), &all.next_page_token, &mut desk.output)
+            context
+                .output
+                .answer("ListMembersResponse", &all, |output| show_members(&all.members, output))?;
+            notice_rest(all.members.len(), &all.next_page_token, &mut context.output)
         }
         MembersCommand::Put(args) => {
-            let (request_id, clock) = desk.request(&args.put.repeat);
+            let (request_id, clock) = context.request(&args.put.repeat);
             let (member, there) = member(args, &client, &clock).await?;
             let answer = if args.put.was_done(&there.member, &member) {
                 there
@@ -57,7 +59,8 @@ pub async fn members(command: &MembersCommand, desk: &mut Desk<'_>) -> Result<()
                 let request = PutMemberRequest { request_id, expected_revision, member: Some(member) };
                 client.put_member(request).await?
             };
-            desk.output
+            context
+                .output
                 .answer("PutMemberResponse", &answer, |output| show_members(answer.member.as_slice(), output))
         }
     }
@@ -112,9 +115,9 @@ fn show_members(members: &[Member], output: &mut Output) -> Result<(), Failure> 
 /// The plants of the members.
 #[derive(Subcommand, Debug)]
 pub enum PlantsCommand {
-    /// Lists plants
+    /// List plants
     List(ListPlantsArgs),
-    /// Creates or changes a plant
+    /// Create or update a plant
     #[command(after_help = "\
 Example:
   millpool plants put yubei-2 --member liangjiang-precision --name 'Yubei, hall 2' \\
@@ -135,25 +138,25 @@ pub struct ListPlantsArgs {
 /// A plant, as flags.
 #[derive(Args, Debug)]
 pub struct PutPlantArgs {
-    /// Its id: lower-case letters, digits and dashes
+    /// Id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
     /// The member that owns it
     #[arg(long, value_name = "MEMBER")]
     member: Option<String>,
-    /// The name that people read
+    /// Display name
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
-    /// IANA time zone in which its shifts are meant, e.g. Asia/Shanghai
+    /// IANA time zone of its shifts, e.g. Asia/Shanghai
     #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
-    /// Position on the alliance's plane grid, metres east
+    /// Position on the alliance's map grid, metres east
     #[arg(long, value_name = "METRES", allow_hyphen_values = true)]
     east: Option<i64>,
-    /// Position on the alliance's plane grid, metres north
+    /// Position on the alliance's map grid, metres north
     #[arg(long, value_name = "METRES", allow_hyphen_values = true)]
     north: Option<i64>,
-    /// Region of the electricity grid, e.g. CN-CQ
+    /// Electricity grid region, e.g. CN-CQ
     #[arg(long, value_name = "REGION")]
     grid_region: Option<String>,
     #[command(flatten)]
@@ -161,16 +164,16 @@ pub struct PutPlantArgs {
 }
 
 /// Runs `plants`.
-pub async fn plants(command: &PlantsCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     match command {
         PlantsCommand::List(args) => {
             let all = list_plants(&client, &args.member, args.limit).await?;
-            desk.output.answer("ListPlantsResponse", &all, |output| show_plants(&all.plants, output))?;
-            notice_rest(all.plants.len(), &all.next_page_token, &mut desk.output)
+            context.output.answer("ListPlantsResponse", &all, |output| show_plants(&all.plants, output))?;
+            notice_rest(all.plants.len(), &all.next_page_token, &mut context.output)
         }
         PlantsCommand::Put(args) => {
-            let (request_id, clock) = desk.request(&args.put.repeat);
+            let (request_id, clock) = context.request(&args.put.repeat);
             let (plant, there) = plant(args, &client, &clock).await?;
             let answer = if args.put.was_done(&there.plant, &plant) {
                 there
@@ -179,7 +182,8 @@ pub async fn plants(command: &PlantsCommand, desk: &mut Desk<'_>) -> Result<(), 
                 let request = PutPlantRequest { request_id, expected_revision, plant: Some(plant) };
                 client.put_plant(request).await?
             };
-            desk.output
+            context
+                .output
                 .answer("PutPlantResponse", &answer, |output| show_plants(answer.plant.as_slice(), output))
         }
     }

@@ -1,5 +1,4 @@
-//! The commands, one file a story: its flags, what it asks of the coordinators, and how it shows the
-//! answer.
+//! The subcommands. Each module has a command's flags, its API calls and its output.
 
 pub mod amend;
 pub mod backup;
@@ -7,6 +6,8 @@ pub mod block;
 pub mod booking;
 pub mod calendar;
 pub mod catalogue;
+mod details;
+pub mod drawings;
 pub mod explain;
 pub mod export;
 pub mod import;
@@ -16,6 +17,7 @@ pub mod members;
 pub mod offers;
 pub mod operate;
 pub mod pages;
+pub mod people;
 pub mod plan;
 mod plant_time;
 pub mod put;
@@ -30,7 +32,7 @@ use crate::connection::{ConnectionArgs, Environment};
 use crate::failure::Failure;
 use crate::json;
 use crate::output::Output;
-use crate::written::Clock;
+use crate::parse::Clock;
 use prost::Message;
 use repeat::RepeatArgs;
 use serde_json::Value;
@@ -41,8 +43,8 @@ use tokio::sync::SetOnce;
 /// Most items that are asked for at a time; the contract's limit.
 pub const LIST_PAGE: u32 = 1000;
 
-/// What a command works at: the way to the coordinators, and where its answers go.
-pub struct Desk<'a> {
+/// What a command runs with: connection settings, output streams and its arguments.
+pub struct Context<'a> {
     /// Which cluster, as whom.
     pub connection: ConnectionArgs,
     /// What the environment says besides.
@@ -55,7 +57,10 @@ pub struct Desk<'a> {
     pub writes: Arc<SetOnce<String>>,
 }
 
-impl Desk<'_> {
+#[doc(hidden)]
+pub use Context as Desk;
+
+impl Context<'_> {
     /// A client, not yet connected.
     pub fn client(&self) -> Result<Client, Failure> {
         Ok(self.connection.client(&self.environment)?.doubting(self.is_repeated()))
@@ -97,7 +102,7 @@ fn save<M: Message>(
         return output.answer(name, message, |output| Ok(output.line(format!("{file}: {what}"))?));
     }
     if output.json {
-        return Err(Failure::Usage("--svg -: accepted with --json is a file".to_owned()));
+        return Err(Failure::Usage("--svg -: with --json, the chart must go to a file".to_owned()));
     }
     Ok(output.answers.write_all(drawn.as_bytes())?)
 }

@@ -1,15 +1,15 @@
-//! `millpool offers`: windows of machines, lent to the alliance.
+//! `millpool offers`: machine time that members lend to the alliance.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::plant_time::{self, Period, Plants, WOULD_DISTURB, common, stretches, windows, zone_note};
 use super::put::from_file;
 use super::repeat::RepeatArgs;
 use crate::client::Client;
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
-use crate::written::{self, Clock, When, flag};
+use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CreateOfferRequest, ListOffersRequest, ListOffersResponse, Offer, Shift, Window, WithdrawOfferRequest,
@@ -20,14 +20,14 @@ use std::path::PathBuf;
 /// Windows of machines, lent to the alliance.
 #[derive(Subcommand, Debug)]
 pub enum OffersCommand {
-    /// Lists offers
+    /// List offers
     List(ListOffersArgs),
-    /// Lends windows of a machine
+    /// Offer a machine's time to the alliance
     #[command(after_help = "\
 Times are in the plant's time zone. Shifts follow the plant's holidays and make-up workdays ('millpool calendar'), and end \
-after 28 days unless you say --until or --standing. To keep some time for yourself, use 'millpool block'.
+after 28 days unless you give --until or --standing. To keep some time for yourself, use 'millpool block'.
 
-To change an offer, create its replacement first and then withdraw it, so that planned work stays where both lend.
+To change an offer, create its replacement first and then withdraw it, so that planned work stays where both overlap.
 
 Examples:
   millpool offers create days-1 --machine dmu50-1 --standing
@@ -36,15 +36,15 @@ Examples:
       --except 'sat 08:00..+6h'
   millpool offers create once-1 --machine dmu50-1 --window 'tomorrow 08:00..+10h'")]
     Create(CreateOfferArgs),
-    /// Takes some time of an offer back: another one lends the rest
+    /// Take time out of an offer by replacing it with one that covers the rest
     #[command(after_help = "\
-It disturbs what is planned in that time and nothing else. Where that is confirmed work, it says so first, and waits for \
+Only work planned in that time is displaced. If confirmed work is affected, the command stops unless you give \
 --accept-disturbance. It changes one offer; 'millpool block' takes time out of all offers of a machine.
 
 Example:
   millpool offers except nights-1 'sat 08:00..+6h' --as nights-2")]
     Except(ExceptOfferArgs),
-    /// Withdraws an offer, or says what that would disturb
+    /// Withdraw an offer, or preview what that would displace
     #[command(after_help = "\
 Examples:
   millpool offers withdraw nights-1 --preview
@@ -58,7 +58,7 @@ pub struct ListOffersArgs {
     /// Only offers of this machine
     #[arg(long, value_name = "MACHINE", default_value = "")]
     machine: String,
-    /// Withdrawn offers too
+    /// Include withdrawn offers
     #[arg(long)]
     withdrawn: bool,
     #[command(flatten)]
@@ -68,34 +68,34 @@ pub struct ListOffersArgs {
 /// An offer, as flags.
 #[derive(Args, Debug)]
 pub struct CreateOfferArgs {
-    /// Its id: lower-case letters, digits and dashes
+    /// Offer id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
-    /// The machine that is lent
+    /// The machine to lend
     #[arg(long, value_name = "MACHINE", required_unless_present = "file")]
     machine: Option<String>,
-    /// A shift that comes again every week, in the plant's local time, e.g. 'mon-fri 18:00-06:00'
-    #[arg(long = "shift", value_name = "DAYS HOURS", value_parser = flag(written::shift))]
+    /// A weekly shift in the plant's time zone, e.g. 'mon-fri 18:00-06:00'; repeatable
+    #[arg(long = "shift", value_name = "DAYS HOURS", value_parser = flag(parse::shift))]
     shifts: Vec<Shift>,
-    /// When the shifts begin, and from when on weekdays count in --window and --except [default: now]
+    /// Start of the shifts; weekdays in --window and --except count from here [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     from: Option<When>,
-    /// When the shifts end, at most 92d later [default: 28d later]
+    /// End of the shifts, at most 92d after the start [default: 28d after the start]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     until: Option<When>,
-    /// Lend without an end; without --shift, lend the shifts of the plant's calendar
+    /// Make the offer open-ended; without --shift, it uses the shifts of the plant's calendar
     #[arg(long, conflicts_with = "until")]
     standing: bool,
-    /// A single window besides the shifts, e.g. 'tomorrow 08:00..+10h'
+    /// A one-off window in addition to the shifts, e.g. 'tomorrow 08:00..+10h'
     #[arg(long = "window", value_name = "START..END", value_parser = flag(Period::read))]
     windows: Vec<Period>,
     /// A day or period taken out of this offer, e.g. 2027-01-01 or 'sat 00:00..mon 00:00'
     #[arg(long = "except", value_name = "START..END", value_parser = flag(Period::read))]
     except: Vec<Period>,
-    /// Work may start no sooner than this after it is assigned
-    #[arg(long, value_name = "DURATION", value_parser = flag(written::duration_s))]
+    /// Minimum notice between assigning work and starting it
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
     notice: Option<u32>,
-    /// The whole of it as a JSON or TOML file, with the contract's field names
+    /// Read the whole offer from a JSON or TOML file that uses the API's field names
     #[arg(long, value_name = "FILE", conflicts_with_all = [
         "id", "machine", "shifts", "from", "until", "windows", "except", "notice", "standing",
     ])]
@@ -109,13 +109,13 @@ pub struct CreateOfferArgs {
 pub struct ExceptOfferArgs {
     /// The offer: its id, or MACHINE/ID
     id: String,
-    /// When the machine is yours again, in the plant's time zone, e.g. 2027-01-01 or 'sat 08:00..+6h'
+    /// The periods to take out, in the plant's time zone, e.g. 2027-01-01 or 'sat 08:00..+6h'
     #[arg(required = true, value_name = "START..END", value_parser = flag(Period::read))]
     taken: Vec<Period>,
-    /// Id of the offer that takes its place: lower-case letters, digits and dashes
+    /// Id of the replacement offer: lower-case letters, digits and dashes
     #[arg(long = "as", value_name = "ID")]
     successor: String,
-    /// Take it back even if confirmed work is disturbed by it
+    /// Proceed even if confirmed work is displaced
     #[arg(long)]
     accept_disturbance: bool,
     #[command(flatten)]
@@ -127,10 +127,10 @@ pub struct ExceptOfferArgs {
 pub struct WithdrawOfferArgs {
     /// The offer: its id, or MACHINE/ID
     id: String,
-    /// Only say what it would disturb
+    /// Show what would be displaced without changing anything
     #[arg(long, conflicts_with = "accept_disturbance")]
     preview: bool,
-    /// Withdraw even if confirmed work is disturbed by it
+    /// Proceed even if confirmed work is displaced
     #[arg(long)]
     accept_disturbance: bool,
     #[command(flatten)]
@@ -138,26 +138,26 @@ pub struct WithdrawOfferArgs {
 }
 
 /// Runs `offers`.
-pub async fn run(command: &OffersCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(command: &OffersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
-        OffersCommand::List(args) => list(args, desk).await,
-        OffersCommand::Create(args) => create(args, desk).await,
-        OffersCommand::Except(args) => except(args, desk).await,
-        OffersCommand::Withdraw(args) => withdraw(args, desk).await,
+        OffersCommand::List(args) => list(args, context).await,
+        OffersCommand::Create(args) => create(args, context).await,
+        OffersCommand::Except(args) => except(args, context).await,
+        OffersCommand::Withdraw(args) => withdraw(args, context).await,
     }
 }
 
-async fn list(args: &ListOffersArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+async fn list(args: &ListOffersArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     let all = list_offers(&client, &args.machine, args.withdrawn, args.limit).await?;
     let mut clocks = Vec::new();
-    if !desk.output.json && !all.offers.is_empty() {
-        let plants = Plants::fetch(&client, desk).await?;
-        let clock = |offer: &Offer| plants.machine_clock(&offer.machine_id, &desk.output.clock);
+    if !context.output.json && !all.offers.is_empty() {
+        let plants = Plants::fetch(&client, context).await?;
+        let clock = |offer: &Offer| plants.machine_clock(&offer.machine_id, &context.output.clock);
         clocks = all.offers.iter().map(clock).collect::<Result<_, _>>()?;
     }
-    desk.output.answer("ListOffersResponse", &all, |output| show(&all.offers, &clocks, output))?;
-    notice_rest(all.offers.len(), &all.next_page_token, &mut desk.output)
+    context.output.answer("ListOffersResponse", &all, |output| show(&all.offers, &clocks, output))?;
+    notice_rest(all.offers.len(), &all.next_page_token, &mut context.output)
 }
 
 async fn list_offers(
@@ -180,7 +180,7 @@ async fn list_offers(
     Ok(ListOffersResponse { header, offers, next_page_token })
 }
 
-async fn create(args: &CreateOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
+async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let read = |clock: &Clock| match &args.file {
         Some(path) => from_file("Offer", path, clock),
         None => offer(args, clock),
@@ -188,45 +188,49 @@ async fn create(args: &CreateOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
     let machine = match &args.machine {
         Some(_) if args.shifts.is_empty() && args.windows.is_empty() && !args.standing => {
             let ways = "--shift 'mon-fri 18:00-06:00', --window 'tomorrow 08:00..+10h', or --standing for the plant's shifts";
-            return Err(Failure::Usage(format!("the offer lends nothing: say {ways}")));
+            return Err(Failure::Usage(format!("the offer has no time; give {ways}")));
         }
         Some(machine) => machine.clone(),
-        None => read(&desk.output.clock)?.machine_id,
+        None => read(&context.output.clock)?.machine_id,
     };
-    let client = desk.client()?;
-    let plants = Plants::fetch(&client, desk).await?;
-    desk.output.clock = plants.machine_clock(&machine, &desk.output.clock)?;
-    let (request_id, clock) = desk.request(&args.repeat);
+    let client = context.client()?;
+    let plants = Plants::fetch(&client, context).await?;
+    context.output.clock = plants.machine_clock(&machine, &context.output.clock)?;
+    let (request_id, clock) = context.request(&args.repeat);
     let offer = read(&clock)?;
     check_exceptions(&offer, &clock)?;
     let mut others = list_offers(&client, &machine, false, LimitArgs { limit: 0 }).await?.offers;
     others.retain(|other| other.machine_id == machine && plain(&other.id) != offer.id);
     let request = CreateOfferRequest { request_id, offer: Some(offer.clone()) };
     let answer = client.create_offer(request).await?;
-    desk.output.answer("CreateOfferResponse", &answer, |output| {
+    context.output.answer("CreateOfferResponse", &answer, |output| {
         show(answer.offer.as_slice(), std::slice::from_ref(&clock), output)?;
         for offer in answer.offer.iter().filter(|offer| !offer.except.is_empty()) {
             output.line(format!("Not lent: {}", stretches(&offer.except, &output.clock)))?;
         }
         Ok(())
     })?;
-    if !args.shifts.is_empty() && args.until.is_none() && !args.standing && !desk.output.json {
-        desk.output.notice("The shifts end after 28 days; an offer created with --standing does not end.")?;
+    if !args.shifts.is_empty() && args.until.is_none() && !args.standing && !context.output.json {
+        context
+            .output
+            .notice("The shifts end after 28 days; an offer created with --standing does not end.")?;
     }
     if let Some(stored) = &answer.offer {
         if stored.standing && stored.shifts.is_empty() && stored.open.is_empty() {
-            desk.output.notice("It lends nothing until the plant has shifts: 'millpool calendar set'.")?;
+            context
+                .output
+                .notice("The offer has no time until the plant has shifts; see 'millpool calendar set'.")?;
         }
-        notice_relent(stored, &others, &mut desk.output)?;
+        notice_relent(stored, &others, &mut context.output)?;
     }
     if answer.plant_unheard {
-        desk.output.notice(format!(
-            "No agent of its plant has connected yet, so that nobody there hears of what is booked on {}: start the agent \
-             before work comes.",
+        context.output.notice(format!(
+            "No agent has connected for this plant yet, so it will not receive work booked on {}. Start \
+             the agent before work is due.",
             offer.machine_id
         ))?;
     }
-    notice_lent(&offer.except, others.iter(), &mut desk.output)
+    notice_lent(&offer.except, others.iter(), &mut context.output)
 }
 
 /// An offer's id without the machine that lists put before an ambiguous one.
@@ -241,12 +245,12 @@ fn find<'a>(id: &str, known: &'a [Offer]) -> Result<&'a Offer, Failure> {
     match (found.next(), found.next()) {
         (Some(offer), None) => Ok(offer),
         (Some(one), Some(other)) => Err(Failure::Usage(format!(
-            "several offers have the id '{id}'; say MACHINE/ID, e.g. {} or {}",
+            "several offers have the id '{id}'; use MACHINE/ID, e.g. {} or {}",
             qualified(one),
             qualified(other)
         ))),
         (None, _) => Err(Failure::Usage(format!(
-            "no offer '{id}' lends anything; 'millpool offers list' has those that do"
+            "no offer '{id}' is active; 'millpool offers list' shows the active offers"
         ))),
     }
 }
@@ -289,10 +293,10 @@ fn check_exceptions(offer: &Offer, clock: &Clock) -> Result<(), Failure> {
         let mut lent = offer.windows.iter().chain([&shifts]);
         if !lent.any(|lent| common(lent, except).is_some()) {
             return Err(Failure::Usage(format!(
-                "except: {} to {} takes nothing out; accepted is a part of the time in which the offer's shifts run, or of \
-                 one of its windows",
-                shown::time(except.start_s, clock),
-                shown::time(except.end_s, clock)
+                "except: {} to {} is outside the offer; it must overlap the period of the offer's shifts \
+                 or one of its windows",
+                display::time(except.start_s, clock),
+                display::time(except.end_s, clock)
             )));
         }
     }
@@ -337,20 +341,21 @@ fn notice_relent(new: &Offer, others: &[Offer], output: &mut Output) -> Result<(
 }
 
 /// Lends the rest anew, and only then withdraws the offer: the machine stays open where planned work may stay.
-async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+async fn except(args: &ExceptOfferArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     // An earlier try may have withdrawn it.
     let known = list_offers(&client, "", args.repeat.is_repeated(), LimitArgs { limit: 0 }).await?.offers;
     let old = find(&args.id, &known)?;
     let machine = old.machine_id.clone();
-    desk.output.clock = Plants::fetch(&client, desk).await?.machine_clock(&machine, &desk.output.clock)?;
-    let (request_id, clock) = desk.request(&args.repeat);
+    context.output.clock =
+        Plants::fetch(&client, context).await?.machine_clock(&machine, &context.output.clock)?;
+    let (request_id, clock) = context.request(&args.repeat);
     let taken = windows("START..END", &args.taken, clock.now_s(), &clock)?;
     let rest = without(&taken, &args.successor, old, &clock)?;
     match known.iter().find(|other| plain(&other.id) == rest.id && other.machine_id == machine) {
         Some(there) if !there.withdrawn && as_asked(there, &clock) == rest => {}
         Some(_) => {
-            let told = format!("--as {}: another offer has this id; accepted is a new one", rest.id);
+            let told = format!("--as {}: another offer has this id; choose a new one", rest.id);
             return Err(Failure::Usage(told));
         }
         None => {
@@ -366,17 +371,18 @@ async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
     };
     let answer = client.withdraw_offer(request).await;
     if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
-        desk.output.notice(format!(
-            "Nothing is taken back yet. 'millpool offers withdraw {} --preview' says what it would disturb. Then repeat \
-             this with --accept-disturbance, or leave all as it was by 'millpool offers withdraw {}'.",
+        context.output.notice(format!(
+            "No time has been taken out yet. 'millpool offers withdraw {} --preview' shows what would be \
+             displaced. Repeat this command with --accept-disturbance, or undo it with 'millpool offers \
+             withdraw {}'.",
             args.id, args.successor
         ))?;
     }
     // Something has happened by now: where nobody could be reached, too, it is to be repeated.
     let answer = answer.map_err(|error| Failure::Client(error).of_write(&request_id, true))?;
-    desk.output.answer("WithdrawOfferResponse", &answer, |output| {
+    context.output.answer("WithdrawOfferResponse", &answer, |output| {
         output.line(format!(
-            "{} lends the rest of {}, without {}.",
+            "{} replaces {}, without {}.",
             args.successor,
             args.id,
             stretches(&taken, &output.clock)
@@ -385,7 +391,7 @@ async fn except(args: &ExceptOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failu
         Ok(output.notice(zone_note([&clock]))?)
     })?;
     let others = known.iter().filter(|other| other.machine_id == machine && !other.withdrawn);
-    notice_lent(&taken, others.filter(|other| other.id != old.id), &mut desk.output)
+    notice_lent(&taken, others.filter(|other| other.id != old.id), &mut context.output)
 }
 
 /// What is left of the offer that is meant, as an offer of its own.
@@ -416,11 +422,11 @@ fn as_asked(offer: &Offer, clock: &Clock) -> Offer {
     Offer { id, from_s, until_s, open: Vec::new(), withdrawn: false, revision: 0, ..offer.clone() }
 }
 
-async fn withdraw(args: &WithdrawOfferArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
+async fn withdraw(args: &WithdrawOfferArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let (request_id, _) = match args.preview {
         // It writes nothing.
-        true => args.repeat.request(&desk.output.clock),
-        false => desk.request(&args.repeat),
+        true => args.repeat.request(&context.output.clock),
+        false => context.request(&args.repeat),
     };
     let request = WithdrawOfferRequest {
         request_id,
@@ -428,17 +434,18 @@ async fn withdraw(args: &WithdrawOfferArgs, desk: &mut Desk<'_>) -> Result<(), F
         preview: args.preview,
         accept_disturbance: args.accept_disturbance,
     };
-    let client = desk.client()?;
+    let client = context.client()?;
     let answer = client.withdraw_offer(request).await?;
     // The withdrawal is done; if the plant's zone cannot be read now, the times still carry their UTC offset.
-    if let Some(offer) = answer.offer.as_ref().filter(|_| !answer.disturbed.is_empty() && !desk.output.json)
-        && let Ok(plants) = Plants::fetch(&client, desk).await
-        && let Ok(clock) = plants.machine_clock(&offer.machine_id, &desk.output.clock)
+    if let Some(offer) =
+        answer.offer.as_ref().filter(|_| !answer.disturbed.is_empty() && !context.output.json)
+        && let Ok(plants) = Plants::fetch(&client, context).await
+        && let Ok(clock) = plants.machine_clock(&offer.machine_id, &context.output.clock)
     {
-        desk.output.notice(zone_note([&clock]))?;
-        desk.output.clock = clock;
+        context.output.notice(zone_note([&clock]))?;
+        context.output.clock = clock;
     }
-    desk.output.answer("WithdrawOfferResponse", &answer, |output| {
+    context.output.answer("WithdrawOfferResponse", &answer, |output| {
         show_withdrawal(&args.id, args.preview, &answer, output)
     })
 }
@@ -452,10 +459,10 @@ fn show_withdrawal(
     let count = answer.disturbed.len();
     let operations = plant_time::operations(count);
     output.line(match (is_preview, count) {
-        (true, 0) => format!("Withdrawing {id} would disturb nothing."),
-        (true, _) => format!("Withdrawing {id} would take the place of {operations}:"),
-        (false, 0) => format!("{id} is withdrawn; it disturbed nothing."),
-        (false, _) => format!("{id} is withdrawn; {operations} lost a place:"),
+        (true, 0) => format!("Withdrawing {id} would displace nothing."),
+        (true, _) => format!("Withdrawing {id} would displace {operations}:"),
+        (false, 0) => format!("{id} is withdrawn; nothing was displaced."),
+        (false, _) => format!("{id} is withdrawn; {operations} displaced:"),
     })?;
     plant_time::show_disturbed(&answer.disturbed, output)
 }
@@ -466,24 +473,24 @@ fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), F
     let mut sheet = Sheet::new(&columns);
     for (offer, clock) in offers.iter().zip(clocks) {
         let open_s: i64 = offer.open.iter().map(|window| window.end_s - window.start_s).sum();
-        let shifts: Vec<String> = offer.shifts.iter().map(shown::shift).collect();
+        let shifts: Vec<String> = offer.shifts.iter().map(display::shift).collect();
         let shifts =
             if offer.standing && shifts.is_empty() { "plant calendar".to_owned() } else { shifts.join("; ") };
         let (first, last) = (offer.open.first(), offer.open.last());
         let until = match offer.standing {
             true => "standing".to_owned(),
-            false => shown::time(last.map_or(offer.until_s, |window| window.end_s), clock),
+            false => display::time(last.map_or(offer.until_s, |window| window.end_s), clock),
         };
         let state = if offer.withdrawn { (Tone::Faint, "withdrawn") } else { (Tone::Good, "lent") };
         sheet.toned(vec![
             (Tone::Strong, offer.id.clone()),
             (Tone::Plain, offer.machine_id.clone()),
             (Tone::Plain, shifts),
-            (Tone::Plain, shown::time(first.map_or(offer.from_s, |window| window.start_s), clock)),
+            (Tone::Plain, display::time(first.map_or(offer.from_s, |window| window.start_s), clock)),
             (Tone::Plain, until),
             (Tone::Plain, offer.open.len().to_string()),
-            (Tone::Plain, shown::duration(i64::from(offer.notice_s))),
-            (Tone::Plain, format!("{} h", shown::grouped(u64::try_from(open_s).unwrap_or(0) / 3600))),
+            (Tone::Plain, display::duration(i64::from(offer.notice_s))),
+            (Tone::Plain, format!("{} h", display::grouped(u64::try_from(open_s).unwrap_or(0) / 3600))),
             (state.0, state.1.to_owned()),
         ]);
     }

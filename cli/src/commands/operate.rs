@@ -1,13 +1,13 @@
-//! `millpool nodes`, `millpool principals` and `millpool policy`: the operator's side.
+//! `millpool nodes`, `millpool principals` and `millpool policy`: cluster administration.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_file};
 use super::repeat::RepeatArgs;
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
-use crate::written::{self, When, flag};
+use crate::parse::{self, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AddNodeRequest, GetPolicyRequest, GetStatusRequest, ListPrincipalsRequest, ListPrincipalsResponse, Node,
@@ -19,34 +19,34 @@ use std::time::Duration;
 /// The coordinators of the cluster.
 #[derive(Subcommand, Debug)]
 pub enum NodesCommand {
-    /// Lists nodes, as the answering node knows them
+    /// List the nodes, as seen by the responding node
     List,
-    /// Adds a node: first as a learner, then, caught up, as a voter
+    /// Add a node as a learner, and promote it to voter once it has caught up
     #[command(after_help = "\
-It may take a quarter of an hour to catch up, and is waited for. --timeout limits how long a coordinator that \
-can add it is looked for.")]
+The command waits up to 15 minutes for the node to catch up. --timeout limits only the time spent finding a \
+coordinator that can add it.")]
     Add {
-        /// Its id, never used before
+        /// Node id; it must never have been used before
         id: u64,
-        /// Address of its peers' listener
+        /// The node's peer address
         #[arg(long, value_name = "HOST:PORT")]
         peer: String,
-        /// Address of its public listener
+        /// The node's public address
         #[arg(long, value_name = "HOST:PORT")]
         public: String,
     },
-    /// Removes a node. Its id is never used again
+    /// Remove a node. Its id cannot be reused
     Remove {
-        /// Which
+        /// Node id
         id: u64,
     },
-    /// Hands leadership to another voter
+    /// Transfer leadership to another voter
     TransferLeader {
-        /// To which voter; 0 lets the leader choose the one that is furthest
+        /// Id of the new leader; 0 picks the most up-to-date voter
         #[arg(default_value_t = 0)]
         id: u64,
     },
-    /// Writes a snapshot on one node now
+    /// Take a snapshot on one node now
     Snapshot {
         /// Public address of the node [default: the preferred endpoint]
         #[arg(long, value_name = "HOST:PORT")]
@@ -58,9 +58,9 @@ can add it is looked for.")]
 const JOIN_PATIENCE: Duration = Duration::from_secs(15 * 60);
 
 /// Runs `nodes`.
-pub async fn nodes(command: &NodesCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
-    let output = &mut desk.output;
+pub async fn nodes(command: &NodesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
+    let output = &mut context.output;
     match command {
         NodesCommand::List => {
             let answer = client.get_status(GetStatusRequest {}).await?;
@@ -87,7 +87,7 @@ pub async fn nodes(command: &NodesCommand, desk: &mut Desk<'_>) -> Result<(), Fa
         NodesCommand::TransferLeader { id } => {
             let answer = client.transfer_leader(TransferLeaderRequest { node_id: *id }).await?;
             output.answer("TransferLeaderResponse", &answer, |output| {
-                Ok(output.line(format!("Node {} leads.", answer.leader_id))?)
+                Ok(output.line(format!("Node {} is the leader.", answer.leader_id))?)
             })
         }
         NodesCommand::Snapshot { at } => {
@@ -95,7 +95,7 @@ pub async fn nodes(command: &NodesCommand, desk: &mut Desk<'_>) -> Result<(), Fa
             let answer = one.unwrap_or(client).take_snapshot(TakeSnapshotRequest {}).await?;
             output.answer("TakeSnapshotResponse", &answer, |output| {
                 let node = answer.header.as_ref().map_or(0, |header| header.node_id);
-                let index = shown::grouped(answer.snapshot_index);
+                let index = display::grouped(answer.snapshot_index);
                 Ok(output.line(format!("Node {node} wrote a snapshot up to log index {index}."))?)
             })
         }
@@ -103,12 +103,12 @@ pub async fn nodes(command: &NodesCommand, desk: &mut Desk<'_>) -> Result<(), Fa
 }
 
 fn show_nodes(nodes: &[Node], leader: u64, output: &mut Output) -> Result<(), Failure> {
-    let mut sheet = Sheet::new(&["NODE", "PEERS", "PUBLIC", "ROLE", ">ON DISK UP TO"]);
+    let mut sheet = Sheet::new(&["NODE", "PEERS", "PUBLIC", "ROLE", ">MATCHED INDEX"]);
     for node in nodes {
         let on_disk = match node.matched_index {
             // Only the leader knows.
             0 => "–".to_owned(),
-            index => shown::grouped(index),
+            index => display::grouped(index),
         };
         let role = match node.voter {
             _ if node.id == leader => (Tone::Good, "leader"),
@@ -129,25 +129,25 @@ fn show_nodes(nodes: &[Node], leader: u64, output: &mut Output) -> Result<(), Fa
 /// Who may call.
 #[derive(Subcommand, Debug)]
 pub enum PrincipalsCommand {
-    /// Lists principals, without tokens
+    /// List principals, without their tokens
     List(LimitArgs),
-    /// Creates a principal, or replaces its token: the former one is refused from then on. The new one is shown this once
+    /// Create a principal or replace its token. The previous token stops working, and the new one is shown only once
     #[command(after_help = "\
 Examples:
   millpool principals put acme --role buyer --expires +90d
   millpool principals put yubei-2 --role agent")]
     Put(PutPrincipalArgs),
-    /// Takes a principal's access away
+    /// Revoke a principal's access
     Revoke(RevokePrincipalArgs),
 }
 
 /// A principal, as flags.
 #[derive(Args, Debug)]
 pub struct PutPrincipalArgs {
-    /// Its id: a buyer's, a member's, a plant's for an agent
+    /// The buyer's or member's id, or the plant's id for an agent
     id: String,
     /// buyer, member, agent, operator or auditor
-    #[arg(long, value_name = "ROLE", value_parser = flag(written::role))]
+    #[arg(long, value_name = "ROLE", value_parser = flag(parse::role))]
     role: Role,
     /// When its token expires [default: +400d for an agent, +90d for others]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -165,45 +165,47 @@ fn good_for_days(role: Role) -> u32 {
 /// Which principal.
 #[derive(Args, Debug)]
 pub struct RevokePrincipalArgs {
-    /// Its id
+    /// The principal's id
     id: String,
-    /// Its role
-    #[arg(long, value_name = "ROLE", value_parser = flag(written::role))]
+    /// The principal's role
+    #[arg(long, value_name = "ROLE", value_parser = flag(parse::role))]
     role: Role,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
 /// Runs `principals`.
-pub async fn principals(command: &PrincipalsCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn principals(command: &PrincipalsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
-        PrincipalsCommand::List(limit) => list_principals(*limit, desk).await,
-        PrincipalsCommand::Put(args) => put_principal(args, desk).await,
+        PrincipalsCommand::List(limit) => list_principals(*limit, context).await,
+        PrincipalsCommand::Put(args) => put_principal(args, context).await,
         PrincipalsCommand::Revoke(args) => {
-            let (request_id, _) = desk.request(&args.repeat);
+            let (request_id, _) = context.request(&args.repeat);
             let request = RevokePrincipalRequest { request_id, role: args.role.into(), id: args.id.clone() };
-            let answer = desk.client()?.revoke_principal(request).await?;
-            desk.output.answer("RevokePrincipalResponse", &answer, |output| {
+            let answer = context.client()?.revoke_principal(request).await?;
+            context.output.answer("RevokePrincipalResponse", &answer, |output| {
                 show_principals(answer.principal.as_slice(), output)
             })
         }
     }
 }
 
-async fn list_principals(limit: LimitArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+async fn list_principals(limit: LimitArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     let (header, principals, next_page_token) = gather(limit, async |page| {
         let answer = client.list_principals(ListPrincipalsRequest { page: Some(page) }).await?;
         Ok((answer.header, answer.principals, answer.next_page_token))
     })
     .await?;
     let all = ListPrincipalsResponse { header, principals, next_page_token };
-    desk.output.answer("ListPrincipalsResponse", &all, |output| show_principals(&all.principals, output))?;
-    notice_rest(all.principals.len(), &all.next_page_token, &mut desk.output)
+    context
+        .output
+        .answer("ListPrincipalsResponse", &all, |output| show_principals(&all.principals, output))?;
+    notice_rest(all.principals.len(), &all.next_page_token, &mut context.output)
 }
 
-async fn put_principal(args: &PutPrincipalArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (request_id, clock) = desk.request(&args.repeat);
+async fn put_principal(args: &PutPrincipalArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (request_id, clock) = context.request(&args.repeat);
     let expires = args.expires.clone().unwrap_or(When::In(good_for_days(args.role) * 86_400));
     let expires = expires.resolve_s(&clock).map_err(|error| format!("--expires: {error}"))?;
     let request = PutPrincipalRequest {
@@ -215,26 +217,27 @@ async fn put_principal(args: &PutPrincipalArgs, desk: &mut Desk<'_>) -> Result<(
             revoked: false,
         }),
     };
-    let client = desk.client()?;
+    let client = context.client()?;
     let mut answer = client.put_principal(request.clone()).await?;
     if answer.token.is_empty() && !args.repeat.is_repeated() {
         // The first answer was lost on its way here, and its token with it: nobody has seen that one.
-        let (request_id, _) = desk.request(&args.repeat);
+        let (request_id, _) = context.request(&args.repeat);
         let again = PutPrincipalRequest { request_id: request_id.clone(), ..request };
         // Whatever comes of it, the former token is good no more.
         let put = client.put_principal(again).await;
         answer = put.map_err(|error| Failure::Client(error).of_write(&request_id, true))?;
     }
-    desk.output.answer("PutPrincipalResponse", &answer, |output| {
+    context.output.answer("PutPrincipalResponse", &answer, |output| {
         show_principals(answer.principal.as_slice(), output)?;
         if !answer.token.is_empty() {
-            output.line(format!("\nToken, shown only now:\n{}", answer.token))?;
+            output.line(format!("\nToken (shown only once):\n{}", answer.token))?;
         }
         Ok(())
     })?;
     if answer.token.is_empty() {
-        desk.output.notice(
-            "The token is told once, with the first answer. Put the principal again without --request-id for a new one.",
+        context.output.notice(
+            "The token is only in the first response. Run the command without --request-id to get a new \
+             one.",
         )?;
     }
     Ok(())
@@ -250,13 +253,13 @@ fn show_principals(principals: &[Principal], output: &mut Output) -> Result<(), 
         let state = match principal.revoked {
             true => (Tone::Bad, "revoked"),
             false if principal.expires_at_s <= now_s => (Tone::Warn, "expired"),
-            false if principal.expires_at_s <= now_s + ENDS_SOON_S => (Tone::Warn, "ends soon"),
+            false if principal.expires_at_s <= now_s + ENDS_SOON_S => (Tone::Warn, "expires soon"),
             false => (Tone::Good, "valid"),
         };
         sheet.toned(vec![
             (Tone::Strong, principal.id.clone()),
-            (Tone::Plain, shown::role(principal.role()).to_owned()),
-            (Tone::Plain, shown::time(principal.expires_at_s, &output.clock)),
+            (Tone::Plain, display::role(principal.role()).to_owned()),
+            (Tone::Plain, display::time(principal.expires_at_s, &output.clock)),
             (state.0, state.1.to_owned()),
         ]);
     }
@@ -266,9 +269,9 @@ fn show_principals(principals: &[Principal], output: &mut Output) -> Result<(), 
 /// The rules that the alliance has given itself.
 #[derive(Subcommand, Debug)]
 pub enum PolicyCommand {
-    /// Shows the policy
+    /// Show the policy
     Get,
-    /// Replaces the policy by a file
+    /// Replace the policy with the contents of a file
     #[command(after_help = "\
 Example:
   millpool policy get --json | jq .policy > policy.json
@@ -278,19 +281,20 @@ Example:
 }
 
 /// Runs `policy`.
-pub async fn policy(command: &PolicyCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+pub async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     match command {
         PolicyCommand::Get => {
             let answer = client.get_policy(GetPolicyRequest::default()).await?;
-            desk.output
+            context
+                .output
                 .answer("GetPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
         }
         PolicyCommand::Put(args) => {
             let Some(path) = &args.file else {
-                return Err(Failure::Usage("say which policy with --file FILE".to_owned()));
+                return Err(Failure::Usage("give the new policy with --file FILE".to_owned()));
             };
-            let (request_id, clock) = desk.request(&args.repeat);
+            let (request_id, clock) = context.request(&args.repeat);
             let policy: Policy = from_file("Policy", path, &clock)?;
             let request = PutPolicyRequest {
                 request_id,
@@ -298,7 +302,8 @@ pub async fn policy(command: &PolicyCommand, desk: &mut Desk<'_>) -> Result<(), 
                 policy: Some(policy),
             };
             let answer = client.put_policy(request).await?;
-            desk.output
+            context
+                .output
                 .answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
         }
     }
@@ -309,33 +314,37 @@ const SHIFT_S: u32 = 28_800;
 
 fn show_policy(policy: Option<&Policy>, output: &mut Output) -> Result<(), Failure> {
     let Some(policy) = policy else { return Ok(()) };
-    let time = |seconds: u32| shown::duration(i64::from(seconds));
+    let time = |seconds: u32| display::duration(i64::from(seconds));
     let transport = policy.transport.unwrap_or_default();
     let history = match policy.history_keep_s {
-        0 => "as long as there is room".to_owned(),
+        0 => "until the storage limit is reached".to_owned(),
         seconds => time(seconds),
     };
     output.line(output.paint(Tone::Strong, &format!("Policy, revision {}", policy.revision)))?;
     output.particulars(&[
         ("freeze horizon", time(policy.freeze_s)),
-        ("lead before new work", time(policy.lead_s)),
+        ("lead time for new work", time(policy.lead_s)),
         ("promise slack", time(policy.promise_slack_s)),
-        ("quotes stand for", time(policy.quote_valid_s)),
-        ("a late minute costs", shown::money(policy.tardiness_fen_per_minute)),
-        ("transport time", format!("{} + {} a km", time(transport.base_s), time(transport.s_per_km))),
+        ("quote validity", time(policy.quote_valid_s)),
+        ("cost per late minute", display::money(policy.tardiness_fen_per_minute)),
+        ("transport time", format!("{} + {} per km", time(transport.base_s), time(transport.s_per_km))),
         (
             "transport price",
-            format!("{} + {} a km", shown::money(transport.base_fen), shown::money(transport.fen_per_km)),
+            format!(
+                "{} + {} per km",
+                display::money(transport.base_fen),
+                display::money(transport.fen_per_km)
+            ),
         ),
-        ("transport carbon", format!("{} g CO2e a km", transport.g_per_km)),
-        ("request ids kept", time(policy.request_id_keep_s)),
-        ("holds a buyer may have", policy.holds_max_per_buyer.to_string()),
-        ("what is over is known for", history),
+        ("transport carbon", format!("{} g CO2e per km", transport.g_per_km)),
+        ("request id retention", time(policy.request_id_keep_s)),
+        ("maximum holds per buyer", policy.holds_max_per_buyer.to_string()),
+        ("closed booking retention", history),
         (
-            "days begin at",
+            "day starts at",
             format!("{:02}:{:02} UTC", policy.day_start_s / 3600, policy.day_start_s / 60 % 60),
         ),
-        ("a shift is", time(if policy.shift_s == 0 { SHIFT_S } else { policy.shift_s })),
+        ("shift length", time(if policy.shift_s == 0 { SHIFT_S } else { policy.shift_s })),
     ])?;
     if policy.grid_factors.is_empty() {
         return Ok(());

@@ -1,4 +1,4 @@
-//! Lists that come in pages.
+//! Pagination of list RPCs.
 
 use super::LIST_PAGE;
 use crate::failure::Failure;
@@ -9,7 +9,7 @@ use millpool_proto::v1::{Header, Page};
 /// How much of a list is wanted.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct LimitArgs {
-    /// Most rows to show; 0 shows all
+    /// Maximum number of rows; 0 shows all
     #[arg(long, value_name = "N", default_value_t = 100)]
     pub limit: usize,
 }
@@ -41,5 +41,5 @@ pub fn notice_rest(shown: usize, rest: &str, output: &mut Output) -> Result<(), 
     if rest.is_empty() {
         return Ok(());
     }
-    Ok(output.notice(format!("The first {shown}; --limit 0 shows all."))?)
+    Ok(output.notice(format!("Showing the first {shown}; --limit 0 shows all."))?)
 }

@@ -1,19 +1,20 @@
 //! `millpool plan`: the pool's plan as a table, as bars in the terminal, or drawn as SVG.
 
 use super::status::optimisation;
-use super::{Desk, save};
+use super::{Context, save};
+use crate::display;
 use crate::failure::Failure;
 use crate::gantt::{self, Grouping};
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
-use crate::written::{When, flag};
+use crate::parse::{When, flag};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{GetPlanRequest, GetPlanResponse, OperationState, PlanEntry};
 use std::path::{Path, PathBuf};
 
-/// Shows the plan, as far as you may see it.
+/// Show the production plan.
 ///
-/// A buyer sees its own bookings, a member the work on its machines, operators and auditors all of it and its figures.
+/// Buyers see their own bookings, and members the work on their machines. Operators and auditors see the whole plan and
+/// its statistics.
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Examples:
@@ -28,19 +29,19 @@ pub struct PlanArgs {
     /// Only machines of this plant
     #[arg(long, value_name = "PLANT", default_value = "")]
     plant: String,
-    /// From this time on [default: now]
+    /// Start of the period [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     from: Option<When>,
-    /// Up to this time [default: the end of the last assignment]
+    /// End of the period [default: the end of the last assignment]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     until: Option<When>,
-    /// Draw it as a Gantt chart into this file ('-' for standard output)
+    /// Write a Gantt chart to this file ('-' for standard output)
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
     /// How the chart groups its machines
     #[arg(long, value_enum, default_value_t = Group::Plant)]
     group: Group,
-    /// Draw it as bars in the terminal
+    /// Draw the plan as bars in the terminal
     #[arg(long, conflicts_with = "svg")]
     bars: bool,
 }
@@ -53,8 +54,8 @@ enum Group {
 }
 
 /// Runs it.
-pub async fn run(args: &PlanArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let clock = &desk.output.clock;
+pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let clock = &context.output.clock;
     let from_s = args.from.as_ref().map_or(Ok(0), |from| from.resolve_s(clock));
     let from_s = from_s.map_err(|error| format!("--from: {error}"))?;
     let start_s = from_s.max(clock.now_s());
@@ -67,8 +68,8 @@ pub async fn run(args: &PlanArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
         until_s,
         consistency: None,
     };
-    let plan = desk.client()?.get_plan(request).await?;
-    let output = &mut desk.output;
+    let plan = context.client()?.get_plan(request).await?;
+    let output = &mut context.output;
     if let Some(path) = &args.svg {
         let group = if args.group == Group::Class { Grouping::Class } else { Grouping::Plant };
         return draw(&plan, (from_s, until_s), group, path, output);
@@ -108,15 +109,15 @@ fn figures(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
     );
     output.line(heading)?;
     output.particulars(&[
-        ("cost", shown::money(summary.cost_fen)),
+        ("cost", display::money(summary.cost_fen)),
         ("last optimisation", optimisation(summary, output)),
         (
             "allocation",
             format!(
                 "{} of open time ({} of {})",
-                shown::share(summary.booked_s, summary.open_s),
-                shown::duration(summary.booked_s),
-                shown::duration(summary.open_s)
+                display::share(summary.booked_s, summary.open_s),
+                display::duration(summary.booked_s),
+                display::duration(summary.open_s)
             ),
         ),
     ])?;
@@ -132,9 +133,9 @@ fn table(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
             (&entry.machine_id, place.start_s),
             vec![
                 (Tone::Strong, entry.machine_id.clone()),
-                (Tone::Plain, shown::time(place.start_s, &output.clock)),
-                (Tone::Plain, shown::time(place.end_s, &output.clock)),
-                (Tone::Plain, shown::duration(place.end_s - place.start_s)),
+                (Tone::Plain, display::time(place.start_s, &output.clock)),
+                (Tone::Plain, display::time(place.end_s, &output.clock)),
+                (Tone::Plain, display::duration(place.end_s - place.start_s)),
                 (Tone::Plain, gantt::lot_name(entry)),
                 (Tone::Plain, place.operation.to_string()),
                 (Tone::Plain, entry.setup_family.clone()),
@@ -146,9 +147,9 @@ fn table(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
         let window = changeover.window.unwrap_or_default();
         let row = vec![
             (Tone::Strong, changeover.machine_id.clone()),
-            (Tone::Plain, shown::time(window.start_s, &output.clock)),
-            (Tone::Plain, shown::time(window.end_s, &output.clock)),
-            (Tone::Plain, shown::duration(window.end_s - window.start_s)),
+            (Tone::Plain, display::time(window.start_s, &output.clock)),
+            (Tone::Plain, display::time(window.end_s, &output.clock)),
+            (Tone::Plain, display::duration(window.end_s - window.start_s)),
             (Tone::Faint, "–".to_owned()),
             (Tone::Plain, String::new()),
             (Tone::Plain, changeover.setup_family.clone()),
@@ -168,7 +169,7 @@ fn state(entry: &PlanEntry) -> &'static str {
     let state = entry.assignment.as_ref().map_or(OperationState::Planned, |place| place.state());
     match state {
         OperationState::Planned if entry.frozen => "frozen",
-        state => shown::operation_state(state),
+        state => display::operation_state(state),
     }
 }
 
@@ -206,7 +207,7 @@ fn bars(plan: &GetPlanResponse, span: (i64, i64), output: &mut Output) -> Result
         let bar: String = cells.into_iter().collect();
         output.line(format!("{:label$}  {}", row.machine_id, bar.trim_end()))?;
     }
-    let (first, last) = (shown::time(from_s, &output.clock), shown::time(until_s, &output.clock));
+    let (first, last) = (display::time(from_s, &output.clock), display::time(until_s, &output.clock));
     let between = columns.saturating_sub(first.chars().count() + last.chars().count());
     output.line(format!("{:label$}  {first}{:between$}{last}", "", ""))?;
     let changeover = if plan.changeovers.is_empty() { "" } else { "  ▒ changeover" };

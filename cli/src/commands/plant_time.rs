@@ -1,12 +1,12 @@
 //! Times in a plant's zone, for `offers`, `block` and `calendar`: a planner's dates mean the plant's days, on any computer.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather};
 use crate::client::Client;
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::shown;
-use crate::written::{Clock, Stretch, When};
+use crate::parse::{Clock, Stretch, When};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, civil};
 use millpool_proto::v1::{DisturbedOperation, ListMachinesRequest, ListPlantsRequest, Window};
@@ -76,13 +76,14 @@ pub fn date(second: i64, clock: &Clock) -> Result<civil::Date, String> {
 /// The windows of a flag's periods, with weekdays after `after_s`. A period that has passed is refused as a mistake.
 pub fn windows(flag: &str, written: &[Period], after_s: i64, clock: &Clock) -> Result<Vec<Window>, Failure> {
     let window = |period: &Period| match period.resolve(after_s, clock)? {
-        (_, end_s) if end_s <= clock.now_s() => {
-            Err(format!("a stretch that is still to end, and not one until {}", shown::time(end_s, clock)))
-        }
+        (_, end_s) if end_s <= clock.now_s() => Err(format!(
+            "a period that ends in the future, but this one ended at {}",
+            display::time(end_s, clock)
+        )),
         (start_s, end_s) => Ok(Window { start_s, end_s }),
     };
     let windows: Result<Vec<Window>, String> = written.iter().map(window).collect();
-    Ok(windows.map_err(|accepted| format!("{flag}: accepted is {accepted}"))?)
+    Ok(windows.map_err(|accepted| format!("{flag}: expected {accepted}"))?)
 }
 
 /// The time that two windows have in common.
@@ -94,7 +95,7 @@ pub fn common(one: &Window, other: &Window) -> Option<Window> {
 /// Windows as text.
 pub fn stretches(windows: &[Window], clock: &Clock) -> String {
     let stretch =
-        |w: &Window| format!("{} to {}", shown::time(w.start_s, clock), shown::time(w.end_s, clock));
+        |w: &Window| format!("{} to {}", display::time(w.start_s, clock), display::time(w.end_s, clock));
     windows.iter().map(stretch).collect::<Vec<_>>().join(", ")
 }
 
@@ -109,7 +110,7 @@ pub struct Plants {
 
 impl Plants {
     /// Asks the coordinators.
-    pub async fn fetch(client: &Client, desk: &Desk<'_>) -> Result<Self, Failure> {
+    pub async fn fetch(client: &Client, context: &Context<'_>) -> Result<Self, Failure> {
         let all = LimitArgs { limit: 0 };
         let (_, machines, _) = gather(all, async |page| {
             let request = ListMachinesRequest { page: Some(page), ..Default::default() };
@@ -126,7 +127,7 @@ impl Plants {
         Ok(Plants {
             of_machine: machines.into_iter().map(|machine| (machine.id, machine.plant_id)).collect(),
             zones: plants.into_iter().map(|plant| (plant.id, plant.time_zone)).collect(),
-            is_utc: desk.invocation.iter().any(|word| word == "--utc"),
+            is_utc: context.invocation.iter().any(|word| word == "--utc"),
         })
     }
 
@@ -184,7 +185,7 @@ pub fn show_displaced(
     output.line(match (is_dry_run, disturbed.is_empty()) {
         (true, true) => "No booked work would be displaced. Nothing was changed.".to_owned(),
         (true, false) => {
-            format!("{count} would be displaced. Nothing was changed; add --accept-disturbance to go ahead.")
+            format!("{count} would be displaced. Nothing was changed; add --accept-disturbance to proceed.")
         }
         (false, true) => "No booked work was displaced.".to_owned(),
         (false, false) => format!("{count} displaced, to be rescheduled:"),
@@ -201,15 +202,15 @@ pub fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> 
     for disturbed in disturbed {
         let operation = disturbed.operation.to_string();
         let Some(window) = disturbed.window else {
-            sheet.row(["a part's next", &operation, "another member's", "–", "–"].map(str::to_owned));
+            sheet.row(["(next step)", &operation, "(another member)", "–", "–"].map(str::to_owned));
             continue;
         };
         sheet.row([
             disturbed.booking_id.clone(),
             operation,
             disturbed.machine_id.clone(),
-            shown::time(window.start_s, &output.clock),
-            shown::time(window.end_s, &output.clock),
+            display::time(window.start_s, &output.clock),
+            display::time(window.end_s, &output.clock),
         ]);
     }
     Ok(output.sheet(&sheet)?)
@@ -219,8 +220,7 @@ pub fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> 
 pub const WOULD_DISTURB: &str = "WOULD_DISTURB";
 
 /// What to do after such a refusal.
-pub const DISTURBANCE_HINT: &str =
-    "Nothing was changed. --dry-run lists the work that would be displaced; --accept-disturbance goes ahead.";
+pub const DISTURBANCE_HINT: &str = "Nothing was changed. --dry-run lists the work that would be displaced; add --accept-disturbance to proceed.";
 
 #[cfg(test)]
 mod tests {

@@ -1,5 +1,4 @@
-//! What creating and changing things have in common: a file or flags, the revision that the caller has
-//! seen, and the request id.
+//! Options shared by the `put` commands: input file, expected revision and request id.
 //!
 //! Flags change what is there and create what is not. A file is the whole of it: it creates, unless it
 //! carries the revision that it replaces.
@@ -7,7 +6,7 @@
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
 use crate::json;
-use crate::written::Clock;
+use crate::parse::Clock;
 use clap::Args;
 use prost::Message;
 use std::path::{Path, PathBuf};
@@ -15,11 +14,10 @@ use std::path::{Path, PathBuf};
 /// Flags of every put.
 #[derive(Args, Clone, Debug)]
 pub struct PutArgs {
-    /// The whole of it as a JSON or TOML file, with the contract's field names ('-' reads JSON from
-    /// standard input)
+    /// Read the whole record from a JSON or TOML file that uses the API's field names ('-' reads standard input)
     #[arg(long, value_name = "FILE")]
     pub file: Option<PathBuf>,
-    /// Replace only this revision [default: the file's, or the one that the flags changed]
+    /// Update only if the stored revision is this one [default: the file's revision, or the current one]
     #[arg(long, value_name = "N")]
     pub expected_revision: Option<u64>,
     /// Whether it is repeated
@@ -55,7 +53,7 @@ pub fn from_full_file<M: Message + Default>(
     let refused = |told: String| Failure::Usage(format!("--file {}: {told}", path.display()));
     let value = json::file(path)?;
     if let Some(field) = json::left_out(name, &value, needed) {
-        return Err(refused(format!("{field} is missing; accepted: a value for it, also if it is 0")));
+        return Err(refused(format!("{field} is missing; give a value, even if it is 0")));
     }
     json::read(name, value, clock).map_err(refused)
 }
@@ -80,5 +78,5 @@ pub fn lacks(what: &str, id: &str, flags: &[(&str, bool)]) -> Result<(), Failure
     if missing.is_empty() {
         return Ok(());
     }
-    Err(Failure::Usage(format!("there is no {what} '{id}' yet; to create it, say {}", missing.join(", "))))
+    Err(Failure::Usage(format!("there is no {what} '{id}' yet; to create it, give {}", missing.join(", "))))
 }

@@ -1,11 +1,12 @@
-//! `millpool quote`: what could be had, and how to book it.
+//! `millpool quote`: options for an order, and the command that books one.
 
-use super::{Desk, json_of};
+use super::details::{DetailsArgs, DrawingFiles};
+use super::{Context, json_of};
 use crate::failure::Failure;
 use crate::order::OrderArgs;
 use crate::output::{Output, Sheet, Tone};
-use crate::written::Clock;
-use crate::{route, shown};
+use crate::parse::Clock;
+use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
     Assignment, Note, Obstacle, OperationState, Option as Choice, Order, QuoteRequest, QuoteResponse,
@@ -13,7 +14,7 @@ use millpool_proto::v1::{
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
-/// Asks for options: machines, dates, prices and carbon. Keeps nothing.
+/// Get options for an order (machines, dates, price, carbon) without booking.
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Examples:
@@ -26,33 +27,48 @@ Examples:
 pub struct QuoteArgs {
     #[command(flatten)]
     order: OrderArgs,
-    /// Show each option's operations and what its price is made of
+    /// Show each option's operations and price breakdown
     #[arg(long)]
     details: bool,
-    /// Keep the order and its options in a file, for 'millpool book --quote FILE --option N'
+    /// Save the order and its options for 'millpool book --quote FILE --option N'
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
+    #[command(flatten)]
+    order_details: DetailsArgs,
 }
 
+/// The key under which a saved quote lists the drawings that booking it uploads.
+pub(super) const SAVED_DRAWINGS: &str = "drawing_files";
+
 /// Runs it.
-pub async fn run(args: &QuoteArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let order = args.order.read(&desk.output.clock)?;
-    let quote = desk.client()?.quote(QuoteRequest { order: Some(order.clone()), consistency: None }).await?;
+pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let mut order = args.order.read(&context.output.clock)?;
+    args.order_details.apply(&mut order)?;
+    let drawings = &args.order_details.drawings;
+    DrawingFiles::check(drawings)?;
+    let quote =
+        context.client()?.quote(QuoteRequest { order: Some(order.clone()), consistency: None }).await?;
     if let Some(path) = &args.save {
-        let kept = json!({
+        let mut kept = json!({
             "order": json_of("Order", &order)?,
             "options": json_of("QuoteResponse", &quote)?["options"],
         });
+        if !drawings.is_empty() {
+            // The quote may be booked from another folder.
+            let absolute = |file: &PathBuf| std::path::absolute(file).map(|file| file.display().to_string());
+            let files = drawings.iter().map(absolute).collect::<Result<Vec<_>, _>>();
+            kept[SAVED_DRAWINGS] = files.map_err(|error| format!("--drawing: {error}"))?.into();
+        }
         std::fs::write(path, format!("{kept:#}\n"))
             .map_err(|error| format!("--save {}: {error}", path.display()))?;
     }
-    desk.output.answer("QuoteResponse", &quote, |output| {
+    context.output.answer("QuoteResponse", &quote, |output| {
         print(&order, &quote, args.details, output)?;
         notes(&quote.notes, output)?;
         flexible_promise(&quote, output)?;
         if !quote.options.is_empty() {
             output.line(how_to_book(
-                &desk.invocation,
+                &context.invocation,
                 args.save.as_deref(),
                 &quote.options,
                 &output.clock,
@@ -65,16 +81,16 @@ pub async fn run(args: &QuoteArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
 
 fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Output) -> Result<(), Failure> {
     if quote.options.is_empty() {
-        let heading = output.paint(Tone::Bad, "Nothing in the pool fits");
+        let heading = output.paint(Tone::Bad, "No options for");
         output.line(format!("{heading} {}.", in_words(order)))?;
         return obstacles(&quote.obstacles, output);
     }
     let (count, plural) = (quote.options.len(), if quote.options.len() == 1 { "" } else { "s" });
     output.line(format!("{count} option{plural} for {}", in_words(order)))?;
     let due = format!(
-        "wanted by {} ({})",
-        shown::time(order.due_s, &output.clock),
-        shown::relative(order.due_s, &output.clock)
+        "due {} ({})",
+        display::time(order.due_s, &output.clock),
+        display::relative(order.due_s, &output.clock)
     );
     output.line(format!("{due}\n"))?;
     let sheet = options(order, &quote.options, output);
@@ -89,24 +105,24 @@ fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Outpu
 }
 
 fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
-    let columns = ["#", "BEST FOR", "DONE", "AGAINST DUE", "PROMISED BY", ">PRICE", ">CARBON", "MACHINES"];
+    let columns = ["#", "BEST FOR", "DONE", "VS DUE DATE", "PROMISED BY", ">PRICE", ">CARBON", "MACHINES"];
     let mut sheet = Sheet::new(&columns);
     for (index, option) in options.iter().enumerate() {
-        let best: Vec<&str> = option.best_for().map(shown::objective).collect();
+        let best: Vec<&str> = option.best_for().map(display::objective).collect();
         let spare = order.due_s - option.completes_at_s;
         let against = match spare {
             _ if order.due_s == 0 => (Tone::Plain, String::new()),
-            0.. => (Tone::Good, format!("{} early", shown::duration(spare))),
-            _ => (Tone::Warn, format!("{} late", shown::duration(-spare))),
+            0.. => (Tone::Good, format!("{} early", display::duration(spare))),
+            _ => (Tone::Warn, format!("{} late", display::duration(-spare))),
         };
         sheet.toned(vec![
             (Tone::Strong, (index + 1).to_string()),
             (Tone::Strong, best.join(", ")),
-            (Tone::Plain, shown::time(option.completes_at_s, &output.clock)),
+            (Tone::Plain, display::time(option.completes_at_s, &output.clock)),
             against,
-            (Tone::Plain, shown::time(option.promised_by_s, &output.clock)),
-            (Tone::Plain, shown::money(option.price.as_ref().map_or(0, |price| price.total_fen))),
-            (Tone::Plain, shown::carbon(option.carbon.as_ref().map_or(0, |carbon| carbon.total_g))),
+            (Tone::Plain, display::time(option.promised_by_s, &output.clock)),
+            (Tone::Plain, display::money(option.price.as_ref().map_or(0, |price| price.total_fen))),
+            (Tone::Plain, display::carbon(option.carbon.as_ref().map_or(0, |carbon| carbon.total_g))),
             (Tone::Plain, machines(&option.assignments)),
         ]);
     }
@@ -117,26 +133,26 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
     let price = option.price.unwrap_or_default();
     let made_of = format!(
         "{} = {} processing + {} setup + {} transport",
-        shown::money(price.total_fen),
-        shown::amount(price.processing_fen),
-        shown::amount(price.setup_fen),
-        shown::amount(price.transport_fen)
+        display::money(price.total_fen),
+        display::amount(price.processing_fen),
+        display::amount(price.setup_fen),
+        display::amount(price.transport_fen)
     );
     let carbon = option.carbon.as_ref().map_or_else(String::new, |carbon| {
         format!(
             "{} CO2e = {} machines + {} transport; {} modelled, grid factors {}",
-            shown::carbon(carbon.total_g),
-            shown::carbon(carbon.machine_g),
-            shown::carbon(carbon.transport_g),
-            shown::energy(u64::try_from(carbon.energy_wh).unwrap_or(0)),
+            display::carbon(carbon.total_g),
+            display::carbon(carbon.machine_g),
+            display::carbon(carbon.transport_g),
+            display::energy(u64::try_from(carbon.energy_wh).unwrap_or(0)),
             carbon.grid_factors.join(", ")
         )
     });
     output.particulars(&[
         ("price", made_of),
         ("carbon", carbon),
-        ("first waits", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
-        ("stands until", shown::time(option.valid_until_s, &output.clock)),
+        ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
+        ("valid until", display::time(option.valid_until_s, &output.clock)),
     ])?;
     output.line("")?;
     let sheet = assignments(order, &option.assignments, output, false);
@@ -145,7 +161,7 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
 
 /// Where and when each operation is made; with its state, and its pieces where some are missing.
 pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states: bool) -> Sheet {
-    const OPTIONAL: [&str; 7] = ["SUB-LOT", "PIECES", "PAUSES", "THEN WAITS", "STATE", "GOOD", "SCRAPPED"];
+    const OPTIONAL: [&str; 7] = ["SUB-LOT", "PIECES", "PAUSES", "WAIT AFTER", "STATE", "GOOD", "SCRAPPED"];
     let mut sheet = Sheet::new(&[
         ">SUB-LOT",
         ">PIECES",
@@ -158,7 +174,7 @@ pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states
         ">TIME",
         ">CHANGEOVER",
         "PAUSES",
-        "THEN WAITS",
+        "WAIT AFTER",
         "STATE",
         ">GOOD",
         ">SCRAPPED",
@@ -169,25 +185,25 @@ pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states
     };
     let has_losses = states && places.iter().any(lacks_some);
     let count_if =
-        |is_shown: bool, count: u32| if is_shown { shown::grouped(count.into()) } else { String::new() };
+        |is_shown: bool, count: u32| if is_shown { display::grouped(count.into()) } else { String::new() };
     for place in places {
         let step = order.route.get(place.operation as usize);
         let state = match place.state() {
             _ if !states => "",
-            OperationState::Planned if place.end_s <= output.clock.now_s() => "not begun",
-            state => shown::operation_state(state),
+            OperationState::Planned if place.end_s <= output.clock.now_s() => "not started",
+            state => display::operation_state(state),
         };
         sheet.row([
             count_if(place.sub_lot > 0, place.sub_lot),
             count_if(place.sub_lot > 0, place.sub_lot_quantity),
             place.operation.to_string(),
-            step.map_or("", |step| shown::named_class(step.class(), &step.class_name)).to_owned(),
+            step.map_or("", |step| display::named_class(step.class(), &step.class_name)).to_owned(),
             place.machine_id.clone(),
             place.plant_id.clone(),
-            shown::time(place.start_s, &output.clock),
-            shown::time(place.end_s, &output.clock),
-            shown::duration(place.end_s - place.start_s),
-            shown::duration(i64::from(place.changeover_s)),
+            display::time(place.start_s, &output.clock),
+            display::time(place.end_s, &output.clock),
+            display::duration(place.end_s - place.start_s),
+            display::duration(i64::from(place.changeover_s)),
             step.map_or("", route::pause_in_words).to_owned(),
             step.map_or_else(String::new, |step| route::wait_in_words(step.wait_s, &step.outside_step)),
             state.to_owned(),
@@ -219,7 +235,7 @@ pub fn notes(notes: &[Note], output: &mut Output) -> Result<(), Failure> {
     }
     for note in notes {
         let label = output.paint(if note.code == "LATE" { Tone::Warn } else { Tone::Strong }, "Note:");
-        let text = shown::legible(&note.text, "", &output.clock);
+        let text = display::legible(&note.text, "", &output.clock);
         output.line(format!("{label} {text}"))?;
     }
     Ok(())
@@ -229,7 +245,7 @@ pub fn notes(notes: &[Note], output: &mut Output) -> Result<(), Failure> {
 fn flexible_promise(quote: &QuoteResponse, output: &mut Output) -> Result<(), Failure> {
     let later = quote.options.iter().find(|option| option.flexible_promised_by_s > option.promised_by_s);
     let Some(option) = later else { return Ok(()) };
-    let by = shown::time(option.flexible_promised_by_s, &output.clock);
+    let by = display::time(option.flexible_promised_by_s, &output.clock);
     Ok(output.line(format!(
         "\nThe times above are promised with --by or a saved quote. Without those, 'book --cheapest' or '--greenest' \
          promises the due date, {by}, so that the pool can move the work."
@@ -238,7 +254,7 @@ fn flexible_promise(quote: &QuoteResponse, output: &mut Output) -> Result<(), Fa
 
 /// Why nothing fits.
 pub fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Failure> {
-    let mut sheet = Sheet::new(&["OP", "REQUIREMENT", "ASKED", "THE POOL HAS", "EXCLUDES"]);
+    let mut sheet = Sheet::new(&["OP", "REQUIREMENT", "REQUESTED", "AVAILABLE", "EXCLUDES"]);
     for obstacle in obstacles {
         let of = obstacle.machines_of_class;
         sheet.toned(vec![
@@ -265,12 +281,12 @@ pub fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Fail
 
 /// An order in a few words.
 pub fn in_words(order: &Order) -> String {
-    let mut words = format!("{} × {}", shown::grouped(u64::from(order.quantity)), order.material);
+    let mut words = format!("{} × {}", display::grouped(u64::from(order.quantity)), order.material);
     if order.size.is_some() {
-        words += &format!(", {} mm", shown::size(order.size.as_ref()));
+        words += &format!(", {} mm", display::size(order.size.as_ref()));
     }
     if order.mass_g > 0 {
-        words += &format!(", {}", shown::mass(order.mass_g));
+        words += &format!(", {}", display::mass(order.mass_g));
     }
     words
 }
@@ -281,7 +297,7 @@ fn how_to_book(invocation: &[String], saved: Option<&Path>, options: &[Choice], 
     if let Some(path) = saved {
         let path = quoted(&path.to_string_lossy());
         return format!(
-            "\nTo book an option as it stands (--hold 2h decides later, and begins no sooner):\n  millpool book --quote {path} --option 1"
+            "\nTo book an option as quoted (add --hold 2h to confirm later; work starts after the hold):\n  millpool book --quote {path} --option 1"
         );
     }
     let mut words = vec!["millpool".to_owned()];
@@ -297,12 +313,12 @@ fn how_to_book(invocation: &[String], saved: Option<&Path>, options: &[Choice], 
     words.push("--cheapest".to_owned());
     let priced = options.iter().filter_map(|option| Some((option.price?.total_fen, option.promised_by_s)));
     if let Some((fen, promised_by_s)) = priced.min() {
-        words.extend(["--at-most".to_owned(), shown::amount(fen)]);
-        words.extend(["--by".to_owned(), quoted(&shown::time(promised_by_s, clock))]);
+        words.extend(["--at-most".to_owned(), display::amount(fen)]);
+        words.extend(["--by".to_owned(), quoted(&display::time(promised_by_s, clock))]);
     }
     format!(
-        "\nTo book the cheapest (--hold 2h decides later; a quote with --save FILE is kept, and any of its options can \
-         be booked as it stands):\n  {}",
+        "\nTo book the cheapest option (add --hold 2h to confirm later; to book another option, quote with \
+         --save FILE):\n  {}",
         words.join(" ")
     )
 }
@@ -320,7 +336,7 @@ fn quoted(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::written::When;
+    use crate::parse::When;
     use millpool_proto::v1::Price;
 
     #[test]

@@ -1,20 +1,20 @@
-//! `millpool remote`: a machine operated from afar, within strict limits, and the record of it.
+//! `millpool remote`: remote operation of a machine, and its audit trail.
 
-use super::Desk;
+use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::repeat::RepeatArgs;
+use crate::client::drawings::sha256;
 use crate::client::{Client, ErrorKind, REQUEST_ID_REUSED};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
-use crate::written::{self, flag};
+use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CloseSessionRequest, GetBookingRequest, GetSessionRequest, ListSessionsRequest, ListSessionsResponse,
     MachineState, OpenSessionRequest, OpenSessionResponse, OperateRequest, OperateResponse, OperationState,
     RemoteCommand as Asked, RemoteVerb, RemoteVerdict, Session, SessionView, UploadProgramRequest,
 };
-use sha2::{Digest as _, Sha256};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -33,20 +33,20 @@ const LOOKS_MAX: usize = 600;
 /// Most operations that the contract lets a route have.
 const ROUTE_MAX: u32 = 16;
 /// Why the answer to a request that is repeated late lacks its session.
-const FORGOTTEN: &str = "The session is over, and has been forgotten with its booking.";
+const FORGOTTEN: &str = "The session has ended and was purged with its booking.";
 
-/// A machine operated from afar: sessions, commands, and their record.
+/// Remote operation: sessions, commands and their audit trail.
 #[derive(Subcommand, Debug)]
 #[command(after_help = "\
-A session is the right to operate the machine of one operation, inside the booking's own window \
-there. What makes the machine move (start, resume) needs the plant's consent, and interlocks that \
-are read for it; start gives permission, and the machine decides when it moves. Pause and stop need \
-neither, but an open session and a line to the plant: without them only somebody at the machine can \
-stop it. Safety functions stay in the machine.
+A session grants the right to operate the machine of one operation during the booking's time on it. Commands that \
+make the machine move (start, resume) need the plant's consent and pass an interlock check. Start only grants \
+permission; the machine decides when it moves. Pause and stop need neither, but they do need an open session and a \
+connection to the plant; without those, only someone at the machine can stop it. Safety functions remain in the \
+machine.
 
-A program is put into the plant's quarantine, and released by the plant; a job that rests on it \
-starts only while the file is still the one that was released. A plant may take consent and release \
-from its own people at its console only; then they are refused here.
+An uploaded program stays in the plant's quarantine until the plant releases it. A job that uses it starts only if \
+the file is unchanged since its release. A plant can restrict consent and release to its own console; those commands \
+are then refused here.
 
 Examples:
   millpool remote open b000042
@@ -56,93 +56,93 @@ Examples:
   millpool remote pause s000007
   millpool remote show s000007")]
 pub enum RemoteCommand {
-    /// Begins a session; an earlier one of the machine ends by it
+    /// Open a session; this closes any earlier session on the machine
     Open {
         /// The booking, e.g. b000042
         booking: String,
-        /// The operation, from 0 [default: the one in work, or else the next]
+        /// Operation number, from 0 [default: the one in progress, or else the next]
         #[arg(long, value_name = "N")]
         operation: Option<u32>,
         /// Whether it is repeated
         #[command(flatten)]
         repeat: RepeatArgs,
     },
-    /// Ends a session: a permission to start that was not used is taken back, a running cut is left alone
+    /// Close a session. An unused start permission is revoked; a running cut continues
     Close {
         /// The session, e.g. s000007
         session: String,
-        /// Why, in words
+        /// Reason for closing
         #[arg(long, value_name = "TEXT", default_value = "")]
         because: String,
         /// Whether it is repeated
         #[command(flatten)]
         repeat: RepeatArgs,
     },
-    /// Lists sessions, the latest first
+    /// List sessions, newest first
     List {
-        /// Only this booking's
+        /// Only sessions of this booking
         #[arg(long, value_name = "BOOKING", default_value = "")]
         booking: String,
-        /// Only this machine's
+        /// Only sessions on this machine
         #[arg(long, value_name = "MACHINE", default_value = "")]
         machine: String,
-        /// Only those that are open
+        /// Only open sessions
         #[arg(long)]
         open: bool,
         /// How many.
         #[command(flatten)]
         limit: LimitArgs,
     },
-    /// Shows a session with all that was asked in it, and what came of it
+    /// Show a session with its commands and their outcomes
     Show {
         /// The session, e.g. s000007
         session: String,
     },
-    /// Puts the operation's job on the machine's list
+    /// Add the operation's job to the machine's job list
     Store(ProgramArgs),
-    /// Replaces the job while the machine may not begin it
+    /// Replace the job before it is allowed to start
     Update(ProgramArgs),
-    /// Takes the job off the list before it has begun
+    /// Remove a job that has not started from the list
     Cancel(AskArgs),
-    /// Takes the job off the list after it is over
+    /// Remove a finished job from the list
     Clear(AskArgs),
-    /// Allows the job to start; needs the plant's consent
+    /// Allow the job to start; needs the plant's consent
     Start(AskArgs),
-    /// Lets the interrupted job go on; needs the plant's consent
+    /// Resume the paused job; needs the plant's consent
     Resume(AskArgs),
-    /// Interrupts the job
+    /// Pause the job
     Pause(AskArgs),
-    /// Takes the permission to start back
+    /// Revoke the permission to start
     RevokeStart(AskArgs),
-    /// Ends the job in order
+    /// Stop the job in a controlled way
     Stop(AskArgs),
-    /// Breaks the job off at once; the plant's member only
+    /// Abort the job immediately (the plant's member only)
     Abort(AskArgs),
-    /// Puts a program into the plant's quarantine
+    /// Upload a program to the plant's quarantine
     Put {
         /// The session, with what every command takes
         #[command(flatten)]
         ask: AskArgs,
-        /// The program's file, at most 32 MiB
+        /// The program file, at most 32 MiB
         file: PathBuf,
-        /// Its name at the plant; the file's own without
+        /// Program name at the plant [default: the file name]
         #[arg(long, value_name = "NAME")]
         name: Option<String>,
     },
-    /// Lets a program out of quarantine, to where the machine reads its programs; the plant's member only
+    /// Release a program from quarantine to the machine's program folder (the plant's member only)
     Release(SealedArgs),
-    /// Throws a program out of quarantine
+    /// Delete a program from quarantine
     Discard(SealedArgs),
-    /// Agrees that the machine moves for the session's operation; the plant's member only
+    /// Consent to machine motion for the session's operation (the plant's member only)
     Consent {
         /// The session, with what every command takes
         #[command(flatten)]
         ask: AskArgs,
-        /// For so long, at most 8h
-        #[arg(long = "for", value_name = "DURATION", value_parser = flag(written::duration_s), default_value = "10m")]
+        /// How long the consent lasts, at most 8h
+        #[arg(long = "for", value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "10m")]
         span: u32,
     },
-    /// Agrees no more; the plant's member only
+    /// Withdraw consent (the plant's member only)
     Withdraw(AskArgs),
 }
 
@@ -151,8 +151,8 @@ pub enum RemoteCommand {
 pub struct AskArgs {
     /// The session, e.g. s000007
     session: String,
-    /// Good for so long, at most 30s; after that the machine is not asked
-    #[arg(long, value_name = "DURATION", value_parser = flag(written::duration_s), default_value = "5s")]
+    /// How long the command is valid, at most 30s; after that it is not sent to the machine
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "5s")]
     valid: u32,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -163,13 +163,13 @@ pub struct AskArgs {
 pub struct ProgramArgs {
     #[command(flatten)]
     ask: AskArgs,
-    /// The program, by a name that the machine knows
+    /// Program name, as the machine knows it
     #[arg(long, value_name = "NAME", default_value = "")]
     program: String,
-    /// SHA-256 of its content: refused unless that very content was released
+    /// SHA-256 of the program; refused unless exactly this content was released
     #[arg(long, value_name = "HEX", default_value = "", requires = "program")]
     sha256: String,
-    /// The program's file here, instead of its SHA-256
+    /// Local copy of the program, instead of --sha256
     #[arg(long, value_name = "FILE", conflicts_with = "sha256", requires = "program")]
     file: Option<PathBuf>,
 }
@@ -181,32 +181,33 @@ pub struct SealedArgs {
     ask: AskArgs,
     /// The program's name
     name: String,
-    /// SHA-256 of its content, as it was told when it was put there
+    /// SHA-256 of the program, as reported when it was uploaded
     sha256: String,
 }
 
 /// Runs `remote`.
-pub async fn run(command: &RemoteCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(command: &RemoteCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     use RemoteVerb as Verb;
     match command {
         RemoteCommand::Open { booking, operation, repeat } => {
-            let answer = open(booking, *operation, repeat, desk).await?;
-            desk.output
+            let answer = open(booking, *operation, repeat, context).await?;
+            context
+                .output
                 .answer("OpenSessionResponse", &answer, |output| print(answer.session.as_ref(), None, output))
         }
         RemoteCommand::Close { session, because, repeat } => {
-            let (request_id, _) = desk.request(repeat);
+            let (request_id, _) = context.request(repeat);
             let request =
                 CloseSessionRequest { request_id, session_id: session.clone(), because: because.clone() };
-            let answer = desk.client()?.close_session(request).await?;
-            desk.output.answer("CloseSessionResponse", &answer, |output| {
+            let answer = context.client()?.close_session(request).await?;
+            context.output.answer("CloseSessionResponse", &answer, |output| {
                 print(answer.session.as_ref(), None, output)
             })
         }
         RemoteCommand::Show { session } => {
             let request = GetSessionRequest { session_id: session.clone(), consistency: None };
-            let answer = desk.client()?.get_session(request).await?;
-            desk.output.answer("GetSessionResponse", &answer, |output| {
+            let answer = context.client()?.get_session(request).await?;
+            context.output.answer("GetSessionResponse", &answer, |output| {
                 print(answer.session.as_ref(), answer.view.as_ref(), output)
             })
         }
@@ -217,31 +218,31 @@ pub async fn run(command: &RemoteCommand, desk: &mut Desk<'_>) -> Result<(), Fai
                 open_only: *open,
                 ..ListSessionsRequest::default()
             };
-            list(asked, *limit, desk).await
+            list(asked, *limit, context).await
         }
-        RemoteCommand::Store(args) => ask(args.request(Verb::Store, desk)?, desk).await,
-        RemoteCommand::Update(args) => ask(args.request(Verb::Update, desk)?, desk).await,
-        RemoteCommand::Cancel(args) => ask(args.request(Verb::Cancel, desk), desk).await,
-        RemoteCommand::Clear(args) => ask(args.request(Verb::Clear, desk), desk).await,
-        RemoteCommand::Start(args) => ask(args.request(Verb::Start, desk), desk).await,
-        RemoteCommand::Resume(args) => ask(args.request(Verb::Resume, desk), desk).await,
-        RemoteCommand::Pause(args) => ask(args.request(Verb::Pause, desk), desk).await,
-        RemoteCommand::RevokeStart(args) => ask(args.request(Verb::RevokeStart, desk), desk).await,
-        RemoteCommand::Stop(args) => ask(args.request(Verb::Stop, desk), desk).await,
-        RemoteCommand::Abort(args) => ask(args.request(Verb::Abort, desk), desk).await,
-        RemoteCommand::Put { ask, file, name } => put(ask, file, name.as_deref(), desk).await,
-        RemoteCommand::Release(args) => ask(args.request(Verb::Release, desk), desk).await,
-        RemoteCommand::Discard(args) => ask(args.request(Verb::Discard, desk), desk).await,
+        RemoteCommand::Store(args) => ask(args.request(Verb::Store, context)?, context).await,
+        RemoteCommand::Update(args) => ask(args.request(Verb::Update, context)?, context).await,
+        RemoteCommand::Cancel(args) => ask(args.request(Verb::Cancel, context), context).await,
+        RemoteCommand::Clear(args) => ask(args.request(Verb::Clear, context), context).await,
+        RemoteCommand::Start(args) => ask(args.request(Verb::Start, context), context).await,
+        RemoteCommand::Resume(args) => ask(args.request(Verb::Resume, context), context).await,
+        RemoteCommand::Pause(args) => ask(args.request(Verb::Pause, context), context).await,
+        RemoteCommand::RevokeStart(args) => ask(args.request(Verb::RevokeStart, context), context).await,
+        RemoteCommand::Stop(args) => ask(args.request(Verb::Stop, context), context).await,
+        RemoteCommand::Abort(args) => ask(args.request(Verb::Abort, context), context).await,
+        RemoteCommand::Put { ask, file, name } => put(ask, file, name.as_deref(), context).await,
+        RemoteCommand::Release(args) => ask(args.request(Verb::Release, context), context).await,
+        RemoteCommand::Discard(args) => ask(args.request(Verb::Discard, context), context).await,
         RemoteCommand::Consent { ask: args, span } => {
-            ask(OperateRequest { consent_s: *span, ..args.request(Verb::Consent, desk) }, desk).await
+            ask(OperateRequest { consent_s: *span, ..args.request(Verb::Consent, context) }, context).await
         }
-        RemoteCommand::Withdraw(args) => ask(args.request(Verb::Withdraw, desk), desk).await,
+        RemoteCommand::Withdraw(args) => ask(args.request(Verb::Withdraw, context), context).await,
     }
 }
 
 impl AskArgs {
-    fn request(&self, verb: RemoteVerb, desk: &Desk) -> OperateRequest {
-        let (request_id, _) = desk.request(&self.repeat);
+    fn request(&self, verb: RemoteVerb, context: &Context) -> OperateRequest {
+        let (request_id, _) = context.request(&self.repeat);
         OperateRequest {
             request_id,
             session_id: self.session.clone(),
@@ -253,24 +254,24 @@ impl AskArgs {
 }
 
 impl ProgramArgs {
-    fn request(&self, verb: RemoteVerb, desk: &Desk) -> Result<OperateRequest, Failure> {
+    fn request(&self, verb: RemoteVerb, context: &Context) -> Result<OperateRequest, Failure> {
         let program_sha256 = match &self.file {
             Some(file) => sha256(&read(file)?),
             None => self.sha256.clone(),
         };
-        Ok(OperateRequest { program: self.program.clone(), program_sha256, ..self.ask.request(verb, desk) })
+        Ok(OperateRequest {
+            program: self.program.clone(),
+            program_sha256,
+            ..self.ask.request(verb, context)
+        })
     }
 }
 
 impl SealedArgs {
-    fn request(&self, verb: RemoteVerb, desk: &Desk) -> OperateRequest {
+    fn request(&self, verb: RemoteVerb, context: &Context) -> OperateRequest {
         let (program, program_sha256) = (self.name.clone(), self.sha256.clone());
-        OperateRequest { program, program_sha256, ..self.ask.request(verb, desk) }
+        OperateRequest { program, program_sha256, ..self.ask.request(verb, context) }
     }
-}
-
-fn sha256(content: &[u8]) -> String {
-    Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// A program's content.
@@ -278,23 +279,30 @@ fn read(file: &Path) -> Result<Vec<u8>, Failure> {
     let unreadable = |why: String| Failure::Usage(format!("{}: {why}", file.display()));
     let length = std::fs::metadata(file).map_err(|error| unreadable(error.to_string()))?.len();
     if !(1..=PROGRAM_BYTES_MAX as u64).contains(&length) {
-        return Err(unreadable(format!("{length} bytes; accepted are 1 to {PROGRAM_BYTES_MAX}")));
+        return Err(unreadable(format!(
+            "{length} bytes; a program must have 1 to {PROGRAM_BYTES_MAX} bytes"
+        )));
     }
     std::fs::read(file).map_err(|error| unreadable(error.to_string()))
 }
 
 /// Hands a program over, has it put into quarantine, and waits until the plant has fetched it.
-async fn put(args: &AskArgs, file: &Path, name: Option<&str>, desk: &mut Desk<'_>) -> Result<(), Failure> {
+async fn put(
+    args: &AskArgs,
+    file: &Path,
+    name: Option<&str>,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
     let content = read(file)?;
     let own = file.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let request = OperateRequest {
         program: name.map_or(own, str::to_owned),
         program_sha256: sha256(&content),
         program_bytes: content.len() as u64,
-        ..args.request(RemoteVerb::Put, desk)
+        ..args.request(RemoteVerb::Put, context)
     };
-    let client = desk.client()?;
-    let mut answer = match upload(&request, &content, desk).await {
+    let client = context.client()?;
+    let mut answer = match upload(&request, &content, context).await {
         Ok(()) => client.operate(request).await?,
         // The session may have ended since the earlier try, which has its answer all the same.
         Err(Failure::Client(why)) if args.repeat.is_repeated() && why.kind == ErrorKind::Refused => {
@@ -309,8 +317,9 @@ async fn put(args: &AskArgs, file: &Path, name: Option<&str>, desk: &mut Desk<'_
             break;
         }
         if look == 0 {
-            let told = "the plant is fetching it; Ctrl-C leaves it to that, and `show` says how it went";
-            writeln!(desk.output.notices, "{told}").map_err(Failure::Output)?;
+            let told = "The plant is downloading the program. It continues if you press Ctrl-C; 'millpool remote \
+             show' has the result.";
+            writeln!(context.output.notices, "{told}").map_err(Failure::Output)?;
         }
         tokio::time::sleep(LOOK_EVERY).await;
         let request = GetSessionRequest { session_id: args.session.clone(), consistency: None };
@@ -321,17 +330,17 @@ async fn put(args: &AskArgs, file: &Path, name: Option<&str>, desk: &mut Desk<'_
             }
             // What was asked stays asked.
             Err(error) => {
-                desk.output.notice(error.to_string())?;
+                context.output.notice(error.to_string())?;
                 break;
             }
         }
     }
-    told(&args.session, &answer, desk)
+    told(&args.session, &answer, context)
 }
 
 /// Hands a program's content over, part by part; anew where another coordinator leads.
-async fn upload(request: &OperateRequest, content: &[u8], desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+async fn upload(request: &OperateRequest, content: &[u8], context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     for attempt in 1.. {
         let mut offset = 0;
         let trouble = loop {
@@ -356,23 +365,23 @@ async fn upload(request: &OperateRequest, content: &[u8], desk: &mut Desk<'_>) -
     Ok(())
 }
 
-async fn ask(request: OperateRequest, desk: &mut Desk<'_>) -> Result<(), Failure> {
+async fn ask(request: OperateRequest, context: &mut Context<'_>) -> Result<(), Failure> {
     let session_id = request.session_id.clone();
     // How long it is valid counts from when a coordinator hears of it: it is not to be repeated for longer than that.
     let longest = Duration::from_secs(u64::from(request.valid_s)) + ANSWER_GRACE;
-    let answer = desk.client()?.within(longest).operate(request).await?;
-    told(&session_id, &answer, desk)
+    let answer = context.client()?.within(longest).operate(request).await?;
+    told(&session_id, &answer, context)
 }
 
 /// Says what came of a command.
-fn told(session_id: &str, answer: &OperateResponse, desk: &mut Desk<'_>) -> Result<(), Failure> {
+fn told(session_id: &str, answer: &OperateResponse, context: &mut Context<'_>) -> Result<(), Failure> {
     let Some(asked) = &answer.command else {
-        let words = format!("It was asked, and what came of it is known no longer. {FORGOTTEN}");
-        desk.output.answer("OperateResponse", answer, |output| Ok(output.line(words)?))?;
+        let words = format!("The command was sent, but its outcome is no longer available. {FORGOTTEN}");
+        context.output.answer("OperateResponse", answer, |output| Ok(output.line(words)?))?;
         return Err(Failure::InDoubt);
     };
     let (tone, words) = in_words(asked);
-    desk.output.answer("OperateResponse", answer, |output| {
+    context.output.answer("OperateResponse", answer, |output| {
         let (name, told) = (name(asked.verb()), output.paint(tone, &words));
         Ok(output.line(format!("{session_id} {} {name}: {told}", asked.nonce))?)
     })?;
@@ -381,7 +390,7 @@ fn told(session_id: &str, answer: &OperateResponse, desk: &mut Desk<'_>) -> Resu
         Some(RemoteVerdict::Refused | RemoteVerdict::Rejected) => Err(Failure::Refused),
         _ => {
             let look = format!("See 'millpool remote show {session_id}' before you repeat it.");
-            desk.output.notice(look)?;
+            context.output.notice(look)?;
             Err(Failure::InDoubt)
         }
     }
@@ -390,17 +399,17 @@ fn told(session_id: &str, answer: &OperateResponse, desk: &mut Desk<'_>) -> Resu
 /// What came of a command, in words, and the tone that it calls for.
 fn in_words(asked: &Asked) -> (Tone, String) {
     let Some(outcome) = &asked.outcome else {
-        return (Tone::Warn, "the plant has not answered".to_owned());
+        return (Tone::Warn, "no response from the plant".to_owned());
     };
     let words = match &asked.taken_back {
-        Some(back) => format!("{}; taken back by the agent: {}", outcome.words, back.words),
+        Some(back) => format!("{}; revoked by the agent: {}", outcome.words, back.words),
         None => outcome.words.clone(),
     };
     match outcome.verdict() {
         RemoteVerdict::Done => (Tone::Good, words),
-        RemoteVerdict::Refused => (Tone::Bad, format!("not asked: {words}")),
-        RemoteVerdict::Rejected => (Tone::Bad, format!("the machine says no: {words}")),
-        _ => (Tone::Warn, format!("nobody knows: {words}")),
+        RemoteVerdict::Refused => (Tone::Bad, format!("not sent: {words}")),
+        RemoteVerdict::Rejected => (Tone::Bad, format!("rejected by the machine: {words}")),
+        _ => (Tone::Warn, format!("outcome unknown: {words}")),
     }
 }
 
@@ -409,26 +418,30 @@ fn name(verb: RemoteVerb) -> String {
     verb.as_str_name().trim_start_matches("REMOTE_VERB_").to_lowercase().replace('_', "-")
 }
 
-async fn list(asked: ListSessionsRequest, limit: LimitArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+async fn list(
+    asked: ListSessionsRequest,
+    limit: LimitArgs,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    let client = context.client()?;
     let (header, sessions, next_page_token) = gather(limit, async |page| {
         let answer = client.list_sessions(ListSessionsRequest { page: Some(page), ..asked.clone() }).await?;
         Ok((answer.header, answer.sessions, answer.next_page_token))
     })
     .await?;
     let all = ListSessionsResponse { header, sessions, next_page_token };
-    desk.output.answer("ListSessionsResponse", &all, |output| {
+    context.output.answer("ListSessionsResponse", &all, |output| {
         let sheet = sheet(&all.sessions, &output.clock);
         Ok(output.sheet(&sheet)?)
     })?;
-    notice_rest(all.sessions.len(), &all.next_page_token, &mut desk.output)
+    notice_rest(all.sessions.len(), &all.next_page_token, &mut context.output)
 }
 
-fn sheet(sessions: &[Session], clock: &written::Clock) -> Sheet {
+fn sheet(sessions: &[Session], clock: &parse::Clock) -> Sheet {
     let mut sheet =
         Sheet::new(&["SESSION", "BOOKING", ">OP", "MACHINE", "HOLDER", "OPENED", "UNTIL", "ENDED"]);
     for session in sessions {
-        let at = |s: i64| shown::time(s, clock);
+        let at = |s: i64| display::time(s, clock);
         let over = if session.closed_at_s == 0 { String::new() } else { session.closed_because.clone() };
         sheet.toned(vec![
             (if session.closed_at_s == 0 { Tone::Good } else { Tone::Faint }, session.id.clone()),
@@ -449,9 +462,9 @@ async fn open(
     booking: &str,
     named: Option<u32>,
     repeat: &RepeatArgs,
-    desk: &Desk<'_>,
+    context: &Context<'_>,
 ) -> Result<OpenSessionResponse, Failure> {
-    let ((request_id, _), client) = (desk.request(repeat), desk.client()?);
+    let ((request_id, _), client) = (context.request(repeat), context.client()?);
     let ask = async |operation| {
         let (request_id, booking_id) = (request_id.clone(), booking.to_owned());
         client.open_session(OpenSessionRequest { request_id, booking_id, operation }).await
@@ -482,18 +495,22 @@ async fn at_hand(client: &Client, booking: &str) -> Result<u32, Failure> {
 }
 
 /// What the machine is at, and how far the session's operation is, in words.
-fn in_view(view: &SessionView, clock: &written::Clock) -> (String, String) {
+fn in_view(view: &SessionView, clock: &parse::Clock) -> (String, String) {
     let state = view.machine_state().as_str_name().trim_start_matches("MACHINE_STATE_").to_lowercase();
     let since = match view.machine_state() {
         MachineState::Unknown => String::new(),
-        _ => format!(" since {}", shown::time(view.machine_state_since_s, clock)),
+        _ => format!(" since {}", display::time(view.machine_state_since_s, clock)),
     };
     let down = if view.machine_down { ", down" } else { "" };
     let goes = match view.started {
         true => {
-            format!("{} good, expected to end {}", view.pieces_good, shown::time(view.expected_end_s, clock))
+            format!(
+                "{} good, expected to end {}",
+                view.pieces_good,
+                display::time(view.expected_end_s, clock)
+            )
         }
-        false => "not begun".to_owned(),
+        false => "not started".to_owned(),
     };
     (format!("{state}{since}{down}"), goes)
 }
@@ -501,12 +518,12 @@ fn in_view(view: &SessionView, clock: &written::Clock) -> (String, String) {
 /// Prints a session for people.
 fn print(session: Option<&Session>, view: Option<&SessionView>, output: &mut Output) -> Result<(), Failure> {
     let Some(session) = session else {
-        return Ok(output.line(format!("It was done. {FORGOTTEN}"))?);
+        return Ok(output.line(format!("The request was already applied. {FORGOTTEN}"))?);
     };
     let clock = output.clock.clone();
-    let at = |s: i64| format!("{} ({})", shown::time(s, &clock), shown::relative(s, &clock));
+    let at = |s: i64| format!("{} ({})", display::time(s, &clock), display::relative(s, &clock));
     let open = session.closed_at_s == 0;
-    let (tone, words) = if open { (Tone::Good, "open") } else { (Tone::Faint, "over") };
+    let (tone, words) = if open { (Tone::Good, "open") } else { (Tone::Faint, "closed") };
     let heading = format!("{}  {}", output.paint(Tone::Strong, &session.id), output.paint(tone, words));
     output.line(heading)?;
     let (state, pieces) = view.map(|view| in_view(view, &clock)).unwrap_or_default();
@@ -526,13 +543,13 @@ fn print(session: Option<&Session>, view: Option<&SessionView>, output: &mut Out
         return Ok(());
     }
     output.line("")?;
-    let mut sheet = Sheet::new(&[">#", "WHEN", "BY", "WHAT", "CONSENT", "CAME OF IT"]);
+    let mut sheet = Sheet::new(&[">#", "TIME", "BY", "COMMAND", "CONSENT", "OUTCOME"]);
     for asked in &session.commands {
         let outcome = asked.outcome.clone().unwrap_or_default();
         let (tone, words) = in_words(asked);
         sheet.toned(vec![
             (Tone::Plain, asked.nonce.to_string()),
-            (Tone::Plain, shown::time(asked.asked_at_s, &clock)),
+            (Tone::Plain, display::time(asked.asked_at_s, &clock)),
             (Tone::Plain, asked.by.clone()),
             (Tone::Plain, format!("{} {}", name(asked.verb()), asked.program).trim_end().to_owned()),
             (Tone::Plain, outcome.consent),

@@ -1,13 +1,13 @@
-//! A command that is typed again, because nobody knows whether it was done the first time.
+//! `--request-id`: safe retry of a write whose outcome is unknown.
 //!
 //! A coordinator knows a repeated request by its id, and gives it the first answer if all else in it is the same. So
 //! "+5d" has to mean what it meant then: a fresh id begins with the time at which it was made, and a command that names
 //! it again reads its times by that. It also tells when an id is too old to be known: the request would be a new one.
 
-use super::Desk;
+use super::Context;
+use crate::display;
 use crate::failure::Failure;
-use crate::shown;
-use crate::written::Clock;
+use crate::parse::Clock;
 use clap::Args;
 use jiff::Timestamp;
 use millpool_proto::v1::GetPolicyRequest;
@@ -18,7 +18,7 @@ const MARGIN_S: i64 = 300;
 /// The flag of every command that changes something.
 #[derive(Args, Clone, Debug)]
 pub struct RepeatArgs {
-    /// Request id of an earlier try whose outcome is unknown
+    /// Request id of an earlier attempt whose outcome is unknown; retrying with it is safe
     #[arg(long, value_name = "ID")]
     request_id: Option<String>,
 }
@@ -38,32 +38,33 @@ impl RepeatArgs {
         (id.clone(), Clock { now, zone: clock.zone.clone() })
     }
 
-    /// The id of a request whose times were read by `clock`. Unless it is a preview, `desk` records it as being written.
-    pub(super) fn id_at(&self, clock: &Clock, is_preview: bool, desk: &Desk<'_>) -> String {
+    /// The id of a request whose times were read by `clock`. Unless it is a preview, `context` records it as being written.
+    pub(super) fn id_at(&self, clock: &Clock, is_preview: bool, context: &Context<'_>) -> String {
         let (id, _) = self.request(clock);
         if !is_preview {
-            let _first_stays = desk.writes.set(id.clone());
+            let _first_stays = context.writes.set(id.clone());
         }
         id
     }
 }
 
 /// Refuses to repeat what coordinators may have forgotten: it would be done once more.
-pub async fn still_known(desk: &Desk<'_>) -> Result<(), Failure> {
-    let Some(id) = desk.earlier_try() else { return Ok(()) };
+pub async fn still_known(context: &Context<'_>) -> Result<(), Failure> {
+    let Some(id) = context.earlier_try() else { return Ok(()) };
     let Some(first) = made_at(id) else { return Ok(()) };
-    let answer = desk.client()?.get_policy(GetPolicyRequest::default()).await;
+    let answer = context.client()?.get_policy(GetPolicyRequest::default()).await;
     let answer = answer.map_err(|error| Failure::Client(error).of_write(id, true))?;
     let kept_s = i64::from(answer.policy.unwrap_or_default().request_id_keep_s);
-    let clock = &desk.output.clock;
+    let clock = &context.output.clock;
     if clock.now_s() < first.as_second() + kept_s - MARGIN_S {
         return Ok(());
     }
     Err(Failure::Forgotten(format!(
-        "first tried {}, and request ids are kept for {}: it could be done twice, and was not sent\n\
-         Look at what there is ('millpool list --limit 0' has the bookings) before you ask anew.",
-        shown::time(first.as_second(), clock),
-        shown::duration(kept_s)
+        "not sent: the first attempt was at {} and request ids expire after {}, so a retry could apply it \
+         twice\nCheck the current state ('millpool list --limit 0' shows bookings) before you send a new \
+         request.",
+        display::time(first.as_second(), clock),
+        display::duration(kept_s)
     )))
 }
 

@@ -1,11 +1,11 @@
-//! `millpool status`: the cluster and its plan at a glance. Every node is asked what it knows itself,
-//! so that one that lags or differs shows.
+//! `millpool status`: cluster health and plan statistics. Every node is queried, so that one that lags or diverges
+//! shows.
 
-use super::{Desk, json_of};
+use super::{Context, json_of};
 use crate::client::{Client, ClientError};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
 use clap::Args;
 use millpool_proto::v1::{
     Consistency, GetPlanRequest, GetStatusRequest, GetStatusResponse, Node, PlanSummary,
@@ -16,7 +16,7 @@ use std::time::Duration;
 /// The longest that one node is waited for.
 const NODE_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Shows the nodes, the leader, how far each is, and the plan's figures.
+/// Show the nodes, the leader, replication progress and plan statistics.
 #[derive(Args, Debug)]
 pub struct StatusArgs {}
 
@@ -27,26 +27,26 @@ struct Asked {
 }
 
 /// Runs it.
-pub async fn run(desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let (client, view, nodes) = survey(desk.client()?).await?;
-    let plan = plan(&client, desk.output.clock.now_s()).await;
-    if desk.output.json {
+pub async fn run(context: &mut Context<'_>) -> Result<(), Failure> {
+    let (client, view, nodes) = survey(context.client()?).await?;
+    let plan = plan(&client, context.output.clock.now_s()).await;
+    if context.output.json {
         let nodes = nodes.iter().map(node_json).collect::<Result<Vec<_>, Failure>>()?;
         let plan = match &plan {
             Ok(Some(plan)) => json_of("PlanSummary", plan)?,
             Ok(None) | Err(_) => Value::Null,
         };
         let all = json!({ "status": json_of("GetStatusResponse", &view)?, "nodes": nodes, "plan": plan });
-        return Ok(desk.output.value(&all)?);
+        return Ok(context.output.value(&all)?);
     }
-    print(&view, &nodes, &mut desk.output)?;
-    let mut rows = vec![("holds", holds(&view))];
+    print(&view, &nodes, &mut context.output)?;
+    let mut rows = vec![("state", holds(&view))];
     if let Ok(Some(plan)) = &plan {
-        rows.extend(figures(plan, &desk.output));
+        rows.extend(figures(plan, &context.output));
     }
-    desk.output.particulars(&rows)?;
+    context.output.particulars(&rows)?;
     if let Err(error) = plan {
-        desk.output.notice(format!("The plan could not be read: {error}"))?;
+        context.output.notice(format!("The plan could not be read: {error}"))?;
     }
     Ok(())
 }
@@ -130,35 +130,36 @@ fn print(view: &GetStatusResponse, nodes: &[Asked], output: &mut Output) -> Resu
     if silent.len() >= answer.len().max(1) {
         let (answer, all) = (answer.len(), answer.len() + silent.len());
         output.notice(format!(
-            "{answer} of {all} nodes that vote answer here; if the others are down, nothing can be booked"
+            "Only {answer} of {all} voting nodes responded; if the others are down, nothing can be booked"
         ))?;
     }
     let understood = nodes.iter().filter_map(|asked| asked.answer.as_ref().ok()).map(|a| a.format_max);
     let newest = understood.max().unwrap_or(view.format_max);
     if view.format < newest {
         output.notice(format!(
-            "The cluster writes format {}, and goes on to {newest} once every node understands it",
+            "The cluster uses storage format {}, and will upgrade to {newest} once every node supports it",
             view.format
         ))?;
     }
     for restoration in &view.restorations {
         output.notice(format!(
-            "Restored {} from cluster {:?} at revision {}, as it stood {}: {}",
-            shown::time(restoration.at_s, &output.clock),
+            "Restored {} from cluster {:?} at revision {}, state as of {}: {}",
+            display::time(restoration.at_s, &output.clock),
             restoration.cluster_id,
-            shown::grouped(restoration.revision),
-            shown::time(restoration.state_at_s, &output.clock),
+            display::grouped(restoration.revision),
+            display::time(restoration.state_at_s, &output.clock),
             restoration.reason
         ))?;
     }
     for asked in nodes {
         let id = asked.node.id;
         match &asked.answer {
-            Err(error) => output.notice(format!("Node {id} could not be asked: {error}"))?,
+            Err(error) => output.notice(format!("Node {id} is unreachable: {error}"))?,
             Ok(answer) if answer.leader_id != view.leader_id => {
                 let term = answer.header.as_ref().map_or(0, |header| header.term);
                 output.notice(format!(
-                    "Node {id} names another leader or none, in term {term}: it may be cut off from the others"
+                    "Node {id} reports a different leader or none in term {term}; it may be partitioned \
+                     from the others"
                 ))?;
             }
             Ok(_) => {}
@@ -198,14 +199,14 @@ fn sheet(view: &GetStatusResponse, nodes: &[Asked]) -> Sheet {
                 let lag = head.saturating_sub(answer.applied_index);
                 row.extend([
                     (Tone::Plain, answer.version.clone()),
-                    (Tone::Plain, shown::grouped(answer.applied_index)),
-                    (if lag > 1000 { Tone::Warn } else { Tone::Plain }, shown::grouped(lag)),
-                    (Tone::Plain, shown::grouped(answer.snapshot_index)),
+                    (Tone::Plain, display::grouped(answer.applied_index)),
+                    (if lag > 1000 { Tone::Warn } else { Tone::Plain }, display::grouped(lag)),
+                    (Tone::Plain, display::grouped(answer.snapshot_index)),
                     hash(answer, nodes),
                     (Tone::Plain, answer.agents_connected.to_string()),
                 ]);
             }
-            Err(_) => row.push((Tone::Bad, "silent".to_owned())),
+            Err(_) => row.push((Tone::Bad, "offline".to_owned())),
         }
         sheet.toned(row);
     }
@@ -230,15 +231,15 @@ fn figures(plan: &PlanSummary, output: &Output) -> [(&'static str, String); 4] {
     };
     [
         ("plan", format!("{} open bookings, {} assignments, {risk}", plan.bookings_open, plan.assignments)),
-        ("cost", shown::money(plan.cost_fen)),
+        ("cost", display::money(plan.cost_fen)),
         ("last optimisation", optimisation(plan, output)),
         (
             "allocation",
             format!(
                 "{} booked of {} open: {}",
-                shown::duration(plan.booked_s),
-                shown::duration(plan.open_s),
-                shown::share(plan.booked_s, plan.open_s)
+                display::duration(plan.booked_s),
+                display::duration(plan.open_s),
+                display::share(plan.booked_s, plan.open_s)
             ),
         ),
     ]
@@ -249,11 +250,11 @@ pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
     let Some(last) = &plan.last_optimisation else { return "none yet".to_owned() };
     format!(
         "{} ({}): {} → {}, bound {}, gap {}, {} moved, took {} ms",
-        shown::time(last.at_s, &output.clock),
-        shown::relative(last.at_s, &output.clock),
-        shown::amount(last.cost_before_fen),
-        shown::amount(last.cost_fen),
-        shown::amount(last.bound_fen),
+        display::time(last.at_s, &output.clock),
+        display::relative(last.at_s, &output.clock),
+        display::amount(last.cost_before_fen),
+        display::amount(last.cost_fen),
+        display::amount(last.bound_fen),
         gap(last.cost_fen, last.bound_fen),
         last.moved,
         last.took_ms
@@ -262,5 +263,5 @@ pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
 
 /// The gap between a cost and its bound, as a share of the cost.
 pub fn gap(cost_fen: i64, bound_fen: i64) -> String {
-    if cost_fen == bound_fen { "0.0 %".to_owned() } else { shown::share(cost_fen - bound_fen, cost_fen) }
+    if cost_fen == bound_fen { "0.0 %".to_owned() } else { display::share(cost_fen - bound_fen, cost_fen) }
 }

@@ -1,12 +1,12 @@
-//! `millpool watch`: changes as they come, one line each, whatever happens to the node that tells them.
+//! `millpool watch`: a live stream of booking or plan changes that survives node failures.
 
 use super::status::gap;
-use super::{Desk, json_of};
+use super::{Context, json_of};
 use crate::client::WatchEvent;
 use crate::client::watch::{Follow, Watch};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Tone};
-use crate::shown;
 use clap::Args;
 use millpool_proto::v1::{
     Booking, BookingStatus, OperationState, WatchBookingsRequest, WatchBookingsResponse, WatchPlanRequest,
@@ -15,7 +15,7 @@ use millpool_proto::v1::{
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// Prints changes as they come, and goes on through the death of the node that tells them.
+/// Print changes as they happen, resuming on another node after a failure.
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Examples:
@@ -24,38 +24,40 @@ Examples:
   millpool watch --plan
   millpool watch --from 123456 --json | jq -c '.bookings[]?.id'
 
-With --json each line is a message of the contract, or tells of a gap, after which the present follows:
+With --json each line is an API message, or a gap marker that is followed by the current state:
   {\"compacted\":{\"compacted_revision\":130001,\"start_revision\":123456}}
-The changes from start_revision up to the present are lost; the oldest that is still kept is compacted_revision.")]
+Changes from start_revision until now are not shown; compacted_revision is the oldest revision still retained.")]
 pub struct WatchArgs {
     /// Only this booking, e.g. b000042
     #[arg(conflicts_with = "plan")]
     booking: Option<String>,
-    /// The plan's figures instead of bookings; for operators and auditors
+    /// Watch plan statistics instead of bookings (operators and auditors only)
     #[arg(long)]
     plan: bool,
-    /// Begin with this revision instead of the present
+    /// Start at this revision instead of the current state
     #[arg(long, value_name = "REVISION", default_value_t = 0)]
     from: u64,
-    /// End after so many changes, of which the present is none; 0 never ends
+    /// Exit after this many changes, not counting the initial state; 0 never exits
     #[arg(long, value_name = "N", default_value_t = 0)]
     changes: u64,
 }
 
 /// Runs it.
-pub async fn run(args: &WatchArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let client = desk.client()?;
+pub async fn run(args: &WatchArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
     let start_revision = args.from;
     if args.plan {
         let watch = client.watch_plan(WatchPlanRequest { start_revision });
         let mut known = (start_revision.checked_sub(1), None);
-        return follow(watch, args.changes, desk, |answer, output| plan_changed(answer, &mut known, output))
-            .await;
+        return follow(watch, args.changes, context, |answer, output| {
+            plan_changed(answer, &mut known, output)
+        })
+        .await;
     }
     let booking_id = args.booking.clone().unwrap_or_default();
     let watch = client.watch_bookings(WatchBookingsRequest { start_revision, booking_id });
     let (mut known, mut told) = (BTreeMap::new(), Told(start_revision.checked_sub(1)));
-    follow(watch, args.changes, desk, |answer, output| {
+    follow(watch, args.changes, context, |answer, output| {
         bookings_changed(answer, &mut known, output)?;
         Ok(told.changes(answer))
     })
@@ -81,10 +83,10 @@ impl Told {
 async fn follow<Q: Follow>(
     mut watch: Watch<Q>,
     changes_max: u64,
-    desk: &mut Desk<'_>,
+    context: &mut Context<'_>,
     mut tell: impl FnMut(&Q::Answer, &mut Output) -> Result<u64, Failure>,
 ) -> Result<(), Failure> {
-    let output = &mut desk.output;
+    let output = &mut context.output;
     let mut changes = 0;
     loop {
         match watch.next().await? {
@@ -92,12 +94,12 @@ async fn follow<Q: Follow>(
                 changes += tell(&answer, output)?;
                 output.answers.flush()?;
             }
-            WatchEvent::Cut(error) => output.notice(format!("cut: {error}"))?,
+            WatchEvent::Cut(error) => output.notice(format!("disconnected: {error}"))?,
             WatchEvent::Resumed { endpoint, start_revision: 0 } => {
-                output.notice(format!("{endpoint} goes on, from the present"))?;
+                output.notice(format!("resumed on {endpoint} from the current state"))?;
             }
             WatchEvent::Resumed { endpoint, start_revision } => {
-                output.notice(format!("{endpoint} goes on, from revision {start_revision}"))?;
+                output.notice(format!("resumed on {endpoint} from revision {start_revision}"))?;
             }
             WatchEvent::Compacted { start_revision, compacted_revision } => {
                 if output.json {
@@ -106,8 +108,8 @@ async fn follow<Q: Follow>(
                     output.value_line(&json!({ "compacted": gap }))?;
                 }
                 output.notice(format!(
-                    "revision {start_revision} is no longer kept (the oldest is {compacted_revision}): changes before \
-                     now are not shown; beginning anew with the present"
+                    "revision {start_revision} has been compacted (the oldest is {compacted_revision}); \
+                     earlier changes are not shown, restarting from the current state"
                 ))?;
             }
         }
@@ -150,10 +152,10 @@ fn presented(booking: &Booking, output: &Output) -> String {
         text = format!("{reference}: {text}");
     }
     if booking.completes_at_s > 0 {
-        text += &format!(", done {}", shown::time(booking.completes_at_s, &output.clock));
+        text += &format!(", done {}", display::time(booking.completes_at_s, &output.clock));
     }
     if let Some(promise) = &booking.promise {
-        text += &format!(", promised by {}", shown::time(promise.by_s, &output.clock));
+        text += &format!(", promised by {}", display::time(promise.by_s, &output.clock));
     }
     text
 }
@@ -172,14 +174,14 @@ fn tone(before: &Booking, after: &Booking) -> Tone {
 fn difference(before: &Booking, after: &Booking, output: &Output) -> String {
     let mut changes = Vec::new();
     if after.status != before.status {
-        changes.push(shown::booking_status(after.status()).to_owned());
+        changes.push(display::booking_status(after.status()).to_owned());
     }
     // Of many only the newest are kept.
     let known =
         before.disturbances.last().and_then(|last| after.disturbances.iter().rposition(|d| d == last));
     for disturbance in after.disturbances.iter().skip(known.map_or(0, |known| known + 1)) {
         let at = format!("operation {} on {}", disturbance.operation, disturbance.machine_id);
-        changes.push(format!("{}: {at}: {}", shown::disturbance(disturbance.kind()), disturbance.reason));
+        changes.push(format!("{}: {at}: {}", display::disturbance(disturbance.kind()), disturbance.reason));
     }
     for place in &after.assignments {
         // A booking that is one lot numbers it 0, and 1 once it has more.
@@ -191,32 +193,32 @@ fn difference(before: &Booking, after: &Booking, output: &Output) -> String {
         };
         match was {
             Some(was) if was.state != place.state => changes.push(match place.state() {
-                OperationState::Running => format!("operation {number} began on {}", place.machine_id),
-                OperationState::Finished => format!("operation {number} is finished on {}", place.machine_id),
-                OperationState::Planned => format!("operation {number} is to be done again"),
+                OperationState::Running => format!("operation {number} started on {}", place.machine_id),
+                OperationState::Finished => format!("operation {number} finished on {}", place.machine_id),
+                OperationState::Planned => format!("operation {number} must be redone"),
             }),
             Some(was) if was.machine_id != place.machine_id || was.start_s != place.start_s => {
-                let start = shown::time(place.start_s, &output.clock);
+                let start = display::time(place.start_s, &output.clock);
                 changes.push(format!("operation {number} moved to {} at {start}", place.machine_id));
             }
             Some(_) => {}
-            None => changes.push(format!("operation {number} has a place on {}", place.machine_id)),
+            None => changes.push(format!("operation {number} scheduled on {}", place.machine_id)),
         }
     }
     if after.completes_at_s != before.completes_at_s && after.completes_at_s > 0 {
-        changes.push(format!("done {}", shown::time(after.completes_at_s, &output.clock)));
+        changes.push(format!("done {}", display::time(after.completes_at_s, &output.clock)));
     }
     let late_s = after.completes_at_s - after.promise.as_ref().map_or(i64::MAX, |promise| promise.by_s);
     let is_open = matches!(after.status(), BookingStatus::Held | BookingStatus::Confirmed);
     match (before.at_risk, after.at_risk) {
         _ if after.status() == BookingStatus::Completed && before.status != after.status && late_s > 0 => {
-            changes.push(format!("{} AFTER ITS PROMISE", shown::duration(late_s)));
+            changes.push(format!("{} AFTER ITS PROMISE", display::duration(late_s)));
         }
         (false, true) => changes.push("AT RISK".to_owned()),
         (true, false) if is_open => changes.push("no longer at risk".to_owned()),
         _ => {}
     }
-    if changes.is_empty() { "changed in detail".to_owned() } else { changes.join("; ") }
+    if changes.is_empty() { "minor change".to_owned() } else { changes.join("; ") }
 }
 
 /// Prints the plan's figures, if they are of another plan than the one that is known, by its revision, or if more or fewer
@@ -249,9 +251,9 @@ fn plan_changed(
         "{revision}  {} open bookings, {} assignments, cost {}, last gap {gap}, {} of {} booked{risk}",
         plan.bookings_open,
         plan.assignments,
-        shown::money(plan.cost_fen),
-        shown::duration(plan.booked_s),
-        shown::duration(plan.open_s),
+        display::money(plan.cost_fen),
+        display::duration(plan.booked_s),
+        display::duration(plan.open_s),
     ))?;
     Ok(changes)
 }

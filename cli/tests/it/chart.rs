@@ -1,10 +1,10 @@
-//! The charts: well-formed whatever they are of.
+//! Tests of the SVG charts.
 
 use crate::fake::sample;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::gantt::{Grouping, svg};
+use millpool_cli::parse::Clock;
 use millpool_cli::spent;
-use millpool_cli::written::Clock;
 use millpool_proto::v1::*;
 use quick_xml::{Reader, events::Event};
 
@@ -162,11 +162,7 @@ fn no_machine_is_booked_for_more_than_it_is_open() {
 #[test]
 fn the_optimisation_says_what_its_figures_are_of() {
     let drawn = svg(&sample::plan(), (0, 0), Grouping::Plant, &clock());
-    for said in [
-        "PLAN COSTS, ALL WORK TO COME",
-        "what had not begun cost",
-        "no plan that could be made of it then costs",
-    ] {
+    for said in ["COST OF REMAINING WORK", "work not yet started cost", "lower bound"] {
         assert!(drawn.contains(said), "{said}");
     }
     let never = GetPlanResponse { summary: Some(PlanSummary::default()), ..Default::default() };

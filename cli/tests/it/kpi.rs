@@ -1,4 +1,4 @@
-//! What people and spreadsheets read of the machines' time.
+//! Tests of `millpool kpi`.
 
 use crate::fake::pool::Pool;
 use crate::fake::sample;
@@ -11,19 +11,19 @@ async fn the_alliances_week_with_what_it_is_made_of() {
             &["kpi"],
             expect![[r#"
         5 machines from 2026-11-18 10:30+08:00 to 2026-11-25 10:30+08:00
-          allocation      78.0 %  in hand 16 d 6 h, lent 20 d 20 h
-          utilisation     80.0 %  producing 13 d, in hand 16 d 6 h
+          allocation      78.0 %  busy 16 d 6 h, lent 20 d 20 h
+          utilisation     80.0 %  producing 13 d, busy 16 d 6 h
           availability    62.4 %  producing 13 d, lent 20 d 20 h
-          effectiveness   96.2 %  should have run 12 d 12 h, producing 13 d
+          effectiveness   96.2 %  planned run time 12 d 12 h, producing 13 d
           quality         97.0 %  970 good of 1000
           OEE             58.2 %
-          setup           11.1 %  setting up 1 d 15 h, with producing 14 d 15 h
+          setup           11.1 %  setup 1 d 15 h, setup and producing 14 d 15 h
           unknown          3.0 %  unknown 15 h, lent 20 d 20 h
-          besides            3 h  in hand while not lent, in no share
+          not lent           3 h  busy outside lent time; not part of any ratio
           energy         2,000.00 kWh (1,500.00 kWh measured, 500.00 kWh modelled)
           emissions      1,045.40 kg
 
-         STATE              TIME    SHARE       LENT    IN HAND
+         STATE              TIME    SHARE       LENT       BUSY
         ────────────────────────────────────────────────────────
          unknown         8 d 8 h   28.6 %       15 h       10 h
          idle           4 d 14 h   15.7 %   3 d 12 h    1 d 5 h
@@ -46,7 +46,7 @@ async fn a_row_for_each_machine() {
 }
 
 #[tokio::test]
-async fn as_csv_for_who_reckons_on() {
+async fn as_csv() {
     Pool::new().shows(&["kpi", "--by", "machine", "--each", "day", "--csv"], expect![[r#"
         group_id,start_s,end_s,machines,planned_busy_s,busy_s,production_s,setup_s,lent_unknown_s,busy_besides_s,state_unknown_s,state_off_s,state_idle_s,state_setup_s,state_producing_s,state_held_s,state_blocked_s,state_maintenance_s,pieces_good,pieces_scrapped,run_planned_s,energy_measured_wh,energy_modelled_wh,carbon_g,allocation,utilisation,availability,effectiveness,quality,oee,setup_ratio
         dmu50-1,1794969000,1795573800,1,720000,561600,449280,56160,21600,4320,288000,0,158400,56160,475200,0,0,28800,388,12,432000,600000,200000,418160,0.780000,0.800000,0.624000,0.961538,0.970000,0.582000,
@@ -80,7 +80,7 @@ async fn the_time_asked_for_has_been() {
     assert_eq!(since["indicators"][0]["start_s"], sample::NOW_S - 2 * 86_400 - 9000, "last Monday");
     let ahead = pool.run(&["kpi", "--from", "tomorrow"]).await;
     assert_eq!(ahead.exit_code, 2);
-    assert!(ahead.notices.contains("--from 2026-11-26 00:00+08:00 lies ahead"), "{}", ahead.notices);
+    assert!(ahead.notices.contains("--from 2026-11-26 00:00+08:00 is in the future"), "{}", ahead.notices);
 }
 
 #[tokio::test]
@@ -89,7 +89,7 @@ async fn as_json_and_of_nothing() {
     let json = pool.run(&["kpi", "--json"]).await.json();
     assert_eq!(json["indicators"][0]["busy_s"], 1_404_000);
     pool.cluster.state.lock().unwrap().indicators.clear();
-    assert_eq!(pool.run(&["kpi"]).await.answers, "Nothing is known of that time.\n");
+    assert_eq!(pool.run(&["kpi"]).await.answers, "No data for this period.\n");
     let ran = pool.run(&["kpi", "--until", "now"]).await;
     assert_eq!(ran.exit_code, 2, "{}", ran.notices);
 }

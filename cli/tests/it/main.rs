@@ -1,13 +1,22 @@
-//! The command and the client against a cluster that is not one. One program, so that it is built once.
+//! Tests of the command and the client against a fake cluster, in one binary so that it is linked once.
 
 #![allow(clippy::unwrap_used)]
 
+mod backup;
+mod bookings;
 mod catalogue;
 mod chart;
 mod client;
-mod commands;
+mod cluster;
+mod drawings;
 mod fake;
 mod kpi;
 mod orders;
+mod people;
+mod plan;
+mod quote;
 mod registry;
 mod remote;
+mod retries;
+mod usage;
+mod watch;

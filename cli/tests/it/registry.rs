@@ -9,20 +9,20 @@ use serde_json::Value;
 async fn machines_are_listed_created_and_changed() {
     let pool = Pool::new();
     pool.shows(&["machines", "list"], expect![[r#"
-         MACHINE          PLANT      CLASS       AXES   ENVELOPE MM        UP TO   TOL µM   FAMILIES   MATERIALS          CNY/H   STATE
-        ─────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────
-         c400-1           beibei-1   five-axis      5   500 × 450 × 400   300 kg        5   F1 F2      aluminium steel   240.00   producing
-         dmu50-1          yubei-2    five-axis      5   500 × 450 × 400   300 kg        6   F1 F2      aluminium steel   248.00   idle
-         dmu50-2          yubei-2    five-axis      5   500 × 450 × 400   300 kg        7   F1 F2      aluminium steel   256.00   unknown
-         ecomill-1        beibei-1   mill           3   500 × 450 × 400   300 kg        8   F1 F2      aluminium steel   264.00   producing
-         ecomill-2        beibei-1   mill           3   500 × 450 × 400   300 kg        9   F1 F2      aluminium steel   272.00   idle
-         kellenberger-1   nanan-3    grinder        3   500 × 450 × 400   300 kg       10   F1 F2      aluminium steel   280.00   down, until 2026-11-26 10:30+08:00
-         mori-nlx-1       nanan-3    lathe          3   500 × 450 × 400   300 kg       11   F1 F2      aluminium steel   288.00   producing
-         mori-nlx-2       nanan-3    lathe          3   500 × 450 × 400   300 kg       12   F1 F2      aluminium steel   296.00   idle
-         mx330-1          yubei-2    five-axis      5   500 × 450 × 400   300 kg       13   F1 F2      aluminium steel   304.00   unknown
-         studer-s33-1     nanan-3    grinder        3   500 × 450 × 400   300 kg       14   F1 F2      aluminium steel   312.00   producing
-         vf2-1            yubei-2    mill           3   500 × 450 × 400   300 kg       15   F1 F2      aluminium steel   320.00   idle
-         zeiss-1          yubei-2    cmm            3   500 × 450 × 400   300 kg       16   F1 F2      aluminium steel   328.00   unknown
+         MACHINE          PLANT      CLASS       AXES   ENVELOPE MM       MAX MASS   TOL µM   FAMILIES   MATERIALS          CNY/H   STATE
+        ───────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────
+         c400-1           beibei-1   five-axis      5   500 × 450 × 400     300 kg        5   F1 F2      aluminium steel   240.00   producing
+         dmu50-1          yubei-2    five-axis      5   500 × 450 × 400     300 kg        6   F1 F2      aluminium steel   248.00   idle
+         dmu50-2          yubei-2    five-axis      5   500 × 450 × 400     300 kg        7   F1 F2      aluminium steel   256.00   unknown
+         ecomill-1        beibei-1   mill           3   500 × 450 × 400     300 kg        8   F1 F2      aluminium steel   264.00   producing
+         ecomill-2        beibei-1   mill           3   500 × 450 × 400     300 kg        9   F1 F2      aluminium steel   272.00   idle
+         kellenberger-1   nanan-3    grinder        3   500 × 450 × 400     300 kg       10   F1 F2      aluminium steel   280.00   down, until 2026-11-26 10:30+08:00
+         mori-nlx-1       nanan-3    lathe          3   500 × 450 × 400     300 kg       11   F1 F2      aluminium steel   288.00   producing
+         mori-nlx-2       nanan-3    lathe          3   500 × 450 × 400     300 kg       12   F1 F2      aluminium steel   296.00   idle
+         mx330-1          yubei-2    five-axis      5   500 × 450 × 400     300 kg       13   F1 F2      aluminium steel   304.00   unknown
+         studer-s33-1     nanan-3    grinder        3   500 × 450 × 400     300 kg       14   F1 F2      aluminium steel   312.00   producing
+         vf2-1            yubei-2    mill           3   500 × 450 × 400     300 kg       15   F1 F2      aluminium steel   320.00   idle
+         zeiss-1          yubei-2    cmm            3   500 × 450 × 400     300 kg       16   F1 F2      aluminium steel   328.00   unknown
     "#]]).await;
     let changed = pool.run(&["machines", "put", "dmu50-1", "--rate", "290", "--json"]).await.json();
     assert_eq!(changed["machine"]["rate_fen_per_hour"], 29_000);
@@ -30,7 +30,7 @@ async fn machines_are_listed_created_and_changed() {
     assert_eq!(changed["machine"]["revision"], 42, "the revision that was seen is replaced");
     let lacking = pool.run(&["machines", "put", "new-1", "--plant", "yubei-2"]).await;
     assert_eq!(lacking.exit_code, 2);
-    assert!(lacking.notices.contains("there is no machine 'new-1' yet; to create it, say --name, --class"));
+    assert!(lacking.notices.contains("there is no machine 'new-1' yet; to create it, give --name, --class"));
     assert!(lacking.notices.contains("--changeover-default, --rate, --setup-rate"), "{}", lacking.notices);
     let words = [
         "machines",
@@ -135,7 +135,7 @@ async fn offers_are_listed_made_and_withdrawn() {
     );
     let in_vain = pool.run(&[&later[..], &["--except", "tomorrow 08:00..+6h"]].concat()).await;
     assert_eq!(in_vain.exit_code, 2);
-    let named = "except: 2026-11-26 08:00+08:00 to 2026-11-26 14:00+08:00 takes nothing out";
+    let named = "except: 2026-11-26 08:00+08:00 to 2026-11-26 14:00+08:00 is outside the offer";
     assert!(in_vain.notices.contains(named), "{}", in_vain.notices);
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("offer.toml");
@@ -145,11 +145,15 @@ async fn offers_are_listed_made_and_withdrawn() {
                 [[except]]\nstart_s = '2025-12-24 00:00'\nend_s = '2025-12-27 00:00'\n";
     std::fs::write(&path, file).unwrap();
     let in_vain = pool.run(&["offers", "create", "--file", path.to_str().unwrap()]).await;
-    assert!(in_vain.exit_code == 2 && in_vain.notices.contains("takes nothing out"), "{}", in_vain.notices);
+    assert!(
+        in_vain.exit_code == 2 && in_vain.notices.contains("is outside the offer"),
+        "{}",
+        in_vain.notices
+    );
     pool.shows(
         &["offers", "withdraw", "nights-1", "--preview"],
         expect![[r#"
-            Withdrawing nights-1 would take the place of 1 operation:
+            Withdrawing nights-1 would displace 1 operation:
              BOOKING   OP   MACHINE   START                    END
             ──────────────────────────────────────────────────────────────────────────
              B000001   0    dmu50-1   2026-11-25 11:30+08:00   2026-11-25 13:00+08:00
@@ -162,7 +166,7 @@ async fn offers_are_listed_made_and_withdrawn() {
     for (machine, is_told) in [("mori-nlx-1", true), ("dmu50-1", false)] {
         let lent = ["offers", "create", "new", "--machine", machine, "--window", "tomorrow 08:00..+10h"];
         let told = pool.run(&lent).await.notices;
-        assert_eq!(told.contains("No agent of its plant has connected yet"), is_told, "{told}");
+        assert_eq!(told.contains("No agent has connected for this plant yet"), is_told, "{told}");
     }
 }
 
@@ -183,8 +187,8 @@ async fn some_time_is_taken_back_and_the_rest_stays_lent() {
     pool.shows(
         &[&except[..], &["--accept-disturbance"]].concat(),
         expect![[r#"
-        nights-2 lends the rest of nights-1, without 2026-11-27 20:00+08:00 to 2026-11-28 00:00+08:00.
-        nights-1 is withdrawn; 1 operation lost a place:
+        nights-2 replaces nights-1, without 2026-11-27 20:00+08:00 to 2026-11-28 00:00+08:00.
+        nights-1 is withdrawn; 1 operation displaced:
          BOOKING   OP   MACHINE   START                    END
         ──────────────────────────────────────────────────────────────────────────
          B000001   0    dmu50-1   2026-11-25 11:30+08:00   2026-11-25 13:00+08:00
@@ -249,19 +253,19 @@ async fn policy_is_shown_and_replaced() {
         &["policy", "get"],
         expect![[r#"
             Policy, revision 12
-              freeze horizon             2 h
-              lead before new work       30 min
-              promise slack              4 h
-              quotes stand for           15 min
-              a late minute costs        0.50 CNY
-              transport time             30 min + 2 min a km
-              transport price            30.00 CNY + 3.50 CNY a km
-              transport carbon           210 g CO2e a km
-              request ids kept           1 d
-              holds a buyer may have     20
-              what is over is known for  400 d
-              days begin at              16:00 UTC
-              a shift is                 8 h
+              freeze horizon            2 h
+              lead time for new work    30 min
+              promise slack             4 h
+              quote validity            15 min
+              cost per late minute      0.50 CNY
+              transport time            30 min + 2 min per km
+              transport price           30.00 CNY + 3.50 CNY per km
+              transport carbon          210 g CO2e per km
+              request id retention      1 d
+              maximum holds per buyer   20
+              closed booking retention  400 d
+              day starts at             16:00 UTC
+              shift length              8 h
 
              GRID    YEAR   G CO2E/KWH   BASIS                SOURCE
             ────────────────────────────────────────────────────────────────────
@@ -300,7 +304,7 @@ async fn principals_and_their_token() {
         ─────────────────────────────────────────────────────
          beibei      member   2027-02-23 10:30+08:00   valid
 
-        Token, shown only now:
+        Token (shown only once):
         mp_5ecret
     "#]],
     )
@@ -313,7 +317,7 @@ async fn principals_and_their_token() {
         "a plant is not visited often"
     );
     let soon = pool.run(&[&put[..], &["--expires", "+14d"]].concat()).await.answers;
-    assert!(soon.contains("ends soon"), "{soon}");
+    assert!(soon.contains("expires soon"), "{soon}");
 
     // An answer that was lost on its way had a token that nobody has seen.
     pool.node.fail_next([Fault::AnswerLost]);
@@ -321,12 +325,16 @@ async fn principals_and_their_token() {
     assert_eq!(pool.run(&put).await.json()["token"], "mp_5ecret");
     let named = [&put[..5], &["--request-id", "mine"]].concat();
     assert!(pool.run(&named).await.answers.contains("mp_5ecret"));
-    pool.shows(&named, expect![[r#"
+    pool.shows(
+        &named,
+        expect![[r#"
          PRINCIPAL   ROLE     EXPIRES                  STATE
         ─────────────────────────────────────────────────────
          beibei      member   2027-02-23 10:30+08:00   valid
-        The token is told once, with the first answer. Put the principal again without --request-id for a new one.
-    "#]]).await;
+        The token is only in the first response. Run the command without --request-id to get a new one.
+    "#]],
+    )
+    .await;
     pool.shows(
         &["principals", "revoke", "acme", "--role", "buyer"],
         expect![[r#"

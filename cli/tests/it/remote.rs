@@ -1,4 +1,4 @@
-//! `millpool remote`: a machine operated from afar, and programs handed over.
+//! `millpool remote`: remote operation and program upload.
 
 use crate::fake::pool::Pool;
 use crate::fake::sample;
@@ -6,7 +6,7 @@ use expect_test::expect;
 use millpool_proto::v1::{OperationState, RemoteVerb};
 
 #[tokio::test]
-async fn a_machine_is_operated_from_afar_and_the_record_shows_it() {
+async fn a_machine_is_operated_remotely_and_the_record_shows_it() {
     let pool = Pool::new().with_booking(sample::booking("B000042"));
     pool.shows(
         &["remote", "open", "B000042"],
@@ -58,7 +58,7 @@ async fn a_machine_is_operated_from_afar_and_the_record_shows_it() {
     pool.shows(
         &["remote", "start", "s000007"],
         expect![[r#"
-            s000007 7 start: not asked: interlock "door" is open
+            s000007 7 start: not sent: interlock "door" is open
         "#]],
     )
     .await;
@@ -72,18 +72,18 @@ async fn a_machine_is_operated_from_afar_and_the_record_shows_it() {
           state    producing since 2026-11-25 10:25+08:00
           pieces   3 good, expected to end 2026-11-25 11:00+08:00
 
-         #   WHEN                     BY         WHAT           CONSENT            CAME OF IT
-        ───────────────────────────────────────────────────────────────────────────────────────────────────────────────
+         #   TIME                     BY         COMMAND        CONSENT            OUTCOME
+        ─────────────────────────────────────────────────────────────────────────────────────────────────────────────────
          1   2026-11-25 10:30+08:00   buyer:bo   store P4711    anna (user 1000)   done (return status 1)
-         2   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not asked: interlock "door" is open
+         2   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not sent: interlock "door" is open
          3   2026-11-25 10:30+08:00   buyer:bo   revoke-start   anna (user 1000)   done (return status 1)
-         4   2026-11-25 10:30+08:00   buyer:bo   stop           anna (user 1000)   nobody knows: no answer within 5 s
-         5   2026-11-25 10:30+08:00   buyer:bo   resume                            the plant has not answered
+         4   2026-11-25 10:30+08:00   buyer:bo   stop           anna (user 1000)   outcome unknown: no answer within 5 s
+         5   2026-11-25 10:30+08:00   buyer:bo   resume                            no response from the plant
          6   2026-11-25 10:30+08:00   buyer:bo   pause          anna (user 1000)   done (return status 1)
-         7   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not asked: interlock "door" is open
+         7   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not sent: interlock "door" is open
     "#]]).await;
     pool.shows(&["remote", "close", "s000007", "--because", "shift ends"], expect![[r#"
-        s000007  over
+        s000007  closed
           booking  B000042, operation 0
           machine  dmu50-1 in yubei-1
           holder   bo
@@ -91,15 +91,15 @@ async fn a_machine_is_operated_from_afar_and_the_record_shows_it() {
           until    2026-11-25 12:00+08:00 (in 1 h 30 min)
           ended    2026-11-25 10:30+08:00 (now): closed by Buyer bo: shift ends
 
-         #   WHEN                     BY         WHAT           CONSENT            CAME OF IT
-        ───────────────────────────────────────────────────────────────────────────────────────────────────────────────
+         #   TIME                     BY         COMMAND        CONSENT            OUTCOME
+        ─────────────────────────────────────────────────────────────────────────────────────────────────────────────────
          1   2026-11-25 10:30+08:00   buyer:bo   store P4711    anna (user 1000)   done (return status 1)
-         2   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not asked: interlock "door" is open
+         2   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not sent: interlock "door" is open
          3   2026-11-25 10:30+08:00   buyer:bo   revoke-start   anna (user 1000)   done (return status 1)
-         4   2026-11-25 10:30+08:00   buyer:bo   stop           anna (user 1000)   nobody knows: no answer within 5 s
-         5   2026-11-25 10:30+08:00   buyer:bo   resume                            the plant has not answered
+         4   2026-11-25 10:30+08:00   buyer:bo   stop           anna (user 1000)   outcome unknown: no answer within 5 s
+         5   2026-11-25 10:30+08:00   buyer:bo   resume                            no response from the plant
          6   2026-11-25 10:30+08:00   buyer:bo   pause          anna (user 1000)   done (return status 1)
-         7   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not asked: interlock "door" is open
+         7   2026-11-25 10:30+08:00   buyer:bo   start          anna (user 1000)   not sent: interlock "door" is open
     "#]]).await;
     pool.shows(&["remote", "list"], expect![[r#"
          SESSION   BOOKING   OP   MACHINE   HOLDER   OPENED                   UNTIL                    ENDED
@@ -147,7 +147,8 @@ async fn an_opening_that_is_repeated_has_its_first_answer_however_far_the_work_h
 
     assert_eq!(pool.run(&["remote", "close", "s000007"]).await.exit_code, 0);
     pool.cluster.state.lock().unwrap().bookings.clear();
-    let forgotten = "It was done. The session is over, and has been forgotten with its booking.\n";
+    let forgotten =
+        "The request was already applied. The session has ended and was purged with its booking.\n";
     assert_eq!(pool.run(&open).await.answers, forgotten);
 }
 
@@ -194,7 +195,11 @@ async fn a_program_is_handed_over_in_parts_and_named_by_its_hash() {
     std::fs::write(&path, "").unwrap();
     let ran = pool.run(&["remote", "put", "s000007", file]).await;
     assert_eq!(ran.exit_code, 2);
-    assert!(ran.notices.contains("bracket.nc: 0 bytes; accepted are 1 to 33554432"), "{}", ran.notices);
+    assert!(
+        ran.notices.contains("bracket.nc: 0 bytes; a program must have 1 to 33554432 bytes"),
+        "{}",
+        ran.notices
+    );
     let missing = pool.run(&["remote", "put", "s000007", "/nowhere/x.nc"]).await;
     assert!(missing.notices.contains("/nowhere/x.nc: "), "{}", missing.notices);
     // A hash without a program says nothing.

@@ -5,7 +5,7 @@ mod plant;
 
 pub use orders::book_request;
 
-use super::Desk;
+use super::Context;
 use crate::client::{Client, ClientError, ErrorKind};
 use crate::failure::Failure;
 use crate::output::{Output, Tone};
@@ -19,16 +19,17 @@ use std::path::{Path, PathBuf};
 /// What to import.
 #[derive(Subcommand, Debug)]
 pub enum ImportCommand {
-    /// Creates or updates a plant's machines, and lends them in their shifts
+    /// Create or update a plant's machines and offer them during their shifts
     #[command(after_help = "Example:\n  millpool template machines machines.xlsx --lang zh\n  \
                             millpool import machines machines.xlsx --plant hall --dry-run")]
     Machines(PlantArgs),
-    /// Sets a plant's shifts, holidays and make-up workdays
+    /// Set a plant's shifts, holidays and make-up workdays
     #[command(after_help = "Example:\n  millpool template calendar calendar.xlsx\n  \
                             millpool import calendar calendar.xlsx --plant hall")]
     Calendar(PlantArgs),
-    /// Quotes a list of orders, one row per routing step; books them with --book
-    #[command(after_help = "An order whose reference is booked already is not booked again.\n\n\
+    /// Quote a list of orders with one row per routing step; --book books them
+    #[command(after_help = "An order whose reference is already booked is not booked again.\n\n\
+                            Optional columns for the plant: contact, phone, delivery address, note to plant.\n\n\
                             Example:\n  millpool template orders orders.xlsx\n  \
                             millpool import orders orders.xlsx --book")]
     Orders(orders::OrdersArgs),
@@ -42,7 +43,7 @@ pub struct TableArgs {
     /// Read only this sheet [default: every visible sheet that holds such a table]
     #[arg(long, value_name = "NAME")]
     pub sheet: Option<String>,
-    /// Check the table and show what would happen; change nothing
+    /// Check the table and show the result without changing anything
     #[arg(long)]
     pub dry_run: bool,
 }
@@ -56,17 +57,17 @@ pub struct PlantArgs {
     /// The plant
     #[arg(long, value_name = "PLANT")]
     pub plant: String,
-    /// Go ahead even if booked work loses its time
+    /// Proceed even if booked work is displaced
     #[arg(long)]
     pub accept_disturbance: bool,
 }
 
 /// Runs `import`.
-pub async fn run(command: &ImportCommand, desk: &mut Desk<'_>) -> Result<(), Failure> {
+pub async fn run(command: &ImportCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
-        ImportCommand::Machines(args) => plant::machines(args, desk).await,
-        ImportCommand::Calendar(args) => plant::calendar(args, desk).await,
-        ImportCommand::Orders(args) => orders::run(args, desk).await,
+        ImportCommand::Machines(args) => plant::machines(args, context).await,
+        ImportCommand::Calendar(args) => plant::calendar(args, context).await,
+        ImportCommand::Orders(args) => orders::run(args, context).await,
     }
 }
 
@@ -80,18 +81,18 @@ pub(super) fn is_table(file: &Path) -> bool {
 pub(super) async fn machine_list(
     file: &Path,
     plant: Option<&str>,
-    desk: &mut Desk<'_>,
+    context: &mut Context<'_>,
 ) -> Result<(), Failure> {
     let table = TableArgs { file: file.to_owned(), sheet: None, dry_run: false };
     if let Some(plant) = plant {
         let args = PlantArgs { table, plant: plant.to_owned(), accept_disturbance: false };
-        return plant::machines(&args, desk).await;
+        return plant::machines(&args, context).await;
     }
-    let book = table.open(&mut desk.output)?;
-    let catalogue = catalogue(&desk.client()?).await?;
+    let book = table.open(&mut context.output)?;
+    let catalogue = catalogue(&context.client()?).await?;
     let empty =
         millpool_tables::machines::Plant { id: "", machines: &[], offers: &[], catalogue: &catalogue };
-    table.checked(millpool_tables::machines::read(&book, empty), &mut desk.output)?;
+    table.checked(millpool_tables::machines::read(&book, empty), &mut context.output)?;
     Err(Failure::Usage(format!("{} is a machine list; name its plant with --plant", file.display())))
 }
 

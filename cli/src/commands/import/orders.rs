@@ -3,11 +3,11 @@
 use super::{TableArgs, catalogue, counted, listed, plain, problems_json, tally, unfinished};
 use crate::client::error::REQUEST_ID_REUSED;
 use crate::client::{Client, ClientError, ErrorKind};
-use crate::commands::{Desk, export, json_of};
+use crate::commands::{Context, export, json_of};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::shown;
-use crate::written::Clock;
+use crate::parse::Clock;
 use clap::Args;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use millpool_proto::v1::{
@@ -29,13 +29,13 @@ const IDS_MAX: usize = 16;
 pub struct OrdersArgs {
     #[command(flatten)]
     table: TableArgs,
-    /// Book the orders, in the order of the table. Each gets the cheapest option that meets its due date, else the soonest
+    /// Book the orders in table order. Each gets the cheapest option that meets its due date, or else the earliest
     #[arg(long)]
     book: bool,
-    /// Take the earliest completion instead of the lowest price
+    /// Choose the earliest completion instead of the lowest price
     #[arg(long, conflicts_with = "greenest")]
     fastest: bool,
-    /// Take the least carbon instead of the lowest price
+    /// Choose the lowest emissions instead of the lowest price
     #[arg(long)]
     greenest: bool,
     /// Book the other orders even if some cannot be quoted
@@ -70,11 +70,11 @@ struct Importer<'a> {
     objective: Objective,
 }
 
-pub(super) async fn run(args: &OrdersArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let book = args.table.open(&mut desk.output)?;
-    let (client, clock) = (desk.client()?, desk.output.clock.clone());
+pub(super) async fn run(args: &OrdersArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let book = args.table.open(&mut context.output)?;
+    let (client, clock) = (context.client()?, context.output.clock.clone());
     let catalogue = catalogue(&client).await?;
-    let (orders, notes) = args.table.checked(orders::read(&book, &catalogue, &clock), &mut desk.output)?;
+    let (orders, notes) = args.table.checked(orders::read(&book, &catalogue, &clock), &mut context.output)?;
     drop(book);
     let objective = match (args.fastest, args.greenest) {
         (true, _) => Objective::Fastest,
@@ -99,7 +99,7 @@ pub(super) async fn run(args: &OrdersArgs, desk: &mut Desk<'_>) -> Result<(), Fa
         }
     }
 
-    let output = &mut desk.output;
+    let output = &mut context.output;
     let problems: Vec<Problem> = states.iter().filter_map(State::problem).cloned().collect();
     if output.json {
         let orders = orders
@@ -116,7 +116,10 @@ pub(super) async fn run(args: &OrdersArgs, desk: &mut Desk<'_>) -> Result<(), Fa
         if states.iter().any(|state| matches!(state, State::Quoted { .. }))
             && (!args.book || args.table.dry_run)
         {
-            output.notice("Nothing was booked. Each quote stands alone: orders that need the same hours finish later together.")?;
+            output.notice(
+                "Nothing was booked. Each order is quoted separately, so orders that need the same hours may \
+             finish later than shown.",
+            )?;
         }
     }
     if !problems.is_empty() {
@@ -208,7 +211,7 @@ impl Importer<'_> {
             return Err(error.into());
         }
         let field = error.metadata("field").unwrap_or_default();
-        let message = shown::legible(&error.details.message, field, self.clock);
+        let message = display::legible(&error.details.message, field, self.clock);
         Ok(State::Refused(order.problem(field, &format!("{message} ({})", error.reason()))))
     }
 }
@@ -221,7 +224,7 @@ fn existing(order: &TableOrder, standing: Standing) -> Result<State, String> {
         Standing::Changed(booking, differences) => {
             let (id, differences) = (&booking.id, differences.join(", "));
             let message = format!(
-                "{} is booked as {id} with another {differences}; change it with 'millpool amend {id}', or give a new order a \
+                "{} is booked as {id} with a different {differences}; change it with 'millpool amend {id}', or give a new order a \
                  new reference",
                 order.order.reference
             );
@@ -308,11 +311,23 @@ impl State {
     }
 }
 
+/// Whether the table gives a contact, address or note that the booking lacks. Details do not make it a different order.
+fn has_other_details(order: &Order, booking: &Booking) -> bool {
+    let texts = |order: Option<&Order>| {
+        let details = order.and_then(|order| order.details.clone()).unwrap_or_default();
+        [details.contact_name, details.contact_phone, details.delivery_address, details.note]
+    };
+    texts(Some(order))
+        .iter()
+        .zip(&texts(booking.order.as_ref()))
+        .any(|(new, old)| !new.is_empty() && new != old)
+}
+
 fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&[
         ">ROW", "ORDER", ">PIECES", "RESULT", "BOOKING", "DUE", "DONE", "PROMISED", "LATE BY", ">CNY",
     ]);
-    let time = |seconds| plain(shown::time(seconds, &output.clock));
+    let time = |seconds| plain(display::time(seconds, &output.clock));
     for (TableOrder { order, source, .. }, state) in orders.iter().zip(states) {
         let (tone, outcome) = state.outcome();
         let booking = state.booking();
@@ -320,14 +335,14 @@ fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result
         let mut row = vec![
             plain(source.row().to_string()),
             plain(&order.reference),
-            plain(shown::grouped(order.quantity.into())),
+            plain(display::grouped(order.quantity.into())),
             (tone, outcome.to_owned()),
             plain(booking.map_or("", |booking| &booking.id)),
             time(due_s),
         ];
         if let Some((done_s, promised_s, fen)) = state.figures() {
-            let late = if done_s > due_s { shown::duration(done_s - due_s) } else { String::new() };
-            row.extend([time(done_s), time(promised_s), (Tone::Warn, late), plain(shown::amount(fen))]);
+            let late = if done_s > due_s { display::duration(done_s - due_s) } else { String::new() };
+            row.extend([time(done_s), time(promised_s), (Tone::Warn, late), plain(display::amount(fen))]);
         }
         sheet.toned(row);
     }
@@ -337,7 +352,16 @@ fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result
         let reference = &order.order.reference;
         // The table shows the promise.
         for note in state.notes().iter().filter(|note| note.code != "PROMISE") {
-            output.line(format!("{reference}: {}", shown::legible(&note.text, "", &output.clock)))?;
+            output.line(format!("{reference}: {}", display::legible(&note.text, "", &output.clock)))?;
+        }
+        if let State::Existing(booking) = state
+            && state.outcome().0 != Tone::Warn
+            && has_other_details(&order.order, booking)
+        {
+            let id = &booking.id;
+            output.line(format!(
+                "{reference}: the contact, address or note differs from {id}; change it with 'millpool amend {id}'"
+            ))?;
         }
         if state.outcome().0 == Tone::Warn {
             output

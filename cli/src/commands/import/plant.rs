@@ -1,10 +1,10 @@
 //! Importing a plant's machines and calendar.
 
 use super::{PlantArgs, catalogue, counted, tally, unfinished};
-use crate::commands::{Desk, export, json_of};
+use crate::commands::{Context, export, json_of};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::written::shifts_text;
+use crate::parse::shifts_text;
 use millpool_proto::v1::{
     DisturbedOperation, GetCalendarRequest, ImportMachinesRequest, ImportOutcome, ImportResult,
     PutCalendarRequest,
@@ -13,10 +13,10 @@ use millpool_tables::machines::{MachineRow, Plant};
 use millpool_tables::{Problem, calendar, machines};
 use serde_json::json;
 
-pub(super) async fn machines(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let book = args.table.open(&mut desk.output)?;
-    let client = desk.client()?;
-    let output = &mut desk.output;
+pub(super) async fn machines(args: &PlantArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let book = args.table.open(&mut context.output)?;
+    let client = context.client()?;
+    let output = &mut context.output;
     let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
     let plant_shifts = client.get_calendar(request).await?.calendar.unwrap_or_default().shifts;
     let (existing, offers) = (export::machines(&client, &args.plant).await?, export::offers(&client).await?);
@@ -71,7 +71,7 @@ pub(super) async fn machines(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<()
     for (row, result) in results() {
         let name = row.imported.machine.as_ref().map_or("", |machine| &machine.name);
         let shifts = if row.imported.lend_plant_shifts {
-            "the plant's".to_owned()
+            "plant calendar".to_owned()
         } else {
             shifts_text(&row.imported.shifts)
         };
@@ -92,10 +92,10 @@ fn outcome(result: &ImportResult) -> &'static str {
     }
 }
 
-pub(super) async fn calendar(args: &PlantArgs, desk: &mut Desk<'_>) -> Result<(), Failure> {
-    let book = args.table.open(&mut desk.output)?;
-    let client = desk.client()?;
-    let output = &mut desk.output;
+pub(super) async fn calendar(args: &PlantArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let book = args.table.open(&mut context.output)?;
+    let client = context.client()?;
+    let output = &mut context.output;
     let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
     let mut old = client.get_calendar(request).await?.calendar.unwrap_or_default();
     old.plant_id.clone_from(&args.plant);
@@ -160,7 +160,7 @@ fn conclude(
     match (counted(disturbed.len(), "booked operation"), args.table.dry_run) {
         _ if disturbed.is_empty() => Ok(()),
         (count, true) => {
-            Ok(output.line(format!("It would displace {count}, which takes --accept-disturbance."))?)
+            Ok(output.line(format!("It would displace {count}, which requires --accept-disturbance."))?)
         }
         (count, false) => Ok(output.line(format!("It displaced {count}."))?),
     }

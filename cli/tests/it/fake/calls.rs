@@ -1,4 +1,4 @@
-//! What the fake cluster answers to each call of the contract.
+//! The fake cluster's booking, remote, capacity, plan and admin services.
 
 use super::{Service, reason, sample};
 use millpool_proto::v1::admin_service_server::AdminService;
@@ -72,6 +72,9 @@ impl BookingService for Service {
     ) -> Result<Response<GetBookingResponse>, Status> {
         let (header, request) = (self.header(), request.into_inner());
         self.serve("GetBooking", |state| {
+            if state.caller_is_member {
+                return Err(Status::permission_denied("a member may not read bookings"));
+            }
             let booking = state.bookings.get(&request.booking_id).cloned().ok_or_else(unknown)?;
             Ok(GetBookingResponse { header, booking: Some(booking) })
         })

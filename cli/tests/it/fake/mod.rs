@@ -1,11 +1,13 @@
-//! A cluster that is not one: several in-process gRPC servers over one shared state, with faults that
-//! a test asks for. It keeps the contract's promises about request ids and revisions, and no others.
+//! A fake cluster: in-process gRPC servers over one shared state, with injectable faults. It implements the API's rules
+//! for request ids and revisions, and no others.
 
 #![allow(dead_code, clippy::unwrap_used)]
 
 mod amendment;
 mod calls;
 mod catalogue;
+pub mod drawings;
+mod people;
 pub mod pool;
 pub mod sample;
 
@@ -14,8 +16,11 @@ use millpool_proto::v1::amendment_service_server::AmendmentServiceServer;
 use millpool_proto::v1::booking_service_server::BookingServiceServer;
 use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
+use millpool_proto::v1::drawing_service_server::DrawingServiceServer;
+use millpool_proto::v1::people_service_server::PeopleServiceServer;
 use millpool_proto::v1::plan_service_server::PlanServiceServer;
 use millpool_proto::v1::remote_service_server::RemoteServiceServer;
+use millpool_proto::v1::shop_floor_service_server::ShopFloorServiceServer;
 use millpool_proto::v1::*;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -83,6 +88,17 @@ pub struct State {
     pub leader_cut_off: bool,
     /// The next watch of the present is cut off after its first booking.
     pub cut_present: bool,
+    pub drawings: Vec<drawings::Stored>,
+    /// The sizes of the last upload's parts.
+    pub upload_parts: Vec<usize>,
+    /// The next stream of drawings fails at its end.
+    pub cut_drawings: bool,
+    /// BackupDrawings is unimplemented.
+    pub predates_drawings: bool,
+    /// GetBooking is denied.
+    pub caller_is_member: bool,
+    pub people: BTreeMap<String, Person>,
+    pub person_updates: Vec<UpdatePersonRequest>,
     /// The bearer token that callers have to show, where they have to.
     pub token: std::option::Option<String>,
 }
@@ -147,6 +163,9 @@ impl Cluster {
                 .add_service(AmendmentServiceServer::new(service.clone()))
                 .add_service(CapacityServiceServer::new(service.clone()))
                 .add_service(CatalogueServiceServer::new(service.clone()))
+                .add_service(DrawingServiceServer::new(service.clone()))
+                .add_service(PeopleServiceServer::new(service.clone()))
+                .add_service(ShopFloorServiceServer::new(service.clone()))
                 .add_service(PlanServiceServer::new(service.clone()))
                 .add_service(RemoteServiceServer::new(service.clone()))
                 .add_service(AdminServiceServer::new(service))

@@ -1,15 +1,37 @@
-//! Whole runs of the command against the fake cluster, and what they leave behind.
+//! In-process runs of the command against the fake cluster.
 
 use super::{Cluster, FakeNode, sample};
 use expect_test::Expect;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::connection::Environment;
-use millpool_cli::written::Clock;
+use millpool_cli::parse::Clock;
 use millpool_cli::{Surroundings, run};
 use millpool_proto::v1::*;
 use serde_json::Value;
 use std::io::{self, Write};
 use std::time::Duration;
+
+const ORDER: [&str; 14] = [
+    "--quantity",
+    "20",
+    "--material",
+    "aluminium",
+    "--size",
+    "200x120x60",
+    "--mass",
+    "3kg",
+    "--op",
+    "five-axis family=F1 setup=20m run=6m tol=20",
+    "--op",
+    "cmm family=F2 run=90s",
+    "--due",
+    "+5d",
+];
+
+/// A command followed by the flags of the sample order.
+pub fn with_order<'a>(command: &[&'a str]) -> Vec<&'a str> {
+    [command, &ORDER].concat()
+}
 
 /// What a run left behind.
 pub struct Ran {

@@ -1,4 +1,4 @@
-//! A self-contained SVG, written element by element: what the charts have in common.
+//! A minimal SVG writer for the charts.
 
 use std::fmt::Write as _;
 
@@ -12,20 +12,23 @@ text{font-family:Inter,'Segoe UI','Helvetica Neue',Arial,'DejaVu Sans',sans-seri
 .now{fill:#fff;font-size:10.5px;font-weight:700}";
 
 /// A drawing under way. Lengths are in pixels from the upper left corner.
-pub struct Drawing(String);
+pub struct Canvas(String);
 
-impl Drawing {
+#[doc(hidden)]
+pub use Canvas as Drawing;
+
+impl Canvas {
     /// A white sheet of this size, with what a screen reader says of it, and definitions.
     pub fn new(label: &str, (width, height): (f64, f64), definitions: &str) -> Self {
-        let mut drawing = Drawing(String::new());
-        drawing.put(format_args!(
+        let mut canvas = Canvas(String::new());
+        canvas.put(format_args!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
              viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">",
             escaped(label)
         ));
-        drawing.put(format_args!("<style>{STYLE}</style><defs>{definitions}</defs>"));
-        drawing.rect((0.0, 0.0), (width, height), "fill=\"#fff\"");
-        drawing
+        canvas.put(format_args!("<style>{STYLE}</style><defs>{definitions}</defs>"));
+        canvas.rect((0.0, 0.0), (width, height), "fill=\"#fff\"");
+        canvas
     }
 
     /// An element as it is written.

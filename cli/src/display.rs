@@ -1,6 +1,6 @@
-//! How quantities, times and states are shown to people.
+//! Formatting of quantities, times and states.
 
-use crate::written::Clock;
+use crate::parse::Clock;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
@@ -342,7 +342,7 @@ mod tests {
     #[test]
     fn shifts_are_shown_as_they_are_written() {
         for text in ["mon-fri 18:00-06:00", "sat,sun 00:00-24:00", "mon,wed 08:00-12:30", "tue 08:00-12:00"] {
-            assert_eq!(shift(&crate::written::shift(text).unwrap()), text);
+            assert_eq!(shift(&crate::parse::shift(text).unwrap()), text);
         }
     }
 }

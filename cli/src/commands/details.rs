@@ -1,0 +1,205 @@
+//! Order details: the flags for drawings, contact, delivery address and note, their validation and their display.
+
+use crate::client::Client;
+use crate::client::drawings::DRAWING_BYTES_MAX;
+use crate::display;
+use crate::failure::Failure;
+use crate::output::{Output, printable};
+use clap::Args;
+use millpool_proto::v1::{Booking, Order};
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+/// The most drawings on one order.
+const DRAWINGS_MAX: usize = 10;
+/// The longest file name of a drawing, in characters.
+const NAME_CHARS_MAX: usize = 150;
+/// The file types that the API accepts.
+const EXTENSIONS: [&str; 12] =
+    ["pdf", "step", "stp", "dxf", "png", "jpg", "jpeg", "gif", "webp", "bmp", "tif", "tiff"];
+
+/// What a plant needs besides the route.
+#[derive(Args, Clone, Debug)]
+#[command(next_help_heading = "Details for the plant")]
+pub(super) struct DetailsArgs {
+    /// A drawing to attach: PDF, STEP, DXF or an image, at most 100 MB; repeat for up to 10. Uploaded when you book or amend
+    #[arg(long = "drawing", value_name = "FILE")]
+    pub(super) drawings: Vec<PathBuf>,
+    /// Who the plant should contact about the order
+    #[arg(long, value_name = "NAME")]
+    contact: Option<String>,
+    /// The contact's phone number or email address
+    #[arg(long, value_name = "TEXT")]
+    phone: Option<String>,
+    /// Delivery address
+    #[arg(long, value_name = "ADDRESS")]
+    deliver_to: Option<String>,
+    /// Instructions for the plant
+    #[arg(long, value_name = "TEXT")]
+    note: Option<String>,
+}
+
+impl DetailsArgs {
+    /// The argument ids, for a clap group that requires one of them.
+    pub(super) const IDS: [&'static str; 5] = ["drawings", "contact", "phone", "deliver_to", "note"];
+
+    /// Sets the text fields that were given, and leaves the others as they are.
+    pub(super) fn apply(&self, order: &mut Order) -> Result<(), Failure> {
+        let mut details = order.details.clone().unwrap_or_default();
+        let mut is_given = false;
+        for (flag, chars_max, given, field) in [
+            ("--contact", 100, &self.contact, &mut details.contact_name),
+            ("--phone", 100, &self.phone, &mut details.contact_phone),
+            ("--deliver-to", 300, &self.deliver_to, &mut details.delivery_address),
+            ("--note", 1000, &self.note, &mut details.note),
+        ] {
+            let Some(text) = given else { continue };
+            let chars = text.chars().count();
+            if chars > chars_max {
+                return Err(
+                    format!("{flag} has {chars} characters; shorten it to at most {chars_max}").into()
+                );
+            }
+            field.clone_from(text);
+            is_given = true;
+        }
+        if is_given {
+            order.details = Some(details);
+        }
+        Ok(())
+    }
+}
+
+/// Whether a file name ends in a supported drawing type.
+pub(super) fn has_drawing_extension(name: &str) -> bool {
+    name.rsplit_once('.')
+        .is_some_and(|(_, end)| EXTENSIONS.iter().any(|known| end.eq_ignore_ascii_case(known)))
+}
+
+/// Local drawing files that have been checked, each with its file name.
+pub(super) struct DrawingFiles<'a>(Vec<(&'a Path, &'a str)>);
+
+impl<'a> DrawingFiles<'a> {
+    /// Checks every file, so that a bad one is found before any is uploaded.
+    pub(super) fn check(paths: &'a [PathBuf]) -> Result<Self, Failure> {
+        if paths.len() > DRAWINGS_MAX {
+            let count = paths.len();
+            return Err(format!(
+                "--drawing is given {count} times; an order has at most {DRAWINGS_MAX} drawings"
+            )
+            .into());
+        }
+        let mut files: Vec<(&Path, &str)> = Vec::new();
+        for path in paths {
+            let name = checked_name(path).map_err(|why| invalid(path, why))?;
+            if files.iter().any(|(_, other)| *other == name) {
+                return Err(invalid(path, "another drawing has the same file name; rename one of them"));
+            }
+            files.push((path, name));
+        }
+        Ok(Self(files))
+    }
+
+    /// Uploads the files and makes them the order's drawings. Without files, the order keeps the drawings it has.
+    pub(super) async fn upload(&self, order: &mut Order, client: &Client) -> Result<(), Failure> {
+        if self.0.is_empty() {
+            return Ok(());
+        }
+        let mut drawings = Vec::new();
+        for (path, name) in &self.0 {
+            let content = read(path).map_err(|why| invalid(path, why))?;
+            drawings.push(client.upload_drawing(name, content.into()).await?);
+        }
+        order.details.get_or_insert_default().drawings = drawings;
+        Ok(())
+    }
+}
+
+fn invalid(path: &Path, why: impl std::fmt::Display) -> Failure {
+    Failure::Usage(format!("--drawing {}: {why}", path.display()))
+}
+
+/// The file name of a readable drawing of a supported type and size.
+fn checked_name(path: &Path) -> io::Result<&str> {
+    let metadata = path.metadata()?;
+    if !metadata.is_file() {
+        return Err(io::Error::other("not a regular file"));
+    }
+    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+    if !has_drawing_extension(name) {
+        let known = EXTENSIONS.join(", .");
+        return Err(io::Error::other(format!("unsupported file type; the name must end in .{known}")));
+    }
+    if name.chars().count() > NAME_CHARS_MAX || name.contains(['\\', '\n', '\t']) || printable(name) != name {
+        return Err(io::Error::other(format!(
+            "rename the file: at most {NAME_CHARS_MAX} characters, without backslashes or control characters"
+        )));
+    }
+    check_length(metadata.len())?;
+    File::open(path)?;
+    Ok(name)
+}
+
+fn check_length(bytes: u64) -> io::Result<()> {
+    match bytes {
+        0 => Err(io::Error::other("the file is empty")),
+        1..=DRAWING_BYTES_MAX => Ok(()),
+        _ => Err(io::Error::other("the file is larger than the limit of 100 MB")),
+    }
+}
+
+/// The content is read once, so that every attempt of an upload sends the same bytes.
+fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let mut content = Vec::new();
+    File::open(path)?.take(DRAWING_BYTES_MAX + 1).read_to_end(&mut content)?;
+    check_length(content.len() as u64)?;
+    Ok(content)
+}
+
+/// An order's details as labels and texts. A text is empty if it is not set, and may have several lines.
+pub(super) fn fields(order: &Order) -> [(&'static str, String); 5] {
+    let details = order.details.clone().unwrap_or_default();
+    let drawings: Vec<String> = details
+        .drawings
+        .iter()
+        .map(|drawing| format!("{} ({} bytes)", drawing.name, display::grouped(drawing.bytes)))
+        .collect();
+    [
+        ("drawings", drawings.join("\n")),
+        ("contact", details.contact_name),
+        ("phone", details.contact_phone),
+        ("deliver to", details.delivery_address),
+        ("note", details.note),
+    ]
+}
+
+/// Prints an order's details, if it has any.
+pub(super) fn print(order: &Order, output: &mut Output) -> Result<(), Failure> {
+    let mut rows = Vec::new();
+    for (label, text) in fields(order) {
+        let labels = std::iter::once(label).chain(std::iter::repeat(""));
+        rows.extend(labels.zip(text.lines().filter(|line| !line.is_empty()).map(printable)));
+    }
+    if !rows.is_empty() {
+        output.line("\nDetails")?;
+        output.particulars(&rows)?;
+    }
+    Ok(())
+}
+
+/// Warns if details were sent and the booking has none: an older coordinator ignores the field.
+pub(super) fn warn_if_dropped(
+    sent: &Order,
+    booking: Option<&Booking>,
+    output: &mut Output,
+) -> io::Result<()> {
+    let has_details = |order: &Order| fields(order).iter().any(|(_, text)| !text.is_empty());
+    let stored = booking.and_then(|booking| booking.order.as_ref());
+    if has_details(sent) && stored.is_some_and(|stored| !has_details(stored)) {
+        output.notice(
+            "warning: the coordinator did not store the contact, address or note. Upgrade it, then use 'millpool amend'.",
+        )?;
+    }
+    Ok(())
+}

@@ -1,0 +1,133 @@
+//! Tests of usage errors, help and completions.
+
+use crate::fake::pool::{Pool, bare};
+use expect_test::expect;
+
+#[tokio::test]
+async fn what_was_typed_wrong_is_named() {
+    let cases = [
+        (&["quote", "--size", "3x4"][..], "invalid value '3x4' for '--size <XxYxZ>': expected three edges"),
+        (
+            &["quote", "--mass", "3lb"],
+            "invalid value '3lb' for '--mass <MASS>': expected a number with g, kg",
+        ),
+        (&["quote", "--due", "soon"], "invalid value 'soon' for '--due <TIME>': expected +5d"),
+        (&["quote", "--op", "saw"], "invalid value 'saw' for '--op <STEP>': run= missing"),
+        (&["quote", "--quantity", "3"], "the order is missing --material, --size, --mass, --op, --due"),
+        (&["quote", "--order", "/nowhere.json"], "/nowhere.json: No such file"),
+        (&["book", "--cheapest", "--fastest"], "cannot be used with"),
+        (&["book", "--option", "0"], "invalid value '0' for '--option <N>'"),
+        (&["book", "--option", "2", "--quantity", "3"], "--option 2 needs --quote FILE"),
+        (&["book", "--quote", "q.json", "--quantity", "3"], "'--quote <FILE>' cannot be used with"),
+        (&["explain", "b000042", "--due", "+5d"], "'[BOOKING]' cannot be used with"),
+        (&["offers", "create", "--file", "o.json", "--notice", "2h"], "'--file <FILE>' cannot be used with"),
+        (&["principals", "put", "x", "--role", "boss"], "expected buyer, member"),
+        (&["offers", "withdraw"], "<ID>"),
+        (&["fly"], "unrecognized subcommand 'fly'"),
+    ];
+    let pool = Pool::new();
+    for (words, told) in cases {
+        let ran = pool.run(words).await;
+        assert_eq!(ran.exit_code, 2, "{words:?}");
+        assert!(ran.notices.contains(told), "{words:?}: {}", ran.notices);
+        assert!(ran.answers.is_empty(), "{words:?}");
+    }
+}
+
+#[tokio::test]
+async fn help_and_completions() {
+    let help = bare(vec!["millpool".to_owned(), "--help".to_owned()]).await;
+    assert_eq!(help.exit_code, 0);
+    expect![[r#"
+        Book, lend and manage idle machine time in an alliance of plants
+
+        Usage: millpool [OPTIONS] <COMMAND>
+
+        Commands:
+          quote        Get options for an order (machines, dates, price, carbon) without booking
+          book         Book an order and print the promise
+          confirm      Confirm a held booking
+          show         Show a booking with its promise, operations, details and disturbances
+          list         List bookings
+          cancel       Cancel a booking that has not started and release its machine time
+          amend        Change a booking's order and get a new promise; if refused, the old promise stands
+          delivery     Resolve a short delivery: accept, remake
+          drawings     Download a booking's drawings: get
+          explain      Explain why a booking or order cannot finish sooner, and what would help
+          watch        Print changes as they happen, resuming on another node after a failure
+          remote       Operate a machine remotely: open, close, list, show, store, start, pause and more
+          plan         Show the production plan
+          kpi          Show machine utilisation, OEE and the other ISO 22400-2 indicators
+          members      Manage alliance members: list, put
+          plants       Manage plants: list, put
+          machines     Manage machines: list, put
+          offers       Manage offers of machine time: list, create, except, withdraw
+          catalogue    Manage machine classes, materials and outside steps: show, add, remove
+          calendar     Manage a plant's shifts and holidays: show, set, holiday, workday
+          block        Block machine time for your own work or maintenance
+          import       Import a spreadsheet: machines, calendar, orders
+          export       Export a list as CSV or xlsx
+          template     Write an example spreadsheet to fill in and import
+          status       Show the nodes, the leader, replication progress and plan statistics
+          nodes        Manage cluster nodes: list, add, remove, transfer-leader, snapshot
+          backup       Back up the alliance's state and drawings
+          restore      Show how to restore a backup
+          principals   Manage API identities and their tokens: list, put, revoke
+          people       Manage web app users: list, invite, approve, reset, sign-out and more
+          policy       Manage the alliance's policy: get, put
+          completions  Print a shell completion script
+          help         Print this message or the help of the given subcommand(s)
+
+        Options:
+          -h, --help     Print help
+          -V, --version  Print version
+
+        Connection:
+              --endpoints <HOST:PORT,...>  Coordinators, in order of preference [env: MILLPOOL_ENDPOINTS]
+              --ca <FILE>                  CA certificates (PEM); enables TLS, which is required to send a
+                                           token to another host [env: MILLPOOL_CA]
+              --tls-server-name <NAME>     Expected name in the coordinators' certificates, if not the host
+                                           name [env: MILLPOOL_TLS_SERVER_NAME]
+              --token-file <FILE>          File with the bearer token [env: MILLPOOL_TOKEN for the token
+                                           itself, or MILLPOOL_TOKEN_FILE]
+              --timeout <DURATION>         Time limit for a call, including retries
+              --config <FILE>              Configuration file [default: millpool/config.toml in the user's
+                                           configuration folder] [env: MILLPOOL_CLI_CONFIG]
+
+        Display:
+              --json           Print JSON, using the API's field names
+              --utc            Read and print times in UTC instead of the local time zone
+              --color <COLOR>  When to use colour; auto means on a terminal, unless NO_COLOR is set
+                               [default: auto] [possible values: auto, always, never]
+
+        Getting started:
+          export MILLPOOL_ENDPOINTS=node1:7400,node2:7400,node3:7400
+          export MILLPOOL_CA=~/.millpool/ca.pem MILLPOOL_TOKEN_FILE=~/.millpool/token
+          millpool quote --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \
+              --op "five-axis family=F1 setup=20m run=6m tol=20" --op "cmm family=F2 run=90s" --due +5d
+          millpool book  <same options> --cheapest
+          millpool watch
+
+        Value formats:
+          time      +5d, 'fri 17:00', 2026-11-28T17:00:00+08:00
+          duration  90s, 20m, 1h30m, 5d
+          money     1,234.56 (CNY)
+          size      200x120x60 (mm)
+          mass      800g, 3kg
+
+        Exit codes:
+          0  success
+          1  refused: the request was rejected, and the reason is printed
+          2  usage error: a flag, value or file is invalid
+          3  unavailable: no coordinator could handle the request, and nothing changed
+          4  outcome unknown: a write may have been applied; the message says how to check
+        A write interrupted by Ctrl-C prints the same advice and exits by the signal (shell status 130).
+        An interrupted 'nodes' command prints nothing and may still complete; check 'millpool status'.
+    "#]]
+    .assert_eq(&help.answers);
+    for shell in ["bash", "zsh", "fish"] {
+        let words = ["millpool", "completions", shell];
+        let script = bare(words.map(str::to_owned).to_vec()).await;
+        assert!(script.exit_code == 0 && script.answers.contains("transfer-leader"), "{shell}");
+    }
+}
