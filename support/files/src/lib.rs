@@ -1,5 +1,5 @@
-//! How Millpool's programs read a file that a person names: settings, a certificate, a key, a token, an order. It is read whole,
-//! and no further than [`BYTES_MAX`]. Its length is not asked for: a pipe has none, and a device named by mistake has no end.
+//! Size-limited reading of user-supplied files: settings, certificates, keys, tokens and orders. The limit, [`BYTES_MAX`], is
+//! enforced while reading, because a pipe has no length and a device may have no end.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};

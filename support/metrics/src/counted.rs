@@ -1,5 +1,5 @@
-//! What was counted, kept as OTLP tells it: everything since the process began. A histogram is its buckets from the start,
-//! so that nothing here grows with what happens between two exports, and whoever counts never waits.
+//! Cumulative metric storage for OTLP. Histograms are stored as buckets, so memory does not grow between exports and
+//! recording never blocks.
 
 use crate::bounds;
 use metrics::atomics::AtomicU64;
@@ -32,7 +32,7 @@ impl Default for Counted {
     }
 }
 
-/// How a meter is kept.
+/// How a metric is kept.
 struct Cells;
 
 impl Storage<Key> for Cells {
@@ -128,7 +128,7 @@ pub(crate) struct Span {
     pub(crate) now_ns: u64,
 }
 
-/// The points of every meter of a kind, by name.
+/// The points of every metric of a kind, by name.
 type Points<P> = BTreeMap<String, Vec<P>>;
 
 impl Counted {

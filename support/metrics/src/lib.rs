@@ -1,6 +1,5 @@
-//! How Millpool's programs show what they count and time: to who scrapes it (Prometheus), and, where one is named, to a
-//! collector of OpenTelemetry ([`otlp`]). Both are told the same. What there is to count stands in each program, as a table
-//! of [`Meter`]s.
+//! Metrics export to Prometheus and, optionally, to an OpenTelemetry collector ([`otlp`]). Both receive the same data. Each
+//! program defines its metrics in a table of [`Metric`]s.
 //!
 //! [`install`] begins to count for the whole process; [`Shown::begin`] keeps it going, and [`Showing::end`] tells the
 //! collector the last of it.
@@ -19,7 +18,7 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
-/// What a meter is.
+/// The type of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// It only grows, and begins at 0 with the process.
@@ -30,8 +29,11 @@ pub enum Kind {
     Histogram,
 }
 
-/// Name, kind, unit, meaning (with its labels).
-pub type Meter = (&'static str, Kind, Unit, &'static str);
+/// A metric's name, kind, unit and help text (which names its labels).
+pub type Metric = (&'static str, Kind, Unit, &'static str);
+
+#[doc(hidden)]
+pub use Metric as Meter;
 
 /// Upper ends of the buckets of what is timed, seconds: from an fsync to a snapshot, each about twice the last.
 const SECONDS: [f64; 18] = [
@@ -53,7 +55,7 @@ fn bounds(name: &str) -> &'static [f64] {
 
 /// Two cannot count for one process.
 #[derive(Debug, thiserror::Error)]
-#[error("something else counts for this process already")]
+#[error("a metrics recorder is already installed in this process")]
 pub struct Again;
 
 /// What was counted, for who wants to see it.
@@ -64,10 +66,10 @@ pub struct Shown {
 }
 
 /// Begins to count, for the whole process. Fails the second time.
-pub fn install(meters: &[Meter], collector: Option<(Collector, Source)>) -> Result<Shown, Again> {
+pub fn install(table: &[Metric], collector: Option<(Collector, Source)>) -> Result<Shown, Again> {
     let (recorder, shown) = recorder(collector);
     metrics::set_global_recorder(recorder).map_err(|_| Again)?;
-    describe(meters);
+    describe(table);
     Ok(shown)
 }
 
@@ -85,8 +87,8 @@ fn recorder(collector: Option<(Collector, Source)>) -> (Box<dyn Recorder + Sync>
     (Box::new(both), Shown { prometheus, exporter: Some(Exporter::new(counted, collector, source)) })
 }
 
-fn describe(meters: &[Meter]) {
-    for &(name, kind, unit, meaning) in meters {
+fn describe(table: &[Metric]) {
+    for &(name, kind, unit, meaning) in table {
         match kind {
             Kind::Counter => metrics::describe_counter!(name, unit, meaning),
             Kind::Gauge => metrics::describe_gauge!(name, unit, meaning),

@@ -1,4 +1,4 @@
-//! Meters sent to a collector by OTLP over gRPC (<https://opentelemetry.io/docs/specs/otlp/>), every so many seconds.
+//! Periodic metrics export by OTLP over gRPC (<https://opentelemetry.io/docs/specs/otlp/>).
 //!
 //! Every export tells everything since the process began, so that one that is lost loses nothing but its moment: a
 //! collector that comes back knows all after the next. Nothing is kept for it meanwhile. One that is away is asked less and
@@ -78,8 +78,8 @@ impl Settings {
             return Err(Wrong { setting: Setting::EveryS, accepted });
         }
         let accepted = match (endpoint.uri().scheme_str() == Some("https"), &self.ca_file) {
-            (true, None) => "a PEM file of the collector's authority, with https",
-            (false, Some(_)) => "none, with http",
+            (true, None) => "a PEM file with the collector's CA certificate, which https requires",
+            (false, Some(_)) => "no CA file with http",
             _ => return Ok(()),
         };
         Err(Wrong { setting: Setting::CaFile, accepted: accepted.to_owned() })
@@ -115,7 +115,7 @@ impl Settings {
                 && uri.authority().is_some_and(|authority| !authority.as_str().contains('@'))
         };
         Endpoint::from_shared(self.endpoint.clone()).ok().filter(fine).ok_or_else(|| {
-            let accepted = "http://host:port or https://host:port of OTLP over gRPC, without a path";
+            let accepted = "http://host:port or https://host:port of an OTLP/gRPC collector, without a path";
             Wrong { setting: Setting::Endpoint, accepted: accepted.to_owned() }
         })
     }
@@ -187,7 +187,7 @@ impl Exporter {
     pub(crate) async fn run(mut self, mut look: impl FnMut(), stop: impl Future<Output = ()>) {
         let mut stop = pin!(stop);
         let mut client = self.client();
-        tracing::info!(collector = %self.collector.endpoint.uri(), every = ?self.collector.every, "meters are sent");
+        tracing::info!(collector = %self.collector.endpoint.uri(), every = ?self.collector.every, "exporting metrics");
         loop {
             look();
             let next = Instant::now();
@@ -202,7 +202,7 @@ impl Exporter {
         }
         look();
         if tokio::time::timeout(LAST, self.export(&mut client)).await.is_err() {
-            tracing::info!(collector = %self.collector.endpoint.uri(), "the last of the meters was not sent");
+            tracing::info!(collector = %self.collector.endpoint.uri(), "the final metrics export timed out");
         }
     }
 
@@ -233,11 +233,11 @@ impl Exporter {
         let collector = self.collector.endpoint.uri();
         match (self.said == said, said) {
             (true, _) => {}
-            (false, Said::Takes) => tracing::info!(%collector, "meters are sent again"),
+            (false, Said::Takes) => tracing::info!(%collector, "metrics export resumed"),
             (false, Said::TakesSome) => {
-                tracing::warn!(%collector, why, "the collector does not take all meters")
+                tracing::warn!(%collector, why, "the collector rejected some metrics")
             }
-            (false, Said::Away) => tracing::warn!(%collector, why, "meters cannot be sent; trying on"),
+            (false, Said::Away) => tracing::warn!(%collector, why, "cannot export metrics; retrying"),
         }
         self.said = said;
     }
@@ -248,7 +248,7 @@ impl Exporter {
         for metrics in self.counted.told(self.span, POINTS_MAX) {
             let sent = tokio::time::timeout(TIMEOUT, client.export(self.request(metrics))).await;
             let answer =
-                sent.map_err(|_| format!("no answer within {TIMEOUT:?}"))?.map_err(|e| status(&e))?;
+                sent.map_err(|_| format!("no response within {TIMEOUT:?}"))?.map_err(|e| status(&e))?;
             let partly = answer.into_inner().partial_success.filter(|partly| partly.rejected_data_points > 0);
             unwanted = partly
                 .map(|partly| format!("{} points: {}", partly.rejected_data_points, partly.error_message))

@@ -1,4 +1,4 @@
-//! Exports as a collector receives them, and fails to.
+//! Tests of the OTLP export against a collector that works or fails.
 
 use super::*;
 use crate::{Kind, Shown};
@@ -10,7 +10,6 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tonic::transport::{Identity, ServerTlsConfig};
-
 
 const BY_ANNA: (&str, &str) = ("by", "anna");
 const EVERY: Duration = Duration::from_millis(50);
@@ -310,8 +309,8 @@ fn what_is_wrong_is_named_with_what_is_accepted() {
     let broken = folder.path().join("broken.pem");
     std::fs::write(&broken, "-----BEGIN CERTIFICATE-----\n!no\n-----END CERTIFICATE-----\n").unwrap();
     for (endpoint, ca_file, accepted) in [
-        ("https://a:4317", None, "a PEM file of the collector's authority, with https"),
-        ("http://a:4317", Some("x".into()), "none, with http"),
+        ("https://a:4317", None, "a PEM file with the collector's CA certificate, which https requires"),
+        ("http://a:4317", Some("x".into()), "no CA file with http"),
         ("https://a:4317", Some(folder.path().join("none")), "a file that can be read (No such file"),
         ("https://a:4317", Some(empty), "a PEM file with a certificate"),
         ("https://a:4317", Some(broken), "a PEM file with a certificate"),
