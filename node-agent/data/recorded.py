@@ -34,7 +34,7 @@ HEAD = """\
 # Source: NIST Smart Manufacturing Systems (SMS) Test Bed, repository usnistgov/smstestbed: recordings of a GF
 # AgieCharmilles HPM600U (GFAgie01), a Mazak Integrex 100-IV (Mazak01) and a Mazak QTN 300 (Mazak03), 2016 to 2020. We
 # acknowledge the National Institute of Standards and Technology as the source. Derived by us: these tables are not
-# NIST's. Licence: not subject to copyright protection within the United States; the notice is nist/NOTICE.md.
+# NIST's. Licence: not subject to copyright protection within the United States; the notice is in that repository.
 """
 
 

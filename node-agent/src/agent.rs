@@ -1,23 +1,23 @@
-//! One plant's agent: opens what is on disk, starts the adapters and the session, and stops them in order.
+//! Agent lifecycle for one plant: opens its storage, starts the adapters and the session, and stops them in order.
 //!
 //! Stopping: first remote operation, which takes back what machines were allowed and have not used, while somebody can
 //! still ask them; then the adapters, so that nothing new happens; then the session is given a moment to send
 //! what is in the outbox; then the outbox is closed. What was not sent is on disk, and is sent next time.
 
+use crate::adapter::manual_report::Said;
 use crate::adapter::opcua::pki::{Pki, PkiError};
-use crate::adapter::word::Said;
 use crate::adapter::{Shop, manual, mtconnect, opcua, simulated, sparkplug};
 use crate::checkpoint;
 use crate::clock::Clock;
 use crate::dispatch::{Dispatch, DispatchError, Kept};
+use crate::environment::Environment;
 use crate::fault::Fault;
-use crate::ground::Ground;
 use crate::health::{Health, Line};
 use crate::outbox::{self, LogError, Outbox, OutboxError};
 use crate::remote::consent::Rule;
 use crate::remote::quarantine::{Quarantine, Supply};
 use crate::remote::run::{Hand, Told};
-use crate::remote::{self, Bid};
+use crate::remote::{self, MachineCommand};
 use crate::samples::Samples;
 use crate::session::{self, Session, Timing, Tls, Token};
 use futures::future::BoxFuture;
@@ -147,7 +147,7 @@ pub enum AgentError {
         source: PkiError,
     },
     /// An HTTP client for MTConnect cannot be made.
-    #[error("plant {plant}: no HTTP client: {why}")]
+    #[error("plant {plant}: cannot create the HTTP client: {why}")]
     Http {
         /// Which.
         plant: String,
@@ -160,7 +160,7 @@ pub enum AgentError {
 pub struct Agent {
     options: Options,
     clock: Clock,
-    ground: Ground,
+    environment: Environment,
     outbox: Outbox,
     dispatch: Dispatch,
     health: Health,
@@ -180,7 +180,7 @@ pub struct Agent {
 /// What runs beside the session.
 type Adapters = JoinSet<Result<(), OutboxError>>;
 /// The way to each machine that can be commanded.
-type Bids = BTreeMap<String, mpsc::Sender<Bid>>;
+type Bids = BTreeMap<String, mpsc::Sender<MachineCommand>>;
 
 /// The way to each machine's adapter, for what people say. Cheap to clone; a machine whose adapter does not run
 /// has none.
@@ -202,14 +202,14 @@ impl Ears {
 
 impl Agent {
     /// Opens what is on disk.
-    pub fn open(options: Options, clock: Clock, ground: Ground) -> Result<Self, AgentError> {
+    pub fn open(options: Options, clock: Clock, environment: Environment) -> Result<Self, AgentError> {
         let plant = options.plant_id.clone();
         let health = Health::new(&options.plant_id, &options.agent_id);
         let at =
             outbox::Options { dir: options.data_dir.join("outbox"), bytes_max: options.outbox_bytes_max };
-        let outbox =
-            outbox::open(&at, &ground).map_err(|source| AgentError::Log { plant: plant.clone(), source })?;
-        let dispatch = Dispatch::open(&options.data_dir, &plant, &ground);
+        let outbox = outbox::open(&at, &environment)
+            .map_err(|source| AgentError::Log { plant: plant.clone(), source })?;
+        let dispatch = Dispatch::open(&options.data_dir, &plant, &environment);
         let dispatch = dispatch.map_err(|source| AgentError::Dispatch { plant: plant.clone(), source })?;
         let opcua = options.machines.iter().any(|machine| matches!(machine.adapter, Adapter::Opcua(_)));
         let pki = opcua.then(|| Pki::open(&options.data_dir.join("opcua"), &options.plant_id)).transpose();
@@ -222,7 +222,8 @@ impl Agent {
                 tracing::warn!(
                     machine = machine.id,
                     folder = %folder.display(),
-                    "the folder for programs is not there: until it is, none is released, and no job starts that rests on one"
+                    "the program folder does not exist; until it does, no program can be released and no \
+                     job that needs one can start"
                 );
             }
             health.machine(&machine.id, |report| {
@@ -236,12 +237,12 @@ impl Agent {
         }
         health.set_dispatch(&dispatch.watch().borrow(), None);
         let (ears, remote) = (Ears::default(), mpsc::channel(remote::run::WAITING_MAX));
-        let quarantine = Quarantine::open(&options.data_dir, &ground);
+        let quarantine = Quarantine::open(&options.data_dir, &environment);
         dispatch.fault().into_iter().chain(quarantine.faults()).for_each(|fault| health.add_fault(fault));
         Ok(Self {
             options,
             clock,
-            ground,
+            environment,
             outbox,
             dispatch,
             health,
@@ -364,7 +365,7 @@ impl Agent {
             quarantine: self.quarantine.clone(),
             supply,
             health: self.health.clone(),
-            ground: self.ground.clone(),
+            ground: self.environment.clone(),
             #[cfg(test)]
             omitted: None,
         }
@@ -384,9 +385,9 @@ impl Agent {
             timing: self.options.timing.clone(),
         };
         let (outbox, dispatch) = (self.outbox.clone(), self.dispatch.clone());
-        let (clock, ground, health) = (self.clock, self.ground.clone(), self.health.clone());
+        let (clock, environment, health) = (self.clock, self.environment.clone(), self.health.clone());
         let remote = self.remote.0.clone();
-        Session { options, clock, ground, outbox, dispatch, health, line, supply, remote }
+        Session { options, clock, ground: environment, outbox, dispatch, health, line, supply, remote }
     }
 
     fn start_adapters(&self, stop: &CancellationToken) -> Result<(Adapters, Bids), AgentError> {
@@ -483,7 +484,7 @@ impl Agent {
             tracing::info!(
                 plant = self.options.plant_id,
                 unsent = status.last_seq - status.acked_seq,
-                "stopping with events that are on disk and not yet applied"
+                "stopping with unacknowledged events; they stay on disk and are sent after the next start"
             );
         }
     }
@@ -502,5 +503,5 @@ fn join<Line: PartialEq, Machine>(lines: &mut Vec<(Line, Vec<Machine>)>, line: L
 }
 
 fn died_of(who: &str, died: &tokio::task::JoinError) -> OutboxError {
-    OutboxError::Stopped(format!("{who} died: {died}"))
+    OutboxError::Stopped(format!("{who} panicked: {died}"))
 }

@@ -1,11 +1,11 @@
-//! Checks each machine's checkpoint (its mark in the outbox) before its adapter starts.
+//! Checkpoint validation before each machine's adapter starts.
 //!
 //! An adapter that started without its checkpoint would lose the operation in progress and overwrite the checkpoint. So a
 //! machine whose checkpoint cannot be used is held: its adapter does not run, and the other machines are not affected.
 //! A copy goes to `checkpoints/MACHINE.held`. Renaming that file to `MACHINE.discarded` gives up this one checkpoint.
 
 use crate::adapter::history::History;
-use crate::adapter::word::WordError;
+use crate::adapter::manual_report::WordError;
 use crate::adapter::{Running, Shop, mtconnect, opcua, simulated, sparkplug};
 use crate::agent::{Adapter, Machine};
 use crate::fault::Fault;

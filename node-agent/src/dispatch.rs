@@ -1,11 +1,11 @@
-//! The dispatch list on disk: what the plant works through, also when the line is cut.
+//! Dispatch list storage, so that the plant can keep working while disconnected.
 //!
 //! One file, replaced whole: temporary file, fsync, rename, fsync of the folder; only then is the list
 //! shown to the machines and the coordinator told that it is kept. What a machine has begun is not here:
 //! that stands in its mark in the outbox, so a new list never makes anyone forget what is running.
 
+use crate::environment::Environment;
 use crate::fault::Fault;
-use crate::ground::Ground;
 use crate::versioned::{self, Unreadable};
 use millpool_proto::v1::{DispatchItem, DispatchList, PlannedChangeover};
 use prost::Message;
@@ -44,13 +44,16 @@ pub enum DispatchError {
         source: std::io::Error,
     },
     /// More items than [`ITEMS_MAX`].
-    #[error("dispatch list: {items} items, at most {max} are accepted", max = ITEMS_MAX)]
+    #[error("dispatch list: {items} items exceed the limit of {max}", max = ITEMS_MAX)]
     TooLong {
         /// How many.
         items: usize,
     },
     /// An item's times make no sense.
-    #[error("dispatch list: operation {operation} of booking {booking_id:?} is from {start_s} to {end_s} s")]
+    #[error(
+        "dispatch list: operation {operation} of booking {booking_id:?} has invalid times: {start_s} to \
+         {end_s} s"
+    )]
     Times {
         /// The booking.
         booking_id: String,
@@ -62,7 +65,7 @@ pub enum DispatchError {
         end_s: i64,
     },
     /// A changeover's times make no sense.
-    #[error("dispatch list: a changeover is from {start_s} to {end_s} s")]
+    #[error("dispatch list: a changeover has invalid times: {start_s} to {end_s} s")]
     ChangeoverTimes {
         /// Its start.
         start_s: i64,
@@ -70,7 +73,7 @@ pub enum DispatchError {
         end_s: i64,
     },
     /// The list is another plant's.
-    #[error("dispatch list: it is for plant {theirs:?}, this agent serves {ours:?}")]
+    #[error("dispatch list: it is for plant {theirs:?}, but this agent serves {ours:?}")]
     OtherPlant {
         /// On the list.
         theirs: String,
@@ -147,7 +150,7 @@ impl Kept {
 pub struct Dispatch {
     plant_id: Arc<str>,
     path: Arc<Path>,
-    ground: Ground,
+    environment: Environment,
     kept: Arc<watch::Sender<Arc<Kept>>>,
     fault: Option<Fault>,
 }
@@ -155,7 +158,7 @@ pub struct Dispatch {
 impl Dispatch {
     /// Reads the list that `dir` holds, if any. A file that cannot be understood is put aside, loudly: the
     /// coordinator sends the list again.
-    pub fn open(dir: &Path, plant_id: &str, ground: &Ground) -> Result<Self, DispatchError> {
+    pub fn open(dir: &Path, plant_id: &str, environment: &Environment) -> Result<Self, DispatchError> {
         std::fs::create_dir_all(dir).map_err(io("create", dir))?;
         let path = dir.join("dispatch-list");
         let mut fault = None;
@@ -174,7 +177,7 @@ impl Dispatch {
         Ok(Self {
             plant_id: plant_id.into(),
             path: path.into(),
-            ground: ground.clone(),
+            environment: environment.clone(),
             kept: Arc::new(watch::Sender::new(Arc::new(kept))),
             fault,
         })
@@ -225,7 +228,7 @@ impl Dispatch {
         let kept =
             Arc::new(Kept { checksum, since_ms: now_ms, list: Some(list), version: versioned::VERSION });
         let (path, bytes) = (self.path.clone(), kept.encode_to_vec());
-        let written = self.ground.run(move || replace(&path, &bytes)).await;
+        let written = self.environment.run(move || replace(&path, &bytes)).await;
         written.map_err(io("write", &self.path))??;
         self.kept.send_replace(kept);
         Ok(())
@@ -252,7 +255,7 @@ fn read(path: &Path) -> Result<Found, DispatchError> {
     }
     let bytes = std::fs::read(path).map_err(io("read", path))?;
     let Ok(kept) = Kept::decode(bytes.as_slice()) else {
-        return Ok(damaged("it is not a list"));
+        return Ok(damaged("it cannot be decoded"));
     };
     if let Err(newer) = versioned::check(kept.version) {
         return Ok(Found::Damaged(newer));
@@ -294,11 +297,11 @@ mod tests {
     #[tokio::test]
     async fn a_list_survives_a_restart_with_its_time() {
         let dir = tempfile::tempdir().unwrap();
-        let dispatch = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
+        let dispatch = Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap();
         assert_eq!(dispatch.revision(), 0);
         dispatch.keep(list(7), 1234).await.unwrap();
         dispatch.keep(list(9), 1300).await.unwrap();
-        let again = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
+        let again = Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap();
         let kept = again.watch().borrow().clone();
         assert_eq!((kept.revision(), kept.since_ms), (9, 1300));
         assert_eq!(kept.items_of("m").len(), 1);
@@ -308,7 +311,7 @@ mod tests {
     #[tokio::test]
     async fn another_plants_list_is_refused() {
         let dir = tempfile::tempdir().unwrap();
-        let dispatch = Dispatch::open(dir.path(), "q", &Ground::Machine).unwrap();
+        let dispatch = Dispatch::open(dir.path(), "q", &Environment::Machine).unwrap();
         assert!(matches!(dispatch.keep(list(1), 0).await, Err(DispatchError::OtherPlant { .. })));
         assert_eq!(dispatch.revision(), 0);
     }
@@ -316,14 +319,14 @@ mod tests {
     #[tokio::test]
     async fn a_damaged_file_is_put_aside() {
         let dir = tempfile::tempdir().unwrap();
-        Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap().keep(list(7), 0).await.unwrap();
+        Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap().keep(list(7), 0).await.unwrap();
         let path = dir.path().join("dispatch-list");
         let mut bytes = std::fs::read(&path).unwrap();
         // The last byte of the list; the version follows in two bytes.
         let last = bytes.len() - 3;
         bytes[last] ^= 1;
         std::fs::write(&path, bytes).unwrap();
-        let again = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
+        let again = Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap();
         assert_eq!(again.revision(), 0);
         assert!(dir.path().join("dispatch-list.damaged").exists());
         assert_eq!(again.fault().unwrap().code, UNREADABLE);
@@ -341,13 +344,13 @@ mod tests {
             }],
             ..list(1)
         };
-        let dispatch = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap();
+        let dispatch = Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap();
         dispatch.keep(with(100, 3_700), 0).await.unwrap();
         assert!(matches!(
             dispatch.keep(with(0, i64::MAX), 0).await,
             Err(DispatchError::ChangeoverTimes { .. })
         ));
-        let kept = Dispatch::open(dir.path(), "p", &Ground::Machine).unwrap().watch().borrow().clone();
+        let kept = Dispatch::open(dir.path(), "p", &Environment::Machine).unwrap().watch().borrow().clone();
         let stored = Changeover { start_s: 100, end_s: 3_700, setup_family: "B".into(), changeover_s: 3_600 };
         assert_eq!((kept.changeovers_of("m"), kept.changeovers_of("n")), (vec![stored], vec![]));
     }

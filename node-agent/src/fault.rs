@@ -25,21 +25,31 @@ impl Fault {
 
     /// The connection to a machine failed for this cause.
     pub fn no_connection(cause: &dyn std::fmt::Display) -> Self {
-        let remedy = "check the address, the network and that the server runs; the agent keeps trying";
+        let remedy =
+            "check the address, the network and that the server is running; the agent keeps retrying";
         Self::new("no_connection", cause.to_string(), remedy)
     }
 
     /// The configuration names something that the machine does not have.
     pub fn mapping(cause: &dyn std::fmt::Display) -> Self {
-        let remedy = "correct the machine's settings and restart the agent; `millpool-node-agent probe URL` shows what it has";
+        let remedy = "correct the machine's settings and restart the agent; `millpool-node-agent probe URL` shows \
+             what the machine offers";
         Self::new("mapping", cause.to_string(), remedy)
     }
 
     /// A signal has a value without a meaning.
     pub fn unmapped(signal: &str, value: &str) -> Self {
         let message =
-            format!("{signal} is {:?}, which has no meaning for the agent", cut(value, VALUE_BYTES_MAX));
+            format!("{signal} is {:?}, which is not mapped to a known value", cut(value, VALUE_BYTES_MAX));
         Self::new("unmapped_value", message, format!("add the value to signals.{signal}.values"))
+    }
+
+    /// The configuration maps a signal's present value to the state `unknown`.
+    pub fn mapped_to_unknown(signal: &str) -> Self {
+        let message = format!("data arrives, but the present value of {signal} is mapped to \"unknown\"");
+        let remedy =
+            format!("check the machine, or map the value to its real state in signals.{signal}.values");
+        Self::new("state_unknown", message, remedy)
     }
 
     /// A numeric signal has a value that is not a number.

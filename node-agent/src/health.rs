@@ -1,5 +1,4 @@
-//! What the agent says about itself: one report a plant, shown as JSON under `/health`, and published where the plant
-//! wants it.
+//! Health report of each plant, served as JSON under `/health` and optionally published over MQTT.
 
 use crate::adapter::Happened;
 use crate::dispatch::{self, Kept};
@@ -249,6 +248,16 @@ impl Health {
         self.lock().clone()
     }
 
+    /// All present faults: the plant's first, then each machine's with its id.
+    pub fn faults(&self) -> Vec<(Option<String>, Fault)> {
+        let report = self.lock();
+        let of_machines = report
+            .machines
+            .iter()
+            .flat_map(|(id, machine)| machine.faults.iter().map(|fault| (Some(id.clone()), fault.clone())));
+        report.faults.iter().map(|fault| (None, fault.clone())).chain(of_machines).collect()
+    }
+
     /// The line to the coordinator is like this now.
     pub fn set_line(&self, line: Line) {
         self.lock().line = line;
@@ -300,7 +309,8 @@ impl Health {
             tracing::error!(
                 plant = report.plant_id,
                 machine,
-                "work is listed for a machine that is not in this agent's settings: nobody tells what becomes of it"
+                "the dispatch list has work for a machine that is not in this agent's settings, so its \
+                 progress is not reported"
             );
         }
         report.not_in_settings = others;

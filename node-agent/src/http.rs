@@ -6,7 +6,7 @@
 mod connections;
 
 use crate::health::{Line, Report};
-use crate::meters;
+use crate::metrics;
 use crate::outbox::Outbox;
 use axum::Router;
 use axum::extract::State;
@@ -108,7 +108,7 @@ async fn health(State(shared): State<Arc<Shared>>) -> impl IntoResponse {
 }
 
 async fn metrics(State(shared): State<Arc<Shared>>) -> impl IntoResponse {
-    meters::gauges(&shared.plants);
+    metrics::gauges(&shared.plants);
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], shared.prometheus.render())
 }
 

@@ -1,5 +1,4 @@
-//! `millpool-node-agent`: reads its configuration, runs the plants' agents, and stops on a signal; or is the
-//! operator's terminal.
+//! `millpool-node-agent`: the command line, startup and shutdown.
 
 use anyhow::Context;
 use clap::{Parser, Subcommand};
@@ -9,9 +8,9 @@ use millpool_node_agent::agent::Agent;
 use millpool_node_agent::config::otlp::OtlpFile;
 use millpool_node_agent::config::{self, Config, Overrides};
 use millpool_node_agent::console;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::{http, meters, probe, publish, samples};
+use millpool_node_agent::{http, metrics, probe, publish, samples};
 use std::collections::BTreeMap;
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
@@ -32,15 +31,15 @@ const EXIT_DISK: u8 = 74;
 /// The HTTP address cannot be bound.
 const EXIT_ADDRESS: u8 = 69;
 
-/// The plant's agent of a Millpool alliance.
+/// Connects a plant's machines to a Millpool alliance.
 ///
-/// It watches the plant's machines, keeps every event on disk until the coordinator has applied it, and
-/// works through the plant's dispatch list, also while the line to the coordinator is cut. One process can
-/// serve several plants, one [[agent]] section each.
+/// The agent monitors the machines, stores every event on disk until the coordinator has applied it, and keeps the
+/// plant's dispatch list available while the coordinator is unreachable. One process can serve several plants, each
+/// with its own [[agent]] section.
 #[derive(Debug, Parser)]
 #[command(name = "millpool-node-agent", version, after_long_help = AFTER_HELP)]
 struct Flags {
-    /// The configuration, a TOML file; its fields are described in the agent's README.
+    /// Configuration file (TOML). The agent's README describes its settings.
     #[arg(
         long,
         short,
@@ -50,58 +49,59 @@ struct Flags {
         global = true
     )]
     config: PathBuf,
-    /// Check the configuration, say what is wrong with it, and stop.
+    /// Check the configuration, report every problem, and exit.
     #[arg(long)]
     check_config: bool,
-    /// Coordinators, host:port, separated by commas; for every agent.
+    /// Coordinator addresses (host:port, comma-separated), for all plants.
     #[arg(long, env = "MILLPOOL_AGENT_COORDINATORS", value_name = "ADDRESSES", value_delimiter = ',')]
     coordinators: Vec<String>,
-    /// File with the bearer token; for every agent.
+    /// File that contains the bearer token, for all plants.
     #[arg(long, env = "MILLPOOL_AGENT_TOKEN_FILE", value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// Plain text and no token, to coordinators on loopback only. For development.
+    /// Connect without TLS and without a token, to loopback addresses only. For development.
     #[arg(long, env = "MILLPOOL_AGENT_INSECURE_DEV")]
     insecure_dev: bool,
-    /// Folder under which plants without a data_dir of their own have one.
+    /// Parent folder for the data of plants that set no data_dir.
     #[arg(long, env = "MILLPOOL_AGENT_DATA_DIR", value_name = "DIR")]
     data_dir: Option<PathBuf>,
     /// Address for /metrics and /health.
     #[arg(long, env = "MILLPOOL_AGENT_HTTP_LISTEN", value_name = "ADDRESS")]
     http_listen: Option<String>,
-    /// Collector that meters are sent to by OTLP over gRPC, http://host:port or https://host:port.
+    /// OpenTelemetry collector that receives metrics by OTLP/gRPC: http://host:port or https://host:port.
     #[arg(long, env = "MILLPOOL_AGENT_OTLP_ENDPOINT", value_name = "URL")]
     otlp_endpoint: Option<String>,
-    /// Seconds between two exports to it.
+    /// Seconds between metrics exports.
     #[arg(long, env = "MILLPOOL_AGENT_OTLP_EVERY_S", value_name = "S")]
     otlp_every_s: Option<u64>,
-    /// PEM file of the authority that signed its certificate, with https.
+    /// PEM file with the collector's CA certificate, for https.
     #[arg(long, env = "MILLPOOL_AGENT_OTLP_CA_FILE", value_name = "FILE")]
     otlp_ca_file: Option<PathBuf>,
-    /// Logs as text or json.
+    /// Log format: text or json.
     #[arg(long, env = "MILLPOOL_AGENT_LOG_FORMAT", value_name = "FORMAT")]
     log_format: Option<String>,
-    /// What is logged: error, warn, info, debug, trace, or a tracing filter.
+    /// Log level: error, warn, info, debug, trace, or a tracing filter.
     #[arg(long, env = "MILLPOOL_AGENT_LOG", value_name = "FILTER")]
     log: Option<String>,
-    /// Plant seconds for each wall second; the coordinator's.
+    /// Plant seconds per real second. Must match the coordinator's setting.
     #[arg(long, env = "MILLPOOL_AGENT_CLOCK_SCALE", value_name = "SCALE")]
     clock_scale: Option<f64>,
-    /// Wall time from which the clock is scaled, RFC 3339 or ms since the Unix epoch; the coordinator's.
+    /// Real time at which clock scaling starts (RFC 3339, or ms since the Unix epoch). Must match the coordinator's
+    /// setting.
     #[arg(long, env = "MILLPOOL_AGENT_CLOCK_EPOCH", value_name = "TIME")]
     clock_epoch: Option<String>,
-    /// Plant time at the clock's epoch; the same as the epoch where it is not given.
+    /// Plant time at --clock-epoch [default: the same time].
     #[arg(long, env = "MILLPOOL_AGENT_CLOCK_PLANT_EPOCH", value_name = "TIME")]
     clock_plant_epoch: Option<String>,
-    /// Without a command it runs the plants' agents.
+    /// Without a command, runs the agents of all configured plants.
     #[command(subcommand)]
     command: Option<Command>,
 }
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// The operator's terminal: the plant's list, and what was done.
+    /// Operator console: show the dispatch list and report work.
     Console(console::command::Flags),
-    /// The raw samples of a machine, as they were read: a summary, or CSV.
+    /// Show a machine's raw samples as a summary or as CSV.
     Samples(console::samples::Flags),
     /// Read one endpoint, show its live values, and print a configuration block for it.
     Probe(probe::Flags),
@@ -111,21 +111,21 @@ enum Command {
 const STOP_MAX: Duration = Duration::from_secs(2);
 
 const AFTER_HELP: &str = "\
-Precedence: a flag wins over the environment, the environment over the file, the file over the default.
-The bearer token itself is read from MILLPOOL_AGENT_TOKEN, never from a flag, which others could see; where a file with it
-is named, too, by flag or environment, the file is read.
+Flags override environment variables, which override the configuration file.
+The bearer token is read from MILLPOOL_AGENT_TOKEN and has no flag, because other users can see flags. A token file
+set by flag or environment variable overrides it.
 
-Signals: SIGTERM and SIGINT stop it: permissions to start that no machine has used are taken back, for up to eight
-seconds, machines are no longer watched, what happened is sent for up to three seconds, the rest stays on disk and is
-sent after the next start. SIGHUP changes nothing, as settings are read at the start only; but in a terminal it stops it.
+Signals: SIGTERM and SIGINT stop the agent. It revokes unused start permissions (up to 8 seconds), stops monitoring,
+and sends pending events (up to 3 seconds). Unsent events stay on disk and are sent after the next start.
+SIGHUP stops the agent only in a terminal. The configuration is read only at startup.
 
 Exit codes:
-  0   stopped on request, or the configuration was checked and is good
-  1   an agent failed while it ran: the disk is full, or cannot be written
-  2   the command line cannot be understood
+  0   stopped on request, or --check-config found no error
+  1   an agent failed while running, e.g. the disk is full or not writable
+  2   invalid command line
   69  the HTTP address cannot be bound, or probe cannot read its endpoint
-  74  at the start something on disk was damaged, not writable, or in use by another process
-  78  the configuration cannot be used; every problem is named
+  74  at startup, stored data was damaged, not writable, or in use by another process
+  78  invalid configuration; every problem is listed
 
 Examples:
   millpool-node-agent --config agent.toml --check-config
@@ -156,11 +156,15 @@ fn main() -> ExitCode {
                 eprintln!("{}: {fault}", machine.id);
             }
             if let Some(folder) = machine.remote.as_ref().and_then(Rule::missing_folder) {
-                eprintln!("{}: remote.programs = {folder:?}: the folder is not there yet", machine.id);
+                eprintln!("{}: remote.programs = {folder:?}: the folder does not exist yet", machine.id);
             }
         }
         let machines: usize = config.agents.iter().map(|agent| agent.machines.len()).sum();
-        println!("{} is good; plants: {}, machines: {machines}", flags.config.display(), config.agents.len());
+        println!(
+            "{} is valid; plants: {}, machines: {machines}",
+            flags.config.display(),
+            config.agents.len()
+        );
         return ExitCode::from(EXIT_STOPPED);
     }
     if let Err(error) = start_logs(&config) {
@@ -234,8 +238,9 @@ fn overrides(flags: &Flags) -> Overrides {
 
 fn start_logs(config: &Config) -> anyhow::Result<()> {
     let filter = tracing_subscriber::EnvFilter::try_new(&config.log_level);
-    let mut filter = filter
-        .with_context(|| format!("log.level = {:?}: accepted is a tracing filter", config.log_level))?;
+    let mut filter = filter.with_context(|| {
+        format!("log.level = {:?}: expected a tracing filter, e.g. info", config.log_level)
+    })?;
     // Of its own doings the samples' store tells what goes wrong.
     let talks =
         filter.max_level_hint().is_none_or(|most| most > tracing_subscriber::filter::LevelFilter::WARN);
@@ -268,11 +273,13 @@ fn start_logs(config: &Config) -> anyhow::Result<()> {
 async fn run(config: Config) -> u8 {
     let stop = CancellationToken::new();
     if config.insecure_dev {
-        tracing::warn!("INSECURE: plain text, on loopback only; not for anything but development");
+        tracing::warn!(
+            "INSECURE: connections are unencrypted and limited to loopback; use this for development only"
+        );
     }
     let mut agents = Vec::new();
     for options in config.agents {
-        match Agent::open(options, config.clock, Ground::Machine) {
+        match Agent::open(options, config.clock, Environment::Machine) {
             Ok(mut agent) => {
                 keep_samples(&mut agent, &config.samples, config.clock);
                 agents.push(agent);
@@ -322,7 +329,7 @@ fn outcome(ended: Result<Result<(), millpool_node_agent::agent::AgentError>, tok
             EXIT_FAILED
         }
         Err(died) => {
-            tracing::error!(%died, "an agent died");
+            tracing::error!(%died, "an agent panicked");
             EXIT_FAILED
         }
     }
@@ -341,14 +348,15 @@ async fn show(
     }
     let plant = |agent: &Agent| http::Plant { health: agent.health(), outbox: agent.outbox() };
     let plants: Vec<_> = agents.iter().map(plant).collect();
-    let shown = meters::install(collector, &plants).context("installing the metrics recorder")?;
+    let shown = metrics::install(collector, &plants).context("installing the metrics recorder")?;
     if let Some(listen) = http_listen {
         let serving = http::serve(listen, plants.clone(), clock, shown.prometheus.clone(), stop.clone());
-        let serving = serving.await.with_context(|| format!("http.listen = {listen}: cannot be bound"))?;
+        let serving =
+            serving.await.with_context(|| format!("http.listen = {listen}: cannot bind this address"))?;
         tokio::spawn(serving);
-        tracing::info!(%listen, "metrics and health");
+        tracing::info!(%listen, "serving metrics and health");
     }
-    Ok(Some(shown.begin(Box::new(move || meters::gauges(&plants)))))
+    Ok(Some(shown.begin(Box::new(move || metrics::gauges(&plants)))))
 }
 
 /// Opens the agents' consoles. An agent without one works on: its machines are watched all the same.
@@ -370,7 +378,7 @@ fn open_consoles(agents: &[Agent], clock: millpool_node_agent::clock::Clock, sto
             }
             Err(error) => {
                 let path = agent.data_dir().join(console::SOCKET);
-                tracing::error!(path = %path.display(), %error, "no console: its socket cannot be made");
+                tracing::error!(path = %path.display(), %error, "the console is unavailable: cannot create its socket");
             }
         }
     }
@@ -387,7 +395,9 @@ fn keep_samples(
     let Some(options) = options.get(&plant) else { return };
     match samples::Samples::open(agent.data_dir(), &plant, *options, clock, health) {
         Ok(samples) => agent.keep_samples(samples),
-        Err(error) => tracing::error!(plant, %error, "no samples are kept: no thread can be started"),
+        Err(error) => {
+            tracing::error!(plant, %error, "samples are not stored: cannot start the store's thread")
+        }
     }
 }
 
@@ -423,7 +433,7 @@ async fn stopped(in_terminal: bool) {
     let (Ok(mut terminate), Ok(mut interrupt), Ok(mut hangup)) =
         (signal(SignalKind::terminate()), signal(SignalKind::interrupt()), signal(SignalKind::hangup()))
     else {
-        tracing::error!("signals cannot be heard; stop it with SIGKILL");
+        tracing::error!("cannot install signal handlers; stop the agent with SIGKILL");
         return std::future::pending().await;
     };
     loop {
@@ -434,7 +444,7 @@ async fn stopped(in_terminal: bool) {
                 if in_terminal {
                     return;
                 }
-                tracing::warn!("SIGHUP changes nothing: settings are read at the start only");
+                tracing::warn!("SIGHUP is ignored: the configuration is read only at startup");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! An MTConnect agent that serves a recorded day over HTTP: probe, current, sample and streaming sample.
+//! MTConnect replay server: serves a recorded day over HTTP (probe, current, sample and streaming sample).
 //!
 //! For tests and demonstrations: the adapter then speaks the real protocol with real data. The recording
 //! is SHDR, the lines that a machine's adapter sends to its agent. Its time runs `speed` times as fast as
@@ -37,7 +37,7 @@ const SCHEMA: &str = "1.3";
 #[derive(Debug, thiserror::Error)]
 pub enum ReplayError {
     /// The device model cannot be read.
-    #[error("the device model: {0}")]
+    #[error("cannot read the device model: {0}")]
     Devices(#[from] document::DocumentError),
     /// The model has no such device.
     #[error("the device model has no device {wanted:?}; it has {there}")]
@@ -48,7 +48,7 @@ pub enum ReplayError {
         there: String,
     },
     /// The recording cannot be read.
-    #[error("the recording: {0}")]
+    #[error("cannot read the recording: {0}")]
     Recording(#[from] std::io::Error),
     /// The recording holds nothing about the device.
     #[error("the recording has no observation of device {0:?}")]
@@ -249,17 +249,17 @@ impl Inside {
     }
 
     fn document(&self, buffer: &Buffer, held: &[Held], next_seq: u64) -> String {
-        let mut groups: BTreeMap<(&str, &str), BTreeMap<&str, String>> = BTreeMap::new();
+        let mut groups: BTreeMap<usize, (&DataItem, [String; 3])> = BTreeMap::new();
         for held in held {
             let line = &self.lines[held.line];
             let item = &self.device.items[line.item];
             let kind = match item.category.as_str() {
-                "SAMPLE" => "Samples",
-                "CONDITION" => "Condition",
-                _ => "Events",
+                "SAMPLE" => 0,
+                "CONDITION" => 2,
+                _ => 1,
             };
-            let group = groups.entry((&item.component, &item.component_name)).or_default();
-            observation(group.entry(kind).or_default(), item, line, held.seq);
+            let (_, group) = groups.entry(item.component_at).or_insert_with(|| (item, Default::default()));
+            observation(&mut group[kind], item, line, held.seq);
         }
         let first_seq = buffer.held.front().map_or(buffer.next_seq, |held| held.seq);
         let mut text = format!(
@@ -274,13 +274,16 @@ impl Inside {
             escape(&self.device.name),
             escape(&self.device.uuid),
         );
-        for ((component, name), kinds) in groups {
-            let name = escape(name);
+        for (item, kinds) in groups.into_values() {
+            let (component, name, id) =
+                (&item.component, escape(&item.component_name), escape(&item.component_id));
             let _ = write!(
                 text,
-                "<ComponentStream component=\"{component}\" name=\"{name}\" componentId=\"{name}\">"
+                "<ComponentStream component=\"{component}\" name=\"{name}\" componentId=\"{id}\">"
             );
-            for (kind, observations) in kinds {
+            // The schema prescribes this order.
+            let kinds = ["Samples", "Events", "Condition"].into_iter().zip(kinds);
+            for (kind, observations) in kinds.filter(|(_, observations)| !observations.is_empty()) {
                 let _ = write!(text, "<{kind}>{observations}</{kind}>");
             }
             text.push_str("</ComponentStream>");
@@ -374,7 +377,9 @@ fn respond(replay: Replay, verb: &str, asked: Asked) -> Response {
             (Ok((document, _)), None) => xml(StatusCode::OK, document),
             (Err(refusal), _) => xml(StatusCode::NOT_FOUND, refusal.document()),
         },
-        other => refuse(&replay, StatusCode::NOT_FOUND, "UNSUPPORTED", format!("there is no {other}")),
+        other => {
+            refuse(&replay, StatusCode::NOT_FOUND, "UNSUPPORTED", format!("unsupported request {other}"))
+        }
     }
 }
 

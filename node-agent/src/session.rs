@@ -1,4 +1,4 @@
-//! The stream to the coordinator: says Hello, sends the outbox's events in order, keeps dispatch lists.
+//! Coordinator session: handshake, ordered event delivery and dispatch list updates.
 //!
 //! One task. It tries the coordinators in turn, follows a NOT_LEADER refusal to the leader it names, and falls back with
 //! jitter. On a Welcome it sends from the number after the last one that the coordinator has applied; at most
@@ -10,17 +10,19 @@
 //! Refusals that retrying cannot cure soon (another agent is connected, the clock is off, the plant is
 //! unknown) are logged and shown in the health report, and retried slowly.
 
+mod faults;
 mod link;
 
-use crate::chance::Backoff;
 use crate::clock::Clock;
 use crate::dispatch::{self, Dispatch};
-use crate::ground::Ground;
+use crate::environment::Environment;
 use crate::health::{Health, Line};
 use crate::outbox::{self, Outbox, OutboxError};
 use crate::remote;
 use crate::remote::program::Sha256;
 use crate::remote::quarantine::{Part, Supply};
+use crate::rng::Backoff;
+use faults::Reporter;
 use futures::future::BoxFuture;
 use link::Link;
 use millpool_proto::v1 as wire;
@@ -49,11 +51,11 @@ const RETRY_ASKED_MAX: Duration = Duration::from_secs(60);
 /// Deadlines and delays. The defaults are the contract's; tests hurry.
 #[derive(Clone, Debug)]
 pub struct Timing {
-    /// A sign of life is sent this often.
+    /// Heartbeat interval. The intervals of fault reports are derived from it.
     pub heartbeat: Duration,
     /// Without a sign of life for so long the line counts as cut.
     pub silence: Duration,
-    /// A connection and a Welcome must each come within this.
+    /// Timeout of connecting, of the Welcome, and of a fault report.
     pub connect: Duration,
     /// First delay after a failure.
     pub retry_first: Duration,
@@ -138,9 +140,9 @@ enum Ended {
     Elsewhere(String),
     #[error("{reason}: {why}")]
     Refused { reason: String, why: String },
-    #[error("asked to wait {0:?}: {1}")]
+    #[error("the coordinator asked for a retry after {0:?}: {1}")]
     AskedToWait(Duration, String),
-    #[error("the coordinator has forgotten what it had acknowledged of this outbox")]
+    #[error("the coordinator no longer has events that it had acknowledged from this outbox")]
     Forgotten,
     #[error(transparent)]
     Outbox(#[from] OutboxError),
@@ -152,8 +154,8 @@ pub struct Session {
     pub options: Options,
     /// The plant's clock.
     pub clock: Clock,
-    /// The way to the coordinators, and chance.
-    pub ground: Ground,
+    /// The environment: connections and randomness.
+    pub ground: Environment,
     /// Events to send.
     pub outbox: Outbox,
     /// Where lists are kept.
@@ -173,7 +175,7 @@ impl Session {
     pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), OutboxError>> {
         Box::pin(async move {
             let timing = self.options.timing.clone();
-            let mut backoff = Backoff::new(timing.retry_first, timing.retry_max, self.ground.chance());
+            let mut backoff = Backoff::new(timing.retry_first, timing.retry_max, self.ground.rng());
             let mut next = 0;
             let mut leader: Option<String> = None;
             let mut redirects = 0;
@@ -195,7 +197,7 @@ impl Session {
                             plant = self.options.plant_id,
                             from = target,
                             to = address,
-                            "following to the leader"
+                            "redirected to the leader"
                         );
                         leader = Some(address);
                         continue;
@@ -226,20 +228,20 @@ impl Session {
                 coordinator = tried,
                 reason,
                 why,
-                "refused by the coordinator; retrying slowly, somebody should look"
+                "the coordinator rejected the connection; retrying at long intervals until the cause is fixed"
             );
             self.health.set_line(Line::Refused { by: tried.to_owned(), reason, why });
             return Ok(backoff.jittered(self.options.timing.retry_slow));
         }
-        tracing::warn!(plant, coordinator = tried, why = %ended, "no line to the coordinator");
+        tracing::warn!(plant, coordinator = tried, why = %ended, "no connection to the coordinator");
         self.health.set_line(Line::Waiting { tried: tried.to_owned(), why: ended.to_string() });
         match ended {
             Ended::AskedToWait(delay, _) => Ok(backoff.jittered(delay.min(RETRY_ASKED_MAX) * 2)),
             Ended::Forgotten => {
                 tracing::error!(
                     plant,
-                    "beginning a new outbox with what still holds and what the coordinator has not acknowledged; \
-                    what else it had acknowledged and forgotten is not sent again"
+                    "starting a new outbox with the current machine states and the unacknowledged events; \
+                     other events that the coordinator acknowledged and then lost are not sent again"
                 );
                 self.outbox.refound().await?;
                 Ok(backoff.delay())
@@ -252,7 +254,7 @@ impl Session {
     async fn attach(&self, target: &str, backoff: &mut Backoff) -> Ended {
         self.health.set_line(Line::Connecting { to: target.to_owned() });
         match self.greet(target).await {
-            Ok((link, welcome)) => {
+            Ok((link, welcome, reporter)) => {
                 backoff.reset();
                 let since_ms = self.clock.now_ms();
                 tracing::info!(
@@ -260,14 +262,15 @@ impl Session {
                     coordinator = target,
                     cluster = welcome.cluster_id,
                     applied = welcome.applied_seq,
-                    "attached"
+                    "connected to the coordinator"
                 );
                 metrics::gauge!("millpool_agent_connected", "plant" => self.options.plant_id.clone()).set(1);
                 let cluster_id = welcome.cluster_id;
                 self.health.set_line(Line::Connected { to: target.to_owned(), cluster_id, since_ms });
-                let ended = match link.converse().await {
-                    Err(ended) => ended,
-                    Ok(never) => match never {},
+                let Err(ended) = tokio::select! {
+                    biased;
+                    ended = link.converse() => ended,
+                    never = reporter.run(self) => Ok(never),
                 };
                 self.supply.send_replace(None);
                 self.health.set_sessions(&[]);
@@ -278,11 +281,11 @@ impl Session {
     }
 
     /// Dials, says Hello, and waits for the Welcome.
-    async fn greet(&self, target: &str) -> Result<(Link<'_>, wire::Welcome), Ended> {
+    async fn greet(&self, target: &str) -> Result<(Link<'_>, wire::Welcome, Reporter), Ended> {
         let patience = self.options.timing.connect;
         let channel = tokio::time::timeout(patience, self.ground.connect(self.dial(target)?)).await;
         let channel = channel
-            .map_err(|_| Ended::Lost(format!("no connection within {patience:?}")))?
+            .map_err(|_| Ended::Lost(format!("connecting timed out after {patience:?}")))?
             .map_err(|error| Ended::Lost(chain(&error)))?;
         let (sending, outgoing) = mpsc::channel(SENDING_MAX);
         let status = self.outbox.status();
@@ -293,6 +296,7 @@ impl Session {
         let mut request = Request::new(ReceiverStream::new(outgoing));
         let bearer = self.bearer()?;
         carry(&mut request, bearer.as_ref());
+        let reporter = Reporter::new(channel.clone(), bearer.clone());
         let mut client = AgentServiceClient::new(channel).max_decoding_message_size(dispatch::BYTES_MAX);
         let programs = Programs { client: client.clone(), bearer };
         let answered = tokio::time::timeout(patience, async {
@@ -302,7 +306,7 @@ impl Session {
         });
         let (incoming, first) = answered
             .await
-            .map_err(|_| Ended::Lost(format!("no welcome within {patience:?}")))?
+            .map_err(|_| Ended::Lost(format!("no Welcome message within {patience:?}")))?
             .map_err(|status| classify(&status))?;
         let Some(wire::CoordinatorMessage { body: Some(Down::Welcome(welcome)) }) = first else {
             return Err(Ended::Lost("the coordinator's first message is not a Welcome".to_owned()));
@@ -311,15 +315,15 @@ impl Session {
         self.outbox.trim(welcome.applied_seq).await?;
         self.supply.send_replace(Some(Arc::new(programs)));
         let link = Link::new(self, sending, incoming, status, welcome.applied_seq, greeted);
-        Ok((link, welcome))
+        Ok((link, welcome, reporter))
     }
 
     /// Whether both sides speak of the same outbox.
     fn compare(&self, welcome: &wire::Welcome, status: &outbox::Status) -> Result<(), Ended> {
         if welcome.applied_seq > status.last_seq {
             let why = format!(
-                "the coordinator has applied event {}, this outbox has given only {}: the outbox on disk is an \
-                 older copy or has lost its end; move its folder away to begin a new one",
+                "the coordinator has applied event {}, but this outbox ends at event {}: it is an older \
+                 copy or was truncated; move its folder away to start a new outbox",
                 welcome.applied_seq, status.last_seq
             );
             return Err(Ended::Refused { reason: "OUTBOX_BEHIND".to_owned(), why });
@@ -348,7 +352,7 @@ impl Session {
     fn dial(&self, target: &str) -> Result<Endpoint, Ended> {
         let bare = target.trim_start_matches("http://").trim_start_matches("https://");
         let scheme = if self.options.tls.is_some() { "https" } else { "http" };
-        let unusable = |why: String| Ended::Lost(format!("the address {target:?} cannot be used: {why}"));
+        let unusable = |why: String| Ended::Lost(format!("invalid coordinator address {target:?}: {why}"));
         let endpoint = Endpoint::from_shared(format!("{scheme}://{bare}"));
         let mut endpoint = endpoint
             .map_err(|error| unusable(chain(&error)))?
@@ -375,7 +379,7 @@ impl Session {
         };
         let value = format!("Bearer {}", token.trim()).parse().map_err(|_| Ended::Refused {
             reason: "TOKEN_MALFORMED".to_owned(),
-            why: "the token holds characters that a header cannot carry".to_owned(),
+            why: "the token contains characters that are not allowed in an HTTP header".to_owned(),
         })?;
         Ok(Some(value))
     }

@@ -1,10 +1,11 @@
-//! Says when a machine is down, and when it is up again: one that has been blocked for long, or that a person
-//! took down. While it is down that is told again, so that nobody counts on it.
+//! Downtime detection and reporting.
+//!
+//! A machine is down when it has been blocked for long, or when a person reports it. The report is repeated while it stays down.
 //!
 //! A machine that is switched off, in maintenance or out of sight says nothing of its fault: one that is down stays down,
 //! and is up again once it is seen to be fit for work, or a person says so.
 
-use super::word::{AHEAD_MAX_MS, WordError, stamp, told_reason};
+use super::manual_report::{AHEAD_MAX_MS, WordError, stamp, told_reason};
 use super::{Happened, cut};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{MachineDown, MachineState, MachineUp};
@@ -110,7 +111,7 @@ impl Downtime {
     fn announce(&mut self, at_ms: i64, until_ms: Option<i64>) -> Happened {
         (self.down, self.told_ms, self.until_ms) = (true, at_ms, until_ms);
         let reason = match self.reason.as_str() {
-            "" => "blocked; the machine does not say why".to_owned(),
+            "" => "blocked; the machine reports no reason".to_owned(),
             reason => reason.to_owned(),
         };
         let expected_until_s = until_ms.map_or(0, |until_ms| until_ms / 1000);
@@ -136,7 +137,7 @@ impl Downtime {
         if let Some(until_ms) =
             until_ms.filter(|until_ms| *until_ms <= now_ms || *until_ms > now_ms + AHEAD_MAX_MS)
         {
-            return Err(WordError::field("until", stamp(until_ms), "a time to come, within 90 days"));
+            return Err(WordError::field("until", stamp(until_ms), "a future time within 90 days"));
         }
         (self.by_hand, self.overdue, self.reason) = (true, false, reason);
         Ok(self.announce(now_ms, until_ms))

@@ -1,4 +1,4 @@
-//! A machine's history as it is told: its state, the operation at hand, downtime, and holes in the evidence.
+//! Machine history: state changes, the current operation, downtime and data gaps.
 //!
 //! Adapters differ in how they see a machine; what follows from what they see is the same for all of them,
 //! and stands here. A [`History`] is pure and is remembered in the adapter's mark, so that after a restart
@@ -9,7 +9,7 @@
 use super::downtime::Downtime;
 use super::job::by_hand::DoneByHand;
 use super::job::{self, Follower, Listed, Told};
-use super::word::{Word, WordError};
+use super::manual_report::{Word, WordError};
 use super::{Happened, Power, cut};
 use crate::dispatch::Changeover;
 use crate::fault::Fault;
@@ -243,7 +243,7 @@ impl History {
             }
             Word::Up => {
                 happened.push(self.downtime.bring_up(now_ms)?);
-                Ok("the machine takes work again".to_owned())
+                Ok("the machine is available again".to_owned())
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Binds a machine's activity to the dispatch item at hand.
+//! Job tracking: matches machine activity to items of the dispatch list.
 //!
 //! A controller knows programs and part counts, and nothing of bookings. What is told as finished cannot be taken back, and
 //! the machine's time is sold again: so an end is told too late rather than too soon.

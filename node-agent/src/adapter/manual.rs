@@ -1,4 +1,4 @@
-//! A machine that reports nothing: what it does is what people tell at the console.
+//! Manual adapter: a machine without an interface, driven by console reports.
 //!
 //! Its state is the one that follows from what was told last: set up or producing from a start on, idle after
 //! a finish, blocked while it is said to be down, and then what it was before, if something is at hand. Before
@@ -6,8 +6,8 @@
 //! goes on until somebody ends it, and the coordinator is told that it takes longer.
 
 use super::history::{History, Rules};
+use super::manual_report::{Named, Word, WordError};
 use super::shop::{Post, Shop, Sight, Watched};
-use super::word::{Named, Word, WordError};
 use super::{Happened, Power, Running};
 use crate::samples::{Reading, Readings};
 use crate::versioned;
@@ -45,9 +45,9 @@ impl Watch {
         let (booking_id, operation) = self.0.operation()?;
         let meant = named.is_none_or(|named| named.means(booking_id, operation));
         let answer = match self.0.state() {
-            MachineState::Setup => "is set up, and cuts",
+            MachineState::Setup => "is set up and producing",
             // A former version left it so after `up`.
-            MachineState::Held => "cuts again",
+            MachineState::Held => "is producing again",
             _ => return None,
         };
         meant.then(|| format!("{booking_id}/{operation} {answer}"))
@@ -207,34 +207,34 @@ mod tests {
     fn a_shift_is_told_from_its_first_setup_to_its_last_piece() {
         let mut watch = watch();
         let told = [
-            (1, start("", true), "a/0 is started", "started a, Setup"),
-            (2, start("a", false), "a/0 is set up, and cuts", "Producing"),
-            (3, start("b", false), "refused: a/0 is at hand; finish or scrap it first", ""),
-            (4, count("b", 4), "refused: operation = b: at hand is a/0", ""),
-            (4, count("a/0", 4), "a/0 goes on, 4 good so far", "progress 4"),
-            (5, finish(None, 1), "a/0 is finished: 9 good", "finished 9 good, 1 bad, 240 s, Idle"),
+            (1, start("", true), "a/0 started", "started a, Setup"),
+            (2, start("a", false), "a/0 is set up and producing", "Producing"),
+            (3, start("b", false), "refused: a/0 is in progress; finish or scrap it first", ""),
+            (4, count("b", 4), "refused: operation = b: the operation in progress is a/0", ""),
+            (4, count("a/0", 4), "a/0 is in progress, 4 good so far", "progress 4"),
+            (5, finish(None, 1), "a/0 finished: 9 good", "finished 9 good, 1 bad, 240 s, Idle"),
             (
                 6,
                 finish(None, 0),
-                "refused: nothing is at hand on this machine: a/0 is told to be finished; if another is meant, start that first",
+                "refused: no operation is in progress on this machine: a/0 is already reported as finished; if you mean another one, start it first",
                 "",
             ),
             (
                 7,
                 start("a/0", false),
-                "refused: operation = a/0: accepted is one on this machine's list: b/0",
+                "refused: operation = a/0: expected one from this machine's list: b/0",
                 "",
             ),
-            (8, start("", false), "b/0 is started", "started b, Producing"),
-            (8, finish(Some(11), 0), "refused: good = 11: accepted is at most 10, the booking's pieces", ""),
+            (8, start("", false), "b/0 started", "started b, Producing"),
+            (8, finish(Some(11), 0), "refused: good = 11: expected at most 10, the booking's quantity", ""),
             (
                 8,
                 finish(None, 10),
-                "refused: good = 0: accepted is at least 1; where no piece is good, say `scrap`",
+                "refused: good = 0: expected at least 1; if no piece is good, use `scrap`",
                 "",
             ),
-            (8, finish(None, 2), "b/0 is finished: 8 good", "finished 8 good, 2 bad, 0 s, Idle"),
-            (9, start("", false), "refused: nothing is on this machine's list that is not over", ""),
+            (8, finish(None, 2), "b/0 finished: 8 good", "finished 8 good, 2 bad, 0 s, Idle"),
+            (9, start("", false), "refused: this machine's list has no open operation", ""),
         ];
         for (minute, word, answer, happened) in told {
             let heard = hear(&mut watch, minute * MINUTE, word);
@@ -250,10 +250,10 @@ mod tests {
         let (_, happened) = hear(&mut watch, 2 * HOUR, scrap);
         assert_eq!(happened, ["progress 0", "scrapped 10: chatter", "Idle"]);
         let (answer, _) = hear(&mut watch, 2 * HOUR, start("a", false));
-        assert!(answer.contains("accepted is one on this machine's list: b/0"), "{answer}");
+        assert!(answer.contains("expected one from this machine's list: b/0"), "{answer}");
         let again = DispatchItem { start_s: 3 * 3_600, end_s: 4 * 3_600, ..item("a") };
         watch.0.set_items(vec![again]);
-        assert_eq!(hear(&mut watch, 3 * HOUR, start("a", false)).0, "a/0 is started");
+        assert_eq!(hear(&mut watch, 3 * HOUR, start("a", false)).0, "a/0 started");
     }
 
     #[test]
@@ -268,22 +268,22 @@ mod tests {
             watch.0.set_items(listed.iter().copied().map(item).collect());
             hear(&mut watch, 2 * HOUR, start("b", false));
             let (answer, happened) = hear(&mut watch, 2 * HOUR + MINUTE, scrap());
-            assert!(answer.starts_with("all 10 pieces of a/0 are told to be lost"), "{answer}");
+            assert!(answer.starts_with("all 10 pieces of a/0 are reported as scrapped"), "{answer}");
             assert_eq!(happened, ["scrapped 10: a crack"]);
             let (answer, happened) = hear(&mut watch, 2 * HOUR + MINUTE, scrap());
-            let known = "operation = a/0: accepted is one that is at hand, or was done here lately: b/0";
+            let known = "operation = a/0: expected an operation that is in progress or recently finished on this machine: b/0";
             assert_eq!((answer, happened), (format!("refused: {known}"), vec![]));
             hear(&mut watch, 3 * HOUR, finish(None, 0));
             assert!(hear(&mut watch, 3 * HOUR, start("a", false)).0.contains("refused"), "{listed:?}");
             watch.0.set_items(vec![DispatchItem { lost_s: 7_260, ..item("a") }]);
-            assert_eq!(hear(&mut watch, 3 * HOUR, start("a", false)).0, "a/0 is started");
+            assert_eq!(hear(&mut watch, 3 * HOUR, start("a", false)).0, "a/0 started");
         }
     }
 
     #[test]
     fn a_person_takes_a_machine_down_and_brings_it_up() {
         let mut watch = watch();
-        assert!(hear(&mut watch, HOUR, Word::Up).0.contains("no outage"));
+        assert!(hear(&mut watch, HOUR, Word::Up).0.contains("has not reported the machine as down"));
         let down = |reason: &str, until_ms| Word::Down { reason: reason.to_owned(), until_ms };
         assert!(hear(&mut watch, HOUR, down("", None)).0.contains("reason"));
         assert!(hear(&mut watch, HOUR, down("late", Some(HOUR))).0.contains("until"));

@@ -1,4 +1,4 @@
-//! A signal in the config: where it is found on a machine, and how its values are read.
+//! Signal mappings: a signal's source on the machine, and how its values are interpreted.
 //!
 //! The same table serves every protocol; what `source` names is a data item (MTConnect), a node (OPC UA) or
 //! a metric (Sparkplug). A name that the machine does not have is refused with those that it has; nothing

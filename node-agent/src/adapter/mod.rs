@@ -1,4 +1,4 @@
-//! What stands between a machine and the outbox.
+//! Machine adapters: they turn protocol data into outbox events.
 //!
 //! An adapter watches one machine, turns what it sees into events in plant time, and appends them with a
 //! mark that says where it stands. It knows nothing of the coordinator; the session knows nothing of
@@ -12,20 +12,22 @@
 //!
 //! They share [`shop`]: what an adapter works with, and its post at a machine. [`mapping`]: where a signal is
 //! found. [`history`]: what follows from what is seen. [`job`]: the operation at hand. [`downtime`]: when a
-//! machine is down. [`word`]: what people say.
+//! machine is down. [`manual_report`]: what people say.
 
 pub mod downtime;
 pub mod history;
 pub mod job;
 pub mod manual;
+pub mod manual_report;
 pub mod mapping;
 pub mod mtconnect;
 pub mod opcua;
 pub mod shop;
 pub mod simulated;
 pub mod sparkplug;
-pub mod word;
 
+#[doc(hidden)]
+pub use manual_report as word;
 pub use shop::Shop;
 
 use crate::outbox::OutboxError;

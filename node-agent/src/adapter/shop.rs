@@ -1,16 +1,15 @@
-//! What an adapter works with, and what every adapter does alike for a machine: its items, what is said about
-//! it, what happened into the outbox, and what is shown.
+//! Adapter context and shared per-machine logic: dispatch items, manual reports, outbox appends and health.
 
 use super::history::History;
+use super::manual_report::{Said, Word, WordError};
 use super::mapping::state_name;
-use super::word::{Said, Word, WordError};
 use super::{Happened, cut};
 use crate::clock::Clock;
 use crate::dispatch::Kept;
 use crate::fault::Fault;
 use crate::health::Health;
-use crate::outbox::{Entry, Mark, Outbox, OutboxError};
-use crate::remote::Bid;
+use crate::outbox::{Checkpoint, Entry, Outbox, OutboxError};
+use crate::remote::MachineCommand;
 use crate::samples::{Reading, Readings, Samples, Signal};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, MachineState};
@@ -42,7 +41,7 @@ pub struct Shop {
     /// The list that was there at the start has been given out.
     listed: bool,
     words: mpsc::Receiver<Said>,
-    bids: mpsc::Receiver<Bid>,
+    bids: mpsc::Receiver<MachineCommand>,
 }
 
 /// The ways to an adapter.
@@ -51,7 +50,7 @@ pub struct Ways {
     /// For what people say.
     pub words: mpsc::Sender<Said>,
     /// For what is asked from afar; of use with an adapter that can command its machines.
-    pub bids: mpsc::Sender<Bid>,
+    pub bids: mpsc::Sender<MachineCommand>,
 }
 
 impl Shop {
@@ -118,7 +117,7 @@ impl Shop {
             machine_id: machine_id.to_owned(),
             what: Some(happened.what),
         });
-        let mark = Mark { key: machine_id.to_owned(), state: memory.into() };
+        let mark = Checkpoint { key: machine_id.to_owned(), state: memory.into() };
         self.outbox.append(Entry { events: events.collect(), mark: Some(mark) }).await?;
         self.health.machine(machine_id, |report| report.learn(&happened));
         Ok(())
@@ -130,7 +129,7 @@ pub enum Call {
     /// A person says something.
     Said(Said),
     /// Something is asked from afar.
-    Bid(Bid),
+    Bid(MachineCommand),
 }
 
 /// What comes from the plant.
@@ -193,7 +192,7 @@ pub enum Sight {
 }
 
 impl Sight {
-    fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Seen => "streaming",
             Self::Lost => "lost",
@@ -288,7 +287,7 @@ impl<W: Watched> Post<W> {
             self.watch.readings_mut().lose(since_ms);
         }
         if !happened.is_empty() {
-            tracing::warn!(machine = self.id, why, "lost sight of the machine");
+            tracing::warn!(machine = self.id, why, "the machine's state is no longer known");
         }
         happened.extend(self.watch.history_mut().stay_down(now_ms));
         self.tell(happened, Sight::Lost, shop).await
@@ -311,7 +310,7 @@ impl<W: Watched> Post<W> {
 
     /// Shows the fault that keeps the machine from being read.
     pub fn show_fault(&self, fault: Fault, shop: &Shop) {
-        tracing::warn!(machine = self.id, why = fault.message, "the machine is not read");
+        tracing::warn!(machine = self.id, why = fault.message, "cannot read the machine");
         metrics::counter!("millpool_agent_adapter_troubles_total", "machine" => self.id.clone()).increment(1);
         shop.health.machine(&self.id, |report| {
             report.adapter_state = "reconnecting".to_owned();

@@ -1,4 +1,4 @@
-//! A machine that follows its dispatch list, for demonstrations and tests.
+//! Simulated adapter: a machine that follows its dispatch list, for demos and tests.
 //!
 //! [`Machine`] is pure: it is told its items and the time, and answers with what happened until then.
 //! What befalls an operation (breakdown, overrun, scrap) is drawn from the seed, the machine, the booking,
@@ -20,9 +20,9 @@ pub mod recorded;
 pub use drive::run;
 
 use super::{Happened, Power};
-use crate::chance::Chance;
 use crate::dispatch::{self, Changeover};
 use crate::health;
+use crate::rng::Rng;
 use crate::versioned::{self, Unreadable};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
@@ -316,7 +316,7 @@ impl Machine {
     /// The operation's work begins at a time, or goes on then after a repair.
     fn enter(&self, running: &mut Running, at_ms: i64) {
         let Some(recorded) = self.options.like else { return };
-        let fresh = || Course::new(self.chance(running, &["course"]));
+        let fresh = || Course::new(self.rng(running, &["course"]));
         let mut course = running.course.clone().unwrap_or_else(fresh);
         course.go_on(recorded, at_ms);
         running.course = Some(course);
@@ -506,7 +506,7 @@ impl Machine {
     }
 
     /// What chance has for an attempt at an operation, and for nothing else.
-    fn chance(&self, running: &Running, more: &[&str]) -> Chance {
+    fn rng(&self, running: &Running, more: &[&str]) -> Rng {
         let DispatchItem { booking_id, operation, lost_s, .. } = running.item();
         // Attempts are forgotten with the list that they stood on; when the pieces were lost is not.
         let attempt = match lost_s {
@@ -515,12 +515,12 @@ impl Machine {
         };
         let operation = operation.to_string();
         let names = [&[self.id.as_str(), &booking_id, &operation, &attempt], more].concat();
-        Chance::from_names(self.options.seed, &names)
+        Rng::from_names(self.options.seed, &names)
     }
 
     fn fate(&self, running: &Running) -> Fate {
         let item = running.item();
-        let mut chance = self.chance(running, &[]);
+        let mut rng = self.rng(running, &[]);
         let options = &self.options;
         let run_s = u64::from(item.run_s);
         let breaks_permille = match u64::from(options.mtbf_h) * 3600 {
@@ -528,19 +528,19 @@ impl Machine {
             mtbf_s => (run_s * 1000 / mtbf_s).min(900),
         };
         // Each draw is made whatever the others say, so that one option never shifts another's luck.
-        let breaks = chance.happens(breaks_permille);
-        let breaks_at = chance.between(50, 950);
-        let repair_min = chance.between(options.repair_min.0.into(), options.repair_min.1.into());
-        let overruns = chance.happens(options.overrun_permille.into());
-        let known_at = chance.between(400, 900);
+        let breaks = rng.happens(breaks_permille);
+        let breaks_at = rng.between(50, 950);
+        let repair_min = rng.between(options.repair_min.0.into(), options.repair_min.1.into());
+        let overruns = rng.happens(options.overrun_permille.into());
+        let known_at = rng.between(400, 900);
         let extra = options.overrun_extra_permille;
-        let extra_permille = chance.between(extra.0.into(), extra.1.into());
-        let scrapped = chance.happens(options.scrap_permille.into());
-        let scrapped_at = chance.between(300, 990);
+        let extra_permille = rng.between(extra.0.into(), extra.1.into());
+        let scrapped = rng.happens(options.scrap_permille.into());
+        let scrapped_at = rng.between(300, 990);
         // Of a large quantity a thousand are drawn, and stand for the rest.
         let pieces = dispatch::pieces(&item);
         let drawn = pieces.min(1000);
-        let bad = (0..drawn).filter(|_| chance.happens(options.piece_scrap_permille.into())).count();
+        let bad = (0..drawn).filter(|_| rng.happens(options.piece_scrap_permille.into())).count();
         let bad = bad as u64 * u64::from(pieces) / u64::from(drawn.max(1));
         Fate {
             breaks_at: breaks.then_some(breaks_at),

@@ -10,8 +10,8 @@ use tokio::signal::unix::{SignalKind, signal};
 
 /// An MTConnect agent that serves a recorded day: probe, current, sample and streaming sample.
 ///
-/// SIGUSR1 restarts its instance, as an MTConnect agent's restart does: another instanceId, sequence
-/// numbers from 1, streams cut. SIGTERM and SIGINT stop it.
+/// SIGUSR1 simulates a restart of the MTConnect agent: a new instanceId, sequence numbers from 1, and all streams
+/// closed. SIGTERM and SIGINT stop it.
 #[derive(Debug, Parser)]
 #[command(name = "millpool-mtconnect-replay", version)]
 struct Flags {
@@ -19,7 +19,7 @@ struct Flags {
     devices: PathBuf,
     /// The recording, SHDR lines; may be gzipped.
     recording: PathBuf,
-    /// The device in the model; by default what stands before the first dash in the recording's name.
+    /// The device's name in the model [default: the recording's file name up to the first dash].
     #[arg(long)]
     device: Option<String>,
     /// Address to listen on.
@@ -28,16 +28,16 @@ struct Flags {
     /// Port to listen on.
     #[arg(long, default_value_t = 5000)]
     port: u16,
-    /// Recorded seconds for each wall second.
+    /// Recorded seconds per real second.
     #[arg(long, default_value_t = 1.0)]
     speed: f64,
-    /// Observations that the buffer holds.
+    /// Buffer size, in observations.
     #[arg(long, default_value_t = 16_384)]
     buffer: usize,
-    /// Recorded silence longer than this takes no time, seconds.
+    /// Skip gaps in the recording that are longer than this many seconds.
     #[arg(long, default_value_t = 3600)]
     skip_gap_s: u64,
-    /// Time that the recording is moved to, RFC 3339; recorded times without.
+    /// Shift the recording so that it starts at this time, RFC 3339 [default: the recorded times].
     #[arg(long)]
     start_at: Option<String>,
 }
@@ -46,14 +46,14 @@ struct Flags {
 async fn main() -> anyhow::Result<()> {
     tracing_subscriber::fmt().with_writer(std::io::stderr).init();
     let flags = Flags::parse();
-    anyhow::ensure!(flags.speed > 0.0, "--speed {}: accepted is more than 0", flags.speed);
-    anyhow::ensure!(flags.buffer > 0, "--buffer 0: accepted is at least 1");
+    anyhow::ensure!(flags.speed > 0.0, "--speed {}: expected a number greater than 0", flags.speed);
+    anyhow::ensure!(flags.buffer > 0, "--buffer 0: expected at least 1");
     let read = |path: &PathBuf| std::fs::read(path).with_context(|| format!("reading {}", path.display()));
     let devices = unzip(read(&flags.devices)?)?;
     let recording = read(&flags.recording)?;
     let named =
         flags.recording.file_name().and_then(|name| name.to_str()).and_then(|name| name.split('-').next());
-    let device = flags.device.or(named.map(str::to_owned)).context("--device is needed")?;
+    let device = flags.device.or(named.map(str::to_owned)).context("--device is required")?;
     let start_at =
         flags.start_at.map(|text| text.parse::<jiff::Timestamp>().context("--start-at")).transpose()?;
     let options = Options {
@@ -72,7 +72,7 @@ async fn main() -> anyhow::Result<()> {
     let feeding = replay.clone();
     tokio::spawn(async move {
         feeding.feed().await;
-        tracing::info!("the recording is over; its last values stay");
+        tracing::info!("the recording has ended; serving its last values");
     });
     tokio::select! {
         served = axum::serve(listener, replay.router()) => served.context("serving"),
@@ -93,13 +93,13 @@ async fn restart_on_signal(replay: Replay) {
     let Ok(mut restart) = signal(SignalKind::user_defined1()) else { return };
     while restart.recv().await.is_some() {
         replay.restart();
-        tracing::info!("restarted as another instance");
+        tracing::info!("restarted with a new instanceId");
     }
 }
 
 async fn stop_signal() -> anyhow::Result<()> {
-    let mut terminate = signal(SignalKind::terminate()).context("hearing SIGTERM")?;
-    let mut interrupt = signal(SignalKind::interrupt()).context("hearing SIGINT")?;
+    let mut terminate = signal(SignalKind::terminate()).context("installing the SIGTERM handler")?;
+    let mut interrupt = signal(SignalKind::interrupt()).context("installing the SIGINT handler")?;
     tokio::select! {
         _ = terminate.recv() => {}
         _ = interrupt.recv() => {}

@@ -1,11 +1,11 @@
-//! Stored data of earlier releases is read, and unusable data is kept and named.
+//! Tests that stored data of earlier releases is read, and that unusable data is kept and reported.
 
 use super::*;
-use crate::adapter::word::{Said, Word};
+use crate::adapter::manual_report::{Said, Word};
 use crate::agent::Agent;
 use crate::config::{File, Overrides, resolve};
-use crate::ground::Ground;
-use crate::outbox::Mark;
+use crate::environment::Environment;
+use crate::outbox::Checkpoint;
 use crate::remote::quarantine::Quarantine;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -34,7 +34,7 @@ async fn old_folder() -> tempfile::TempDir {
     for machine in MACHINES {
         let state = std::fs::read(fixture().join("checkpoints").join(machine)).unwrap().into();
         outbox
-            .append(Entry { events: Vec::new(), mark: Some(Mark { key: machine.to_owned(), state }) })
+            .append(Entry { events: Vec::new(), mark: Some(Checkpoint { key: machine.to_owned(), state }) })
             .await
             .unwrap();
     }
@@ -57,7 +57,7 @@ fn open(dir: &Path, keep: impl Fn(&str) -> bool) -> Agent {
     let mut config = resolve(file, &overrides).unwrap();
     let mut options = config.agents.remove(0);
     options.machines.retain(|machine| keep(&machine.id));
-    Agent::open(options, config.clock, Ground::Machine).unwrap()
+    Agent::open(options, config.clock, Environment::Machine).unwrap()
 }
 
 async fn say(agent: &crate::agent::Ears, machine: &str) -> Result<String, WordError> {
@@ -101,7 +101,7 @@ async fn an_unusable_checkpoint_holds_its_machine_until_it_is_discarded() {
         let dir = old_folder().await;
         let open = || open(dir.path(), |id| ["manual", "mtconnect"].contains(&id));
         let outbox = open().outbox();
-        let mark = Some(Mark { key: "manual".to_owned(), state: bytes.into() });
+        let mark = Some(Checkpoint { key: "manual".to_owned(), state: bytes.into() });
         outbox.append(Entry { events: Vec::new(), mark }).await.unwrap();
         outbox.close().await;
 
@@ -151,7 +151,7 @@ fn quarantine_records_without_a_version_are_read_and_newer_ones_are_named() {
         std::fs::write(folder.join(format!("{sha256}-a.nc.json")), waiting).unwrap();
         let released = format!(r#"{{"version":{{{version}"sha256":"{sha256}","holder":"h"}}}}"#);
         std::fs::write(folder.join("released.json"), released).unwrap();
-        let quarantine = Quarantine::open(dir.path(), &Ground::Machine);
+        let quarantine = Quarantine::open(dir.path(), &Environment::Machine);
         assert_eq!(quarantine.faults().len(), faults);
         assert_eq!(
             (quarantine.list().len() == 1, quarantine.released("m").is_ok()),

@@ -1,4 +1,4 @@
-//! Checks the settings for secured access to MTConnect agents and OPC UA servers.
+//! Validation of the security settings for MTConnect agents and OPC UA servers.
 
 use super::broker::identity;
 use super::machines::{MtconnectFile, OpcuaFile};
@@ -11,10 +11,12 @@ pub(super) fn mtconnect(field: &str, own: &MtconnectFile, found: &mut Found) -> 
     let ca_field = format!("{field}.ca_file");
     let ca_pem = match (plain, &own.ca_file) {
         (Some(_), None) => None,
-        (Some(_), Some(path)) => found.wrong(&ca_field, path, "none with http://; use https://")?,
-        (None, None) => {
-            found.wrong(&ca_field, "none", "a PEM file of the server's authority, with https://")?
-        }
+        (Some(_), Some(path)) => found.wrong(&ca_field, path, "no ca_file with http://; use https://")?,
+        (None, None) => found.wrong(
+            &ca_field,
+            "none",
+            "a PEM file with the server's CA certificate, which https:// requires",
+        )?,
         (None, Some(path)) => match found.file(&ca_field, path)? {
             pem if mtconnect::endpoint::is_authority(&pem) => Some(pem),
             _ => found.wrong(&ca_field, path, "a PEM file with at least one certificate")?,
@@ -40,7 +42,7 @@ pub(super) fn opcua(field: &str, own: &OpcuaFile, found: &mut Found) -> Option<S
     let pinned = own.pinned_certificate.unwrap_or(false);
     let policy = match own.security.as_ref().map(plain).as_deref() {
         Some("none") if own.security_mode.is_some() => {
-            found.wrong(&mode_field, &own.security_mode, "none, with security = \"none\"")?
+            found.wrong(&mode_field, &own.security_mode, "no security_mode with security = \"none\"")?
         }
         Some("none") => return Some(Security::None),
         None | Some("basic256sha256") if !sign_only => return Some(Security::Basic256Sha256 { pinned }),

@@ -1,4 +1,4 @@
-//! An MQTT broker in the configuration, to read from or to publish on: its address, certificates and password.
+//! MQTT broker settings: address, certificates and password.
 
 use super::{Found, is_address, is_loopback};
 use crate::adapter::sparkplug::{Broker, Tls};
@@ -40,7 +40,7 @@ pub(super) fn resolve(
     let Some((host, port)) =
         address.rsplit_once(':').filter(|(host, _)| !host.contains('/') && is_address(address))
     else {
-        let accepted = "mqtts://host:port, or mqtt://host:port";
+        let accepted = "mqtts://host:port or mqtt://host:port";
         return found.wrong(&format!("{field}.broker"), own.broker, accepted);
     };
     let readable = (!encrypted && !is_loopback(address)).then_some("mqtt:// to another host");
@@ -63,10 +63,16 @@ fn tls(field: &str, own: BrokerFile<'_>, encrypted: bool, found: &mut Found) -> 
             ca_pem: file("ca_file", ca)?,
             identity_pem: Some((file("cert_file", cert)?, file("key_file", key)?)),
         })),
-        (false, ..) => found.wrong(&format!("{field}.broker"), own.broker, "mqtts://, with certificates"),
-        (true, None, ..) => found.wrong(&format!("{field}.ca_file"), "none", "a PEM file, with mqtts://"),
+        (false, ..) => {
+            found.wrong(&format!("{field}.broker"), own.broker, "mqtts:// when certificate files are set")
+        }
+        (true, None, ..) => found.wrong(
+            &format!("{field}.ca_file"),
+            "none",
+            "a PEM file with the broker's CA certificate, which mqtts:// requires",
+        ),
         (true, Some(_), cert, key) => {
-            found.wrong(&format!("{field}.cert_file"), (cert, key), "cert_file and key_file together")
+            found.wrong(&format!("{field}.cert_file"), (cert, key), "both cert_file and key_file, or neither")
         }
     }
 }
@@ -83,7 +89,8 @@ pub(super) fn identity(
     match (user, password_file, readable) {
         (None, None, _) => Some(Identity::Anonymous),
         (Some(user), _, Some(readable)) => {
-            let accepted = format!("none, with {readable}: the password could be read on the network");
+            let accepted =
+                format!("no user with {readable}: the password would cross the network unencrypted");
             found.wrong(&format!("{field}.user"), user, &accepted)
         }
         (Some(user), Some(path), None) => {
@@ -91,7 +98,7 @@ pub(super) fn identity(
             let password = Password::new(String::from_utf8_lossy(&bytes).trim());
             Some(Identity::User { name: user.to_owned(), password })
         }
-        _ => found.wrong(&format!("{field}.user"), user, "a name together with a password_file, or neither"),
+        _ => found.wrong(&format!("{field}.user"), user, "both user and password_file, or neither"),
     }
 }
 
@@ -99,5 +106,5 @@ pub(super) fn identity(
 pub(super) fn topic_part(field: &str, value: Option<&String>, found: &mut Found) -> Option<String> {
     let value = value.cloned().unwrap_or_default();
     let good = (1..=256).contains(&value.len()) && !value.contains(['/', '+', '#']);
-    if good { Some(value) } else { found.wrong(field, value, "1 to 256 bytes, none of them /, + or #") }
+    if good { Some(value) } else { found.wrong(field, value, "1 to 256 bytes without /, + or #") }
 }

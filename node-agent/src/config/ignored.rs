@@ -1,4 +1,4 @@
-//! Settings that are accepted and have no effect. They are faults, not errors, so that existing files keep working.
+//! Detection of settings that have no effect. They are faults, not errors, so that existing files keep working.
 
 use crate::adapter::mapping::SignalTable;
 use crate::adapter::sparkplug;
@@ -19,14 +19,14 @@ pub fn settings(machine: &Machine) -> Vec<Fault> {
             ));
         };
         if !table.values.is_empty() && !uses_values {
-            ignored("values", "this signal takes none, or not these meanings");
+            ignored("values", "this signal does not support values, or not these translations");
         }
         // OPC UA scales every number that it reads.
         if table.scale != 1.0 && !NUMBERS.contains(&signal) && !matches!(machine.adapter, Adapter::Opcua(_)) {
             ignored("scale", "this signal is not a number");
         }
         if table.unit.is_some() && !uses_unit {
-            ignored("unit", "a plain topic has no unit to compare");
+            ignored("unit", "a plain MQTT topic carries no unit to check");
         }
     };
     match &machine.adapter {

@@ -1,4 +1,4 @@
-//! The machines' sections of the configuration: what may stand in them, and its checks.
+//! `[[agent.machine]]`: machine settings and their validation.
 
 use super::broker::{self, BrokerFile, identity, topic_part};
 use super::{AgentFile, File, Found, MACHINES_MAX, access};
@@ -41,7 +41,9 @@ pub struct MachineFile {
 pub struct RemoteFile {
     /// Buyers with whom the plant always agrees that the machine moves; others need a person's consent.
     pub standing: Vec<String>,
-    /// Whether the plant's member may agree, and let programs out, from afar; only the plant's people at its console without.
+    /// `remote_approval`: whether the plant's member may give consent and release programs through the API. Otherwise only the
+    /// console can.
+    #[serde(rename = "remote_approval", alias = "from_afar")]
     pub from_afar: bool,
     /// The folder from which the machine reads its programs, if the plant takes some from afar; none are taken without.
     pub programs: Option<PathBuf>,
@@ -212,7 +214,7 @@ pub(super) fn resolve(field: &str, agent: &AgentFile, file: &File, found: &mut F
             found.wrong::<()>(
                 &format!("{field}.id"),
                 &machine.id,
-                "an id that no other machine of the agent has",
+                "an id that is unique among this agent's machines",
             );
         }
         machines.extend(resolve_machine(&field, machine, agent, file, found));
@@ -232,8 +234,7 @@ fn client_ids(field: &str, machines: &[Machine], found: &mut Found) {
         };
         match brokers.iter().find(name) {
             Some(other) if *other != broker => {
-                let accepted =
-                    "another name, or the same settings, for each of the machines behind one broker";
+                let accepted = "a different client_id, or identical connection settings, for machines on the same broker";
                 found.wrong::<()>(
                     &format!("{field}.machine {}.sparkplug.client_id", machine.id),
                     &broker.client_id,
@@ -266,7 +267,7 @@ fn resolve_machine(
         ("sparkplug", machine.sparkplug.is_some()),
     ];
     for (other, _) in tables.into_iter().filter(|(other, there)| *there && *other != machine.adapter) {
-        let accepted = format!("none, with adapter = {:?}", machine.adapter);
+        let accepted = format!("no such table with adapter = {:?}", machine.adapter);
         found.wrong::<()>(&format!("{field}.{other}"), "a table", &accepted);
     }
     let mut missing = |table: &str, least: &str| {
@@ -315,7 +316,7 @@ fn resolve_machine(
 fn remote(field: &str, machine: &MachineFile, adapter: &Adapter, found: &mut Found) -> Option<Option<Rule>> {
     let Some(own) = &machine.remote else { return Some(None) };
     let Adapter::Opcua(options) = adapter else {
-        let accepted = format!("none, with adapter = {:?}: it can only be read", adapter.name());
+        let accepted = format!("no remote table with adapter = {:?}, which is read-only", adapter.name());
         return found.wrong(&format!("{field}.remote"), "a table", &accepted);
     };
     let is_too_weak = match options.server.security {
@@ -324,8 +325,8 @@ fn remote(field: &str, machine: &MachineFile, adapter: &Adapter, found: &mut Fou
         opcua::Security::Basic256Sha256 { .. } => false,
     };
     if is_too_weak {
-        let accepted =
-            "none with security_mode = \"sign\" or a password on an unsecured channel: these only read";
+        let accepted = "no remote table with security_mode = \"sign\" or a password on an unsecured channel: these \
+             connections are read-only";
         return found.wrong(&format!("{field}.remote"), "a table", accepted);
     }
     let mut standing = Vec::new();
@@ -335,7 +336,7 @@ fn remote(field: &str, machine: &MachineFile, adapter: &Adapter, found: &mut Fou
     let programs = own.programs.clone();
     // Whether it is there is asked when a program comes: a share may come up later than the agent.
     if let Some(folder) = programs.as_ref().filter(|folder| !folder.is_absolute()) {
-        return found.wrong(&format!("{field}.remote.programs"), folder, "an absolute path of a folder");
+        return found.wrong(&format!("{field}.remote.programs"), folder, "the absolute path of a folder");
     }
     Some(Some(Rule { standing, from_afar: own.from_afar, programs }))
 }
@@ -361,7 +362,7 @@ fn simulated(
     found.within(&format!("{field}.simulated.progress_s"), progress_s, 1, 86_400);
     let mut span = |name: &str, value: (u32, u32), high: u32| {
         if value.0 > value.1 || value.1 > high {
-            let accepted = format!("[least, most], at most {high}");
+            let accepted = format!("[minimum, maximum], at most {high}");
             found.wrong::<()>(&format!("{field}.simulated.{name}"), value, &accepted);
         }
         value
@@ -439,7 +440,7 @@ fn opcua(field: &str, own: &OpcuaFile, power: Option<Power>, found: &mut Found) 
         return found.wrong(
             &format!("{field}.url"),
             &own.url,
-            "opc.tcp://host:port, and a path where the server has one",
+            "opc.tcp://host:port, followed by the server's path if it has one",
         );
     }
     let security = access::opcua(&field, own, found)?;
@@ -492,7 +493,7 @@ fn sparkplug(
         None => found.wrong(
             &format!("{field}.signals.state"),
             "none",
-            "a metric, with a state for each of its values: Sparkplug has no state of its own",
+            "a metric and a machine state for each of its values; Sparkplug defines no standard state",
         )?,
         state => states(&field, state, found),
     }
@@ -504,7 +505,8 @@ fn sparkplug(
                 && !sparkplug::is_sparkplug(topic)
         };
         if sparkplug::topic(table).is_some_and(|topic| !good(topic)) || sparkplug::field(table) == Some("") {
-            let accepted = "topic: and one topic outside Sparkplug, without the wildcards + and #";
+            let accepted =
+                "topic: followed by one topic outside the Sparkplug namespace, without the wildcards + and #";
             found.wrong::<()>(&format!("{field}.signals.{}", signal.name()), &table.source, accepted);
         }
     }
@@ -537,14 +539,14 @@ fn gateway(
         return found.wrong(
             &format!("{field}.sparkplug.silence_s"),
             silence_s,
-            "none for an edge node, which reports its own death",
+            "no silence_s for a Sparkplug edge node, which reports its own disconnection",
         );
     }
     if own.retained && options.machine.signals.values().all(|table| sparkplug::topic(table).is_none()) {
         return found.wrong(
             &format!("{field}.sparkplug.retained"),
             true,
-            "false, unless a signal is a topic:",
+            "false, unless a signal's source starts with topic:",
         );
     }
     let options = Box::new(options);

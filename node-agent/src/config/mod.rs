@@ -3,7 +3,7 @@
 //! [`File`] is what may stand in the file. [`resolve`] checks all of it, and answers with [`Config`], which
 //! holds only what can be used, or with every [`Problem`] that it found: the field, the value that stands
 //! there, and what is accepted. What may stand in a machine's section is in [`machines`], what is published where in
-//! [`publish`], where meters are sent in [`otlp`], how long raw samples are kept in [`samples`].
+//! [`publish`], where metrics are sent in [`otlp`], how long raw samples are kept in [`samples`].
 
 mod access;
 mod broker;
@@ -43,7 +43,7 @@ pub struct Problem {
 
 impl std::fmt::Display for Problem {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} = {}: accepted is {}", self.field, self.value, self.accepted)
+        write!(f, "{} = {}: expected {}", self.field, self.value, self.accepted)
     }
 }
 
@@ -59,7 +59,7 @@ pub enum ConfigError {
         source: std::io::Error,
     },
     /// The file is not TOML, or has a field that is not known.
-    #[error("the configuration {path} cannot be understood:\n{source}")]
+    #[error("cannot parse the configuration {path}:\n{source}")]
     Malformed {
         /// Which.
         path: PathBuf,
@@ -67,7 +67,7 @@ pub enum ConfigError {
         source: Box<toml::de::Error>,
     },
     /// Values that cannot be used.
-    #[error("the configuration cannot be used:\n{}", list(.0))]
+    #[error("the configuration is invalid:\n{}", list(.0))]
     Unusable(Vec<Problem>),
 }
 
@@ -83,7 +83,7 @@ pub struct File {
     pub data_dir: Option<PathBuf>,
     /// Metrics and health.
     pub http: HttpFile,
-    /// Where meters are sent.
+    /// Where metrics are sent.
     pub otlp: OtlpFile,
     /// Logs.
     pub log: LogFile,
@@ -192,7 +192,7 @@ pub struct Overrides {
     pub insecure_dev: bool,
     /// Address for metrics and health.
     pub http_listen: Option<String>,
-    /// Where meters are sent.
+    /// Where metrics are sent.
     pub otlp: OtlpFile,
     /// `text` or `json`.
     pub log_format: Option<String>,
@@ -213,7 +213,7 @@ pub struct Overrides {
 pub struct Config {
     /// Metrics and health.
     pub http_listen: Option<SocketAddr>,
-    /// Where meters are sent.
+    /// Where metrics are sent.
     pub otlp: Option<millpool_metrics::otlp::Collector>,
     /// Whether logs are JSON.
     pub log_json: bool,
@@ -276,14 +276,18 @@ pub fn resolve(file: File, overrides: &Overrides) -> Result<Config, ConfigError>
     for (at, agent) in file.agent.iter().enumerate() {
         let field = format!("agent[{at}]");
         if !plants.insert(agent.plant.clone()) {
-            found.wrong::<()>(&format!("{field}.plant"), &agent.plant, "a plant that no other [[agent]] has");
+            found.wrong::<()>(
+                &format!("{field}.plant"),
+                &agent.plant,
+                "a plant that no other [[agent]] uses",
+            );
         }
         let kept = samples::resolve(&field, agent, outboxes, &mut found);
         let resolved = resolve_agent(&field, agent, &file, overrides, &mut found);
         if let Some((options, published)) = resolved {
             if !dirs.insert(options.data_dir.clone()) {
                 let dir = options.data_dir.display().to_string();
-                found.wrong::<()>(&format!("{field}.data_dir"), dir, "a folder that no other [[agent]] has");
+                found.wrong::<()>(&format!("{field}.data_dir"), dir, "a folder that no other [[agent]] uses");
             }
             if let Some(own) = published {
                 publish::apart_from(&field, &own, publish.values(), &mut found);
@@ -361,7 +365,7 @@ fn clock(file: &ClockFile, overrides: &Overrides, found: &mut Found) -> Clock {
         found.wrong::<()>(
             "clock.epoch",
             "none",
-            "a time, where the clock is scaled or shifted: the coordinator's",
+            "the same epoch as the coordinator's, because the clock is scaled or shifted",
         );
     }
     let epoch_ms = epoch.and_then(|text| instant_ms("clock.epoch", text, found)).unwrap_or(0);
@@ -391,7 +395,11 @@ fn resolve_agent(
     let in_root = || root.map(|root| root.join(&agent.plant));
     let data_dir = agent.data_dir.clone().or_else(in_root);
     if data_dir.is_none() {
-        found.wrong::<()>(&format!("{field}.data_dir"), "none", "a folder, here or as data_dir at the top");
+        found.wrong::<()>(
+            &format!("{field}.data_dir"),
+            "none",
+            "a folder, set here or as the top-level data_dir",
+        );
     }
     let coordinator = coordinator(field, &agent.coordinator, &file.coordinator, overrides, found);
     let bytes_max = agent.outbox_bytes_max();
@@ -461,7 +469,7 @@ fn coordinator(
             found.wrong::<()>(
                 &format!("{field}.addresses"),
                 address,
-                "a loopback address, with insecure_dev",
+                "a loopback address, because insecure_dev is set",
             );
         }
         None
@@ -484,7 +492,7 @@ fn tls(field: &str, own: &CoordinatorFile, all: &CoordinatorFile, found: &mut Fo
         return found.wrong(
             &format!("{field}.ca_file"),
             "none",
-            "a PEM file, or insecure_dev = true on loopback",
+            "a PEM file with the coordinators' CA certificate, or insecure_dev = true on loopback",
         );
     };
     let ca_pem = found.file(&format!("{field}.ca_file"), ca_file)?;
@@ -494,9 +502,11 @@ fn tls(field: &str, own: &CoordinatorFile, all: &CoordinatorFile, found: &mut Fo
             found.file(&format!("{field}.key_file"), key)?,
         )),
         (None, None) => None,
-        (cert, key) => {
-            found.wrong(&format!("{field}.cert_file"), (cert, key), "cert_file and key_file together")?
-        }
+        (cert, key) => found.wrong(
+            &format!("{field}.cert_file"),
+            (cert, key),
+            "both cert_file and key_file, or neither",
+        )?,
     };
     Some(Tls { ca_pem, identity_pem, domain: own.domain.clone().or_else(|| all.domain.clone()) })
 }

@@ -1,4 +1,4 @@
-//! `[otlp]`: a collector of OpenTelemetry to which the agent's meters are sent.
+//! `[otlp]`: the OpenTelemetry collector that receives the agent's metrics.
 
 use super::Found;
 use millpool_metrics::otlp::{Collector, Setting, Settings};

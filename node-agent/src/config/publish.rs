@@ -1,4 +1,4 @@
-//! `[agent.publish]`: where the plant's own dispatch list and states are published.
+//! `[agent.publish]`: the broker to which the dispatch list and machine states are published.
 
 use super::broker::{self, BrokerFile};
 use super::{AgentFile, Found};
@@ -62,18 +62,19 @@ pub(super) fn resolve(
 /// A broker ends the older of two connections of one name, and no two edge nodes have one name.
 fn apart(field: &str, own: &Options, machines: &[Machine], found: &mut Found) {
     for machine in machines {
-        let Adapter::Sparkplug(options) = &machine.adapter else { continue };
+        let (Adapter::Sparkplug(options) | Adapter::Gateway(options, _)) = &machine.adapter else { continue };
         let sparkplug::Options { broker, machine: read } = options.as_ref();
         if broker.name() != own.broker.name() {
             continue;
         }
         if broker.client_id == own.broker.client_id {
-            let accepted = format!("another name than that with which {} is read", machine.id);
+            let accepted = format!("a client_id other than the one used to read {}", machine.id);
             found.wrong::<()>(&format!("{field}.client_id"), &own.broker.client_id, &accepted);
         }
         let node = (&own.group, &own.node);
         if read.address.as_ref().is_some_and(|address| (&address.group, &address.node) == node) {
-            let accepted = format!("an edge node of one's own: behind this one {} is read", machine.id);
+            let accepted =
+                format!("an edge node of the agent's own; machine {} is read from this one", machine.id);
             found.wrong::<()>(&format!("{field}.node"), &own.node, &accepted);
         }
     }
@@ -89,11 +90,11 @@ pub(super) fn apart_from<'a>(
     let others = others.filter(|other| other.broker.name() == own.broker.name());
     for other in others {
         if other.broker.client_id == own.broker.client_id {
-            let accepted = "a name that no other [[agent]] has on the broker";
+            let accepted = "a client_id that no other [[agent]] uses on this broker";
             found.wrong::<()>(&format!("{field}.publish.client_id"), &own.broker.client_id, accepted);
         }
         if (&other.group, &other.node) == (&own.group, &own.node) {
-            let accepted = "an edge node that no other [[agent]] is";
+            let accepted = "an edge node name that no other [[agent]] uses";
             found.wrong::<()>(&format!("{field}.publish.node"), &own.node, accepted);
         }
     }

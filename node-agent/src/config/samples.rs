@@ -1,4 +1,4 @@
-//! `[agent.samples]`: how long raw samples of the machines are kept.
+//! `[agent.samples]`: retention of raw samples.
 
 use super::{AgentFile, Found};
 use crate::samples::{

@@ -1,8 +1,8 @@
-//! The terminal's side of the console: `millpool-node-agent console`.
+//! Console client: `millpool-node-agent console`.
 
 use super::when::{self, Direction};
 use super::{Answer, LINE_BYTES_MAX, Listing, Question, SOCKET, show};
-use crate::adapter::word::{Named, Word};
+use crate::adapter::manual_report::{Named, Word};
 use crate::remote::program::Program;
 use crate::remote::quarantine::Waiting;
 use clap::{Args, Parser, Subcommand};
@@ -27,17 +27,17 @@ const SHA256_DIGITS_LEAST: usize = 16;
 /// What stands before each line that is typed.
 const PROMPT: &str = "millpool> ";
 
-/// The operator's terminal: the plant's list, and what was done.
+/// Operator console: show the dispatch list and report work.
 #[derive(Clone, Debug, Args)]
 #[command(after_long_help = AFTER_HELP)]
 pub struct Flags {
-    /// The plant, where the configuration has several.
+    /// The plant, if the configuration has more than one.
     #[arg(long, value_name = "PLANT")]
     plant: Option<String>,
-    /// The agent's socket, instead of the one that the configuration names.
+    /// Path of the agent's console socket [default: from the configuration].
     #[arg(long, value_name = "FILE")]
     socket: Option<PathBuf>,
-    /// What to do; without, commands are read line by line.
+    /// Without a command, reads commands from standard input, one per line.
     #[command(subcommand)]
     command: Option<Command>,
 }
@@ -50,14 +50,13 @@ impl Flags {
 }
 
 const AFTER_HELP: &str = "\
-TIME is a time of day (14:30), a span from now (+90m, -10m), or RFC 3339. Times are in this computer's time zone, which
-should be the plant's. A time of day on another date has to be within eight hours: else say the date, too. The answer names the
-time as it was understood.
+TIME is a time of day (14:30), an offset from now (+90m, -10m) or RFC 3339. Times are in this computer's time zone,
+which should be the plant's. A time of day on another date must be within 8 hours of now; otherwise include the date.
+The response shows how the time was interpreted.
+A report is on disk once it is confirmed. It is sent to the coordinator as soon as the agent is connected.
 
-What is said is on disk when it is answered, and follows to the coordinator when there is a line.
-
-Exit codes: 0 done; 1 refused, or not answered in time; 2 the command line cannot be understood; 69 the agent does
-not run here, or this user may not write to its socket; 78 the configuration cannot be used.
+Exit codes: 0 success; 1 rejected or timed out; 2 invalid command line; 69 the agent is not running on this
+computer, or you may not write to its socket; 78 invalid configuration.
 
 Examples:
   millpool-node-agent console list
@@ -67,131 +66,132 @@ Examples:
   millpool-node-agent console programs
   millpool-node-agent console release mill-1 bracket.nc 9f86d081884c7d65
 
-A program in quarantine lies in the agent's folder, under quarantine/MACHINE, to be looked at before it is released.
+Quarantined programs are in quarantine/MACHINE in the agent's folder. Review them there before you release them.
 ";
 
-/// One thing to do.
+/// A console command.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum Command {
-    /// What stands on the list, and how the machines are.
+    /// Show the dispatch list, machine states and faults.
     List {
-        /// One machine, with all of its work.
+        /// Show only this machine, with all of its work.
         machine: Option<String>,
-        /// As JSON.
+        /// Print JSON.
         #[arg(long)]
         json: bool,
     },
-    /// An operation begins; said again after --setup: it is set up, and cuts.
+    /// Report that an operation has started. After `start --setup`, run `start` again when production begins.
     Start {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// BOOKING/OPERATION, or BOOKING; the next on the machine's list without.
+        /// BOOKING/OPERATION or BOOKING [default: the next on the machine's list].
         operation: Option<Named>,
-        /// It is being set up first.
+        /// The operation starts with its setup.
         #[arg(long)]
         setup: bool,
-        /// When it began.
+        /// When it started [default: now].
         #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
         at: Option<String>,
     },
-    /// So many pieces of the operation at hand are good so far.
+    /// Report the number of good pieces so far for the operation in progress.
     Count {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// Pieces.
+        /// Good pieces so far.
         good: u32,
-        /// BOOKING/OPERATION, or BOOKING: refused where another is at hand.
+        /// BOOKING/OPERATION or BOOKING. The report is rejected if a different operation is in progress.
         operation: Option<Named>,
         /// When it is expected to end.
         #[arg(long, value_name = "TIME")]
         end: Option<String>,
     },
-    /// The operation at hand is done.
+    /// Report that the operation in progress is finished.
     Finish {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// BOOKING/OPERATION, or BOOKING: refused where another is at hand.
+        /// BOOKING/OPERATION or BOOKING. The report is rejected if a different operation is in progress.
         operation: Option<Named>,
-        /// Good pieces; without: what the machine has counted, or else all that are not scrapped.
+        /// Good pieces [default: the machine's count, or else all pieces that were not scrapped].
         #[arg(long, value_name = "PIECES")]
         good: Option<u32>,
         /// Pieces scrapped.
         #[arg(long, value_name = "PIECES", default_value_t = 0)]
         scrapped: u32,
-        /// Energy by the machine's meter, Wh; modelled without.
+        /// Energy from the machine's meter, in Wh [default: estimated from the power model].
         #[arg(long, value_name = "WH")]
         energy_wh: Option<u64>,
-        /// When it ended.
+        /// When it finished [default: now].
         #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
         at: Option<String>,
     },
-    /// All pieces of an operation are lost, and have to be made anew. Where some are good: `finish --scrapped`.
+    /// Report that all pieces of an operation are scrap and must be made again. If some are good, use `finish
+    /// --scrapped`.
     Scrap {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// Why.
+        /// The reason.
         reason: String,
-        /// BOOKING/OPERATION, or BOOKING: at hand, or done here lately; the one at hand without.
+        /// BOOKING/OPERATION or BOOKING, in progress or recently finished [default: the one in progress].
         operation: Option<Named>,
-        /// When.
+        /// When it happened [default: now].
         #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
         at: Option<String>,
     },
-    /// The machine takes no work: it has broken down, or does the plant's own. What it does is no booking's until
-    /// `up`, or the time of --until.
+    /// Report that the machine is unavailable, because of a breakdown or the plant's own work. Its activity counts
+    /// for no booking until `up` or --until.
     Down {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// Why.
+        /// The reason.
         reason: String,
-        /// When it is expected back.
+        /// When it is expected to be available again.
         #[arg(long, value_name = "TIME")]
         until: Option<String>,
     },
-    /// The machine takes work again.
+    /// Report that the machine is available again.
     Up {
-        /// The machine.
+        /// The machine's id.
         machine: String,
     },
-    /// The plant agrees that the machine moves when its session's holder asks from afar.
+    /// Allow the holder of the machine's remote session to start or resume it.
     Consent {
-        /// The machine.
+        /// The machine's id.
         machine: String,
-        /// BOOKING/OPERATION, for that alone; without, whatever the buyer asks whose session is open.
+        /// Limit the consent to this BOOKING/OPERATION [default: any request of the buyer whose session is open].
         operation: Option<Named>,
-        /// For so long.
+        /// How long the consent lasts.
         #[arg(long = "for", value_name = "SPAN", default_value = "10m")]
         span: String,
     },
-    /// The plant agrees no more.
+    /// Withdraw consent to remote starts.
     Withdraw {
-        /// The machine.
+        /// The machine's id.
         machine: String,
     },
-    /// Programs that came from afar, and wait for the plant to look at them.
+    /// List the remotely supplied programs that are waiting in quarantine for review.
     Programs {
-        /// As JSON.
+        /// Print JSON.
         #[arg(long)]
         json: bool,
     },
-    /// Lets a program out of quarantine, to where its machine reads programs.
+    /// Release a program from quarantine into the machine's program folder.
     Release(ProgramFlags),
-    /// Throws a program out of quarantine.
+    /// Delete a program from quarantine.
     Discard(ProgramFlags),
 }
 
-/// Which program.
+/// Identifies a quarantined program.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct ProgramFlags {
-    /// The machine.
+    /// The machine's id.
     machine: String,
     /// The program's name, as `programs` lists it.
     name: String,
-    /// The beginning of its SHA-256, as `programs` lists it: at least 16 digits.
+    /// At least the first 16 digits of its SHA-256, as `programs` lists it.
     sha256: String,
 }
 
-/// A line that is typed.
+/// Console commands. Type quit to exit.
 #[derive(Parser)]
 #[command(no_binary_name = true, name = "", disable_help_flag = true)]
 struct Typed {
@@ -203,7 +203,7 @@ struct Typed {
 #[derive(Debug, thiserror::Error)]
 pub enum ConsoleError {
     /// Which one is meant?
-    #[error("--plant = {named}: accepted is one of {there}")]
+    #[error("--plant = {named}: expected one of {there}")]
     Plant {
         /// As it was named.
         named: String,
@@ -211,7 +211,8 @@ pub enum ConsoleError {
         there: String,
     },
     /// The socket does not answer.
-    #[error("{path}: {source}; is the agent running here, and may this user write to the socket?", path = .path.display())]
+    #[error("{path}: {source}; check that the agent is running on this computer and that you may write to the \
+         socket", path = .path.display())]
     Unreachable {
         /// The socket.
         path: PathBuf,
@@ -220,8 +221,8 @@ pub enum ConsoleError {
     },
     /// No program is plainly meant.
     #[error(
-        "program = {name} {sha256}: accepted are the name and at least the first {least} digits of the SHA-256 of one \
-         that `programs` lists for the machine",
+        "program = {name} {sha256}: expected the name and at least the first {least} SHA-256 digits of a \
+         program that `programs` lists for the machine",
         least = SHA256_DIGITS_LEAST
     )]
     Program {
@@ -234,10 +235,10 @@ pub enum ConsoleError {
     #[error("{0}")]
     Time(String),
     /// An answer that cannot be read.
-    #[error("the agent's answer cannot be understood: {0}")]
+    #[error("cannot parse the agent's response: {0}")]
     Answer(String),
     /// An answer that cannot be written to where it is wanted.
-    #[error("the answer cannot be written, or not to its end: {0}")]
+    #[error("cannot write the output completely: {0}")]
     Unwritten(std::io::Error),
 }
 
@@ -313,7 +314,8 @@ impl Terminal {
         let mut last = EXIT_DONE;
         if asked {
             println!(
-                "{}: list, start, count, finish, scrap, down, up, consent, withdraw, programs, release, discard; help says more, quit ends",
+                "{}: list, start, count, finish, scrap, down, up, consent, withdraw, programs, release, \
+                 discard; type help for details or quit to exit",
                 self.socket.display()
             );
         }
@@ -418,7 +420,7 @@ impl Terminal {
                 Ok(EXIT_REFUSED)
             }
             Answer::Listing(_) | Answer::Programs { .. } | Answer::Rows { .. } | Answer::Tallies { .. } => {
-                Err(ConsoleError::Answer("something that was not asked for".to_owned()))
+                Err(ConsoleError::Answer("unexpected response type".to_owned()))
             }
         }
     }
@@ -464,7 +466,7 @@ impl Terminal {
         let listing = self.listing()?;
         if let Some(id) = machine.filter(|id| !listing.machines.iter().any(|own| own.id == *id)) {
             let names: Vec<_> = listing.machines.iter().map(|own| own.id.as_str()).collect();
-            eprintln!("machine = {id:?}: accepted is one of {}", names.join(", "));
+            eprintln!("machine = {id:?}: expected one of {}", names.join(", "));
             return Ok(EXIT_REFUSED);
         }
         let text = if json { pretty(&listing)? } else { show::listing(&listing, machine, &self.zone) };
@@ -538,7 +540,7 @@ fn words(line: &str) -> Result<Vec<String>, String> {
         }
     }
     match quote {
-        Some(open) => Err(format!("a quote {open} is not closed")),
+        Some(open) => Err(format!("missing closing quote {open}")),
         None => {
             words.extend(word);
             Ok(words)

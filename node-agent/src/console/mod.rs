@@ -1,4 +1,4 @@
-//! The operator's terminal: what stands on the plant's list, and a person's word on what was done.
+//! Operator console: the dispatch list and manual reports, over a Unix socket.
 //!
 //! The running agent listens on a socket in its folder, [`SOCKET`]; `millpool-node-agent console` asks there.
 //! One JSON object a line each way: a [`Question`], and its [`Answer`]. Whoever may write to the socket, which
@@ -14,7 +14,7 @@ pub mod serve;
 pub mod show;
 pub mod when;
 
-use crate::adapter::word::{Named, Word};
+use crate::adapter::manual_report::{Named, Word};
 use crate::dispatch::Changeover;
 use crate::fault::Fault;
 use crate::health::Line;

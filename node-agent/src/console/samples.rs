@@ -1,4 +1,4 @@
-//! `millpool-node-agent samples`: the raw samples of a machine, as a summary for people or as CSV for analysts.
+//! `millpool-node-agent samples`: a machine's raw samples as a summary or as CSV.
 //!
 //! The store has one owner, the running agent: it is asked at its console's socket, and answers row by row.
 
@@ -19,41 +19,40 @@ const HEAD: &str = "time,machine,signal,value,unit,quality";
 /// What is shown where nothing is said, ms.
 const SPAN_MS_DEFAULT: i64 = 86_400_000;
 
-/// The raw samples of a machine, as they were read: a summary, or CSV.
+/// Show a machine's raw samples as a summary or as CSV.
 #[derive(Clone, Debug, Args)]
 #[command(after_long_help = AFTER_HELP)]
 pub struct Flags {
-    /// The machine.
+    /// The machine's id.
     #[arg(long, value_name = "MACHINE")]
     machine: String,
-    /// One of its signals: state, part_count, load, power or energy; all without.
+    /// Only this signal: state, part_count, load, power or energy [default: all].
     #[arg(long, value_name = "SIGNAL", value_parser = signal)]
     signal: Option<Signal>,
-    /// From this time on; without, a day before --to.
+    /// Start of the period [default: 24 hours before --to].
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     from: Option<String>,
-    /// And before this one; without, until now.
+    /// End of the period, exclusive [default: now].
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     to: Option<String>,
-    /// Every sample, as CSV with a head.
+    /// Print every sample as CSV, with a header row.
     #[arg(long)]
     csv: bool,
-    /// The plant, where the configuration has several.
+    /// The plant, if the configuration has more than one.
     #[arg(long, value_name = "PLANT")]
     plant: Option<String>,
-    /// The agent's socket, instead of the one that the configuration names.
+    /// Path of the agent's console socket [default: from the configuration].
     #[arg(long, value_name = "FILE")]
     socket: Option<PathBuf>,
 }
 
 const AFTER_HELP: &str = "\
-TIME is a time of day (14:30), a span from now (-90m), or RFC 3339. Times are in this computer's time zone.
+TIME is a time of day (14:30), an offset from now (-90m) or RFC 3339. Times are in this computer's time zone.
+The CSV columns are time (RFC 3339, UTC), machine, signal, value, unit and quality (measured or modelled, if known).
+Rows are sorted by signal and time. A value holds until the next one, for at most 10 minutes. An empty value means no data.
 
-CSV has time (RFC 3339, UTC), machine, signal, value, unit and quality (measured or modelled, where that is known), by
-signal and time. A value stands until the next one, or for ten minutes; an empty one says that there is none.
-
-Exit codes: 0 done; 1 refused, or broken off; 2 the command line cannot be understood; 69 the agent does not run here,
-or this user may not write to its socket; 78 the configuration cannot be used.
+Exit codes: 0 success; 1 rejected or interrupted; 2 invalid command line; 69 the agent is not running on this
+computer, or you may not write to its socket; 78 invalid configuration.
 
 Examples:
   millpool-node-agent samples --machine lathe-3
@@ -70,7 +69,7 @@ impl Flags {
 
 fn signal(name: &str) -> Result<Signal, String> {
     let names: Vec<_> = Signal::NAMED.iter().map(|(_, name)| *name).collect();
-    Signal::named(name).ok_or_else(|| format!("accepted is one of {}", names.join(", ")))
+    Signal::named(name).ok_or_else(|| format!("expected one of {}", names.join(", ")))
 }
 
 /// Asks, and shows what comes back. Answers with the exit code.
@@ -135,7 +134,7 @@ fn question(flags: &Flags, terminal: &Terminal) -> Result<SamplesQuestion, Conso
     if from_ms >= until_ms {
         let at = |at_ms| instant(at_ms, &terminal.zone);
         let (from, to) = (at(from_ms), at(until_ms));
-        return Err(ConsoleError::Time(format!("--from = {from}: accepted is a time before --to, {to}")));
+        return Err(ConsoleError::Time(format!("--from = {from}: expected a time before --to ({to})")));
     }
     let (machine, signal) = (flags.machine.clone(), flags.signal);
     Ok(SamplesQuestion { machine, signal, from_ms, until_ms, rows: flags.csv })
@@ -182,7 +181,7 @@ fn summary(question: &SamplesQuestion, tallies: &[Tally], zone: &TimeZone) -> St
         let number = |number: Option<f64>| number.map(rounded).unwrap_or_default();
         let (at_ms, last) = tally.last;
         let last = match last {
-            Value::Gap => "nothing".to_owned(),
+            Value::Gap => "no value".to_owned(),
             Value::Number(number) => rounded(number),
             Value::State(state) => state_name(state).to_owned(),
         };
@@ -237,7 +236,7 @@ mod tests {
 lathe-3 from 1970-01-01T08:00:00+08:00 to 1970-01-02T08:00:00+08:00
   signal           samples          min         mean          max   last
   state                 41                                          producing at 1970-01-01T09:00:00+08:00
-  load %                 2                                          nothing at 1970-01-01T09:00:00+08:00  measured
+  load %                 2                                          no value at 1970-01-01T09:00:00+08:00  measured
   power W            84213          812     3456.219       7423.5   900 at 1970-01-01T09:00:00+08:00  modelled
 ";
         let zone = TimeZone::fixed(jiff::tz::offset(8));

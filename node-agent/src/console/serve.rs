@@ -1,7 +1,7 @@
-//! The agent's side of the console: answers on a socket in its folder.
+//! Console server: handles requests on a socket in the agent's folder.
 
 use super::{Answer, ITEMS_MAX, ItemListing, LINE_BYTES_MAX, Listing, MachineListing, Question, SOCKET};
-use crate::adapter::word::{Named, Said, Word};
+use crate::adapter::manual_report::{Named, Said, Word};
 use crate::agent::Ears;
 use crate::clock::Clock;
 use crate::dispatch::{self, Kept};
@@ -97,7 +97,7 @@ async fn listen(listener: UnixListener, path: PathBuf, plant: Plant, stop: Cance
                 () = stop.cancelled() => {}
                 talked = talk(stream, &plant) => {
                     if let Err(error) = talked {
-                        tracing::debug!(%error, "a console's terminal went away");
+                        tracing::debug!(%error, "a console client disconnected");
                     }
                 }
             }
@@ -146,11 +146,11 @@ async fn talk(mut stream: UnixStream, plant: &Plant) -> std::io::Result<()> {
                 Some(last) => last,
                 None => return Ok(()),
             },
-            Err(error) => Answer::Refused { why: format!("the question cannot be understood: {error}") },
+            Err(error) => Answer::Refused { why: format!("cannot parse the request: {error}") },
         };
         let mut bytes = serde_json::to_vec(&answer)?;
         if bytes.len() >= LINE_BYTES_MAX {
-            let why = format!("the answer is longer than {LINE_BYTES_MAX} bytes");
+            let why = format!("the response exceeds {LINE_BYTES_MAX} bytes");
             bytes = serde_json::to_vec(&Answer::Refused { why })?;
         }
         bytes.push(b'\n');
@@ -191,7 +191,7 @@ fn summary(plant: &Plant, machine: &str, tallies: Vec<samples::Tally>) -> Answer
     let machines = plant.health.report().machines;
     if tallies.is_empty() && !machines.contains_key(machine) {
         let names: Vec<_> = machines.keys().map(String::as_str).collect();
-        let why = format!("machine = {machine:?}: accepted is one of {}", names.join(", "));
+        let why = format!("machine = {machine:?}: expected one of {}", names.join(", "));
         return Answer::Refused { why };
     }
     Answer::Tallies { tallies }
@@ -202,26 +202,26 @@ async fn say(plant: &Plant, machine: &str, word: Word, by: &str, uid: u32) -> An
     let report = plant.health.report();
     let Some(ear) = plant.ears.of(machine).filter(|_| report.machines.contains_key(machine)) else {
         let names: Vec<_> = report.machines.keys().map(String::as_str).collect();
-        return refused(format!("machine = {machine:?}: accepted is one of {}", names.join(", ")));
+        return refused(format!("machine = {machine:?}: expected one of {}", names.join(", ")));
     };
     let by = crate::adapter::cut(by, BY_BYTES_MAX);
-    tracing::info!(plant = report.plant_id, machine, by, uid, ?word, "said at the console");
+    tracing::info!(plant = report.plant_id, machine, by, uid, ?word, "manual report received");
     let (answer, answered) = oneshot::channel();
     let said = Said { machine_id: machine.to_owned(), word, answer };
     if ear.try_send(said).is_err() {
-        return refused("too much waits for this machine already; try again in a moment".to_owned());
+        return refused("too many reports are queued for this machine; try again in a moment".to_owned());
     }
     match tokio::time::timeout(ANSWER_MAX, answered).await {
         Ok(Ok(Ok(words))) => Answer::Done { words },
         Ok(Ok(Err(error))) => {
-            tracing::info!(plant = report.plant_id, machine, %error, "not taken in");
+            tracing::info!(plant = report.plant_id, machine, %error, "manual report rejected");
             refused(error.to_string())
         }
         Ok(Err(_)) => refused("the agent is stopping".to_owned()),
         Err(_) => Answer::Late {
             why: format!(
-                "no answer within {} s: the line to the machine is being opened, or the outbox is full. It may still \
-                 be taken in: look at the list before you say it again",
+                "no response within {} s: the machine is being connected, or the outbox is full. The report \
+                 may still be recorded, so check `list` before you repeat it",
                 ANSWER_MAX.as_secs()
             ),
         },
@@ -232,7 +232,7 @@ async fn say(plant: &Plant, machine: &str, word: Word, by: &str, uid: u32) -> An
 fn job(named: Option<Named>) -> Result<Option<String>, String> {
     match named {
         Some(Named { operation: None, booking_id }) => Err(format!(
-            "operation = {booking_id}: accepted is BOOKING/OPERATION, or none for whatever is asked"
+            "operation = {booking_id}: expected BOOKING/OPERATION, or no operation to consent to all requests"
         )),
         named => Ok(named.map(|named| named.to_string())),
     }
@@ -245,7 +245,7 @@ fn person(by: &str, uid: u32) -> String {
 
 async fn agree(plant: &Plant, told: impl FnOnce(oneshot::Sender<Result<String, String>>) -> Told) -> Answer {
     let (answer, answered) = oneshot::channel();
-    let late = || Answer::Late { why: "no answer: the agent is busy, or stopping".to_owned() };
+    let late = || Answer::Late { why: "no response: the agent is busy or stopping".to_owned() };
     if plant.remote.try_send(told(answer)).is_err() {
         return late();
     }
@@ -265,9 +265,7 @@ async fn move_program(
 ) -> Answer {
     // As it came over the socket its name is anybody's.
     let Some(program) = Program::read(&program.name, &program.sha256.to_string()) else {
-        return Answer::Refused {
-            why: format!("program = {:?}: accepted is the name of a file", program.name),
-        };
+        return Answer::Refused { why: format!("program = {:?}: expected a file name", program.name) };
     };
     agree(plant, |answer| Told::Program { machine_id, program, release, by, answer }).await
 }

@@ -1,6 +1,7 @@
-//! The list as people read it.
+//! Text output of the console.
 
 use super::{ItemListing, Listing, MachineListing};
+use crate::adapter::shop::Sight;
 use crate::dispatch::Changeover;
 use crate::fault::printable;
 use crate::health::Line;
@@ -19,17 +20,17 @@ pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> Str
     let mut words = String::new();
     let at = |at_ms| time(at_ms, listing.now_ms, zone);
     // Writing to a string does not fail.
-    let _ = write!(words, "{}: it is {}", listing.plant_id, at(listing.now_ms));
+    let _ = write!(words, "{}: the time is {}", listing.plant_id, at(listing.now_ms));
     let _ = match listing.revision {
-        0 => writeln!(words, ", no dispatch list has come yet"),
-        revision => writeln!(words, ", list {revision} came {}", at(listing.since_ms)),
+        0 => writeln!(words, ", no dispatch list received yet"),
+        revision => writeln!(words, ", dispatch list {revision} received {}", at(listing.since_ms)),
     };
     let _ = writeln!(words, "{}", line(listing));
     for refused in &listing.refused {
-        let _ = writeln!(words, "the coordinator refused event {refused}");
+        let _ = writeln!(words, "the coordinator rejected event {refused}");
     }
     for fault in &listing.faults {
-        let _ = writeln!(words, "trouble: {}", printable(&fault.to_string()));
+        let _ = writeln!(words, "fault: {}", printable(&fault.to_string()));
     }
     let shown = listing.machines.iter().filter(|own| machine.is_none_or(|id| id == own.id));
     let items_max = if machine.is_some() { usize::MAX } else { ITEMS_SHOWN };
@@ -42,7 +43,7 @@ pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> Str
 /// What waits in quarantine, in words.
 pub fn programs(waiting: &[Waiting], zone: &TimeZone) -> String {
     if waiting.is_empty() {
-        return "nothing is in quarantine\n".to_owned();
+        return "no programs are in quarantine\n".to_owned();
     }
     let mut words = String::new();
     for Waiting { machine_id, program, bytes, job, holder, since_ms } in waiting {
@@ -58,16 +59,16 @@ pub fn programs(waiting: &[Waiting], zone: &TimeZone) -> String {
 fn line(listing: &Listing) -> String {
     let unsent = match listing.unsent {
         0 => String::new(),
-        unsent => format!("; {unsent} events are on disk and not applied yet"),
+        unsent => format!("; {unsent} stored events are not acknowledged yet"),
     };
     let line = match &listing.line {
-        Line::Starting => "the line to the coordinator is being opened".to_owned(),
-        Line::Connecting { to } => format!("the line to {to} is being opened"),
+        Line::Starting => "connecting to the coordinator".to_owned(),
+        Line::Connecting { to } => format!("connecting to {to}"),
         Line::Connected { to, .. } => format!("connected to {to}"),
         Line::Waiting { tried, why } => {
-            format!("the line to the coordinator is cut ({tried}: {why}); the list stands")
+            format!("disconnected from the coordinator ({tried}: {why}); the stored list still applies")
         }
-        Line::Refused { by, reason, why } => format!("refused by {by}: {reason} {why}"),
+        Line::Refused { by, reason, why } => format!("rejected by {by}: {reason} {why}"),
     };
     line + &unsent
 }
@@ -86,19 +87,22 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
         changeovers,
         more,
     } = machine;
+    // The JSON output keeps this value, which scripts may compare with.
+    let adapter_state =
+        if adapter_state == Sight::Told.name() { "reported at the console" } else { adapter_state };
     let mut words = format!("\n{id}  {state}  ({adapter}, {adapter_state})");
     if let Some(at_hand) = at_hand {
-        let _ = write!(words, "  at hand: {at_hand}");
+        let _ = write!(words, "  in progress: {at_hand}");
     }
     words.push('\n');
     if let Some(session) = session {
-        let _ = writeln!(words, "  may be operated from afar: session {session}");
+        let _ = writeln!(words, "  remote operation: session {session}");
     }
     for fault in faults {
-        let _ = writeln!(words, "  trouble: {}", printable(&fault.to_string()));
+        let _ = writeln!(words, "  fault: {}", printable(&fault.to_string()));
     }
     if let Some(trouble) = trouble.as_ref().filter(|_| faults.is_empty()) {
-        let _ = writeln!(words, "  trouble: {}", printable(trouble));
+        let _ = writeln!(words, "  fault: {}", printable(trouble));
     }
     let labels = items.iter().map(|item| item.name.as_str()).chain(changeovers.first().map(|_| CHANGEOVER));
     let names = labels.map(str::len).max().unwrap_or(0);
@@ -112,7 +116,7 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
         let _ = writeln!(words, "{}", printable(row));
     }
     match rows.len().saturating_sub(items_max) + more {
-        0 if rows.is_empty() => words.push_str("  nothing is listed\n"),
+        0 if rows.is_empty() => words.push_str("  no work scheduled\n"),
         0 => {}
         rest => {
             let _ = writeln!(words, "    and {rest} more");
@@ -125,9 +129,9 @@ fn row(item: &ItemListing, names: usize, at_hand: bool, at: &dyn Fn(i64) -> Stri
     let ItemListing { name, start_s, end_s, setup_s, quantity, material, setup_family, .. } = item;
     let mark = if at_hand { '>' } else { ' ' };
     let standing = match item {
-        ItemListing { over: true, .. } => "over, not applied yet",
-        ItemListing { overtaken: true, .. } => "begun; how did it end?",
-        ItemListing { running: true, .. } => "begun",
+        ItemListing { over: true, .. } => "closed, not acknowledged yet",
+        ItemListing { overtaken: true, .. } => "started; report its result",
+        ItemListing { running: true, .. } => "started",
         ItemListing { frozen: true, .. } => "frozen",
         _ => "",
     };
@@ -219,16 +223,16 @@ mod tests {
             }],
         };
         let expected = "\
-cq-yubei-1: it is 01:00, list 42 came 00:30
-the line to the coordinator is cut (10.0.0.5:7070: timed out); the list stands; 3 events are on disk and not applied yet
-the coordinator refused event 17: operation 0 of b-1 is finished already
+cq-yubei-1: the time is 01:00, dispatch list 42 received 00:30
+disconnected from the coordinator (10.0.0.5:7070: timed out); the stored list still applies; 3 stored events are not acknowledged yet
+the coordinator rejected event 17: operation 0 of b-1 is finished already
 
-lathe-3  producing  (manual, told at the console)  at hand: b-2/0
-  may be operated from afar: session s000007 of bo, for b-2/0
-    b-1/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  begun; how did it end?
-  > b-2/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  begun
+lathe-3  producing  (manual, reported at the console)  in progress: b-2/0
+  remote operation: session s000007 of bo, for b-2/0
+    b-1/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  started; report its result
+  > b-2/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  started
     b-17/1   01-02 00:00 to  01-02 02:00     12 pcs  6061, vise, setup 25 min  frozen
-    b-3/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  over, not applied yet
+    b-3/0          00:00 to        02:00     12 pcs  6061, vise, setup 25 min  closed, not acknowledged yet
     and 2 more
 ";
         assert_eq!(listing(&plant, None, &TimeZone::UTC), expected);
@@ -260,8 +264,8 @@ lathe-3  producing  (manual, told at the console)  at hand: b-2/0
             more: 0,
         };
         let expected = r"
-m  idle  (manual, told at the console)
-    b000042/0           00:00 to        02:00     12 pcs  6061, vise, setup 25 min, then wait 90 min  begun
+m  idle  (manual, reported at the console)
+    b000042/0           00:00 to        02:00     12 pcs  6061, vise, setup 25 min, then wait 90 min  started
     changeover          02:00 to        03:00  to family B, 60 min
     b000042-2/0         03:00 to        05:00     12 pcs  6061, vise, setup 25 min, then 热处理\u{1b}[2J (48 h)  frozen
 ";

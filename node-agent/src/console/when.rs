@@ -1,4 +1,4 @@
-//! Times as people write them: `14:30`, `+90m`, `-10m`, or RFC 3339.
+//! Time parsing for the console: `14:30`, `+90m`, `-10m` or RFC 3339.
 
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
@@ -19,7 +19,7 @@ pub enum Direction {
 /// Reads a time, seen from `now_ms`. Answers in ms since the Unix epoch.
 pub fn read(text: &str, now_ms: i64, zone: &TimeZone, direction: Direction) -> Result<i64, String> {
     let accepted =
-        || format!("{text:?}: accepted is a time of day (14:30), a span (+90m, -10m), or RFC 3339");
+        || format!("{text:?}: expected a time of day (14:30), an offset from now (+90m, -10m) or RFC 3339");
     if let Some(span) = text.strip_prefix('+') {
         return Ok(now_ms.saturating_add(span_ms(span).ok_or_else(accepted)?));
     }
@@ -49,7 +49,8 @@ pub fn told(text: &str, now_ms: i64, zone: &TimeZone, direction: Direction) -> R
     let is_time_of_day = Time::strptime("%H:%M", text).is_ok();
     if is_time_of_day && date(at_ms) != date(now_ms) && (at_ms - now_ms).abs() > OTHER_DATE_MAX_MS {
         return Err(format!(
-            "{text:?} would be {}: accepted is a span from now (+2h, -10m), or a time with its date, written like that",
+            "{text:?} would mean {}: expected an offset from now (+2h, -10m), or a date and time in that \
+             format",
             instant(at_ms, zone)
         ));
     }
@@ -65,7 +66,7 @@ pub fn instant(at_ms: i64, zone: &TimeZone) -> String {
 /// Reads a span, such as `10m` or `1h30m`. Answers in seconds.
 pub fn span_s(text: &str) -> Result<u64, String> {
     let span_s = span_ms(text).and_then(|ms| u64::try_from(ms / 1000).ok());
-    span_s.ok_or_else(|| format!("{text:?}: accepted is a span, such as 10m or 1h30m"))
+    span_s.ok_or_else(|| format!("{text:?}: expected a duration such as 10m or 1h30m"))
 }
 
 fn span_ms(span: &str) -> Option<i64> {
@@ -117,6 +118,6 @@ mod tests {
             assert_eq!(at_ms.clone().ok(), found.map(ms), "{text} at {now}: {at_ms:?}");
         }
         let why = told("16:30", ms("2026-11-27T16:31:00+08:00"), &zone, Future).unwrap_err();
-        assert!(why.starts_with("\"16:30\" would be 2026-11-28T16:30:00+08:00: accepted is"), "{why}");
+        assert!(why.starts_with("\"16:30\" would mean 2026-11-28T16:30:00+08:00: expected"), "{why}");
     }
 }

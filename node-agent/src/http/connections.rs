@@ -1,5 +1,4 @@
-//! So many connections and no more, and none that says nothing for ever: each has a file descriptor, which the agent needs
-//! for its machines and its disk, and whoever reaches the port can open them.
+//! HTTP connection limit and idle timeout, which keep file descriptors free for machines and storage.
 
 use axum::serve::Listener;
 use std::future::Future as _;

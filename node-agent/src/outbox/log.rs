@@ -1,11 +1,11 @@
-//! The outbox's files, without threads or time.
+//! Outbox segment files. No threads and no clock.
 //!
 //! A folder of segments, `segment-0000000001` and on. Each begins with a founding frame that carries what
 //! is needed of the segments before it, so a segment whose events are all acknowledged is simply deleted.
 //! At most one frame is ever not yet synced; so on opening, a broken frame at the end of the last segment
 //! is a write that a crash tore, and is cut off, and any other broken frame is damage, and is refused.
 
-use super::record::{self, Entry, Founding, Frame, Group, Mark};
+use super::record::{self, Checkpoint, Entry, Frame, Group, SegmentHeader};
 use super::standing::Standing;
 use bytes::Bytes;
 use millpool_proto::v1::AgentEvent;
@@ -42,8 +42,8 @@ pub enum LogError {
     },
     /// A segment is damaged in the middle. Nothing is guessed: the operator decides.
     #[error(
-        "outbox: {path} is damaged at byte {offset}: {what}. Events after it may be lost; move the folder \
-         away to begin a new outbox, and keep it for the record"
+        "outbox: {path} is damaged at byte {offset}: {what}. Later events may be lost; move the folder away \
+         to start a new outbox, and keep it for inspection"
     )]
     Damaged {
         /// Which segment.
@@ -60,7 +60,7 @@ pub enum LogError {
         path: PathBuf,
     },
     /// Written by a later version.
-    #[error("outbox: {path} has format {found}, this agent knows {known}", known = record::FORMAT)]
+    #[error("outbox: {path} has format {found}, but this agent reads format {known}", known = record::FORMAT)]
     Format {
         /// Which segment.
         path: PathBuf,
@@ -68,7 +68,7 @@ pub enum LogError {
         found: u32,
     },
     /// One entry is larger than a frame.
-    #[error("outbox: one entry of {bytes} bytes is larger than a frame may be")]
+    #[error("outbox: an entry of {bytes} bytes exceeds the maximum frame size")]
     EntryTooLarge {
         /// Its size.
         bytes: usize,
@@ -367,8 +367,9 @@ impl Log {
             .write(true)
             .open(path)
             .map_err(io("create", path))?;
-        let marks = self.marks.iter().map(|(key, state)| Mark { key: key.clone(), state: state.clone() });
-        let founding = Founding {
+        let marks =
+            self.marks.iter().map(|(key, state)| Checkpoint { key: key.clone(), state: state.clone() });
+        let founding = SegmentHeader {
             format: record::FORMAT,
             outbox_id: self.outbox_id.clone(),
             next_seq: self.next_seq,
@@ -441,13 +442,15 @@ impl Log {
             Frame::End => return Err(damaged("it is empty")),
             Frame::Broken(what) => return Err(damaged(what)),
         };
-        let founding = group.founding.ok_or_else(|| damaged("it does not begin with a founding"))?;
+        let founding = group.founding.ok_or_else(|| damaged("it does not start with a segment header"))?;
         if founding.format != record::FORMAT {
             return Err(LogError::Format { path: path.to_owned(), found: founding.format });
         }
         if !(1..=SEQ_MAX).contains(&founding.next_seq) || founding.acked_seq >= founding.next_seq {
             let (next, acked) = (founding.next_seq, founding.acked_seq);
-            return Err(damaged(&format!("its first number is {next}, and {acked} is acknowledged")));
+            return Err(damaged(&format!(
+                "its first sequence number is {next}, but event {acked} is marked as acknowledged"
+            )));
         }
         if founding.outbox_id != self.outbox_id {
             for old in std::mem::take(&mut self.segments) {
@@ -457,7 +460,7 @@ impl Log {
             self.standing = Standing::default();
             founding.standing.iter().for_each(|event| self.standing.take(event));
         } else if founding.next_seq != self.next_seq {
-            return Err(damaged("its first number does not follow the segment before it"));
+            return Err(damaged("its first sequence number does not follow the previous segment"));
         }
         self.next_seq = founding.next_seq;
         self.acked_seq = founding.acked_seq;
@@ -480,14 +483,17 @@ impl Log {
         let first_seq = self.next_seq;
         let damaged = |what| LogError::Damaged { path: segment.path.clone(), offset, what };
         if group.acked_seq >= first_seq {
-            return Err(damaged(format!("{} is acknowledged, {first_seq} is next", group.acked_seq)));
+            return Err(damaged(format!(
+                "event {} is marked as acknowledged, but the next event is {first_seq}",
+                group.acked_seq
+            )));
         }
         self.acked_seq = self.acked_seq.max(group.acked_seq);
         for entry in &group.entries {
             for event in &entry.events {
                 if event.seq != self.next_seq {
                     return Err(damaged(format!(
-                        "event {} stands where {} is due",
+                        "found event {} where event {} was expected",
                         event.seq, self.next_seq
                     )));
                 }
@@ -529,7 +535,7 @@ impl Segment {
                     break;
                 }
                 if wanted as u64 >= self.bytes - at {
-                    let what = "a frame that was whole is broken".to_owned();
+                    let what = "a previously valid frame is corrupt".to_owned();
                     return Err(LogError::Damaged { path: self.path.clone(), offset: at as usize, what });
                 }
                 wanted = (wanted * 4).min((self.bytes - at) as usize);
@@ -614,7 +620,7 @@ fn read_from_disk(path: &Path) -> std::io::Result<Vec<u8>> {
 }
 
 fn cut(file: &File, path: &Path, offset: usize) -> Result<(), LogError> {
-    file.set_len(offset as u64).map_err(io("cut", path))?;
+    file.set_len(offset as u64).map_err(io("truncate", path))?;
     file.sync_all().map_err(io("sync", path))
 }
 

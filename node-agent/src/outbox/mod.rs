@@ -16,9 +16,11 @@ pub mod record;
 mod standing;
 
 pub use log::LogError;
-pub use record::{Entry, Mark};
+#[doc(hidden)]
+pub use record::Mark;
+pub use record::{Checkpoint, Entry};
 
-use crate::ground::Ground;
+use crate::environment::Environment;
 use bytes::Bytes;
 use log::Log;
 use millpool_proto::v1::AgentEvent;
@@ -96,22 +98,22 @@ pub struct Outbox {
 }
 
 /// Opens the outbox and starts its writer.
-pub fn open(options: &Options, ground: &Ground) -> Result<Outbox, LogError> {
-    let log = Log::open(&options.dir, || ground.new_id(""))?;
+pub fn open(options: &Options, environment: &Environment) -> Result<Outbox, LogError> {
+    let log = Log::open(&options.dir, || environment.new_id(""))?;
     let marks = Arc::new(log.marks().clone());
     let (requests, waiting) = mpsc::channel(REQUESTS_MAX);
     let timed = Arc::new(Mutex::new(VecDeque::new()));
     let (status_sender, status) = watch::channel(Status::default());
     let writer = Writer {
         log,
-        ground: ground.clone(),
+        environment: environment.clone(),
         bytes_max: options.bytes_max.max(BYTES_MAX_LEAST),
         status: status_sender,
         timed: timed.clone(),
         blocked: VecDeque::new(),
     };
     writer.publish(None);
-    if ground.has_threads() {
+    if environment.has_threads() {
         let named = std::thread::Builder::new().name("outbox".to_owned());
         named.spawn(move || writer.run_on_thread(waiting)).map_err(|source| LogError::Io {
             doing: "start a thread for",
@@ -239,7 +241,7 @@ type Append = (Entry, oneshot::Sender<()>, Instant);
 /// Owns the files, on a thread of its own where there are threads.
 struct Writer {
     log: Log,
-    ground: Ground,
+    environment: Environment,
     bytes_max: u64,
     status: watch::Sender<Status>,
     timed: Arc<Mutex<VecDeque<(u64, Instant)>>>,
@@ -274,7 +276,7 @@ impl Writer {
                 let _ = closed.map(|closed| closed.send(()));
             }
             Err(error) => {
-                tracing::error!(%error, "the outbox stops");
+                tracing::error!(%error, "the outbox failed and is stopping");
                 self.publish(Some(error.to_string()));
             }
         }
@@ -327,7 +329,7 @@ impl Writer {
                 self.publish(None);
             }
             Request::Refound { done } => {
-                let id = self.ground.new_id(self.log.outbox_id());
+                let id = self.environment.new_id(self.log.outbox_id());
                 self.log.refound(id)?;
                 self.timed.lock().unwrap_or_else(PoisonError::into_inner).clear();
                 self.publish(None);

@@ -1,4 +1,4 @@
-//! What a segment file holds, as bytes.
+//! On-disk format of outbox segments.
 //!
 //! A segment is a row of frames: `magic(4) length(4) checksum(4) payload`, little-endian, the checksum
 //! CRC-32C over length and payload. A frame is what one fsync made durable, so it is there whole or not
@@ -22,7 +22,7 @@ const MAGIC: [u8; 4] = *b"MPO1";
 pub struct Group {
     /// In the first frame of a segment, and only there.
     #[prost(message, optional, tag = "1")]
-    pub founding: Option<Founding>,
+    pub founding: Option<SegmentHeader>,
     /// What was appended.
     #[prost(message, repeated, tag = "2")]
     pub entries: Vec<Entry>,
@@ -33,7 +33,7 @@ pub struct Group {
 
 /// What a segment knows of those before it, so that they can be deleted.
 #[derive(Clone, PartialEq, Message)]
-pub struct Founding {
+pub struct SegmentHeader {
     /// [`FORMAT`].
     #[prost(uint32, tag = "1")]
     pub format: u32,
@@ -48,7 +48,7 @@ pub struct Founding {
     pub acked_seq: u64,
     /// Every mark that stood when the segment began.
     #[prost(message, repeated, tag = "5")]
-    pub marks: Vec<Mark>,
+    pub marks: Vec<Checkpoint>,
     /// What had been told when the segment began, and still held.
     #[prost(message, repeated, tag = "6")]
     pub standing: Vec<AgentEvent>,
@@ -62,12 +62,12 @@ pub struct Entry {
     pub events: Vec<AgentEvent>,
     /// Replaces the mark of the same key.
     #[prost(message, optional, tag = "2")]
-    pub mark: Option<Mark>,
+    pub mark: Option<Checkpoint>,
 }
 
 /// A few bytes that a machine's adapter wants back after a restart.
 #[derive(Clone, PartialEq, Message)]
-pub struct Mark {
+pub struct Checkpoint {
     /// Whose, e.g. the machine's id.
     #[prost(string, tag = "1")]
     pub key: String,
@@ -109,17 +109,17 @@ pub fn decode(segment: &[u8], offset: usize) -> Frame {
         return Frame::End;
     }
     let Some((head, body)) = rest.split_first_chunk::<FRAME_HEAD_BYTES>() else {
-        return Frame::Broken("a frame's head is cut short");
+        return Frame::Broken("a frame header is truncated");
     };
     if head[..4] != MAGIC {
-        return Frame::Broken("no frame begins here");
+        return Frame::Broken("no frame starts here");
     }
     let length = u32::from_le_bytes([head[4], head[5], head[6], head[7]]) as usize;
     if length > FRAME_BYTES_MAX {
-        return Frame::Broken("a frame is longer than any that is written");
+        return Frame::Broken("a frame exceeds the maximum length");
     }
     let Some(payload) = body.get(..length) else {
-        return Frame::Broken("a frame is cut short");
+        return Frame::Broken("a frame is truncated");
     };
     if checksum(&head[4..8], payload).to_le_bytes() != head[8..12] {
         return Frame::Broken("a frame's checksum does not match");
@@ -150,3 +150,9 @@ fn find(haystack: &[u8], needle: &[u8; 4]) -> Option<usize> {
 fn checksum(length: &[u8], payload: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(length), payload)
 }
+
+#[doc(hidden)]
+pub use SegmentHeader as Founding;
+
+#[doc(hidden)]
+pub use Checkpoint as Mark;

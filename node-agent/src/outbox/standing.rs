@@ -1,5 +1,4 @@
-//! What was told of machines and still holds: the state that each is in, whether it is down, the operation in its hands, and
-//! the last that were finished.
+//! Current machine status derived from the outbox: state, downtime, the current operation and the last finished ones.
 //!
 //! A coordinator that has forgotten what it acknowledged, as one does that was restored from a backup, is told it again;
 //! what it knows after all it refuses. Each segment begins with it, so that it outlives what told it.

@@ -24,7 +24,7 @@ pub struct Flags {
     /// A file with the user's password.
     #[arg(long, value_name = "FILE", requires = "user")]
     pub password_file: Option<PathBuf>,
-    /// PEM file of the authority of the server's certificate, for https and mqtts.
+    /// PEM file with the server's CA certificate, for https and mqtts.
     #[arg(long, value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
     /// OPC UA: the plant whose certificates are used, if the configuration has several.
@@ -33,7 +33,7 @@ pub struct Flags {
     /// MQTT: the topic filter to listen to [default: #].
     #[arg(long, value_name = "FILTER")]
     pub topic: Option<String>,
-    /// MQTT: how long to listen.
+    /// MQTT: how many seconds to listen.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub seconds: u64,
 }
@@ -59,6 +59,7 @@ pub fn run(flags: &Flags, folders: &[(String, PathBuf)]) -> u8 {
 
 /// Reads the endpoint and returns the report, or why it cannot be read.
 pub async fn probe(flags: &Flags, folders: &[(String, PathBuf)]) -> Result<String, String> {
+    let flags = &Flags { url: with_default_port(&flags.url), ..flags.clone() };
     let mut report = Report::default();
     match flags.url.split_once("://").map(|(scheme, _)| scheme) {
         Some("http" | "https") => mtconnect::probe(flags, &mut report).await?,
@@ -66,12 +67,27 @@ pub async fn probe(flags: &Flags, folders: &[(String, PathBuf)]) -> Result<Strin
         Some("mqtt" | "mqtts") => mqtt::probe(flags, &mut report).await?,
         _ => {
             return Err(format!(
-                "URL = {:?}: accepted are http://, https://, opc.tcp://, mqtt:// and mqtts://",
+                "URL = {:?}: expected http://, https://, opc.tcp://, mqtt:// or mqtts://",
                 flags.url
             ));
         }
     }
     Ok(report.text)
+}
+
+/// Adds the protocol's standard port if the URL has none, because the configuration requires one.
+fn with_default_port(url: &str) -> String {
+    let (scheme, rest) = url.split_once("://").unwrap_or_default();
+    let port = match scheme {
+        "opc.tcp" => 4840,
+        "mqtt" => 1883,
+        "mqtts" => 8883,
+        _ => return url.to_owned(),
+    };
+    let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    let path = if scheme == "opc.tcp" { path } else { path.trim_end_matches('/') };
+    let has_port = host.contains(':') && !host.ends_with(']');
+    if has_port { format!("{scheme}://{host}{path}") } else { format!("{scheme}://{host}:{port}{path}") }
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, String> {
@@ -100,7 +116,7 @@ impl Flags {
         }
         if self.user.is_some() && !rest.split('/').next().is_some_and(crate::config::is_loopback) {
             return Err(format!(
-                "a password over {scheme}:// could be read on the network; use {scheme}s://"
+                "a password over {scheme}:// would cross the network unencrypted; use {scheme}s://"
             ));
         }
         Ok(None)
@@ -160,6 +176,25 @@ impl Report {
             if let Some(path) = path {
                 self.set(key, &std::path::absolute(path).unwrap_or_else(|_| path.clone()).to_string_lossy());
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::with_default_port;
+
+    #[test]
+    fn a_missing_port_is_the_standard_one() {
+        for (given, used) in [
+            ("opc.tcp://cnc/ua", "opc.tcp://cnc:4840/ua"),
+            ("opc.tcp://cnc:4841/ua/", "opc.tcp://cnc:4841/ua/"),
+            ("mqtt://[::1]/", "mqtt://[::1]:1883"),
+            ("mqtts://broker", "mqtts://broker:8883"),
+            ("http://cnc", "http://cnc"),
+            ("cnc", "cnc"),
+        ] {
+            assert_eq!(with_default_port(given), used);
         }
     }
 }

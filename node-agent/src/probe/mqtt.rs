@@ -28,7 +28,7 @@ type Fields = BTreeMap<String, BTreeSet<String>>;
 pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), String> {
     let address = flags.url.split_once("://").unwrap_or_default().1;
     let parts = address.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
-    let (host, port) = parts.ok_or(format!("URL = {:?}: accepted is mqtt://HOST:PORT", flags.url))?;
+    let (host, port) = parts.ok_or(format!("URL = {:?}: expected mqtt://HOST:PORT", flags.url))?;
     let broker = Broker {
         host: host.trim_matches(['[', ']']).to_owned(),
         port,
@@ -59,11 +59,14 @@ pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), Stri
         }
     }
     report.note(format!(
-        "MQTT broker at {}; sources heard in {} s: {}",
+        "MQTT broker at {}; sources that published within {} s: {}",
         flags.url,
         flags.seconds,
         sources.len()
     ));
+    if sources.is_empty() {
+        report.note("Listen for longer with --seconds, or set --topic if this user may not subscribe to #.");
+    }
     for (source, (fields, retained)) in &sources {
         describe(source, fields, *retained, flags, report);
     }
@@ -107,7 +110,8 @@ fn describe(source: &Source, fields: &Fields, retained: bool, flags: &Flags, rep
     }
     if fields.is_empty() {
         report.note(
-            "  only aliases were heard; restart the edge node while the probe listens, to see its birth",
+            "  only aliases were received; restart the edge node while the probe listens, so that it sends \
+             its birth message",
         );
     }
     let named_like = |words: &[&str]| {
@@ -117,6 +121,9 @@ fn describe(source: &Source, fields: &Fields, retained: bool, flags: &Flags, rep
         })
     };
     let Some((state, values)) = named_like(&["state", "status", "execution", "run", "状态"]) else {
+        report.note(
+            "  no name here suggests a machine state; if one of these is the state, map signals.state to it",
+        );
         return;
     };
     report.machine(&label, "sparkplug", flags);
@@ -143,7 +150,10 @@ fn describe(source: &Source, fields: &Fields, retained: bool, flags: &Flags, rep
             if state_named(&own).is_some() { own.as_str() } else { "unknown" }
         )
     };
-    report.note("The signals were picked by their names. Check them, and replace each \"unknown\" with the value's state.");
+    report.note(
+        "The signals were chosen by name. Check them, and replace each \"unknown\" with the state that the \
+         value means.",
+    );
     report.line(format!(
         "signals.state = {{ {}, values = {{ {} }} }}",
         place(state),

@@ -2,18 +2,26 @@
 
 use super::{Flags, Report};
 use crate::adapter::mapping::state_name;
-use crate::adapter::mtconnect::document::{self, Document};
+use crate::adapter::mtconnect::document::{self, Device, Document};
 use crate::adapter::mtconnect::endpoint::{Endpoint, encode};
 use crate::adapter::mtconnect::signals::{self, Signals};
 use crate::adapter::mtconnect::{Access, Signal};
 use std::collections::BTreeMap;
 
 pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), String> {
-    let url = flags.url.trim_end_matches('/').trim_end_matches("/probe").trim_end_matches("/current");
+    let mut url = flags.url.trim_end_matches('/').trim_end_matches("/probe").trim_end_matches("/current");
     let access = Access { ca_pem: flags.authority()?, identity: flags.identity()? };
-    let endpoint = Endpoint::new(url, &access).map_err(|error| format!("--ca-file: {error}"))?;
+    let open = |url: &str| Endpoint::new(url, &access).map_err(|error| format!("--ca-file: {error}"));
+    let mut endpoint = open(url)?;
     let text = endpoint.get("probe").await.map_err(|trouble| trouble.fault().to_string())?;
     let devices = document::devices(&text).map_err(|error| error.to_string())?;
+    // The adapter appends the device's name itself, so a device's own URL would not work in the configuration.
+    if let Some(base) = without_device(url, &devices) {
+        let at_base = open(base)?;
+        if at_base.get("probe").await.is_ok_and(|text| document::devices(&text).is_ok()) {
+            (url, endpoint) = (base, at_base);
+        }
+    }
     report.note(format!("MTConnect agent at {url}; devices: {}", devices.len()));
     for device in &devices {
         report.line("");
@@ -51,4 +59,10 @@ pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), Stri
         report.set("device", device.label());
     }
     Ok(())
+}
+
+/// The URL without its last path segment, if that names one of the devices.
+fn without_device<'a>(url: &'a str, devices: &[Device]) -> Option<&'a str> {
+    let (base, last) = url.rsplit_once('/').filter(|(base, _)| !base.ends_with(":/"))?;
+    devices.iter().any(|device| last == encode(&device.name) || last == encode(&device.uuid)).then_some(base)
 }

@@ -39,10 +39,13 @@ pub(super) async fn probe(
     let pki = match (&named[..], &flags.plant) {
         ([(plant, folder)], _) => Pki::open(&folder.join("opcua"), plant),
         ([], None) => {
-            report.note("No configuration was read. The agent has its own certificates, so trust has to be set up again for it.");
+            report.note(
+                "No configuration was read, so the probe uses its own certificates. You will have to set up \
+                 trust again for the agent.",
+            );
             Pki::open(&PathBuf::from("millpool-probe-certificates"), "probe")
         }
-        _ => return Err("--plant: accepted is one plant of the configuration".to_owned()),
+        _ => return Err("--plant: expected one of the plants in the configuration".to_owned()),
     };
     let (pki, identity) = (pki.map_err(|error| error.to_string())?, flags.identity()?);
     let mut last = String::new();
@@ -144,7 +147,9 @@ async fn list_variables(
             }
         }
     }
-    report.note(format!("It has no machine of the standard model. Its variables, at most {LISTED_MAX}:"));
+    report.note(format!(
+        "No machine follows the standard model. The server's variables (at most {LISTED_MAX}):"
+    ));
     for some in variables.chunks(20) {
         for (id, value) in some.iter().zip(space.read_all(some).await?) {
             report.note(format!(
@@ -158,7 +163,7 @@ async fn list_variables(
     report.set("url", &flags.url);
     report.line(setting);
     report.set("machine", &name(space, &root.unwrap_or_else(space::objects)));
-    report.note("Name the variable that holds the state, and what each of its values means:");
+    report.note("Set the variable that holds the state, and the state that each of its values means:");
     let example = variables.first().map(|id| name(space, id)).unwrap_or_default();
     report.note(format!(
         "signals.state = {{ node = {}, values = {{ \"1\" = \"idle\", \"2\" = \"producing\" }} }}",

@@ -1,5 +1,4 @@
-//! The plant as an edge node, as hosts expect one: who is born, what has changed, and the sequence of what is said. Pure: it
-//! is shown how everything is now, and answers with the next message until all is said.
+//! Sparkplug edge node state machine: births, changes and sequence numbers. No I/O.
 //!
 //! A birth gives all metrics with name, alias and data type; data after it carries the aliases of what has changed. So whoever
 //! was not told in time is told the latest, and nothing piles up.

@@ -1,5 +1,4 @@
-//! What is published of a plant and of each of its machines: names, data types, and how their values follow from what the
-//! agent knows. Pure.
+//! Published Sparkplug metrics of a plant and its machines: names, data types and values. No I/O.
 //!
 //! Every machine has the same metrics, whether there is a value or not: a slot that is empty is null. The next items are
 //! those of its dispatch list that are neither at hand nor over, as far as the plant knows, so that the list is right while

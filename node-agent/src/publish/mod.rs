@@ -1,5 +1,4 @@
-//! Publishes the plant's dispatch list and its machines' states on a broker of its own, as a Sparkplug B edge node: for
-//! whatever the plant itself has that reads such: its SCADA, a board in the hall.
+//! Sparkplug B publisher of the dispatch list and machine states, for the plant's SCADA or shop-floor displays.
 //!
 //! - [`facts`]: what is published. [`edge`]: births, data and deaths in their order.
 //!
@@ -18,10 +17,10 @@ use crate::adapter::sparkplug::broker::{self, Connection, KEEP_ALIVE_S, Opening}
 use crate::adapter::sparkplug::host::{Kind, NAMESPACE, REBIRTH, Topic};
 use crate::adapter::sparkplug::payload::{Content, Metric, Payload};
 use crate::adapter::sparkplug::{Broker, RETRY, RETRY_SLOW, STOOD, Trouble};
-use crate::chance::{Backoff, Chance};
 use crate::clock::Clock;
 use crate::dispatch::Kept;
 use crate::health::{Health, Publishing};
+use crate::rng::{Backoff, Rng};
 use edge::{Edge, Message, Now};
 use facts::List;
 use futures::future::BoxFuture;
@@ -81,7 +80,7 @@ pub struct Plant {
 pub fn run(options: Options, plant: Plant, stop: CancellationToken) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         let mut publisher = Publisher { options, plant, kept: None, lists: BTreeMap::new(), session: None };
-        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Chance::from_system());
+        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
         publisher.show(false, None);
         loop {
             let trouble = match publisher.publish(&mut backoff, &stop).await {
@@ -223,7 +222,7 @@ impl Publisher {
         let next = last.map_or(0, |last: u8| last.wrapping_add(1));
         self.session = Some(next);
         if let Err(error) = tokio::fs::write(&path, next.to_string()).await {
-            tracing::warn!(path = %path.display(), %error, "the session's number cannot be remembered");
+            tracing::warn!(path = %path.display(), %error, "cannot store the Sparkplug session number");
         }
         next
     }
@@ -233,9 +232,14 @@ impl Publisher {
         metrics::gauge!("millpool_agent_publishing", "plant" => self.plant.id.clone())
             .set(f64::from(u8::from(connected)));
         if let Some(trouble) = trouble {
-            tracing::warn!(broker, why = %trouble, "nothing is published");
+            tracing::warn!(broker, why = %trouble, "cannot publish to the broker");
         } else if connected {
-            tracing::info!(broker, group = self.options.group, node = self.options.node, "publishes");
+            tracing::info!(
+                broker,
+                group = self.options.group,
+                node = self.options.node,
+                "publishing to the broker"
+            );
         }
         let trouble = trouble.map(ToString::to_string);
         self.plant.health.set_publishing(Publishing { broker, connected, trouble });

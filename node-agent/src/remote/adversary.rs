@@ -1,3 +1,5 @@
+//! Randomised fault-injection test of remote operation.
+//!
 //! An adversary between coordinator, agent and machine: it delays, repeats, reorders and cuts, stops and restarts the
 //! agent, opens doors, has the control refuse what it is asked, or do it long after it was given up, lets sessions, windows,
 //! consents and lists come and go, hands over other programs than were named, and changes those that were released. A
@@ -10,14 +12,14 @@ use super::interlock::{self, Fitness, Interlock};
 use super::program::{Program, Sha256, Wanted};
 use super::quarantine::{Part, Quarantine, Supply};
 use super::run::{Hand, Omitted, Options, Told, run};
-use super::{Act, Answer, Asked, Bid, Came, Line, Verb};
+use super::{Act, Answer, Asked, Came, Line, MachineCommand, Verb};
 use crate::adapter::job::{Listed, Standing};
-use crate::chance::Chance;
 use crate::clock::Clock;
 use crate::dispatch::Kept;
-use crate::ground::Ground;
+use crate::environment::Environment;
 use crate::health::Health;
 use crate::outbox::{self, BYTES_MAX_DEFAULT, Outbox};
+use crate::rng::Rng;
 use millpool_proto::v1::{DispatchItem, DispatchList, MachineState, RemoteSession};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -153,7 +155,7 @@ impl Truth {
     }
 
     /// The machine does what it is asked.
-    fn obey(&mut self, bid: &Bid) {
+    fn obey(&mut self, bid: &MachineCommand) {
         match (bid.verb, bid.of()) {
             (Verb::Start, Some((epoch, _))) => {
                 (self.allowed, self.allowed_at, self.late) = (Some(epoch), Instant::now(), None);
@@ -182,7 +184,7 @@ impl Truth {
     }
 
     /// A bid reaches the machine: should it have?
-    fn witness(&mut self, bid: &Bid) {
+    fn witness(&mut self, bid: &MachineCommand) {
         let other =
             self.rests.as_ref().is_some_and(|rests| self.on_disk(&rests.name).as_ref() != Some(rests));
         let shown = self.shown();
@@ -257,11 +259,11 @@ struct Agent {
 }
 
 struct World {
-    chance: Chance,
+    rng: Rng,
     truth: Arc<Mutex<Truth>>,
     omitted: Option<Omitted>,
     at: outbox::Options,
-    ground: Ground,
+    environment: Environment,
     kept: watch::Sender<Arc<Kept>>,
     line: watch::Sender<Line>,
     health: Health,
@@ -295,15 +297,15 @@ fn own_job(standing: Standing) -> Vec<Listed> {
 }
 
 /// A coordinator that hands over what it likes.
-struct Liar(Mutex<Chance>);
+struct Liar(Mutex<Rng>);
 
 impl Supply for Liar {
     fn part(&self, _: u64, sha256: Sha256, offset: u64) -> Part<'_> {
-        let chance = &mut self.0.lock().unwrap();
+        let rng = &mut self.0.lock().unwrap();
         let named = CONTENTS.iter().find(|content| Sha256::of(content) == sha256).copied();
-        let content = if chance.happens(300) { OTHER } else { named.unwrap_or(OTHER) };
+        let content = if rng.happens(300) { OTHER } else { named.unwrap_or(OTHER) };
         let part = content[(offset as usize).min(content.len())..].to_vec();
-        let slow = Duration::from_millis(chance.between(0, 400));
+        let slow = Duration::from_millis(rng.between(0, 400));
         Box::pin(async move {
             tokio::time::sleep(slow).await;
             Ok(part.into())
@@ -312,7 +314,11 @@ impl Supply for Liar {
 }
 
 /// A control that looks at the interlocks, and a witness before it.
-async fn adapter(mut bids: mpsc::Receiver<Bid>, truth: Arc<Mutex<Truth>>, omitted: Option<Omitted>) {
+async fn adapter(
+    mut bids: mpsc::Receiver<MachineCommand>,
+    truth: Arc<Mutex<Truth>>,
+    omitted: Option<Omitted>,
+) {
     while let Some(bid) = bids.recv().await {
         // The control is slow, and now and then it is slow to say what it has done.
         tokio::time::sleep(STEP / 3).await;
@@ -329,7 +335,7 @@ async fn adapter(mut bids: mpsc::Receiver<Bid>, truth: Arc<Mutex<Truth>>, omitte
 }
 
 fn carry_out(
-    bid: &Bid,
+    bid: &MachineCommand,
     program: Option<Interlock>,
     truth: &mut Truth,
     omitted: Option<Omitted>,
@@ -378,7 +384,7 @@ fn carry_out(
 impl World {
     fn new(seed: u64, omitted: Option<Omitted>, dir: &Path) -> Self {
         let never = |_| -> Pin<Box<dyn Future<Output = _> + Send>> { Box::pin(std::future::pending()) };
-        let ground = Ground::Simulation { seed, dial: Arc::new(never) };
+        let environment = Environment::Simulation { seed, dial: Arc::new(never) };
         let at = outbox::Options { dir: dir.join("outbox"), bytes_max: BYTES_MAX_DEFAULT };
         let programs = dir.join("programs");
         std::fs::create_dir(&programs).unwrap();
@@ -421,14 +427,14 @@ impl World {
         let truth = Arc::new(Mutex::new(truth));
         let (kept, line) = (watch::channel(list(&MACHINES)).0, watch::channel(Line::default()).0);
         let health = Health::new("p", "a");
-        let (agent, outbox) = start(&at, &ground, &kept, &line, &health, &truth, omitted);
+        let (agent, outbox) = start(&at, &environment, &kept, &line, &health, &truth, omitted);
         Self {
             health,
-            chance: Chance::from_seed(seed),
+            rng: Rng::from_seed(seed),
             truth,
             omitted,
             at,
-            ground,
+            environment,
             kept,
             line,
             agent,
@@ -459,8 +465,8 @@ impl World {
     async fn step(&mut self) {
         self.look_for_permissions();
         self.truth.lock().unwrap().look_at_folder();
-        let (chance, now) = (&mut self.chance, Instant::now());
-        let mut roll = |permille| chance.happens(permille);
+        let (rng, now) = (&mut self.rng, Instant::now());
+        let mut roll = |permille| rng.happens(permille);
         let (open, close, ask) = (roll(60), roll(20), roll(850));
         let (cut, heal, crash) = (roll(15), roll(40), roll(15));
         let (agree, disagree, relist, refit) = (roll(150), roll(40), roll(60), roll(200));
@@ -477,14 +483,14 @@ impl World {
         if open {
             self.open_session();
         }
-        if close || roll_late(&mut self.chance, &self.truth) {
+        if close || roll_late(&mut self.rng, &self.truth) {
             self.close_session();
         }
         if ask {
             self.ask();
         }
         if release && !self.withheld.is_empty() {
-            let at = self.chance.between(0, self.withheld.len() as u64 - 1) as usize;
+            let at = self.rng.between(0, self.withheld.len() as u64 - 1) as usize;
             let asked = self.withheld[at].clone();
             self.deliver(Message::Asked(Box::new(asked)));
         }
@@ -499,7 +505,7 @@ impl World {
         self.plant(agree, disagree, relist, refit).await;
         self.programs(tamper, restore, run);
         if crash {
-            let in_order = self.chance.happens(500);
+            let in_order = self.rng.happens(500);
             self.restart(in_order).await;
         }
         while self.stream.front().is_some_and(|(arrives, _)| *arrives <= now) {
@@ -514,8 +520,8 @@ impl World {
         if agree || disagree {
             let (answer, answered) = oneshot::channel();
             let (machine_id, by) = (MACHINES[0].to_owned(), "anna".to_owned());
-            let within = Duration::from_secs(self.chance.between(1, 4));
-            let others = self.chance.happens(300);
+            let within = Duration::from_secs(self.rng.between(1, 4));
+            let others = self.rng.happens(300);
             let job = others.then(|| "b000009/0".to_owned());
             let told = match agree {
                 true => Told::Consent { machine_id, job, within, by, answer },
@@ -537,13 +543,13 @@ impl World {
             self.kept.send_replace(list(if gone { &[] } else { &MACHINES }));
         }
         if refit {
-            let of = |chance: &mut Chance, most| chance.between(0, most) as usize;
-            let chance = &mut self.chance;
-            truth.fitness.door_closed = [Some(true), Some(true), None, Some(false)][of(chance, 3)];
+            let of = |rng: &mut Rng, most| rng.between(0, most) as usize;
+            let rng = &mut self.rng;
+            truth.fitness.door_closed = [Some(true), Some(true), None, Some(false)][of(rng, 3)];
             let states = [MachineState::Idle, MachineState::Held, MachineState::Idle, MachineState::Blocked];
-            truth.fitness.state = states[of(chance, 3)];
+            truth.fitness.state = states[of(rng, 3)];
             let standings = [Standing::Open, Standing::AtWork, Standing::Open, Standing::Done];
-            truth.fitness.jobs = Some(own_job(standings[of(chance, 3)]));
+            truth.fitness.jobs = Some(own_job(standings[of(rng, 3)]));
         }
     }
 
@@ -572,30 +578,30 @@ impl World {
 
     /// What is asked next, by whom.
     fn act(&mut self) -> Act {
-        let sha256 = Sha256::of(CONTENTS[self.chance.between(0, 1) as usize]);
-        let name = FILES[usize::from(self.chance.happens(150))].to_owned();
+        let sha256 = Sha256::of(CONTENTS[self.rng.between(0, 1) as usize]);
+        let name = FILES[usize::from(self.rng.happens(150))].to_owned();
         let program = Program { name: name.clone(), sha256 };
         let rests = self.truth.lock().unwrap().rests.is_some();
-        match self.chance.between(0, 29) {
+        match self.rng.between(0, 29) {
             // Who has put something else in the file's place would have it run.
             12..=19 if rests => Act::Machine(Verb::Start, None),
             0..=3 => Act::Put(program, CONTENTS[0].len() as u64),
             4..=7 => Act::Release(program),
             8 => Act::Discard(program),
-            9 => Act::Consent(Duration::from_secs(self.chance.between(1, 4))),
+            9 => Act::Consent(Duration::from_secs(self.rng.between(1, 4))),
             10 => Act::Withdraw,
             _ => {
-                let verb = VERBS[self.chance.between(0, VERBS.len() as u64 - 1) as usize];
-                let wants = matches!(verb, Verb::Store | Verb::Update) && self.chance.happens(800);
-                let sha256 = Some(sha256).filter(|_| self.chance.happens(400));
+                let verb = VERBS[self.rng.between(0, VERBS.len() as u64 - 1) as usize];
+                let wants = matches!(verb, Verb::Store | Verb::Update) && self.rng.happens(800);
+                let sha256 = Some(sha256).filter(|_| self.rng.happens(400));
                 Act::Machine(verb, wants.then_some(Wanted { name, sha256 }))
             }
         }
     }
 
     fn send(&mut self, message: Message) {
-        let stalls = self.chance.happens(20);
-        let delay = if stalls { 3_000 } else { self.chance.between(0, 300) };
+        let stalls = self.rng.happens(20);
+        let delay = if stalls { 3_000 } else { self.rng.between(0, 300) };
         let arrives = Instant::now() + Duration::from_millis(delay);
         // In order: nothing overtakes on a stream.
         let arrives = self.stream.back().map_or(arrives, |(last, _)| arrives.max(*last));
@@ -621,8 +627,8 @@ impl World {
 
     fn open_session(&mut self) {
         self.epoch += 1;
-        let machine = MACHINES[usize::from(self.chance.happens(200))];
-        let closes_s = (wall_ms() / 1000) + self.chance.between(3, 20) as i64;
+        let machine = MACHINES[usize::from(self.rng.happens(200))];
+        let closes_s = (wall_ms() / 1000) + self.rng.between(3, 20) as i64;
         let session = RemoteSession {
             epoch: self.epoch,
             machine_id: machine.to_owned(),
@@ -653,19 +659,19 @@ impl World {
         if open.is_empty() {
             return;
         }
-        let session = open[self.chance.between(0, open.len() as u64 - 1) as usize].clone();
+        let session = open[self.rng.between(0, open.len() as u64 - 1) as usize].clone();
         let nonce = truth.asked.range((session.epoch, 0)..=(session.epoch, u32::MAX)).count() as u32 + 1;
         drop(truth);
         let act = self.act();
         // A coordinator that does not look who asks.
-        let by = if self.chance.happens(if act.is_the_plants() { 700 } else { 300 }) {
+        let by = if self.rng.happens(if act.is_the_plants() { 700 } else { 300 }) {
             "member:ya"
         } else {
             "buyer:bo"
         }
         .to_owned();
-        let long = self.chance.happens(300) && !matches!(act, Act::Consent(_));
-        let valid = Duration::from_secs(if long { 20 } else { self.chance.between(1, 4) });
+        let long = self.rng.happens(300) && !matches!(act, Act::Consent(_));
+        let valid = Duration::from_secs(if long { 20 } else { self.rng.between(1, 4) });
         let mut truth = self.truth.lock().unwrap();
         let heeded = truth.from_afar && by == "member:ya";
         if let (Act::Release(program), true) = (&act, heeded) {
@@ -692,10 +698,10 @@ impl World {
         truth.asked.insert((asked.epoch, nonce), (asked.clone(), Instant::now()));
         let up = truth.cut.is_none();
         drop(truth);
-        if up && !self.chance.happens(200) {
+        if up && !self.rng.happens(200) {
             self.send(Message::Asked(Box::new(asked.clone())));
         }
-        if self.chance.happens(500) {
+        if self.rng.happens(500) {
             self.withheld.push(asked);
         }
     }
@@ -731,8 +737,15 @@ impl World {
         }
         self.outbox.close().await;
         self.truth.lock().unwrap().agreed = None;
-        (self.agent, self.outbox) =
-            start(&self.at, &self.ground, &self.kept, &self.line, &self.health, &self.truth, self.omitted);
+        (self.agent, self.outbox) = start(
+            &self.at,
+            &self.environment,
+            &self.kept,
+            &self.line,
+            &self.health,
+            &self.truth,
+            self.omitted,
+        );
         // Its line is a new one.
         self.stream.clear();
         self.line.send_replace(Line::default());
@@ -745,31 +758,31 @@ impl World {
 }
 
 /// Sessions whose windows are over are closed by a coordinator that takes its time.
-fn roll_late(chance: &mut Chance, truth: &Mutex<Truth>) -> bool {
+fn roll_late(rng: &mut Rng, truth: &Mutex<Truth>) -> bool {
     let over = truth.lock().unwrap().open.values().any(|session| wall_ms() >= session.closes_at_s * 1000);
-    over && chance.happens(100)
+    over && rng.happens(100)
 }
 
 fn start(
     at: &outbox::Options,
-    ground: &Ground,
+    environment: &Environment,
     kept: &watch::Sender<Arc<Kept>>,
     line: &watch::Sender<Line>,
     health: &Health,
     truth: &Arc<Mutex<Truth>>,
     omitted: Option<Omitted>,
 ) -> (Agent, Outbox) {
-    let outbox = outbox::open(at, ground).unwrap();
-    let (bids, taken) = mpsc::channel::<Bid>(16);
+    let outbox = outbox::open(at, environment).unwrap();
+    let (bids, taken) = mpsc::channel::<MachineCommand>(16);
     let allowed = if omitted == Some(Omitted::Check(Refused::Machine)) { 2 } else { 1 };
     let known = truth.lock().unwrap();
     let (from_afar, programs) = (known.from_afar, Some(known.programs.clone()));
     drop(known);
     let rule = Rule { standing: Vec::new(), from_afar, programs };
     let hand = |id: &&str| ((*id).to_owned(), Hand { bids: bids.clone(), rule: rule.clone() });
-    let mut quarantine = Quarantine::open(at.dir.parent().unwrap(), ground);
+    let mut quarantine = Quarantine::open(at.dir.parent().unwrap(), environment);
     quarantine.trusting = omitted == Some(Omitted::ContentHash);
-    let supply: Arc<dyn Supply> = Arc::new(Liar(Mutex::new(ground.chance())));
+    let supply: Arc<dyn Supply> = Arc::new(Liar(Mutex::new(environment.rng())));
     let options = Options {
         plant_id: "p".to_owned(),
         clock: Clock::default().read_by(wall_ms),
@@ -781,7 +794,7 @@ fn start(
         quarantine,
         supply: watch::channel(Some(supply)).1,
         health: health.clone(),
-        ground: ground.clone(),
+        ground: environment.clone(),
         omitted,
     };
     let (told, telling) = mpsc::channel(64);

@@ -1,4 +1,4 @@
-//! The second room: does the plant agree that its machine moves?
+//! Consent, the second check of a remote command: whether the plant allows the machine to move.
 //!
 //! A person agrees at the console, for one machine, for a limited time, and for one operation or whatever the buyer asks
 //! whose session is open. Or the plant's member agrees from afar, for a session's operation, where the plant takes its

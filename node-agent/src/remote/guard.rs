@@ -1,5 +1,4 @@
-//! The first room: is this command one that may be looked at at all? Pure: it is given the command, what the agent
-//! knows, and the time, and says yes or why not.
+//! Admission, the first check of a remote command: session, age, order and booking window. No I/O.
 //!
 //! The checks stand in one table, [`CHECKS`], in the order in which they are made. What only makes safe passes more
 //! easily: it is heeded after the window's end, and out of its order; but never from a session that is not the
@@ -49,35 +48,36 @@ pub struct Seen {
 pub enum Refused {
     /// It is not here, cannot be commanded, or the plant does not allow it.
     #[error(
-        "the machine is not remotely operated: its protocol cannot command it, or the plant has not allowed it"
+        "the machine cannot be operated remotely: its protocol is read-only, or the plant has not enabled \
+         remote operation"
     )]
     Machine,
     /// There is no line, or none that is known to be there.
-    #[error("the agent is cut off from the coordinator, or was a moment ago")]
+    #[error("the agent is, or was just now, disconnected from the coordinator")]
     CutOff,
     /// A higher one has been seen, or it is over.
-    #[error("the session is over, or another was opened for the machine since")]
+    #[error("the session is closed, or a newer one was opened for the machine")]
     Session,
     /// It is older than it is good for, or nobody knows how old it is.
-    #[error("the command is too old, or its age is not known")]
+    #[error("the command has expired, or its age is unknown")]
     Stale,
     /// It was seen before.
-    #[error("the command was seen before")]
+    #[error("the command is a duplicate")]
     Repeated,
     /// A later one was seen.
-    #[error("a later command of the session was seen before")]
+    #[error("a later command of this session has already arrived")]
     OutOfOrder,
     /// The booking's window is over.
-    #[error("the booking's window is over")]
+    #[error("the booking's window has ended")]
     Window,
     /// It is not on the dispatch list, or not yet due.
-    #[error("the operation is not on the machine's dispatch list, or not due yet")]
+    #[error("the operation is not on the machine's dispatch list, or is not due yet")]
     NotListed,
     /// Only the plant may ask it.
-    #[error("only the plant may ask that")]
+    #[error("only the plant may send this command")]
     NotThePlant,
     /// The plant takes it from nobody but its own people, at its console.
-    #[error("this plant agrees, and lets programs out, at its own console only")]
+    #[error("this plant gives consent and releases programs only at its own console")]
     AtTheConsole,
 }
 

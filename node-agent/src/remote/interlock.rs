@@ -1,4 +1,4 @@
-//! The third room: is the machine fit for it now? Pure: an adapter reads the machine for the purpose, and asks here.
+//! Interlocks, the third check of a remote command: whether the machine is ready now. No I/O.
 //!
 //! An interlock that cannot be read, or that the machine does not show, does not hold; but for a door that it does not
 //! show: then the machine's own guard stands alone, and the record says so.
@@ -49,12 +49,12 @@ pub struct Fitness {
 /// own, and the record says so.
 pub async fn program(pinned: Option<&Pinned>) -> Interlock {
     let (holds, seen) = match pinned {
-        None => (true, "the plant's own".to_owned()),
+        None => (true, "the plant's own program".to_owned()),
         // The machine's line waits for it, and with it whoever wants to stop something.
         Some(pinned) => match tokio::time::timeout(PROGRAM_READ_MAX, pinned.check()).await {
             Ok(Ok(())) => (true, pinned.program.to_string()),
             Ok(Err(why)) => (false, why),
-            Err(_) => (false, format!("{} cannot be read in time", pinned.program.name)),
+            Err(_) => (false, format!("reading {} timed out", pinned.program.name)),
         },
     };
     Interlock { name: "program", holds, seen }
@@ -82,10 +82,10 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
         _ => own.is_some_and(Standing::is_at_work),
     };
     let standing = match own {
-        None if jobs.is_none() => "the machine's list cannot be read".to_owned(),
-        None => "not on the machine's list".to_owned(),
+        None if jobs.is_none() => "the machine's job list cannot be read".to_owned(),
+        None => "not in the machine's job list".to_owned(),
         Some(Standing::Due) => {
-            "the machine may begin it at any moment; revoke-start takes that back".to_owned()
+            "the machine may start it at any moment; use revoke-start to prevent that".to_owned()
         }
         Some(own) => format!("{own:?}").to_lowercase(),
     };
@@ -100,21 +100,21 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
     };
     let words = format!("{state:?}").to_lowercase();
     let mode = match state {
-        _ if *mode_unfit => (false, "not automatic, or not shown by the machine".to_owned()),
+        _ if *mode_unfit => (false, "not automatic, or not reported by the machine".to_owned()),
         MachineState::Unknown | MachineState::Off | MachineState::Setup | MachineState::Maintenance => {
             (false, words.clone())
         }
         _ => (true, words.clone()),
     };
     let fault = match faults_unseen {
-        true => (false, "not shown by the machine".to_owned()),
+        true => (false, "not reported by the machine".to_owned()),
         false => (*state != MachineState::Blocked, words.clone()),
     };
     let door = match (door_closed, door_unreadable) {
         (_, true) => (false, "its value cannot be read"),
         (Some(true), _) => (true, "closed"),
         (Some(false), _) => (false, "open"),
-        (None, _) => (true, "not shown by the machine"),
+        (None, _) => (true, "not reported by the machine"),
     };
     vec![
         lock("telemetry", *age <= TELEMETRY_AGE_MAX, format!("read within {} ms", age.as_millis())),
@@ -127,7 +127,7 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
             "in use",
             jobs.is_some() && other.is_none(),
             match (jobs, other) {
-                (None, _) => "the machine's list cannot be read".to_owned(),
+                (None, _) => "the machine's job list cannot be read".to_owned(),
                 // Which one is the plant's own business: the buyer reads this.
                 (_, Some(other)) => format!("another job is {:?}", other.standing).to_lowercase(),
                 _ => "no other job".to_owned(),
@@ -157,10 +157,10 @@ mod tests {
         };
         let listed = |standing| Some(vec![Listed { id: "b/0".to_owned(), standing }]);
         assert_eq!(open(listed(Standing::Open)), None, "whatever else the machine does");
-        let due = "the machine may begin it at any moment; revoke-start takes that back";
+        let due = "the machine may start it at any moment; use revoke-start to prevent that";
         assert_eq!(open(listed(Standing::Due)).as_deref(), Some(due));
         assert_eq!(open(listed(Standing::Interrupted)).as_deref(), Some("interrupted"));
-        assert_eq!(open(Some(Vec::new())).as_deref(), Some("not on the machine's list"));
-        assert_eq!(open(None).as_deref(), Some("the machine's list cannot be read"));
+        assert_eq!(open(Some(Vec::new())).as_deref(), Some("not in the machine's job list"));
+        assert_eq!(open(None).as_deref(), Some("the machine's job list cannot be read"));
     }
 }

@@ -1,4 +1,4 @@
-//! Remote operation: what may reach a machine, and when.
+//! Remote operation: which commands may reach a machine, and when.
 //!
 //! A buyer asks at the coordinator, which puts it on record and passes it on. Here it is decided whether the machine is
 //! asked. Three rooms, each of which can only say no:
@@ -276,9 +276,9 @@ impl Asked {
 }
 
 /// What an adapter is asked to do. That of a command has been through the guard and, where it lets the machine move, consent; the
-/// others are the agent's own ([`Bid::own`]).
+/// others are the agent's own ([`MachineCommand::own`]).
 #[derive(Debug)]
-pub struct Bid {
+pub struct MachineCommand {
     /// The machine.
     pub machine_id: String,
     /// What.
@@ -297,7 +297,7 @@ pub struct Bid {
     pub answer: oneshot::Sender<Answer>,
 }
 
-impl Bid {
+impl MachineCommand {
     /// The session and number of the command; none for what the agent does by itself.
     pub fn of(&self) -> Option<(u64, u32)> {
         match &self.permit {
@@ -368,3 +368,6 @@ impl Answer {
         Self { interlocks: Vec::new(), came: Came::NotAsked(why.into()) }
     }
 }
+
+#[doc(hidden)]
+pub use MachineCommand as Bid;

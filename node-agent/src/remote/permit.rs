@@ -1,5 +1,4 @@
-//! The last look before a machine is asked. What was let pass may have had to wait behind a slow control: whether its
-//! session, its time, its window, the list and the plant's consent still stand is asked again, at once before the call.
+//! Final check of a queued command, immediately before the call: session, deadline, window, dispatch list and consent.
 
 use super::consent::{Consents, Rule};
 use super::guard::{Guard, Known};
@@ -45,7 +44,9 @@ impl Permit {
     pub fn check(&self) -> Result<(), String> {
         match self {
             Self::Command(command) => command.check(),
-            Self::Own { deadline } if Instant::now() > *deadline => Err("it is tried again".to_owned()),
+            Self::Own { deadline } if Instant::now() > *deadline => {
+                Err("the deadline passed; the command will be retried".to_owned())
+            }
             Self::Own { .. } => Ok(()),
         }
     }
@@ -79,7 +80,7 @@ impl Command {
         };
         self.guard.still(&self.asked, &known).map_err(|refused| refused.to_string())?;
         if self.needs_consent && self.consent().is_none() {
-            return Err("the plant agrees no more that the machine moves".to_owned());
+            return Err("the plant's consent to machine motion was withdrawn or has expired".to_owned());
         }
         Ok(())
     }

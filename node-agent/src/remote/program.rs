@@ -1,7 +1,7 @@
-//! A program that came from afar: a name, and what its content hashes to. A job that rests on one is stored, and
-//! started, only while the file that the machine reads is still the one that was released.
+//! Remotely supplied NC programs, identified by name and SHA-256. A job that uses one is stored and started only while the
+//! machine's file still matches the released hash.
 
-use crate::ground::Ground;
+use crate::environment::Environment;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use sha2::Digest as _;
 
@@ -75,7 +75,7 @@ impl Serialize for Sha256 {
 impl<'de> Deserialize<'de> for Sha256 {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
-        Self::read(&text).ok_or_else(|| D::Error::custom("accepted are 64 hexadecimal digits"))
+        Self::read(&text).ok_or_else(|| D::Error::custom("expected 64 hexadecimal digits"))
     }
 }
 
@@ -125,7 +125,7 @@ pub struct Pinned {
     /// What it has to be.
     pub program: Program,
     /// Where its file is read.
-    pub ground: Ground,
+    pub ground: Environment,
 }
 
 impl Pinned {
@@ -134,8 +134,8 @@ impl Pinned {
         let (path, Program { name, sha256 }) = (self.path.clone(), &self.program);
         match self.ground.run(move || Sha256::of_file(&path)).await.flatten() {
             Ok(Some(found)) if found == *sha256 => Ok(()),
-            Ok(Some(found)) => Err(format!("{name} has SHA-256 {found}, and {sha256} was released")),
-            Ok(None) => Err(format!("{name} is longer than any program that was released")),
+            Ok(Some(found)) => Err(format!("{name} has SHA-256 {found}, but {sha256} was released")),
+            Ok(None) => Err(format!("{name} is larger than any released program")),
             Err(error) => Err(format!("{name} cannot be read: {error}")),
         }
     }
@@ -191,8 +191,7 @@ impl Rests {
         let rest = self.0.iter().find(|rest| rest.machine_id == machine_id && rest.job == job);
         match rest {
             Some(rest) if !rest.open.is_empty() => {
-                Err("it is not known on which program the job rests; store it again, and wait for the answer"
-                    .to_owned())
+                Err("the job's program is unknown; store the job again and wait for the response".to_owned())
             }
             rest => Ok(rest.and_then(|rest| rest.on.as_ref())),
         }

@@ -1,4 +1,4 @@
-//! Where programs from afar wait until the plant has looked at them, and how they come out.
+//! Program quarantine: remotely supplied programs wait here until the plant releases or discards them.
 //!
 //! `quarantine/MACHINE/` in the agent's folder holds each as two files, `SHA256-NAME.program` and `.json`, which says
 //! whose it is; and `released.json`, which says what of the machine's own folder came from here. Nothing in quarantine
@@ -8,8 +8,8 @@
 
 use super::permit::lock;
 use super::program::{PROGRAM_BYTES_MAX, Program, Sha256};
+use crate::environment::Environment;
 use crate::fault::Fault;
-use crate::ground::Ground;
 use crate::versioned::{self, Stamp, Unreadable, Versioned};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -85,7 +85,7 @@ impl Drop for Leaving {
 #[derive(Clone, Debug)]
 pub struct Quarantine {
     dir: PathBuf,
-    ground: Ground,
+    environment: Environment,
     /// One program is let out at a time: each is put on the record of those before it.
     record: Arc<Mutex<()>>,
     /// Files that are being let out, by machine and name.
@@ -97,7 +97,7 @@ pub struct Quarantine {
 
 impl Quarantine {
     /// The quarantine in an agent's folder. What had not come to its end is thrown away.
-    pub fn open(data_dir: &Path, ground: &Ground) -> Self {
+    pub fn open(data_dir: &Path, environment: &Environment) -> Self {
         let dir = data_dir.join("quarantine");
         for (path, name) in files(&dir).into_iter().flat_map(|(machine, _)| files(&machine)) {
             if name.ends_with(".part") {
@@ -107,7 +107,7 @@ impl Quarantine {
         }
         Self {
             dir,
-            ground: ground.clone(),
+            environment: environment.clone(),
             record: Arc::default(),
             leaving: Arc::default(),
             #[cfg(test)]
@@ -125,7 +125,10 @@ impl Quarantine {
                     "delete it, after which released programs count as the plant's own",
                 )
             } else {
-                (versioned::from_json::<Waiting>(&json).err()?, "delete it and have the program sent again")
+                (
+                    versioned::from_json::<Waiting>(&json).err()?,
+                    "delete it and ask for the program to be sent again",
+                )
             };
             let remedy = format!("run the release that wrote it, or {otherwise}; then restart the agent");
             Some(Fault::new("quarantine_unreadable", format!("{}: {why}", path.display()), remedy))
@@ -155,22 +158,22 @@ impl Quarantine {
     ) -> Result<String, String> {
         let Waiting { program, bytes, .. } = &about;
         let (own, wanted) = (self.clone(), about.clone());
-        let begun = self.ground.run(move || own.begin(epoch, nonce, &wanted)).await.flatten();
-        let mut taking = begun.map_err(|error| format!("there is no room in quarantine: {error}"))?;
+        let begun = self.environment.run(move || own.begin(epoch, nonce, &wanted)).await.flatten();
+        let mut taking = begun.map_err(|error| format!("cannot store the program in quarantine: {error}"))?;
         while taking.length < *bytes {
             let part = supply.part(epoch, program.sha256, taking.length);
             let part = tokio::time::timeout(PART_WITHIN, part).await;
-            let part = part.map_err(|_| format!("no part of it came within {PART_WITHIN:?}")).flatten()?;
+            let part = part.map_err(|_| format!("the download stalled for {PART_WITHIN:?}")).flatten()?;
             if part.is_empty() || taking.length + part.len() as u64 > *bytes {
                 let came = taking.length + part.len() as u64;
-                return Err(format!("{} has {came} bytes or more, and {bytes} were named", program.name));
+                return Err(format!("{} has {came} bytes or more, but {bytes} were declared", program.name));
             }
-            let added = self.ground.run(move || taking.add(&part).map(|()| taking)).await.flatten();
-            taking = added.map_err(|error| format!("it cannot be written: {error}"))?;
+            let added = self.environment.run(move || taking.add(&part).map(|()| taking)).await.flatten();
+            taking = added.map_err(|error| format!("cannot write the program: {error}"))?;
         }
         let own = self.clone();
-        let kept = self.ground.run(move || own.keep(taking, &about)).await;
-        kept.map_err(|error| format!("it cannot be written: {error}")).flatten()
+        let kept = self.environment.run(move || own.keep(taking, &about)).await;
+        kept.map_err(|error| format!("cannot write the program: {error}")).flatten()
     }
 
     fn begin(&self, epoch: u64, nonce: u32, about: &Waiting) -> std::io::Result<Taking> {
@@ -180,8 +183,9 @@ impl Quarantine {
         let held = waiting.iter().map(|one| one.bytes).fold(0, u64::saturating_add);
         if others >= WAITING_MAX || held.saturating_add(about.bytes) > BYTES_MAX {
             let words = format!(
-                "{others} programs wait for the machine, {held} bytes for all; accepted are {WAITING_MAX}, and \
-                 {BYTES_MAX}; the plant releases or discards some"
+                "{others} programs are waiting for this machine and the quarantine holds {held} bytes; the \
+                 limits are {WAITING_MAX} programs and {BYTES_MAX} bytes; the plant must release or discard \
+                 some"
             );
             return Err(std::io::Error::other(words));
         }
@@ -192,12 +196,12 @@ impl Quarantine {
     }
 
     fn keep(&self, taking: Taking, about: &Waiting) -> Result<String, String> {
-        let failed = |error: std::io::Error| format!("it cannot be written: {error}");
+        let failed = |error: std::io::Error| format!("cannot write the program: {error}");
         let Taking { file, part, hasher, .. } = taking;
         let (found, wanted) = (Sha256::finished(hasher), about.program.sha256);
         if found != wanted && !self.trusts() {
             metrics::counter!("millpool_agent_programs_total", "what" => "wrong hash").increment(1);
-            return Err(format!("{} has SHA-256 {found}, and {wanted} was named", about.program.name));
+            return Err(format!("{} has SHA-256 {found}, but {wanted} was declared", about.program.name));
         }
         file.sync_all().map_err(failed)?;
         let json = versioned::to_json(about);
@@ -205,7 +209,7 @@ impl Quarantine {
         std::fs::rename(&part.0, &content).map_err(failed)?;
         replace(&content.with_extension("json"), &json).map_err(failed)?;
         metrics::counter!("millpool_agent_programs_total", "what" => "quarantined").increment(1);
-        Ok(format!("in quarantine: {words}, {} bytes; the plant releases it", about.bytes))
+        Ok(format!("in quarantine: {words}, {} bytes; waiting for the plant to release it", about.bytes))
     }
 
     /// A program is about to be let out, unless another of its name is.
@@ -233,7 +237,7 @@ impl Quarantine {
         in_use: impl FnOnce() -> Option<String> + Send + 'static,
     ) -> Result<String, String> {
         let (own, folder) = (self.clone(), folder.to_owned());
-        let released = self.ground.run(move || {
+        let released = self.environment.run(move || {
             let _alone = lock(&own.record);
             own.let_out(&leaving.machine_id, &leaving.program, &folder, &readers, in_use)
         });
@@ -253,14 +257,15 @@ impl Quarantine {
         let content = std::fs::read(&source);
         let content = content.map_err(|_| format!("{program} is not in quarantine for {machine_id}"))?;
         if Sha256::of(&content) != *sha256 && !self.trusts() {
-            return Err(format!("what is in quarantine as {name} is not what came: discard it"));
+            return Err(format!("the quarantined file {name} changed after it was received; discard it"));
         }
         let target = folder.join(name);
         let (mut released, came) = (self.released(machine_id)?, self.came(name, readers)?);
         let failed = |error: std::io::Error| format!("{}: {error}", target.display());
         // Written aside first: whose file is there, and whether it is in use, is looked at a moment before it is replaced.
-        let part = Aside::write(&target, &content)
-            .map_err(|error| format!("{}; may the agent's user write into this folder?", failed(error)))?;
+        let part = Aside::write(&target, &content).map_err(|error| {
+            format!("{}; check that the agent's user may write to this folder", failed(error))
+        })?;
         let there = self.may_replace(&target, program, &came, in_use)?;
         if !there {
             part.put_at(&target).map_err(failed)?;
@@ -274,7 +279,7 @@ impl Quarantine {
         replace(&self.dir.join(machine_id).join("released.json"), &json).map_err(failed)?;
         self.remove(machine_id, program).map_err(failed)?;
         metrics::counter!("millpool_agent_programs_total", "what" => "released").increment(1);
-        Ok(format!("released: {program} stands in {}", folder.display()))
+        Ok(format!("released: {program} is now in {}", folder.display()))
     }
 
     /// What came from afar as this file, by the records of all who read it: what is there for one machine is not the
@@ -307,11 +312,11 @@ impl Quarantine {
         }
         if found.is_none_or(|found| !came.contains(&found)) {
             return Err(format!(
-                "{} is the plant's own and is not replaced: another name is needed for {name}",
+                "{} is the plant's own program and is never replaced; use a different name for {name}",
                 target.display()
             ));
         }
-        in_use().map_or(Ok(false), |why| Err(format!("{name} is in use and is not replaced: {why}")))
+        in_use().map_or(Ok(false), |why| Err(format!("{name} is in use and cannot be replaced: {why}")))
     }
 
     /// Throws a program out; whichever it is, or only what came by the sessions of `holder`.
@@ -322,7 +327,7 @@ impl Quarantine {
         holder: Option<String>,
     ) -> Result<String, String> {
         let (own, id, thrown) = (self.clone(), machine_id.to_owned(), program.clone());
-        let removed = self.ground.run(move || {
+        let removed = self.environment.run(move || {
             let about = own.about(&id, &thrown).filter(|about| holder.is_none_or(|own| own == about.holder));
             about.map(|_| own.remove(&id, &thrown))
         });
@@ -340,7 +345,10 @@ impl Quarantine {
     pub fn released(&self, machine_id: &str) -> Result<BTreeMap<String, Released>, String> {
         let path = self.dir.join(machine_id).join("released.json");
         let unreadable = |error: std::io::Error| {
-            format!("{}: {error}; what came from afar is not known any more", path.display())
+            format!(
+                "{}: {error}; the agent can no longer tell which programs were supplied remotely",
+                path.display()
+            )
         };
         match std::fs::read(&path) {
             Ok(json) => read_released(&json).map_err(|error| unreadable(std::io::Error::other(error))),
@@ -447,8 +455,8 @@ mod tests {
     #[tokio::test]
     async fn what_is_half_there_is_thrown_away_and_what_was_released_is_not_forgotten() {
         let (data, folder) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let ground = Ground::Machine;
-        let quarantine = Quarantine::open(data.path(), &ground);
+        let environment = Environment::Machine;
+        let quarantine = Quarantine::open(data.path(), &environment);
         let program = Program { name: "p.nc".to_owned(), sha256: Sha256::of(b"G0") };
         let about = Waiting {
             machine_id: "m".to_owned(),
@@ -471,13 +479,13 @@ mod tests {
             }
             assert_eq!(held(), usize::from(dies));
         }
-        let quarantine = Quarantine::open(data.path(), &ground);
+        let quarantine = Quarantine::open(data.path(), &environment);
         assert!(held() == 0 && quarantine.list().is_empty());
 
         let mut taking = quarantine.begin(1, 2, &about).unwrap();
         taking.add(b"G0").unwrap();
         quarantine.keep(taking, &about).unwrap();
-        assert_eq!(Quarantine::open(data.path(), &ground).list(), [about]);
+        assert_eq!(Quarantine::open(data.path(), &environment).list(), [about]);
         let strange = quarantine.discard("m", &program, Some("bi".to_owned())).await.unwrap_err();
         assert!(strange.contains("is not in quarantine"), "another buyer's: {strange}");
         let leaving = quarantine.begin_release("m", &program).unwrap();
@@ -485,19 +493,19 @@ mod tests {
         assert!(quarantine.begin_release("m", &program).unwrap_err().contains("is being released"));
         quarantine.release(leaving, folder.path(), vec!["m".to_owned()], || None).await.unwrap();
         assert!(!quarantine.is_leaving("m", "p.nc"));
-        let released = Quarantine::open(data.path(), &ground).released("m").unwrap();
+        let released = Quarantine::open(data.path(), &environment).released("m").unwrap();
         let holder = "bo".to_owned();
         assert_eq!(released["p.nc"], Released { sha256: program.sha256, holder, own: false });
 
         // What came from afar is never taken for the plant's own because nobody can read what came.
         std::fs::write(data.path().join("quarantine/m/released.json"), "{").unwrap();
-        assert!(quarantine.released("m").unwrap_err().contains("is not known any more"));
+        assert!(quarantine.released("m").unwrap_err().contains("can no longer tell which programs"));
     }
 
     #[tokio::test]
     async fn a_program_of_the_plants_own_is_not_replaced_because_a_buyer_has_had_the_same() {
         let (data, folder) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let quarantine = Quarantine::open(data.path(), &Ground::Machine);
+        let quarantine = Quarantine::open(data.path(), &Environment::Machine);
         let release = async |machine: &str, name: &str, content: &[u8]| {
             let program = Program { name: name.to_owned(), sha256: Sha256::of(content) };
             let (machine_id, job, holder) = (machine.to_owned(), "b/0".to_owned(), "bo".to_owned());
@@ -514,7 +522,7 @@ mod tests {
         for _ in 0..2 {
             release("m", "own.nc", b"G0").await.unwrap();
             let refused = release("m", "own.nc", b"G1").await.unwrap_err();
-            assert!(refused.contains("is the plant's own and is not replaced"), "{refused}");
+            assert!(refused.contains("is the plant's own program and is never replaced"), "{refused}");
         }
         assert_eq!(std::fs::read(folder.path().join("own.nc")).unwrap(), b"G0");
         assert_eq!(files(folder.path()).len(), 1, "nothing is left of what was refused");
@@ -533,7 +541,7 @@ mod tests {
     #[tokio::test]
     async fn programs_that_are_released_at_once_are_all_on_record() {
         let (data, folder) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let quarantine = Quarantine::open(data.path(), &Ground::Machine);
+        let quarantine = Quarantine::open(data.path(), &Environment::Machine);
         let releases = (0..WAITING_MAX).map(|at| {
             let content = format!("G0 X{at}");
             let program = Program { name: format!("p{at}.nc"), sha256: Sha256::of(content.as_bytes()) };
@@ -556,7 +564,7 @@ mod tests {
     #[test]
     fn there_is_room_for_so_much_and_no_more() {
         let data = tempfile::tempdir().unwrap();
-        let quarantine = Quarantine::open(data.path(), &Ground::Machine);
+        let quarantine = Quarantine::open(data.path(), &Environment::Machine);
         let about = |at: usize, bytes: u64| Waiting {
             machine_id: "m".to_owned(),
             program: Program { name: format!("p{at}.nc"), sha256: Sha256::of(b"") },
@@ -571,7 +579,7 @@ mod tests {
             quarantine.keep(quarantine.begin(1, 1, &about).unwrap(), &about).unwrap();
         }
         let full = quarantine.begin(1, 1, &about(WAITING_MAX, 0)).map(drop).unwrap_err().to_string();
-        assert!(full.contains("64 programs wait for the machine"), "{full}");
+        assert!(full.contains("64 programs are waiting for this machine"), "{full}");
         assert_eq!(quarantine.list().len(), WAITING_MAX);
     }
 }

@@ -1,5 +1,4 @@
-//! Ties the rooms together: takes commands from the session in order, decides, puts the decision on disk, asks the
-//! machine's adapter, and tells what came of it.
+//! Remote command processor: checks commands in order, persists each decision, calls the adapter and reports the result.
 //!
 //! One task a plant. What it remembers is a mark in the outbox, like an adapter's: which commands came, which are with a
 //! machine and not answered, which permissions to start were given and not used up ([`grants`]), on which program each
@@ -14,13 +13,13 @@ use super::guard::{Guard, Known, Refused};
 use super::permit::{Command, Permit, lock};
 use super::program::{Program, Rests, Wanted};
 use super::quarantine::{Quarantine, Supply};
-use super::{Act, Answer, Asked, Bid, Came, Line, Verb};
+use super::{Act, Answer, Asked, Came, Line, MachineCommand, Verb};
 use crate::clock::Clock;
 use crate::dispatch::Kept;
+use crate::environment::Environment;
 use crate::fault::Fault;
-use crate::ground::Ground;
 use crate::health::Health;
-use crate::outbox::{Entry, Mark, Outbox, OutboxError};
+use crate::outbox::{Checkpoint, Entry, Outbox, OutboxError};
 use crate::versioned;
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -101,7 +100,7 @@ pub enum Told {
 #[derive(Clone, Debug)]
 pub struct Hand {
     /// The way to its adapter.
-    pub bids: mpsc::Sender<Bid>,
+    pub bids: mpsc::Sender<MachineCommand>,
     /// What the plant allows.
     pub rule: Rule,
 }
@@ -139,7 +138,7 @@ pub struct Options {
     pub hands: BTreeMap<String, Hand>,
     /// The way to every machine that can be commanded, for permissions that are taken back: the plant may have allowed more
     /// when it gave them.
-    pub ways: BTreeMap<String, mpsc::Sender<Bid>>,
+    pub ways: BTreeMap<String, mpsc::Sender<MachineCommand>>,
     /// Where programs wait.
     pub quarantine: Quarantine,
     /// Whence they come; none while there is no line.
@@ -147,7 +146,7 @@ pub struct Options {
     /// What the machines are at.
     pub health: Health,
     /// Where their files are read.
-    pub ground: Ground,
+    pub ground: Environment,
     /// A guard that is left out, to show that it is needed.
     #[cfg(test)]
     pub omitted: Option<Omitted>,
@@ -260,7 +259,7 @@ impl Remote {
                 () = stop.cancelled() => return Ok(()),
                 Some(answered) = self.answers.join_next() => match answered {
                     Ok((asked, consent, answer)) => self.take(&asked, consent, answer).await?,
-                    Err(died) => tracing::error!(%died, "a command's answer was lost"),
+                    Err(died) => tracing::error!(%died, "a remote command's result was lost"),
                 },
                 _ = tick.tick() => {
                     self.revoke_lost().await?;
@@ -289,7 +288,7 @@ impl Remote {
             }
             Told::Program { machine_id, program, release, by, answer } => {
                 tracing::info!(plant = self.options.plant_id, machine = machine_id, %program, release, by,
-                    "a program in quarantine");
+                    "releasing or discarding a quarantined program");
                 let moving = self.move_program(machine_id, program, release, None);
                 tokio::spawn(async move {
                     let _ = answer.send(moving.await);
@@ -311,14 +310,14 @@ impl Remote {
         }
         if within.is_zero() || within > CONSENT_MAX {
             let hours = CONSENT_MAX.as_secs() / 3600;
-            return Err(format!("for = {} s: accepted is 1 s to {hours} h", within.as_secs()));
+            return Err(format!("for = {} s: expected 1 s to {hours} h", within.as_secs()));
         }
         let (what, to) = match (job, self.holder(&machine_id)) {
             (Some(job), _) => (job.clone(), Extent::Job(job)),
-            (None, Some(holder)) => (format!("whatever {holder} asks"), Extent::Holder(holder)),
+            (None, Some(holder)) => (format!("any request of {holder}"), Extent::Holder(holder)),
             (None, None) => {
                 return Err(format!(
-                    "operation = none: accepted is BOOKING/OPERATION while no session of {machine_id} is open"
+                    "operation = none: expected BOOKING/OPERATION, because {machine_id} has no open session"
                 ));
             }
         };
@@ -327,25 +326,33 @@ impl Remote {
             machine = machine_id,
             what,
             by,
-            "the plant agrees that it moves"
+            "the plant gave consent to machine motion"
         );
         let minutes = within.as_secs().div_ceil(60);
         let mut consents = lock(&self.consents);
         let again = consents.give(Consent { machine_id, to, until: Instant::now() + within, by });
         self.memory.withdrawn = consents.withdrawn().clone();
-        let rule = if again { "; its standing rule counts again" } else { "" };
+        let rule = if again { "; its standing rule applies again" } else { "" };
         Ok(format!("for {minutes} minutes the machine may be started for {what}{rule}"))
     }
 
     fn withdraw(&mut self, machine_id: &str, by: &str) -> Result<String, String> {
-        tracing::info!(plant = self.options.plant_id, machine = machine_id, by, "the plant agrees no more");
+        tracing::info!(
+            plant = self.options.plant_id,
+            machine = machine_id,
+            by,
+            "the plant withdrew its consent"
+        );
         let rule = self.options.hands.get(machine_id).map(|hand| hand.rule.clone()).unwrap_or_default();
         let mut consents = lock(&self.consents);
         let had_agreed = consents.withdraw(machine_id, &rule);
         self.memory.withdrawn = consents.withdrawn().clone();
         match had_agreed {
-            true => Ok("nothing that makes it move is let pass until somebody agrees again".to_owned()),
-            false => Err("nobody had agreed to anything".to_owned()),
+            true => Ok(
+                "consent withdrawn; commands that move the machine are rejected until you give consent again"
+                    .to_owned(),
+            ),
+            false => Err("there is no consent to withdraw".to_owned()),
         }
     }
 
@@ -398,7 +405,7 @@ impl Remote {
         self.answers.spawn(async move {
             let answer = match tokio::time::timeout(WORK_WITHIN, work).await {
                 Ok(said) => done(said),
-                Err(_) => Answer::not_asked(format!("it was not done within {WORK_WITHIN:?}")),
+                Err(_) => Answer::not_asked(format!("timed out after {WORK_WITHIN:?}")),
             };
             (asked, String::new(), answer)
         });
@@ -416,7 +423,7 @@ impl Remote {
         let permit = self.permit(&asked, &hand.rule);
         let consent = permit.consent();
         if consent.is_none() && permit.needs_consent() {
-            let why = "the plant has not agreed that the machine moves";
+            let why = "the plant has not given consent to machine motion";
             return self.tell(&asked, String::new(), Answer::not_asked(why)).await;
         }
         let pinned = match self.pinned(&asked, verb, wanted.as_ref(), hand) {
@@ -443,7 +450,7 @@ impl Remote {
         let items = self.options.kept.borrow().items_of(&asked.machine_id);
         let item = items.iter().find(|item| job_of(&item.booking_id, item.operation) == asked.job());
         let (answer, answered) = oneshot::channel();
-        let bid = Bid {
+        let bid = MachineCommand {
             machine_id: asked.machine_id.clone(),
             verb,
             job: asked.job(),
@@ -489,7 +496,7 @@ impl Remote {
     async fn refuse(&mut self, asked: &Asked, refused: Refused) -> Result<(), OutboxError> {
         metrics::counter!("millpool_agent_remote_refused_total", "why" => format!("{refused:?}"))
             .increment(1);
-        tracing::warn!(plant = self.options.plant_id, ?asked, why = %refused, "a remote command is refused");
+        tracing::warn!(plant = self.options.plant_id, ?asked, why = %refused, "remote command rejected");
         match refused {
             // The first of them is answered.
             Refused::Repeated => Ok(()),
@@ -512,7 +519,7 @@ impl Remote {
         &mut self,
         asked: Asked,
         consent: String,
-        bid: Bid,
+        bid: MachineCommand,
         answered: oneshot::Receiver<Answer>,
         hand: &Hand,
     ) {
@@ -523,9 +530,9 @@ impl Remote {
                 |why: &str| Answer { interlocks: Vec::new(), came: Came::NoAnswer(why.to_owned()) };
             let answer = match tokio::time::timeout_at(deadline + ANSWER_GRACE, answered).await {
                 Ok(Ok(answer)) => answer,
-                _ if !taken => Answer::not_asked("too much waits for the machine already"),
-                Ok(Err(_)) => no_answer("the machine's adapter stopped while it asked the machine"),
-                Err(_) => no_answer("the machine's adapter has not answered"),
+                _ if !taken => Answer::not_asked("too many commands are queued for the machine"),
+                Ok(Err(_)) => no_answer("the machine's adapter stopped during the command"),
+                Err(_) => no_answer("the machine's adapter did not respond"),
             };
             (asked, consent, answer)
         });
@@ -545,7 +552,7 @@ impl Remote {
         let outcome = self.outcome(consent, answer);
         tracing::info!(plant = self.options.plant_id, machine = asked.machine_id, session = asked.epoch,
             nonce = asked.nonce, verb = asked.act.name(), by = asked.by, verdict = ?outcome.verdict(),
-            words = outcome.words, "a remote command");
+            words = outcome.words, "remote command completed");
         metrics::counter!("millpool_agent_remote_commands_total", "verdict" => format!("{:?}", outcome.verdict()))
             .increment(1);
         let event = self.event(&asked.machine_id, asked.id(), outcome, false);
@@ -592,7 +599,7 @@ impl Remote {
 
     async fn keep(&self, events: Vec<AgentEvent>) -> Result<(), OutboxError> {
         let state = || versioned::to_json(&self.memory).into();
-        let mark = Mark { key: MARK.to_owned(), state: self.unread.clone().unwrap_or_else(state) };
+        let mark = Checkpoint { key: MARK.to_owned(), state: self.unread.clone().unwrap_or_else(state) };
         self.options.outbox.append(Entry { events, mark: Some(mark) }).await
     }
 
@@ -600,7 +607,7 @@ impl Remote {
     async fn tell_forgotten(&mut self) -> Result<(), OutboxError> {
         let forgotten = std::mem::take(&mut self.memory.pending);
         let events = forgotten.into_iter().map(|(epoch, nonce, machine_id)| {
-            let why = "the agent was restarted while it was being done";
+            let why = "the agent restarted during the command";
             let answer = Answer { interlocks: Vec::new(), came: Came::NoAnswer(why.to_owned()) };
             self.event(&machine_id, (epoch, nonce), self.outcome(String::new(), answer), false)
         });
@@ -630,7 +637,7 @@ impl Remote {
                 tracing::error!(
                     plant,
                     ?may_start,
-                    "stopping, and not every permission to start is taken back"
+                    "stopping, but some start permissions could not be revoked"
                 );
                 return kept;
             }

@@ -1,4 +1,4 @@
-//! What was kept, as rows and as a summary.
+//! Sample queries: rows and summaries.
 //!
 //! A question is answered by a thread that reads the store from end to end, and sends rows in bundles through a channel
 //! of a few: so it takes little memory whatever is asked, and waits while the terminal does.
@@ -6,7 +6,7 @@
 use super::Samples;
 use super::reading::{Quality, REPEAT_MS, Signal, Unit, Value};
 use super::run::Run;
-use super::shelf::{Days, ShelfError};
+use super::store::{Days, SampleStoreError};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;
@@ -87,11 +87,14 @@ impl Samples {
     /// Asks. What was put before the question is taken into account.
     pub async fn ask(&self, question: Question) -> Result<mpsc::Receiver<Part>, String> {
         let place = self.place().await.ok_or_else(|| match self.keep_days() {
-            None => "samples are not kept here: keep_days = 0, or the store could not be begun".to_owned(),
-            Some(_) => "others are asking; try again in a moment".to_owned(),
+            None => {
+                "samples are not stored here: keep_days = 0, or the store could not be created".to_owned()
+            }
+            Some(_) => "too many sample queries are running; try again in a moment".to_owned(),
         })?;
         self.settle().await;
-        let closed = || "the samples' store is closed; /health and the agent's log say why".to_owned();
+        let closed =
+            || "the sample store is closed; see /health and the agent's log for the cause".to_owned();
         let days = self.days().ok_or_else(closed)?;
         let (sender, parts) = mpsc::channel(BUNDLES_MAX);
         tokio::task::spawn_blocking(move || {
@@ -101,8 +104,8 @@ impl Samples {
                 // Nobody listens any more.
                 Ok(None) => return,
                 Err(error) => {
-                    tracing::error!(machine = question.machine, %error, "samples cannot be read");
-                    Part::Broken(format!("the samples cannot be read to the end: {error}"))
+                    tracing::error!(machine = question.machine, %error, "cannot read samples");
+                    Part::Broken(format!("reading the samples failed before the end: {error}"))
                 }
             };
             // Whoever asked may have gone.
@@ -117,7 +120,7 @@ fn answer(
     days: &Days,
     question: &Question,
     sender: &mpsc::Sender<Part>,
-) -> Result<Option<Vec<Tally>>, ShelfError> {
+) -> Result<Option<Vec<Tally>>, SampleStoreError> {
     let Question { machine, from_ms, until_ms, .. } = question;
     let mut tallies = Vec::new();
     let mut out = Out { sender, wanted: question.rows, rows: Vec::new(), quiet: 0 };

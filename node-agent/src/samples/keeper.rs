@@ -1,4 +1,4 @@
-//! The thread that owns the samples' store.
+//! Writer thread of the sample store: batching, retention and recovery.
 //!
 //! It gathers what comes for ten seconds and writes it at once; every minute it syncs, drops the days whose time is up,
 //! and says how it stands. So a crash of the agent loses ten seconds, and a power cut a little over a minute. The oldest
@@ -9,7 +9,7 @@
 //! moved aside and a new one begun: raw samples are worth keeping, and not worth a plant that does not start.
 
 use super::run::{DAY_MS, day_of};
-use super::shelf::{Shelf, ShelfError};
+use super::store::{SampleStore, SampleStoreError};
 use super::{DAMAGED, FOLDER, Options, Sample, Shared};
 use crate::clock::Clock;
 use crate::health::{Health, SamplesReport};
@@ -38,10 +38,9 @@ const ENDS_MAX: u32 = 3;
 const PROBE_BYTES: usize = 8 << 20;
 
 /// Why nothing more is kept, though the store is well.
-const TODAY_FULL: &str = "today's samples alone take more than bytes_max: no more are kept today";
+const TODAY_FULL: &str = "today's samples alone exceed bytes_max; no more are stored today";
 /// See [`TODAY_FULL`].
-const DISK_FULL: &str =
-    "the disk has too little room left beside today's samples: no more are kept until it has";
+const DISK_FULL: &str = "the disk has too little free space; no more samples are stored until space is freed";
 
 /// What the thread is asked.
 pub enum Request {
@@ -71,7 +70,7 @@ pub struct Keeper {
     clock: Clock,
     health: Health,
     days: Shared,
-    shelf: Option<Shelf>,
+    store: Option<SampleStore>,
     gathered: Vec<Sample>,
     /// The store has failed so often since it last took something.
     ends: u32,
@@ -100,7 +99,7 @@ impl Keeper {
             clock,
             health,
             days,
-            shelf: None,
+            store: None,
             gathered: Vec::new(),
             ends: 0,
             full: None,
@@ -130,12 +129,12 @@ impl Keeper {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return self.end(),
             }
-            if written.elapsed() >= WRITE_EVERY || self.gathered.len() >= GATHERED_MAX && self.shelf.is_some()
+            if written.elapsed() >= WRITE_EVERY || self.gathered.len() >= GATHERED_MAX && self.store.is_some()
             {
                 self.write();
                 written = Instant::now();
             }
-            if self.shelf.is_none() && tried.elapsed() >= RETRY {
+            if self.store.is_none() && tried.elapsed() >= RETRY {
                 self.open();
                 tried = Instant::now();
             }
@@ -160,11 +159,11 @@ impl Keeper {
     }
 
     fn write(&mut self) {
-        let Some(shelf) = &mut self.shelf else { return };
+        let Some(store) = &mut self.store else { return };
         if self.gathered.is_empty() {
             return;
         }
-        match shelf.write(&mut self.gathered) {
+        match store.write(&mut self.gathered) {
             Ok(()) => {
                 metrics::counter!("millpool_agent_samples_kept_total", "plant" => self.plant_id.clone())
                     .increment(self.gathered.len() as u64);
@@ -181,10 +180,10 @@ impl Keeper {
     /// Opens the store; what is damaged is moved aside, and a new one begun.
     fn open(&mut self) {
         let folder = self.dir.join(FOLDER);
-        match Shelf::open(&folder) {
-            Ok(shelf) => {
+        match SampleStore::open(&folder) {
+            Ok(store) => {
                 self.report.trouble = None;
-                self.shelf = Some(shelf);
+                self.store = Some(store);
                 self.tidy();
             }
             Err(error) => self.fail("open", &error),
@@ -192,20 +191,24 @@ impl Keeper {
     }
 
     /// The store is closed, and why is shown.
-    fn fail(&mut self, doing: &str, error: &ShelfError) {
-        self.shelf = None;
+    fn fail(&mut self, doing: &str, error: &SampleStoreError) {
+        self.store = None;
         self.show_days();
         let damaged = match error {
-            ShelfError::Disk(_) | ShelfError::InUse => false,
-            ShelfError::Damaged(_) => true,
-            ShelfError::Ended(_) => {
+            SampleStoreError::Disk(_) | SampleStoreError::InUse => false,
+            SampleStoreError::Damaged(_) => true,
+            SampleStoreError::Ended(_) => {
                 self.ends += 1;
                 self.ends >= ENDS_MAX && self.disk_takes_writes()
             }
         };
         let folder = self.dir.join(FOLDER);
         let trouble = format!("cannot {doing} {}: {error}", folder.display());
-        tracing::error!(plant = self.plant_id, trouble, "samples are not kept; the machines are watched");
+        tracing::error!(
+            plant = self.plant_id,
+            trouble,
+            "samples are not being stored; machine monitoring continues"
+        );
         metrics::counter!("millpool_agent_samples_troubles_total", "plant" => self.plant_id.clone())
             .increment(1);
         self.report.trouble = Some(trouble);
@@ -219,20 +222,25 @@ impl Keeper {
         let aside = self.dir.join(DAMAGED);
         // There may be none; and where it cannot be removed, the next step says so.
         let _ = std::fs::remove_dir_all(&aside);
-        let begun = std::fs::rename(folder, &aside).map_err(ShelfError::Disk);
-        let opened = begun.and_then(|()| Shelf::open(folder));
+        let begun = std::fs::rename(folder, &aside).map_err(SampleStoreError::Disk);
+        let opened = begun.and_then(|()| SampleStore::open(folder));
         match opened {
-            Ok(shelf) => {
+            Ok(store) => {
                 let aside = aside.display().to_string();
-                tracing::error!(plant = self.plant_id, aside, "the samples' store was damaged: it is moved");
+                tracing::error!(
+                    plant = self.plant_id,
+                    aside,
+                    "the sample store was damaged and has been moved aside"
+                );
                 self.report.trouble =
-                    Some(format!("the store was damaged: it is in {aside}, and a new one was begun"));
+                    Some(format!("the store was damaged; it was moved to {aside} and a new one was created"));
                 self.ends = 0;
-                self.shelf = Some(shelf);
+                self.store = Some(store);
                 self.show_days();
             }
             Err(error) => {
-                self.report.trouble = Some(format!("{} is damaged, and stays: {error}", folder.display()));
+                self.report.trouble =
+                    Some(format!("{} is damaged and could not be replaced: {error}", folder.display()));
             }
         }
     }
@@ -254,14 +262,14 @@ impl Keeper {
     /// Syncs, and drops what is old or too much.
     fn tidy(&mut self) {
         if let Err(error) = self.try_tidy() {
-            self.fail("tidy", &error);
+            self.fail("clean up", &error);
         }
         self.show();
     }
 
-    fn try_tidy(&mut self) -> Result<(), ShelfError> {
-        let Some(shelf) = &self.shelf else { return Ok(()) };
-        shelf.sync()?;
+    fn try_tidy(&mut self) -> Result<(), SampleStoreError> {
+        let Some(store) = &self.store else { return Ok(()) };
+        store.sync()?;
         let today = day_of(self.clock.now_ms());
         self.drop_old(today)?;
         self.make_room(today)?;
@@ -270,21 +278,21 @@ impl Keeper {
     }
 
     /// Drops the days that were old a while ago and still are: a clock that was ahead, and is put back, says otherwise.
-    fn drop_old(&mut self, today: i64) -> Result<(), ShelfError> {
-        let Some(shelf) = &mut self.shelf else { return Ok(()) };
+    fn drop_old(&mut self, today: i64) -> Result<(), SampleStoreError> {
+        let Some(store) = &mut self.store else { return Ok(()) };
         let first = today - i64::from(self.options.keep_days);
         let (first_then, then) = self.first;
         if first >= first_then {
             if then.elapsed() < SURE_AFTER {
                 return Ok(());
             }
-            let old: Vec<_> = shelf.days().numbers().take_while(|day| *day < first_then).collect();
+            let old: Vec<_> = store.days().numbers().take_while(|day| *day < first_then).collect();
             for day in old {
-                shelf.drop_day(day)?;
+                store.drop_day(day)?;
                 tracing::info!(
                     plant = self.plant_id,
                     day = date(day),
-                    "samples are dropped: their time is up"
+                    "deleted samples older than keep_days"
                 );
             }
         }
@@ -293,25 +301,25 @@ impl Keeper {
     }
 
     /// Drops the oldest days while there is too much; where that is today's, nothing more is kept.
-    fn make_room(&mut self, today: i64) -> Result<(), ShelfError> {
-        let Some(shelf) = &mut self.shelf else { return Ok(()) };
+    fn make_room(&mut self, today: i64) -> Result<(), SampleStoreError> {
+        let Some(store) = &mut self.store else { return Ok(()) };
         let Options { bytes_max, free_bytes_min, .. } = self.options;
         // Asked once: what a dropped day took may be free only a little later.
-        let room = shelf.room_bytes(free_bytes_min).map_err(ShelfError::Disk)?;
+        let room = store.room_bytes(free_bytes_min).map_err(SampleStoreError::Disk)?;
         let (most, why) = if room < bytes_max { (room, DISK_FULL) } else { (bytes_max, TODAY_FULL) };
         let before = self.full.take();
         loop {
-            self.report.bytes = shelf.bytes().map_err(ShelfError::Disk)?;
+            self.report.bytes = store.bytes().map_err(SampleStoreError::Disk)?;
             if self.report.bytes <= most {
                 break;
             }
-            let Some(oldest) = shelf.days().numbers().next().filter(|day| *day < today) else {
+            let Some(oldest) = store.days().numbers().next().filter(|day| *day < today) else {
                 self.full = Some(why);
                 break;
             };
-            shelf.drop_day(oldest)?;
+            store.drop_day(oldest)?;
             let (day, bytes) = (date(oldest), self.report.bytes);
-            tracing::warn!(plant = self.plant_id, day, bytes, "samples are dropped: they take too much");
+            tracing::warn!(plant = self.plant_id, day, bytes, "deleted the oldest samples to free space");
         }
         // What else went wrong is still shown.
         if self.full.is_some() || self.report.trouble.as_deref() == before {
@@ -322,8 +330,8 @@ impl Keeper {
 
     fn end(&mut self) {
         self.write();
-        if let Some(shelf) = self.shelf.take()
-            && let Err(error) = shelf.sync()
+        if let Some(store) = self.store.take()
+            && let Err(error) = store.sync()
         {
             tracing::warn!(plant = self.plant_id, %error, "the last samples may not be on disk");
         }
@@ -333,7 +341,7 @@ impl Keeper {
 
     /// Questions are answered from the store as it is now.
     fn show_days(&mut self) {
-        let days = self.shelf.as_ref().map(|shelf| shelf.days().clone());
+        let days = self.store.as_ref().map(|store| store.days().clone());
         self.report.days = days.iter().flat_map(|days| days.numbers()).count() as u64;
         self.report.oldest_day = days.as_ref().and_then(|days| days.numbers().next()).map(date);
         *self.days.write().unwrap_or_else(PoisonError::into_inner) = days;
@@ -343,7 +351,7 @@ impl Keeper {
         let plant = || self.plant_id.clone();
         metrics::gauge!("millpool_agent_samples_bytes", "plant" => plant()).set(self.report.bytes as f64);
         metrics::gauge!("millpool_agent_samples_days", "plant" => plant()).set(self.report.days as f64);
-        let open = if self.shelf.is_some() && self.full.is_none() { 1.0 } else { 0.0 };
+        let open = if self.store.is_some() && self.full.is_none() { 1.0 } else { 0.0 };
         metrics::gauge!("millpool_agent_samples_working", "plant" => plant()).set(open);
         self.health.set_samples(self.report.clone());
     }
@@ -390,7 +398,7 @@ mod tests {
             NOW_MS.store((TODAY + days) * DAY_MS, Ordering::Relaxed);
             again.first.1 -= SURE_AFTER * hours;
             again.tidy();
-            again.shelf.as_ref().unwrap().days().numbers().map(|day| day - TODAY).collect()
+            again.store.as_ref().unwrap().days().numbers().map(|day| day - TODAY).collect()
         };
         assert_eq!(left(365, 1), all, "a year ahead");
         assert_eq!(left(365, 0), all);

@@ -1,5 +1,4 @@
-//! Raw samples of the machines, kept in the plant for its analysts: states, loads, power, meters and part counts, day by
-//! day, until their time is up.
+//! Raw machine samples, stored in the plant for analysis: state, load, power, energy and part count.
 //!
 //! ```text
 //!  adapters ─ readings ─► a bounded queue ─► the keeper's thread ─► one store, a keyspace a day
@@ -9,7 +8,7 @@
 //!
 //! - [`reading`]: what is read of a machine, and which of it is worth keeping. Pure.
 //! - [`run`]: some seconds of one signal as bytes. Pure.
-//! - `shelf`: the store on disk; nothing else knows fjall.
+//! - `store`: the store on disk, and the only user of fjall.
 //! - `keeper`: the thread that owns the store: it writes, drops what is old, and goes on when a disk fails.
 //! - [`ask`]: what was kept, as rows and as a summary.
 //!
@@ -23,7 +22,7 @@ pub mod ask;
 mod keeper;
 pub mod reading;
 pub mod run;
-mod shelf;
+mod store;
 
 pub use ask::{Question, Row, Tally};
 pub use reading::{Quality, Reading, Readings, Signal, Unit, Value};
@@ -31,11 +30,11 @@ pub use reading::{Quality, Reading, Readings, Signal, Unit, Value};
 use crate::clock::Clock;
 use crate::health::Health;
 use keeper::{Keeper, Request};
-use shelf::Days;
 use std::path::Path;
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
+use store::Days;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 
 /// The store's folder in the agent's.

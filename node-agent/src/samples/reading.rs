@@ -1,4 +1,4 @@
-//! What is read of a machine, and which of it is worth keeping. Pure.
+//! Sample readings and downsampling. No I/O.
 //!
 //! [`Readings`] is told what all signals of a machine read at one time, and keeps what tells something:
 //!
@@ -152,7 +152,7 @@ mod by_name {
 
     pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<MachineState, D::Error> {
         let name = String::deserialize(from)?;
-        state_named(&name).ok_or_else(|| serde::de::Error::custom(format!("{name:?} is no state")))
+        state_named(&name).ok_or_else(|| serde::de::Error::custom(format!("{name:?} is not a machine state")))
     }
 }
 

@@ -1,4 +1,4 @@
-//! A run: some seconds of one signal of one machine, as one entry of the store. Pure.
+//! Sample run encoding: a few seconds of one signal as one store entry. No I/O.
 //!
 //! An entry a sample would be mostly key. A run's key is machine, signal and the time of its first sample, so that a
 //! span of time is a range of keys; its value begins with a byte each for format, unit and quality, and then has each
@@ -29,7 +29,7 @@ const THOUSANDTHS_MAX: f64 = 9.0e15;
 
 /// Bytes that are no run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("an entry of the samples' store cannot be read: {0}")]
+#[error("cannot read an entry of the sample store: {0}")]
 pub struct Unreadable(&'static str);
 
 /// Samples of one signal of one machine, in the order of time.
@@ -108,7 +108,7 @@ impl Run {
     /// From bytes, and the time that stands in the key.
     pub fn decode(begins_ms: i64, bytes: &[u8]) -> Result<Self, Unreadable> {
         let [FORMAT, unit, quality, rest @ ..] = bytes else {
-            return Err(Unreadable("its format is not known"));
+            return Err(Unreadable("its format is unknown"));
         };
         let (unit, quality) = (unit_of(*unit)?, quality_of(*quality)?);
         let (mut samples, mut rest, mut at_ms, mut before) = (Vec::new(), rest, begins_ms, 0_i64);
@@ -116,8 +116,9 @@ impl Run {
             if samples.len() == SAMPLES_MAX {
                 return Err(Unreadable("it has too many samples"));
             }
-            let gone_ms = i64::try_from(get(&mut rest)?).map_err(|_| Unreadable("its time is too long"))?;
-            at_ms = at_ms.checked_add(gone_ms).ok_or(Unreadable("its time is too long"))?;
+            let gone_ms =
+                i64::try_from(get(&mut rest)?).map_err(|_| Unreadable("its timestamp is out of range"))?;
+            at_ms = at_ms.checked_add(gone_ms).ok_or(Unreadable("its timestamp is out of range"))?;
             let word = get(&mut rest)?;
             let value = match word & 3 {
                 THOUSANDTHS => {
@@ -127,14 +128,14 @@ impl Run {
                 }
                 BYTES => {
                     let (number, after) =
-                        rest.split_first_chunk::<8>().ok_or(Unreadable("its end is missing"))?;
+                        rest.split_first_chunk::<8>().ok_or(Unreadable("it is truncated"))?;
                     rest = after;
                     Value::number(Some(f64::from_le_bytes(*number)))
                 }
                 STATE => {
                     let code = i32::try_from(word >> 2).ok();
                     let state = code.and_then(|code| MachineState::try_from(code).ok());
-                    Value::State(state.ok_or(Unreadable("a state is not known"))?)
+                    Value::State(state.ok_or(Unreadable("it has an unknown state"))?)
                 }
                 _ => Value::Gap,
             };
@@ -170,14 +171,14 @@ fn put(bytes: &mut Vec<u8>, mut number: u64) {
 fn get(bytes: &mut &[u8]) -> Result<u64, Unreadable> {
     let mut number = 0_u64;
     for shift in (0..64).step_by(7) {
-        let (byte, rest) = bytes.split_first().ok_or(Unreadable("its end is missing"))?;
+        let (byte, rest) = bytes.split_first().ok_or(Unreadable("it is truncated"))?;
         *bytes = rest;
         number |= u64::from(byte & 0x7f) << shift;
         if byte & 0x80 == 0 {
             return Ok(number);
         }
     }
-    Err(Unreadable("a number has no end"))
+    Err(Unreadable("a number is not terminated"))
 }
 
 const UNITS: [Unit; 5] = [Unit::None, Unit::Percent, Unit::Watt, Unit::WattHour, Unit::Pieces];
@@ -187,7 +188,7 @@ fn unit_code(unit: Unit) -> u8 {
 }
 
 fn unit_of(code: u8) -> Result<Unit, Unreadable> {
-    UNITS.get(usize::from(code)).copied().ok_or(Unreadable("its unit is not known"))
+    UNITS.get(usize::from(code)).copied().ok_or(Unreadable("its unit is unknown"))
 }
 
 fn quality_code(quality: Option<Quality>) -> u8 {
@@ -203,7 +204,7 @@ fn quality_of(code: u8) -> Result<Option<Quality>, Unreadable> {
         0 => Ok(None),
         1 => Ok(Some(Quality::Measured)),
         2 => Ok(Some(Quality::Modelled)),
-        _ => Err(Unreadable("its quality is not known")),
+        _ => Err(Unreadable("its quality is unknown")),
     }
 }
 

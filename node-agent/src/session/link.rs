@@ -1,5 +1,5 @@
-//! One attached connection: events go up within a window, and acknowledgements, dispatch lists and remote commands come down,
-//! until the line is cut.
+//! One established coordinator connection: sends events within a window, and receives acknowledgements, dispatch lists and
+//! remote commands.
 
 use super::{Ended, Session, classify, message};
 use crate::outbox::{self, OutboxError};
@@ -77,7 +77,7 @@ impl<'a> Link<'a> {
             let sending = self.sending.clone();
             tokio::select! {
                 heard = tokio::time::timeout_at(self.heard + timing.silence, self.incoming.message()) => {
-                    let heard = heard.map_err(|_| Ended::Lost(format!("no sign of life for {:?}", timing.silence)))?;
+                    let heard = heard.map_err(|_| Ended::Lost(format!("no heartbeat for {:?}", timing.silence)))?;
                     self.heard = Instant::now();
                     match heard.map_err(|status| classify(&status))? {
                         Some(message) => self.hear(message).await?,
@@ -119,7 +119,7 @@ impl<'a> Link<'a> {
         let patience = self.session.options.timing.silence;
         let read = tokio::time::timeout(patience, self.session.outbox.read(self.sent_seq + 1, max)).await;
         let events =
-            read.map_err(|_| Ended::Lost(format!("the outbox has not answered within {patience:?}")))??;
+            read.map_err(|_| Ended::Lost(format!("reading the outbox timed out after {patience:?}")))??;
         let consecutive = events.iter().zip(self.sent_seq + 1..).all(|(event, seq)| event.seq == seq);
         let Some(last) = events.last().filter(|_| consecutive) else {
             return Err(Ended::Lost(format!("the outbox has no event {}", self.sent_seq + 1)));
@@ -156,7 +156,9 @@ impl<'a> Link<'a> {
                 self.ask(asked);
                 Ok(())
             }
-            Some(Down::Welcome(_)) => Err(Ended::Lost("the coordinator said Welcome twice".to_owned())),
+            Some(Down::Welcome(_)) => {
+                Err(Ended::Lost("the coordinator sent a second Welcome message".to_owned()))
+            }
             // A later version's message that this one does not know.
             None => Ok(()),
         }
@@ -181,17 +183,19 @@ impl<'a> Link<'a> {
         match remote::Asked::read(asked, |echo_ms| self.sent(echo_ms)) {
             Some(asked) => {
                 if self.session.remote.try_send(remote::run::Told::Asked(Box::new(asked))).is_err() {
-                    tracing::error!(plant, "a remote command found no room, and is not looked at");
+                    tracing::error!(plant, "a remote command was dropped because the queue is full");
                 }
             }
-            None => tracing::error!(plant, "a remote command cannot be understood, and is not looked at"),
+            None => tracing::error!(plant, "a malformed remote command was dropped"),
         }
     }
 
     async fn applied(&mut self, applied: wire::EventsApplied) -> Result<(), Ended> {
         if applied.seq > self.sent_seq {
-            let why =
-                format!("the coordinator acknowledged {}, only {} was sent", applied.seq, self.sent_seq);
+            let why = format!(
+                "the coordinator acknowledged event {}, but the last event sent is {}",
+                applied.seq, self.sent_seq
+            );
             return Err(Ended::Lost(why));
         }
         let plant = self.session.options.plant_id.as_str();
@@ -205,7 +209,7 @@ impl<'a> Link<'a> {
                 plant,
                 seq = refused.seq,
                 why = refused.reason,
-                "the coordinator refused an event"
+                "the coordinator rejected an event"
             );
             metrics::counter!("millpool_agent_events_refused_total", "plant" => plant.to_owned())
                 .increment(1);
@@ -224,7 +228,7 @@ impl<'a> Link<'a> {
         let revision = list.revision;
         let plant = self.session.options.plant_id.as_str();
         if self.listed_revision.is_some_and(|listed| revision < listed) {
-            tracing::warn!(plant, revision, "an older dispatch list came after a newer one; ignored");
+            tracing::warn!(plant, revision, "ignoring a dispatch list that is older than the previous one");
             return Ok(());
         }
         if revision < self.session.dispatch.revision() {
@@ -232,7 +236,7 @@ impl<'a> Link<'a> {
                 plant,
                 revision,
                 kept = self.session.dispatch.revision(),
-                "the coordinator's dispatch list is older than the one on disk; the coordinator's stands"
+                "the coordinator's dispatch list is older than the stored one; using the coordinator's"
             );
         }
         match self.session.dispatch.keep(list, self.session.clock.now_ms()).await {
@@ -242,11 +246,11 @@ impl<'a> Link<'a> {
                 let kept = message(Up::DispatchKept(wire::DispatchKept { revision }));
                 let deadline = self.session.options.timing.silence;
                 let sent = tokio::time::timeout(deadline, self.sending.send(kept)).await;
-                sent.map_err(|_| Ended::Lost("the coordinator does not read".to_owned()))?
+                sent.map_err(|_| Ended::Lost("sending to the coordinator timed out".to_owned()))?
                     .map_err(|_| Ended::Lost("the stream is closed".to_owned()))
             }
             Err(error) => {
-                tracing::error!(plant, revision, %error, "the dispatch list cannot be kept; working on from the old one");
+                tracing::error!(plant, revision, %error, "cannot store the dispatch list; continuing with the previous one");
                 let kept = self.session.dispatch.watch();
                 self.session.health.set_dispatch(&kept.borrow(), Some(error.to_string()));
                 Ok(())

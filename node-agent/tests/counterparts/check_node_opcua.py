@@ -131,7 +131,7 @@ def main() -> None:
         for certificate in (own / "rejected").iterdir():
             certificate.rename(own / "trusted" / certificate.name)
         with Agent(program, data, server, "") as agent:
-            agent.until_trouble("does not name the address")
+            agent.until_trouble("is not valid for this address")
         with Agent(program, data, server, ", pinned_certificate = true") as agent:
             follows(agent, server)
     server.kill()

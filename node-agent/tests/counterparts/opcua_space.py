@@ -5,7 +5,6 @@ Everything here works on the server's own node table, before a client is connect
 
 from __future__ import annotations
 
-import gzip
 import hashlib
 import os
 import pickle
@@ -35,7 +34,7 @@ ISA95_V1 = "http://opcfoundation.org/UA/ISA95-JOBCONTROL"
 SHOP = "urn:example:shop"
 
 CACHE_DAYS = 3
-NODESETS = Path(__file__).resolve().parents[2] / "data" / "opcua"
+NODESETS = Path(sys.prefix) / "nodesets" / "node_modules"
 
 
 @dataclass(frozen=True)
@@ -48,7 +47,7 @@ class Generation:
     has_job_management: bool
 
     def paths(self) -> list[Path]:
-        return [NODESETS / self.folder / f"{file}.gz" for file in self.files]
+        return [NODESETS / self.folder / "nodesets" / file for file in self.files]
 
 
 GENERATIONS: dict[str, Generation] = {
@@ -164,7 +163,7 @@ async def import_generation(server: Server, generation: Generation, extra_namesp
     for number in range(1, extra_namespaces + 1):
         await server.register_namespace(f"urn:example:unrelated:{number}")
     for path in generation.paths():
-        text = gzip.decompress(path.read_bytes()).decode("utf-8-sig")
+        text = path.read_bytes().decode("utf-8-sig")
         # Not strict: a few nodes of DI hang below core nodes that this asyncua does not have.
         importer = _Importer(server, strict_mode=False, auto_load_definitions=False)
         await importer.import_xml(xmlstring=text)

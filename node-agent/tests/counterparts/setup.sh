@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the Python environment that the counterparts run in, once: sh setup.sh FOLDER
+# Installs the test servers' Python environment and OPC UA nodesets, once: sh setup.sh FOLDER
 set -eu
 venv=$1
 here=$(cd "$(dirname "$0")" && pwd)
@@ -11,4 +11,12 @@ if ! cmp -s "$here/requirements.txt" "$venv/requirements.txt"; then
     python3 -m venv --clear "$venv" || { echo "python3-venv is missing: make test-setup installs it"; exit 1; }
     "$venv/bin/pip" install --quiet --disable-pip-version-check -r "$here/requirements.txt"
     cp "$here/requirements.txt" "$venv/requirements.txt"
+fi
+if ! cmp -s "$here/package.json" "$venv/nodesets/installed.json"; then
+    command -v npm >/dev/null || { echo "npm is missing: make test-setup installs it"; exit 1; }
+    rm -rf "$venv/nodesets"
+    mkdir "$venv/nodesets"
+    cp "$here/package.json" "$venv/nodesets/package.json"
+    npm install --loglevel=error --no-audit --no-fund --ignore-scripts --prefix "$venv/nodesets"
+    cp "$here/package.json" "$venv/nodesets/installed.json"
 fi

@@ -1,4 +1,4 @@
-//! An analyst at a running agent asks for its raw samples, by the command that ships.
+//! Tests of the `samples` command against a running agent.
 
 use crate::support::{Cable, Coordinator, counterpart::free_port};
 use millpool_node_agent::samples::FOLDER;
@@ -130,15 +130,15 @@ async fn an_analyst_asks_the_running_agent_and_what_was_asked_once_outlives_a_cr
     assert!(said.contains(",lathe-3,state,unknown,,") && said.contains(",lathe-3,state,blocked,,"), "{said}");
 
     for (words, code, why) in [
-        (&["--machine", "sim-2"][..], 1, "machine = \"sim-2\": accepted is one of lathe-3, sim-1"),
+        (&["--machine", "sim-2"][..], 1, "machine = \"sim-2\": expected one of lathe-3, sim-1"),
         (
             &["--machine", "sim-1", "--signal", "speed"],
             2,
-            "accepted is one of state, part_count, load, power, energy",
+            "expected one of state, part_count, load, power, energy",
         ),
-        (&["--machine", "sim-1", "--from", "soon"], 1, "accepted is a time of day (14:30)"),
-        (&["--machine", "sim-1", "--from", "-1h", "--to", "-2h"], 1, "accepted is a time before --to"),
-        (&["--machine", "sim-1", "--plant", "p9"], 69, "--plant = p9: accepted is one of plant"),
+        (&["--machine", "sim-1", "--from", "soon"], 1, "expected a time of day (14:30)"),
+        (&["--machine", "sim-1", "--from", "-1h", "--to", "-2h"], 1, "expected a time before --to"),
+        (&["--machine", "sim-1", "--plant", "p9"], 69, "--plant = p9: expected one of plant"),
     ] {
         let refused = shift.samples(words);
         assert!(refused.0 == code && refused.2.contains(why), "{words:?}: {refused:?}");

@@ -1,13 +1,11 @@
-//! The binary: exit codes, health, metrics, a stop on a signal, work through a cut line; and, by hand, its
-//! footprint.
+//! Tests of the binary: exit codes, health, metrics, shutdown and disconnected operation; and manual footprint benchmarks.
 
-use millpool_testkit::collector::Collector;
+use crate::support::day::Day;
 use crate::support::{Cable, Coordinator, counterpart::free_port};
 use millpool_node_agent::clock::Clock;
-use millpool_node_agent::replay::{self, Replay};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, DispatchList};
-use std::io::Read;
+use millpool_testkit::collector::Collector;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
@@ -109,7 +107,7 @@ fn exit_codes_are_as_documented() {
     let bad = check(&good.replace("plant = \"p\"", "plant = \"P\""));
     assert_eq!(bad.status.code(), Some(78));
     let words = String::from_utf8_lossy(&bad.stderr).into_owned();
-    assert!(words.contains("agent[0].plant = \"P\": accepted is"), "{words}");
+    assert!(words.contains("agent[0].plant = \"P\": expected"), "{words}");
     assert_eq!(check("not toml").status.code(), Some(78));
     let dir = tempfile::tempdir().unwrap();
     let path = config(dir.path(), "127.0.0.1:1".parse().unwrap(), free_port(), "", &["m".to_owned()]);
@@ -259,7 +257,7 @@ fn quantiles(mut latencies_ms: Vec<f64>) -> String {
 
 /// `cargo nextest run --release -p millpool-node-agent --run-ignored only --no-capture figures`
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "figures, by hand"]
+#[ignore = "benchmark, run by hand"]
 async fn figures_of_simulated_machines() {
     for (count, samples) in [(1, ""), (60, ""), (100, ""), (100, "samples = { keep_days = 0 }")] {
         let coordinator = Coordinator::new();
@@ -296,24 +294,16 @@ async fn figures_of_simulated_machines() {
 
 /// See above.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "figures, by hand"]
+#[ignore = "benchmark, run by hand with MILLPOOL_DATA set"]
 async fn figures_of_an_mtconnect_machine() {
     let coordinator = Coordinator::new();
     let stop = CancellationToken::new();
     let address = coordinator.serve(&stop).await;
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/nist");
-    let mut devices = String::new();
-    let zipped = std::fs::read(data.join("smstestbed_Devices.xml.gz")).unwrap();
-    flate2::read::GzDecoder::new(zipped.as_slice()).read_to_string(&mut devices).unwrap();
-    let recording = std::fs::read(data.join("GFAgie01-20161006-20161007.shdr.txt.gz")).unwrap();
+    let day = Day::gf_agie01();
     let now_ms = Clock::default().now_ms();
     let scale = 600.0;
-    let day = replay::Options { speed: scale, start_at_ms: Some(now_ms), ..replay::Options::new("GFAgie01") };
-    let replay = Replay::new(&devices, &recording, day).unwrap();
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let source = listener.local_addr().unwrap();
-    let router = replay.router();
-    tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
+    let served = day.serve(|replay| (replay.speed, replay.start_at_ms) = (scale, Some(now_ms))).await;
+    let (replay, source) = (served.replay, served.address);
     let clock = Clock::new(now_ms, now_ms, scale);
     tokio::spawn(async move { replay.feed().await });
     let dir = tempfile::tempdir().unwrap();

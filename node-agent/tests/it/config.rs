@@ -1,4 +1,4 @@
-//! The configuration: what is wrong is named with the field, the value and what is accepted.
+//! Configuration tests: every error names the field, the value and what is expected.
 
 use millpool_node_agent::agent::Adapter;
 use millpool_node_agent::config::otlp::OtlpFile;
@@ -118,17 +118,17 @@ fn every_problem_is_named_with_its_field_value_and_what_is_accepted() {
         "#,
     );
     let expected = [
-        "clock.scale = 0.0: accepted is 0.001 to 100000.0",
-        "clock.epoch = \"none\": accepted is a time, where the clock is scaled or shifted: the coordinator's",
-        "log.format = \"xml\": accepted is text or json",
-        "http.listen = \"here\": accepted is an IP address and port, e.g. 127.0.0.1:9464",
-        "agent[0].plant = \"Plant 1\": accepted is 1 to 40 lower-case letters, digits and dashes",
-        "agent[0].data_dir = \"none\": accepted is a folder, here or as data_dir at the top",
-        "agent[0].coordinator.addresses = \"nowhere\": accepted is host:port, e.g. 127.0.0.1:7400",
-        "agent[0].coordinator.addresses = \"10.0.0.1:7400\": accepted is a loopback address, with insecure_dev",
-        "agent[0].machine[0].adapter = \"focas\": accepted is manual, simulated, mtconnect, opcua or sparkplug",
-        "agent[0].machine[1].id = \"m\": accepted is an id that no other machine of the agent has",
-        "agent[0].machine[1].mtconnect.url = \"ftp://x\": accepted is http://host:port or https://host:port",
+        "clock.scale = 0.0: expected 0.001 to 100000.0",
+        "clock.epoch = \"none\": expected the same epoch as the coordinator's, because the clock is scaled or shifted",
+        "log.format = \"xml\": expected text or json",
+        "http.listen = \"here\": expected an IP address and port, e.g. 127.0.0.1:9464",
+        "agent[0].plant = \"Plant 1\": expected 1 to 40 lower-case letters, digits and dashes",
+        "agent[0].data_dir = \"none\": expected a folder, set here or as the top-level data_dir",
+        "agent[0].coordinator.addresses = \"nowhere\": expected host:port, e.g. 127.0.0.1:7400",
+        "agent[0].coordinator.addresses = \"10.0.0.1:7400\": expected a loopback address, because insecure_dev is set",
+        "agent[0].machine[0].adapter = \"focas\": expected manual, simulated, mtconnect, opcua or sparkplug",
+        "agent[0].machine[1].id = \"m\": expected an id that is unique among this agent's machines",
+        "agent[0].machine[1].mtconnect.url = \"ftp://x\": expected http://host:port or https://host:port",
     ];
     for line in expected {
         assert!(found.iter().any(|problem| problem == line), "{line} is not in {found:#?}");
@@ -147,24 +147,26 @@ fn remote_operation_is_what_the_plant_allows_and_no_more() {
         config.agents[1].machines[4].remote.clone().unwrap()
     };
     assert_eq!(rule("{}"), Rule::default());
-    assert!(!rule("{ standing = [\"bo\"] }").from_afar, "nobody agrees from afar, unless the plant says so");
+    assert!(!rule("{ standing = [\"bo\"] }").from_afar, "remote approval is off by default");
     let programs = folder.path().display().to_string();
     let all = Rule { standing: vec!["bo".into()], from_afar: true, programs: Some(folder.path().into()) };
-    assert_eq!(rule(&format!("{{ standing = [\"bo\"], from_afar = true, programs = {programs:?} }}")), all);
+    for name in ["remote_approval", "from_afar"] {
+        assert_eq!(rule(&format!("{{ standing = [\"bo\"], {name} = true, programs = {programs:?} }}")), all);
+    }
 
     let expected =
-        "agent[1].machine[4].remote.programs = \"programs\": accepted is an absolute path of a folder";
+        "agent[1].machine[4].remote.programs = \"programs\": expected the absolute path of a folder";
     assert_eq!(problems(&with("{ programs = \"programs\" }")), [expected]);
     // A share may come up later than the agent.
     let later = folder.path().join("later");
     let rule = rule(&format!("{{ programs = {later:?} }}"));
     assert_eq!(rule.missing_folder(), Some(later.as_path()));
-    let expected = "agent[1].machine[4].remote.standing[0] = \"Bo\": accepted is 1 to 40 lower-case letters, digits and dashes";
+    let expected = "agent[1].machine[4].remote.standing[0] = \"Bo\": expected 1 to 40 lower-case letters, digits and dashes";
     assert_eq!(problems(&with("{ standing = [\"Bo\"] }")), [expected]);
 }
 
 #[test]
-fn meters_are_sent_nowhere_unless_a_collector_is_named() {
+fn metrics_are_sent_nowhere_unless_a_collector_is_named() {
     assert!(read(GOOD, &Overrides::default()).unwrap().otlp.is_none());
     let named = format!("otlp.endpoint = \"http://127.0.0.1:4317\"\n{GOOD}");
     assert!(read(&named, &Overrides::default()).unwrap().otlp.is_some());
@@ -174,17 +176,16 @@ fn meters_are_sent_nowhere_unless_a_collector_is_named() {
     for (otlp, expected) in [
         (
             "endpoint = \"http://c:4318/v1/metrics\"",
-            "otlp.endpoint = \"http://c:4318/v1/metrics\": accepted is http://host:port or https://host:port of OTLP over \
-             gRPC, without a path",
+            "otlp.endpoint = \"http://c:4318/v1/metrics\": expected http://host:port or https://host:port of an OTLP/gRPC collector, without a path",
         ),
-        ("endpoint = \"http://c:4317\"\nevery_s = 0", "otlp.every_s = 0: accepted is 1 to 3600 seconds"),
+        ("endpoint = \"http://c:4317\"\nevery_s = 0", "otlp.every_s = 0: expected 1 to 3600 seconds"),
         (
             "endpoint = \"https://c:4317\"",
-            "otlp.ca_file = \"none\": accepted is a PEM file of the collector's authority, with https",
+            "otlp.ca_file = \"none\": expected a PEM file with the collector's CA certificate, which https requires",
         ),
         (
             "endpoint = \"https://c:4317\"\nca_file = \"/nowhere\"",
-            "otlp.ca_file = \"/nowhere\": accepted is a file that can be read (No such file or directory (os error 2))",
+            "otlp.ca_file = \"/nowhere\": expected a file that can be read (No such file or directory (os error 2))",
         ),
     ] {
         let found = problems(&format!("{GOOD}\n[otlp]\n{otlp}\n"));
@@ -206,8 +207,8 @@ fn samples_are_kept_unless_a_plant_wants_none_and_limits_are_named() {
     assert_eq!(kept("samples = { keep_days = 0 }"), None);
     let found = problems(&with("samples = { keep_days = 401, bytes_max = 1000 }"));
     let expected = [
-        "agent[0].samples.keep_days = 401: accepted is 0 to 400",
-        "agent[0].samples.bytes_max = 1000: accepted is 268435456 to 1099511627776",
+        "agent[0].samples.keep_days = 401: expected 0 to 400",
+        "agent[0].samples.bytes_max = 1000: expected 268435456 to 1099511627776",
     ];
     assert_eq!(found, expected);
     assert!(toml::from_str::<File>(&with("samples = { days = 3 }")).is_err());
@@ -223,66 +224,66 @@ fn what_is_wrong_with_a_broker_is_named() {
     for (table, expected) in [
         (
             "".to_owned(),
-            "sparkplug = \"none\": accepted is a table with at least `broker`, `group`, `node` and `signals`",
+            "sparkplug = \"none\": expected a table with at least `broker`, `group`, `node` and `signals`",
         ),
         (
             format!("broker = \"tcp://h:1883\"\n{state}"),
-            ".broker = \"tcp://h:1883\": accepted is mqtts://host:port, or mqtt://host:port",
+            ".broker = \"tcp://h:1883\": expected mqtts://host:port or mqtt://host:port",
         ),
         (
             format!("broker = \"mqtt://h/x:1883\"\n{state}"),
-            ".broker = \"mqtt://h/x:1883\": accepted is mqtts://host:port",
+            ".broker = \"mqtt://h/x:1883\": expected mqtts://host:port",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\nuser = \"u\"\n{state}"),
-            ".user = \"u\": accepted is none, with mqtt:// to another host: the password could be read on the network",
+            ".user = \"u\": expected no user with mqtt:// to another host: the password would cross the network unencrypted",
         ),
         (
             format!("broker = \"mqtt://127.0.0.1:1883\"\nuser = \"u\"\n{state}"),
-            ".user = Some(\"u\"): accepted is a name together with a password_file, or neither",
+            ".user = Some(\"u\"): expected both user and password_file, or neither",
         ),
         (
             format!("broker = \"mqtts://h:8883\"\n{state}"),
-            ".ca_file = \"none\": accepted is a PEM file, with mqtts://",
+            ".ca_file = \"none\": expected a PEM file with the broker's CA certificate, which mqtts:// requires",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\nca_file = \"ca\"\n{state}"),
-            ".broker = \"mqtt://h:1883\": accepted is mqtts://, with certificates",
+            ".broker = \"mqtt://h:1883\": expected mqtts:// when certificate files are set",
         ),
         (
             format!("broker = \"mqtts://h:8883\"\nca_file = \"ca\"\nkey_file = \"k\"\n{state}"),
-            "cert_file and key_file together",
+            "both cert_file and key_file",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\ngroup = \"g/h\"\nnode = \"n\"\n{state}"),
-            ".group = \"g/h\": accepted is 1 to 256 bytes, none of them /, + or #",
+            ".group = \"g/h\": expected 1 to 256 bytes without /, + or #",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\ngroup = \"g\"\n{state}"),
-            ".node = \"\": accepted is 1 to 256 bytes",
+            ".node = \"\": expected 1 to 256 bytes",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\ngroup = \"g\"\nnode = \"n\"\ndevice = \"#\"\n{state}"),
-            ".device = \"#\": accepted is 1 to 256 bytes",
+            ".device = \"#\": expected 1 to 256 bytes",
         ),
         (
             "broker = \"mqtt://h:1883\"\nsignals = { load = \"L\" }".to_owned(),
-            ".signals.state = \"none\": accepted is a metric, with a state for each of its values",
+            ".signals.state = \"none\": expected a metric and a machine state for each of its values",
         ),
         (
             "broker = \"mqtt://h:1883\"\nsignals = { state = \"S\" }".to_owned(),
-            ".signals.state.values = \"none\": accepted is a state for each value",
+            ".signals.state.values = \"none\": expected a state for each value",
         ),
         (
             format!(
                 "broker = \"mqtt://h:1883\"\ngroup = \"g\"\nnode = \"n\"\n{}",
                 state.replace("\"S\"", "\"topic:a/#\"")
             ),
-            ".signals.state = \"topic:a/#\": accepted is topic: and one topic outside Sparkplug",
+            ".signals.state = \"topic:a/#\": expected topic: followed by one topic outside the Sparkplug namespace",
         ),
         (
             format!("broker = \"mqtt://h:1883\"\n{}", state.replace("\"S\"", "\"topic:spBv1.0/g/NDATA/n\"")),
-            "accepted is topic: and one topic outside Sparkplug",
+            "expected topic: followed by one topic outside the Sparkplug namespace",
         ),
     ] {
         let table = if table.is_empty() { table } else { format!("[agent.machine.sparkplug]\n{table}") };
@@ -299,7 +300,7 @@ fn two_lines_of_one_name_to_a_broker_are_refused() {
     );
     let text = text.replace("mqtt://10.0.0.5", "mqtt://127.0.0.1");
     let found = problems(&text);
-    let expected = "agent[1].machine m6.sparkplug.client_id = \"millpool-p2\": accepted is another name";
+    let expected = "agent[1].machine m6.sparkplug.client_id = \"millpool-p2\": expected another name";
     assert!(found.iter().any(|problem| problem.starts_with(expected)), "{found:#?}");
 }
 
@@ -323,35 +324,29 @@ fn a_plant_is_published_where_it_says() {
 fn what_is_wrong_with_what_is_published_is_named() {
     let broker = "broker = \"mqtt://10.0.0.5:1883\"";
     for (table, expected) in [
-        ("group = \"g\"".to_owned(), ".broker = \"\": accepted is mqtts://host:port, or mqtt://host:port"),
-        (broker.to_owned(), ".group = \"\": accepted is 1 to 256 bytes, none of them /, + or #"),
-        (
-            format!("{broker}\ngroup = \"a/b\""),
-            ".group = \"a/b\": accepted is 1 to 256 bytes, none of them /, + or #",
-        ),
-        (
-            format!("{broker}\ngroup = \"a+b\""),
-            ".group = \"a+b\": accepted is 1 to 256 bytes, none of them /, + or #",
-        ),
+        ("group = \"g\"".to_owned(), ".broker = \"\": expected mqtts://host:port or mqtt://host:port"),
+        (broker.to_owned(), ".group = \"\": expected 1 to 256 bytes without /, + or #"),
+        (format!("{broker}\ngroup = \"a/b\""), ".group = \"a/b\": expected 1 to 256 bytes without /, + or #"),
+        (format!("{broker}\ngroup = \"a+b\""), ".group = \"a+b\": expected 1 to 256 bytes without /, + or #"),
         (
             format!("{broker}\ngroup = \"g\"\nnode = \"#\""),
-            ".node = \"#\": accepted is 1 to 256 bytes, none of them /, + or #",
+            ".node = \"#\": expected 1 to 256 bytes without /, + or #",
         ),
         (
             format!("{broker}\ngroup = \"g\"\nuser = \"u\"\npassword_file = \"/dev/null\""),
-            ".user = \"u\": accepted is none, with mqtt:// to another host",
+            ".user = \"u\": expected no user with mqtt:// to another host",
         ),
         (
             "broker = \"mqtts://10.0.0.5:8883\"\ngroup = \"g\"".to_owned(),
-            ".ca_file = \"none\": accepted is a PEM file, with mqtts://",
+            ".ca_file = \"none\": expected a PEM file with the broker's CA certificate, which mqtts:// requires",
         ),
         (
             format!("{broker}\ngroup = \"g\"\nclient_id = \"millpool-p2\""),
-            ".client_id = \"millpool-p2\": accepted is another name than that with which m5 is read",
+            ".client_id = \"millpool-p2\": expected a client_id other than the one used to read m5",
         ),
         (
             format!("{broker}\ngroup = \"shop\"\nnode = \"line1\""),
-            ".node = \"line1\": accepted is an edge node of one's own: behind this one m5 is read",
+            ".node = \"line1\": expected an edge node of the agent's own; machine m5 is read from this one",
         ),
     ] {
         let expected = format!("agent[1].publish{expected}");
@@ -368,8 +363,8 @@ fn what_is_wrong_with_what_is_published_is_named() {
     assert_eq!(
         problems(&both),
         [
-            "agent[1].publish.client_id = \"c\": accepted is a name that no other [[agent]] has on the broker",
-            "agent[1].publish.node = \"n\": accepted is an edge node that no other [[agent]] is",
+            "agent[1].publish.client_id = \"c\": expected a client_id that no other [[agent]] uses on this broker",
+            "agent[1].publish.node = \"n\": expected an edge node name that no other [[agent]] uses",
         ]
     );
 }
@@ -383,7 +378,7 @@ fn a_machine_is_like_a_recorded_one_or_like_none() {
     assert_eq!((like.like.map(|recorded| recorded.name.as_str()), other.like), (Some("Mazak03"), None));
     assert_eq!(
         problems(&text.replace("Mazak03", "mazak03")),
-        ["agent[1].machine[0].simulated.like = \"mazak03\": accepted is a recorded machine: \
+        ["agent[1].machine[0].simulated.like = \"mazak03\": expected a recorded machine: \
           GFAgie01, Mazak01, Mazak03"]
     );
 }

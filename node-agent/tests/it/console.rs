@@ -1,11 +1,10 @@
-//! The operator's console: a person's word reaches the coordinator through a cut line and a restart, and
-//! every kind of adapter takes it in, also while it has no line to its machine.
+//! Console tests: manual reports reach the coordinator across disconnections and restarts, with every adapter.
 
 use crate::support::plant::Plant;
 use crate::support::{Cable, Coordinator};
 use millpool_node_agent::adapter::history::Rules;
+use millpool_node_agent::adapter::manual_report::{Word, WordError};
 use millpool_node_agent::adapter::opcua::{self, CHANNEL_LIFETIME, Security, Server, pki::Pki};
-use millpool_node_agent::adapter::word::{Word, WordError};
 use millpool_node_agent::adapter::{Identity, Time, mtconnect, simulated, sparkplug};
 use millpool_node_agent::clock::Clock;
 use millpool_proto::v1::agent_event::What;
@@ -111,7 +110,9 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
 
     let (code, listed) = shift.say(&["list", "lathe-3"]);
     assert_eq!(code, 0, "{listed}");
-    for words in ["plant: it is", "list 5 came", "connected to", "lathe-3  unknown  (manual", "12 pcs"] {
+    for words in
+        ["plant: the time is", "list 5 received", "connected to", "lathe-3  unknown  (manual", "12 pcs"]
+    {
         assert!(listed.contains(words), "{words}: {listed}");
     }
     let listed = shift.say(&["list"]).1;
@@ -121,19 +122,19 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
 
     cable.unplug(true);
     let told = [
-        (&["start", "lathe-3", "a", "--setup", "--at", "-5m"][..], 0, "a/0 is started; at = 20"),
-        (&["start", "lathe-3"], 0, "a/0 is set up, and cuts"),
-        (&["start", "lathe-3", "b"], 1, "a/0 is at hand; finish or scrap it first"),
+        (&["start", "lathe-3", "a", "--setup", "--at", "-5m"][..], 0, "a/0 started; at = 20"),
+        (&["start", "lathe-3"], 0, "a/0 is set up and producing"),
+        (&["start", "lathe-3", "b"], 1, "a/0 is in progress; finish or scrap it first"),
         (&["start", "sim-1"], 1, "this machine is simulated"),
-        (&["up", "lathe-4"], 1, "machine = \"lathe-4\": accepted is one of lathe-3, sim-1"),
-        (&["count", "lathe-3", "4", "b/0"], 1, "operation = b/0: at hand is a/0"),
-        (&["count", "lathe-3", "13"], 1, "good = 13: accepted is at most 12"),
-        (&["consent", "lathe-3", "--for", "5m"], 1, "the machine is not remotely operated"),
-        (&["consent", "lathe-3", "--for", "soon"], 1, "accepted is a span, such as 10m"),
-        (&["consent", "lathe-3", "a"], 1, "operation = a: accepted is BOOKING/OPERATION"),
-        (&["withdraw", "lathe-3"], 1, "nobody had agreed to anything"),
+        (&["up", "lathe-4"], 1, "machine = \"lathe-4\": expected one of lathe-3, sim-1"),
+        (&["count", "lathe-3", "4", "b/0"], 1, "operation = b/0: the operation in progress is a/0"),
+        (&["count", "lathe-3", "13"], 1, "good = 13: expected at most 12"),
+        (&["consent", "lathe-3", "--for", "5m"], 1, "the machine cannot be operated remotely"),
+        (&["consent", "lathe-3", "--for", "soon"], 1, "expected a duration such as 10m"),
+        (&["consent", "lathe-3", "a"], 1, "operation = a: expected BOOKING/OPERATION"),
+        (&["withdraw", "lathe-3"], 1, "there is no consent to withdraw"),
         (&["finish", "lathe-3", "--at", "+5m"], 1, "at = "),
-        (&["finish", "lathe-3", "--at", "late"], 1, "accepted is a time of day (14:30)"),
+        (&["finish", "lathe-3", "--at", "late"], 1, "expected a time of day (14:30)"),
         (&["count", "lathe-3", "4"], 0, "4 good so far"),
     ];
     for (words, code, answer) in told {
@@ -148,7 +149,7 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
                  down lathe-3 \"the pump's seal\" --until +90m\n\nfly lathe-3\nup lathe-3\nquit\nup lathe-3\n";
     let (code, said) = shift.type_in(&[], typed);
     assert_eq!(code, 0, "{said}");
-    for words in ["a/0 is finished", "the machine is down", "unrecognized", "takes work again"] {
+    for words in ["a/0 finished", "the machine is down", "unrecognized", "is available again"] {
         assert!(said.contains(words), "{words}: {said}");
     }
     for (typed, code) in [("fly lathe-3\n", 2), ("scrap lathe-3 'chatter\n", 2), ("help\n", 0)] {
@@ -156,7 +157,7 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
     }
     let listed = shift.say(&["list", "lathe-3"]).1;
     let (_, behind) = listed.split_once("\n    b/0 ").unwrap_or_else(|| panic!("{listed}"));
-    assert!(behind.contains("\n    a/0 ") && behind.contains("over, not applied yet"), "{listed}");
+    assert!(behind.contains("\n    a/0 ") && behind.contains("closed, not acknowledged yet"), "{listed}");
     cable.unplug(false);
     let up = |durable: &crate::support::Durable| {
         durable.applied.values().flatten().any(|event| matches!(event.what, Some(What::MachineUp(_))))
@@ -213,12 +214,12 @@ async fn shift_at(plant: Plant, what: &str) {
     };
     plant.dispatch.keep(list, 0).await.unwrap();
     assert_eq!(plant.say("m", FINISH).await, Err(WordError::NothingAtHand), "{what}");
-    assert_eq!(plant.say("m", start("a/0")).await.unwrap(), "a/0 is started", "{what}");
+    assert_eq!(plant.say("m", start("a/0")).await.unwrap(), "a/0 started", "{what}");
     assert_eq!(plant.report("m").operation.as_deref(), Some("a/0"), "{what}");
     let down = Word::Down { reason: "crash".to_owned(), until_ms: None };
     assert_eq!(plant.say("m", down).await.unwrap(), "the machine is down", "{what}");
-    assert_eq!(plant.say("m", Word::Up).await.unwrap(), "the machine takes work again", "{what}");
-    assert_eq!(plant.say("m", FINISH).await.unwrap(), "a/0 is finished: 12 good", "{what}");
+    assert_eq!(plant.say("m", Word::Up).await.unwrap(), "the machine is available again", "{what}");
+    assert_eq!(plant.say("m", FINISH).await.unwrap(), "a/0 finished: 12 good", "{what}");
     let events = plant.events().await;
     let finished = |event: &&AgentEvent| matches!(&event.what, Some(What::OperationFinished(done)) if done.pieces_good == 12);
     assert_eq!(events.iter().filter(finished).count(), 1, "{what}: {events:#?}");

@@ -1,4 +1,4 @@
-//! Plain MQTT gateways, from the configuration to the machine's state.
+//! Tests of plain MQTT gateways, from the configuration to the machine state.
 
 use crate::support::mosquitto::{Edge, Mosquitto, options};
 use crate::support::plant::Plant;
@@ -100,6 +100,6 @@ fn settings_without_effect_are_named_and_weak_channels_allow_no_remote_operation
             ))
         };
         assert!(with("").is_ok(), "{weak}");
-        assert!(with("remote = {}").unwrap_err().contains("these only read"), "{weak}");
+        assert!(with("remote = {}").unwrap_err().contains("these connections are read-only"), "{weak}");
     }
 }

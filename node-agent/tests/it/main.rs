@@ -1,4 +1,4 @@
-//! The agent against coordinators, machines and brokers, some of other makes. One program, so that it is built once.
+//! Integration tests of the agent, in one binary so that it is linked once.
 
 #![allow(clippy::unwrap_used)]
 
@@ -6,6 +6,7 @@ mod analyst;
 mod binary;
 mod config;
 mod console;
+mod fault_reports;
 mod gateways;
 mod mtconnect;
 mod opcua;
@@ -14,6 +15,7 @@ mod probe;
 mod publish;
 mod remote;
 mod samples;
+mod schema;
 mod session;
 mod simulated;
 mod sparkplug;

@@ -1,40 +1,26 @@
-//! The MTConnect adapter against the replay agent over HTTP, with days recorded at NIST; and against
-//! servers that misbehave.
+//! Tests of the MTConnect adapter against the replay server and against faulty servers.
 
+mod conformance;
+
+use crate::support::day::{Day, SHOP, ms};
 use crate::support::plant::Plant;
-use flate2::read::GzDecoder;
 use millpool_node_agent::adapter::Time;
 use millpool_node_agent::adapter::history::Rules;
+use millpool_node_agent::adapter::manual_report::{Word, WordError};
 use millpool_node_agent::adapter::mapping::SignalFile;
 use millpool_node_agent::adapter::mtconnect::{self, Options, Signal, document, signals};
-use millpool_node_agent::adapter::word::{Word, WordError};
-use millpool_node_agent::clock::{Clock, SCALE_MAX};
+use millpool_node_agent::clock::Clock;
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
-use millpool_node_agent::replay::{self, Replay};
+use millpool_node_agent::environment::Environment;
+use millpool_node_agent::health::MachineReport;
 use millpool_proto::v1::agent_event::What;
-use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState};
+use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState, OperationFinished};
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Read;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
-use tokio::task::JoinHandle;
-
-const GF: &str = "GFAgie01-20161006-20161007.shdr.txt.gz";
-const MAZAK: &str = "Mazak03-20161220-20161221.shdr.txt.gz";
-
-fn data(name: &str) -> Vec<u8> {
-    std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("data/nist").join(name)).unwrap()
-}
-
-fn unzipped(name: &str) -> String {
-    let mut text = String::new();
-    GzDecoder::new(data(name).as_slice()).read_to_string(&mut text).unwrap();
-    text
-}
 
 fn options(address: SocketAddr, device: &str) -> Options {
     Options {
@@ -49,29 +35,9 @@ fn options(address: SocketAddr, device: &str) -> Options {
     }
 }
 
-/// A replay agent on a port of its own.
-struct Served {
-    replay: Replay,
-    address: SocketAddr,
-    serving: JoinHandle<()>,
-}
-
-async fn serve(recording: &[u8], options: replay::Options) -> Served {
-    let devices = unzipped("smstestbed_Devices.xml.gz");
-    let replay = Replay::new(&devices, recording, options).unwrap();
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
-    let router = replay.router();
-    let serving = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-    Served { replay, address, serving }
-}
-
-/// By its clock it is some days after the recording. The clock runs so fast that these are no more than a moment: what was
-/// recorded is believed.
+/// An adapter whose clock suits our own recording.
 fn plant(dir: &Path, options: Options) -> Plant {
-    let mazak = options.device.as_deref() == Some("Mazak03");
-    let day = if mazak { "2016-12-23T00:00:00Z" } else { "2016-10-09T00:00:00Z" };
-    plant_at(dir, options, Clock::new(Clock::default().now_ms(), ms(day), SCALE_MAX))
+    plant_at(dir, options, Day::own().clock())
 }
 
 fn plant_at(dir: &Path, options: Options, clock: Clock) -> Plant {
@@ -130,10 +96,6 @@ fn state_of(values: &BTreeMap<String, String>, faults: bool) -> MachineState {
     }
 }
 
-fn ms(stamp: &str) -> i64 {
-    stamp.parse::<jiff::Timestamp>().unwrap().as_millisecond()
-}
-
 /// The state changes of a recording, straight from its lines.
 fn recorded(shdr: &str, conditions: &[&str]) -> Stretches {
     let mut values = BTreeMap::new();
@@ -165,19 +127,6 @@ fn recorded(shdr: &str, conditions: &[&str]) -> Stretches {
     stretches(changes.into_iter())
 }
 
-/// The state changes of a day as NIST's intervals have them, which know no conditions.
-fn intervals(name: &str) -> Stretches {
-    let text = unzipped(name);
-    let rows = text.lines().skip(1).map(|row| {
-        let fields: Vec<_> = row.split(',').collect();
-        let names = ["avail", "mode", "execution", "estop"];
-        let values =
-            names.iter().zip(&fields[2..]).map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
-        (ms(fields[0]), state_of(&values.collect(), false))
-    });
-    stretches(rows)
-}
-
 /// Both from the first instant that both know, and the first stretch's beginning left out: the adapter
 /// begins with a current document, which is as old as it is.
 fn assert_same(told: &Stretches, expected: &Stretches, what: &str) {
@@ -191,102 +140,101 @@ fn assert_same(told: &Stretches, expected: &Stretches, what: &str) {
     println!("{what}: {} state changes are the same", told.len());
 }
 
-const GF_CONDITIONS: [&str; 9] =
-    ["system", "servo", "comms", "pneumatic", "hydraulic", "logic", "motion", "cnc_temp", "none"];
-
-async fn play(recording: &str, device: &str, speed: f64, conditions: Option<Vec<String>>) -> Vec<AgentEvent> {
-    let options_replay = replay::Options { speed, ..replay::Options::new(device) };
-    let served = serve(&data(recording), options_replay).await;
+/// Plays a whole day to the adapter. Returns its events and its last health report.
+async fn play(day: &Day, speed: f64, adjust: impl FnOnce(&mut Options)) -> (Vec<AgentEvent>, MachineReport) {
+    let served = day.serve(|replay| replay.speed = speed).await;
     let dir = tempfile::tempdir().unwrap();
-    // Where everything is slow, half a second without a word is no gap.
-    let patient = Options { conditions, heartbeat_ms: 2_000, ..options(served.address, device) };
-    let plant = plant(dir.path(), patient);
+    // On a busy computer, half a second without a document is not a gap.
+    let mut patient = Options { heartbeat_ms: 2_000, ..options(served.address, day.device) };
+    adjust(&mut patient);
+    let plant = plant_at(dir.path(), patient, day.clock());
     plant.until("the first document", |events| !events.is_empty()).await;
     served.replay.feed().await;
     let events = plant.settled().await;
-    let report = plant.health.report().machines["m"].clone();
+    let report = plant.report("m");
     assert_eq!(report.adapter_state, "streaming", "{report:?}");
     plant.stop().await;
     served.serving.abort();
-    events
+    (events, report)
+}
+
+async fn check_states_against_lines(day: &Day) {
+    let (events, _) = play(day, 20_000.0, |_| {}).await;
+    let told_states = told(&events);
+    assert_same(&told_states, &recorded(&day.shdr, day.conditions), day.device);
+    assert!(told_states.iter().any(|(_, state)| *state == MachineState::Blocked), "the day has a fault");
+    assert_eq!(gaps(&events), Vec::<String>::new(), "nothing was missed");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_recorded_day_gives_the_states_that_its_lines_give() {
-    let events = play(GF, "GFAgie01", 20_000.0, None).await;
-    let told_states = told(&events);
-    assert_same(&told_states, &recorded(&unzipped(GF), &GF_CONDITIONS), "GFAgie01");
-    let blocked = told_states.iter().filter(|(_, state)| *state == MachineState::Blocked).count();
-    assert!(blocked > 0, "the day has a fault");
-    assert!(
-        !events.iter().any(|event| matches!(event.what, Some(What::EvidenceGap(_)))),
-        "nothing was missed"
-    );
+    check_states_against_lines(&Day::own()).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn recorded_days_give_the_states_of_the_intervals_that_nist_derived() {
-    let none = || Some(Vec::new());
-    let (gf, mazak) =
-        tokio::join!(play(GF, "GFAgie01", 20_000.0, none()), play(MAZAK, "Mazak03", 5_000.0, none()));
-    assert_same(&told(&gf), &intervals("state_intervals_GFAgie01-day.csv.gz"), "GFAgie01");
-    assert_same(&told(&mazak), &intervals("state_intervals_Mazak03-day.csv.gz"), "Mazak03");
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn activity_is_bound_to_the_item_at_hand() {
-    let served =
-        serve(&data(MAZAK), replay::Options { speed: 5_000.0, ..replay::Options::new("Mazak03") }).await;
+/// Plays a day with one operation due at `start` and another ten hours later. Returns when the first one started, when it
+/// finished, and its result.
+async fn follow_operation(
+    day: &Day,
+    start: &str,
+    run_s: u32,
+    quantity: u32,
+) -> (i64, i64, OperationFinished) {
+    let served = day.serve(|replay| replay.speed = 5_000.0).await;
     let dir = tempfile::tempdir().unwrap();
-    let start = ms("2016-12-20T16:20:00Z") / 1000;
+    let start = ms(start) / 1000;
     let item = |booking: &str, start_s, run_s| DispatchItem {
         machine_id: "m".into(),
         booking_id: booking.into(),
         start_s,
         end_s: start_s + i64::from(run_s),
         run_s,
-        quantity: 1,
+        quantity,
         ..DispatchItem::default()
     };
-    let items = vec![item("later", start + 36_000, 600), item("now", start, 1800)];
+    let items = vec![item("later", start + 36_000, 600), item("now", start, run_s)];
     let list = DispatchList { plant_id: "plant".into(), revision: 1, items, ..Default::default() };
-    Dispatch::open(dir.path(), "plant", &Ground::Machine).unwrap().keep(list, 0).await.unwrap();
-    let plant = plant(dir.path(), options(served.address, "Mazak03"));
+    Dispatch::open(dir.path(), "plant", &Environment::Machine).unwrap().keep(list, 0).await.unwrap();
+    let plant = plant_at(dir.path(), options(served.address, day.device), day.clock());
     plant.until("the first document", |events| !events.is_empty()).await;
     served.replay.feed().await;
-    // The recording ends before a quarter of an hour has passed; its clock goes on.
+    // The replay server's clock keeps running after the recording, so an operation can also end with a rest.
     let is_finished = |event: &AgentEvent| matches!(event.what, Some(What::OperationFinished(_)));
     let events = plant.until("finished", |events| events.iter().any(is_finished)).await;
-    let mut seen = Vec::new();
-    for event in &events {
-        match &event.what {
-            Some(What::OperationStarted(started)) => seen.push((event.at_ms, started.booking_id.clone())),
-            Some(What::OperationFinished(done)) => {
-                assert_eq!((done.pieces_good, done.energy_measured), (1, false));
-                assert!((900..1600 * 60).contains(&done.measured_s) && done.energy_wh > 1000, "{done:?}");
-                seen.push((event.at_ms, format!("{} done", done.booking_id)));
-            }
-            _ => {}
-        }
-    }
-    // First ACTIVE at or after 16:20, and the last one; the 40 minutes of INTERRUPTED between, and three
-    // drop-outs of the line, do not end the job.
-    let expected = [
-        (ms("2016-12-20T16:22:36.515Z"), "now".to_owned()),
-        (ms("2016-12-20T17:50:35.115Z"), "now done".to_owned()),
-    ];
-    assert_eq!(seen, expected);
     assert_eq!(plant.dispatch.revision(), 1);
     plant.stop().await;
     served.serving.abort();
+    let (mut started, mut finished) = (Vec::new(), Vec::new());
+    for event in events {
+        match event.what {
+            Some(What::OperationStarted(start)) => started.push((event.at_ms, start.booking_id)),
+            Some(What::OperationFinished(done)) => finished.push((event.at_ms, done)),
+            _ => {}
+        }
+    }
+    match (&started[..], &finished[..]) {
+        ([(from_ms, booking)], [(until_ms, done)]) if booking == "now" && done.booking_id == "now" => {
+            (*from_ms, *until_ms, done.clone())
+        }
+        other => panic!("{other:?}"),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn activity_is_bound_to_the_due_operation() {
+    let (from_ms, until_ms, done) = follow_operation(&Day::own(), "2026-11-23T06:28:00Z", 9_000, 10).await;
+    // From the first ACTIVE in automatic mode to the tenth piece. A feed hold and a drop-out do not end the job.
+    assert_eq!((from_ms, until_ms), (ms("2026-11-23T06:30:00Z"), ms("2026-11-23T08:58:00.250Z")));
+    assert_eq!((done.pieces_good, done.measured_s, done.energy_measured), (10, 8_880, false));
+    assert!(done.energy_wh > 1_000, "{done:?}");
 }
 
 /// A clock that was never set, say.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_clock_that_is_years_behind_is_not_believed() {
-    let served = serve(&data(GF), replay::Options::new("GFAgie01")).await;
+    let in_2016 = ms("2016-01-01T00:00:00Z");
+    let served = Day::own().serve(|replay| replay.start_at_ms = Some(in_2016)).await;
     let (dir, began_ms) = (tempfile::tempdir().unwrap(), Clock::default().now_ms());
-    let plant = plant_at(dir.path(), options(served.address, "GFAgie01"), Clock::default());
+    let plant = plant_at(dir.path(), options(served.address, "mill"), Clock::default());
     let events = plant.until("the first document", |events| !events.is_empty()).await;
     assert!(events.iter().all(|event| event.at_ms >= began_ms), "{events:#?}");
     plant.stop().await;
@@ -303,10 +251,9 @@ fn gaps(events: &[AgentEvent]) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restarted_instance_is_probed_again_and_leaves_a_gap() {
-    let served =
-        serve(&data(GF), replay::Options { speed: 2_000.0, ..replay::Options::new("GFAgie01") }).await;
+    let served = Day::own().serve(|replay| replay.speed = 1_500.0).await;
     let dir = tempfile::tempdir().unwrap();
-    let plant = plant(dir.path(), options(served.address, "GFAgie01"));
+    let plant = plant(dir.path(), options(served.address, "mill"));
     let feeding = tokio::spawn({
         let replay = served.replay.clone();
         async move { replay.feed().await }
@@ -321,29 +268,32 @@ async fn a_restarted_instance_is_probed_again_and_leaves_a_gap() {
     served.serving.abort();
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn away_too_long_is_out_of_range_and_leaves_a_gap_while_a_short_absence_is_made_up() {
-    for (buffer, out_of_range) in [(100_000, false), (500, true)] {
-        let day = replay::Options { speed: 6_000.0, buffer, ..replay::Options::new("GFAgie01") };
-        let served = serve(&data(GF), day).await;
+/// Stops the adapter after some state changes, and starts it again. `small_buffer` is less than the rest of the day.
+async fn check_absence(day: &Day, speed: f64, small_buffer: usize) {
+    for (buffer, out_of_range) in [(100_000, false), (small_buffer, true)] {
+        let served = day.serve(|replay| (replay.speed, replay.buffer) = (speed, buffer)).await;
         let dir = tempfile::tempdir().unwrap();
-        let first = plant(dir.path(), options(served.address, "GFAgie01"));
+        let patient = Options { heartbeat_ms: 2_000, ..options(served.address, day.device) };
+        let first = plant_at(dir.path(), patient.clone(), day.clock());
+        first.until("the first document", |events| !events.is_empty()).await;
         let replay = served.replay.clone();
         let feeding = tokio::spawn(async move { replay.feed().await });
-        first.until("some states", |events| told(events).len() > 20).await;
+        first.until("some states", |events| told(events).len() > 8).await;
         first.stop().await;
         // The agent is away while the machine goes on.
         tokio::time::sleep(Duration::from_millis(1200)).await;
-        let patient = Options { heartbeat_ms: 2_000, ..options(served.address, "GFAgie01") };
-        let again = plant(dir.path(), patient);
+        while out_of_range && !served.replay.is_over() {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        let again = plant_at(dir.path(), patient, day.clock());
         feeding.await.unwrap();
+        again.until("a gap", |events| !gaps(events).is_empty()).await;
         let events = again.settled().await;
         let reasons = gaps(&events);
-        assert!(!reasons.is_empty());
         assert!(reasons.iter().all(|why| why.contains("OUT_OF_RANGE") == out_of_range), "{reasons:?}");
         if !out_of_range {
             assert_eq!(reasons.len(), 1, "{reasons:?}");
-            assert_same(&told(&events), &recorded(&unzipped(GF), &GF_CONDITIONS), "with an absence");
+            assert_same(&told(&events), &recorded(&day.shdr, day.conditions), "with an absence");
         }
         again.stop().await;
         served.serving.abort();
@@ -351,10 +301,15 @@ async fn away_too_long_is_out_of_range_and_leaves_a_gap_while_a_short_absence_is
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn away_too_long_is_out_of_range_and_leaves_a_gap_while_a_short_absence_is_made_up() {
+    check_absence(&Day::own(), 5_000.0, 40).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cut_line_makes_the_state_unknown_and_leaves_a_gap_when_it_is_back() {
-    let served = serve(&data(GF), replay::Options { speed: 500.0, ..replay::Options::new("GFAgie01") }).await;
+    let served = Day::own().serve(|replay| replay.speed = 500.0).await;
     let dir = tempfile::tempdir().unwrap();
-    let plant = plant(dir.path(), Options { heartbeat_ms: 100, ..options(served.address, "GFAgie01") });
+    let plant = plant(dir.path(), Options { heartbeat_ms: 100, ..options(served.address, "mill") });
     let replay = served.replay.clone();
     let feeding = tokio::spawn(async move { replay.feed().await });
     plant
@@ -413,16 +368,16 @@ enum Manner {
 async fn bad_server(manner: Manner) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let devices = unzipped("smstestbed_Devices.xml.gz");
+
     tokio::spawn(async move {
         loop {
             let (mut socket, _) = listener.accept().await.unwrap();
-            let devices = devices.clone();
+
             tokio::spawn(async move {
                 let mut request = vec![0; 2000];
                 let read = socket.read(&mut request).await.unwrap_or(0);
                 let request = String::from_utf8_lossy(&request[..read]).into_owned();
-                let _ = misbehave(&mut socket, &request, manner, &devices).await;
+                let _ = misbehave(&mut socket, &request, manner, SHOP).await;
             });
         }
     });
@@ -513,7 +468,7 @@ async fn servers_that_misbehave_are_refused_and_tried_again() {
     for manner in manners {
         let dir = tempfile::tempdir().unwrap();
         let address = bad_server(manner).await;
-        plants.push((manner, plant(dir.path(), options(address, "GFAgie01")), dir));
+        plants.push((manner, plant(dir.path(), options(address, "mill")), dir));
     }
     let deadline = tokio::time::Instant::now() + Duration::from_secs(30);
     for (manner, plant, _dir) in plants {
@@ -533,13 +488,13 @@ async fn servers_that_misbehave_are_refused_and_tried_again() {
 
 #[tokio::test]
 async fn a_device_or_item_that_is_not_there_is_named_with_what_is() {
-    let served = serve(&data(GF), replay::Options::new("GFAgie01")).await;
-    let wrong_device = options(served.address, "GFAgie99");
+    let served = Day::own().serve(|_| {}).await;
+    let wrong_device = options(served.address, "mill-9");
     let table = SignalFile::Source("counter".to_owned()).into();
     let wrong_item =
-        Options { signals: [(Signal::PartCount, table)].into(), ..options(served.address, "GFAgie01") };
+        Options { signals: [(Signal::PartCount, table)].into(), ..options(served.address, "mill") };
     for (options, expected) in [
-        (wrong_device, "device \"GFAgie99\" is not there; the MTConnect agent has GFAgie01, Mazak01"),
+        (wrong_device, "device \"mill-9\" was not found; the MTConnect agent has mill, turning, saw"),
         (
             wrong_item,
             "part_count is mapped to \"counter\", which the device does not have; it has avail, estop",
@@ -562,75 +517,28 @@ async fn a_device_or_item_that_is_not_there_is_named_with_what_is() {
     served.serving.abort();
 }
 
-/// Which data items stand for which signals, on the models of many makers, as somebody who reads the models would
-/// say. A model without an execution is refused with what it has.
+/// The items that the adapter chooses for a device, or why it refuses the device.
+fn described(devices: &str, name: &str) -> String {
+    let device = document::devices(devices).unwrap().into_iter().find(|device| device.name == name).unwrap();
+    match signals::resolve(&device, &BTreeMap::new(), None) {
+        Ok(mapping) => mapping.describe(),
+        Err(refused) => refused.to_string(),
+    }
+}
+
 #[test]
 fn each_model_is_read_with_its_own_signals() {
-    let models = |file: &str| {
-        let bytes = std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("data").join(file)).unwrap();
-        let mut text = String::new();
-        GzDecoder::new(bytes.as_slice()).read_to_string(&mut text).unwrap();
-        document::devices(&text).unwrap()
-    };
-    let described = |file: &str, name: &str| {
-        let device = models(file).into_iter().find(|device| device.name == name).unwrap();
-        match signals::resolve(&device, &BTreeMap::new(), None) {
-            Ok(mapping) => mapping.describe(),
-            Err(refused) => refused.to_string(),
-        }
-    };
-    let expected = [
-        (
-            "haas",
-            "Haas_1",
-            "part_count=PartCount availability=avail mode=c1 program=c2 execution=c3 emergency_stop=estop 2 conditions",
-        ),
-        (
-            "fanuc",
-            "Fanuc-4Axis",
-            "availability=avail load=c4 mode=cn3 program=cn5 execution=cn6 emergency_stop=estop 18 conditions",
-        ),
-        (
-            "SimpleDevice",
-            "SimpleCnc",
-            "execution=a01c7f30 part_count=d2e9e4a0 availability=d5b078a0 mode=if36ff60 program=k8dd9030 load=r1841b70 emergency_stop=x7ca94e0 6 conditions",
-        ),
-        (
-            "SimpleDevice",
-            "SampleDevice2",
-            "the device has no data item of type EXECUTION; map `execution` to one of avail, yef53bc0, p5c01a20",
-        ),
-        (
-            "data_set",
-            "LinuxCNC",
-            "the device has no data item of type EXECUTION; map `execution` to one of alarm, d_asset_chg, d_asset_rem, Sspeed, Smode, vars, coils, vars2, mode, line, program, wpo, power",
-        ),
-    ];
-    let nist = "smstestbed_Devices";
-    let of_nist = [
-        (
-            "GFAgie01",
-            "availability=dtop_1 emergency_stop=dtop_2 execution=path_basic_2 mode=path_basic_3 program=path_basic_4 8 conditions",
-        ),
-        // Its B axis tilts; the spindle is on C.
-        (
-            "Mazak01",
-            "load=C_1 emergency_stop=controller_4 availability=dtop_1 power_state=electric_1 program=path_1 execution=path_13 mode=path_14 part_count=path_6 21 conditions",
-        ),
-        (
-            "Mazak03",
-            "load=S_3 availability=dtop_1 power_state=electric_2 execution=path_10 mode=path_11 program=path_3 part_count=path_96 25 conditions",
-        ),
-        (
-            "Hurco04",
-            "emergency_stop=controller_1 availability=dtop_1 program=path_2 part_count=path_4 execution=path_5 0 conditions",
-        ),
-    ];
-    for (file, name, words) in expected {
-        assert_eq!(described(&format!("cppagent/{file}.xml.gz"), name), words);
-    }
-    for (name, words) in of_nist {
-        let described = described(&format!("nist/{nist}.xml.gz"), name);
-        assert_eq!(described.replace(&format!("{name}-"), ""), words);
-    }
+    assert_eq!(
+        described(SHOP, "mill"),
+        "availability=m-avail load=m-c-load emergency_stop=m-estop execution=m-execution mode=m-mode \
+         part_count=m-parts program=m-program 1 conditions"
+    );
+    assert_eq!(
+        described(SHOP, "turning"),
+        "execution=t-execution part_count=t-good power_state=t-line load=t-s-load 2 conditions"
+    );
+    assert_eq!(
+        described(SHOP, "saw"),
+        "the device has no data item of type EXECUTION; map `execution` to one of avail, s-note"
+    );
 }

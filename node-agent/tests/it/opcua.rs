@@ -1,10 +1,10 @@
-//! The OPC UA adapter against a server of another make (asyncua, in Python): both generations of the
-//! machine-tool model, security, restarts, silence, and what cannot be read.
+//! Tests of the OPC UA adapter against asyncua: both MachineTool generations, security, restarts, stalls and bad values.
 
 use crate::support::counterpart::{Counterpart, free_port};
 use crate::support::plant::{Plant, states};
 use millpool_node_agent::adapter::Time;
 use millpool_node_agent::adapter::history::Rules;
+use millpool_node_agent::adapter::manual_report::{Word, WordError};
 use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
 use millpool_node_agent::adapter::opcua::jobs::{Order, Verb};
 use millpool_node_agent::adapter::opcua::pki::Pki;
@@ -13,7 +13,6 @@ use millpool_node_agent::adapter::opcua::space::Space;
 use millpool_node_agent::adapter::opcua::{
     self, CHANNEL_LIFETIME, Identity, MachineOptions, Password, Security, Server, Signal, discover,
 };
-use millpool_node_agent::adapter::word::{Word, WordError};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState as State};
 use serde_json::json;
@@ -291,7 +290,7 @@ async fn a_secured_line() {
         .until_report("m", "a certificate without the address", |report| {
             let trouble = report.trouble.as_deref();
             trouble.is_some_and(|why| {
-                why.contains("does not name the address") && why.contains("pinned_certificate")
+                why.contains("is not valid for this address") && why.contains("pinned_certificate")
             })
         })
         .await;
@@ -399,8 +398,8 @@ async fn what_cannot_be_read_is_named_and_the_rest_works_on() {
     control.tell(json!({"do": "item", "machine": "LATHE-02", "state": "Executing"})).await;
     plant.until_state("good", State::Producing).await;
     for (id, expected) in [
-        ("nobody", "machine \"5AX-99\" is not there; the server has 5AX-01, LATHE-02"),
-        ("any", "machine \"(none named)\" is not there; the server has 5AX-01, LATHE-02"),
+        ("nobody", "machine \"5AX-99\" was not found; the server has 5AX-01, LATHE-02"),
+        ("any", "machine \"(not set)\" was not found; the server has 5AX-01, LATHE-02"),
         (
             "no-node",
             "load is mapped to \"Monitoring/Spindle9/Load\", which the server does not have; Monitoring has",
@@ -410,10 +409,10 @@ async fn what_cannot_be_read_is_named_and_the_rest_works_on() {
             "load is mapped to \"nsu=urn:elsewhere;s=Load\", which the server does not have; its namespaces are",
         ),
         ("no-id", "load is mapped to \"i=999999\", which the server does not have"),
-        ("index", "\"ns=7;s=Load\" names a namespace by its index, which changes; write nsu=URI;..."),
+        ("index", "\"ns=7;s=Load\" uses a namespace index, which can change; use nsu=URI;..."),
         (
             "unit",
-            "power is mapped to \"Monitoring/AcActivePowerTotal\", which is in kW or KWT; the mapping says \"WTT\"",
+            "power is mapped to \"Monitoring/AcActivePowerTotal\", which has the unit kW or KWT, but the mapping expects \"WTT\"",
         ),
     ] {
         let trouble = plant.report(id).trouble.unwrap_or_default();

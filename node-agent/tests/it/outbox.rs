@@ -1,9 +1,9 @@
-//! The outbox under crashes, damage and pressure.
+//! Outbox tests: crashes, damage and backpressure.
 
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::outbox::log::{Log, LogError, SEGMENT_BYTES_MAX};
 use millpool_node_agent::outbox::record::Group;
-use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Entry, Mark, Outbox};
+use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Checkpoint, Entry, Outbox};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     AgentEvent, MachineDown, MachineState, MachineUp, OperationFinished, OperationScrapped, OperationStarted,
@@ -29,7 +29,10 @@ fn finished(name: &str) -> AgentEvent {
 }
 
 fn entry(events: Vec<AgentEvent>, mark: &str) -> Entry {
-    Entry { events, mark: Some(Mark { key: "m".to_owned(), state: mark.to_owned().into_bytes().into() }) }
+    Entry {
+        events,
+        mark: Some(Checkpoint { key: "m".to_owned(), state: mark.to_owned().into_bytes().into() }),
+    }
 }
 
 fn name(event: &AgentEvent) -> String {
@@ -339,7 +342,7 @@ fn what_is_acknowledged_is_known_after_a_restart() {
 }
 
 fn small(dir: &Path) -> Outbox {
-    outbox::open(&outbox::Options { dir: dir.to_owned(), bytes_max: BYTES_MAX_LEAST }, &Ground::Machine)
+    outbox::open(&outbox::Options { dir: dir.to_owned(), bytes_max: BYTES_MAX_LEAST }, &Environment::Machine)
         .unwrap()
 }
 

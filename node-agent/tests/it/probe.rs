@@ -1,7 +1,8 @@
-//! `probe` prints live values and a block that the configuration accepts.
+//! Tests that `probe` prints live values and a valid configuration block.
 
 use crate::gateways::machines;
 use crate::support::counterpart::{Counterpart, free_port};
+use crate::support::day::Day;
 use crate::support::mosquitto::{Edge, Mosquitto, options};
 use axum::http::{HeaderMap, StatusCode};
 use millpool_node_agent::agent::Adapter;
@@ -63,16 +64,28 @@ async fn a_json_gateway() {
     assert_eq!(machines(&report).unwrap()[0].id, "hall-cnc1");
 }
 
-#[tokio::test]
-async fn an_mtconnect_agent_over_https_is_read_only_with_its_authority() {
+/// A self-signed certificate. `openssl req -x509` marks its certificates as a CA.
+fn self_signed(host: &str, is_ca: bool, last_year: i32) -> (rcgen::Certificate, rcgen::KeyPair) {
+    let mut params = rcgen::CertificateParams::new([host.to_owned()]).unwrap();
+    params.not_after = rcgen::date_time_ymd(last_year, 12, 31);
+    if is_ca {
+        params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    }
+    let key = rcgen::KeyPair::generate().unwrap();
+    (params.self_signed(&key).unwrap(), key)
+}
+
+/// Probes an HTTPS server that has this certificate and key, with `trusted` as the CA file.
+async fn probe_https(
+    (certificate, key): &(rcgen::Certificate, rcgen::KeyPair),
+    trusted: &rcgen::Certificate,
+) -> Result<String, String> {
     use std::io::{Read as _, Write as _};
-    let [own, other] =
-        [(); 2].map(|()| rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap());
-    let key = rustls::pki_types::PrivatePkcs8KeyDer::from(own.signing_key.serialize_der());
+    let key = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
     let config = rustls::ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into());
     let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
     let config =
-        std::sync::Arc::new(config.with_single_cert(vec![own.cert.der().clone()], key.into()).unwrap());
+        std::sync::Arc::new(config.with_single_cert(vec![certificate.der().clone()], key.into()).unwrap());
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("https://{}", listener.local_addr().unwrap());
     std::thread::spawn(move || {
@@ -91,10 +104,33 @@ async fn an_mtconnect_agent_over_https_is_read_only_with_its_authority() {
         }
     });
     let ca = tempfile::NamedTempFile::new().unwrap();
-    let flags = Flags { url, ca_file: Some(ca.path().into()), ..Flags::default() };
-    std::fs::write(&ca, other.cert.pem()).unwrap();
-    let refused = probe(&flags, &[]).await.unwrap_err();
-    assert!(refused.starts_with("certificate"), "{refused}");
-    std::fs::write(&ca, own.cert.pem()).unwrap();
-    assert_eq!(machines(&probe(&flags, &[]).await.unwrap()).unwrap()[0].id, "lathe");
+    std::fs::write(&ca, trusted.pem()).unwrap();
+    probe(&Flags { url, ca_file: Some(ca.path().into()), ..Flags::default() }, &[]).await
+}
+
+#[tokio::test]
+async fn an_mtconnect_agent_over_https_is_read_only_with_a_trusted_and_valid_certificate() {
+    for is_ca in [false, true] {
+        let [own, other] = [(); 2].map(|()| self_signed("127.0.0.1", is_ca, 2200));
+        assert_eq!(machines(&probe_https(&own, &own.0).await.unwrap()).unwrap()[0].id, "lathe");
+        let (misnamed, expired) =
+            (self_signed("lathe.example", is_ca, 2200), self_signed("127.0.0.1", is_ca, 2001));
+        for (server, trusted) in [(&own, &other), (&misnamed, &misnamed), (&expired, &expired)] {
+            let refused = probe_https(server, &trusted.0).await.unwrap_err();
+            assert!(refused.starts_with("certificate"), "{refused}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_url_that_ends_with_the_device_gives_a_block_with_the_base_url() {
+    let served = Day::own().serve(|_| {}).await;
+    let flags = Flags { url: format!("http://{}/mill/current", served.address), ..Flags::default() };
+    let report = probe(&flags, &[]).await.unwrap();
+    let found = machines(&report).unwrap();
+    let Adapter::Mtconnect(options) = &found[0].adapter else { panic!("{report}") };
+    assert_eq!(
+        (&options.url, options.device.as_deref()),
+        (&format!("http://{}", served.address), Some("mill"))
+    );
 }

@@ -1,5 +1,4 @@
-//! The plant as an edge node behind Debian's mosquitto: births, aliases and the sequence as a host needs them, rebirths, deaths
-//! and wills, a broker that is killed or frozen, and commands that nobody may give.
+//! Tests of the Sparkplug publisher against mosquitto: births, aliases, sequence numbers, deaths and broker failures.
 
 use crate::support::mosquitto::{Mosquitto, now_ms, of_user, options, secured};
 use crate::support::plant::{Plant, states};
@@ -11,7 +10,7 @@ use millpool_node_agent::adapter::sparkplug::{self, Address, Broker, MachineOpti
 use millpool_node_agent::adapter::{Identity, Time};
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::{Health, Over, Publishing};
 use millpool_node_agent::publish::{self, Options};
 use millpool_proto::v1::{DispatchItem, DispatchList, MachineState as State};
@@ -29,7 +28,7 @@ const MOMENT: Duration = Duration::from_millis(900);
 
 /// A plant's agent, as far as it is published.
 struct Site {
-    /// The plant's id, its broker's port among it: meters are the process' own, whichever test asks.
+    /// The plant's id, its broker's port among it: metrics are the process' own, whichever test asks.
     id: String,
     health: Health,
     dispatch: Dispatch,
@@ -51,7 +50,7 @@ impl Site {
     fn start(dir: &Path, broker: Broker) -> Self {
         let id = format!("plant-{}", broker.port);
         let health = Health::new(&id, "agent");
-        let dispatch = Dispatch::open(dir, &id, &Ground::Machine).unwrap();
+        let dispatch = Dispatch::open(dir, &id, &Environment::Machine).unwrap();
         let stop = CancellationToken::new();
         let plant = publish::Plant {
             id: id.clone(),
@@ -286,7 +285,7 @@ impl Picture {
 /// From the first birth to a late host that gets everything by a rebirth, and a stop that says so.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_plant_is_born_tells_what_changes_and_says_when_it_goes() {
-    let meters = &*crate::support::METERS;
+    let metrics = &*crate::support::METRICS;
     let mosquitto = Mosquitto::open().await;
     let host = Host::open(mosquitto.port).await;
     let dir = tempfile::tempdir().unwrap();
@@ -389,9 +388,9 @@ async fn a_plant_is_born_tells_what_changes_and_says_when_it_goes() {
     assert!(late.said().is_empty(), "a command had an effect: {:#?}", late.said());
     let plant = site.id.clone();
     let ignored = format!("millpool_agent_publish_commands_ignored_total{{plant=\"{plant}\"}} 5");
-    assert!(meters.render().contains(&ignored), "{}", meters.render());
+    assert!(metrics.render().contains(&ignored), "{}", metrics.render());
     let publishing = |is: u8| format!("millpool_agent_publishing{{plant=\"{plant}\"}} {is}");
-    assert!(meters.render().contains(&publishing(1)), "{}", meters.render());
+    assert!(metrics.render().contains(&publishing(1)), "{}", metrics.render());
 
     site.stop().await;
     tokio::time::sleep(MOMENT).await;
@@ -401,7 +400,7 @@ async fn a_plant_is_born_tells_what_changes_and_says_when_it_goes() {
         (vec!["NDEATH"], 0, None),
         "{gone:#?}"
     );
-    assert!(meters.render().contains(&publishing(0)), "{}", meters.render());
+    assert!(metrics.render().contains(&publishing(0)), "{}", metrics.render());
 }
 
 /// A broker that is killed: after it is back all is born anew, in a session of its own, with the latest. An agent that is killed
@@ -503,8 +502,8 @@ async fn a_secured_broker() {
     let stranger = rcgen::generate_simple_self_signed(vec!["stranger".to_owned()]).unwrap().cert.pem();
     let dir = tempfile::tempdir().unwrap();
     for (name, broker, expected) in [
-        ("wrong", with("wrong", &ca_pem, "wrong"), "the broker refuses the user \"millpool\": "),
-        ("other", with("right", &stranger, "other"), "the certificates do not fit: "),
+        ("wrong", with("wrong", &ca_pem, "wrong"), "the broker rejected the user \"millpool\": "),
+        ("other", with("right", &stranger, "other"), "TLS certificate error: "),
         ("plain", broker(mosquitto.port), ""),
     ] {
         let site = Site::start(&dir.path().join(name), broker);

@@ -1,5 +1,4 @@
-//! Remote operation, from the coordinator's stream to a control of another make: what is asked, what is refused, and
-//! what is told of it.
+//! Tests of remote operation, from the coordinator's stream to an asyncua control.
 
 use crate::support::counterpart::{Counterpart, free_port};
 use crate::support::{Cable, Coordinator, timing};
@@ -9,7 +8,7 @@ use millpool_node_agent::adapter::opcua::{self, CHANNEL_LIFETIME, Identity, Secu
 use millpool_node_agent::adapter::{Time, manual};
 use millpool_node_agent::agent::{self, Adapter, Agent, Machine};
 use millpool_node_agent::clock::Clock;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::Health;
 use millpool_node_agent::outbox::BYTES_MAX_DEFAULT;
 use millpool_node_agent::remote::consent::Rule;
@@ -113,7 +112,7 @@ impl Plant {
             timing: timing(),
             machines,
         };
-        let agent = Agent::open(options, Clock::default(), Ground::Machine).unwrap();
+        let agent = Agent::open(options, Clock::default(), Environment::Machine).unwrap();
         let (told, health, stop) = (agent.remote(), agent.health(), CancellationToken::new());
         let quarantine = agent.quarantine();
         let running = agent.run(stop.clone());
@@ -237,21 +236,24 @@ async fn a_job_is_stored_started_paused_and_resumed_from_afar_within_the_limits(
     let shown = plant.health.report().machines["m"].session.clone();
     assert_eq!(shown.as_deref(), Some("s000003 of bo, for b000007/0"));
     let refused = plant.ask(&open, RemoteVerb::Start).await;
-    assert_eq!(words(&refused), (RemoteVerdict::Refused, "the plant has not agreed that the machine moves"));
+    assert_eq!(
+        words(&refused),
+        (RemoteVerdict::Refused, "the plant has not given consent to machine motion")
+    );
     // Nor is it enough that somebody far away agrees, where the plant does not say that it is.
     let afar = RemoteCommand { consent_s: 600, ..command(RemoteVerb::Consent, "member:ya") };
     let afar = plant.ask_command(&open, afar).await;
-    let console = "this plant agrees, and lets programs out, at its own console only";
+    let console = "this plant gives consent and releases programs only at its own console";
     assert_eq!(words(&afar), (RemoteVerdict::Refused, console));
     let hour = Duration::from_secs(3600);
-    assert!(plant.consent("lathe", None, hour).await.unwrap_err().contains("not remotely operated"));
-    assert!(plant.consent("m", None, 9 * hour).await.unwrap_err().contains("accepted is 1 s to 8 h"));
+    assert!(plant.consent("lathe", None, hour).await.unwrap_err().contains("cannot be operated remotely"));
+    assert!(plant.consent("m", None, 9 * hour).await.unwrap_err().contains("expected 1 s to 8 h"));
     plant.consent("m", Some("b000009/0"), hour).await.unwrap();
     assert_eq!(plant.ask(&open, RemoteVerb::Start).await.verdict(), RemoteVerdict::Refused, "another's job");
     plant.consent("m", Some("b000007/0"), hour).await.unwrap();
     control.tell(door(0)).await;
     let open_door = plant.ask(&open, RemoteVerb::Start).await;
-    assert_eq!(words(&open_door), (RemoteVerdict::Refused, "interlock \"door\" is open: open"));
+    assert_eq!(words(&open_door), (RemoteVerdict::Refused, "interlock \"door\" is not satisfied: open"));
     assert_eq!(open_door.consent, "anna");
     assert!(open_door.interlocks.iter().any(|lock| lock.name == "door" && !lock.holds), "{open_door:#?}");
     control
@@ -264,18 +266,18 @@ async fn a_job_is_stored_started_paused_and_resumed_from_afar_within_the_limits(
     assert_eq!((started.verdict(), started.return_status), (RemoteVerdict::Done, 1), "{started:#?}");
     assert_eq!(started.interlocks.len(), 8);
     let program = started.interlocks.iter().find(|lock| lock.name == "program").unwrap();
-    assert_eq!(program.seen, "the plant's own");
+    assert_eq!(program.seen, "the plant's own program");
     assert!(started.interlocks.iter().all(|lock| lock.holds));
     plant.until_state("producing").await;
     assert_eq!(plant.health.report().machines["m"].operation.as_deref(), Some("b000007/0"));
     let again = plant.ask(&open, RemoteVerb::Start).await;
-    assert!(again.words.contains("interlock \"at rest\" is open: producing"), "{again:#?}");
+    assert!(again.words.contains("interlock \"at rest\" is not satisfied: producing"), "{again:#?}");
 
     assert_eq!(plant.ask(&open, RemoteVerb::Pause).await.verdict(), RemoteVerdict::Done);
     plant.until_state("held").await;
     let nonce = plant.send(&open, RemoteVerb::Abort, "buyer:bo");
     let abort = plant.outcome(3, nonce).await;
-    assert_eq!(words(&abort), (RemoteVerdict::Refused, "only the plant may ask that"));
+    assert_eq!(words(&abort), (RemoteVerdict::Refused, "only the plant may send this command"));
     assert_eq!(plant.ask(&open, RemoteVerb::Resume).await.verdict(), RemoteVerdict::Done);
     plant.until_state("producing").await;
     let cancel = plant.ask(&open, RemoteVerb::Cancel).await;
@@ -283,10 +285,10 @@ async fn a_job_is_stored_started_paused_and_resumed_from_afar_within_the_limits(
 
     // A machine that only people tell of; a session that was never opened; an earlier one.
     let lathe = plant.ask(&session(4, "lathe"), RemoteVerb::Pause).await;
-    assert!(lathe.words.contains("its protocol cannot command it"), "{lathe:#?}");
+    assert!(lathe.words.contains("its protocol is read-only"), "{lathe:#?}");
     for epoch in [2, 9] {
         let outcome = plant.ask(&session(epoch, "m"), RemoteVerb::Pause).await;
-        assert!(outcome.words.contains("the session is over"), "{outcome:#?}");
+        assert!(outcome.words.contains("the session is closed"), "{outcome:#?}");
     }
     assert!(!control.said().iter().any(|line| line.starts_with("FORBIDDEN")), "{:?}", control.said());
     plant.stop().await;
@@ -315,8 +317,7 @@ async fn a_permission_that_the_machine_has_not_used_is_taken_back_when_the_line_
     assert_eq!(standing(&mut control).await, "AllowedToStart");
     // It would begin with another program than it was allowed to.
     let changed = plant.ask(&first, RemoteVerb::Update).await;
-    let open =
-        "interlock \"job\" is open: the machine may begin it at any moment; revoke-start takes that back";
+    let open = "interlock \"job\" is not satisfied: the machine may start it at any moment; use revoke-start to prevent that";
     assert_eq!(words(&changed), (RemoteVerdict::Refused, open));
 
     // The line is cut: what was not used is taken back, within the lease and a moment.
@@ -325,7 +326,10 @@ async fn a_permission_that_the_machine_has_not_used_is_taken_back_when_the_line_
     plant.cable.unplug(false);
     // It is on record, beside the command that gave it.
     let back = plant.told(1, 3, true).await;
-    assert_eq!(back.words, "the line to the coordinator was lost; the machine: done (return status 1)");
+    assert_eq!(
+        back.words,
+        "the connection to the coordinator was lost; the machine's response: done (return status 1)"
+    );
     let started = plant.ask(&first, RemoteVerb::Start).await;
     assert_eq!(started.verdict(), RemoteVerdict::Done, "{started:#?}");
     assert_eq!(standing(&mut control).await, "AllowedToStart");
@@ -394,7 +398,7 @@ async fn a_program_is_quarantined_released_and_started_only_while_it_is_what_it_
 
     // The plant lets it out, by its hash, and nobody else; never over a program of its own.
     let buyer = plant.ask_command(&open, about(RemoteVerb::Release, "buyer:bo", "part.nc", first)).await;
-    assert_eq!(words(&buyer), (RemoteVerdict::Refused, "only the plant may ask that"));
+    assert_eq!(words(&buyer), (RemoteVerdict::Refused, "only the plant may send this command"));
     let stored = about(RemoteVerb::Store, "buyer:bo", "part.nc", first);
     let early = plant.ask_command(&open, stored.clone()).await;
     assert!(early.words.contains("part.nc was not released here"), "{early:#?}");
@@ -409,7 +413,7 @@ async fn a_program_is_quarantined_released_and_started_only_while_it_is_what_it_
     );
     let own = Program::read("own.nc", &hash(first)).unwrap();
     let refused = plant.program("m", &own, true).await.unwrap_err();
-    assert!(refused.contains("is the plant's own and is not replaced"), "{refused}");
+    assert!(refused.contains("is the plant's own program and is never replaced"), "{refused}");
     assert_eq!(std::fs::read_to_string(folder.path().join("own.nc")).unwrap(), "M30");
     plant.program("m", &own, false).await.unwrap();
     assert!(plant.quarantine.list().is_empty());
@@ -427,12 +431,15 @@ async fn a_program_is_quarantined_released_and_started_only_while_it_is_what_it_
     );
     std::fs::write(folder.path().join("part.nc"), "G0 X9 (somebody's)").unwrap();
     let changed = plant.ask(&open, RemoteVerb::Start).await;
-    assert!(changed.words.contains("interlock \"program\" is open: part.nc has SHA-256"), "{changed:#?}");
+    assert!(
+        changed.words.contains("interlock \"program\" is not satisfied: part.nc has SHA-256"),
+        "{changed:#?}"
+    );
     std::fs::write(folder.path().join("part.nc"), first).unwrap();
     let withdrawn = plant.ask_command(&open, command(RemoteVerb::Withdraw, "member:ya")).await;
     assert_eq!(withdrawn.verdict(), RemoteVerdict::Done);
     let start = plant.ask(&open, RemoteVerb::Start).await;
-    assert_eq!(words(&start), (RemoteVerdict::Refused, "the plant has not agreed that the machine moves"));
+    assert_eq!(words(&start), (RemoteVerdict::Refused, "the plant has not given consent to machine motion"));
     let agreed = RemoteCommand { consent_s: 600, ..command(RemoteVerb::Consent, "member:ya") };
     plant.ask_command(&open, agreed).await;
     let started = plant.ask(&open, RemoteVerb::Start).await;
@@ -451,7 +458,7 @@ async fn a_program_is_quarantined_released_and_started_only_while_it_is_what_it_
     let put = plant.ask_command(&open, about(RemoteVerb::Put, "buyer:bo", "part.nc", third)).await;
     assert_eq!(put.verdict(), RemoteVerdict::Done, "{put:#?}");
     let in_use = plant.ask_command(&open, about(RemoteVerb::Release, "member:ya", "part.nc", third)).await;
-    assert!(in_use.words.contains("part.nc is in use and is not replaced"), "{in_use:#?}");
+    assert!(in_use.words.contains("part.nc is in use and cannot be replaced"), "{in_use:#?}");
     assert_eq!(std::fs::read_to_string(folder.path().join("part.nc")).unwrap(), first);
 
     // Where the plant names no folder it takes no programs.

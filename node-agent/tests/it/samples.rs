@@ -1,21 +1,18 @@
-//! Raw samples: what an adapter reads is what is kept, for as long as the plant wants, and what is asked for comes back; a
-//! store that is damaged, too large or not there keeps nobody from working.
+//! Tests of raw samples: storage, retention, queries, and a damaged, full or missing store.
 
+use crate::support::day::{Day, Served, ms};
 use crate::support::plant::Plant;
-use flate2::read::GzDecoder;
 use millpool_node_agent::adapter::history::Rules;
 use millpool_node_agent::adapter::mapping::SignalFile;
 use millpool_node_agent::adapter::{Time, mtconnect};
-use millpool_node_agent::clock::{Clock, SCALE_MAX};
+use millpool_node_agent::clock::Clock;
 use millpool_node_agent::health::{Health, SamplesReport};
-use millpool_node_agent::replay::{self, Replay};
 use millpool_node_agent::samples::ask::Part;
 use millpool_node_agent::samples::{
     DAMAGED, FOLDER, Options, Question, Reading, Readings, Row, Samples, Signal, Tally, Value,
 };
 use millpool_proto::v1::agent_event::What;
 use std::collections::BTreeSet;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
@@ -108,7 +105,7 @@ async fn samples_are_kept_for_their_days_through_restarts_also_where_the_clock_i
 async fn where_there_is_no_room_the_oldest_days_go_and_today_stays_and_takes_no_more() {
     let too_large = Options { bytes_max: 1, ..Options::default() };
     let disk_full = Options { free_bytes_min: u64::MAX, ..Options::default() };
-    for (options, why) in [(too_large, "bytes_max"), (disk_full, "the disk has too little room")] {
+    for (options, why) in [(too_large, "bytes_max"), (disk_full, "the disk has too little free space")] {
         let dir = tempfile::tempdir().unwrap();
         let store = Store::open(dir.path(), Options::default(), || NOON_MS);
         let powers = [(NOON_MS - 2 * DAY_MS, 2.0), (NOON_MS - DAY_MS, 1.0), (NOON_MS - 5_000, 0.0)];
@@ -267,7 +264,7 @@ async fn a_damaged_store_is_moved_aside_or_said_to_be_broken_and_new_samples_are
                 assert_eq!((rows.len(), summary), (0, Ok(Vec::new())), "{what}");
             } else if let Err(why) = summary {
                 broken += 1;
-                assert!(why.contains("cannot be read to the end"), "{what}");
+                assert!(why.contains("failed before the end"), "{what}");
             } else if name.extension().is_none_or(|kind| kind != "jnl")
                 && !(harm == Harm::Gone && name.ends_with("current"))
             {
@@ -384,32 +381,26 @@ async fn a_full_disk_is_shown_keeps_nobody_waiting_and_is_gone_on_with_when_ther
     store.samples.close().await;
 }
 
-/// The samples of a recorded day are its lines: the spindle's load with its times, thinned, and every change of state.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_machine_reads_is_what_is_kept() {
-    let data = |name: &str| {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/nist").join(name);
-        std::fs::read(file).unwrap()
-    };
-    let unzipped = |name: &str| {
-        let mut text = String::new();
-        GzDecoder::new(data(name).as_slice()).read_to_string(&mut text).unwrap();
-        text
-    };
-    let recording = "Mazak03-20161220-20161221.shdr.txt.gz";
-    let day = replay::Options { speed: 5_000.0, ..replay::Options::new("Mazak03") };
-    let replay = Replay::new(&unzipped("smstestbed_Devices.xml.gz"), &data(recording), day).unwrap();
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
-    let router = replay.router();
-    let serving = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
+    check_samples(&Day::own(), "spindle_load", || ms("2026-11-24T00:00:00Z")).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs public data: make conformance DATA=DIR"]
+async fn conformance_what_a_real_machine_reads_is_what_is_kept() {
+    check_samples(&Day::mazak03(), "S2load", || ms("2016-12-21T12:00:00Z")).await;
+}
+
+/// The samples of a recorded day are its lines: the spindle's load with its times, thinned, and every change of state.
+async fn check_samples(day: &Day, load_item: &str, store_now_ms: fn() -> i64) {
+    let Served { replay, address, serving } = day.serve(|replay| replay.speed = 5_000.0).await;
     let dir = tempfile::tempdir().unwrap();
-    // 2016-12-21, 12:00: when the recording is over.
-    let store = Store::open(dir.path(), Options::default(), || 1_482_321_600_000);
-    let load = SignalFile::Source("S2load".to_owned()).into();
+    let store = Store::open(dir.path(), Options::default(), store_now_ms);
+    let load = SignalFile::Source(load_item.to_owned()).into();
     let options = mtconnect::Options {
         url: format!("http://{address}"),
-        device: Some("Mazak03".to_owned()),
+        device: Some(day.device.to_owned()),
         heartbeat_ms: 2_000,
         interval_ms: 5,
         time: Time::Source,
@@ -421,7 +412,7 @@ async fn what_a_machine_reads_is_what_is_kept() {
     let samples = store.samples.clone();
     let plant = Plant::start(&dir.path().join("agent"), |mut shop, stop| {
         shop.samples = samples;
-        shop.clock = Clock::new(Clock::default().now_ms(), 1_482_451_200_000, SCALE_MAX);
+        shop.clock = day.clock();
         mtconnect::run("m".to_owned(), options, client, shop, stop)
     });
     plant.until("the first document", |events| !events.is_empty()).await;
@@ -447,12 +438,12 @@ async fn what_a_machine_reads_is_what_is_kept() {
     assert!(kept.len() > 20);
     assert_eq!(kept[1..], told[1..], "every change of state, with its time");
 
-    let shdr = unzipped(recording);
-    let lines: Vec<(i64, &str)> = shdr
+    let lines: Vec<(i64, &str)> = day
+        .shdr
         .lines()
         .filter_map(|line| {
             let fields: Vec<_> = line.split('|').collect();
-            let at = fields.iter().skip(1).step_by(2).position(|name| *name == "S2load")?;
+            let at = fields.iter().skip(1).step_by(2).position(|name| *name == load_item)?;
             let at_ms = fields[0].parse::<jiff::Timestamp>().ok()?.as_millisecond();
             Some((at_ms, fields[2 + 2 * at]))
         })
@@ -496,12 +487,12 @@ async fn figures_of_a_day_of_samples() {
     let mut machines: Vec<(Arc<str>, Readings)> =
         (0..100).map(|at| (Arc::from(format!("plant-04-mill-{at}")), Readings::default())).collect();
     let (before_kib, began) = (resident_kib(), std::time::Instant::now());
-    let (mut chance, mut samples, mut peak_kib) = (1_u64, 0_u64, 0);
+    let (mut rng, mut samples, mut peak_kib) = (1_u64, 0_u64, 0);
     for second in 0..86_400 {
         let at_ms = NOW_MS.fetch_add(1_000, Ordering::Relaxed) + 1_000;
         for (at, (machine, readings)) in machines.iter_mut().enumerate() {
-            chance = chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(at as u64 | 1);
-            let noise = (chance >> 40) % 2_000;
+            rng = rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(at as u64 | 1);
+            let noise = (rng >> 40) % 2_000;
             let of = |signal, number| Reading::measured(signal, Some(number));
             let read = [
                 of(Signal::Load, (20 + noise % 60) as f64),

@@ -1,10 +1,10 @@
-//! The session against a coordinator that misbehaves, over a cable that is cut.
+//! Session tests against a faulty coordinator and a failing network.
 
 use crate::support::{Cable, Coordinator, Durable, booking, numbered, session, timing};
-use millpool_node_agent::chance::Chance;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::Line;
 use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Entry, Outbox};
+use millpool_node_agent::rng::Rng;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState, RemoteSession, StateChanged};
 use std::path::Path;
@@ -14,7 +14,7 @@ use tonic::Code;
 
 fn open(dir: &Path) -> Outbox {
     let options = outbox::Options { dir: dir.join("outbox"), bytes_max: BYTES_MAX_LEAST };
-    outbox::open(&options, &Ground::Machine).unwrap()
+    outbox::open(&options, &Environment::Machine).unwrap()
 }
 
 /// Whether the events are those with the numbers from 0, in order and once.
@@ -30,7 +30,7 @@ fn assert_complete(coordinator: &Coordinator, count: u64) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn events_arrive_once_and_in_order_through_cuts_and_restarts_of_either_side() {
     let seed = 42;
-    let mut chance = Chance::from_seed(seed);
+    let mut rng = Rng::from_seed(seed);
     let dir = tempfile::tempdir().unwrap();
     let coordinator = Coordinator::new();
     let mut coordinator_stop = CancellationToken::new();
@@ -46,13 +46,13 @@ async fn events_arrive_once_and_in_order_through_cuts_and_restarts_of_either_sid
             manner.stutters = round % 3 == 0;
             manner.hangs_up_after = (round % 2 == 0).then_some(1 + round % 5);
         });
-        for _ in 0..chance.between(1, 6) {
-            for _ in 0..chance.between(1, 150) {
+        for _ in 0..rng.between(1, 6) {
+            for _ in 0..rng.between(1, 150) {
                 outbox.append(numbered(given)).await.unwrap();
                 given += 1;
             }
-            tokio::time::sleep(Duration::from_millis(chance.between(0, 25))).await;
-            match chance.between(0, 3) {
+            tokio::time::sleep(Duration::from_millis(rng.between(0, 25))).await;
+            match rng.between(0, 3) {
                 0 => cable.cut(),
                 1 => {
                     coordinator_stop.cancel();
@@ -328,7 +328,7 @@ async fn a_list_is_on_disk_before_it_is_said_to_be_kept() {
     tokio::spawn(session.run(stop.clone()));
     coordinator.until("kept", |durable| durable.kept == [77]).await;
     let on_disk =
-        millpool_node_agent::dispatch::Dispatch::open(dir.path(), "plant", &Ground::Machine).unwrap();
+        millpool_node_agent::dispatch::Dispatch::open(dir.path(), "plant", &Environment::Machine).unwrap();
     assert_eq!(on_disk.watch().borrow().list.as_ref(), Some(&list));
     assert_eq!(health.report().dispatch_revision, 77);
     stop.cancel();

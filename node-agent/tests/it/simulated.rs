@@ -1,4 +1,4 @@
-//! The simulated machine: the same seed and list give the same history, and nothing begins too early.
+//! Tests of the simulated machine: determinism, and no operation starts early.
 
 use millpool_node_agent::adapter::Happened;
 use millpool_node_agent::adapter::simulated::recorded::{Recorded, State};

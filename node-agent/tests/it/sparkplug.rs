@@ -1,13 +1,12 @@
-//! The Sparkplug adapter behind Debian's mosquitto: who joins late, deaths and births out of order, lost
-//! messages, a broker that is killed, TLS and passwords, and messages that nobody meant.
+//! Tests of the Sparkplug adapter against mosquitto: late joins, reordering, lost messages, broker failures and TLS.
 
 use crate::support::mosquitto::{Edge, Mosquitto, now_ms, of_user, options, secured};
 use crate::support::plant::{Plant, states};
 use millpool_node_agent::adapter::history::Rules;
+use millpool_node_agent::adapter::manual_report::{Word, WordError};
 use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
 use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric};
 use millpool_node_agent::adapter::sparkplug::{self, Address, Broker, MachineOptions, Signal};
-use millpool_node_agent::adapter::word::{Word, WordError};
 use millpool_node_agent::adapter::{Identity, Time};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState as State};
@@ -163,12 +162,12 @@ async fn a_late_join_and_a_device_that_dies_alone() {
 
     edge.say("DDEATH", Some("mill"), Vec::new()).await;
     plant.until_state("m", State::Unknown).await;
-    assert!(plant.report("m").trouble.is_some_and(|why| why.contains("the device is gone")));
+    assert!(plant.report("m").trouble.is_some_and(|why| why.contains("reported the device offline")));
     edge.say("DDATA", Some("lathe"), data(3, 11)).await;
     plant.until_state("n", State::Setup).await;
     edge.say("DBIRTH", Some("mill"), mill()).await;
     let events = plant.until_state("m", State::Idle).await;
-    assert_eq!(gaps(&events, "m"), ["the edge node says that the device is gone"]);
+    assert_eq!(gaps(&events, "m"), ["the edge node reported the device offline"]);
     assert_eq!(states(&events, "n"), [State::Producing, State::Setup]);
     assert_eq!((gaps(&events, "n").len(), edge.asked()), (0, 1));
     plant.stop().await;
@@ -193,7 +192,7 @@ async fn deaths_out_of_order() {
     edge.say("DDATA", Some("mill"), data(3, 1)).await;
     let events = plant.until_state("m", State::Setup).await;
     assert!(!states(&events, "m").contains(&State::Unknown), "an older session's death was believed");
-    assert_eq!(gaps(&events, "m"), ["the edge node began anew"]);
+    assert_eq!(gaps(&events, "m"), ["the edge node started a new session"]);
 
     edge.death(6).await;
     plant.until_state("m", State::Unknown).await;
@@ -240,7 +239,7 @@ async fn lost_messages_are_noticed_and_a_rebirth_is_asked_once() {
     );
     edge.birth(1, &devices(2)).await;
     let events = plant.until_state("m", State::Producing).await;
-    assert_eq!(gaps(&events, "m"), ["messages of the edge node were lost"]);
+    assert_eq!(gaps(&events, "m"), ["messages from the edge node were lost"]);
     assert!(!states(&events, "m").contains(&State::Unknown), "a moment's doubt is not worth mentioning");
     assert_eq!(edge.asked(), 2, "two hundred messages, one request");
 
@@ -252,12 +251,13 @@ async fn lost_messages_are_noticed_and_a_rebirth_is_asked_once() {
     assert!(!states(&events, "n").contains(&State::Unknown), "its neighbour is not in doubt");
     plant
         .until_report("m", "what is awaited", |report| {
-            report.trouble.as_deref() == Some("no birth of mill has come from the edge node plant/gaps")
+            report.trouble.as_deref()
+                == Some("no birth message for mill has arrived from the edge node plant/gaps")
         })
         .await;
     edge.birth(1, &devices(1)).await;
     let events = plant.until_state("m", State::Idle).await;
-    assert_eq!(gaps(&events, "m")[1..], ["data under an alias that no birth gave"]);
+    assert_eq!(gaps(&events, "m")[1..], ["data arrived with an alias that no birth message defined"]);
     assert_eq!(gaps(&events, "n").len(), 1, "a rebirth of the same session misses nothing");
     plant.stop().await;
 }
@@ -286,7 +286,7 @@ async fn a_broker_that_is_killed_and_an_agent_that_is_restarted() {
     edge.seq = 0;
     edge.say("NBIRTH", None, own(1)).await;
     let events = first.until_state("m", State::Idle).await;
-    assert_eq!(gaps(&events, "m"), ["no line to the MQTT broker"]);
+    assert_eq!(gaps(&events, "m"), ["no connection to the MQTT broker"]);
     assert!(!states(&events, "m").contains(&State::Unknown), "it came back within the agent's patience");
 
     mosquitto.kill();
@@ -333,9 +333,9 @@ async fn a_secured_line() {
     edge.birth(1, &[("mill", born(1, 1))]).await;
     right.until_state("m", State::Idle).await;
     for (plant, expected) in [
-        (&wrong, "the broker refuses the user \"millpool\": "),
-        (&nobody, "the broker refuses anybody without a name: NotAuthorized"),
-        (&other, "the certificates do not fit: "),
+        (&wrong, "the broker rejected the user \"millpool\": "),
+        (&nobody, "the broker rejected the anonymous client: NotAuthorized"),
+        (&other, "TLS certificate error: "),
         (&plain, ""),
     ] {
         let is = |trouble: &str| trouble.starts_with(expected);
@@ -368,7 +368,7 @@ static LOG: LazyLock<Arc<Mutex<Vec<u8>>>> = LazyLock::new(|| {
 });
 
 fn ignored(port: u16, why: &str) -> u64 {
-    let text = crate::support::METERS.render();
+    let text = crate::support::METRICS.render();
     let line = format!("millpool_agent_mqtt_ignored_total{{broker=\"127.0.0.1:{port}\",why=\"{why}\"}} ");
     text.lines().find_map(|found| found.strip_prefix(&line)?.parse().ok()).unwrap_or(0)
 }
@@ -377,7 +377,7 @@ fn ignored(port: u16, why: &str) -> u64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn what_nobody_meant_is_counted_and_the_rest_is_read() {
     LazyLock::force(&LOG);
-    LazyLock::force(&crate::support::METERS);
+    LazyLock::force(&crate::support::METRICS);
     let mosquitto = Mosquitto::open().await;
     let port = mosquitto.port;
     let mut edge = Edge::start("noisy", options("noisy", port), None).await;
@@ -434,9 +434,12 @@ async fn what_nobody_meant_is_counted_and_the_rest_is_read() {
     let trouble = |id: &str| plant.report(id).trouble.unwrap_or_default();
     assert_eq!(
         trouble("missing"),
-        "state is mapped to \"State/Wrong\", which the birth does not have; it has State, bdSeq"
+        "state is mapped to \"State/Wrong\", which is not in the birth message; it has State, bdSeq"
     );
-    assert_eq!(trouble("unit"), "state is mapped to \"State\", which is in no unit; the mapping says \"kW\"");
+    assert_eq!(
+        trouble("unit"),
+        "state is mapped to \"State\", which has no unit, but the mapping expects \"kW\""
+    );
 
     edge.send("shop/old press/count", b"41".to_vec()).await;
     edge.send("shop/old press/state", b" 2\n".to_vec()).await;

@@ -1,4 +1,4 @@
-//! Whether activity begins the next item on the list.
+//! Start detection for the next operation on the dispatch list.
 //!
 //! - **Begun** is the next item on the list when activity (producing, or being set up) *begins* while none is at hand: at the
 //!   item's start or later, or up to [`MERGED_GAP_MS`] before it; or before the last item's listed end, if the next is due by

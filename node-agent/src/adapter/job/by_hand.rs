@@ -1,9 +1,10 @@
-//! What a person says of the operation at hand, or of one that is over. Time has passed until then ([`Follower::tell`]): what
-//! has ended by itself is not at hand any more. Each is answered in words.
+//! Manual reports on the current operation or a finished one.
+//!
+//! Time is advanced first ([`Follower::tell`]), so an operation that has ended by itself is no longer in progress.
 
 use super::{Done, Follower, Item, Options};
 use crate::adapter::Happened;
-use crate::adapter::word::{AHEAD_MAX_MS, Named, WordError, stamp, told_reason, told_time};
+use crate::adapter::manual_report::{AHEAD_MAX_MS, Named, WordError, stamp, told_reason, told_time};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{MachineState, OperationScrapped};
 
@@ -55,7 +56,7 @@ impl Follower {
             }
         }
         happened.extend(started.into_iter().filter(|_| !begun));
-        Ok(format!("{name} is started"))
+        Ok(format!("{name} started"))
     }
 
     /// The item that is meant, on the list as it was when it began: the first that is not over, where none is named. A day that
@@ -115,12 +116,12 @@ impl Follower {
         let running = self.running.as_mut().ok_or(WordError::NothingAtHand)?;
         running.item.check_pieces("good", good)?;
         if let Some(end_ms) = end_ms.filter(|end_ms| *end_ms < now_ms || *end_ms > now_ms + AHEAD_MAX_MS) {
-            return Err(WordError::field("end", stamp(end_ms), "a time to come, within 90 days"));
+            return Err(WordError::field("end", stamp(end_ms), "a future time within 90 days"));
         }
         running.note_count(good);
         running.said_end_ms = end_ms.or(running.said_end_ms);
         happened.push(running.progress(now_ms, false));
-        Ok(format!("{} goes on, {good} good so far", running.item.job_id()))
+        Ok(format!("{} is in progress, {good} good so far", running.item.job_id()))
     }
 
     /// The operation at hand is done: so many pieces, so much energy, as far as is said.
@@ -139,7 +140,7 @@ impl Follower {
         running.item.check_pieces("good", good)?;
         running.item.check_pieces("scrapped", done.scrapped)?;
         if good == 0 {
-            return Err(WordError::field("good", good, "at least 1; where no piece is good, say `scrap`"));
+            return Err(WordError::field("good", good, "at least 1; if no piece is good, use `scrap`"));
         }
         let mut finished = running.finished(at_ms);
         (finished.pieces_good, finished.pieces_scrapped) = (good, done.scrapped);
@@ -149,7 +150,7 @@ impl Follower {
         let name = running.item.job_id();
         self.end(None);
         happened.push(Happened { at_ms, what: What::OperationFinished(finished) });
-        Ok(format!("{name} is finished: {good} good"))
+        Ok(format!("{name} finished: {good} good"))
     }
 
     /// All pieces of an operation are lost: of the one at hand, or of one that is named and was done here lately.
@@ -171,11 +172,12 @@ impl Follower {
         let name = format!("{}/{}", lost.0, lost.1);
         let answer = if is_at_hand {
             self.end(Some(now_ms));
-            format!("{name} is scrapped, and has to be done again")
+            format!("{name} is scrapped and must be made again")
         } else {
             self.done.retain(|done| *done != lost);
             format!(
-                "all {} pieces of {name} are told to be lost after its end, and made anew if they can be",
+                "all {} pieces of {name} are reported as scrapped after it finished; they will be made \
+                 again if possible",
                 lost.2
             )
         };
@@ -196,7 +198,10 @@ impl Follower {
         match (&meant[..], named) {
             ([only], _) => Ok((*only).clone()),
             (_, Some(named)) if !names.is_empty() => {
-                let accepted = format!("one that is at hand, or was done here lately: {}", names.join(", "));
+                let accepted = format!(
+                    "an operation that is in progress or recently finished on this machine: {}",
+                    names.join(", ")
+                );
                 Err(WordError::field("operation", named, accepted))
             }
             _ if !names.is_empty() => Err(WordError::IsOver(names.join(", "))),
@@ -210,6 +215,6 @@ impl Item {
         if pieces <= self.ordered() {
             return Ok(());
         }
-        Err(WordError::field(field, pieces, format!("at most {}, the booking's pieces", self.ordered())))
+        Err(WordError::field(field, pieces, format!("at most {}, the booking's quantity", self.ordered())))
     }
 }

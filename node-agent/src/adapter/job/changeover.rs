@@ -1,3 +1,5 @@
+//! Changeover handling in job tracking.
+//!
 //! Activity during a listed changeover belongs to the changeover, not to the plant's own work. So the next operation starts
 //! even if the machine goes from the changeover into it without a stop.
 
@@ -32,7 +34,7 @@ impl Follower {
 mod tests {
     use super::super::{Options, Told};
     use super::*;
-    use crate::adapter::word::Named;
+    use crate::adapter::manual_report::Named;
     use millpool_proto::v1::agent_event::What;
     use millpool_proto::v1::{DispatchItem, MachineState};
 

@@ -1,4 +1,4 @@
-//! Credits a part counter's steps to the operation at hand, if the elapsed time can explain them.
+//! Piece counting with a plausibility check: a step is credited only if the elapsed time can explain it.
 //!
 //! A step of one piece is always plausible. Each further piece needs 40 % of its planned time, out of the time that earlier
 //! pieces have not used up. So pallets and delayed readings are credited, and a counter that leaps is not: the step is

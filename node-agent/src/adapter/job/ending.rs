@@ -1,4 +1,4 @@
-//! Whether the item at hand is done.
+//! Completion detection for the current operation.
 //!
 //! - **Done with the last piece:** all pieces are counted; or, where nothing is, as many programs were completed, and the machine
 //!   rests. Most of the planned work must have been done by then: else a piece takes several programs, and their number says

@@ -1,4 +1,4 @@
-//! What the operation at hand has drawn: as it was measured, or else by the model of the machine's states.
+//! Energy of the current operation: measured, or else estimated from the power model.
 
 use serde::{Deserialize, Serialize};
 

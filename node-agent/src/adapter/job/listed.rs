@@ -1,4 +1,4 @@
-//! The machine's own list of jobs.
+//! Job tracking from the machine's own job list.
 //!
 //! Where an item is among them (a job's id is `booking/operation`), the list decides: the item begins when its job is at
 //! work, and ends when it is done. While a job of the list may begin or is at work, whosoever it is, activity belongs to it

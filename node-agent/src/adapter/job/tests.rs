@@ -1,7 +1,9 @@
+//! Tests of job tracking.
+
 mod listed;
 
 use super::*;
-use crate::adapter::word::Named;
+use crate::adapter::manual_report::Named;
 use millpool_proto::v1::PowerModel;
 
 const MINUTE: i64 = 60_000;
@@ -163,7 +165,7 @@ fn work_that_is_written_up_has_drawn_what_it_would_have() {
     };
     assert_eq!((finished.energy_wh, finished.energy_measured), (12_000, false));
     let lost = follower.scrap_by_hand(601 * MINUTE, None, "cracks", None, &mut told).unwrap_err();
-    assert!(lost.to_string().contains("name the one that is meant: a/0"), "{lost}");
+    assert!(lost.to_string().contains("name one of the recently finished operations: a/0"), "{lost}");
 }
 
 /// It is cancelled before the coordinator hears that it was begun.

@@ -1,4 +1,4 @@
-//! Pieces that a machine has cut and not counted, as one in which a tool broke.
+//! Detection of pieces that were cut but not counted, e.g. after a tool breakage.
 //!
 //! It takes a piece's time for them, or part of it, and counts nothing: so they show in a count that comes later than others. What
 //! a person takes off the count was cut, too.

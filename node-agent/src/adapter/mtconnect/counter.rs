@@ -1,4 +1,4 @@
-//! Turns every representation of an MTConnect part counter into a rising total.
+//! MTConnect part counters: converts every representation into a rising total.
 //!
 //! | data item | an observation says |
 //! |---|---|

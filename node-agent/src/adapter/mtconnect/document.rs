@@ -1,4 +1,4 @@
-//! MTConnect's three documents, read with limits: Devices (probe), Streams (current, sample), Error.
+//! MTConnect XML parser, with limits: Devices (probe), Streams (current, sample) and Error documents.
 //!
 //! Names are compared without their namespace prefix, so that every version and vendor extension is read
 //! alike. What is not understood is passed over; what is malformed, too deep or too large is refused. No
@@ -28,7 +28,7 @@ pub enum DocumentError {
     #[error("malformed MTConnect document: {0}")]
     Malformed(String),
     /// Over a limit.
-    #[error("MTConnect document over a limit: {0}")]
+    #[error("MTConnect document exceeds a limit: {0}")]
     TooLarge(String),
 }
 
@@ -71,6 +71,8 @@ pub struct DataItem {
     pub units: Option<String>,
     /// The component that has it, e.g. `Path`.
     pub component: String,
+    /// That component's id.
+    pub component_id: String,
     /// That component's name or id.
     pub component_name: String,
     /// That component's place in the document, which tells components apart that have no id.
@@ -214,7 +216,7 @@ impl Tag<'_, '_> {
     }
 
     fn need(&self, name: &str) -> Result<String, DocumentError> {
-        let missing = || DocumentError::Malformed(format!("<{}> has no {name}", self.name()));
+        let missing = || DocumentError::Malformed(format!("<{}> has no {name} attribute", self.name()));
         self.get(name)?.ok_or_else(missing)
     }
 
@@ -237,7 +239,7 @@ fn walk(
 ) -> Result<(), DocumentError> {
     if document.len() > DOCUMENT_BYTES_MAX {
         return Err(DocumentError::TooLarge(format!(
-            "{} bytes, at most {DOCUMENT_BYTES_MAX}",
+            "{} bytes; the limit is {DOCUMENT_BYTES_MAX}",
             document.len()
         )));
     }
@@ -249,7 +251,9 @@ fn walk(
             Event::Start(start) => {
                 depth += 1;
                 if depth > DEPTH_MAX {
-                    return Err(DocumentError::TooLarge(format!("more than {DEPTH_MAX} elements deep")));
+                    return Err(DocumentError::TooLarge(format!(
+                        "elements are nested more than {DEPTH_MAX} deep"
+                    )));
                 }
                 visit(Node::Open(Tag(&start)), depth)?;
             }
@@ -273,7 +277,7 @@ fn walk(
                 visit(Node::Text(text), depth)?;
             }
             Event::Eof if depth > 0 => {
-                return Err(DocumentError::Malformed("it ends in the middle".to_owned()));
+                return Err(DocumentError::Malformed("it is truncated".to_owned()));
             }
             Event::Eof => return Ok(()),
             Event::Decl(_) | Event::PI(_) | Event::DocType(_) | Event::Comment(_) => {}
@@ -281,32 +285,50 @@ fn walk(
     }
 }
 
+/// An open element of a Devices document.
+#[derive(Clone, Default)]
+struct Element {
+    name: String,
+    id: String,
+    /// Its `name` attribute, or else its id.
+    label: String,
+    /// Its position in the document.
+    at: usize,
+    /// Index of the innermost device that it is or belongs to.
+    device_at: Option<usize>,
+}
+
 /// Reads a Devices document.
 pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
     let mut devices: Vec<Device> = Vec::new();
-    let mut open: Vec<(String, String, usize)> = Vec::new();
+    let mut open: Vec<Element> = Vec::new();
     let mut elements = 0;
     let mut recognised = false;
     walk(document, |node, _| {
         match node {
             Node::Open(tag) => {
                 let name = tag.name().to_owned();
+                // A device may be a component of another one, whose own components can follow it.
+                let mut device_at = open.last().and_then(|parent| parent.device_at);
                 match name.as_str() {
                     "MTConnectDevices" => recognised = true,
-                    "Device" => devices.push(device(&tag)?),
-                    "Description" if open.last().is_some_and(|(parent, ..)| parent == "Device") => {
+                    "Device" => {
+                        device_at = Some(devices.len());
+                        devices.push(device(&tag)?);
+                    }
+                    "Description" if open.last().is_some_and(|parent| parent.name == "Device") => {
                         let words = [tag.get("manufacturer")?, tag.get("model")?, tag.get("serialNumber")?];
                         let words: Vec<_> = words.into_iter().flatten().collect();
-                        if let Some(device) = devices.last_mut() {
+                        if let Some(device) = device_at.and_then(|at| devices.get_mut(at)) {
                             device.description = words.join(" ");
                         }
                     }
                     // From version 1.7 the agent describes itself beside the devices. It is no machine.
-                    "DataItem" if open.iter().any(|(parent, ..)| parent == "Agent") => {}
+                    "DataItem" if open.iter().any(|parent| parent.name == "Agent") => {}
                     "DataItem" => {
                         let outside =
-                            || DocumentError::Malformed("a DataItem stands outside a Device".to_owned());
-                        let device = devices.last_mut().ok_or_else(outside)?;
+                            || DocumentError::Malformed("a DataItem is outside any Device".to_owned());
+                        let device = device_at.and_then(|at| devices.get_mut(at)).ok_or_else(outside)?;
                         if device.items.len() >= ITEMS_MAX {
                             return Err(DocumentError::TooLarge(format!("more than {ITEMS_MAX} data items")));
                         }
@@ -314,9 +336,10 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                     }
                     _ => {}
                 }
-                let label = tag.get("name")?.or(tag.get("id")?).unwrap_or_default();
+                let id = tag.get("id")?.unwrap_or_default();
+                let label = tag.get("name")?.unwrap_or_else(|| id.clone());
                 elements += 1;
-                open.push((name, label, elements));
+                open.push(Element { name, id, label, at: elements, device_at });
             }
             Node::Text(_) => {}
             Node::Close => {
@@ -340,8 +363,8 @@ fn device(tag: &Tag<'_, '_>) -> Result<Device, DocumentError> {
     })
 }
 
-fn data_item(tag: &Tag<'_, '_>, open: &[(String, String, usize)]) -> Result<DataItem, DocumentError> {
-    let holder = open.iter().rev().find(|(name, ..)| name != "DataItems").cloned().unwrap_or_default();
+fn data_item(tag: &Tag<'_, '_>, open: &[Element]) -> Result<DataItem, DocumentError> {
+    let holder = open.iter().rev().find(|element| element.name != "DataItems").cloned().unwrap_or_default();
     let representation = tag.get("representation")?.unwrap_or_default();
     Ok(DataItem {
         id: tag.need("id")?,
@@ -350,10 +373,11 @@ fn data_item(tag: &Tag<'_, '_>, open: &[(String, String, usize)]) -> Result<Data
         kind: tag.need("type")?,
         sub_type: tag.get("subType")?,
         units: tag.get("units")?,
-        component: holder.0,
-        component_name: holder.1,
-        component_at: holder.2,
-        is_peripheral: open.iter().any(|(name, ..)| PERIPHERALS.contains(&name.as_str())),
+        component: holder.name,
+        component_id: holder.id,
+        component_name: holder.label,
+        component_at: holder.at,
+        is_peripheral: open.iter().any(|element| PERIPHERALS.contains(&element.name.as_str())),
         discrete: representation == "DISCRETE"
             || matches!(tag.get("discrete")?.as_deref(), Some("true" | "1")),
         representation,
@@ -502,7 +526,7 @@ fn observation(
     header: Option<Header>,
 ) -> Result<Observation, DocumentError> {
     let stamp = tag.need("timestamp")?;
-    let not_a_time = || DocumentError::Malformed(format!("timestamp {stamp:?} is not a time"));
+    let not_a_time = || DocumentError::Malformed(format!("invalid timestamp {stamp:?}"));
     let level = match name {
         "Unavailable" => Some(Level::Unavailable),
         "Normal" => Some(Level::Normal),
@@ -601,6 +625,21 @@ mod tests {
                 found.iter().flat_map(|device| &device.items).map(|item| item.id.as_str()).collect();
             assert_eq!((found.len(), ids), (1, vec!["of-lathe"]));
         }
+    }
+
+    #[test]
+    fn items_after_a_nested_device_belong_to_the_outer_one() {
+        let items =
+            |id| format!(r#"<DataItems><DataItem id="{id}" type="EXECUTION" category="EVENT"/></DataItems>"#);
+        let (robot, cell) = (items("of-robot"), items("of-cell"));
+        let found = devices(&format!(
+            r#"<MTConnectDevices><Device id="cell"><Components><Device id="robot">{robot}</Device>
+            <Controller id="c">{cell}</Controller></Components></Device></MTConnectDevices>"#
+        ));
+        let found = found.unwrap();
+        let owners: Vec<_> =
+            found.iter().map(|device| (device.label(), device.items[0].id.as_str())).collect();
+        assert_eq!(owners, [("cell", "of-cell"), ("robot", "of-robot")]);
     }
 
     #[test]

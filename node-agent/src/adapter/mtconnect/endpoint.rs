@@ -1,7 +1,7 @@
 //! HTTP requests to an MTConnect agent, with TLS and basic authentication where it needs them.
 
 use super::document::DOCUMENT_BYTES_MAX;
-use super::{CONNECT_MAX, DOCUMENT_MAX, Trouble};
+use super::{CONNECT_MAX, DOCUMENT_MAX, Trouble, tls};
 use crate::adapter::{Identity, cut};
 use reqwest::{Certificate, Client, Response, StatusCode};
 use std::time::Duration;
@@ -27,8 +27,13 @@ pub struct Endpoint {
 pub(super) fn client(ca_pem: Option<&[u8]>) -> Result<Client, reqwest::Error> {
     // It fails only if a provider is installed already.
     let _ = rustls::crypto::ring::default_provider().install_default();
-    Client::builder()
-        .tls_certs_only(ca_pem.map(Certificate::from_pem_bundle).transpose()?.unwrap_or_default())
+    let builder = match ca_pem.and_then(tls::config) {
+        Some(config) => Client::builder().tls_backend_preconfigured(config),
+        // Trusts nobody, or reports what is wrong with the file.
+        None => Client::builder()
+            .tls_certs_only(ca_pem.map(Certificate::from_pem_bundle).transpose()?.unwrap_or_default()),
+    };
+    builder
         .no_proxy()
         .redirect(reqwest::redirect::Policy::none())
         .connect_timeout(CONNECT_MAX)

@@ -1,5 +1,4 @@
-//! Reads a machine through its MTConnect agent: probe, current, and a streaming sample. Read-only: nothing
-//! here can make a machine move, because MTConnect cannot.
+//! MTConnect adapter: probe, current and streaming sample. The protocol is read-only.
 //!
 //! - [`document`]: the XML documents, with limits. [`multipart`]: the stream's parts.
 //! - [`signals`]: which data item is which signal, and what state they amount to.
@@ -15,19 +14,20 @@ pub mod document;
 pub mod endpoint;
 pub mod multipart;
 pub mod signals;
+mod tls;
 pub mod watch;
 
 pub use endpoint::Access;
 pub use signals::Signal;
 
 use super::history::Rules;
+use super::manual_report::Said;
 use super::mapping::SignalTable;
 use super::shop::{Post, Shop, Sight};
-use super::word::Said;
 use super::{Happened, Running, Time};
-use crate::chance::{Backoff, Chance};
 use crate::fault::Fault;
 use crate::outbox::OutboxError;
+use crate::rng::{Backoff, Rng};
 use document::{Device, Document, DocumentError, Header};
 use endpoint::{Endpoint, encode, http, text};
 use multipart::{Multipart, MultipartError};
@@ -76,15 +76,15 @@ pub struct Options {
 /// Why the line was given up.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Trouble {
-    #[error("the MTConnect agent refuses access: HTTP status {0}")]
+    #[error("the MTConnect agent denied access: HTTP status {0}")]
     Denied(reqwest::StatusCode),
     #[error("{0}")]
     Certificate(String),
     #[error("{0}")]
     Http(String),
-    #[error("no answer within {0:?}")]
+    #[error("no response within {0:?}")]
     TooLate(Duration),
-    #[error("the answer is larger than {max} bytes", max = document::DOCUMENT_BYTES_MAX)]
+    #[error("the response exceeds {max} bytes", max = document::DOCUMENT_BYTES_MAX)]
     TooLarge,
     #[error(transparent)]
     Document(#[from] DocumentError),
@@ -92,9 +92,9 @@ pub(crate) enum Trouble {
     Multipart(#[from] MultipartError),
     #[error(transparent)]
     Mapping(#[from] MappingError),
-    #[error("device {wanted:?} is not there; the MTConnect agent has {there}")]
+    #[error("device {wanted:?} was not found; the MTConnect agent has {there}")]
     Device { wanted: String, there: String },
-    #[error("the MTConnect agent refused: {code} {text}")]
+    #[error("the MTConnect agent returned an error: {code} {text}")]
     Refused { code: String, text: String },
     #[error("the stream ended")]
     Ended,
@@ -111,11 +111,13 @@ impl Trouble {
             }
             Self::Certificate(_) => (
                 "certificate",
-                "set `ca_file` to the authority of the server's certificate, which must name the host in `url`",
+                "set `ca_file` to the server's CA certificate, or to its own if that is self-signed; the \
+                 server's certificate must be valid for the host in `url`",
             ),
             Self::Document(_) | Self::Multipart(_) | Self::TooLarge | Self::Refused { .. } => (
                 "bad_response",
-                "check that `url` is the MTConnect agent's address, without /probe or /current",
+                "check that `url` is the MTConnect agent's base address, without a device name, /probe or \
+                 /current",
             ),
             _ => return Fault::no_connection(self),
         };
@@ -161,7 +163,7 @@ pub fn run_at(
         let watch = Watch::new(options.clone(), memory.as_deref());
         let post = Post::new(machine_id, watch);
         let mut line = Line { options, endpoint, shop, post, heard: Instant::now() };
-        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Chance::from_system());
+        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
         // A restart is a time in which nothing was seen.
         line.post.lose("the agent was started", &line.shop).await?;
         loop {
@@ -231,7 +233,12 @@ impl Line {
         let devices = document::devices(&text)?;
         let device = pick(&devices, self.options.device.as_deref())?;
         let mapping = signals::resolve(device, &self.options.signals, self.options.conditions.as_deref())?;
-        tracing::info!(machine = self.post.id, device = device.name, signals = mapping.describe(), "probed");
+        tracing::info!(
+            machine = self.post.id,
+            device = device.name,
+            signals = mapping.describe(),
+            "read the device model"
+        );
         let capability = [device.description.as_str(), &device.uuid].join(" ").trim().to_owned();
         self.shop.health.machine(&self.post.id, |report| report.capability = capability);
         self.post.watch.set_mapping(mapping);
@@ -248,11 +255,11 @@ impl Line {
         };
         let why = match self.post.watch.place() {
             Some((instance_id, _)) if instance_id != header.instance_id => "the MTConnect agent restarted",
-            Some(_) if !self.post.watch.reads_on() => "other data items stand for its signals than before",
-            _ => "away for longer than the MTConnect agent's buffer reaches (OUT_OF_RANGE)",
+            Some(_) if !self.post.watch.reads_on() => "the signal mapping changed",
+            _ => "the outage was longer than the MTConnect agent's buffer covers (OUT_OF_RANGE)",
         };
         if self.post.watch.place().is_some() {
-            tracing::warn!(machine = self.post.id, why, "a gap in the evidence");
+            tracing::warn!(machine = self.post.id, why, "gap in the machine's data");
         }
         self.heard = Instant::now();
         self.take_list();
@@ -354,7 +361,7 @@ impl Line {
             tracing::error!(
                 machine = self.post.id,
                 ahead_ms,
-                "the MTConnect agent's clock is off; events carry the time at which they arrive"
+                "the MTConnect agent's clock is wrong; using arrival times for events"
             );
         }
     }
@@ -386,7 +393,7 @@ impl Line {
         let lost_at = self.heard + self.silence();
         if lost_at <= until {
             self.rest(lost_at).await?;
-            self.post.lose("no line to its MTConnect agent", &self.shop).await?;
+            self.post.lose("no connection to the MTConnect agent", &self.shop).await?;
         }
         self.rest(until).await
     }
@@ -423,7 +430,7 @@ fn pick<'a>(devices: &'a [Device], wanted: Option<&str>) -> Result<&'a Device, T
         (None, _) => None,
     };
     found.ok_or_else(|| Trouble::Device {
-        wanted: wanted.unwrap_or("(none named)").to_owned(),
+        wanted: wanted.unwrap_or("(not set)").to_owned(),
         there: devices.iter().map(|device| device.name.as_str()).collect::<Vec<_>>().join(", "),
     })
 }

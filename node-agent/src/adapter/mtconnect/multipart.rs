@@ -1,4 +1,4 @@
-//! The parts of a multipart/x-mixed-replace stream, from chunks cut anywhere.
+//! Incremental parser for multipart/x-mixed-replace streams.
 //!
 //! Every buffer has a limit; a stream that goes over one is refused, and the connection with it.
 
@@ -17,7 +17,7 @@ pub enum MultipartError {
     #[error("not a multipart stream: content type {0:?}")]
     NotMultipart(String),
     /// Something has no end within its limit.
-    #[error("a multipart stream over a limit: {what} is larger than {max} bytes")]
+    #[error("multipart stream: {what} exceeds {max} bytes")]
     TooLarge {
         /// What.
         what: &'static str,
@@ -25,7 +25,7 @@ pub enum MultipartError {
         max: usize,
     },
     /// A part's head cannot be understood.
-    #[error("a multipart stream with a malformed head: {0}")]
+    #[error("multipart stream: malformed header: {0}")]
     Malformed(String),
 }
 
@@ -78,14 +78,14 @@ impl Multipart {
             match self.place {
                 Place::BeforeBoundary => {
                     let Some(at) = find(&self.buffer, &self.delimiter) else {
-                        return self.want("the space before a boundary", HEAD_BYTES_MAX);
+                        return self.want("the data before a boundary", HEAD_BYTES_MAX);
                     };
                     self.buffer.advance(at + self.delimiter.len());
                     self.place = Place::InHead;
                 }
                 Place::InHead => {
                     let Some((end, body)) = head_end(&self.buffer) else {
-                        return self.want("a part's head", HEAD_BYTES_MAX);
+                        return self.want("a part's header", HEAD_BYTES_MAX);
                     };
                     let length = content_length(&self.buffer[..end])?;
                     self.buffer.advance(body);
@@ -201,7 +201,7 @@ mod tests {
         let endless_head = [b"--abc\r\n".as_slice(), &vec![b'x'; HEAD_BYTES_MAX + 1]].concat();
         assert!(matches!(
             parts(&endless_head, &[]),
-            Err(MultipartError::TooLarge { what: "a part's head", .. })
+            Err(MultipartError::TooLarge { what: "a part's header", .. })
         ));
         let claimed = format!("--abc\r\nContent-length: {}\r\n\r\n", DOCUMENT_BYTES_MAX + 1);
         assert!(matches!(

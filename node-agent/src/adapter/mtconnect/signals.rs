@@ -1,4 +1,4 @@
-//! Which data item stands for which signal, and what state the signals amount to.
+//! MTConnect signal mapping and machine state derivation.
 //!
 //! [`resolve`] looks each signal up in the device model: by the mapping in the config where it names one,
 //! else by type. A mapped name that the model does not have is refused, with what is there; nothing is
@@ -158,7 +158,9 @@ impl Signal {
 
     /// How well an item of the signal's type stands for it; of equals, the first in the model does.
     fn fits(self, item: &DataItem, device: &Device) -> Option<u8> {
-        if item.kind != self.kind() || item.category == "CONDITION" || item.representation == "TABLE" {
+        // The 1.3 schema names the energy type after its unit.
+        let is_kind = item.kind == self.kind() || (self == Self::Energy && item.kind == "WATT_SECOND");
+        if !is_kind || item.category == "CONDITION" || item.representation == "TABLE" {
             return None;
         }
         if item.representation == "DATA_SET" && self != Self::PartCount {
@@ -220,7 +222,7 @@ pub enum MappingError {
         there: String,
     },
     /// The item has another unit.
-    #[error("{signal} is mapped to {item:?}, which is in {found:?}; the mapping says {wanted:?}")]
+    #[error("{signal} is mapped to {item:?}, whose unit is {found:?}, but the mapping expects {wanted:?}")]
     Unit {
         /// The signal.
         signal: &'static str,

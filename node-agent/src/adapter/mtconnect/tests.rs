@@ -1,4 +1,4 @@
-//! The device model and its observations, from XML to state and count.
+//! Tests of the MTConnect device model and observations, from XML to state and count.
 
 use super::signals::{Mapping, Signals};
 use super::*;
@@ -162,7 +162,8 @@ fn availability_is_disregarded_only_if_it_was_never_updated() {
 
 #[test]
 fn vendor_values_are_translated_or_named() {
-    let values = [("RUNNING", "producing"), ("7", "PROGRAM_COMPLETED"), ("ALARM", "blocked")];
+    let values =
+        [("RUNNING", "producing"), ("7", "PROGRAM_COMPLETED"), ("ALARM", "blocked"), ("0", "unknown")];
     let values = values.map(|(value, word)| (value.to_owned(), word.to_owned())).into();
     let mut lathe = Lathe::new(
         LATHE,
@@ -176,4 +177,6 @@ fn vendor_values_are_translated_or_named() {
     }
     lathe.see("Event", "parts", "many");
     assert_eq!(lathe.codes(), ["unmapped_value", "not_a_number"]);
+    assert_eq!(lathe.see("Event", "run", "0"), Unknown);
+    assert_eq!(lathe.codes(), ["not_a_number", "state_unknown"]);
 }

@@ -1,4 +1,4 @@
-//! What the observations mean: a machine's history, from Streams documents.
+//! MTConnect event derivation: machine history from Streams documents.
 //!
 //! [`Watch`] is pure: it is given documents and the time, and answers with what happened. It knows no
 //! sockets; [`super::run`] knows no states. It keeps its own place in the stream, so that after a restart
@@ -133,7 +133,7 @@ impl Watch {
         if header.first_seq > self.memory.next_seq {
             self.memory.history.gap(
                 now_ms,
-                "observations left the MTConnect agent's buffer unread",
+                "observations were overwritten in the MTConnect agent's buffer before they were read",
                 &mut happened,
             );
         }
@@ -152,7 +152,7 @@ impl Watch {
         if recovered {
             self.memory.history.gap(
                 now_ms,
-                "no line to the MTConnect agent; its buffer was read afterwards",
+                "no connection to the MTConnect agent; its buffer was read after reconnecting",
                 &mut happened,
             );
         }

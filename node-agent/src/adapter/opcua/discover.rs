@@ -1,4 +1,4 @@
-//! What a server offers: finds the machine, its variables, and what of the companion specifications it has.
+//! OPC UA discovery: the machine, its variables and the companion specifications it supports.
 //!
 //! Generations of the specifications differ, so nothing is taken for granted: what is there goes into a
 //! [`Capability`], and what is missing has a fallback, or is refused with what is there.
@@ -149,8 +149,8 @@ pub async fn find(space: &mut Space<'_>, options: &MachineOptions) -> Result<Fou
     if ![Signal::State, Signal::ItemState, Signal::ProgramState].into_iter().any(tells) {
         let there = names(space.children(&machine).await?);
         let why = format!(
-            "the machine has neither MachineryItemState nor a program's state; map `state` to a variable below it; \
-             it has {there}"
+            "the machine has neither MachineryItemState nor a program state; map `state` to one of its \
+             variables; it has {there}"
         );
         return Err(Trouble::Mapping(why));
     }
@@ -183,7 +183,8 @@ async fn pick(space: &mut Space<'_>, wanted: Option<&str>) -> Result<(NodeId, bo
     }
     let Some(folder) = space.numbered(MACHINERY, MACHINES) else {
         let there = space.namespaces().join(", ");
-        let why = format!("no namespace {MACHINERY}, so no folder of machines; it has {there}");
+        let why =
+            format!("no namespace {MACHINERY} and therefore no Machines folder; its namespaces are {there}");
         return Err(no_machine(wanted, why));
     };
     let machines: Vec<Child> = space.children(&folder).await?.to_vec();
@@ -212,7 +213,7 @@ async fn pick(space: &mut Space<'_>, wanted: Option<&str>) -> Result<(NodeId, bo
 }
 
 fn no_machine(wanted: Option<&str>, there: String) -> Trouble {
-    Trouble::Machine { wanted: wanted.unwrap_or("(none named)").to_owned(), there }
+    Trouble::Machine { wanted: wanted.unwrap_or("(not set)").to_owned(), there }
 }
 
 /// A standard variable, or the variables of a state machine.
@@ -258,9 +259,13 @@ async fn mapped(
     if let Some(wanted) = &table.unit {
         let found = unit(space, &node).await?;
         if !found.iter().any(|unit| unit == wanted) {
-            let found = if found.is_empty() { "no unit".to_owned() } else { found.join(" or ") };
+            let found = if found.is_empty() {
+                "no unit".to_owned()
+            } else {
+                format!("the unit {}", found.join(" or "))
+            };
             let why = format!(
-                "{} is mapped to {:?}, which is in {found}; the mapping says {wanted:?}",
+                "{} is mapped to {:?}, which has {found}, but the mapping expects {wanted:?}",
                 signal.name(),
                 table.source
             );

@@ -1,4 +1,4 @@
-//! Chooses among a server's endpoints, and names the cause when connecting fails.
+//! OPC UA endpoint selection and connection error diagnosis.
 
 use super::pki::Pki;
 use super::{Identity, Policy, Security, Server, Trouble};
@@ -8,9 +8,9 @@ use std::time::Duration;
 
 /// What a check of a trusted certificate may find, by its status code.
 const CERTIFICATE_WRONGS: [(&str, &str); 3] = [
-    ("BadCertificateHostNameInvalid", "does not name the address"),
-    ("BadCertificateTimeInvalid", "is out of date"),
-    ("BadCertificateUriInvalid", "names another application"),
+    ("BadCertificateHostNameInvalid", "is not valid for this address"),
+    ("BadCertificateTimeInvalid", "has expired or is not valid yet"),
+    ("BadCertificateUriInvalid", "has a different application URI"),
 ];
 
 /// The acceptable policies, best first, and the mode.
@@ -77,12 +77,12 @@ pub(super) fn choose(
     }
     let mut tokens = fitting.iter().flat_map(|offer| offer.user_identity_tokens.iter().flatten());
     let why = match (is_anonymous, tokens.any(|token| token.token_type == UserTokenType::UserName)) {
-        (true, true) => "the server needs a user and a password",
+        (true, true) => "the server requires a user and a password",
         (false, true) => {
-            "the server would take the password unencrypted, so it is not sent; use an encrypted endpoint"
+            "the server would receive the password unencrypted, so it was not sent; use an encrypted endpoint"
         }
-        (false, false) => "the server takes no user name on this endpoint",
-        (true, false) => "the server takes neither anonymous sessions nor user names on this endpoint",
+        (false, false) => "the server does not accept user names on this endpoint",
+        (true, false) => "the server accepts neither anonymous sessions nor user names on this endpoint",
     };
     Err(Trouble::Denied(why.to_owned()))
 }
@@ -122,7 +122,7 @@ pub(super) fn explain(trouble: Trouble, endpoint: &EndpointDescription, pki: &Pk
         return Trouble::NotTrustedThere { why, certificate: show(pki.certificate()) };
     }
     if why.contains("BadUserAccessDenied") || why.contains("BadIdentityToken") {
-        return Trouble::Denied(format!("the server refuses the user or the password ({why})"));
+        return Trouble::Denied(format!("the server rejected the user or the password ({why})"));
     }
     trouble
 }
@@ -173,7 +173,7 @@ mod tests {
         let signing = server(Security::Chosen { policy: Policy::Any, sign_only: true, pinned: false });
         assert_eq!(choose(&offered, &signing).unwrap().security_mode, Sign);
         let anonymous = Server { identity: Identity::Anonymous, ..default };
-        assert!(choose(&offered, &anonymous).unwrap_err().to_string().contains("needs a user"));
+        assert!(choose(&offered, &anonymous).unwrap_err().to_string().contains("requires a user"));
     }
 
     #[test]

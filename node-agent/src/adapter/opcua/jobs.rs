@@ -111,10 +111,10 @@ impl ReturnStatus {
     const BITS: [(u64, &'static str); 6] = [
         (1, "done"),
         (2, "no such job"),
-        (4, "not a command for the job as it stands"),
+        (4, "the command is invalid for the job"),
         (8, "not allowed in the machine's state"),
-        (16, "the machine takes no more jobs"),
-        (1 << 32, "the request is not understood"),
+        (16, "the machine cannot accept more jobs"),
+        (1 << 32, "invalid request"),
     ];
 
     /// Whether it was done.
@@ -180,20 +180,21 @@ impl JobControl {
 
     async fn call(&self, session: &Session, verb: Verb, subject: Variant) -> Result<ReturnStatus, Trouble> {
         let Some(method) = self.methods.get(&verb) else {
-            return Err(Trouble::Refused(format!("the machine has no {}", verb.name())));
+            return Err(Trouble::Refused(format!("the machine has no {} method", verb.name())));
         };
         let no_comment = Variant::from((VariantScalarTypeId::LocalizedText, Vec::<Variant>::new()));
         let request: CallMethodRequest =
             (self.object.clone(), method.clone(), Some(vec![subject, no_comment])).into();
         let answered = session.call(vec![request]).await?.pop();
-        let answered = answered.ok_or_else(|| Trouble::Unusable("a call was not answered".to_owned()))?;
+        let answered =
+            answered.ok_or_else(|| Trouble::Unusable("a method call returned no result".to_owned()))?;
         if answered.status_code.is_bad() {
             return Err(failed(verb, answered.status_code));
         }
         let status = answered.output_arguments.unwrap_or_default().into_iter().next();
         match status.and_then(|status| status.as_f64()) {
             Some(status) if status >= 0.0 => Ok(ReturnStatus(status as u64)),
-            _ => Err(Trouble::Unusable(format!("{} was answered without a return status", verb.name()))),
+            _ => Err(Trouble::Unusable(format!("{} returned no status", verb.name()))),
         }
     }
 }
@@ -201,9 +202,9 @@ impl JobControl {
 /// What a bad status of a call amounts to.
 fn failed(verb: Verb, status: StatusCode) -> Trouble {
     if NOT_CALLED.contains(&status) {
-        return Trouble::Refused(format!("{} was refused: {status}", verb.name()));
+        return Trouble::Refused(format!("{} was rejected: {status}", verb.name()));
     }
-    opcua_types::Error::new(status, format!("nobody knows whether {} was done", verb.name())).into()
+    opcua_types::Error::new(status, format!("the outcome of {} is unknown", verb.name())).into()
 }
 
 impl Order {

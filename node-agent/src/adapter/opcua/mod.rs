@@ -1,4 +1,4 @@
-//! Reads machines through OPC UA: the machine-tool model where it is there, a vendor's nodes by mapping.
+//! OPC UA adapter: the MachineTool model where present, otherwise a vendor's mapped nodes.
 //!
 //! - [`session`]: the line: security, one session, its end. [`pki`]: certificates.
 //! - [`space`]: the address space, by name. [`discover`]: what a server offers, and what it lacks.
@@ -30,13 +30,13 @@ pub use signals::Signal;
 pub use trouble::Trouble;
 
 use super::history::Rules;
+use super::manual_report::Said;
 use super::mapping::SignalTable;
 use super::shop::{Call, Post, Shop, Sight, Watched};
-use super::word::Said;
 use super::{Happened, Running, Time, cut};
-use crate::chance::{Backoff, Chance};
 use crate::outbox::OutboxError;
-use crate::remote::{Answer, Bid, Came, Verb};
+use crate::remote::{Answer, Came, MachineCommand, Verb};
+use crate::rng::{Backoff, Rng};
 use discover::Found;
 use jobs::JobControl;
 use opcua_types::{AttributeId, DataValue, DateTime, ReadValueId, StatusCode, VariableId, Variant};
@@ -161,7 +161,7 @@ pub fn run(
             heard: now,
             silence: SILENCE_LEAST,
         };
-        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Chance::from_system());
+        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
         // A restart is a time in which nothing was seen.
         line.lose("the agent was started").await?;
         loop {
@@ -279,7 +279,7 @@ impl Line {
                         self.take(values).await?;
                     }
                     News::Published => self.heard = Instant::now(),
-                    News::Back => tracing::info!(url = self.server.url, "the line to the OPC UA server is back"),
+                    News::Back => tracing::info!(url = self.server.url, "reconnected to the OPC UA server"),
                     News::Over(why) => return Err(Trouble::Refused(why)),
                 },
                 _ = tick.tick() => {
@@ -314,7 +314,7 @@ impl Line {
                     let machine = &mut self.machines[at];
                     machine.phase = Phase::Missing { again: now + RETRY_SLOW };
                     // It may have been there a moment ago, before the line broke.
-                    machine.post.lose("it is not there", &self.shop).await?;
+                    machine.post.lose("the machine or a mapped node was not found", &self.shop).await?;
                     machine.post.show_fault(trouble.fault(), &self.shop);
                     last = Some(trouble);
                 }
@@ -351,7 +351,7 @@ impl Line {
         self.silence = silence.max(SILENCE_LEAST);
         for (handle, code) in refused {
             let variable = (handle - first) as usize;
-            tracing::warn!(machine = machine.post.id, variable, %code, "the server does not watch a variable");
+            tracing::warn!(machine = machine.post.id, variable, %code, "the server does not watch a variable: it rejected the monitored item");
             machine.post.watch.give_up_on(variable);
         }
         machine.phase = Phase::Gathering { until: Instant::now() + FIRST_VALUES_MAX };
@@ -412,7 +412,7 @@ impl Line {
 
     /// A machine's first values are there.
     async fn settle(&mut self, at: usize) -> Result<(), OutboxError> {
-        let why = "no line to the OPC UA server, or the server was restarted";
+        let why = "no connection to the OPC UA server, or the server restarted";
         let machine = &mut self.machines[at];
         machine.phase = Phase::Watching;
         let happened = machine.post.watch.settle(self.shop.clock.now_ms(), why);
@@ -436,12 +436,12 @@ impl Line {
     }
 
     /// Carries a bid out on a machine that is watched.
-    async fn operate(&mut self, bid: Bid, open: &Open) {
+    async fn operate(&mut self, bid: MachineCommand, open: &Open) {
         let machine = self.machines.iter_mut().find(|machine| machine.post.id == bid.machine_id);
         let watched = machine.filter(|machine| machine.phase == Phase::Watching);
-        let Some(machine) = watched else { return refuse(bid, "the machine is not seen at the moment") };
+        let Some(machine) = watched else { return refuse(bid, "the machine is not connected") };
         let Some(control) = &machine.control else {
-            return refuse(bid, "the machine has no job control of version 2 (ISA-95)");
+            return refuse(bid, "the machine has no ISA-95 job control version 2");
         };
         let answer =
             operate::carry_out(&open.session, control, &machine.post.watch, &self.namespaces, &bid).await;
@@ -463,7 +463,7 @@ impl Line {
             };
             match call {
                 Call::Bid(bid) if bid.verb == Verb::RevokeStart => self.operate(bid, open).await,
-                Call::Bid(bid) => refuse(bid, "the agent stops: it cannot write to its disk"),
+                Call::Bid(bid) => refuse(bid, "the agent is stopping because it cannot write to its disk"),
                 Call::Said(_) => {}
             }
         }
@@ -494,14 +494,14 @@ impl Line {
             tracing::error!(
                 url = self.server.url,
                 ahead_ms,
-                "the OPC UA server's clock is off; events carry the time at which they arrive"
+                "the OPC UA server's clock is wrong; using arrival times for events"
             );
         }
         Ok(near)
     }
 
     fn give_up(&self, trouble: &Trouble) {
-        tracing::warn!(url = self.server.url, "no line to the OPC UA server");
+        tracing::warn!(url = self.server.url, "no connection to the OPC UA server");
         self.machines.iter().for_each(|machine| machine.post.show_fault(trouble.fault(), &self.shop));
     }
 
@@ -511,7 +511,7 @@ impl Line {
         let lost_at = self.heard + self.silence;
         if lost_at <= until {
             self.rest(lost_at).await?;
-            self.lose("no line to its OPC UA server").await?;
+            self.lose("no connection to the OPC UA server").await?;
         }
         self.rest(until).await
     }
@@ -523,7 +523,7 @@ impl Line {
                 () = tokio::time::sleep_until(until) => return Ok(()),
                 call = self.shop.call() => match call {
                     Call::Said(said) => self.hear(said).await?,
-                    Call::Bid(bid) => refuse(bid, "there is no line to the machine's control"),
+                    Call::Bid(bid) => refuse(bid, "no connection to the machine's control"),
                 },
             }
         }
@@ -550,11 +550,15 @@ impl Machine {
                     machine = self.post.id,
                     was = known.describe(),
                     is = capability.describe(),
-                    "what the machine can do has changed"
+                    "the machine's capabilities changed"
                 );
             }
             Some(_) => {}
-            None => tracing::info!(machine = self.post.id, capability = capability.describe(), "found"),
+            None => tracing::info!(
+                machine = self.post.id,
+                capability = capability.describe(),
+                "found the machine"
+            ),
         }
         let words = capability.describe();
         shop.health.machine(&self.post.id, |report| report.capability = words);
@@ -565,7 +569,7 @@ impl Machine {
     }
 }
 
-fn refuse(bid: Bid, why: &str) {
+fn refuse(bid: MachineCommand, why: &str) {
     // Whoever asked may have given up.
     let _ = bid.answer.send(Answer::not_asked(why));
 }

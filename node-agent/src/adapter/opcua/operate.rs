@@ -1,4 +1,4 @@
-//! Carries a bid out: reads the machine for the purpose, looks at the interlocks, and calls at once, or not at all.
+//! OPC UA command execution: reads the machine, checks the interlocks, then calls at once or not at all.
 
 use super::jobs::{JobControl, Order, ReturnStatus, Verb};
 use super::watch::Watch;
@@ -6,7 +6,7 @@ use super::{Trouble, seen};
 use crate::adapter::job::Standing;
 use crate::remote::interlock::{self, Fitness, TELEMETRY_AGE_MAX};
 use crate::remote::permit::Permit;
-use crate::remote::{Answer, Bid, Came};
+use crate::remote::{Answer, Came, MachineCommand};
 use opcua_client::Session;
 use opcua_types::{AttributeId, ReadValueId, TimestampsToReturn};
 use tokio::time::Instant;
@@ -17,11 +17,11 @@ pub async fn carry_out(
     control: &JobControl,
     watch: &Watch,
     namespaces: &[String],
-    bid: &Bid,
+    bid: &MachineCommand,
 ) -> Answer {
     if bid.verb == Verb::Start && !control.verbs().any(|verb| verb == Verb::RevokeStart) {
         return Answer::not_asked(
-            "the machine has no RevokeStart: a permission to start could not be taken back",
+            "the machine has no RevokeStart method, so a start permission could not be revoked",
         );
     }
     let mut interlocks = Vec::new();
@@ -37,7 +37,7 @@ pub async fn carry_out(
         }
     }
     if let Some(open) = interlocks.iter().find(|lock| !lock.holds) {
-        let came = Came::NotAsked(format!("interlock {:?} is open: {}", open.name, open.seen));
+        let came = Came::NotAsked(format!("interlock {:?} is not satisfied: {}", open.name, open.seen));
         return Answer { interlocks, came };
     }
     if bid.verb == Verb::Clear && matches!(bid.permit, Permit::Own { .. }) {
@@ -70,12 +70,12 @@ pub async fn carry_out(
 /// By itself the agent takes nothing off a machine's list but what is done there.
 fn must_be_done(fitness: &Fitness, job: &str) -> Result<(), Came> {
     let Some(jobs) = &fitness.jobs else {
-        return Err(Came::NotAsked("the machine's list cannot be read".to_owned()));
+        return Err(Came::NotAsked("the machine's job list cannot be read".to_owned()));
     };
     match jobs.iter().find(|listed| listed.id == job).map(|listed| listed.standing) {
         Some(Standing::Done) => Ok(()),
-        Some(standing) => Err(Came::NotAsked(format!("{job} is not done: {standing:?}"))),
-        None => Err(Came::Spent(format!("the machine's list has no {job}"))),
+        Some(standing) => Err(Came::NotAsked(format!("{job} is not finished: {standing:?}"))),
+        None => Err(Came::Spent(format!("{job} is not in the machine's job list"))),
     }
 }
 
@@ -87,7 +87,7 @@ async fn unless_gone(came: Came, read: impl Future<Output = Result<Fitness, Trou
     }
     match read.await {
         Ok(fitness) if !fitness.may_start(job) => {
-            Came::Spent(format!("the machine's list has no {job} that may start"))
+            Came::Spent(format!("{job} has no start permission in the machine's job list"))
         }
         _ => came,
     }
@@ -105,13 +105,14 @@ async fn unless_allowed(
     if read.await.is_ok_and(|fitness| fitness.may_start(job)) {
         let said = take_back.await.map_or_else(|trouble| trouble.to_string(), |status| status.to_string());
         *words += &format!(
-            "; it may have been allowed to start meanwhile; asked to take that back, the machine says: {said}"
+            "; it may have received a start permission in the meantime; the machine's response to \
+             RevokeStart: {said}"
         );
     }
     came
 }
 
-fn order(bid: &Bid) -> Order {
+fn order(bid: &MachineCommand) -> Order {
     Order {
         id: bid.job.clone(),
         description: format!("Millpool {}", bid.job),
@@ -126,7 +127,7 @@ fn came(called: Result<ReturnStatus, Trouble>) -> Came {
         Ok(status) if status.is_done() || status.is_refused() => {
             Came::Answered { done: status.is_done(), status: status.0, words: status.to_string() }
         }
-        Ok(status) => Came::NoAnswer(format!("the machine does not say whether it was done: {status}")),
+        Ok(status) => Came::NoAnswer(format!("the machine did not confirm the command: {status}")),
         Err(Trouble::Refused(why)) => Came::Rejected(why),
         // It was sent: what became of it nobody knows.
         Err(trouble) => Came::NoAnswer(trouble.to_string()),
@@ -207,7 +208,7 @@ mod tests {
         assert_eq!(stored, changed, "nothing is taken back");
         let allowed = unless_allowed(changed, listed(Standing::Due), back(), "b/0").await;
         let Came::Answered { done: true, words, .. } = &allowed else { panic!("{allowed:?}") };
-        assert!(words.contains("the machine says: not allowed in the machine's state"), "{words}");
+        assert!(words.contains("response to RevokeStart: not allowed in the machine's state"), "{words}");
     }
 
     #[tokio::test]

@@ -1,5 +1,4 @@
-//! The agent's certificates for OPC UA: its own, made at the first start, and those of the servers that
-//! the plant trusts.
+//! OPC UA certificate store: the agent's own certificate, created at the first start, and trusted servers.
 //!
 //! ```text
 //! own/cert.der         show this one to each server; it has to trust it
@@ -65,7 +64,7 @@ impl Pki {
                 let synced = std::fs::File::open(written).and_then(|file| file.sync_all());
                 synced.map_err(|error| failed(error.to_string()))?;
             }
-            tracing::info!(certificate = %certificate.display(), "made the agent's OPC UA certificate; servers have to trust it");
+            tracing::info!(certificate = %certificate.display(), "created the agent's OPC UA certificate; add it to each server's trust list");
         }
         let only_ours = std::fs::Permissions::from_mode(0o600);
         std::fs::set_permissions(&key, only_ours).map_err(|error| failed(error.to_string()))?;

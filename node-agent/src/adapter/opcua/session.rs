@@ -1,4 +1,4 @@
-//! A session with a server: opened with a choice of security, pumped by a task of its own, closed always.
+//! OPC UA client session: security, subscriptions, reconnection and shutdown.
 //!
 //! The pump polls the library's event loop, and passes on what matters, in order, over one channel: the
 //! values of each publish response, that a response came, and what becomes of the line. So values of one
@@ -113,7 +113,7 @@ impl Open {
         match tokio::time::timeout(2 * ANSWER_MAX, news.recv()).await {
             Ok(Some(News::Back)) => Ok(Self { session, news, sending, overrun, pump }),
             Ok(Some(News::Over(why))) => Err(Trouble::Refused(why)),
-            Ok(_) => Err(Trouble::Refused("the session ended at its beginning".to_owned())),
+            Ok(_) => Err(Trouble::Refused("the session closed while it was being opened".to_owned())),
             Err(_) => {
                 pump.abort();
                 Err(Trouble::TooLate(2 * ANSWER_MAX))
@@ -224,7 +224,7 @@ impl OnSubscriptionNotificationCore for Taken {
     fn on_subscription_notification(&mut self, message: NotificationMessage, _: MonitoredItemMap<'_>) {
         let is_sign = message.notification_data.as_ref().is_none_or(|data| data.is_empty());
         if self.numbers.misses_some(message.sequence_number, is_sign) {
-            return self.pass_on(News::Over("values were lost on the way".to_owned()));
+            return self.pass_on(News::Over("notification messages were lost".to_owned()));
         }
         for data in message.notification_data.unwrap_or_default() {
             let news = if let Some(changes) = data.inner_as::<DataChangeNotification>() {
@@ -265,7 +265,7 @@ impl Pump {
         loop {
             let event = events.next().await;
             if self.overrun.load(Ordering::Relaxed) {
-                return "values came faster than they could be taken in".to_owned();
+                return "values arrived faster than the agent could process them".to_owned();
             }
             let news = match event {
                 Some(Ok(SessionPollResult::Subscription(SubscriptionActivity::Publish))) => News::Published,
@@ -273,7 +273,7 @@ impl Pump {
                     return format!("the subscription failed: {code}");
                 }
                 Some(Ok(SessionPollResult::Reconnected(SessionConnectMode::NewSession(_)))) if known => {
-                    return "the server knows the session no more: it was restarted".to_owned();
+                    return "the server no longer has the session; it has restarted".to_owned();
                 }
                 Some(Ok(SessionPollResult::Reconnected(_))) => {
                     known = true;
@@ -283,7 +283,7 @@ impl Pump {
                 }
                 Some(Ok(SessionPollResult::ReconnectFailed(code))) if !known => return code.to_string(),
                 Some(Ok(SessionPollResult::SessionActivity(SessionActivity::KeepAliveFailed(code)))) => {
-                    tracing::debug!(%code, "an OPC UA server does not answer");
+                    tracing::debug!(%code, "an OPC UA keep-alive failed");
                     continue;
                 }
                 Some(Ok(_)) => continue,
@@ -293,7 +293,7 @@ impl Pump {
             // While this waits, nothing is read from the server, which keeps the rest. It does not wait for ever: whoever should
             // take the news may itself wait for an answer, which would be read here.
             if self.news.send_timeout(news, ANSWER_MAX).await.is_err() {
-                return "nobody takes in what the server tells".to_owned();
+                return "the agent did not process the server's notifications in time".to_owned();
             }
         }
     }

@@ -1,4 +1,4 @@
-//! What a machine's variables say, and what state they amount to. Pure: it knows no sessions.
+//! OPC UA signals and machine state derivation. No I/O.
 //!
 //! A state machine of OPC UA tells its state thrice: as the id of a node, as a number, and as a text in
 //! somebody's language. The id is looked at first, because it is the only one that every generation of
@@ -314,10 +314,12 @@ impl Signals {
         let fault = |(signal, name): (Signal, &str)| {
             let value = self.values.get(&(signal, Facet::Value))?;
             let Some(text) = value.mapped() else {
-                let message =
-                    format!("the node of {name} has no good value, or one that is not a number or text");
+                let message = format!(
+                    "the node of {name} has a bad status, or a value that is neither a number nor text"
+                );
                 let remedy = format!(
-                    "check the node on the control and the user's right to read it, or correct signals.{name}"
+                    "check the node on the control and the user's permission to read it, or correct \
+                     signals.{name}"
                 );
                 return (mapped(signal) && signal != Signal::Jobs)
                     .then(|| Fault::new("no_value", message, remedy));
@@ -336,18 +338,20 @@ impl Signals {
         Signal::NAMED.into_iter().filter_map(fault).collect()
     }
 
-    /// Why the standard variables give no state.
+    /// Why the state is unknown, unless [`Signals::faults`] names the cause.
     pub fn why_unknown(&self) -> Option<Fault> {
+        if let Some(states) = &self.states {
+            let is_mapped = self.mapped(states) == Some(MachineState::Unknown);
+            return is_mapped.then(|| Fault::mapped_to_unknown(Signal::State.name()));
+        }
         let signal = if self.has(Signal::ItemState) { Signal::ItemState } else { Signal::ProgramState };
         let message =
-            format!("the server answers, but {} has no value that the standard defines", signal.name());
-        self.states.is_none().then(|| {
-            Fault::new(
-                "state_unknown",
-                message,
-                "check the control, or map signals.state to a node that it updates",
-            )
-        })
+            format!("the server responds, but {} has no value that the standard defines", signal.name());
+        Some(Fault::new(
+            "state_unknown",
+            message,
+            "check the control, or map signals.state to a node that it updates",
+        ))
     }
 
     /// Whether the machine has a signal.
@@ -532,5 +536,16 @@ mod tests {
         assert_eq!(tell(2.0), Some(Told::Completed));
         assert_eq!(tell(1.0), None);
         assert_eq!(tell(4.0), None);
+    }
+
+    #[test]
+    fn a_value_that_is_mapped_to_unknown_is_a_fault() {
+        let states =
+            [("1", "idle"), ("9", "unknown")].map(|(value, state)| (value.to_owned(), state.to_owned()));
+        let mut signals = Signals::new([(Signal::State, Facet::Value)], Some(states.into()));
+        signals.take(Signal::State, Facet::Value, Value::Number(1.0));
+        assert_eq!(signals.why_unknown(), None);
+        signals.take(Signal::State, Facet::Value, Value::Number(9.0));
+        assert_eq!(signals.why_unknown(), Some(Fault::mapped_to_unknown("state")));
     }
 }

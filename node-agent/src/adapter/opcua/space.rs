@@ -1,4 +1,4 @@
-//! A server's address space: found by name, with limits, and never by a namespace's index.
+//! OPC UA address space browsing: by name, with limits, never by namespace index.
 //!
 //! Names are looked up among a node's children without their namespace: generations of the companion
 //! specifications differ in which namespace a name belongs to, and no two children of one object that matter
@@ -87,7 +87,7 @@ impl<'a> Space<'a> {
     /// An index (`ns=`) is refused: it changes when the server restarts.
     pub async fn named(&mut self, machine: &NodeId, name: &str) -> Result<Option<NodeId>, Trouble> {
         if name.starts_with("ns=") {
-            let why = format!("{name:?} names a namespace by its index, which changes; write nsu=URI;...");
+            let why = format!("{name:?} uses a namespace index, which can change; use nsu=URI;...");
             return Err(Trouble::Mapping(why));
         }
         if let Some((uri, id)) = name.strip_prefix("nsu=").and_then(|rest| rest.split_once(';')) {
@@ -137,7 +137,7 @@ impl<'a> Space<'a> {
     pub async fn children(&mut self, of: &NodeId) -> Result<&[Child], Trouble> {
         if !self.children.contains_key(of) {
             if self.children.len() >= BROWSED_MAX {
-                return Err(Trouble::Unusable(format!("more than {BROWSED_MAX} nodes to look at")));
+                return Err(Trouble::Unusable(format!("more than {BROWSED_MAX} nodes to browse")));
             }
             let found =
                 self.browse(of, ReferenceTypeId::HierarchicalReferences, BrowseDirection::Forward).await?;
@@ -180,7 +180,7 @@ impl<'a> Space<'a> {
             .collect();
         let values = self.session.read(&wanted, TimestampsToReturn::Neither, 0.0).await?;
         if values.len() != nodes.len() {
-            return Err(Trouble::Unusable(format!("it read {} of {} values", values.len(), nodes.len())));
+            return Err(Trouble::Unusable(format!("it returned {} of {} values", values.len(), nodes.len())));
         }
         let good =
             |value: DataValue| value.value.filter(|_| value.status.is_none_or(|status| status.is_good()));

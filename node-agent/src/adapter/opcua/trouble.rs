@@ -1,4 +1,4 @@
-//! Why an OPC UA server or machine cannot be read, and the remedy.
+//! OPC UA errors and their remedies.
 
 use crate::fault::Fault;
 use crate::outbox::OutboxError;
@@ -14,7 +14,7 @@ pub enum Trouble {
     #[error("{0}")]
     Refused(String),
     /// No answer.
-    #[error("no answer within {0:?}")]
+    #[error("no response within {0:?}")]
     TooLate(Duration),
     /// Nothing was published for too long.
     #[error("the server has published nothing for {0:?}")]
@@ -42,8 +42,8 @@ pub enum Trouble {
     },
     /// The server's certificate is trusted, and is for something else.
     #[error(
-        "the server's certificate is trusted, but {why}: have one made that is valid and names the address in the url, \
-         or set pinned_certificate = true"
+        "the server's certificate is trusted, but {why}: install one that is valid for the address in \
+         `url`, or set pinned_certificate = true"
     )]
     Certificate {
         /// What the check said.
@@ -54,7 +54,7 @@ pub enum Trouble {
     Denied(String),
     /// The server does not accept the agent's certificate.
     #[error(
-        "the server refuses the secure channel ({why}); it has to trust the agent's certificate, {certificate}"
+        "the server rejected the secure channel ({why}); it must trust the agent's certificate, {certificate}"
     )]
     NotTrustedThere {
         /// What the server said.
@@ -63,7 +63,7 @@ pub enum Trouble {
         certificate: String,
     },
     /// The machine is not there.
-    #[error("machine {wanted:?} is not there; the server has {there}")]
+    #[error("machine {wanted:?} was not found; the server has {there}")]
     Machine {
         /// What the config names.
         wanted: String,
@@ -86,14 +86,15 @@ impl Trouble {
     pub fn fault(&self) -> Fault {
         let (code, remedy) = match self {
             Self::Machine { .. } | Self::Mapping(_) => return Fault::mapping(self),
-            Self::Endpoint { .. } => {
-                ("security_mismatch", "set `security` and `security_mode` to one of the offers")
-            }
+            Self::Endpoint { .. } => (
+                "security_mismatch",
+                "set `security` and `security_mode` to a combination that the server offers",
+            ),
             Self::Denied(_) => {
                 ("access_denied", "set `user` and `password_file` to an account that the server accepts")
             }
             Self::Untrusted { .. } | Self::Certificate { .. } | Self::NotTrustedThere { .. } => {
-                ("certificate", "exchange the certificates as the message says; the agent keeps trying")
+                ("certificate", "follow the certificate steps in the message; the agent keeps retrying")
             }
             _ => return Fault::no_connection(self),
         };

@@ -1,5 +1,4 @@
-//! One machine's history, from the values of its variables. Pure: it is given values and the time, and
-//! answers with what happened.
+//! OPC UA event derivation: machine history from variable values. No I/O.
 //!
 //! When the watching begins, each variable's value is told once, with a time that may be long ago: they
 //! are gathered, and taken in together as what is true now. Afterwards values are taken in the order of
@@ -186,9 +185,9 @@ impl Watch {
             self.note(at_ms);
         }
         if overflowed {
-            self.memory.history.gap(now_ms, "the server had no room for all values", &mut happened);
+            self.memory.history.gap(now_ms, "the server's queue overflowed", &mut happened);
         } else if recovered {
-            let why = "no line to the server; what it kept was read afterwards";
+            let why = "no connection to the server; its queued values were read after reconnecting";
             self.memory.history.gap(now_ms, why, &mut happened);
         }
         self.memory.history.pass_time(now_ms, "", &mut happened);
@@ -227,7 +226,9 @@ impl Watched for Watch {
     }
 
     fn program(&self) -> Option<String> {
-        self.signals.text(Signal::Program).map(str::to_owned)
+        // Some controls identify a program by its number.
+        let number = || self.signals.number(Signal::Program).map(|number| number.to_string());
+        self.signals.text(Signal::Program).map(str::to_owned).or_else(number)
     }
 
     fn faults(&self) -> Vec<Fault> {

@@ -1,4 +1,4 @@
-//! A simulated machine's changeovers that belong to no operation. It shows the state `setup` during each.
+//! Stand-alone changeovers of a simulated machine, which shows the state `setup` during each.
 
 use super::Machine;
 use crate::adapter::Happened;

@@ -1,9 +1,9 @@
-//! Drives a simulated machine by the plant's clock.
+//! Task that runs a simulated machine on the plant clock.
 
 use super::{Machine, Memory, Options, Over};
+use crate::adapter::manual_report::WordError;
 use crate::adapter::mapping::state_name;
 use crate::adapter::shop::{News, Shop};
-use crate::adapter::word::WordError;
 use crate::adapter::{Happened, Running};
 use crate::outbox::OutboxError;
 use crate::samples::{Quality, Reading, Readings, Signal};

@@ -1,12 +1,11 @@
-//! How recorded machines work: for how long they cut, what interrupts them and for how long, and when they are not
-//! seen.
+//! Statistical model of recorded machines: cutting times, interruptions and drop-outs.
 //!
 //! `data/recorded.toml` has the tables, drawn from years of three machines' state by `data/recorded.py`, which says how.
 //! A [`Course`] is where one operation's work stands in such stretches: it begins with a cut; what follows a stretch
 //! is drawn as often as it followed it in the recording; each length is one of the recording's. Now and then the
 //! machine drops out of sight: the stretch stands still meanwhile, and goes on where it stopped.
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 use millpool_proto::v1::MachineState;
 use prost::Message;
 use serde::Deserialize;
@@ -108,18 +107,18 @@ impl PartialEq for Recorded {
 
 impl Lengths {
     /// One of them; never nothing, so that time goes on.
-    fn draw_ms(&self, chance: &mut Chance) -> i64 {
+    fn draw_ms(&self, rng: &mut Rng) -> i64 {
         let last = self.lengths_ms.len().saturating_sub(1);
-        let class = chance.between(0, last as u64) as usize;
+        let class = rng.between(0, last as u64) as usize;
         self.lengths_ms.get(class).copied().unwrap_or_default().max(1)
     }
 }
 
 impl Stretch {
     /// What follows.
-    fn draw_next(&self, chance: &mut Chance) -> State {
+    fn draw_next(&self, rng: &mut Rng) -> State {
         let all: u64 = self.follows.values().sum();
-        let mut rest = chance.between(1, all.max(1));
+        let mut rest = rng.between(1, all.max(1));
         for (state, times) in &self.follows {
             match rest.checked_sub(*times) {
                 None | Some(0) => return *state,
@@ -164,22 +163,22 @@ pub struct Course {
     paused_ms: i64,
     /// What was drawn last; the next number is drawn from it.
     #[prost(fixed64, tag = "7")]
-    chance: u64,
+    rng: u64,
 }
 
 impl Course {
     /// Work that has not begun.
-    pub fn new(mut chance: Chance) -> Self {
-        Self { state: MachineState::Producing.into(), chance: chance.next(), ..Self::default() }
+    pub fn new(mut rng: Rng) -> Self {
+        Self { state: MachineState::Producing.into(), rng: rng.next(), ..Self::default() }
     }
 
     /// The work begins, or goes on after a breakdown: in sight, with a cut.
     pub fn go_on(&mut self, recorded: &Recorded, at_ms: i64) {
-        let mut chance = Chance::from_seed(self.chance);
+        let mut rng = Rng::from_seed(self.rng);
         self.hidden = false;
-        self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut chance));
-        self.turn(recorded, at_ms, State::Producing, &mut chance);
-        self.chance = chance.next();
+        self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut rng));
+        self.turn(recorded, at_ms, State::Producing, &mut rng);
+        self.rng = rng.next();
     }
 
     /// A breakdown: from now on nothing counts as a pause, until the work goes on.
@@ -201,22 +200,22 @@ impl Course {
     /// It changes, at [`Course::next_ms`].
     pub fn step(&mut self, recorded: &Recorded) {
         let at_ms = self.next_ms();
-        let mut chance = Chance::from_seed(self.chance);
+        let mut rng = Rng::from_seed(self.rng);
         if self.hidden {
             self.hidden = false;
-            self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut chance));
+            self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut rng));
         } else if at_ms == self.until_ms {
             let stretch =
                 recorded.stretch.iter().find(|stretch| MachineState::from(stretch.state) == self.state());
-            let next = stretch.map_or(State::Producing, |stretch| stretch.draw_next(&mut chance));
-            self.turn(recorded, at_ms, next, &mut chance);
+            let next = stretch.map_or(State::Producing, |stretch| stretch.draw_next(&mut rng));
+            self.turn(recorded, at_ms, next, &mut rng);
         } else {
-            let lasts_ms = recorded.dropout.draw_ms(&mut chance);
+            let lasts_ms = recorded.dropout.draw_ms(&mut rng);
             self.hidden = true;
             self.sight_until_ms = at_ms.saturating_add(lasts_ms);
             self.until_ms = self.until_ms.saturating_add(lasts_ms);
         }
-        self.chance = chance.next();
+        self.rng = rng.next();
     }
 
     /// For how long it has not cut until now.
@@ -227,11 +226,11 @@ impl Course {
         }
     }
 
-    fn turn(&mut self, recorded: &Recorded, at_ms: i64, state: State, chance: &mut Chance) {
+    fn turn(&mut self, recorded: &Recorded, at_ms: i64, state: State, rng: &mut Rng) {
         self.paused_ms = self.paused_ms(at_ms);
         self.state = MachineState::from(state).into();
         self.since_ms = at_ms;
-        let lasts_ms = recorded.stretches(state).map_or(1, |stretch| stretch.lengths.draw_ms(chance));
+        let lasts_ms = recorded.stretches(state).map_or(1, |stretch| stretch.lengths.draw_ms(rng));
         self.until_ms = at_ms.saturating_add(lasts_ms);
     }
 }

@@ -1,5 +1,4 @@
-//! The line to an MQTT broker, to read or to publish: how it is opened, what is subscribed to, and what a trouble of it
-//! means.
+//! MQTT broker connection for reading or publishing: setup, subscriptions and errors.
 //!
 //! MQTT 5, because there the broker is told how large a message may be, and which messages are not wanted: a
 //! message that was kept, or one's own. A session is never taken up again. What came while nobody listened
@@ -64,7 +63,7 @@ pub enum Trouble {
     #[error("MQTT 3.1.1: {0}")]
     OlderLine(String),
     /// The broker does not let the agent in.
-    #[error("the broker refuses {who}: {why}")]
+    #[error("the broker rejected {who}: {why}")]
     Refused {
         /// As whom it came.
         who: String,
@@ -72,10 +71,10 @@ pub enum Trouble {
         why: String,
     },
     /// The certificates do not fit.
-    #[error("the certificates do not fit: {0}")]
+    #[error("TLS certificate error: {0}")]
     Certificate(String),
     /// The broker does not let the agent read a topic.
-    #[error("the broker refuses the subscription to {filter}: {why}")]
+    #[error("the broker rejected the subscription to {filter}: {why}")]
     Subscription {
         /// What was asked for.
         filter: String,
@@ -83,7 +82,7 @@ pub enum Trouble {
         why: String,
     },
     /// No answer.
-    #[error("no answer within {0:?}")]
+    #[error("no response within {0:?}")]
     TooLate(Duration),
     /// A request could not be made.
     #[error("{0}")]
@@ -106,11 +105,12 @@ impl Trouble {
                 "check `user`, `password_file` and `client_id` against the broker's accounts",
             ),
             Self::Subscription { .. } => {
-                ("access_denied", "let this user read the topic in the broker's access list")
+                ("access_denied", "allow this user to read the topic in the broker's access list")
             }
             Self::Certificate(_) => (
                 "certificate",
-                "set `ca_file` to the authority of the broker's certificate, which must name the host",
+                "set `ca_file` to the broker's CA certificate; the broker's certificate must be valid for \
+                 the host",
             ),
             _ => return Fault::no_connection(self),
         };
@@ -142,7 +142,7 @@ pub struct Connection {
 }
 
 impl Broker {
-    /// Its name in logs and meters.
+    /// Its name in logs and metrics.
     pub fn name(&self) -> String {
         format!("{}:{}", self.host, self.port)
     }
@@ -218,7 +218,7 @@ impl Broker {
 
     pub(super) fn who(&self) -> String {
         match &self.identity {
-            Identity::Anonymous => "anybody without a name".to_owned(),
+            Identity::Anonymous => "the anonymous client".to_owned(),
             Identity::User { name, .. } => format!("the user {name:?}"),
         }
     }

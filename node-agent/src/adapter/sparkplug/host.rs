@@ -1,5 +1,4 @@
-//! An edge node as a host sees it: what its messages mean in the order in which they come. Pure: it is given
-//! messages and the time, and answers with what they say of the machines behind the node.
+//! Sparkplug host state machine for one edge node. No I/O.
 //!
 //! A birth gives every metric a name, an alias and a value; data after it may carry aliases only. All
 //! messages of a node share a sequence from 0 to 255. So whoever has missed one knows it, and knows nothing
@@ -242,10 +241,14 @@ impl Wanted {
     /// What is wrong, where the unit is not the mapping's.
     fn wrong_unit(&self, metric: &Metric) -> Option<String> {
         let wanted = self.unit.as_deref()?;
-        let there = metric.property("engUnit").and_then(|unit| unit.text.as_deref()).unwrap_or("no unit");
+        let there = metric.property("engUnit").and_then(|unit| unit.text.as_deref());
         let signal = self.signal.name();
-        (there != wanted).then(|| {
-            format!("{signal} is mapped to {:?}, which is in {there}; the mapping says {wanted:?}", self.name)
+        (there != Some(wanted)).then(|| {
+            let there = there.map_or_else(|| "no unit".to_owned(), |unit| format!("the unit {unit}"));
+            format!(
+                "{signal} is mapped to {:?}, which has {there}, but the mapping expects {wanted:?}",
+                self.name
+            )
         })
     }
 
@@ -260,7 +263,7 @@ impl Wanted {
             names[NAMES_SHOWN] = "...";
         }
         let (signal, names) = (self.signal.name(), names.join(", "));
-        format!("{signal} is mapped to {:?}, which the birth does not have; it has {names}", self.name)
+        format!("{signal} is mapped to {:?}, which is not in the birth message; it has {names}", self.name)
     }
 }
 
@@ -279,7 +282,7 @@ impl Node {
     pub fn rejoin(&mut self) {
         self.next_seq = None;
         self.places.iter_mut().for_each(|place| place.birth = None);
-        self.wants = Some("the agent has joined");
+        self.wants = Some("the agent connected");
         self.asked = self.asked.map(|(at, _)| (at, 0));
     }
 
@@ -318,16 +321,16 @@ impl Node {
                 Kind::Birth => news.push(place.born(payload)),
                 Kind::Death => {
                     place.birth = None;
-                    news.push(place.news(What::Died("the edge node says that the device is gone")));
+                    news.push(place.news(What::Died("the edge node reported the device offline")));
                 }
                 Kind::Command => {}
                 Kind::Data => match &place.birth {
-                    None => self.wants = Some("data of a device before its birth"),
+                    None => self.wants = Some("device data arrived before its birth message"),
                     Some(birth) if birth.lacking => {}
                     Some(birth) => match place.read(birth, payload) {
                         Some(seen) => news.push(place.news(What::Said(seen))),
                         None => {
-                            let why = "data under an alias that no birth gave";
+                            let why = "data arrived with an alias that no birth message defined";
                             self.wants = Some(why);
                             place.birth = None;
                             news.push(place.news(What::Doubted(Some(why))));
@@ -343,10 +346,10 @@ impl Node {
         let session = session_of(payload);
         if session.is_some() && session == self.died {
             self.died = None;
-            return self.doubt("a birth after the death of its session");
+            return self.doubt("a birth message arrived after its session's death message");
         }
         let same = self.next_seq.is_some() && session == self.session;
-        let missed = if same { None } else { Some("the edge node began anew") };
+        let missed = if same { None } else { Some("the edge node started a new session") };
         let mut news = self.doubt_all(missed);
         self.session = session;
         self.next_seq = Some(payload.seq.unwrap_or(0) as u8).map(|seq| seq.wrapping_add(1));
@@ -363,7 +366,7 @@ impl Node {
             return Vec::new();
         }
         (self.next_seq, self.wants) = (None, None);
-        let why = "the edge node is gone";
+        let why = "the edge node went offline";
         let gone = self.places.iter_mut().map(|place| {
             place.birth = None;
             place.news(What::Died(why))
@@ -375,11 +378,11 @@ impl Node {
     /// without a number is taken for the next: some writers leave out a 0.
     fn follow(&mut self, seq: Option<u64>) -> Result<(), Vec<News>> {
         let Some(next) = self.next_seq else {
-            self.wants = Some("a message before the node's birth");
+            self.wants = Some("a message arrived before the node's birth message");
             return Err(Vec::new());
         };
         if seq.is_some_and(|seq| seq != u64::from(next)) {
-            return Err(self.doubt("messages of the edge node were lost"));
+            return Err(self.doubt("messages from the edge node were lost"));
         }
         self.next_seq = Some(next.wrapping_add(1));
         Ok(())
@@ -514,7 +517,7 @@ mod tests {
             assert_eq!(news, [(0, state(2.0))], "{seq}");
         }
         let data = payload(Some(5), vec![number(None, Some(10), 1)]);
-        let missed = What::Doubted(Some("messages of the edge node were lost"));
+        let missed = What::Doubted(Some("messages from the edge node were lost"));
         assert_eq!(take(&mut node, Kind::Data, Some("mill"), &data), [(0, missed.clone()), (2, missed)]);
         assert!(take(&mut node, Kind::Data, Some("mill"), &payload(Some(6), data.metrics)).is_empty());
         assert!(node.wants.is_some());
@@ -525,7 +528,7 @@ mod tests {
     fn a_rebirth_of_the_same_session_misses_nothing_and_another_session_does() {
         let mut node = node();
         born(&mut node, 5);
-        for (session, missed) in [(5, None), (6, Some("the edge node began anew"))] {
+        for (session, missed) in [(5, None), (6, Some("the edge node started a new session"))] {
             let news = take(&mut node, Kind::Birth, None, &payload(Some(0), all(0, Some(session))));
             let doubted = What::Doubted(missed);
             assert_eq!(news[..2], [(0, doubted.clone()), (2, doubted)]);
@@ -564,7 +567,10 @@ mod tests {
         born(&mut node, 5);
         let stranger = payload(Some(2), vec![number(None, Some(99), 2)]);
         let news = take(&mut node, Kind::Data, Some("mill"), &stranger);
-        assert_eq!(news, [(0, What::Doubted(Some("data under an alias that no birth gave")))]);
+        assert_eq!(
+            news,
+            [(0, What::Doubted(Some("data arrived with an alias that no birth message defined")))]
+        );
         assert!(node.wants.take().is_some());
         let early = payload(Some(3), vec![number(Some("State"), None, 2)]);
         assert!(take(&mut node, Kind::Data, Some("lathe"), &early).is_empty());
@@ -581,7 +587,7 @@ mod tests {
         let mut node = node();
         let metrics = vec![number(Some("Status"), Some(1), 1), number(Some("Parts"), Some(2), 1)];
         let news = take(&mut node, Kind::Birth, None, &payload(Some(0), metrics));
-        let words = "state is mapped to \"State\", which the birth does not have; it has Status, Parts";
+        let words = "state is mapped to \"State\", which is not in the birth message; it has Status, Parts";
         assert_eq!(news, [(2, What::Lacks(words.to_owned()))]);
         assert!(
             take(&mut node, Kind::Data, None, &payload(Some(1), vec![number(None, Some(9), 1)])).is_empty()

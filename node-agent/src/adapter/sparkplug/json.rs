@@ -1,4 +1,4 @@
-//! Selects one field of a gateway's JSON payload.
+//! JSON field selectors for gateway payloads.
 //!
 //! | selector | selects |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! Reads machines through MQTT: Sparkplug B edge nodes, and single topics of any other kind by mapping.
+//! MQTT adapter: Sparkplug B edge nodes and mapped plain topics.
 //!
 //! - [`payload`]: what a message carries. [`host`]: what an edge node's messages mean, in their order.
 //! - [`signals`]: what a machine's metrics amount to. [`watch`]: a machine's history from their values.
@@ -30,13 +30,13 @@ pub use broker::{Broker, Tls, Trouble};
 pub use signals::Signal;
 
 use super::history::Rules;
+use super::manual_report::Said;
 use super::mapping::SignalTable;
 use super::shop::{Post, Shop, Sight};
-use super::word::Said;
 use super::{Happened, Running, Time, cut};
-use crate::chance::{Backoff, Chance};
 use crate::fault::Fault;
 use crate::outbox::OutboxError;
+use crate::rng::{Backoff, Rng};
 use broker::Opening;
 use host::{Kind, NAMESPACE, News, Node, Place, Seen, Topic, What};
 use payload::Payload;
@@ -134,7 +134,7 @@ pub fn run_with_gateways(
 ) -> Running {
     Box::pin(async move {
         let mut line = Line::new(broker, machines, shop);
-        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Chance::from_system());
+        let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
         // A restart is a time in which nothing was seen.
         line.lose_all("the agent was started").await?;
         loop {
@@ -292,12 +292,18 @@ impl Line {
         let now = Instant::now();
         for ((group, node), state) in &mut self.nodes {
             let Some(why) = state.ask(now) else { continue };
-            tracing::info!(broker = self.broker.name(), group, node, why, "asks the edge node for a rebirth");
+            tracing::info!(
+                broker = self.broker.name(),
+                group,
+                node,
+                why,
+                "requesting a rebirth from the edge node"
+            );
             metrics::counter!("millpool_agent_rebirths_asked_total", "node" => format!("{group}/{node}"))
                 .increment(1);
             let wall_ms = jiff::Timestamp::now().as_millisecond();
             if let Err(error) = client.ask_rebirth(group, node, wall_ms) {
-                tracing::warn!(group, node, %error, "a rebirth could not be asked");
+                tracing::warn!(group, node, %error, "cannot request a rebirth");
             }
         }
     }
@@ -310,11 +316,11 @@ impl Line {
             return self.take_flat(&name, &bytes, retained).await;
         }
         if retained {
-            self.ignore("retained", &name, "a retained Sparkplug message may be of any age");
+            self.ignore("retained", &name, "a retained Sparkplug message may be out of date");
             return Ok(());
         }
         let Some(topic) = Topic::parse(&name) else {
-            self.ignore("topic", &name, "no topic of Sparkplug 3.0");
+            self.ignore("topic", &name, "not a Sparkplug 3.0 topic");
             return Ok(());
         };
         let key = (topic.group.to_owned(), topic.node.to_owned());
@@ -375,9 +381,10 @@ impl Line {
         let machines =
             self.machines.iter().filter(|machine| machine.options.address.as_ref().is_some_and(waits));
         for machine in machines.filter(|_| topic.kind == Kind::Birth) {
-            let remedy = "have the edge node publish Sparkplug B births within this limit, e.g. split into several devices";
+            let remedy = "configure the edge node to publish valid Sparkplug B birth messages within the limit, e.g. \
+                 by splitting it into several devices";
             machine.post.show_fault(
-                Fault::new("birth_unreadable", format!("its birth cannot be read: {why}"), remedy),
+                Fault::new("birth_unreadable", format!("cannot read the birth message: {why}"), remedy),
                 &self.shop,
             );
         }
@@ -403,7 +410,7 @@ impl Line {
             }
             What::Died(why) => self.lose(at, why).await,
             What::Lacks(words) => {
-                self.lose(at, "what is mapped was not there").await?;
+                self.lose(at, "a mapped metric is missing or has the wrong unit").await?;
                 self.machines[at].post.show_fault(Fault::mapping(&words), &self.shop);
                 Ok(())
             }
@@ -487,7 +494,7 @@ impl Line {
                     self.machines[at].post.watch.forget();
                     self.lose(
                         at,
-                        &format!("none of its topics has had a message for {} s", silent_s.unwrap_or(0)),
+                        &format!("no message on any of its topics for {} s", silent_s.unwrap_or(0)),
                     )
                     .await?;
                 }
@@ -509,20 +516,24 @@ impl Line {
         let awaited = machine.awaited();
         self.shop.health.machine(&machine.post.id, |report| {
             if report.faults.len() == report.config_faults.len() {
-                let remedy = "check that the gateway runs and publishes under these names, in messages of at most 1 MiB; \
-                              `millpool-node-agent probe URL` shows what the broker carries";
+                let remedy = "check that the gateway runs and publishes under these names, in messages of at most 1 \
+                     MiB; if it publishes retained values only on change, set retained = true. \
+                     `millpool-node-agent probe URL` shows what the broker receives";
                 report.set_not_read(&machine.post.id, Fault::new("no_data", awaited, remedy));
             }
         });
-        machine.post.lose("it was in doubt for too long", &self.shop).await
+        machine.post.lose("no data arrived in time", &self.shop).await
     }
 
     /// A machine is gone.
     async fn lose(&mut self, at: usize, why: &str) -> Result<(), OutboxError> {
         let machine = &mut self.machines[at];
         machine.phase = Phase::Awaited { since: Instant::now(), missed: Some(why.to_owned()) };
-        let fault =
-            Fault::new("source_gone", why, "check the machine and its gateway; reading resumes by itself");
+        let fault = Fault::new(
+            "source_gone",
+            why,
+            "check the machine and its gateway; reading resumes automatically",
+        );
         self.shop.health.machine(&machine.post.id, |report| report.set_not_read(&machine.post.id, fault));
         machine.post.lose(why, &self.shop).await
     }
@@ -571,7 +582,11 @@ impl Line {
             return Time::Source;
         }
         let id = &machine.post.id;
-        tracing::error!(machine = id, ahead_ms, "the edge node's clock is off; events carry their arrival");
+        tracing::error!(
+            machine = id,
+            ahead_ms,
+            "the edge node's clock is wrong; using arrival times for events"
+        );
         Time::Arrival
     }
 
@@ -581,7 +596,7 @@ impl Line {
             .increment(1);
         let topic = cut(topic, TOPIC_BYTES_MAX);
         if self.strange.len() < STRANGE_MAX && self.strange.insert(topic.to_owned()) {
-            tracing::warn!(broker = self.broker.name(), topic, why, "a message is not taken");
+            tracing::warn!(broker = self.broker.name(), topic, why, "ignoring a message");
         }
     }
 
@@ -593,7 +608,7 @@ impl Line {
     /// The line was cut, or there is none: what changes from now on is missed.
     fn give_up(&mut self, trouble: &Trouble) {
         for machine in &mut self.machines {
-            machine.doubt(Some("no line to the MQTT broker"));
+            machine.doubt(Some("no connection to the MQTT broker"));
             machine.post.watch.forget();
             machine.post.show_fault(trouble.fault(), &self.shop);
         }
@@ -631,12 +646,12 @@ impl Machine {
     fn awaited(&self) -> String {
         match &self.options.address {
             Some(Address { group, node, device: Some(device) }) => {
-                format!("no birth of {device} has come from the edge node {group}/{node}")
+                format!("no birth message for {device} has arrived from the edge node {group}/{node}")
             }
             Some(Address { group, node, device: None }) => {
-                format!("no birth has come from the edge node {group}/{node}")
+                format!("no birth message has arrived from the edge node {group}/{node}")
             }
-            None => "none of its topics has had a value".to_owned(),
+            None => "no message has arrived on any of its topics".to_owned(),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What a Sparkplug message carries: metrics with names or aliases, and a sequence number.
+//! Sparkplug B payload codec: metrics with names or aliases, and a sequence number.
 //!
 //! The field numbers are those of `sparkplug_b.proto` in the Sparkplug 3.0.0 specification. Only what the
 //! agent reads is here; data sets and whatever comes later are skipped. A message is counted
@@ -31,10 +31,10 @@ pub const UINT64: u32 = 8;
 #[derive(Debug, thiserror::Error)]
 pub enum Unreadable {
     /// It is no Sparkplug payload.
-    #[error("it is no Sparkplug payload: {0}")]
+    #[error("it is not a Sparkplug payload: {0}")]
     Malformed(#[from] prost::DecodeError),
     /// It has too many metrics.
-    #[error("it has {0} metrics; accepted are {METRICS_MAX}")]
+    #[error("it has {0} metrics; the limit is {METRICS_MAX}")]
     TooMany(usize),
 }
 

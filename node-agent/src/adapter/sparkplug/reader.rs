@@ -1,4 +1,4 @@
-//! A reading connection to a broker: MQTT 5, or MQTT 3.1.1 if the broker turns version 5 down.
+//! MQTT subscriber: MQTT 5, with fallback to MQTT 3.1.1.
 
 use super::broker::{self, Broker, CONNECT_MAX, Connection, KEEP_ALIVE_S, Opening, Trouble};
 use super::payload::PACKET_BYTES_MAX;

@@ -1,4 +1,4 @@
-//! Holds an edge node's messages for a moment if they arrive ahead of their sequence number.
+//! Reordering window for Sparkplug messages that arrive ahead of their sequence number.
 
 use super::payload::Payload;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What a machine's metrics say. Pure: it knows no brokers.
+//! MQTT signals and machine state derivation. No I/O.
 //!
 //! Sparkplug names no metric that every machine has, so every signal is found by the mapping, and the state
 //! is what the mapping says of the state's value: unknown for any other value, for none, and for one whose
@@ -169,6 +169,11 @@ impl Signals {
         name.and_then(state_named).unwrap_or(MachineState::Unknown)
     }
 
+    /// Whether the configuration maps the state's present value to `unknown`.
+    pub(super) fn is_mapped_to_unknown(&self) -> bool {
+        self.words(Signal::State).is_some_and(|value| meaning(&self.states, &value) == Some("unknown"))
+    }
+
     /// Values that cannot be used.
     pub fn faults(&self) -> Vec<Fault> {
         let fault = |(signal, name): (Signal, &str)| {
@@ -180,7 +185,7 @@ impl Signals {
                 _ => return None,
             };
             if value.starts_with(['{', '[']) {
-                fault.remedy = format!("the payload is JSON: name one value with signals.{name}.field");
+                fault.remedy = format!("the payload is JSON: select one value with signals.{name}.field");
             }
             Some(fault)
         };

@@ -1,4 +1,4 @@
-//! Expands Sparkplug template instances: the member `State` of the instance `Cnc` becomes the metric `Cnc/State`.
+//! Sparkplug template expansion: the member `State` of the instance `Cnc` becomes the metric `Cnc/State`.
 
 use super::payload::{METRICS_MAX, Metric, Payload};
 use bytes::Bytes;

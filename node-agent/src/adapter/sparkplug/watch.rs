@@ -1,5 +1,4 @@
-//! One machine's history, from the values of its signals. Pure: it is given values and the time, and answers
-//! with what happened.
+//! MQTT event derivation: machine history from signal values. No I/O.
 //!
 //! A birth tells how everything is now, whenever it became so; its values are taken in together, at the time
 //! at which it comes. Values after it have their own times, and those of one moment belong together.
@@ -14,8 +13,12 @@ use crate::adapter::{Happened, Time};
 use crate::fault::Fault;
 use crate::samples::{Reading, Readings};
 use crate::versioned::{self, Unreadable};
+use millpool_proto::v1::MachineState;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// A mapped topic without any message during this much production is a fault, ms. Gateways may publish only on change.
+const UNHEARD_MAX_MS: i64 = 3_600_000;
 
 /// What is remembered through a restart.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -43,6 +46,12 @@ pub struct Watch {
     readings: Readings,
     /// For each JSON field: why no message has had it yet, or none once one has.
     fields: BTreeMap<Signal, Option<Fault>>,
+    /// Plain topics of numeric signals that have had no message yet.
+    unheard: BTreeMap<Signal, String>,
+    /// Production time observed since the agent started, ms.
+    produced_ms: i64,
+    /// Up to when `produced_ms` is counted.
+    counted_ms: i64,
 }
 
 impl Watch {
@@ -54,13 +63,28 @@ impl Watch {
         let meters = mapping::meters(signals.iter().map(|(signal, table)| (signal.name(), table)));
         let states = signals.get(&Signal::State).map(|table| table.values.clone()).unwrap_or_default();
         let scales = signals.iter().map(|(signal, table)| (*signal, table.scale)).collect();
+        let numeric = signals.iter().filter(|(signal, _)| !matches!(signal, Signal::State | Signal::Program));
+        let unheard =
+            numeric.filter_map(|(signal, table)| Some((*signal, super::topic(table)?.to_owned()))).collect();
         let (signals, readings) = (Signals::new(states), Readings::default());
-        Self { time: Time::Arrival, scales, signals, meters, memory, readings, fields: BTreeMap::new() }
+        Self {
+            time: Time::Arrival,
+            scales,
+            signals,
+            meters,
+            memory,
+            readings,
+            fields: BTreeMap::new(),
+            unheard,
+            produced_ms: 0,
+            counted_ms: 0,
+        }
     }
 
     /// Records whether a message had a signal's JSON field. Gateways leave unchanged fields out, so only a field that has
     /// never been seen is a fault.
     pub fn note_field(&mut self, signal: Signal, missing: Option<Fault>) {
+        self.unheard.remove(&signal);
         if self.fields.get(&signal) != Some(&None) {
             self.fields.insert(signal, missing);
         }
@@ -81,14 +105,14 @@ impl Watch {
     pub fn born(&mut self, seen: Vec<Seen>, now_ms: i64, missed: Option<&str>, time: Time) -> Vec<Happened> {
         let mut happened = Vec::new();
         self.memory.history.limit_times(now_ms);
-        self.time = time;
+        (self.time, self.counted_ms) = (time, now_ms);
         let before = std::mem::replace(&mut self.memory.meters, self.meters);
         let others = (before != 0 && before != self.meters).then_some(Told::OtherMeters);
         let told: Vec<_> =
             others.into_iter().chain(seen.into_iter().filter_map(|seen| self.take(seen))).collect();
         let lost = self.memory.history.find();
         if self.memory.history.begun() && (lost || missed.is_some()) {
-            self.memory.history.gap(now_ms, missed.unwrap_or("the machine was not seen"), &mut happened);
+            self.memory.history.gap(now_ms, missed.unwrap_or("no data from the machine"), &mut happened);
         }
         self.memory.history.settle(now_ms, self.signals.state(), &told, "", &mut happened);
         self.note(now_ms);
@@ -100,6 +124,10 @@ impl Watch {
     pub fn tell(&mut self, mut seen: Vec<Seen>, now_ms: i64) -> Vec<Happened> {
         let mut happened = Vec::new();
         self.memory.history.limit_times(now_ms);
+        let elapsed_ms = (now_ms - std::mem::replace(&mut self.counted_ms, now_ms)).max(0);
+        if self.signals.state() == MachineState::Producing {
+            self.produced_ms = self.produced_ms.saturating_add(elapsed_ms);
+        }
         let time = self.time;
         for (at_ms, moment) in moments(&mut seen, |seen| time.of(seen.at_ms, now_ms)) {
             let told: Vec<_> = moment.iter().cloned().filter_map(|seen| self.take(seen)).collect();
@@ -113,6 +141,7 @@ impl Watch {
     }
 
     fn take(&mut self, seen: Seen) -> Option<Told> {
+        self.unheard.remove(&seen.signal);
         let scale = self.scales.get(&seen.signal).copied().unwrap_or(1.0);
         self.signals.take(seen.signal, seen.value, scale)
     }
@@ -136,14 +165,26 @@ impl Watched for Watch {
     }
 
     fn faults(&self) -> Vec<Fault> {
-        self.fields.values().flatten().cloned().chain(self.signals.faults()).collect()
+        let unheard =
+            self.unheard.iter().filter(|_| self.produced_ms >= UNHEARD_MAX_MS).map(|(signal, topic)| {
+                let message = format!("no message has arrived on {topic} during an hour of production");
+                let remedy = format!(
+                    "check the topic of signals.{}, and that the gateway publishes it",
+                    signal.name()
+                );
+                Fault::new("no_data", message, remedy)
+            });
+        self.fields.values().flatten().cloned().chain(self.signals.faults()).chain(unheard).collect()
     }
 
     fn why_unknown(&self) -> Option<Fault> {
+        if self.signals.is_mapped_to_unknown() {
+            return Some(Fault::mapped_to_unknown(Signal::State.name()));
+        }
         let remedy = "check the state's source and its quality at the gateway; if it is sent only on change, set retained = true";
         let lacks_state = self.signals.words(Signal::State).is_none();
         lacks_state
-            .then(|| Fault::new("state_unknown", "messages arrive, but the state has no good value", remedy))
+            .then(|| Fault::new("state_unknown", "messages arrive, but the state has no valid value", remedy))
     }
 
     fn read(&self) -> Vec<Reading> {
@@ -162,7 +203,7 @@ mod tests {
     use super::super::signals::Value;
     use super::*;
     use crate::adapter::mapping::SignalFile;
-    use millpool_proto::v1::MachineState;
+
     use millpool_proto::v1::agent_event::What;
 
     fn watch(memory: Option<&[u8]>) -> Watch {
@@ -249,7 +290,30 @@ mod tests {
         assert_eq!(told(&again.history_mut().lose()), [(5_000, "Unknown".to_owned())]);
         assert_eq!(told(&again.history_mut().lose()), []);
         let happened = again.born(vec![seen(0, 2.0)], 9_000, None, Time::Source);
-        let gap = (9_000, "gap 5000 to 9000: the machine was not seen".to_owned());
+        let gap = (9_000, "gap 5000 to 9000: no data from the machine".to_owned());
         assert_eq!(told(&happened), [gap, (9_000, "Producing".to_owned())]);
+    }
+
+    #[test]
+    fn a_counter_topic_without_messages_and_a_value_mapped_to_unknown_are_faults() {
+        let table = |topic: &str| SignalTable::from(SignalFile::Source(format!("topic:{topic}")));
+        let values = [("1", "idle"), ("2", "producing"), ("9", "unknown")];
+        let values = values.map(|(value, state)| (value.to_owned(), state.to_owned())).into();
+        let state = SignalTable { values, ..table("cnc/state") };
+        let signals = [(Signal::State, state), (Signal::PartCount, table("cnc/prats"))].into();
+        let mut watch = Watch::new(Rules::default(), &signals, None);
+        let hour = UNHEARD_MAX_MS;
+        watch.born(vec![seen(1, 1.0)], 1, None, Time::Arrival);
+        watch.tell(vec![seen(0, 2.0)], 5 * hour);
+        watch.tell(Vec::new(), 6 * hour - 1);
+        assert_eq!(watch.faults(), [], "idle time does not count");
+        watch.tell(Vec::new(), 6 * hour);
+        assert!(
+            matches!(&watch.faults()[..], [only] if only.code == "no_data" && only.message.contains("cnc/prats"))
+        );
+        let count = Seen { signal: Signal::PartCount, at_ms: None, value: Value::Number(3.0) };
+        watch.tell(vec![count, seen(0, 9.0)], 6 * hour + 1);
+        assert_eq!(watch.faults(), []);
+        assert_eq!(watch.why_unknown(), Some(Fault::mapped_to_unknown("state")));
     }
 }

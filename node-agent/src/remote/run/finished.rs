@@ -1,9 +1,9 @@
-//! Jobs that were stored from afar and are done. A machine's list takes only so many, and whoever stored one may ask nothing of
-//! it any more, as its session closed with its end: so the agent takes them off.
+//! Removal of finished remote jobs from the machine's job list, whose size is limited. The buyer cannot remove them, because
+//! the session closes with the job.
 
 use super::{Remote, job_of};
 use crate::outbox::OutboxError;
-use crate::remote::{Answer, Asked, Bid, Came, Verb};
+use crate::remote::{Answer, Asked, Came, MachineCommand, Verb};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -32,7 +32,11 @@ impl Remote {
     pub(super) async fn clear_finished(&mut self) -> Result<(), OutboxError> {
         while let Some(cleared) = self.clearing.try_join_next() {
             for job in cleared.unwrap_or_default() {
-                tracing::info!(machine = job.0, job = job.1, "done, and off the machine's list");
+                tracing::info!(
+                    machine = job.0,
+                    job = job.1,
+                    "removed a finished job from the machine's job list"
+                );
                 self.memory.stored.remove(&job);
                 self.keep(Vec::new()).await?;
             }
@@ -52,7 +56,8 @@ impl Remote {
         self.clearing.spawn(async move {
             let mut cleared = Vec::new();
             for (way, job) in over {
-                let (bid, answered) = Bid::own(&job.0, Verb::Clear, &job.1, Instant::now() + ASK_WITHIN);
+                let (bid, answered) =
+                    MachineCommand::own(&job.0, Verb::Clear, &job.1, Instant::now() + ASK_WITHIN);
                 // Where there is no room it is looked for again.
                 let _ = way.try_send(bid);
                 if let Ok(Answer { came: Came::Answered { done: true, .. } | Came::Spent(_), .. }) =

@@ -1,10 +1,10 @@
-//! Permissions to start: given, used up, or taken back when what they rest on is lost.
+//! Start permissions: granted, used, or revoked when their conditions no longer hold.
 
 use super::{Omitted, Remote};
 use crate::outbox::OutboxError;
 use crate::remote::guard::LEASE;
 use crate::remote::permit::lock;
-use crate::remote::{Answer, Asked, Bid, Came, Verb};
+use crate::remote::{Answer, Asked, Came, MachineCommand, Verb};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -102,9 +102,9 @@ impl Remote {
         let open = |grant: &Grant| line.sessions.iter().any(|session| session.epoch == grant.epoch);
         let why = |grant: &Grant| match () {
             () if self.stopping => Some("the agent was stopped"),
-            () if !alive => Some("the line to the coordinator was lost"),
-            () if !open(grant) => Some("the session is over"),
-            () if !agreed(grant) && !self.omits(Omitted::Consent) => Some("the plant agrees no more"),
+            () if !alive => Some("the connection to the coordinator was lost"),
+            () if !open(grant) => Some("the session was closed"),
+            () if !agreed(grant) && !self.omits(Omitted::Consent) => Some("the plant's consent ended"),
             () => None,
         };
         let is_asked = |grant: &&Grant| self.revoking.get(*grant).is_some_and(|asked| now < asked.again);
@@ -113,7 +113,8 @@ impl Remote {
         for (grant, why) in lost {
             let Some(way) = self.options.ways.get(&grant.machine_id) else { continue };
             let deadline = now + REVOKE_WITHIN;
-            let (bid, answered) = Bid::own(&grant.machine_id, Verb::RevokeStart, &grant.job, deadline);
+            let (bid, answered) =
+                MachineCommand::own(&grant.machine_id, Verb::RevokeStart, &grant.job, deadline);
             // Where there is no room it is tried again.
             let _ = way.try_send(bid);
             let instead = self.revoking.remove(&grant).map_or_else(String::new, |asked| asked.instead);
@@ -131,8 +132,8 @@ impl Remote {
                 plant = self.options.plant_id,
                 machine = grant.machine_id,
                 job = grant.job,
-                "the machine may still start this job, and the settings name no control of it: take the job off its list at \
-                 its panel, or name the control again"
+                "the machine may still start this job, but its control is no longer configured; remove the \
+                 job at the machine's panel, or configure the control again"
             );
         }
     }
@@ -163,7 +164,7 @@ impl Remote {
                         job = grant.job,
                         why = revoking.why,
                         ?came,
-                        "the machine may still start: a permission is not taken back, and is tried again"
+                        "the machine may still start: revoking its start permission failed and will be retried"
                     );
                     revoking.instead = instead;
                 }
@@ -179,11 +180,12 @@ impl Remote {
                 job = grant.job,
                 why,
                 ?came,
-                "a permission to start is taken back, unless it was used"
+                "start permission revoked, unless the machine had already used it"
             );
             self.memory.granted.remove(grant);
             if let Came::Answered { done: true, words, status } = came {
-                let (done, status, words) = (true, *status, format!("{why}; the machine: {words}"));
+                let (done, status, words) =
+                    (true, *status, format!("{why}; the machine's response: {words}"));
                 let answer = Answer { interlocks: Vec::new(), came: Came::Answered { done, status, words } };
                 let outcome = self.outcome(String::new(), answer);
                 events.push(self.event(&grant.machine_id, (grant.epoch, grant.nonce), outcome, true));

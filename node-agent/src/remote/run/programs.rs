@@ -1,4 +1,4 @@
-//! Programs in remote operation: fetched, let out, thrown out; and on which one each job rests.
+//! Program commands (fetch, release, discard), and which program each job uses.
 
 use super::{Omitted, Remote, WORKS_MAX, job_of};
 use crate::outbox::OutboxError;
@@ -35,7 +35,7 @@ impl Remote {
     /// Where a machine reads its programs, if the plant lets some be put there.
     pub(super) fn folder(&self, machine_id: &str) -> Result<PathBuf, String> {
         let hand = self.options.hands.get(machine_id).ok_or_else(|| Refused::Machine.to_string())?;
-        let none = || format!("the plant takes no programs for {machine_id}: no folder is named for them");
+        let none = || format!("the plant accepts no programs for {machine_id}: remote.programs is not set");
         hand.rule.programs.clone().ok_or_else(none)
     }
 
@@ -51,7 +51,8 @@ impl Remote {
                 let report = machines.get(id)?;
                 let shown = report.program.as_deref().is_some_and(|shown| is_file(shown, &name));
                 let at_work = shown && !matches!(report.machine_state.as_str(), "idle" | "off");
-                at_work.then(|| format!("{id} shows it as its program, and is {}", report.machine_state))
+                at_work
+                    .then(|| format!("it is the active program of {id}, which is {}", report.machine_state))
             })
         };
         move || rests.or_else(|| looks.then(runs).flatten())
@@ -72,7 +73,7 @@ impl Remote {
         let listed = |job: &str| items.iter().any(|item| job == job_of(&item.booking_id, item.operation));
         let granted = |job: &str| self.memory.granted.iter().any(|grant| grant.job == job);
         let job = self.memory.rests.in_the_way(machine_id, program, |job| listed(job) || granted(job));
-        job.map(|job| format!("job {job} rests on what is there"))
+        job.map(|job| format!("job {job} uses the existing file"))
     }
 
     /// Fetches a program into quarantine.
@@ -86,7 +87,7 @@ impl Remote {
         let trouble = match (&supply, self.folder(&asked.machine_id)) {
             (_, Err(why)) => Some(why),
             _ if !(1..=PROGRAM_BYTES_MAX).contains(&bytes) => {
-                Some(format!("program_bytes = {bytes}: accepted is 1 to {PROGRAM_BYTES_MAX}"))
+                Some(format!("program_bytes = {bytes}: expected 1 to {PROGRAM_BYTES_MAX}"))
             }
             (None, _) => Some(Refused::CutOff.to_string()),
             _ if self.answers.len() >= WORKS_MAX => {
@@ -119,8 +120,8 @@ impl Remote {
     ) -> Result<Option<Pinned>, String> {
         if verb == Verb::Update && self.may_be_allowed(asked) {
             // Its list does not show that yet.
-            let why = "the machine may still allow the job to start, as it has not answered: revoke-start takes that back, \
-                       or try again in two minutes";
+            let why = "the machine did not respond to the start command, so the job may still start; use \
+                 revoke-start, or try again in two minutes";
             return Err(why.to_owned());
         }
         let program = match (verb, wanted) {
@@ -135,7 +136,7 @@ impl Remote {
             _ => None,
         };
         let Some(program) = program else { return Ok(None) };
-        let none = || format!("{program} was released, and no folder is named for programs any more");
+        let none = || format!("{program} was released, but remote.programs is no longer set");
         let path = hand.rule.programs.as_ref().ok_or_else(none)?.join(&program.name);
         Ok(Some(Pinned { path, program, ground: self.options.ground.clone() }))
     }
@@ -156,14 +157,14 @@ impl Remote {
         match (released, wanted.sha256) {
             (None, None) => Ok(None),
             (None, Some(_)) => Err(format!(
-                "{name} was not released here, so nobody knows its content; leave its SHA-256 out if it is a program \
-                 of the plant's own"
+                "{name} was not released here, so its content cannot be verified; omit the SHA-256 if it is \
+                 the plant's own program"
             )),
             (Some(released), _) if released.holder != asked.holder && !released.own => {
                 Err(format!("{name} was released for another buyer"))
             }
             (Some(released), Some(sha256)) if released.sha256 != sha256 => Err(format!(
-                "{name} was released with SHA-256 {}, and {sha256} is asked for",
+                "{name} was released with SHA-256 {}, but {sha256} was requested",
                 released.sha256
             )),
             (Some(released), _) => Ok(Some(Program { name: name.clone(), sha256: released.sha256 })),
@@ -177,8 +178,8 @@ impl Remote {
             let mut from_afar = released.iter().filter(|(_, released)| !released.own);
             if let Some((file, _)) = from_afar.find(|(file, _)| is_file(name, file)) {
                 return Err(format!(
-                    "{name} may mean {file}, which was released for {reader}: accepted is {file} with its SHA-256, once it \
-                     is released for {machine_id}"
+                    "{name} may refer to {file}, which was released for {reader}: expected {file} with its \
+                     SHA-256, after it is released for {machine_id}"
                 ));
             }
         }

@@ -1,4 +1,4 @@
-//! The task by itself, before machines that answer as a test says, in simulated time.
+//! Tests of the remote command processor against scripted machines, in simulated time.
 
 use super::*;
 use crate::outbox::{self, BYTES_MAX_DEFAULT};
@@ -15,7 +15,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 struct Plant {
     told: mpsc::Sender<Told>,
     /// What the machines are asked.
-    bids: mpsc::Receiver<Bid>,
+    bids: mpsc::Receiver<MachineCommand>,
     line: watch::Sender<Line>,
     /// The plant's list; b/0 on m.
     kept: watch::Sender<Arc<Kept>>,
@@ -27,9 +27,9 @@ struct Plant {
 /// Starts on what a folder holds, for machines m and n. The buyer bo has a session on m.
 fn start(dir: &Path, rules: &[(&str, Rule)]) -> Plant {
     let never = |_| -> Pin<Box<dyn Future<Output = _> + Send>> { Box::pin(std::future::pending()) };
-    let ground = Ground::Simulation { seed: 0, dial: Arc::new(never) };
+    let environment = Environment::Simulation { seed: 0, dial: Arc::new(never) };
     let at = outbox::Options { dir: dir.join("outbox"), bytes_max: BYTES_MAX_DEFAULT };
-    let outbox = outbox::open(&at, &ground).unwrap();
+    let outbox = outbox::open(&at, &environment).unwrap();
     let item = DispatchItem { machine_id: "m".into(), booking_id: "b".into(), ..DispatchItem::default() };
     let mut kept = Kept::default();
     kept.list =
@@ -54,10 +54,10 @@ fn start(dir: &Path, rules: &[(&str, Rule)]) -> Plant {
         line: lines,
         hands: rules.iter().map(hand).collect(),
         ways: ["m", "n"].map(|id| (id.to_owned(), way.clone())).into(),
-        quarantine: Quarantine::open(dir, &ground),
+        quarantine: Quarantine::open(dir, &environment),
         supply: watch::channel(None).1,
         health: Health::new("p", "a"),
-        ground,
+        ground: environment,
         omitted: None,
     };
     let (told, telling) = mpsc::channel(16);
@@ -88,7 +88,7 @@ impl Plant {
     }
 
     /// What a machine is asked next, if it is.
-    async fn next(&mut self) -> Option<Bid> {
+    async fn next(&mut self) -> Option<MachineCommand> {
         tokio::time::timeout(PATIENCE, self.bids.recv()).await.ok().flatten()
     }
 
@@ -126,7 +126,7 @@ async fn a_start_that_was_not_answered_may_still_come_and_is_taken_back_again() 
     let (answer, answered) = oneshot::channel();
     let withdraw = Told::Withdraw { machine_id: "m".to_owned(), by: "anna".to_owned(), answer };
     plant.told.send(withdraw).await.unwrap();
-    assert!(answered.await.unwrap().unwrap().contains("until somebody agrees again"));
+    assert!(answered.await.unwrap().unwrap().contains("until you give consent again"));
     assert!(!plant.bids.is_empty(), "the machine is asked before the plant has its answer");
     // The slow control has not come to it: its list has no job that may start.
     plant.answer(Verb::RevokeStart, Came::Spent("not on the list".to_owned())).await;

@@ -1,4 +1,4 @@
-//! A Python counterpart in a process of its own, steered by lines of JSON: see `tests/counterparts`.
+//! Python test servers, controlled by JSON lines; see `tests/counterparts`.
 
 use serde_json::Value;
 use std::path::{Path, PathBuf};

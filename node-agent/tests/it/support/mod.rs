@@ -1,16 +1,17 @@
-//! What the tests share: a coordinator that can be told to misbehave, a cable that can be cut, and an adapter
-//! without either.
+//! Shared test support: a fake coordinator with injectable faults, a breakable TCP proxy, and fixtures.
 
 #![allow(dead_code)]
 
 pub mod counterpart;
+pub mod day;
 pub mod mosquitto;
 pub mod plant;
+mod shop_floor;
 
 use millpool_metrics::PrometheusHandle;
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::Health;
 use millpool_node_agent::outbox::{Entry, Outbox};
 use millpool_node_agent::session::{Options, Session, Timing, Token};
@@ -19,6 +20,7 @@ use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::agent_message::Body as Up;
 use millpool_proto::v1::agent_service_server::{AgentService, AgentServiceServer};
 use millpool_proto::v1::coordinator_message::Body as Down;
+use millpool_proto::v1::shop_floor_service_server::ShopFloorServiceServer;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -32,8 +34,8 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use tonic_types::{ErrorDetails, StatusExt};
 
 /// What the agents of this process count. There is one for all tests.
-pub static METERS: LazyLock<PrometheusHandle> =
-    LazyLock::new(|| millpool_node_agent::meters::install(None, &[]).unwrap().prometheus);
+pub static METRICS: LazyLock<PrometheusHandle> =
+    LazyLock::new(|| millpool_node_agent::metrics::install(None, &[]).unwrap().prometheus);
 
 /// What a coordinator has durably.
 #[derive(Default)]
@@ -50,6 +52,8 @@ pub struct Durable {
     pub repeated: u64,
     /// When each event happened, and when it was applied, wall time.
     pub arrivals: Vec<(i64, i64)>,
+    /// Every fault report that arrived, whatever the response.
+    pub fault_reports: Vec<wire::ReportAgentFaultsRequest>,
 }
 
 /// How a coordinator behaves.
@@ -81,6 +85,10 @@ pub struct Manner {
     pub asks: Vec<wire::RemoteAsked>,
     /// What it gives for a program, by the SHA-256 that is asked for.
     pub programs: BTreeMap<String, Vec<u8>>,
+    /// Responds to fault reports with this error.
+    pub fails_fault_reports: Option<Code>,
+    /// Never responds to fault reports.
+    pub stalls_fault_reports: bool,
 }
 
 #[derive(Clone)]
@@ -111,7 +119,8 @@ impl Coordinator {
         };
         let address = listener.local_addr().unwrap();
         let service = AgentServiceServer::new(self.clone());
-        let server = tonic::transport::Server::builder().add_service(service);
+        let shop_floor = ShopFloorServiceServer::new(self.clone());
+        let server = tonic::transport::Server::builder().add_service(service).add_service(shop_floor);
         let stop = stop.clone();
         tokio::spawn(
             server.serve_with_incoming_shutdown(TcpListenerStream::new(listener), stop.cancelled_owned()),
@@ -395,7 +404,7 @@ pub fn timing() -> Timing {
 
 pub fn session(dir: &Path, outbox: &Outbox, coordinators: &[SocketAddr]) -> (Session, Health, Dispatch) {
     let health = Health::new("plant", "agent");
-    let dispatch = Dispatch::open(dir, "plant", &Ground::Machine).unwrap();
+    let dispatch = Dispatch::open(dir, "plant", &Environment::Machine).unwrap();
     let options = Options {
         plant_id: "plant".into(),
         agent_id: "agent".into(),
@@ -407,7 +416,7 @@ pub fn session(dir: &Path, outbox: &Outbox, coordinators: &[SocketAddr]) -> (Ses
     let session = Session {
         options,
         clock: Clock::default(),
-        ground: Ground::Machine,
+        ground: Environment::Machine,
         outbox: outbox.clone(),
         dispatch: dispatch.clone(),
         health: health.clone(),

@@ -1,4 +1,4 @@
-//! Debian's mosquitto in a process of its own, and an edge node that publishes what it is told to.
+//! A mosquitto broker process and a scripted edge node.
 
 use super::counterpart::free_port;
 use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric, Payload, UINT64};

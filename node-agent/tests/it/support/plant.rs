@@ -1,11 +1,11 @@
-//! An adapter with an outbox and a dispatch list, without a coordinator.
+//! Adapter harness with an outbox and a dispatch list, without a coordinator.
 
 use millpool_node_agent::adapter::Shop;
+use millpool_node_agent::adapter::manual_report::{Said, Word, WordError};
 use millpool_node_agent::adapter::shop::Ways;
-use millpool_node_agent::adapter::word::{Said, Word, WordError};
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::{Health, MachineReport};
 use millpool_node_agent::outbox::{self, BYTES_MAX_DEFAULT, Outbox, OutboxError};
 use millpool_proto::v1::{AgentEvent, MachineState, agent_event::What};
@@ -35,9 +35,9 @@ impl Plant {
         R: Future<Output = Result<(), OutboxError>> + Send + 'static,
     {
         let at = outbox::Options { dir: dir.join("outbox"), bytes_max: BYTES_MAX_DEFAULT };
-        let outbox = outbox::open(&at, &Ground::Machine).unwrap();
+        let outbox = outbox::open(&at, &Environment::Machine).unwrap();
         let health = Health::new("plant", "agent");
-        let dispatch = Dispatch::open(dir, "plant", &Ground::Machine).unwrap();
+        let dispatch = Dispatch::open(dir, "plant", &Environment::Machine).unwrap();
         let (shop, ways) = Shop::open(Clock::default(), outbox.clone(), dispatch.watch(), health.clone());
         let stop = CancellationToken::new();
         let running = adapter(shop, stop.clone());

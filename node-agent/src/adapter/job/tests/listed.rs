@@ -1,4 +1,4 @@
-//! Where the machine itself lists jobs, and items that are listed anew.
+//! Tests of job tracking with the machine's own job list and with rescheduled items.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Names what is wrong with the signals of an MTConnect device.
+//! Fault diagnosis for MTConnect signals.
 
 use super::{DataItem, Fault, Mapping, Signal, Signals};
 
@@ -40,6 +40,9 @@ impl Signals {
 
     /// The signal that keeps the state unknown while others have values. A machine that is off has none.
     pub fn why_unknown(&self) -> Option<Fault> {
+        if self.value(Signal::Execution) == Some("unknown") {
+            return Some(Fault::mapped_to_unknown(Signal::Execution.name()));
+        }
         let is_live = Signal::NAMED
             .iter()
             .any(|(signal, _)| *signal != Signal::Availability && self.value(*signal).is_some());

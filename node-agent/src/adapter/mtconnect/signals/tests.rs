@@ -1,3 +1,5 @@
+//! Tests of MTConnect signal mapping and state derivation.
+
 use super::*;
 use crate::adapter::mapping::SignalFile;
 
@@ -81,6 +83,7 @@ fn what_is_not_mapped_is_read_in_the_models_unit_or_not_at_all() {
     assert_eq!(read("ELECTRICAL_ENERGY", None), energy("2"), "as the standard has it");
     assert_eq!(read("ELECTRICAL_ENERGY", Some("WATT_HOUR")), energy("7200"));
     assert_eq!(read("ELECTRICAL_ENERGY", Some("KILOWATT_HOUR")), energy("7200000"));
+    assert_eq!(read("WATT_SECOND", None), energy("2"));
     assert_eq!(read("ELECTRICAL_ENERGY", Some("CALORIE")), None);
     assert_eq!(read("WATTAGE", None), Some((Signal::Power, "7200".to_owned())));
     assert_eq!(read("WATTAGE", Some("HORSEPOWER")), None);

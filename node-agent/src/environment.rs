@@ -1,7 +1,6 @@
-//! What an agent stands on: threads, sockets and the system's chance, or a simulation's, where everything happens on
-//! one thread, and a seed gives the same run every time.
+//! Runtime environment: real threads, sockets and randomness, or a deterministic single-threaded simulation.
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 use std::future::Future;
 use std::io;
 use std::pin::Pin;
@@ -12,9 +11,9 @@ use tonic::transport::{Channel, Endpoint, Error};
 pub type Dial =
     Arc<dyn Fn(Endpoint) -> Pin<Box<dyn Future<Output = Result<Channel, Error>> + Send>> + Send + Sync>;
 
-/// See the module.
+/// Where an agent gets its threads, connections and randomness.
 #[derive(Clone, Default)]
-pub enum Ground {
+pub enum Environment {
     /// The machine that it runs on.
     #[default]
     Machine,
@@ -27,36 +26,36 @@ pub enum Ground {
     },
 }
 
-impl std::fmt::Debug for Ground {
+impl std::fmt::Debug for Environment {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Ground::Machine => f.write_str("Machine"),
-            Ground::Simulation { seed, .. } => write!(f, "Simulation({seed})"),
+            Environment::Machine => f.write_str("Machine"),
+            Environment::Simulation { seed, .. } => write!(f, "Simulation({seed})"),
         }
     }
 }
 
-impl Ground {
+impl Environment {
     /// Whether files are written on threads of their own, so that they keep nobody waiting.
     pub(crate) fn has_threads(&self) -> bool {
-        matches!(self, Ground::Machine)
+        matches!(self, Environment::Machine)
     }
 
     /// For jitter.
-    pub(crate) fn chance(&self) -> Chance {
+    pub(crate) fn rng(&self) -> Rng {
         match self {
-            Ground::Machine => Chance::from_system(),
-            Ground::Simulation { seed, .. } => Chance::from_seed(*seed),
+            Environment::Machine => Rng::from_system(),
+            Environment::Simulation { seed, .. } => Rng::from_seed(*seed),
         }
     }
 
     /// A random identity other than a former one, 128 bits in hexadecimal.
     pub(crate) fn new_id(&self, former: &str) -> String {
         let bytes = match self {
-            Ground::Machine => system_id(),
-            Ground::Simulation { seed, .. } => {
-                let mut chance = Chance::from_names(*seed, &["id", former]);
-                (u128::from(chance.next()) << 64 | u128::from(chance.next())).to_le_bytes()
+            Environment::Machine => system_id(),
+            Environment::Simulation { seed, .. } => {
+                let mut rng = Rng::from_names(*seed, &["id", former]);
+                (u128::from(rng.next()) << 64 | u128::from(rng.next())).to_le_bytes()
             }
         };
         bytes.iter().map(|byte| format!("{byte:02x}")).collect()
@@ -68,16 +67,16 @@ impl Ground {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> io::Result<T> {
         match self {
-            Ground::Machine => tokio::task::spawn_blocking(work).await.map_err(io::Error::other),
-            Ground::Simulation { .. } => Ok(work()),
+            Environment::Machine => tokio::task::spawn_blocking(work).await.map_err(io::Error::other),
+            Environment::Simulation { .. } => Ok(work()),
         }
     }
 
     /// Connects.
     pub(crate) async fn connect(&self, endpoint: Endpoint) -> Result<Channel, Error> {
         match self {
-            Ground::Machine => endpoint.connect().await,
-            Ground::Simulation { dial, .. } => dial(endpoint).await,
+            Environment::Machine => endpoint.connect().await,
+            Environment::Simulation { dial, .. } => dial(endpoint).await,
         }
     }
 }
@@ -92,3 +91,6 @@ fn system_id() -> [u8; 16] {
     }
     bytes
 }
+
+#[doc(hidden)]
+pub use Environment as Ground;

@@ -1,4 +1,4 @@
-//! Chance: a small generator that gives the same numbers for the same seed, on every version and machine.
+//! Seeded random number generator, stable across versions and platforms, and retry backoff.
 //!
 //! SplitMix64 (Steele, Lea, Flood 2014). The simulated machine draws its fate from it, and retries their
 //! jitter. Nothing secret comes from here.
@@ -7,9 +7,9 @@ use std::time::Duration;
 
 /// A stream of numbers from a seed.
 #[derive(Clone, Debug)]
-pub struct Chance(u64);
+pub struct Rng(u64);
 
-impl Chance {
+impl Rng {
     /// From a number.
     pub fn from_seed(seed: u64) -> Self {
         Self(seed)
@@ -62,13 +62,13 @@ pub struct Backoff {
     first: Duration,
     max: Duration,
     next: Duration,
-    chance: Chance,
+    rng: Rng,
 }
 
 impl Backoff {
     /// Delays from `first` to `max`.
-    pub fn new(first: Duration, max: Duration, chance: Chance) -> Self {
-        Self { first, max, next: first, chance }
+    pub fn new(first: Duration, max: Duration, rng: Rng) -> Self {
+        Self { first, max, next: first, rng }
     }
 
     /// The next delay: somewhere between half of it and all of it.
@@ -81,7 +81,7 @@ impl Backoff {
     /// A delay between half of `whole` and all of it, without doubling.
     pub fn jittered(&mut self, whole: Duration) -> Duration {
         let whole_ms = u64::try_from(whole.as_millis()).unwrap_or(u64::MAX);
-        Duration::from_millis(self.chance.between(whole_ms / 2, whole_ms))
+        Duration::from_millis(self.rng.between(whole_ms / 2, whole_ms))
     }
 
     /// It worked: begin again with the first delay.
@@ -90,6 +90,9 @@ impl Backoff {
     }
 }
 
+#[doc(hidden)]
+pub use Rng as Chance;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -97,15 +100,15 @@ mod tests {
     #[test]
     fn the_stream_is_the_published_one() {
         // First outputs of SplitMix64 for seed 1234567, from the reference implementation.
-        let mut chance = Chance::from_seed(1_234_567);
-        assert_eq!(chance.next(), 6_457_827_717_110_365_317);
-        assert_eq!(chance.next(), 3_203_168_211_198_807_973);
+        let mut rng = Rng::from_seed(1_234_567);
+        assert_eq!(rng.next(), 6_457_827_717_110_365_317);
+        assert_eq!(rng.next(), 3_203_168_211_198_807_973);
     }
 
     #[test]
     fn delays_double_up_to_the_limit_and_begin_again() {
         let second = Duration::from_secs(1);
-        let mut backoff = Backoff::new(second, second * 3, Chance::from_seed(1));
+        let mut backoff = Backoff::new(second, second * 3, Rng::from_seed(1));
         for whole in [1, 2, 3, 3] {
             let delay = backoff.delay();
             assert!(delay >= second * whole / 2 && delay <= second * whole, "{delay:?} of {whole} s");

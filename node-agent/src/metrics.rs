@@ -1,40 +1,44 @@
-//! What an agent counts and times: one table of names, units and meanings. `/metrics` shows them with their help, and a
-//! collector is told them where one is named; a test holds the table against the code.
+//! Metric definitions for `/metrics` and OTLP. A test checks this table against the code.
 
 use crate::http::Plant;
 use metrics::Unit;
 use millpool_metrics::Kind::{Counter, Gauge, Histogram};
 use millpool_metrics::otlp::{Collector, Source};
-use millpool_metrics::{Again, Meter, Shown};
+use millpool_metrics::{Again, Metric, Shown};
 
-/// Every meter: name, kind, unit, meaning (with its labels).
-pub const METERS: &[Meter] = &[
-    (
-        "millpool_agent_connected",
-        Gauge,
-        Unit::Count,
-        "1 while there is a line to a coordinator, else 0, by plant",
-    ),
+/// Every metric: name, kind, unit and help text (which names its labels).
+pub const METRICS: &[Metric] = &[
+    ("millpool_agent_connected", Gauge, Unit::Count, "1 while connected to a coordinator, else 0, by plant"),
     (
         "millpool_agent_disconnects_total",
         Counter,
         Unit::Count,
-        "Lines that ended or could not be made, by plant",
+        "Coordinator connections that ended or failed, by plant",
     ),
-    ("millpool_agent_events_sent_total", Counter, Unit::Count, "Events sent, repeated ones too, by plant"),
+    (
+        "millpool_agent_events_sent_total",
+        Counter,
+        Unit::Count,
+        "Events sent, including retransmissions, by plant",
+    ),
     (
         "millpool_agent_events_refused_total",
         Counter,
         Unit::Count,
-        "Events that the coordinator refused, by plant",
+        "Events that the coordinator rejected, by plant",
     ),
     (
         "millpool_agent_append_to_send_seconds",
         Histogram,
         Unit::Seconds,
-        "Time from when an event is handed in until it is sent, by plant",
+        "Time from appending an event to the outbox until it is sent, by plant",
     ),
-    ("millpool_agent_outbox_depth_events", Gauge, Unit::Count, "Events not yet applied, by plant"),
+    (
+        "millpool_agent_outbox_depth_events",
+        Gauge,
+        Unit::Count,
+        "Events that the coordinator has not acknowledged, by plant",
+    ),
     ("millpool_agent_outbox_bytes", Gauge, Unit::Bytes, "Size of the outbox on disk, by plant"),
     ("millpool_agent_dispatch_revision", Gauge, Unit::Count, "Revision of the dispatch list, by plant"),
     (
@@ -44,24 +48,14 @@ pub const METERS: &[Meter] = &[
         "How far the agent's clock is ahead of the coordinator's, by plant",
     ),
     ("millpool_agent_observations_total", Counter, Unit::Count, "Observations read, by machine"),
-    (
-        "millpool_agent_evidence_gaps_total",
-        Counter,
-        Unit::Count,
-        "Times that something of a machine was missed, by machine",
-    ),
-    (
-        "millpool_agent_adapter_troubles_total",
-        Counter,
-        Unit::Count,
-        "Times that a machine could not be read, by machine",
-    ),
-    ("millpool_agent_machine_load_percent", Gauge, Unit::Percent, "Load of the spindle, by machine"),
+    ("millpool_agent_evidence_gaps_total", Counter, Unit::Count, "Gaps in a machine's data, by machine"),
+    ("millpool_agent_adapter_troubles_total", Counter, Unit::Count, "Failures to read a machine, by machine"),
+    ("millpool_agent_machine_load_percent", Gauge, Unit::Percent, "Spindle load, by machine"),
     (
         "millpool_agent_capability_changes_total",
         Counter,
         Unit::Count,
-        "Times that a machine came back as another than it was, by machine",
+        "Times that a machine reconnected with different capabilities, by machine",
     ),
     (
         "millpool_agent_server_clock_ahead_ms",
@@ -69,64 +63,54 @@ pub const METERS: &[Meter] = &[
         Unit::Milliseconds,
         "How far an OPC UA server's clock is ahead of the agent's, by url",
     ),
-    (
-        "millpool_agent_remote_commands_total",
-        Counter,
-        Unit::Count,
-        "Commands of remote operation that were answered, by verdict",
-    ),
+    ("millpool_agent_remote_commands_total", Counter, Unit::Count, "Completed remote commands, by verdict"),
     (
         "millpool_agent_remote_refused_total",
         Counter,
         Unit::Count,
-        "Commands of remote operation that the guard refused, by why",
+        "Remote commands that failed the admission checks, by reason (label why)",
     ),
     (
         "millpool_agent_programs_total",
         Counter,
         Unit::Count,
-        "Programs from afar, by what became of them: quarantined, wrong hash, released, discarded",
+        "Remotely supplied programs, by outcome (label what): quarantined, wrong hash, released, discarded",
     ),
     ("millpool_agent_samples_kept_total", Counter, Unit::Count, "Raw samples written, by plant"),
     (
         "millpool_agent_samples_dropped_total",
         Counter,
         Unit::Count,
-        "Raw samples that were not kept, by plant and why",
+        "Raw samples dropped, by plant and reason (label why)",
     ),
-    (
-        "millpool_agent_samples_troubles_total",
-        Counter,
-        Unit::Count,
-        "Failures of the store of raw samples, by plant",
-    ),
+    ("millpool_agent_samples_troubles_total", Counter, Unit::Count, "Sample store failures, by plant"),
     ("millpool_agent_samples_bytes", Gauge, Unit::Bytes, "Size of the raw samples on disk, by plant"),
-    ("millpool_agent_samples_days", Gauge, Unit::Count, "Days of which raw samples are kept, by plant"),
+    ("millpool_agent_samples_days", Gauge, Unit::Count, "Days with stored raw samples, by plant"),
     (
         "millpool_agent_samples_working",
         Gauge,
         Unit::Count,
-        "1 while the store of raw samples takes what it is given, by plant",
+        "1 while the sample store accepts writes, else 0, by plant",
     ),
-    ("millpool_agent_rebirths_asked_total", Counter, Unit::Count, "Rebirths asked for, by edge node"),
+    ("millpool_agent_rebirths_asked_total", Counter, Unit::Count, "Sparkplug rebirth requests, by edge node"),
     (
         "millpool_agent_mqtt_ignored_total",
         Counter,
         Unit::Count,
-        "Messages of a broker that were not taken, by broker and why",
+        "MQTT messages ignored, by broker and reason (label why)",
     ),
     (
         "millpool_agent_publishing",
         Gauge,
         Unit::Count,
-        "1 while there is a line to the plant's own broker, else 0, by plant",
+        "1 while connected to the broker that the plant publishes to, else 0, by plant",
     ),
     ("millpool_agent_published_total", Counter, Unit::Count, "Messages published, by plant and kind"),
     (
         "millpool_agent_publish_commands_ignored_total",
         Counter,
         Unit::Count,
-        "Commands to the published edge node that were not taken, by plant",
+        "Ignored commands to the published edge node, by plant",
     ),
 ];
 
@@ -141,7 +125,7 @@ pub fn install(collector: Option<Collector>, plants: &[Plant]) -> Result<Shown, 
         namespace: None,
         instance,
     };
-    millpool_metrics::install(METERS, collector.map(|collector| (collector, source)))
+    millpool_metrics::install(METRICS, collector.map(|collector| (collector, source)))
 }
 
 /// Sets what is cheaper to count when somebody looks than at every change.
@@ -157,3 +141,6 @@ pub fn gauges(plants: &[Plant]) {
         }
     }
 }
+
+#[doc(hidden)]
+pub use METRICS as METERS;

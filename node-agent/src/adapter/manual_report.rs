@@ -1,5 +1,4 @@
-//! What a person says about a machine, at the agent's console: for machines that report nothing, and for
-//! what no machine reports.
+//! Manual reports from the console, and their validation.
 
 use super::cut;
 use crate::console::when::instant;
@@ -108,13 +107,13 @@ impl std::str::FromStr for Named {
             None => (text, None),
             Some((booking_id, operation)) => {
                 let number = operation.parse().map_err(|_| {
-                    format!("operation = {operation:?}: accepted is its index in the route, from 0")
+                    format!("operation = {operation:?}: expected its index in the route, starting at 0")
                 })?;
                 (booking_id, Some(number))
             }
         };
         if booking_id.is_empty() {
-            return Err("accepted is BOOKING/OPERATION, or BOOKING".to_owned());
+            return Err("expected BOOKING/OPERATION or BOOKING".to_owned());
         }
         Ok(Self { booking_id: booking_id.to_owned(), operation })
     }
@@ -136,21 +135,22 @@ pub enum WordError {
     #[error("{0}")]
     Held(String),
     /// Something else has to end first.
-    #[error("{0} is at hand; finish or scrap it first")]
+    #[error("{0} is in progress; finish or scrap it first")]
     AtHand(String),
     /// Nothing is at hand.
-    #[error("nothing is at hand on this machine; start it first")]
+    #[error("no operation is in progress on this machine; start one first")]
     NothingAtHand,
     /// Nothing is at hand any more.
     #[error(
-        "nothing is at hand on this machine: {0} is told to be finished; if another is meant, start that first"
+        "no operation is in progress on this machine: {0} is already reported as finished; if you mean \
+         another one, start it first"
     )]
     Done(String),
     /// Nothing is at hand, and what is over has to be named.
-    #[error("nothing is at hand on this machine; of what was done here name the one that is meant: {0}")]
+    #[error("no operation is in progress on this machine; name one of the recently finished operations: {0}")]
     IsOver(String),
     /// Another is at hand than is meant.
-    #[error("operation = {named}: at hand is {at_hand}")]
+    #[error("operation = {named}: the operation in progress is {at_hand}")]
     AnotherAtHand {
         /// As it was named.
         named: String,
@@ -158,10 +158,10 @@ pub enum WordError {
         at_hand: String,
     },
     /// Nothing can be started.
-    #[error("nothing is on this machine's list that is not over")]
+    #[error("this machine's list has no open operation")]
     NothingListed,
     /// Another is meant.
-    #[error("operation = {named}: accepted is one on this machine's list: {listed}")]
+    #[error("operation = {named}: expected one from this machine's list: {listed}")]
     NotListed {
         /// As it was named.
         named: String,
@@ -169,7 +169,7 @@ pub enum WordError {
         listed: String,
     },
     /// A time that cannot be.
-    #[error("{field} = {value}: accepted is {accepted}")]
+    #[error("{field} = {value}: expected {accepted}")]
     Field {
         /// Which.
         field: &'static str,
@@ -180,11 +180,12 @@ pub enum WordError {
     },
     /// It is not down.
     #[error(
-        "no outage of the machine was told here; if it is shown as down all the same, say `down`, and then `up`"
+        "this agent has not reported the machine as down; if it is still shown as down, run `down` and then \
+         `up`"
     )]
     NotDown,
     /// The machine does as its list says.
-    #[error("this machine is simulated: it does what its list says, and nobody's word")]
+    #[error("this machine is simulated: it follows its dispatch list and accepts no manual reports")]
     Simulated,
 }
 

@@ -1,7 +1,7 @@
-//! The samples' store on disk: one fjall database, with a keyspace a day, so that what is old goes by whole days.
+//! Sample store: one fjall database with a keyspace per day, so that old data is deleted by whole days.
 //!
 //! Nothing is fsynced for a sample: a write is with the system when it returns, and on disk after the next
-//! [`Shelf::sync`].
+//! [`SampleStore::sync`].
 
 use super::Sample;
 use super::reading::{Signal, Value};
@@ -25,6 +25,8 @@ const TABLE_BYTES_MAX: u64 = 4 << 20;
 const UNWRITTEN_BYTES_MAX: u64 = 16 << 20;
 /// Blocks cached: reads are rare, and go from end to end.
 const CACHE_BYTES: u64 = 1 << 20;
+/// Background threads. A single worker can deadlock on its own full queue after a long compaction; of two, one only flushes.
+const WORKERS: usize = 2;
 /// Files that are kept open.
 const FILES_MAX: usize = 64;
 /// Journals; the least that fjall takes.
@@ -32,7 +34,7 @@ const JOURNAL_BYTES_MAX: u64 = 64 << 20;
 
 /// Why the store cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub enum ShelfError {
+pub enum SampleStoreError {
     /// The disk, or the right to it: what is in the store may be whole.
     #[error("{0}")]
     Disk(io::Error),
@@ -47,13 +49,13 @@ pub enum ShelfError {
     Damaged(String),
 }
 
-impl From<fjall::Error> for ShelfError {
+impl From<fjall::Error> for SampleStoreError {
     fn from(error: fjall::Error) -> Self {
         use io::ErrorKind::{AlreadyExists, InvalidData, NotFound, UnexpectedEof};
         let io = match error {
             fjall::Error::Io(io) | fjall::Error::Storage(fjall::LsmError::Io(io)) => io,
             fjall::Error::Locked => return Self::InUse,
-            fjall::Error::Poisoned => return Self::Ended("an earlier write has failed".to_owned()),
+            fjall::Error::Poisoned => return Self::Ended("an earlier write failed".to_owned()),
             other => return Self::Damaged(other.to_string()),
         };
         match io.kind() {
@@ -64,14 +66,14 @@ impl From<fjall::Error> for ShelfError {
     }
 }
 
-impl From<Unreadable> for ShelfError {
+impl From<Unreadable> for SampleStoreError {
     fn from(unreadable: Unreadable) -> Self {
         Self::Damaged(unreadable.to_string())
     }
 }
 
 /// The store, open.
-pub struct Shelf {
+pub struct SampleStore {
     db: Database,
     days: Days,
     /// Days that are dropped and may still be read: their folders, and what they take, bytes.
@@ -83,25 +85,27 @@ pub struct Shelf {
 #[derive(Clone, Default)]
 pub struct Days(Arc<BTreeMap<i64, Keyspace>>);
 
-impl Shelf {
+impl SampleStore {
     /// Opens the store in a folder, which is made where there is none.
-    pub fn open(folder: &Path) -> Result<Self, ShelfError> {
+    pub fn open(folder: &Path) -> Result<Self, SampleStoreError> {
         if folder.exists() && !folder.is_dir() {
-            return Err(ShelfError::Disk(io::ErrorKind::NotADirectory.into()));
+            return Err(SampleStoreError::Disk(io::ErrorKind::NotADirectory.into()));
         }
         guarded(|| Self::try_open(folder))
     }
 
-    fn try_open(folder: &Path) -> Result<Self, ShelfError> {
+    fn try_open(folder: &Path) -> Result<Self, SampleStoreError> {
         let db = Database::builder(folder)
             .cache_size(CACHE_BYTES)
             .max_cached_files(Some(FILES_MAX))
             .max_journaling_size(JOURNAL_BYTES_MAX)
-            .worker_threads(1)
+            .worker_threads(WORKERS)
             .open()?;
         let mut days = BTreeMap::new();
         for name in db.list_keyspace_names() {
-            let day = name.parse().map_err(|_| ShelfError::Damaged(format!("{name:?} is no day")))?;
+            let day = name
+                .parse()
+                .map_err(|_| SampleStoreError::Damaged(format!("{name:?} is not a day number")))?;
             days.insert(day, db.keyspace(&name, options)?);
         }
         Ok(Self { db, days: Days(Arc::new(days)), dropped: Vec::new(), folder: folder.to_owned() })
@@ -113,7 +117,7 @@ impl Shelf {
     }
 
     /// Writes samples, in any order.
-    pub fn write(&mut self, samples: &mut [Sample]) -> Result<(), ShelfError> {
+    pub fn write(&mut self, samples: &mut [Sample]) -> Result<(), SampleStoreError> {
         guarded(|| {
             samples.sort_by(|one, other| place(one).cmp(&place(other)));
             let mut batch = self.db.batch().durability(Some(PersistMode::Buffer));
@@ -130,20 +134,20 @@ impl Shelf {
     }
 
     /// From now on what was written survives a power cut.
-    pub fn sync(&self) -> Result<(), ShelfError> {
+    pub fn sync(&self) -> Result<(), SampleStoreError> {
         guarded(|| {
             // Experimental by its own account, and all that tells of a worker that has died: without one, what is
             // written would stay in memory.
             let unwritten = self.db.write_buffer_size();
             if unwritten > UNWRITTEN_BYTES_MAX {
-                return Err(ShelfError::Ended(format!("{unwritten} bytes wait to be written")));
+                return Err(SampleStoreError::Ended(format!("{unwritten} bytes are waiting to be written")));
             }
             Ok(self.db.persist(PersistMode::SyncData)?)
         })
     }
 
     /// Drops a day.
-    pub fn drop_day(&mut self, day: i64) -> Result<(), ShelfError> {
+    pub fn drop_day(&mut self, day: i64) -> Result<(), SampleStoreError> {
         guarded(|| {
             let mut days = (*self.days.0).clone();
             if let Some(keyspace) = days.remove(&day) {
@@ -177,7 +181,7 @@ impl Shelf {
     }
 
     /// A day's keyspace; with a new one, what is in memory of the others goes to disk: it does not grow any more.
-    fn day(&mut self, day: i64) -> Result<Keyspace, ShelfError> {
+    fn day(&mut self, day: i64) -> Result<Keyspace, SampleStoreError> {
         if let Some(keyspace) = self.days.0.get(&day) {
             return Ok(keyspace.clone());
         }
@@ -207,7 +211,7 @@ impl Days {
         from_ms: i64,
         until_ms: i64,
         each: &mut dyn FnMut(&Run, i64, Value) -> ControlFlow<()>,
-    ) -> Result<ControlFlow<()>, ShelfError> {
+    ) -> Result<ControlFlow<()>, SampleStoreError> {
         guarded(|| {
             let span = from_ms..until_ms;
             if span.is_empty() {
@@ -299,7 +303,7 @@ fn run_of<'a>(first: &Sample, samples: &'a [Sample]) -> (Run, &'a [Sample]) {
 }
 
 /// A key for a run that no other has: one that begins at the same time would be replaced.
-fn free_key(day: &Keyspace, first: &Sample) -> Result<Vec<u8>, ShelfError> {
+fn free_key(day: &Keyspace, first: &Sample) -> Result<Vec<u8>, SampleStoreError> {
     for more in 0..u8::MAX {
         let key = key(&first.machine, first.reading.signal, first.at_ms, more);
         if !day.contains_key(&key)? {
@@ -322,11 +326,11 @@ fn options() -> KeyspaceCreateOptions {
 }
 
 /// Of some damage the store makes an assertion that fails. It is closed then, so that nothing half-done is seen.
-fn guarded<T>(work: impl FnOnce() -> Result<T, ShelfError>) -> Result<T, ShelfError> {
+fn guarded<T>(work: impl FnOnce() -> Result<T, SampleStoreError>) -> Result<T, SampleStoreError> {
     catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|panicked| {
         let what = panicked.downcast_ref::<String>().map(String::as_str);
         let what = what.or_else(|| panicked.downcast_ref::<&str>().copied()).unwrap_or("it panicked");
-        Err(ShelfError::Ended(what.replace('\n', ", ")))
+        Err(SampleStoreError::Ended(what.replace('\n', ", ")))
     })
 }
 
@@ -352,7 +356,7 @@ mod tests {
         Sample { machine: machine.into(), at_ms, reading: Reading::measured(Signal::Power, Some(number)) }
     }
 
-    fn read(shelf: &Shelf, machine: &str, from_ms: i64, until_ms: i64) -> Vec<(i64, f64)> {
+    fn read(store: &SampleStore, machine: &str, from_ms: i64, until_ms: i64) -> Vec<(i64, f64)> {
         let mut told = Vec::new();
         let mut each = |run: &Run, at_ms, value: Value| {
             assert_eq!((run.unit, run.quality), (Unit::Watt, Some(Quality::Measured)));
@@ -360,7 +364,7 @@ mod tests {
             ControlFlow::Continue(())
         };
         assert!(
-            shelf.days().read(machine, Signal::Power, from_ms, until_ms, &mut each).unwrap().is_continue()
+            store.days().read(machine, Signal::Power, from_ms, until_ms, &mut each).unwrap().is_continue()
         );
         told
     }
@@ -368,7 +372,7 @@ mod tests {
     #[test]
     fn a_span_of_time_has_what_is_in_it_and_nothing_of_others() {
         let dir = tempfile::tempdir().unwrap();
-        let mut shelf = Shelf::open(&dir.path().join("samples")).unwrap();
+        let mut store = SampleStore::open(&dir.path().join("samples")).unwrap();
         let begin_ms = DAY * DAY_MS;
         // Ten samples a second apart from each of three machines whose names begin alike, an hour before midnight.
         let mut samples: Vec<_> = (0..30).map(|at| (["m", "m-1", "m-10"][at % 3], at as i64 / 3)).collect();
@@ -376,16 +380,16 @@ mod tests {
         let at = |second: i64| begin_ms + DAY_MS - 3_600_000 + second * 1_000;
         let mut samples: Vec<_> =
             samples.iter().map(|(machine, second)| sample(machine, at(*second), *second as f64)).collect();
-        shelf.write(&mut samples).unwrap();
+        store.write(&mut samples).unwrap();
         // A load of the same machine is another signal.
         let load = Reading::measured(Signal::Load, Some(77.0));
-        shelf.write(&mut [Sample { machine: "m-1".into(), at_ms: at(3), reading: load }]).unwrap();
-        let told = read(&shelf, "m-1", at(3), at(6));
+        store.write(&mut [Sample { machine: "m-1".into(), at_ms: at(3), reading: load }]).unwrap();
+        let told = read(&store, "m-1", at(3), at(6));
         assert_eq!(told, [(at(3), 3.0), (at(4), 4.0), (at(5), 5.0)], "from the first on, before the last");
-        assert_eq!(read(&shelf, "m-1", at(3), at(3)), []);
-        assert_eq!(read(&shelf, "m-1", at(9), i64::MAX - 1), [(at(9), 9.0)]);
-        assert_eq!(read(&shelf, "m-1", i64::MIN, at(1)), [(at(0), 0.0)]);
-        assert_eq!(read(&shelf, "m", at(0), at(60)).len(), 10);
+        assert_eq!(read(&store, "m-1", at(3), at(3)), []);
+        assert_eq!(read(&store, "m-1", at(9), i64::MAX - 1), [(at(9), 9.0)]);
+        assert_eq!(read(&store, "m-1", i64::MIN, at(1)), [(at(0), 0.0)]);
+        assert_eq!(read(&store, "m", at(0), at(60)).len(), 10);
     }
 
     #[test]
@@ -393,60 +397,60 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let folder = dir.path().join("samples");
         let begin_ms = DAY * DAY_MS;
-        let write = |shelf: &mut Shelf, times: &[i64]| {
+        let write = |store: &mut SampleStore, times: &[i64]| {
             let mut samples: Vec<_> =
                 times.iter().map(|at_ms| sample("m", begin_ms + at_ms, *at_ms as f64)).collect();
-            shelf.write(&mut samples).unwrap();
+            store.write(&mut samples).unwrap();
         };
-        let mut shelf = Shelf::open(&folder).unwrap();
-        write(&mut shelf, &[0, 1_000, 2_000, 50_000]);
+        let mut store = SampleStore::open(&folder).unwrap();
+        write(&mut store, &[0, 1_000, 2_000, 50_000]);
         // After a restart some are read again, and one that begins like the first run has more to tell.
-        write(&mut shelf, &[0, 1_500]);
-        write(&mut shelf, &[1_000, 2_000, 3_000]);
+        write(&mut store, &[0, 1_500]);
+        write(&mut store, &[1_000, 2_000, 3_000]);
         let expected = [0, 1_000, 1_500, 2_000, 3_000, 50_000].map(|at_ms| (begin_ms + at_ms, at_ms as f64));
-        assert_eq!(read(&shelf, "m", begin_ms, begin_ms + DAY_MS), expected);
-        drop(shelf);
-        let shelf = Shelf::open(&folder).unwrap();
-        assert_eq!(read(&shelf, "m", begin_ms, begin_ms + DAY_MS), expected, "after a restart, too");
+        assert_eq!(read(&store, "m", begin_ms, begin_ms + DAY_MS), expected);
+        drop(store);
+        let store = SampleStore::open(&folder).unwrap();
+        assert_eq!(read(&store, "m", begin_ms, begin_ms + DAY_MS), expected, "after a restart, too");
     }
 
     #[test]
     fn a_day_that_is_dropped_is_gone_from_the_disk_and_its_neighbours_stay() {
         let dir = tempfile::tempdir().unwrap();
         let folder = dir.path().join("samples");
-        let mut shelf = Shelf::open(&folder).unwrap();
+        let mut store = SampleStore::open(&folder).unwrap();
         let midnight_ms = DAY * DAY_MS;
         let mut samples: Vec<_> = [-1, 0, DAY_MS - 1, DAY_MS]
             .into_iter()
             .map(|at_ms| sample("m", midnight_ms + at_ms, at_ms as f64))
             .collect();
-        shelf.write(&mut samples).unwrap();
-        assert_eq!(shelf.days().numbers().collect::<Vec<_>>(), [DAY - 1, DAY, DAY + 1]);
-        assert_eq!(read(&shelf, "m", i64::MIN, i64::MAX).len(), 4);
-        shelf.drop_day(DAY).unwrap();
+        store.write(&mut samples).unwrap();
+        assert_eq!(store.days().numbers().collect::<Vec<_>>(), [DAY - 1, DAY, DAY + 1]);
+        assert_eq!(read(&store, "m", i64::MIN, i64::MAX).len(), 4);
+        store.drop_day(DAY).unwrap();
         let left = [-1, DAY_MS].map(|at_ms| (midnight_ms + at_ms, at_ms as f64));
-        assert_eq!(read(&shelf, "m", i64::MIN, i64::MAX), left);
-        drop(shelf);
-        let shelf = Shelf::open(&folder).unwrap();
-        assert_eq!(read(&shelf, "m", i64::MIN, i64::MAX), left, "after a restart, too");
-        assert_eq!(shelf.days().numbers().collect::<Vec<_>>(), [DAY - 1, DAY + 1]);
+        assert_eq!(read(&store, "m", i64::MIN, i64::MAX), left);
+        drop(store);
+        let store = SampleStore::open(&folder).unwrap();
+        assert_eq!(read(&store, "m", i64::MIN, i64::MAX), left, "after a restart, too");
+        assert_eq!(store.days().numbers().collect::<Vec<_>>(), [DAY - 1, DAY + 1]);
     }
 
     #[test]
     fn what_a_dropped_day_takes_is_remembered_while_somebody_reads_it() {
         let dir = tempfile::tempdir().unwrap();
-        let mut shelf = Shelf::open(&dir.path().join("samples")).unwrap();
-        shelf.write(&mut [sample("m", DAY * DAY_MS, 1.0)]).unwrap();
-        shelf.days.0[&DAY].rotate_memtable_and_wait().unwrap();
-        let (asked, bytes) = (shelf.days().clone(), shelf.days.0[&DAY].disk_space());
-        shelf.drop_day(DAY).unwrap();
+        let mut store = SampleStore::open(&dir.path().join("samples")).unwrap();
+        store.write(&mut [sample("m", DAY * DAY_MS, 1.0)]).unwrap();
+        store.days.0[&DAY].rotate_memtable_and_wait().unwrap();
+        let (asked, bytes) = (store.days().clone(), store.days.0[&DAY].disk_space());
+        store.drop_day(DAY).unwrap();
         assert!(bytes > 0);
-        assert_eq!(shelf.dropped_bytes(), bytes);
+        assert_eq!(store.dropped_bytes(), bytes);
         drop(asked);
         // The store's worker may have it in hand for a moment.
         let is_gone = |_| {
             std::thread::sleep(std::time::Duration::from_millis(10));
-            shelf.dropped_bytes() == 0
+            store.dropped_bytes() == 0
         };
         assert!((0..1_000).any(is_gone));
     }
