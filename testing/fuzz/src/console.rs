@@ -1,19 +1,19 @@
-//! The console of a plant at work: lines at its socket, as any terminal may write them.
+//! Fuzz target for the console socket of a running agent.
 
 use crate::folder;
 use crate::plant::{ARRIVAL_MS, item};
 use bytes::Bytes;
 use jiff::tz::TimeZone;
-use millpool_node_agent::adapter::word::Named;
+use millpool_node_agent::adapter::manual_report::Named;
 use millpool_node_agent::adapter::{Shop, manual};
 use millpool_node_agent::agent::Ears;
 use millpool_node_agent::clock::Clock;
 use millpool_node_agent::console::when::{self, Direction};
 use millpool_node_agent::console::{Answer, Question, SOCKET, serve, show};
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::Health;
-use millpool_node_agent::outbox::{self, Entry, Mark, Outbox, OutboxError};
+use millpool_node_agent::outbox::{self, Checkpoint, Entry, Outbox, OutboxError};
 use millpool_node_agent::remote::consent::Rule;
 use millpool_node_agent::remote::program::{Program, Sha256};
 use millpool_node_agent::remote::quarantine::{Part, Quarantine, Supply, Waiting};
@@ -108,11 +108,11 @@ fn shown(answer: &Answer) {
 /// A plant whose machine has work, is told of by hand, and takes programs from afar. An agent would allow that of an
 /// OPC UA machine only, for which a key would have to be made with every input.
 async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinSet<Result<(), OutboxError>> {
-    let (ground, clock) = (crate::plant::ground(), Clock::default().read_by(|| NOW_MS.get()));
+    let (environment, clock) = (crate::plant::environment(), Clock::default().read_by(|| NOW_MS.get()));
     let (health, ears) = (Health::new("p", "agent"), Ears::default());
     health.machine(MACHINE, |report| report.adapter = "manual");
-    let outbox = remembering(dir, remembered, &ground).await;
-    let dispatch = Dispatch::open(dir, "p", &ground).expect("an empty folder");
+    let outbox = remembering(dir, remembered, &environment).await;
+    let dispatch = Dispatch::open(dir, "p", &environment).expect("an empty folder");
     let items = vec![item(0), item(1)];
     let list = DispatchList {
         plant_id: "p".to_owned(),
@@ -122,7 +122,7 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
         ..Default::default()
     };
     dispatch.keep(list, ARRIVAL_MS).await.expect("a list");
-    let (programs, quarantine) = (dir.join("nc"), Quarantine::open(dir, &ground));
+    let (programs, quarantine) = (dir.join("nc"), Quarantine::open(dir, &environment));
     std::fs::create_dir(&programs)
         .and_then(|()| std::fs::write(programs.join(OWN.0), OWN.1))
         .expect("a file");
@@ -150,7 +150,7 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
         quarantine: quarantine.clone(),
         supply: watch::channel(None).1,
         health: health.clone(),
-        ground,
+        ground: environment,
     };
     tasks.spawn(remote::run::run(options, told, stop.clone()));
     let (kept, outbox, samples) = (dispatch.watch(), outbox.status(), Samples::default());
@@ -162,10 +162,10 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
 }
 
 /// An outbox in which remote operation finds this.
-async fn remembering(dir: &Path, state: Bytes, ground: &Ground) -> Outbox {
+async fn remembering(dir: &Path, state: Bytes, environment: &Environment) -> Outbox {
     let options = outbox::Options { dir: dir.join("outbox"), bytes_max: 64 << 20 };
-    let outbox = outbox::open(&options, ground).expect("an empty folder");
-    let mark = Some(Mark { key: remote::run::MARK.to_owned(), state });
+    let outbox = outbox::open(&options, environment).expect("an empty folder");
+    let mark = Some(Checkpoint { key: remote::run::MARK.to_owned(), state });
     outbox.append(Entry { events: Vec::new(), mark }).await.expect("room in the outbox");
     outbox
 }

@@ -1,4 +1,4 @@
-//! Small files, whose readers share a target: an input's first byte says whose it is.
+//! Fuzz target for small files. The input's first byte selects the reader.
 
 use crate::console::{MACHINE, program, put};
 use crate::{Parts, folder, machine, opcua, plant, put_bytes, seal};
@@ -86,7 +86,7 @@ fn all_notes() -> Vec<Vec<u8>> {
 
 /// A quarantine in which a program waits, and from which one was let out; and the notes on them.
 async fn in_use(dir: &Path) -> (Quarantine, [PathBuf; 2]) {
-    let quarantine = Quarantine::open(dir, &plant::ground());
+    let quarantine = Quarantine::open(dir, &plant::environment());
     for name in ["first.nc", "second.nc"] {
         put(&quarantine, name).await.expect("room in quarantine");
     }

@@ -1,4 +1,4 @@
-//! Whatever reads bytes from outside, given bytes that nobody meant.
+//! Fuzz targets for every reader of external input.
 //!
 //! A [`Target`] takes any bytes at all, and must neither panic nor break a promise of its own: what is read and written
 //! again is the same, a state keeps its rules, damage is told as damage. Each has *seeds*, inputs as they are meant,

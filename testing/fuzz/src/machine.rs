@@ -1,4 +1,4 @@
-//! What machines tell their plant's agent: documents, streams, messages, jobs.
+//! Fuzz targets for machine protocols: MTConnect documents and streams, Sparkplug messages and ISA-95 jobs.
 
 use crate::plant::{ARRIVAL_MS, CONFIG};
 use crate::{Parts, put_bytes};

@@ -14,7 +14,7 @@ fn choose() {
     let name = std::env::var("MILLPOOL_FUZZ").unwrap_or_default();
     let Some(target) = Target::named(&name) else {
         let names: Vec<&str> = TARGETS.iter().map(|target| target.name).collect();
-        eprintln!("MILLPOOL_FUZZ is {name:?}; accepted: {}", names.join(", "));
+        eprintln!("MILLPOOL_FUZZ is {name:?}; expected one of {}", names.join(", "));
         std::process::exit(2);
     };
     if let Some(folder) = std::env::var_os("MILLPOOL_FUZZ_SEEDS").map(PathBuf::from) {

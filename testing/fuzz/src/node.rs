@@ -1,4 +1,4 @@
-//! A node on simulated time and disks, and calls of it as bytes: for whatever gives a whole coordinator its input.
+//! Test coordinator on simulated time and disks, called with raw bytes.
 
 use crate::Parts;
 use crate::sample::{START_S, sample};
@@ -13,7 +13,7 @@ use millpool_scheduler::consensus::{
 };
 use millpool_scheduler::planner::Schedule;
 use millpool_scheduler::replica::Replica;
-use millpool_scheduler::serve::{self, Ground};
+use millpool_scheduler::serve::{self, Environment};
 use std::sync::Arc;
 use std::time::Duration;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
@@ -74,7 +74,7 @@ pub(crate) async fn leader() -> Core {
     // Whoever is added as a node is not there.
     let nowhere = |_| Ok(Endpoint::from_static("http://127.0.0.1:1").connect_lazy());
     let never = Schedule { every: PATIENCE, time_limit: Duration::ZERO, threads: 1, tries: None };
-    let ground = Ground {
+    let environment = Environment {
         options,
         storage,
         transport: Transport::new("http", Arc::new(nowhere)),
@@ -83,7 +83,7 @@ pub(crate) async fn leader() -> Core {
         silent_after: PATIENCE,
         reads: Format::NEWEST,
     };
-    let core = serve::assemble(ground, Access { insecure_dev: true }).await.expect("the node starts");
+    let core = serve::assemble(environment, Access { insecure_dev: true }).await.expect("the node starts");
     while !core.consensus.leadership().is_ready {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }

@@ -1,4 +1,4 @@
-//! What an OPC UA server publishes of a machine's variables: from its bytes to what happened.
+//! Fuzz target for OPC UA publish responses, from bytes to events.
 
 use crate::machine::{in_order, jobs, remembers};
 use crate::plant::ARRIVAL_MS;

@@ -1,4 +1,4 @@
-//! What coordinators say to each other: to one that is being brought up, and to one that leads.
+//! Fuzz targets for the peer protocol, on a joining node and on a leader.
 //!
 //! An input is calls, one after the other, to a node of its own. Coordinators believe one another: a leader whose log has a
 //! hole stops whoever follows it. So that much is made true of whatever comes, as checksums are elsewhere.

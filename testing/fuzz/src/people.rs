@@ -1,4 +1,4 @@
-//! What people write: flags, orders as JSON and TOML, a coordinator's settings, problems for the solver.
+//! Fuzz targets for user input: flags, JSON and TOML orders, coordinator settings and solver instances.
 
 use crate::folder;
 use crate::sample::{START_S, Sample, sample};
@@ -169,8 +169,8 @@ pub fn instances() -> Vec<Vec<u8>> {
     [small, &hinted, include_str!("../../../solver/tests/data/six-machines.json")].map(Into::into).into()
 }
 
-/// A job shop of the literature, and a tiny one.
+/// A generated job shop, and a tiny one.
 pub fn shops() -> Vec<Vec<u8>> {
     let tiny = b"2 2 1\n2 1 1 5 2 1 3 2 4\n1 2 1 2 2 3\n".to_vec();
-    vec![include_bytes!("../../../solver/tests/data/mk01.fjs").to_vec(), tiny]
+    vec![include_bytes!("../../../solver/tests/data/ten-jobs.fjs").to_vec(), tiny]
 }

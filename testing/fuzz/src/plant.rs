@@ -1,13 +1,13 @@
-//! What a plant's agent is told, and what it keeps: remote commands, its outbox, its list, its samples, its settings.
+//! Fuzz targets for the agent's remote commands, outbox, dispatch list, samples and settings.
 
 use crate::{Parts, folder, put_bytes, seal};
 use bytes::Bytes;
 use futures::FutureExt as _;
 use millpool_node_agent::config::{File, Overrides, resolve};
 use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
+use millpool_node_agent::environment::Environment;
 use millpool_node_agent::outbox::log::Log;
-use millpool_node_agent::outbox::record::{Entry, Mark};
+use millpool_node_agent::outbox::record::{Checkpoint, Entry};
 use millpool_node_agent::remote::{Act, Asked};
 use millpool_node_agent::samples::run::{self, Run};
 use millpool_node_agent::samples::{Quality, Signal, Unit, Value};
@@ -26,8 +26,8 @@ pub(crate) const CONFIG: &str = include_str!("../../../node-agent/tests/data/goo
 pub(crate) const ARRIVAL_MS: i64 = 1_577_836_900_000;
 
 /// An agent's ground without threads, and without coordinators.
-pub(crate) fn ground() -> Ground {
-    Ground::Simulation { seed: 0, dial: Arc::new(|_| unreachable!("nobody is called")) }
+pub(crate) fn environment() -> Environment {
+    Environment::Simulation { seed: 0, dial: Arc::new(|_| unreachable!("nobody is called")) }
 }
 
 /// A remote command as it comes: what is understood names a job of its own booking, and a file in no other folder.
@@ -78,7 +78,7 @@ fn events() -> Vec<Entry> {
         at_ms: ARRIVAL_MS,
         what: Some(What::StateChanged(StateChanged::default())),
     };
-    let mark = Mark { key: "m1".to_owned(), state: Bytes::from_static(b"here") };
+    let mark = Checkpoint { key: "m1".to_owned(), state: Bytes::from_static(b"here") };
     (1..4).map(|seq| Entry { events: vec![event(seq)], mark: Some(mark.clone()) }).collect()
 }
 
@@ -126,13 +126,13 @@ pub fn segments() -> Vec<Vec<u8>> {
 /// The file of a dispatch list, and a list that comes: what was kept is there after a restart, all of it one list.
 pub fn dispatch(input: &[u8]) {
     let folder = folder();
-    let ground = ground();
+    let environment = environment();
     let mut parts = Parts(input);
     std::fs::write(folder.path().join("dispatch-list"), parts.bytes())
         .expect("a file in a folder of our own");
     let mut list = DispatchList::decode(parts.0).unwrap_or_default();
     let open =
-        || Dispatch::open(folder.path(), &list.plant_id, &ground).expect("what is damaged is put aside");
+        || Dispatch::open(folder.path(), &list.plant_id, &environment).expect("what is damaged is put aside");
     let kept = open().keep(list.clone(), ARRIVAL_MS).now_or_never().expect("nothing is waited for");
     if kept.is_ok() {
         list.items.append(&mut list.overtaken);

@@ -1,4 +1,4 @@
-//! A small alliance with work in it: what bytes are read against, and what seeds are made of.
+//! Sample alliance with bookings: the state that inputs are applied to, and the source of seeds.
 
 use millpool_alliance::command::{Caller, Event, Happening, Request};
 use millpool_alliance::line::MachineState;

@@ -1,4 +1,4 @@
-//! Checksums, put right: hardly anything that was changed would get past them.
+//! Checksum repair, so that mutated inputs get past integrity checks.
 
 use crc32c::{crc32c, crc32c_append};
 use millpool_proto::log::v1::SnapshotHeader;

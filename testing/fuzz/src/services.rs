@@ -1,4 +1,4 @@
-//! The public API: a node of its own for every input, and calls of everything that it serves.
+//! Fuzz target for the public API, with a fresh node for every input.
 //!
 //! An input is calls, one after the other: which RPC, who calls, how many messages, and the messages. The node runs on
 //! simulated time and disks, and begins with the sample alliance, so that an input does the same every time.

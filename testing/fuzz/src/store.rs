@@ -1,4 +1,4 @@
-//! What coordinators keep on disk: log entries, states, backups, whole stores.
+//! Fuzz targets for coordinator storage: log entries, states, backups and whole stores.
 
 use crate::sample::{Sample, sample};
 use crate::{Parts, put_bytes, seal};
