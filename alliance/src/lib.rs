@@ -39,15 +39,16 @@ mod shopfloor;
 
 pub use base::{digest, family, id, refusal, table, window};
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
-pub use orders::{arrange, booking, eligibility, lots, order, pieces, price, retention};
+pub use orders::{arrange, booking, details, eligibility, lots, order, pieces, price, retention};
+pub use replication::{command, encoding, format, idempotency, injected, invariants, restoration, state};
 pub use schedule::{cost, line, rescheduling, rules};
 pub use shopfloor::{offline, program, progress, remote, totals, usage};
-pub use replication::{command, encoding, format, idempotency, injected, invariants, restoration, state};
 
 // Names of release 9a0c8af.
 #[doc(hidden)]
 pub use {
-    idempotency as answer, injected as planted, offline as silence, rescheduling as giving_way, totals as tally, usage as account,
+    idempotency as answer, injected as planted, offline as silence, rescheduling as giving_way,
+    totals as tally, usage as account,
 };
 
 pub use booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};

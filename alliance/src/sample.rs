@@ -143,6 +143,7 @@ pub fn order(route: Vec<Operation>) -> Order {
         machines_max: 0,
         wait_before_s: 0,
         outside_step_before: String::new(),
+        details: None,
     }
 }
 

@@ -3,8 +3,8 @@
 mod scenes;
 
 use millpool_alliance::booking::{DisturbanceKind, Status};
-use millpool_alliance::rescheduling::PUT_OFF_MAX_S;
 use millpool_alliance::registry::MachineClass::Mill;
+use millpool_alliance::rescheduling::PUT_OFF_MAX_S;
 use millpool_alliance::*;
 use scenes::build::*;
 

@@ -2,11 +2,11 @@
 
 mod scenes;
 
-use millpool_alliance::usage::Counted;
 use millpool_alliance::command::{Event, Happening};
 use millpool_alliance::line::MachineState::{self, *};
 use millpool_alliance::registry::Policy;
 use millpool_alliance::totals::{COUNT_MAX, Grain, SHIFTS_KEEP_S, UsageTotals};
+use millpool_alliance::usage::Counted;
 use millpool_alliance::*;
 use scenes::build::*;
 

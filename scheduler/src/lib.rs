@@ -1,26 +1,21 @@
-//! The coordinator, `millpool-scheduler`.
+//! The coordinator, `millpool-scheduler`. This crate gathers the nested ones, lowest layer first:
 //!
-//! A write's way: [`api`] reads it and makes out who asks, [`planner`] places it on the live plan,
-//! [`consensus`] replicates it, [`replica`] applies it on every node, [`watch`] tells whoever follows.
-//! [`wire`] maps messages to the alliance's types and back; [`config`] and [`serve`] start and stop it all, and `certificate`
-//! looks at what they are given; `tokens` lets the first operator in, and tells which tokens end soon;
-//! [`upgrade`] goes on to a newer format, [`recovery`] begins again from a backup;
-//! [`meters`] tells how it fares, [`today`] what the plants did, and [`planted`] has bugs that the simulation must find.
+//! | Crate | Subject | Modules |
+//! |---|---|---|
+//! | `consensus` | the replicated log | [`consensus`] |
+//! | `store` | the state machine on the log, and its protobuf mapping | [`replica`], [`wire`], [`clock`] |
+//! | `planner` | quotes, bookings, repair and optimisation | [`planner`], [`upgrade`] |
+//! | `service` | the table of operations and its handlers | [`api`], [`drawings`], [`watch`], [`today`] |
+//! | `http` | the web listener | |
+//! | `server` | settings, start-up and recovery | [`config`], [`serve`], [`metrics`], [`recovery`] |
 
-pub mod api;
-mod certificate;
-pub mod clock;
-pub mod config;
-mod connections;
-pub mod consensus;
-pub mod meters;
-pub mod planner;
-pub mod planted;
-pub mod recovery;
-pub mod replica;
-pub mod serve;
-pub mod today;
-mod tokens;
-pub mod upgrade;
-pub mod watch;
-pub mod wire;
+pub use millpool_scheduler_consensus as consensus;
+pub use millpool_scheduler_planner as planner;
+pub use millpool_scheduler_planner::upgrade;
+pub use millpool_scheduler_server::{config, metrics, recovery, serve};
+pub use millpool_scheduler_service::{api, drawings, today, watch};
+pub use millpool_scheduler_store::{clock, injected, replica, wire};
+
+// Names of release 9a0c8af.
+#[doc(hidden)]
+pub use {millpool_scheduler_server::metrics as meters, millpool_scheduler_store::injected as planted};

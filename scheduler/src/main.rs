@@ -14,6 +14,11 @@ use tracing_subscriber::EnvFilter;
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+// Not under clippy, which may be asked for all features and builds nothing that runs.
+#[cfg(not(clippy))]
+const _: () =
+    assert!(!millpool_scheduler::injected::ENABLED, "the coordinator must not be built with injected bugs");
+
 fn main() -> ExitCode {
     let flags = Flags::parse();
     let (check_only, act) = (flags.check_config, flags.act.clone());
@@ -51,7 +56,8 @@ fn main() -> ExitCode {
     }
     // Asked now: a terminal that was closed is none any more.
     let in_terminal = io::stderr().is_terminal();
-    let outcome = runtime.block_on(serve::run(config, Box::pin(signalled(in_terminal))));
+    let outcome =
+        runtime.block_on(serve::run_with(config, millpool_web::FILES, Box::pin(signalled(in_terminal))));
     runtime.shutdown_timeout(std::time::Duration::from_secs(2));
     millpool_scheduler::planner::await_stragglers();
     match outcome {
@@ -107,8 +113,25 @@ async fn perform(act: &Act, config: &Config) -> ExitCode {
     }
 }
 
+/// A log filter with modules of `millpool_scheduler` replaced by their paths in the nested crates, which the log records have.
+fn by_crate(filter: &str) -> String {
+    let moved = [
+        ("consensus", "consensus"),
+        ("planner", "planner"),
+        ("upgrade", "planner::upgrade"),
+        ("api", "service::api"),
+        ("meters", "server::metrics"),
+        ("recovery", "server::recovery"),
+        ("serve", "server::serve"),
+        ("tokens", "server::tokens"),
+    ];
+    moved.iter().fold(filter.to_owned(), |filter, (module, path)| {
+        filter.replace(&format!("millpool_scheduler::{module}"), &format!("millpool_scheduler_{path}"))
+    })
+}
+
 fn log(config: &Config) -> Result<(), tracing_subscriber::filter::ParseError> {
-    let filter = EnvFilter::try_new(&config.log)?;
+    let filter = EnvFilter::try_new(by_crate(&config.log))?;
     let builder = tracing_subscriber::fmt().with_env_filter(filter).with_writer(io::stderr);
     let builder = builder.with_ansi(io::stderr().is_terminal());
     // Told to stderr as well, which panics where the log's disk is full or its terminal was closed.
@@ -149,6 +172,12 @@ async fn signalled(in_terminal: bool) {
 mod tests {
     use super::*;
     use std::time::Duration;
+
+    #[test]
+    fn a_log_filter_may_name_modules_as_the_library_exports_them() {
+        let filter = by_crate("warn,millpool_scheduler=info,millpool_scheduler::planner::live=debug");
+        assert_eq!(filter, "warn,millpool_scheduler=info,millpool_scheduler_planner::live=debug");
+    }
 
     #[tokio::test]
     async fn a_hangup_stops_a_node_only_in_its_terminal() {

@@ -24,7 +24,9 @@ fn main() -> Result<(), Box<dyn Error>> {
             }
             add_files(&site, &site, &mut list)?;
         } else {
-            println!("cargo:warning=npm is missing, so the web app is left out; run `make setup` and build again");
+            println!(
+                "cargo:warning=npm is missing, so the web app is left out; run `make setup` and build again"
+            );
             // A file that does not exist makes Cargo run this script in every build, until npm is there.
             println!("cargo:rerun-if-changed=node_modules/.package-lock.json");
         }
@@ -33,12 +35,14 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn add_files(site: &Path, folder: &Path, list: &mut String) -> Result<(), Box<dyn Error>> {
-    let mut paths = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<std::io::Result<Vec<_>>>()?;
+    let mut paths =
+        std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<std::io::Result<Vec<_>>>()?;
     paths.sort();
     for path in paths {
         if path.is_dir() {
             add_files(site, &path, list)?;
-        } else if let Some(name) = path.strip_prefix(site)?.to_str().and_then(|name| name.strip_suffix(".gz")) {
+        } else if let Some(name) = path.strip_prefix(site)?.to_str().and_then(|name| name.strip_suffix(".gz"))
+        {
             writeln!(list, "    ({name:?}, include_bytes!({path:?})),")?;
         }
     }

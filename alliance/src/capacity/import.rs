@@ -2,9 +2,9 @@
 
 mod rules;
 
-use crate::id::{PlantId};
-use crate::offer::{Shift};
-use crate::refusal::{Refusal};
+use crate::id::PlantId;
+use crate::offer::Shift;
+use crate::refusal::Refusal;
 use crate::registry::Machine;
 use crate::zone::ZoneOffsets;
 

@@ -2,12 +2,12 @@
 
 mod rules;
 
-use crate::calendar::{Block, Calendar};
-use crate::command::{Disturbed};
+use crate::calendar::Calendar;
+use crate::command::Disturbed;
 use crate::id::{MachineId, PlantId};
 use crate::import::{Import, Imported};
-use crate::offer::{Offer};
-use crate::window::{Window};
+use crate::offer::Offer;
+use crate::window::Window;
 use crate::zone::ZoneOffsets;
 use std::collections::BTreeSet;
 use std::sync::Arc;

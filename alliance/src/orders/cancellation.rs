@@ -7,11 +7,11 @@
 use crate::booking::{Booking, Place, Progress, Status, Step};
 use crate::command::{Caller, Reply};
 use crate::format::Format;
-use crate::rescheduling::TOLD_WITHIN_S;
 use crate::id::{BookingId, MachineId};
 use crate::line::Phase;
 use crate::refusal::{Reason, Refusal, text};
 use crate::registry::Role;
+use crate::rescheduling::TOLD_WITHIN_S;
 use crate::state::State;
 use crate::window::ceil_tick;
 

@@ -3,6 +3,7 @@
 pub mod arrange;
 pub mod booking;
 pub(crate) mod cancellation;
+pub mod details;
 pub mod eligibility;
 pub mod lots;
 pub mod order;

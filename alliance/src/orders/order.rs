@@ -1,11 +1,13 @@
 //! Orders, routes and booking terms.
 
+use crate::details::Details;
 use crate::id::PlantId;
 use crate::refusal::{Reason, Refusal, text, within};
 use crate::registry::{MachineClass, Size};
 use crate::window::ceil_tick;
 use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::Arc;
 
 /// Most operations of a route.
 pub const ROUTE_MAX: usize = 16;
@@ -84,6 +86,8 @@ pub struct Order {
     pub wait_before_s: i64,
     /// The outside step done in that time; empty for none.
     pub outside_step_before: String,
+    /// Drawings, contact and delivery address, if there are any.
+    pub details: Option<Arc<Details>>,
 }
 
 impl Order {
@@ -128,6 +132,7 @@ impl Order {
             deadline: self.deadline,
             budget_fen: self.budget_fen,
             machines_max: self.machines_max,
+            details: self.details.clone(),
             ..other.clone()
         };
         commercial == *self
@@ -138,6 +143,7 @@ impl Order {
         let any = |has: fn(&Operation) -> bool| self.route.iter().any(has);
         let features = [
             (self.due <= now, "an overdue order"),
+            (self.details.is_some(), "order.details"),
             (self.machines_max != 0, "order.machines_max"),
             (self.wait_before_s != 0 || !self.outside_step_before.is_empty(), "an outside step"),
             (any(|op| op.wait_s != 0 || !op.outside_step.is_empty()), "a wait or an outside step"),
@@ -170,6 +176,7 @@ impl Order {
         for (k, operation) in self.route.iter().enumerate() {
             operation.check(k, crate::price::div_up(self.quantity, self.lots_max()))?;
         }
+        self.details.as_deref().map_or(Ok(()), Details::check)?;
         self.check_times(now)?;
         self.budget_fen.map_or(Ok(()), |fen| within("order.budget_fen", fen, 1, i64::MAX / 4))
     }

@@ -8,6 +8,7 @@ use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::line::MachineState;
 use crate::offer::Offer;
 use crate::order::{Order, Terms};
+use crate::people::{Buyer, Person};
 use crate::planning::{Planned, Planning};
 use crate::refusal::Refusal;
 use crate::registry::{Machine, Member, Plant, Policy, Principal, Role};
@@ -203,6 +204,19 @@ pub enum Command {
     },
     /// Something is asked of a machine in a session.
     Operate(remote::Asked),
+    /// Create or replace a person.
+    PutPerson(Box<Person>),
+    /// Remove the person with this login.
+    RemovePerson(String),
+    /// Create or rename a buyer company.
+    PutBuyer(Buyer),
+    /// A person reports what has just happened on a machine.
+    ReportManually {
+        /// The machine.
+        machine: MachineId,
+        /// What happened.
+        what: Happening,
+    },
 }
 
 /// Why a plan is committed.

@@ -25,7 +25,7 @@ impl Format {
     pub const V14: Format = Format(14);
     /// Late reports are counted in their own time, cancelled work stays on record, members and callers have limits.
     pub const V15: Format = Format(15);
-    /// Sub-lots, pause rules, waits, amendments, the catalogue and plant calendars.
+    /// Sub-lots, pause rules, waits, amendments, the catalogue, plant calendars, people, order details and manual reports.
     pub const V16: Format = Format(16);
     /// Every format that this release reads, oldest first.
     pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16];

@@ -37,6 +37,9 @@ pub enum Bug {
     ConfirmationRefused,
 }
 
+/// Whether this build can inject bugs.
+pub const ENABLED: bool = cfg!(feature = "planted");
+
 /// Whether `bug` is planted: never, but for tests.
 #[cfg(not(any(test, feature = "planted")))]
 pub(crate) const fn planted(_: Bug) -> bool {

@@ -1,6 +1,5 @@
 //! Whole-state invariant checks for tests and audits. They use the tables alone and are slow on purpose.
 
-use crate::usage::Counted;
 use crate::booking::{Progress, Status};
 use crate::eligibility;
 use crate::line::{Phase, Station, Use};
@@ -8,6 +7,7 @@ use crate::pieces::Pieces;
 use crate::price;
 use crate::remote::{OVERTIME_S, Session};
 use crate::state::State;
+use crate::usage::Counted;
 use crate::window::{LATEST, TICK_S, Window};
 use std::collections::BTreeSet;
 
@@ -260,6 +260,7 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         ("operations in work", again.begun == state.begun),
         ("answers by expiry", again.answers_by_expiry == state.answers_by_expiry),
         ("large answers", again.large_answers == state.large_answers),
+        ("credentials", again.credentials == state.credentials),
         ("tokens", again.tokens == state.tokens),
         ("sessions by booking", again.sessions_of == state.sessions_of),
         ("sessions by end", again.sessions_by_end == state.sessions_by_end),

@@ -6,7 +6,6 @@
 
 mod rules;
 
-
 /// Booking ids that a restored alliance leaves out.
 pub const BOOKINGS_SKIPPED: u64 = 1_000_000;
 /// Revisions that a restored alliance leaves out.

@@ -1,7 +1,9 @@
 //! The replicated state and its single entry point, [`State::apply`].
 
-use crate::usage::{UsageTracker, Counted, TallyKey};
-use crate::idempotency::{ANSWERS_MAX, Answer, AnswerKey, Asked, REQUEST_ID_LENGTH_MAX};
+mod image;
+
+pub use image::Image;
+
 use crate::booking::{Booking, Status, Step};
 use crate::calendar::Calendar;
 use crate::catalogue::Catalogue;
@@ -9,9 +11,11 @@ use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Repl
 use crate::encoding::checksum;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::idempotency::{ANSWERS_MAX, Answer, Asked, REQUEST_ID_LENGTH_MAX};
+use crate::injected::{Bug, planted};
 use crate::line::Station;
 use crate::offer::Offer;
-use crate::injected::{Bug, planted};
+use crate::people::{Buyer, Person};
 use crate::price::{self, Carbon, Price, Trip};
 use crate::refusal::{Refusal, text};
 use crate::registry::{Machine, Member, Plant, Policy, Principal, Role};
@@ -19,6 +23,7 @@ use crate::remote::Session;
 use crate::restoration::Restoration;
 use crate::retention::{BOOKINGS_OVER_MAX, Over};
 use crate::table::{Index, Table};
+use crate::usage::{Counted, TallyKey, UsageTracker};
 use crate::window::{LATEST, Window};
 use std::sync::Arc;
 
@@ -78,59 +83,6 @@ pub struct Optimisation {
     pub at: i64,
 }
 
-/// The whole state as plain lists, for snapshots. Everything that is derived is left out.
-#[derive(Clone, Debug, Default)]
-pub struct Image {
-    /// The format in which the cluster writes.
-    pub format: Format,
-    /// The revision since which it does.
-    pub format_since: u64,
-    /// What the alliance was restored from, the latest last.
-    pub restorations: Vec<Restoration>,
-    /// The alliance's clock, seconds since the Unix epoch.
-    pub now: i64,
-    /// Revision of the last entry.
-    pub revision: u64,
-    /// Bookings given out so far.
-    pub bookings_given: u64,
-    /// Revision of the last change to the plan.
-    pub plan_revision: u64,
-    /// The policy.
-    pub policy: Policy,
-    /// The catalogue; None for the default set.
-    pub catalogue: Option<Arc<Catalogue>>,
-    /// The last optimisation.
-    pub optimisation: Option<Optimisation>,
-    /// Members.
-    pub members: Vec<Arc<Member>>,
-    /// Plants.
-    pub plants: Vec<Arc<Plant>>,
-    /// Machines with their lines.
-    pub stations: Vec<Arc<Station>>,
-    /// Offers.
-    pub offers: Vec<Arc<Offer>>,
-    /// Principals.
-    pub principals: Vec<Arc<Principal>>,
-    /// Bookings.
-    pub bookings: Vec<Arc<Booking>>,
-    /// Agents.
-    pub agents: Vec<Arc<Agent>>,
-    /// Remembered answers.
-    pub answers: Vec<(Arc<AnswerKey>, Arc<Answer>)>,
-    /// Sessions given out so far.
-    pub sessions_given: u64,
-    /// Sessions.
-    pub sessions: Vec<Arc<Session>>,
-    /// How far machines' time is counted.
-    pub accounts: Vec<Arc<UsageTracker>>,
-    /// What it was counted as.
-    pub tallies: Vec<(TallyKey, Arc<Counted>)>,
-    /// Plants that are not heard, and since when, seconds since the Unix epoch.
-    pub silences: Vec<(PlantId, i64)>,
-    /// Plant calendars.
-    pub calendars: Vec<Arc<Calendar>>,
-}
-
 /// The state of the alliance. A clone is cheap: the maps are persistent.
 #[derive(Clone, Default)]
 pub struct State {
@@ -158,6 +110,8 @@ pub struct State {
     pub(crate) tallies: Table<TallyKey, Arc<Counted>>,
     pub(crate) silences: Table<PlantId, i64>,
     pub(crate) calendars: Table<PlantId, Arc<Calendar>>,
+    pub(crate) people: Table<String, Arc<Person>>,
+    pub(crate) buyers: Table<PrincipalId, Arc<Buyer>>,
     // Derived from the tables above, for quick answers; not hashed, not in snapshots.
     pub(crate) open: Index<BookingId>,
     pub(crate) over: Index<Over>,
@@ -170,6 +124,7 @@ pub struct State {
     pub(crate) sessions_by_end: Index<(i64, SessionId)>,
     pub(crate) open_sessions: Index<MachineId, SessionId>,
     pub(crate) tokens: Index<[u8; 32], (Role, PrincipalId)>,
+    pub(crate) credentials: Index<[u8; 32], String>,
     // What the entry being applied has changed so far.
     pub(crate) changes: Changes,
 }
@@ -264,6 +219,10 @@ impl State {
             Command::OpenSession { booking, operation } => self.open_session(caller, &booking, operation),
             Command::CloseSession { session, because } => self.close_session(caller, &session, &because),
             Command::Operate(asked) => self.operate(caller, &asked),
+            Command::PutPerson(person) => self.put_person(*person),
+            Command::RemovePerson(login) => self.remove_person(&login),
+            Command::PutBuyer(buyer) => self.put_buyer(buyer),
+            Command::ReportManually { machine, what } => self.report_manually(caller, machine, what),
         }
     }
 
@@ -578,84 +537,6 @@ impl State {
     /// From here on new work may use all of a machine's time. See [`State::first_start`] for the time before.
     pub fn earliest_start(&self, station: &Station) -> i64 {
         (self.now + self.policy.lead_s).max(station.notice_ends(self.now))
-    }
-
-    /// Everything as plain lists.
-    pub fn image(&self) -> Image {
-        fn all<K: Ord + Clone, V: Clone>(table: &Table<K, V>) -> Vec<V> {
-            table.values().cloned().collect()
-        }
-        Image {
-            format: self.format,
-            format_since: self.format_since,
-            restorations: self.restorations.clone(),
-            now: self.now,
-            revision: self.revision,
-            bookings_given: self.bookings_given,
-            plan_revision: self.plan_revision,
-            policy: Policy::clone(&self.policy),
-            catalogue: self.catalogue.clone(),
-            optimisation: self.optimisation,
-            members: all(&self.members),
-            plants: all(&self.plants),
-            stations: all(&self.stations),
-            offers: all(&self.offers),
-            principals: all(&self.principals),
-            bookings: all(&self.bookings),
-            agents: all(&self.agents),
-            answers: self.answers.iter().map(|(asked, answer)| (asked.key.clone(), answer.clone())).collect(),
-            sessions_given: self.sessions_given,
-            sessions: all(&self.sessions),
-            calendars: all(&self.calendars),
-            accounts: all(&self.accounts),
-            tallies: self.tallies.iter().map(|(key, counted)| (key.clone(), counted.clone())).collect(),
-            silences: self.silences.iter().map(|(plant, since)| (plant.clone(), *since)).collect(),
-        }
-    }
-
-    /// The state that an image was taken of.
-    pub fn from_image(image: Image) -> State {
-        let mut state = State {
-            format: image.format,
-            format_since: image.format_since,
-            restorations: image.restorations,
-            now: image.now,
-            revision: image.revision,
-            bookings_given: image.bookings_given,
-            plan_revision: image.plan_revision,
-            policy: Arc::new(image.policy),
-            catalogue: image.catalogue,
-            optimisation: image.optimisation,
-            sessions_given: image.sessions_given,
-            ..State::default()
-        };
-        image.members.into_iter().for_each(|m| state.members.put(m.id.clone(), m));
-        image.plants.into_iter().for_each(|p| state.plants.put(p.id.clone(), p));
-        image.stations.into_iter().for_each(|s| state.stations.put(s.id().clone(), s));
-        image.offers.into_iter().for_each(|o| state.offers.put(o.id.clone(), o));
-        image.calendars.into_iter().for_each(|c| state.calendars.put(c.plant.clone(), c));
-        image.agents.into_iter().for_each(|a| state.agents.put(a.plant.clone(), a));
-        for principal in image.principals {
-            let key = (principal.role, principal.id.clone());
-            state.tokens.put(principal.token_sha256, key.clone());
-            state.principals.put(key, principal);
-        }
-        for booking in image.bookings {
-            state.index(None, &booking);
-            state.bookings.put(booking.id, booking);
-        }
-        for session in image.sessions {
-            state.index_session(&session);
-            state.sessions.put(session.id, session);
-        }
-        image.accounts.into_iter().for_each(|a| state.accounts.put(a.machine.clone(), a));
-        image.tallies.into_iter().for_each(|(key, counted)| state.tallies.put(key, counted));
-        image.silences.into_iter().for_each(|(plant, since)| state.silences.put(plant, since));
-        for (key, answer) in image.answers {
-            state.keep_answer(key.into(), answer);
-        }
-        state.keep();
-        state
     }
 }
 

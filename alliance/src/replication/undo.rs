@@ -68,7 +68,7 @@ impl State {
     }
 
     /// Every table and index. Whoever adds a field to the state has to say here, or in [`Figures`], how it is undone.
-    fn undoable(&mut self) -> [&mut dyn Undo; 24] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 27] {
         let State {
             format: _,
             format_since: _,
@@ -106,6 +106,9 @@ impl State {
             sessions_by_end,
             open_sessions,
             tokens,
+            people,
+            buyers,
+            credentials,
             changes: _,
         } = self;
         [
@@ -133,6 +136,9 @@ impl State {
             sessions_by_end,
             open_sessions,
             tokens,
+            people,
+            buyers,
+            credentials,
         ]
     }
 }

@@ -11,9 +11,9 @@ use crate::command::{Caller, Move, PlanFigures, PlanKind, Reply};
 use crate::eligibility;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, PrincipalId};
+use crate::injected::{Bug, planted};
 use crate::line::{Occupation, Station};
 use crate::order::{Objective, Order, Terms};
-use crate::injected::{Bug, planted};
 use crate::price::{Carbon, Price};
 use crate::refusal::{Reason, Refusal, within};
 use crate::registry::Role;
@@ -356,7 +356,10 @@ impl State {
 
     /// Settles the lines of `machines`; refuses if one breaks the rule. Answers with the bookings whose
     /// places changed.
-    pub(crate) fn recompute(&mut self, machines: BTreeSet<MachineId>) -> Result<BTreeSet<BookingId>, Refusal> {
+    pub(crate) fn recompute(
+        &mut self,
+        machines: BTreeSet<MachineId>,
+    ) -> Result<BTreeSet<BookingId>, Refusal> {
         let mut touched = BTreeSet::new();
         for machine in machines {
             let settled = self.edit_station(&machine, Station::recompute).unwrap_or_default();

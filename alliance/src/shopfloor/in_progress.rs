@@ -4,10 +4,10 @@
 //! begun after it, it has ended by then, and its plant still has to say how; or it is taken up again later.
 
 use crate::booking::{Booking, DisturbanceKind, Place, Progress};
-use crate::rescheduling::Cause;
 use crate::id::BookingId;
 use crate::line::{Occupation, Phase, Station};
 use crate::progress::OVERRUN_GRACE_S;
+use crate::rescheduling::Cause;
 use crate::state::State;
 use crate::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
 

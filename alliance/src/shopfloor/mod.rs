@@ -1,6 +1,7 @@
 //! The shop floor: progress reports, machine usage and remote operation.
 
 pub(crate) mod in_progress;
+mod manual;
 pub mod offline;
 pub mod program;
 pub mod progress;

@@ -2,12 +2,12 @@
 
 use crate::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
 use crate::command::{Event, Happening, Reply};
-use crate::rescheduling::Cause;
 use crate::id::{BookingId, MachineId, PlantId};
-use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::injected::{Bug, planted};
+use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::price::{self, Reckoned};
 use crate::refusal::{Reason, Refusal, text};
+use crate::rescheduling::Cause;
 use crate::state::{Agent, State};
 use crate::window::{TICK_S, ceil_tick, floor_tick};
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +100,7 @@ impl State {
     }
 
     /// One thing that happened, and what is told after it: all that follows from it, or nothing.
-    fn happen(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Result<(), Refusal> {
+    pub(crate) fn happen(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Result<(), Refusal> {
         let station = self.station(&event.machine)?;
         if station.machine.plant != *plant {
             return Err(Refusal::unknown("machine_id", &event.machine));

@@ -6,10 +6,10 @@
 
 use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
 use crate::command::{Event, Happening};
-use crate::rescheduling::Cause;
 use crate::id::{BookingId, MachineId};
 use crate::line::{Phase, Use};
 use crate::refusal::{Reason, Refusal};
+use crate::rescheduling::Cause;
 use crate::state::State;
 use crate::window::ceil_tick;
 use std::collections::BTreeSet;

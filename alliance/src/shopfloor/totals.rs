@@ -7,6 +7,8 @@ use crate::line::MachineState;
 use crate::registry::Policy;
 use std::ops::AddAssign;
 
+/// Fewest members whose figures are shown added up. With fewer, each could derive another's.
+pub const MEMBERS_MIN: usize = 3;
 /// A day, seconds.
 pub const DAY_S: i64 = 86_400;
 /// A shift where the policy says nothing else, seconds.

@@ -16,7 +16,7 @@ use crate::id::{BookingId, MachineId};
 use crate::line::MachineState;
 use crate::registry::Policy;
 use crate::totals::{DAY_S, Grain, Spent, UsageTotals};
-use crate::window::{Window};
+use crate::window::Window;
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -129,3 +129,16 @@ impl UsageTracker {
 /// The previous name of [`UsageTracker`].
 #[doc(hidden)]
 pub use UsageTracker as Account;
+
+/// Stretches by time as they are remembered: such as go on as one, and no more than there is room for.
+fn remembered(mut lately: Vec<Stretch>) -> Arc<[Stretch]> {
+    lately.dedup_by(|next, last| (next.state, next.in_hand) == (last.state, last.in_hand));
+    lately.drain(..lately.len().saturating_sub(STRETCHES_MAX));
+    lately.into()
+}
+
+/// The part of sorted windows from `from` up to `until`.
+fn between(windows: &[Window], from: i64, until: i64) -> impl Iterator<Item = Window> {
+    let cut = move |w: &Window| Window::new(w.start.max(from), w.end.min(until));
+    windows.iter().map(cut).filter(|w| w.start < w.end)
+}

@@ -1,3 +1,5 @@
+//! Coalescing of commit-index updates with the next append.
+//!
 //! Messages that wait a moment for the next one, which says as much as they do.
 //!
 //! A follower is told how much is committed with the entries that it is sent. Where none follow at once, openraft makes a
@@ -12,7 +14,7 @@ use std::time::Duration;
 use tokio::time::{Instant, Sleep};
 
 /// A stream of which those items wait that say nothing by themselves; of several the last one is left.
-pub(super) struct Company<S: Stream> {
+pub(super) struct Coalesced<S: Stream> {
     input: Fuse<S>,
     says_nothing: fn(&S::Item) -> bool,
     wait: Duration,
@@ -20,14 +22,14 @@ pub(super) struct Company<S: Stream> {
     until: Pin<Box<Sleep>>,
 }
 
-impl<S: Stream> Company<S> {
+impl<S: Stream> Coalesced<S> {
     pub(super) fn of(input: S, says_nothing: fn(&S::Item) -> bool, wait: Duration) -> Self {
         let until = Box::pin(tokio::time::sleep(Duration::ZERO));
         Self { input: input.fuse(), says_nothing, wait, waiting: None, until }
     }
 }
 
-impl<S: Stream + Unpin> Stream for Company<S>
+impl<S: Stream + Unpin> Stream for Coalesced<S>
 where
     S::Item: Unpin,
 {
@@ -62,7 +64,7 @@ mod tests {
     async fn what_says_nothing_waits_for_the_next_but_not_for_long() {
         let (sender, receiver) = mpsc::channel(64);
         let wait = Duration::from_millis(2);
-        let mut company = Company::of(ReceiverStream::new(receiver), |n: &u32| n.is_multiple_of(2), wait);
+        let mut company = Coalesced::of(ReceiverStream::new(receiver), |n: &u32| n.is_multiple_of(2), wait);
         let begun = Instant::now();
         for n in [1, 2, 4, 5, 6, 8] {
             sender.send(n).await.unwrap();

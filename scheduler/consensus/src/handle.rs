@@ -1,8 +1,8 @@
 //! What the rest of the coordinator holds: proposals, reads, changes, and where things stand.
 
-use super::hash_check::Hashes;
 use super::disk::Offload;
 use super::error::{ForwardFailed, LinearizeError, ProposeError, StopReason, WaitError};
+use super::hash_check::Hashes;
 use super::log::WriterEnd;
 use super::machine::Machine;
 use super::network::Peers;
@@ -13,7 +13,7 @@ use super::types::{
     Addresses, Answer, Command, LeaderHint, NodeId, Permits, Responder, Revision, Term, Types,
 };
 use super::view::{Shared, View};
-use super::{Options, StateMachine, leading, limits};
+use super::{Options, StateMachine, limits, read_index};
 use bytes::Bytes;
 use millpool_proto::v1::peer_service_server::PeerServiceServer;
 use millpool_proto::v1::{ForwardRequest, ForwardResponse};

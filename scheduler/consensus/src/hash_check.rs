@@ -1,3 +1,5 @@
+//! Periodic comparison of state hashes between nodes.
+//!
 //! Do the nodes agree? At every n-th revision each node hashes its state, off the apply path, and asks all others for
 //! theirs at the same revision. It stops if most have another: the leader may be the one that is wrong.
 

@@ -1,39 +1,25 @@
-//! The consensus room: one log, agreed on by a majority of coordinators, applied everywhere in
-//! the same order.
+//! The replicated log: a majority of coordinators agrees on it, and every node applies it in the same order.
 //!
-//! It is the only place that knows openraft, and it knows nothing of the business: a
-//! [`StateMachine`] goes in, a [`Handle`] comes out. A proposal's way through the files:
+//! This is the only crate that knows openraft, and it knows nothing of the business: a [`StateMachine`] goes in and a
+//! [`Handle`] comes out. The path of a proposal:
 //!
-//! - `handle`: [`Handle::submit`] gives it to the leader's core, in the caller's order;
-//! - `log`: it is appended, and fsynced together with whatever else waits ([`disk`] says where);
-//! - `network` (with `names`), `network/link` (with `revocable_stream` and `coalesce`) and `service`: it goes to the followers, who do the
-//!   same, and answer;
-//! - `machine`: once a majority has it, every node applies it, publishes the new state, tells
-//!   the subscribers, and then answers the proposer;
-//! - `snapshot`: now and then the state is written out whole, and the log before it is dropped;
-//! - `backup`: a state leaves its cluster as a file, and begins another one;
-//! - `hash_check`: now and then every node compares its state's hash with the others'.
+//! - `handle`: [`Handle::submit`] passes it to the leader's Raft core, in the caller's order.
+//! - `log`: it is appended and fsynced in a group; [`disk`] is the storage.
+//! - `network`, `service`: followers receive it, do the same and respond. `coalesce` batches commit-index updates.
+//! - `machine`: once a majority has it, each node applies it, publishes the state and notifies subscribers.
+//! - `snapshot`, `backup`: the state is written out, and the log before it is purged.
+//! - `hash_check`: nodes compare their state hashes periodically. `read_index` serves linearizable reads.
 //!
-//! A read that must be linearizable asks `read_index` how far it has to wait.
-//!
-//! Around them: `types` binds our types to openraft's, `format` maps both to the protobuf of
-//! `millpool.log.v1` and `millpool.v1`, `membership` changes who takes part, `start` puts it
-//! together, `runtime` lets a simulation seed its chances, and `limits` names every bound.
-//!
-//! Invariants. A proposal is acknowledged only after a majority has fsynced it. An fsync that
-//! failed is never tried again: the node stops. What a node cannot decode it does not apply: the
-//! node stops. Nothing outside this folder names openraft, and nothing of openraft's own encoding
-//! reaches a disk or a wire.
+//! Invariants: a proposal is acknowledged only after a majority has fsynced it. A node stops when an fsync fails or an entry
+//! cannot be decoded. Nothing of openraft's own encoding reaches a disk or the network (`format`).
 
-mod hash_check;
 mod backup;
 mod coalesce;
 pub mod disk;
 mod error;
 mod format;
 mod handle;
-mod read_index;
-mod revocable_stream;
+mod hash_check;
 pub mod limits;
 mod log;
 mod machine;
@@ -41,6 +27,8 @@ mod membership;
 mod names;
 mod network;
 mod options;
+mod read_index;
+mod revocable_stream;
 mod runtime;
 mod service;
 mod snapshot;

@@ -4,8 +4,8 @@
 //! proposer is answered. So who has an answer, or an event, finds it in the state.
 
 use super::StateMachine;
-use super::hash_check::Observer;
 use super::error::{ApplyError, StopReason, invalid};
+use super::hash_check::Observer;
 use super::limits;
 use super::snapshot::{self, Body, Passed, Snapshots};
 use super::stop::Stop;

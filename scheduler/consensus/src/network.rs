@@ -7,6 +7,7 @@
 //! A deadline that passes drops the connection it passed on: a half-open one would never answer.
 
 mod link;
+mod reversion;
 
 use super::error::{ForwardFailed, MembershipError};
 use super::format;

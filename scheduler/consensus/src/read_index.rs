@@ -1,3 +1,5 @@
+//! Read index for linearizable reads.
+//!
 //! Up to where a linearizable read must wait: what the leader knows to be committed, if it still leads.
 //!
 //! Whether it does, a majority is asked each time, after that was looked up. openraft would ask too

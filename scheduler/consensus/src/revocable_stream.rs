@@ -1,3 +1,5 @@
+//! A response stream that its owner can take back.
+//!
 //! A stream that is given away, and taken back.
 //!
 //! A connection keeps the requests of a call, and asks them for more, for some time after the call is over. openraft's

@@ -4,14 +4,14 @@
 //! nothing.
 
 use super::StateMachine;
-use super::hash_check::Hashes;
 use super::error::DecodeError;
 use super::format;
-use super::read_index;
+use super::hash_check::Hashes;
 use super::limits;
 use super::log::next_index;
 use super::machine::Machine;
 use super::network::Peers;
+use super::read_index;
 use super::snapshot::{self, Body, Passed};
 use super::types::{Entry, LogId, NodeId, Types};
 use bytes::BytesMut;

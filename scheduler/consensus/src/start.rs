@@ -1,10 +1,10 @@
 //! Putting the room together: the store's identity is checked, what it has is recovered, and openraft is
 //! started on it.
 
-use super::hash_check::{Agreement, Hashes, Observer};
 use super::disk::{REPLACE, Slot, Storage, Write};
 use super::error::{DecodeError, StartError, StopReason, invalid};
 use super::handle::{Handle, Inner};
+use super::hash_check::{Agreement, Hashes, Observer};
 use super::log::LogStore;
 use super::machine::{Machine, Outlets};
 use super::network::{Peers, Transport};
@@ -201,8 +201,7 @@ fn config(options: &Options) -> Result<Config, StartError> {
         // it serves: what it knew to be committed was not synced, and may be older than what it
         // had acknowledged.
         enable_leader_restore: Some(false),
-        // A follower whose disk has gone back unseen would be sent the same entries for ever. Any next leader brings it up
-        // from where it is, and so does this one.
+        // `network/reversion.rs` explains why this is safe, and raises an alert on each use.
         allow_log_reversion: Some(true),
         ..Config::default()
     };

@@ -1,8 +1,8 @@
 //! openraft's own storage suite, on both disks, and what it does not ask.
 
-use super::hash_check::Observer;
 use super::disk::memory::MemoryDisk;
 use super::disk::{Offload, Storage};
+use super::hash_check::Observer;
 use super::log::LogStore;
 use super::machine::{Machine, Outlets};
 use super::snapshot::Snapshots;

@@ -13,7 +13,7 @@
 //! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied; `turns`: where those wait;
 //! - `handle`: how it is asked; `queue`: whose turn it is; `live`: what it believes; `in_flight`: what is on its way to the log.
 //!
-//! Architecture invariant: nothing but this folder knows both the alliance's and the solver's vocabulary.
+//! Architecture invariant: nothing but this crate knows both the alliance's and the solver's vocabulary.
 
 pub mod arrange;
 pub mod explain;
@@ -24,6 +24,7 @@ pub mod pool;
 pub mod proposal;
 pub mod quote;
 pub mod repair;
+pub mod upgrade;
 
 mod anywhere;
 mod background;
@@ -37,24 +38,27 @@ mod slow;
 mod tests;
 mod turns;
 
+#[doc(hidden)]
+pub use BookingRequest as Wish;
 pub use anywhere::Quotes;
 pub use background::Schedule;
-pub use handle::{Failure, Handle, BookingRequest};
+pub use handle::{BookingRequest, Failure, Handle};
 /// Waits for what a cancelled optimisation has left behind; to be called before the process ends.
 pub use millpool_solver::await_stragglers;
 pub use queue::QUEUE_MAX;
 pub use turns::{TURNS_MAX, Turns, Work};
 
 use crate::clock::Clock;
-use crate::consensus::{self, Offload, ProposeError};
+use crate::consensus::{Offload, ProposeError};
 use crate::injected::{Bug, planted};
 use crate::replica::Replica;
-use crate::wire;
 use futures::FutureExt as _;
 use handle::{Answer, Ask, Improved, Intent, WeakHandle, Write};
 use in_flight::{InFlight, Mark, Ticket};
 use live::Live;
 use millpool_alliance::{Command, Entry, Format, Order, Outcome, PlanKind, Reason, Refusal, State};
+use millpool_scheduler_consensus as consensus;
+use millpool_scheduler_store::{clock, injected, operator, replica, wire};
 use optimise::Improvement;
 use queue::Asks;
 use quote::Quoted;
@@ -568,7 +572,7 @@ impl Planner {
     /// the lines by which that was reckoned.
     async fn let_happen(&mut self, next: fn(&State) -> Option<i64>, at: i64) -> Result<(), Failure> {
         if next(&self.live().await?.state).is_some_and(|due| due <= at) {
-            let entry = Entry { at, caller: crate::operator(), request: None, command: Command::Tick };
+            let entry = Entry { at, caller: operator(), request: None, command: Command::Tick };
             self.commit(entry).await?;
         }
         Ok(())

@@ -87,7 +87,8 @@ pub fn booking(state: &State, caller: &Caller, wish: &BookingRequest) -> Searche
 pub fn quote(state: &State, caller: &Caller, order: &Order) -> Result<Quoted, Refusal> {
     let plain = quote::quoted(state, &Pool::build(state, state.now()), order, state.now());
     let (buyer, order) = (caller.id.clone(), Arc::new(order.clone()));
-    let wish = BookingRequest { buyer, order: order.clone(), terms: Terms::default(), quoted: None, hold_s: 0 };
+    let wish =
+        BookingRequest { buyer, order: order.clone(), terms: Terms::default(), quoted: None, hold_s: 0 };
     let Searched { fit, advice } = booking(state, caller, &wish);
     let Some(fit) = fit.ok().filter(|fit| !fit.is_plain()) else {
         let plain = plain.map_err(|refusal| notes::advised(refusal, advice.as_ref()))?;

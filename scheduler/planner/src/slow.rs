@@ -2,7 +2,7 @@
 //! state, and only the result passes through the planner, which checks it like any other entry.
 
 use super::arrange;
-use super::handle::{Failure, Handle, Intent, BookingRequest};
+use super::handle::{BookingRequest, Failure, Handle, Intent};
 use super::notes;
 use super::proposal::{self, Proposal};
 use super::quote::Quoted;
@@ -52,7 +52,12 @@ impl Handle {
 
     /// Books an order that is late or refused as one lot. If the search finds nothing better, or cannot run because too many
     /// wait for it, the order is booked late or refused after all.
-    pub(super) async fn book_late(&self, caller: &Caller, request: &Option<Request>, wish: BookingRequest) -> Answered {
+    pub(super) async fn book_late(
+        &self,
+        caller: &Caller,
+        request: &Option<Request>,
+        wish: BookingRequest,
+    ) -> Answered {
         let mut advice = None;
         for ahead_s in AHEAD_S {
             let state = self.state(Some(caller.clone()), ahead_s).await?;

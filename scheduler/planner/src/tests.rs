@@ -1,7 +1,7 @@
 //! Where the planner puts work, and whom it serves first, case by case. Random days are lived through in `tests/it/agreement.rs`.
 
 use super::anywhere::Quotes;
-use super::handle::{Ask, Failure, Handle, Intent, BookingRequest, Write};
+use super::handle::{Ask, BookingRequest, Failure, Handle, Intent, Write};
 use super::live::Live;
 use super::optimise::Problem;
 use super::pool::Pool;
@@ -12,12 +12,12 @@ use crate::clock::Clock;
 use crate::consensus::{Offload, View};
 use crate::replica::Replica;
 use crate::wire;
-use build::*;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use millpool_alliance::command::Happening;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy};
+use millpool_alliance::sample::*;
 use millpool_alliance::{
     BookingId, Command, Entry, Format, Move, Objective, Order, Outcome, PlanKind, PlantId, PrincipalId,
     Reason, Status, Terms,
@@ -28,10 +28,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
-
-#[path = "../../../alliance/tests/scenes/build.rs"]
-#[allow(dead_code, reason = "no test uses all of it")]
-mod build;
 
 const EIGHT: i64 = MONDAY + 8 * HOUR;
 const OPEN: [(i64, i64); 1] = [(EIGHT, MONDAY + 10 * DAY)];

@@ -6,10 +6,10 @@
 //!
 //! Each node then takes a snapshot and drops the log before that entry, so that a restart replays entries of one format only.
 
-use crate::operator;
+use crate::Handle;
 use crate::consensus;
-use crate::planner;
 use crate::injected::{Bug, planted};
+use crate::operator;
 use crate::replica::Replica;
 use millpool_alliance::{Command, Format};
 use std::time::Duration;
@@ -20,7 +20,7 @@ const LOOK_AGAIN: Duration = Duration::from_millis(250);
 const ASK_AGAIN: Duration = Duration::from_secs(5);
 
 /// Raises the format, again and again, until the node stops.
-pub async fn run(node: consensus::Handle<Replica>, planner: planner::Handle) {
+pub async fn run(node: consensus::Handle<Replica>, planner: Handle) {
     let stopped = node.stop_reason();
     tokio::select! {
         _ = stopped => {}
@@ -28,7 +28,7 @@ pub async fn run(node: consensus::Handle<Replica>, planner: planner::Handle) {
     }
 }
 
-async fn watch(node: &consensus::Handle<Replica>, planner: &planner::Handle) {
+async fn watch(node: &consensus::Handle<Replica>, planner: &Handle) {
     let mut pause = LOOK_AGAIN;
     loop {
         tokio::time::sleep(pause).await;
@@ -60,7 +60,7 @@ pub(crate) async fn supported_above(node: &consensus::Handle<Replica>, from: For
 }
 
 /// Raises the format to the newest that every member supports. Returns whether it rose.
-async fn raise(node: &consensus::Handle<Replica>, planner: &planner::Handle, from: Format) -> bool {
+async fn raise(node: &consensus::Handle<Replica>, planner: &Handle, from: Format) -> bool {
     let Some(to) = supported_above(node, from).await else { return false };
     match planner.execute(operator(), None, Command::RaiseFormat { to }).await {
         Ok(_) => {

@@ -1,11 +1,16 @@
 //! Settings: a TOML file, then the environment, then flags; the later wins. Every setting has the same name
 //! in all three (`public_listen`, `MILLPOOL_PUBLIC_LISTEN`, `--public-listen`).
 
-use crate::consensus::{self, Addresses};
-use clap::{Parser, Subcommand};
+mod flags;
+mod web;
+
+use flags::Settings;
+pub use flags::{Act, Flags};
+pub use web::{Drawings, Oidc, Web};
+
+use crate::consensus::{self, Addresses, StartError};
 use millpool_alliance::Format;
 use millpool_metrics::otlp;
-use serde::Deserialize;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -26,172 +31,6 @@ pub mod exit {
 
 /// The operator's token of a single node that was given none, in its data folder.
 const OPERATOR_TOKEN_FILE: &str = "operator.token";
-
-const AFTER_HELP: &str = "\
-Settings come from the file given by --config, then the environment, then flags; the later wins.
-
-Examples:
-  millpool-scheduler --single
-      one node on loopback; the operator's token is in ./millpool-data/operator.token
-  millpool-scheduler --single --insecure-dev --data-dir ./data
-      the same, and everybody is who they say they are: to try things out
-  millpool-scheduler --config /etc/millpool/scheduler.toml
-      a node of a cluster
-  millpool-scheduler restore monday.backup --reason 'disks failed' --config /etc/millpool/scheduler.toml \\
-      --cluster-id yangtze-2
-      the first node of a new cluster, from a backup
-  millpool-scheduler --node-id 1 --data-dir /var/lib/millpool --peer-listen 10.0.0.1:7401 \\
-      --public-listen 10.0.0.1:7400 --tls-cert node.pem --tls-key node.key --peer-ca peers-ca.pem \\
-      --initial-cluster 1=10.0.0.1:7401/10.0.0.1:7400,2=10.0.0.2:7401/10.0.0.2:7400,3=10.0.0.3:7401/10.0.0.3:7400
-
-Exit codes: 0 stopped in good order, 1 the node failed and said why, 2 a setting is wrong,
-3 the data folder is damaged, another node's or user's, or has an entry that this version cannot
-apply, or another state than most nodes, 4 an address cannot be listened on.
-
-Health and metrics: http://METRICS_LISTEN/health and /metrics; gRPC health, and with a token
-reflection, on the public listener.";
-
-/// The command line. Every flag is also a setting of the file and of the environment.
-#[derive(Parser, Debug)]
-#[command(
-    name = "millpool-scheduler",
-    version,
-    about = "The coordinator of a Millpool alliance: books machine time, keeps the plan, answers plants' agents",
-    after_help = AFTER_HELP
-)]
-pub struct Flags {
-    /// Settings file, TOML
-    #[arg(long, global = true, env = "MILLPOOL_CONFIG", value_name = "FILE")]
-    pub config: Option<PathBuf>,
-    /// Check the settings and the files that they name, print the settings, and exit
-    #[arg(long)]
-    pub check_config: bool,
-    /// What to do instead of serving
-    #[command(subcommand)]
-    pub act: Option<Act>,
-    #[command(flatten)]
-    settings: Settings,
-}
-
-/// What can be done with a data folder while no coordinator runs on it.
-#[derive(Subcommand, Clone, Debug)]
-pub enum Act {
-    /// Make this node the first of a new cluster, from a backup. Its data folder must be empty
-    #[command(after_help = RESTORE_HELP)]
-    Restore {
-        /// A backup, made by `millpool backup` or by `salvage`
-        backup: PathBuf,
-        /// Why, in words; kept, and shown by `millpool status`
-        #[arg(long, value_name = "TEXT")]
-        reason: String,
-    },
-    /// Write a backup of what the data folder of a lost cluster's node still has; nothing in it is lost by that
-    #[command(after_help = SALVAGE_HELP)]
-    Salvage {
-        /// The file to write; it must not be there yet
-        backup: PathBuf,
-    },
-}
-
-const RESTORE_HELP: &str = "\
-The alliance goes on as it stood when the backup was taken; whatever was acknowledged later is gone. The new
-cluster needs another cluster_id than the old one had. Other nodes begin with empty data folders and are added.
-Run it as the service's user: a service cannot open what root has written.
-
-Example:
-  sudo -u millpool millpool-scheduler restore /var/tmp/monday.backup --reason 'two halls flooded' \\
-      --config /etc/millpool/scheduler.toml --cluster-id yangtze-2";
-
-const SALVAGE_HELP: &str = "\
-For when most coordinators are lost for good. Salvage every node that is left, restore the backup with the
-highest term, and among those the highest revision. Entries of which the node does not know whether they were
-acknowledged are taken in. Where a log cannot be read, its newest snapshot can be restored, as a backup can.
-Run it as the service's user: a service cannot open what root has written.
-
-Example:
-  sudo -u millpool millpool-scheduler salvage /var/tmp/node-3.backup --config /etc/millpool/scheduler.toml";
-
-macro_rules! settings {
-    // A switch may stand alone; everything else takes its value.
-    (@args bool) => { 0..=1 };
-    (@args $other:ident) => { 1 };
-    ($($(#[$doc:meta])* $name:ident: $type:ident = $env:literal, $value:literal;)*) => {
-        /// Settings that may be given anywhere; what is not given has a default.
-        #[derive(clap::Args, Deserialize, Clone, Debug, Default)]
-        #[serde(deny_unknown_fields)]
-        struct Settings {
-            $($(#[$doc])* #[arg(long, global = true, env = $env, value_name = $value, num_args = settings!(@args $type), default_missing_value = "true")] $name: Option<$type>,)*
-        }
-
-        impl Settings {
-            /// `self`, and where it says nothing, `other`.
-            fn or(self, other: Settings) -> Settings {
-                Settings { $($name: self.$name.or(other.$name),)* }
-            }
-        }
-    };
-}
-
-settings! {
-    /// This node's id in the cluster, never used before [default: 1]
-    node_id: u64 = "MILLPOOL_NODE_ID", "N";
-    /// The cluster's name; nodes of another cluster are refused [default: millpool]
-    cluster_id: String = "MILLPOOL_CLUSTER_ID", "NAME";
-    /// Where log and snapshots are kept [default: ./millpool-data]
-    data_dir: PathBuf = "MILLPOOL_DATA_DIR", "DIR";
-    /// Run a cluster of one: no peers' listener [default: false]
-    single: bool = "MILLPOOL_SINGLE", "BOOL";
-    /// The first members, ID=PEER_ADDRESS/PUBLIC_ADDRESS,...; used only on an empty data folder
-    initial_cluster: String = "MILLPOOL_INITIAL_CLUSTER", "LIST";
-    /// Listener for clients and agents [default: 127.0.0.1:7400]
-    public_listen: SocketAddr = "MILLPOOL_PUBLIC_LISTEN", "ADDR";
-    /// Listener for other coordinators [default: 127.0.0.1:7401]
-    peer_listen: SocketAddr = "MILLPOOL_PEER_LISTEN", "ADDR";
-    /// Listener for metrics and health over HTTP [default: 127.0.0.1:7402]
-    metrics_listen: SocketAddr = "MILLPOOL_METRICS_LISTEN", "ADDR";
-    /// Address at which clients reach this node, if not the listener's
-    public_address: String = "MILLPOOL_PUBLIC_ADDRESS", "HOST:PORT";
-    /// Address at which other coordinators reach this node, if not the listener's
-    peer_address: String = "MILLPOOL_PEER_ADDRESS", "HOST:PORT";
-    /// Development on loopback: no certificates, and a caller is who it says it is [default: false]
-    insecure_dev: bool = "MILLPOOL_INSECURE_DEV", "BOOL";
-    /// This node's certificate chain, PEM
-    tls_cert: PathBuf = "MILLPOOL_TLS_CERT", "FILE";
-    /// Its private key, PEM
-    tls_key: PathBuf = "MILLPOOL_TLS_KEY", "FILE";
-    /// The authority that signs the coordinators' certificates, PEM
-    peer_ca: PathBuf = "MILLPOOL_PEER_CA", "FILE";
-    /// File that holds the first operator's token; read while no operator has access [default: with single,
-    /// DATA_DIR/operator.token, made if missing]
-    operator_token_file: PathBuf = "MILLPOOL_OPERATOR_TOKEN_FILE", "FILE";
-    /// Pause between two optimisations of the plan, ms [default: 5000]
-    optimise_every_ms: u64 = "MILLPOOL_OPTIMISE_EVERY_MS", "MS";
-    /// Time for one optimisation, ms; 0 switches them off [default: 5000]
-    optimise_for_ms: u64 = "MILLPOOL_OPTIMISE_FOR_MS", "MS";
-    /// Solver threads, at idle priority [default: cores less one, at least 1]
-    solver_threads: usize = "MILLPOOL_SOLVER_THREADS", "N";
-    /// A plant whose agent has been away for so long counts as silent, s: what its machines do is unknown [default: 60]
-    silent_after_s: u64 = "MILLPOOL_SILENT_AFTER_S", "S";
-    /// Log entries between two snapshots [default: 50000]
-    snapshot_every: u64 = "MILLPOOL_SNAPSHOT_EVERY", "N";
-    /// Newest format of log and snapshots that this node takes part in; held at the former one during an upgrade, the
-    /// way back stays open [default: the newest there is]
-    format_max: u32 = "MILLPOOL_FORMAT_MAX", "N";
-    /// Collector that meters are sent to by OTLP over gRPC, http://HOST:PORT or https://HOST:PORT [default: none]
-    otlp_endpoint: String = "MILLPOOL_OTLP_ENDPOINT", "URL";
-    /// Time between two exports to it, s [default: 10]
-    otlp_every_s: u64 = "MILLPOOL_OTLP_EVERY_S", "S";
-    /// The authority that signed its certificate, PEM; with https
-    otlp_ca: PathBuf = "MILLPOOL_OTLP_CA", "FILE";
-    /// Demonstrations: how fast the alliance's clock runs [default: 1]
-    clock_scale: i64 = "MILLPOOL_CLOCK_SCALE", "N";
-    /// Demonstrations: when the clock began to run fast, ms since the Unix epoch
-    clock_epoch_ms: i64 = "MILLPOOL_CLOCK_EPOCH_MS", "MS";
-    /// What is logged, e.g. info or millpool_scheduler=debug [default: info, and warn of the libraries]
-    log: String = "MILLPOOL_LOG", "FILTER";
-    /// How it is logged: text or json [default: text]
-    log_format: String = "MILLPOOL_LOG_FORMAT", "FORMAT";
-}
 
 /// A member of the first cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -241,6 +80,10 @@ pub struct Config {
     pub peer_listen: SocketAddr,
     /// For metrics and health.
     pub metrics_listen: SocketAddr,
+    /// The web listener, if it is on.
+    pub web: Option<Web>,
+    /// Where drawings are kept.
+    pub drawings: Drawings,
     /// Where clients reach this node.
     pub public_address: String,
     /// Where other coordinators reach this node.
@@ -324,7 +167,18 @@ impl Config {
         Config::of(flags.settings.or(file))
     }
 
+    /// How this node takes part in its cluster.
+    pub fn consensus_options(&self) -> Result<consensus::Options, StartError> {
+        let mut random = [0_u8; 8];
+        getrandom::fill(&mut random).map_err(|e| StartError::Core(format!("no randomness: {e}")))?;
+        let fresh_store_id = u64::from_le_bytes(random) | 1;
+        let mut options = consensus::Options::new(&self.cluster_id, self.node_id, fresh_store_id);
+        options.snapshot_every_entries = self.snapshot_every;
+        Ok(options)
+    }
+
     fn of(s: Settings) -> Result<Config, BadSetting> {
+        let (web, drawings) = (Web::of(&s)?, Drawings::of(&s)?);
         let listen = |given: Option<SocketAddr>, port: u16| {
             given.unwrap_or_else(|| SocketAddr::from(([127, 0, 0, 1], port)))
         };
@@ -361,6 +215,8 @@ impl Config {
             public_listen,
             peer_listen,
             metrics_listen: listen(s.metrics_listen, 7402),
+            web,
+            drawings,
             public_address,
             peer_address,
             insecure_dev,
@@ -488,6 +344,7 @@ fn first_members(list: &str) -> Result<Vec<FirstMember>, BadSetting> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use clap::Parser as _;
 
     fn load(args: &[&str]) -> Result<Config, BadSetting> {
         let args = std::iter::once("millpool-scheduler").chain(args.iter().copied());
@@ -510,7 +367,7 @@ mod tests {
 
     #[test]
     fn the_example_file_is_accepted() {
-        let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/scheduler.toml");
+        let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/scheduler.toml");
         let config = load(&["--config", example]).unwrap();
         assert_eq!((config.node_id, config.initial_cluster.len()), (1, 3));
     }
@@ -537,6 +394,28 @@ mod tests {
             (&["--insecure-dev", "true", "--initial-cluster", "2=a:1/b:2"], "node_id"),
             (&["--insecure-dev", "true", "--initial-cluster", "1=a:1/b:2,1=a:1/b:2"], "initial_cluster"),
             (&["--insecure-dev", "true", "--log-format", "xml"], "log_format"),
+            (&["--single", "--web-listen", "0.0.0.0:7480"], "web_listen"),
+            (
+                &["--single", "--insecure-dev", "--web-listen", "0.0.0.0:1", "--web-url", "https://a"],
+                "web_listen",
+            ),
+            (&["--single", "--web-listen", "127.0.0.1:1", "--web-url", "https://a/pool"], "web_url"),
+            (&["--single", "--web-listen", "127.0.0.1:1", "--web-tls-cert", "x"], "web_tls_key"),
+            (
+                &["--single", "--web-listen", "127.0.0.1:1", "--oidc-issuer", "http://idp.example"],
+                "oidc_issuer",
+            ),
+            (
+                &["--single", "--web-listen", "127.0.0.1:1", "--oidc-issuer", "https://idp.example"],
+                "oidc_client_id",
+            ),
+            (&["--single", "--web-url", "https://a"], "web_listen"),
+            (&["--single", "--drawings", "s3://pool"], "s3_endpoint"),
+            (
+                &["--single", "--drawings", "s3://pool", "--s3-endpoint", "https://s3.example"],
+                "s3_credentials_file",
+            ),
+            (&["--single", "--drawings", "ftp://pool"], "drawings"),
             (&["--tls-cert", "x"], "tls_key"),
             (
                 &["--single", "true", "--tls-cert", "x", "--tls-key", "y", "--clock-scale", "60"],

@@ -34,6 +34,9 @@ pub const PEERS: Share = Share("millpool_peer_connections", 8);
 /// Those who read metrics and health.
 pub const READERS: Share = Share("millpool_http_connections", 32);
 
+/// Browsers and HTTP clients.
+pub const WEB: Share = Share("millpool_web_connections", 4);
+
 /// What comes in, at most its share at once: who comes then waits until somebody leaves.
 pub fn limited(incoming: TcpIncoming, share: Share) -> impl Stream<Item = io::Result<Connection>> {
     let Share(meter, part) = share;
@@ -55,7 +58,7 @@ fn at_most(
             let stream = stream?;
             metrics::gauge!(meter).increment(1);
             let (heard, silence) = (Instant::now(), Box::pin(tokio::time::sleep(SILENCE_MAX)));
-            Ok(Connection { stream, heard, silence, meter, _place: place })
+            Ok(Connection { stream, heard, silence, meter, writes_count: false, _place: place })
         }
     })
 }
@@ -95,10 +98,24 @@ pub struct Connection {
     heard: Instant,
     silence: Pin<Box<Sleep>>,
     meter: &'static str,
+    writes_count: bool,
     _place: OwnedSemaphorePermit,
 }
 
 impl Connection {
+    /// Counts successful writes as activity too: an HTTP/1.1 client sends nothing during a watch or a download.
+    pub fn kept_alive_by_writes(mut self) -> Self {
+        self.writes_count = true;
+        self
+    }
+
+    fn wrote(&mut self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
+        if self.writes_count && written.is_ready() {
+            self.heard = Instant::now();
+        }
+        written
+    }
+
     /// Ready once nothing was heard for too long.
     fn poll_silence(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         while self.silence.as_mut().poll(cx).is_ready() {
@@ -143,7 +160,8 @@ impl AsyncRead for Connection {
 
 impl AsyncWrite for Connection {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, from: &[u8]) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write(cx, from)
+        let written = Pin::new(&mut self.stream).poll_write(cx, from);
+        self.wrote(written)
     }
 
     fn poll_write_vectored(
@@ -151,7 +169,8 @@ impl AsyncWrite for Connection {
         cx: &mut Context<'_>,
         from: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write_vectored(cx, from)
+        let written = Pin::new(&mut self.stream).poll_write_vectored(cx, from);
+        self.wrote(written)
     }
 
     fn is_write_vectored(&self) -> bool {

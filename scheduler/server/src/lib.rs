@@ -1,0 +1,17 @@
+//! A coordinator process: its settings ([`config`]), start-up and listeners ([`serve`]), [`metrics`], and [`recovery`] from a
+//! backup.
+
+mod certificate;
+pub mod config;
+mod connections;
+mod failed;
+pub mod metrics;
+pub mod recovery;
+pub mod serve;
+mod tokens;
+mod web;
+
+use millpool_scheduler_consensus as consensus;
+use millpool_scheduler_planner::{self as planner, upgrade};
+use millpool_scheduler_service::{api, today, watch};
+use millpool_scheduler_store::{clock, replica};

@@ -16,7 +16,7 @@ use millpool_metrics::otlp::{Collector, Source};
 use millpool_metrics::{Meter, Shown};
 
 /// Every meter: name, kind, unit, meaning (with its labels).
-pub const METERS: &[Meter] = &[
+pub const METRICS: &[Meter] = &[
     ("millpool_rpc_total", Counter, Unit::Count, "Requests answered, by path and code"),
     (
         "millpool_rpc_seconds",
@@ -64,6 +64,19 @@ pub const METERS: &[Meter] = &[
         "Improved plans given up, as the state had moved on",
     ),
     ("millpool_solver_errors_total", Counter, Unit::Count, "Optimisations that failed; should be 0"),
+    (
+        "millpool_demand_refused_total",
+        Counter,
+        Unit::Count,
+        "Quotes and bookings that the pool could not serve, by machine class and reason",
+    ),
+    ("millpool_web_connections", Gauge, Unit::Count, "Open connections to the web listener"),
+    (
+        "millpool_log_reversions_total",
+        Counter,
+        Unit::Count,
+        "Times a follower had lost log entries that it had acknowledged; should be 0",
+    ),
     ("millpool_format", Gauge, Unit::Count, "Format in which the cluster writes log and snapshots"),
     ("millpool_machines", Gauge, Unit::Count, "Machines known"),
     ("millpool_bookings", Gauge, Unit::Count, "Bookings known"),
@@ -195,6 +208,10 @@ pub const METERS: &[Meter] = &[
     ("millpool_snapshot_bytes", Gauge, Unit::Bytes, "Size of the last snapshot"),
 ];
 
+/// The previous name of [`METRICS`].
+#[doc(hidden)]
+pub use METRICS as METERS;
+
 /// Sets what is cheaper to count when somebody looks than at every change.
 pub fn gauges(core: &Core) {
     let view = core.consensus.state();
@@ -266,12 +283,12 @@ pub fn collector(config: &Config) -> Result<Option<Collector>, BadSetting> {
 /// first one's meters, and the first one's collector.
 pub fn install(config: &Config) -> Result<Option<Shown>, BadSetting> {
     let source = || Source {
-        service: env!("CARGO_PKG_NAME"),
+        service: "millpool-scheduler",
         version: env!("CARGO_PKG_VERSION"),
         namespace: Some(config.cluster_id.clone()),
         instance: config.node_id.to_string(),
     };
     let collector = collector(config)?.map(|collector| (collector, source()));
-    let shown = millpool_metrics::install(METERS, collector);
+    let shown = millpool_metrics::install(METRICS, collector);
     Ok(shown.inspect_err(|e| tracing::warn!("no meters of this node's own: {e}")).ok())
 }

@@ -8,10 +8,11 @@
 use crate::config::Config;
 use crate::consensus::{self, Addresses, DecodeError, StartError, Storage};
 use crate::replica::Replica;
-use crate::serve;
+use crate::web::drawing_store;
 use futures::future::BoxFuture;
-use millpool_alliance::Format;
 use millpool_alliance::restoration::{RESTORATION_REASON_LENGTH_MAX, revision_restored};
+use millpool_alliance::{Format, State};
+use millpool_scheduler_service::drawings::referenced;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
 use std::net::SocketAddr;
@@ -149,7 +150,7 @@ pub fn restore<'a>(
         }
         let data = |source| Failed::Data { folder: config.data_dir.display().to_string(), source };
         let storage = Storage::open(&config.data_dir).map_err(|e| data(StartError::Storage(e)))?;
-        let options = serve::options(config).map_err(data)?;
+        let options = config.consensus_options().map_err(data)?;
         let (cluster, revision) = (taken.cluster_id, taken.revision);
         let Replica(state, reads) = taken.state;
         let (bookings, state) = (state.bookings().len(), state.restored(&cluster, now_s, reason.trim()));
@@ -161,6 +162,7 @@ pub fn restore<'a>(
             state: Replica(state, reads),
         };
         let Addresses { peers, public } = addresses.clone();
+        let drawings = restore_drawings(config, from, &taken.state.0).await?;
         consensus::restore(&storage, &options, addresses, &taken).await.map_err(data)?;
         let next = match config.single {
             true => "start this node. It stays alone".to_owned(),
@@ -174,10 +176,44 @@ pub fn restore<'a>(
             "Node {} begins cluster {:?} with {bookings} bookings, as cluster {cluster:?} stood at revision {revision}. \
              Whatever that acknowledged later is gone.\n\
              Revisions go on from {begins}, and bookings' ids above all that were given before.\n\
-             Next: {next}",
+             {drawings}Next: {next}",
             config.node_id, config.cluster_id,
         ))
     })
+}
+
+/// Copies the drawings in `BACKUP.drawings` that the state refers to into the configured store. Returns what to report.
+async fn restore_drawings(config: &Config, backup: &Path, state: &State) -> Result<String, Failed> {
+    let wanted = referenced(state);
+    if wanted.is_empty() {
+        return Ok(String::new());
+    }
+    let store = drawing_store(config).map_err(|failed| Failed::Asked(failed.to_string()))?;
+    let unavailable = |_| {
+        Failed::Asked("the store for drawings failed, and nothing was restored; see the log above".into())
+    };
+    let mut folder = backup.as_os_str().to_owned();
+    folder.push(".drawings");
+    let (folder, mut missing) = (Path::new(&folder), Vec::new());
+    for (owner, drawing) in &wanted {
+        let is_copied = match File::open(folder.join(format!("{owner}/{}", drawing.sha256))) {
+            Ok(file) => store.restore(owner, drawing, file.into()).await.map_err(unavailable)?,
+            Err(source) if source.kind() == io::ErrorKind::NotFound => false,
+            Err(source) => return Err(Failed::File { file: folder.display().to_string(), source }),
+        };
+        if !is_copied && !store.has(owner, drawing).await.map_err(unavailable)? {
+            missing.push(format!("  {owner}/{} {:?}\n", drawing.sha256, drawing.name));
+        }
+    }
+    let mut report =
+        format!("The store has {} of {} drawings.\n", wanted.len() - missing.len(), wanted.len());
+    if !missing.is_empty() {
+        report += &format!(
+            "These are missing or damaged in {}; their buyers can upload them again:\n",
+            folder.display()
+        );
+    }
+    Ok(report + &missing.concat())
 }
 
 /// Where others reach this node: the new cluster has it in its log, and tells it to every node that joins.

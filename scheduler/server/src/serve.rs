@@ -2,13 +2,14 @@
 
 use crate::api::{self, Access, Core, Forwarded};
 use crate::clock::Clock;
-use crate::config::{BadSetting, Config, FirstMember, Tls};
-use crate::consensus::{
-    self, Addresses, MembershipError, StartError, StopReason, Storage, Transport, limits,
-};
+use crate::config::{Config, Drawings, FirstMember, Tls};
+use crate::consensus::{self, Addresses, MembershipError, StartError, Storage, Transport, limits};
+pub use crate::failed::Failed;
+use crate::failed::unread;
 use crate::planner::{self, Schedule};
 use crate::replica::Replica;
-use crate::{certificate, connections, meters, tokens, upgrade};
+pub use crate::web::Files;
+use crate::{certificate, connections, tokens, upgrade, web};
 use axum::extract::State as Shared;
 use axum::http::StatusCode;
 use axum::middleware::{Next, from_fn_with_state};
@@ -18,13 +19,6 @@ use futures::Stream;
 use futures::future::BoxFuture;
 use millpool_alliance::{Format, State};
 use millpool_metrics::PrometheusHandle;
-use millpool_proto::v1::{
-    admin_service_server::AdminServiceServer, agent_service_server::AgentServiceServer,
-    amendment_service_server::AmendmentServiceServer, booking_service_server::BookingServiceServer,
-    capacity_service_server::CapacityServiceServer, catalogue_service_server::CatalogueServiceServer,
-    plan_service_server::PlanServiceServer, plant_service_server::PlantServiceServer,
-    remote_service_server::RemoteServiceServer,
-};
 use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
@@ -56,51 +50,6 @@ const DRAIN: Duration = Duration::from_secs(5);
 /// How often the first members are sought.
 const LOOK_AGAIN: Duration = Duration::from_millis(300);
 
-/// Why a coordinator could not start, or stopped by itself.
-#[derive(Debug, thiserror::Error)]
-pub enum Failed {
-    /// A listener's address cannot be had.
-    #[error("cannot listen on {address} ({what}): {source}")]
-    Listen {
-        /// Which listener.
-        what: &'static str,
-        /// Where.
-        address: SocketAddr,
-        /// Why not.
-        source: io::Error,
-    },
-    /// The data folder cannot be used.
-    #[error("data folder {folder}: {source}")]
-    Data {
-        /// Which.
-        folder: String,
-        /// Why not.
-        source: StartError,
-    },
-    /// A certificate or token file cannot be used.
-    #[error("{setting} {file}: {source}")]
-    File {
-        /// Which setting names it.
-        setting: &'static str,
-        /// The file.
-        file: String,
-        /// Why not.
-        source: io::Error,
-    },
-    /// A setting is wrong that could not be checked without a look at the disk.
-    #[error("{0}")]
-    Setting(#[from] BadSetting),
-    /// TLS cannot be set up with these certificates.
-    #[error("the certificates do not serve: {0}")]
-    Tls(String),
-    /// The planner's thread cannot be started.
-    #[error("cannot start the planner's thread: {0}")]
-    Planner(io::Error),
-    /// The node stopped by itself.
-    #[error("{0}")]
-    Stopped(StopReason),
-}
-
 /// What a coordinator stands on: a folder, sockets and the wall clock, or a simulation's.
 pub struct Environment {
     /// How it takes part in its cluster.
@@ -118,6 +67,10 @@ pub struct Environment {
     /// The newest format of log and snapshots that it reads, and so lets its cluster write.
     pub reads: Format,
 }
+
+/// The previous name of [`Environment`].
+#[doc(hidden)]
+pub use Environment as Ground;
 
 /// Puts a coordinator's parts together. It takes part in its cluster once its peers reach
 /// [`peer_service`](consensus::Handle::peer_service).
@@ -138,14 +91,33 @@ pub fn assemble(ground: Environment, access: Access) -> BoxFuture<'static, Resul
     })
 }
 
-/// Runs a coordinator until `shutdown` resolves, or until it has to stop by itself.
+/// Runs a coordinator until `shutdown` resolves, or until it has to stop by itself. It has no embedded web app.
 pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'static, Result<(), Failed>> {
+    run_with(config, &[], shutdown)
+}
+
+/// The same, with the web app's files.
+pub fn run_with(
+    config: Config,
+    files: Files,
+    shutdown: BoxFuture<'static, ()>,
+) -> BoxFuture<'static, Result<(), Failed>> {
     Box::pin(async move {
         let shown = crate::metrics::install(&config)?;
         let recorder = shown.as_ref().map(|shown| shown.prometheus.clone());
         let public = listen("public", config.public_listen).await?;
         let peers = if config.single { None } else { Some(listen("peers", config.peer_listen).await?) };
         let metrics = listen("metrics", config.metrics_listen).await?;
+        let web = match &config.web {
+            Some(web) => Some((web::Prepared::of(web, files)?, listen("web", web.listen).await?)),
+            None => None,
+        };
+        let drawings = web::drawing_store(&config)?;
+        if config.web.is_some() && !config.single && config.drawings == Drawings::Own {
+            tracing::warn!(
+                "drawings are kept on this node only; give all nodes one store with the `drawings` setting"
+            );
+        }
         let clock = match config.clock_scale {
             1 => Clock::wall(),
             scale => Clock::scaled(config.clock_epoch_ms, scale),
@@ -180,6 +152,7 @@ pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'stati
             source => data(source),
         })?;
         let node = core.consensus.clone();
+        core.drawings.get_or_init(|| drawings);
 
         let (stopping, stop) = watch::channel(false);
         let public = connections::limited(incoming(public), connections::CLIENTS);
@@ -189,6 +162,14 @@ pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'stati
             let listener = connections::limited(incoming(listener), connections::PEERS);
             let peers = serve_peers(node.clone(), listener, peers_server, stop.clone());
             tasks.push(tokio::spawn(peers));
+        }
+        if let Some((web, listener)) = web {
+            tasks.push(tokio::spawn(web.serve(
+                core.clone(),
+                services(&core),
+                incoming(listener),
+                stop.clone(),
+            )));
         }
         let metrics = connections::Http::limited(incoming(metrics), connections::READERS);
         tasks.push(tokio::spawn(serve_metrics(core.clone(), recorder, metrics, stop.clone())));
@@ -201,6 +182,7 @@ pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'stati
             cluster = config.cluster_id,
             public = %config.public_listen,
             metrics = %config.metrics_listen,
+            web = config.web.as_ref().map(|web| web.listen.to_string()),
             "coordinator started"
         );
         let outcome = tokio::select! {
@@ -230,22 +212,13 @@ fn incoming(listener: TcpListener) -> TcpIncoming {
     TcpIncoming::from(listener).with_nodelay(Some(true))
 }
 
-/// How a node takes part in its cluster.
+/// The same as [`Config::consensus_options`].
 pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
-    let mut random = [0_u8; 8];
-    getrandom::fill(&mut random).map_err(|e| StartError::Core(format!("no randomness: {e}")))?;
-    let fresh_store_id = u64::from_le_bytes(random) | 1;
-    let mut options = consensus::Options::new(&config.cluster_id, config.node_id, fresh_store_id);
-    options.snapshot_every_entries = config.snapshot_every;
-    Ok(options)
+    config.consensus_options()
 }
 
 fn read(setting: &'static str, file: &Path) -> Result<Vec<u8>, Failed> {
     millpool_files::read(file).map_err(|source| unread(setting, file, source))
-}
-
-fn unread(setting: &'static str, file: &Path, source: io::Error) -> Failed {
-    Failed::File { setting, file: file.display().to_string(), source }
 }
 
 fn identity(tls: &Tls) -> Result<Identity, Failed> {
@@ -275,6 +248,8 @@ pub fn check_files(config: &Config) -> Result<(), Failed> {
     server(config, false)?;
     server(config, true)?;
     crate::metrics::collector(config)?;
+    config.web.as_ref().map(|web| web::Prepared::of(web, &[])).transpose()?;
+    web::drawing_store(config)?;
     certificate::check(config).map_err(Failed::Tls)?;
     let Some(file) = &config.operator_token_file else { return Ok(()) };
     match tokens::operator_token(file) {
@@ -328,22 +303,7 @@ static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
 
 /// The services of the public API, and what tells of them.
 pub fn services(core: &Core) -> Routes {
-    macro_rules! sized {
-        ($service:ident) => {
-            $service::new(core.clone()).max_decoding_message_size(api::MESSAGE_BYTES_READ_MAX)
-        };
-    }
-    let routes = REFLECTION
-        .clone()
-        .add_service(sized!(BookingServiceServer))
-        .add_service(sized!(AmendmentServiceServer))
-        .add_service(sized!(CapacityServiceServer))
-        .add_service(sized!(CatalogueServiceServer))
-        .add_service(sized!(PlanServiceServer))
-        .add_service(sized!(PlantServiceServer))
-        .add_service(sized!(AgentServiceServer))
-        .add_service(sized!(RemoteServiceServer))
-        .add_service(sized!(AdminServiceServer));
+    let routes = api::add_services(REFLECTION.clone(), core);
     routes.into_axum_router().layer(from_fn_with_state(core.clone(), received)).into()
 }
 

@@ -1,5 +1,4 @@
-//! Known bugs, to prove that the simulation finds them. They can be planted with the feature `planted` only; in every
-//! other build [`planted`] is constantly false, and nothing of it is left in the program.
+//! Injected bugs, which prove that the simulation finds them. Without the `planted` feature, [`planted`] is a constant false.
 
 /// A bug that can be planted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,16 +23,20 @@ pub enum Bug {
     ListForgetful,
 }
 
+/// Whether this build can inject bugs.
+pub const ENABLED: bool = cfg!(feature = "planted") || millpool_alliance::injected::ENABLED;
+
 /// Whether `bug` is planted: never, but in the simulation.
 #[cfg(not(feature = "planted"))]
-pub(crate) const fn planted(_: Bug) -> bool {
+#[inline]
+pub const fn planted(_: Bug) -> bool {
     false
 }
 
 #[cfg(feature = "planted")]
 pub use garden::plant;
 #[cfg(feature = "planted")]
-pub(crate) use garden::planted;
+pub use garden::planted;
 
 #[cfg(feature = "planted")]
 mod garden {
@@ -49,7 +52,8 @@ mod garden {
         PLANTED.set(bugs.to_vec());
     }
 
-    pub(crate) fn planted(bug: Bug) -> bool {
+    /// Whether `bug` is injected on this thread.
+    pub fn planted(bug: Bug) -> bool {
         PLANTED.with_borrow(|planted| planted.contains(&bug))
     }
 }

@@ -1,9 +1,9 @@
 //! How the process begins and ends.
 
 use crate::agents::Agent;
-use millpool_testkit::collector::Collector;
 use crate::harness::*;
 use millpool_proto::v1;
+use millpool_testkit::collector::Collector;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Child, Command, Output};

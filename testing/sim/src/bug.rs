@@ -54,9 +54,10 @@ impl Bug {
     }
 
     /// Plants what is not the disk's, or an echo's.
+    #[cfg(feature = "injected-bugs")]
     pub fn plant(self) {
         use millpool_alliance::injected::Bug as StateBug;
-        use millpool_scheduler::planted::Bug as NodeBug;
+        use millpool_scheduler::injected::Bug as NodeBug;
         let (state, node): (&[StateBug], &[NodeBug]) = match self {
             Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards | Bug::CutAtEcho => (&[], &[]),
             Bug::AnswerBeforeCommit => (&[], &[NodeBug::AnsweredBeforeCommit]),
@@ -77,7 +78,7 @@ impl Bug {
             Bug::StaySilent => (&[], &[NodeBug::SilenceForever]),
         };
         millpool_alliance::injected::plant(state);
-        millpool_scheduler::planted::plant(node);
+        millpool_scheduler::injected::plant(node);
     }
 
     /// Whether the rules are to find it, so that it stays planted where the log is replayed. A sound state machine would

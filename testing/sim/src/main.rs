@@ -68,6 +68,10 @@ struct Arguments {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
+    if arguments.bug.is_some() && !cfg!(feature = "injected-bugs") {
+        eprintln!("--bug needs a build with `--features injected-bugs`; run `make sim-bugs`");
+        return ExitCode::from(2);
+    }
     match arguments.seed {
         Some(seed) => one(seed, &arguments),
         None => many::run(&arguments),

@@ -8,7 +8,7 @@ use millpool_scheduler::api::Access;
 use millpool_scheduler::config::FirstMember;
 use millpool_scheduler::consensus::{Offload, Options, StopReason, Transport};
 use millpool_scheduler::planner::Schedule;
-use millpool_scheduler::serve::{self, Ground};
+use millpool_scheduler::serve::{self, Environment};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -64,7 +64,7 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
     };
     let reads = world.borrow().nodes[index].reads;
     let store_id = (index as u64 + 1) << 32 | starts;
-    let ground = Ground {
+    let ground = Environment {
         options: Options {
             snapshot_every_entries: setting.snapshot_every,
             log_keep_entries: setting.log_keep,

@@ -69,6 +69,7 @@ fn note_panics() {
 /// Runs a seed; what is wrong, in words, if something is, and the tale of it.
 pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<String>, Shared)> {
     note_panics();
+    #[cfg(feature = "injected-bugs")]
     bug.iter().for_each(|bug| bug.plant());
     let mut random = StdRng::seed_from_u64(seed);
     seed_this_thread(random.random());
@@ -116,6 +117,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         return Err((wrong, world));
     }
     if !bug.is_some_and(Bug::is_for_the_rules) {
+        #[cfg(feature = "injected-bugs")]
         millpool_alliance::injected::plant(&[]);
     }
     ending

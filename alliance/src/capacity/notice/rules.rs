@@ -1,12 +1,11 @@
 //! Notice rules for new and moved work.
 
-use super::*;
 use crate::booking::Place;
 use crate::id::BookingId;
 use crate::line::Station;
 use crate::refusal::{Reason, Refusal};
 use crate::state::State;
-use crate::window::{Window};
+use crate::window::Window;
 
 impl State {
     /// No new work starts on a machine before this. Until [`State::earliest_start`] it must avoid [`Station::too_soon`].

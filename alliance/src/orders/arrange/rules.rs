@@ -75,7 +75,7 @@ impl State {
             _ => return Ok(()),
         };
         let message = format!(
-            "{} {why}: its reference, due date, deadline and budget can still change and its quantity can rise, but \
+            "{} {why}: its reference, details, due date, deadline and budget can still change and its quantity can rise, but \
              nothing else",
             whole.first.id
         );

@@ -1,11 +1,11 @@
 //! Lookups of a booking's lots.
 
 use super::*;
-use crate::booking::{Booking};
+use crate::booking::Booking;
 use crate::command::{Caller, Reply};
 use crate::format::Format;
 use crate::id::BookingId;
-use crate::refusal::{Refusal};
+use crate::refusal::Refusal;
 use crate::state::State;
 use std::sync::Arc;
 

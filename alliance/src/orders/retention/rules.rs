@@ -3,9 +3,9 @@
 use super::*;
 use crate::booking::Booking;
 use crate::id::{BookingId, MachineId, OfferId};
+use crate::injected::{Bug, planted};
 use crate::line::Use;
 use crate::offer::Offer;
-use crate::injected::{Bug, planted};
 use crate::refusal::{Reason, Refusal};
 use crate::state::State;
 use std::sync::Arc;

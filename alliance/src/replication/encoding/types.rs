@@ -3,20 +3,21 @@
 //! The `with` blocks hold fields that formats 14 and 15 encode without a tag. New fields go under `later`.
 
 use super::{Encode, Sink, Unset, checksum, encode};
-use crate::usage::{UsageTracker, Counted, Stretch};
-use crate::idempotency::{Answer, AnswerKey, Asked};
 use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
 use crate::calendar::{Block, Calendar, CalendarDay};
 use crate::catalogue::{Catalogue, Item, Section};
 use crate::command::{Caller, Disturbed, PlanFigures, Reply};
+use crate::details::{Details, Drawing};
 use crate::family::Family;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::idempotency::{Answer, AnswerKey, Asked};
 use crate::import::Imported;
 use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::notice::Notice;
 use crate::offer::{Offer, Shift};
 use crate::order::{Operation, Order};
+use crate::people::{Buyer, Credential, Person};
 use crate::pieces::Pieces;
 use crate::planning::Planned;
 use crate::price::{Carbon, Price};
@@ -28,6 +29,7 @@ use crate::restoration::Restoration;
 use crate::state::{Agent, Optimisation, Outbox, State};
 use crate::table::Table;
 use crate::totals::{Grain, Spent, UsageTotals};
+use crate::usage::{Counted, Stretch, UsageTracker};
 use crate::window::{Window, Windows};
 
 // The state.
@@ -46,11 +48,11 @@ encode! {
             format_since.encode(sink);
         }
     }
-    later { 40: calendars, 50: catalogue }
+    later { 40: calendars, 50: catalogue, 60: people, 61: buyers }
     // The revision also moves with entries that change nothing; the rest is derived from the tables.
     skip {
         revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
-        sessions_by_end, open_sessions, tokens,
+        sessions_by_end, open_sessions, tokens, credentials,
     }
 }
 
@@ -121,6 +123,17 @@ encode! {
     }
     later {}
 }
+
+// People.
+
+encode! {
+    struct Person {
+        login, name, role, company, company_name, application_note, disabled, password_hash, oidc_subject, invitation,
+        sessions, created_at, signed_in_at, revision,
+    }
+}
+encode! { struct Credential { sha256, expires_at } }
+encode! { struct Buyer { id, name } }
 
 // The catalogue.
 
@@ -201,8 +214,10 @@ encode! {
     struct Order {
         reference, quantity, material, size, mass_g, route, release, due, deadline, budget_fen, excluded_plants,
     }
-    later { 1: machines_max, 2: wait_before_s, 3: outside_step_before, 50: material_ids }
+    later { 1: machines_max, 2: wait_before_s, 3: outside_step_before, 50: material_ids, 60: details }
 }
+encode! { struct Details { drawings, contact_name, contact_phone, delivery_address, note } }
+encode! { struct Drawing { sha256, name, bytes } }
 encode! {
     struct Booking {
         id, buyer, order, status, steps, promise, hold_expires_at, disturbances, created_at, revision,

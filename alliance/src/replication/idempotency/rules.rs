@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::command::{Caller, Command, Reply, Request};
-use crate::encoding::{bytes_of, checksum};
 use crate::format::Format;
 use crate::injected::{Bug, planted};
 use crate::refusal::{Reason, Refusal};

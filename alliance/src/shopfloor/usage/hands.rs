@@ -1,6 +1,6 @@
 //! What work was in hand, and since when, though it is told hours later: people write up their day in the evening.
 
-use super::{UsageTracker, Counted, Operation, Stretch, remembered};
+use super::{Counted, Operation, Stretch, UsageTracker, remembered};
 use crate::booking::Step;
 use crate::format::Format;
 use crate::id::MachineId;

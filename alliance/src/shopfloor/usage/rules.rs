@@ -5,8 +5,8 @@ use crate::booking::{Progress, Step};
 use crate::command::{Event, Happening};
 use crate::format::Format;
 use crate::id::{BookingId, MachineId};
-use crate::line::MachineState;
 use crate::injected::{Bug, planted};
+use crate::line::MachineState;
 use crate::price;
 use crate::state::State;
 use crate::table::Table;
@@ -63,7 +63,7 @@ impl State {
     }
 
     /// A machine's account, which begins now if there is none.
-    fn open_account(&self, machine: &MachineId) -> Arc<UsageTracker> {
+    pub(super) fn open_account(&self, machine: &MachineId) -> Arc<UsageTracker> {
         let opened = || {
             // What was ever offered has one.
             let (in_hand, lent, lately) = (None, Arc::default(), Arc::default());
@@ -161,7 +161,7 @@ impl State {
     }
 
     /// How far an operation is, and where.
-    fn step_of(&self, (booking, operation): Operation) -> Option<&Step> {
+    pub(super) fn step_of(&self, (booking, operation): Operation) -> Option<&Step> {
         self.bookings.get(&booking)?.steps.get(operation as usize)
     }
 
@@ -222,7 +222,8 @@ impl State {
             let pieces_scrapped = self.believable(&lost.0, scrapped.min(pieces_good));
             let run_planned_good_s = -self.run_s(machine, lost, pieces_scrapped);
             let pieces_good = -pieces_scrapped;
-            let lost = UsageTotals { pieces_good, pieces_scrapped, run_planned_good_s, ..UsageTotals::default() };
+            let lost =
+                UsageTotals { pieces_good, pieces_scrapped, run_planned_good_s, ..UsageTotals::default() };
             return self.add_output(machine, finished_at, lost);
         }
         let Progress::Running { started_at: began, pieces_good: made } = step.progress else { return };
@@ -234,7 +235,11 @@ impl State {
         };
         let pieces_scrapped = self.believable(&lost.0, scrapped).min(begun);
         let run_planned_s = self.run_s(machine, lost, pieces_scrapped);
-        self.add_output(machine, ended, UsageTotals { pieces_scrapped, run_planned_s, ..UsageTotals::default() });
+        self.add_output(
+            machine,
+            ended,
+            UsageTotals { pieces_scrapped, run_planned_s, ..UsageTotals::default() },
+        );
     }
 
     /// Output counts where its operation ended: with its last second.
@@ -263,19 +268,6 @@ impl State {
             self.tallies.take(&over);
         }
     }
-}
-
-/// Stretches by time as they are remembered: such as go on as one, and no more than there is room for.
-fn remembered(mut lately: Vec<Stretch>) -> Arc<[Stretch]> {
-    lately.dedup_by(|next, last| (next.state, next.in_hand) == (last.state, last.in_hand));
-    lately.drain(..lately.len().saturating_sub(STRETCHES_MAX));
-    lately.into()
-}
-
-/// The part of sorted windows from `from` up to `until`.
-fn between(windows: &[Window], from: i64, until: i64) -> impl Iterator<Item = Window> {
-    let cut = move |w: &Window| Window::new(w.start.max(from), w.end.min(until));
-    windows.iter().map(cut).filter(|w| w.start < w.end)
 }
 
 /// Sorted windows, those that touch as one: what was lent until now and is lent from now on has no seam.

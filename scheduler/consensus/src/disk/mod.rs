@@ -110,10 +110,7 @@ pub enum Offload {
 
 impl Offload {
     /// Runs blocking or long work where it disturbs nobody.
-    pub(crate) async fn run<T: Send + 'static>(
-        self,
-        work: impl FnOnce() -> T + Send + 'static,
-    ) -> io::Result<T> {
+    pub async fn run<T: Send + 'static>(self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
         match self {
             Self::Threads => tokio::task::spawn_blocking(work)
                 .await
@@ -123,7 +120,7 @@ impl Offload {
     }
 
     /// Runs long work that gives way to everything else: no buyer waits for it.
-    pub(crate) async fn run_aside<T: Send + 'static>(
+    pub async fn run_aside<T: Send + 'static>(
         self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> io::Result<T> {

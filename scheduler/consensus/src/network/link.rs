@@ -2,8 +2,9 @@
 //!
 //! An append stream is one call for thousands of requests, so each request has a deadline of its own.
 
+use super::reversion::Acknowledged;
 use super::{CallError, Lane, Peers, failed, hung_up};
-use crate::coalesce::Company;
+use crate::coalesce::Coalesced;
 use crate::revocable_stream::{Lender, lend};
 use crate::snapshot::{Body, Passed};
 use crate::types::{Addresses, LogId, Member, NodeId, Types, Vote};
@@ -38,16 +39,18 @@ impl RaftNetworkFactory<Types> for Peers {
     type Network = Link;
 
     async fn new_client(&mut self, target: NodeId, node: &Member) -> Link {
-        Link { peers: self.clone(), target, addresses: node.addresses.clone(), store_id: node.store_id }
+        let (addresses, acknowledged) = (node.addresses.clone(), Acknowledged::default());
+        Link { peers: self.clone(), target, addresses, store_id: node.store_id, acknowledged }
     }
 }
 
 /// openraft's way to one peer.
-pub(in crate::consensus) struct Link {
+pub(crate) struct Link {
     peers: Peers,
     target: NodeId,
     addresses: Addresses,
     store_id: u64,
+    acknowledged: Acknowledged,
 }
 
 impl Link {
@@ -235,7 +238,7 @@ impl NetStreamAppend<Types> for Link {
             unanswered.sent();
             let first = append_request(address.clone(), first);
             let says_nothing = |request: &AppendEntriesRequest<Types>| request.entries.is_empty();
-            let later = Company::of(input, says_nothing, limits::COMMIT_ALONE_WAIT).map(move |request| {
+            let later = Coalesced::of(input, says_nothing, limits::COMMIT_ALONE_WAIT).map(move |request| {
                 sent.sent();
                 append_request(address.clone(), request)
             });
@@ -284,7 +287,14 @@ impl<'s, S> Answers<'s, S> {
         }
         match answer {
             Ok(Some(answer)) => match read_append_response(answer) {
-                Ok(Ok(matched)) => Some((Ok(Ok(matched)), Some(self))),
+                Ok(Ok(matched)) => {
+                    matched.iter().for_each(|last| self.link.acknowledged.matched(last.index));
+                    Some((Ok(Ok(matched)), Some(self)))
+                }
+                Ok(Err(StreamAppendError::Conflict(at))) => {
+                    self.link.acknowledged.conflicted(self.link.target, at.index);
+                    Some((Ok(Err(StreamAppendError::Conflict(at))), None))
+                }
                 last => Some((last, None)),
             },
             // An end before all is answered is no success: openraft would take up again what it sent last, which may

@@ -1,6 +1,7 @@
-//! Who may call what: one table, and who the caller is.
+//! Authentication by token or session, and authorisation by the table of operations.
 
 use super::status::{failed, reasons, refused};
+use super::{OPERATIONS, Operation, operator};
 use crate::replica::Replica;
 use millpool_alliance::command::Caller;
 use millpool_alliance::registry::Role;
@@ -11,56 +12,19 @@ use tonic::{Code, Status};
 
 use Role::{Agent, Auditor, Buyer, Member, Operator};
 
-/// Every RPC of the public services and the roles that it admits.
-pub const TABLE: [(&str, &[Role]); 47] = [
-    ("/millpool.v1.BookingService/Quote", &[Buyer, Operator]),
-    ("/millpool.v1.BookingService/Book", &[Buyer, Operator]),
-    ("/millpool.v1.BookingService/ConfirmBooking", &[Buyer, Operator]),
-    ("/millpool.v1.BookingService/GetBooking", &[Buyer, Operator, Auditor]),
-    ("/millpool.v1.BookingService/ListBookings", &[Buyer, Operator, Auditor]),
-    ("/millpool.v1.BookingService/WatchBookings", &[Buyer, Operator, Auditor]),
-    ("/millpool.v1.BookingService/CancelBooking", &[Buyer, Operator]),
-    ("/millpool.v1.AmendmentService/AmendBooking", &[Buyer, Operator]),
-    ("/millpool.v1.AmendmentService/ResolveShortDelivery", &[Buyer, Operator]),
-    ("/millpool.v1.CapacityService/PutMember", &[Operator]),
-    ("/millpool.v1.CapacityService/ListMembers", &[Member, Operator, Auditor]),
-    ("/millpool.v1.CapacityService/PutPlant", &[Member, Operator]),
-    ("/millpool.v1.CapacityService/ListPlants", &[Buyer, Member, Agent, Operator, Auditor]),
-    ("/millpool.v1.CapacityService/PutMachine", &[Member, Operator]),
-    ("/millpool.v1.CapacityService/ListMachines", &[Buyer, Member, Agent, Operator, Auditor]),
-    ("/millpool.v1.CapacityService/CreateOffer", &[Member, Operator]),
-    ("/millpool.v1.CapacityService/ListOffers", &[Member, Operator, Auditor]),
-    ("/millpool.v1.CapacityService/WithdrawOffer", &[Member, Operator]),
-    ("/millpool.v1.CatalogueService/GetCatalogue", &[Buyer, Member, Agent, Operator, Auditor]),
-    ("/millpool.v1.CatalogueService/PutCatalogue", &[Operator]),
-    ("/millpool.v1.PlantService/GetCalendar", &[Member, Operator, Auditor]),
-    ("/millpool.v1.PlantService/PutCalendar", &[Member, Operator]),
-    ("/millpool.v1.PlantService/BlockTime", &[Member, Operator]),
-    ("/millpool.v1.PlantService/ImportMachines", &[Member, Operator]),
-    ("/millpool.v1.PlanService/GetPlan", &[Buyer, Member, Operator, Auditor]),
-    ("/millpool.v1.PlanService/WatchPlan", &[Operator, Auditor]),
-    ("/millpool.v1.PlanService/Explain", &[Buyer, Operator]),
-    ("/millpool.v1.PlanService/GetIndicators", &[Member, Operator, Auditor]),
-    ("/millpool.v1.RemoteService/OpenSession", &[Buyer]),
-    ("/millpool.v1.RemoteService/CloseSession", &[Buyer, Member, Operator]),
-    ("/millpool.v1.RemoteService/Operate", &[Buyer, Member]),
-    ("/millpool.v1.RemoteService/UploadProgram", &[Buyer]),
-    ("/millpool.v1.RemoteService/GetSession", &[Buyer, Member, Operator, Auditor]),
-    ("/millpool.v1.RemoteService/ListSessions", &[Buyer, Member, Operator, Auditor]),
-    ("/millpool.v1.AgentService/Attach", &[Agent, Operator]),
-    ("/millpool.v1.AgentService/FetchProgram", &[Agent, Operator]),
-    ("/millpool.v1.AdminService/GetStatus", &[Buyer, Member, Agent, Operator, Auditor]),
-    ("/millpool.v1.AdminService/AddNode", &[Operator]),
-    ("/millpool.v1.AdminService/RemoveNode", &[Operator]),
-    ("/millpool.v1.AdminService/TransferLeader", &[Operator]),
-    ("/millpool.v1.AdminService/TakeSnapshot", &[Operator]),
-    ("/millpool.v1.AdminService/Backup", &[Operator]),
-    ("/millpool.v1.AdminService/PutPrincipal", &[Operator]),
-    ("/millpool.v1.AdminService/ListPrincipals", &[Operator, Auditor]),
-    ("/millpool.v1.AdminService/RevokePrincipal", &[Operator]),
-    ("/millpool.v1.AdminService/GetPolicy", &[Buyer, Member, Agent, Operator, Auditor]),
-    ("/millpool.v1.AdminService/PutPolicy", &[Operator]),
-];
+/// Session tokens begin with this, so that a development node does not take one for a claimed identity.
+pub(super) const SESSION_PREFIX: &str = "mps_";
+
+/// The path and the roles of every operation.
+pub const TABLE: [(&str, &[Role]); OPERATIONS.len()] = {
+    let mut table: [(&str, &[Role]); OPERATIONS.len()] = [("", &[]); OPERATIONS.len()];
+    let mut row = 0;
+    while row < table.len() {
+        table[row] = (OPERATIONS[row].path, OPERATIONS[row].roles);
+        row += 1;
+    }
+    table
+};
 
 /// Tells callers by their tokens.
 #[derive(Clone, Copy, Debug)]
@@ -84,7 +48,12 @@ impl Access {
         let is_good = principal.is_some_and(|known| {
             !known.revoked && known.expires_at > now && (token.is_empty() || known.token_sha256 == token)
         });
-        match is_good || self.insecure_dev {
+        let has_session = || {
+            token
+                .try_into()
+                .is_ok_and(|token| replica.0.caller_of_session(token, now).as_ref() == Some(caller))
+        };
+        match is_good || self.insecure_dev || has_session() {
             true => Ok(()),
             false => Err(unauthenticated("the token has expired, or was revoked or replaced")),
         }
@@ -94,6 +63,9 @@ impl Access {
     pub fn caller(&self, metadata: &MetadataMap, replica: &Replica, now: i64) -> Result<Caller, Status> {
         match bearer(metadata) {
             None if self.insecure_dev => Ok(operator()),
+            Some(token) if token.starts_with(SESSION_PREFIX) => {
+                replica.0.caller_of_session(&hash(token), now).ok_or_else(session_ended)
+            }
             Some(claimed) if self.insecure_dev => claim(claimed),
             None => Err(unauthenticated("the call carries no bearer token")),
             Some(token) => replica
@@ -112,9 +84,15 @@ pub struct Standing {
 }
 
 impl Standing {
+    /// The standing of a person who is signed in.
+    pub(super) fn of_session(sha256: [u8; 32]) -> Self {
+        Standing { token: Some(sha256) }
+    }
+
     /// Refuses one whose token has expired since, or was revoked or replaced.
     pub fn check(&self, replica: &Replica, now: i64) -> Result<(), Status> {
         match self.token {
+            Some(token) if replica.0.caller_of_session(&token, now).is_some() => Ok(()),
             Some(token) if replica.0.principal_of_token(&token, now).is_none() => {
                 Err(unauthenticated("the token has expired, or was revoked or replaced"))
             }
@@ -125,7 +103,7 @@ impl Standing {
 
 /// Refuses a caller whose role the table does not admit to `path`.
 pub fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
-    let admitted = TABLE.iter().find(|(known, _)| *known == path).map_or(&[][..], |(_, roles)| roles);
+    let admitted = Operation::of(path).map_or(&[][..], |operation| operation.roles);
     if admitted.contains(&caller.role) {
         return Ok(());
     }
@@ -138,11 +116,6 @@ pub fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
     )))
 }
 
-/// The node itself, where it acts without being asked.
-pub fn operator() -> Caller {
-    Caller { role: Operator, id: PrincipalId::trusted("operator") }
-}
-
 /// The token that a call carries.
 fn bearer(metadata: &MetadataMap) -> Option<&str> {
     let header = metadata.get("authorization").map(|v| v.to_str().unwrap_or_default())?;
@@ -152,6 +125,22 @@ fn bearer(metadata: &MetadataMap) -> Option<&str> {
 /// What the token that a call carries hashes to, if it carries one.
 pub fn token_of(metadata: &MetadataMap) -> Option<[u8; 32]> {
     bearer(metadata).map(hash)
+}
+
+/// The same, if the token is a session's.
+pub(super) fn session_of(metadata: &MetadataMap) -> Option<[u8; 32]> {
+    bearer(metadata).filter(|token| token.starts_with(SESSION_PREFIX)).map(hash)
+}
+
+/// 256 random bits, as text.
+pub(super) fn fresh_token() -> Result<String, Status> {
+    let mut bytes = [0_u8; 32];
+    getrandom::fill(&mut bytes).map_err(|e| Status::internal(format!("no randomness: {e}")))?;
+    Ok(bytes.iter().map(|b| format!("{b:02x}")).collect())
+}
+
+pub(super) fn session_ended() -> Status {
+    unauthenticated("your session has ended; sign in again")
 }
 
 /// SHA-256 of a token: all that is ever stored of it.

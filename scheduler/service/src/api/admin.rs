@@ -1,5 +1,6 @@
 //! `AdminService`.
 
+use super::operations::path;
 use super::status::{failed, failure, reasons, refused};
 use super::stream::{self, Answers};
 use super::{Core, access, key, paged};
@@ -10,112 +11,19 @@ use bytes::Bytes;
 use millpool_alliance::command::Caller;
 use millpool_alliance::registry::Principal;
 use millpool_alliance::{Command, PrincipalId, Reason, Refusal, Reply};
-use millpool_proto::v1::{self, admin_service_server::AdminService, backup_response::Part};
+use millpool_proto::v1::{self, backup_response::Part};
 use std::time::Duration;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Code, Status};
 
-pub(super) const ADD_NODE: &str = "/millpool.v1.AdminService/AddNode";
-pub(super) const REMOVE_NODE: &str = "/millpool.v1.AdminService/RemoveNode";
-pub(super) const TRANSFER_LEADER: &str = "/millpool.v1.AdminService/TransferLeader";
-pub(super) const PUT_PRINCIPAL: &str = "/millpool.v1.AdminService/PutPrincipal";
-pub(super) const REVOKE_PRINCIPAL: &str = "/millpool.v1.AdminService/RevokePrincipal";
-pub(super) const PUT_POLICY: &str = "/millpool.v1.AdminService/PutPolicy";
 /// Of those that a leader answers, the ones that carry no request id.
-pub(super) const WITHOUT_ID: [&str; 3] = [ADD_NODE, REMOVE_NODE, TRANSFER_LEADER];
+pub(super) const WITHOUT_ID: [&str; 3] = [path::AddNode, path::RemoveNode, path::TransferLeader];
 /// How long another node waits until the leader has taken a new one in: the whole state may come over a slow line.
 pub(super) const JOINED_WITHIN: Duration = Duration::from_secs(15 * 60);
 /// Bytes of a backup in one message.
 const BACKUP_PIECE_BYTES: usize = 512 * 1024;
-const GET_STATUS: &str = "/millpool.v1.AdminService/GetStatus";
-const TAKE_SNAPSHOT: &str = "/millpool.v1.AdminService/TakeSnapshot";
-const BACKUP: &str = "/millpool.v1.AdminService/Backup";
-const LIST_PRINCIPALS: &str = "/millpool.v1.AdminService/ListPrincipals";
-const GET_POLICY: &str = "/millpool.v1.AdminService/GetPolicy";
-
-#[tonic::async_trait]
-impl AdminService for Core {
-    async fn get_status(
-        &self,
-        request: Request<v1::GetStatusRequest>,
-    ) -> Result<Response<v1::GetStatusResponse>, Status> {
-        self.local(GET_STATUS, request, get_status).await
-    }
-
-    async fn add_node(
-        &self,
-        request: Request<v1::AddNodeRequest>,
-    ) -> Result<Response<v1::AddNodeResponse>, Status> {
-        self.led(ADD_NODE, request, add_node).await
-    }
-
-    async fn remove_node(
-        &self,
-        request: Request<v1::RemoveNodeRequest>,
-    ) -> Result<Response<v1::RemoveNodeResponse>, Status> {
-        self.led(REMOVE_NODE, request, remove_node).await
-    }
-
-    async fn transfer_leader(
-        &self,
-        request: Request<v1::TransferLeaderRequest>,
-    ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
-        self.led(TRANSFER_LEADER, request, transfer_leader).await
-    }
-
-    async fn take_snapshot(
-        &self,
-        request: Request<v1::TakeSnapshotRequest>,
-    ) -> Result<Response<v1::TakeSnapshotResponse>, Status> {
-        self.local(TAKE_SNAPSHOT, request, take_snapshot).await
-    }
-
-    type BackupStream = Answers<v1::BackupResponse>;
-
-    async fn backup(
-        &self,
-        request: Request<v1::BackupRequest>,
-    ) -> Result<Response<Self::BackupStream>, Status> {
-        self.local(BACKUP, request, backup).await
-    }
-
-    async fn put_principal(
-        &self,
-        request: Request<v1::PutPrincipalRequest>,
-    ) -> Result<Response<v1::PutPrincipalResponse>, Status> {
-        self.led(PUT_PRINCIPAL, request, put_principal).await
-    }
-
-    async fn list_principals(
-        &self,
-        request: Request<v1::ListPrincipalsRequest>,
-    ) -> Result<Response<v1::ListPrincipalsResponse>, Status> {
-        self.local(LIST_PRINCIPALS, request, list_principals).await
-    }
-
-    async fn revoke_principal(
-        &self,
-        request: Request<v1::RevokePrincipalRequest>,
-    ) -> Result<Response<v1::RevokePrincipalResponse>, Status> {
-        self.led(REVOKE_PRINCIPAL, request, revoke_principal).await
-    }
-
-    async fn get_policy(
-        &self,
-        request: Request<v1::GetPolicyRequest>,
-    ) -> Result<Response<v1::GetPolicyResponse>, Status> {
-        self.local(GET_POLICY, request, get_policy).await
-    }
-
-    async fn put_policy(
-        &self,
-        request: Request<v1::PutPolicyRequest>,
-    ) -> Result<Response<v1::PutPolicyResponse>, Status> {
-        self.led(PUT_POLICY, request, put_policy).await
-    }
-}
 
 /// What this node knows, without asking the others: also when there is no majority.
-async fn get_status(
+pub(super) async fn get_status(
     core: Core,
     _caller: Caller,
     _request: v1::GetStatusRequest,
@@ -227,7 +135,7 @@ pub(super) async fn transfer_leader(
     Ok(v1::TransferLeaderResponse { header: Some(core.header(core.consensus.revision())), leader_id })
 }
 
-async fn take_snapshot(
+pub(super) async fn take_snapshot(
     core: Core,
     _caller: Caller,
     _request: v1::TakeSnapshotRequest,
@@ -237,7 +145,7 @@ async fn take_snapshot(
 }
 
 /// The state as a file, in pieces.
-async fn backup(
+pub(super) async fn backup(
     core: Core,
     caller: Caller,
     request: v1::BackupRequest,
@@ -278,10 +186,10 @@ pub(super) async fn put_principal(
     request: v1::PutPrincipalRequest,
 ) -> Result<v1::PutPrincipalResponse, Status> {
     let body = v1::PutPrincipalRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT_PRINCIPAL, &request.request_id, &body)?;
+    let key = key(path::PutPrincipal, &request.request_id, &body)?;
     let asked = required("principal", request.principal).map_err(|r| refused(&r))?;
     not_oneself(&core, &caller, asked.role, &asked.id)?;
-    let token = fresh_token()?;
+    let token = access::fresh_token()?;
     let hash = access::hash(&token);
     // Who is given a token is let in with it, whatever was read of it before.
     let asked = v1::Principal { revoked: false, ..asked };
@@ -323,14 +231,7 @@ fn known_member(core: &Core, node_id: u64) -> Result<(), Status> {
     Err(refused(&Refusal::unknown("node_id", node_id)))
 }
 
-/// 256 random bits, as text.
-fn fresh_token() -> Result<String, Status> {
-    let mut bytes = [0_u8; 32];
-    getrandom::fill(&mut bytes).map_err(|e| Status::internal(format!("no randomness: {e}")))?;
-    Ok(bytes.iter().map(|b| format!("{b:02x}")).collect())
-}
-
-async fn list_principals(
+pub(super) async fn list_principals(
     core: Core,
     _caller: Caller,
     request: v1::ListPrincipalsRequest,
@@ -351,7 +252,7 @@ pub(super) async fn revoke_principal(
     request: v1::RevokePrincipalRequest,
 ) -> Result<v1::RevokePrincipalResponse, Status> {
     let body = v1::RevokePrincipalRequest { request_id: String::new(), ..request.clone() };
-    let key = key(REVOKE_PRINCIPAL, &request.request_id, &body)?;
+    let key = key(path::RevokePrincipal, &request.request_id, &body)?;
     let role = wire::read_role(request.role).map_err(|r| refused(&r))?;
     let id = PrincipalId::parse(&request.id).map_err(|r| refused(&r))?;
     not_oneself(&core, &caller, request.role, &request.id)?;
@@ -362,7 +263,7 @@ pub(super) async fn revoke_principal(
     })
 }
 
-async fn get_policy(
+pub(super) async fn get_policy(
     core: Core,
     _caller: Caller,
     request: v1::GetPolicyRequest,
@@ -380,7 +281,7 @@ pub(super) async fn put_policy(
     request: v1::PutPolicyRequest,
 ) -> Result<v1::PutPolicyResponse, Status> {
     let body = v1::PutPolicyRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT_POLICY, &request.request_id, &body)?;
+    let key = key(path::PutPolicy, &request.request_id, &body)?;
     let policy = required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
     let command = Command::PutPolicy { policy, expected_revision: request.expected_revision };
     let outcome = core.execute(caller, key, command).await?;

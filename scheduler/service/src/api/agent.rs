@@ -2,11 +2,11 @@
 //! dispatch list comes back whenever it changes.
 
 use super::access::Standing;
-use super::status::{failed, failure, reasons, refused};
 use super::agent_connections::AgentConnection;
 use super::offline::is_lent;
+use super::status::{failed, failure, reasons, refused};
 use super::stream::{self, Answers, Gone, Writer};
-use super::{Core, observe, operator, programs};
+use super::{Core, operator};
 use crate::planner::Failure;
 use crate::wire::{agent as wire, remote};
 use futures::FutureExt as _;
@@ -15,15 +15,12 @@ use millpool_alliance::progress::EVENTS_MAX;
 use millpool_alliance::registry::Role;
 use millpool_alliance::state::Agent;
 use millpool_alliance::{Command, MachineId, PlantId, Reason, Refusal, Reply};
-use millpool_proto::v1::{
-    self, agent_event, agent_message, agent_service_server::AgentService, coordinator_message,
-};
+use millpool_proto::v1::{self, agent_event, agent_message, coordinator_message};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
-use tonic::{Code, Request, Response, Status, Streaming};
+use tonic::{Code, Status, Streaming};
 
-pub(super) const ATTACH: &str = "/millpool.v1.AgentService/Attach";
 /// A sign of life at least this often.
 const HEARTBEAT: Duration = Duration::from_secs(5);
 /// The same while somebody operates a machine of the plant: its agent takes a permission to start back once the line is
@@ -37,39 +34,24 @@ const REPORTS_APART: Duration = Duration::from_millis(400);
 /// How far an agent's clock may be off, ms of the alliance's clock at normal speed.
 const CLOCK_SKEW_MAX: Duration = Duration::from_secs(60);
 
-#[tonic::async_trait]
-impl AgentService for Core {
-    type AttachStream = Answers<v1::CoordinatorMessage>;
-
-    async fn attach(
-        &self,
-        request: Request<Streaming<v1::AgentMessage>>,
-    ) -> Result<Response<Self::AttachStream>, Status> {
-        let begun = Instant::now();
-        let answer = self.seat(request).await;
-        observe(ATTACH, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
-        answer.map(Response::new)
-    }
-
-    async fn fetch_program(
-        &self,
-        request: Request<v1::FetchProgramRequest>,
-    ) -> Result<Response<v1::FetchProgramResponse>, Status> {
-        self.local(programs::FETCH, request, programs::fetch).await
-    }
+pub(super) async fn attach(
+    core: Core,
+    caller: Caller,
+    incoming: Streaming<v1::AgentMessage>,
+) -> Result<Answers<v1::CoordinatorMessage>, Status> {
+    core.seat(caller, incoming).await
 }
 
 impl Core {
     /// Begins an agent's session, if it may have one.
     async fn seat(
         &self,
-        request: Request<Streaming<v1::AgentMessage>>,
+        caller: Caller,
+        mut incoming: Streaming<v1::AgentMessage>,
     ) -> Result<Answers<v1::CoordinatorMessage>, Status> {
         let begun = Instant::now();
-        let caller = self.admit(ATTACH, request.metadata()).await?;
         let standing = self.standing(&caller);
         self.must_lead()?;
-        let mut incoming = request.into_inner();
         let hello = hello(&mut incoming).await?;
         let plant = PlantId::parse(&hello.plant_id).map_err(|r| refused(&r))?;
         if caller.role == Role::Agent && caller.id.as_str() != plant.as_str() {

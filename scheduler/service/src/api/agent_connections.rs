@@ -108,6 +108,11 @@ impl AgentConnections {
         self.lock().taken.len()
     }
 
+    /// Whether the plant's agent is connected.
+    pub(super) fn is_connected(&self, plant: &PlantId) -> bool {
+        self.lock().taken.contains_key(plant)
+    }
+
     /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0

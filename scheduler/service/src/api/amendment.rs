@@ -1,8 +1,9 @@
 //! `AmendmentService`.
 
-use super::status::{self, refused};
-use super::booking::{read_id, read_terms, shown_lots};
+use super::booking::{read_id, read_terms, shown_lots, visible};
+use super::operations::path;
 use super::order::{self, Automatic};
+use super::status::{self, refused};
 use super::{Core, key};
 use crate::planner::notes;
 use crate::planner::proposal::{self, Proposal};
@@ -10,29 +11,9 @@ use crate::wire::unknown_enum;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{Booking, Command, Refusal, State};
-use millpool_proto::v1::{self, amendment_service_server::AmendmentService};
+use millpool_proto::v1;
 use std::sync::Arc;
-use tonic::{Request, Response, Status};
-
-pub(super) const AMEND: &str = "/millpool.v1.AmendmentService/AmendBooking";
-pub(super) const RESOLVE: &str = "/millpool.v1.AmendmentService/ResolveShortDelivery";
-
-#[tonic::async_trait]
-impl AmendmentService for Core {
-    async fn amend_booking(
-        &self,
-        request: Request<v1::AmendBookingRequest>,
-    ) -> Result<Response<v1::AmendBookingResponse>, Status> {
-        self.led(AMEND, request, amend).await
-    }
-
-    async fn resolve_short_delivery(
-        &self,
-        request: Request<v1::ResolveShortDeliveryRequest>,
-    ) -> Result<Response<v1::ResolveShortDeliveryResponse>, Status> {
-        self.led(RESOLVE, request, resolve).await
-    }
-}
+use tonic::Status;
 
 pub(super) async fn amend(
     core: Core,
@@ -40,10 +21,16 @@ pub(super) async fn amend(
     request: v1::AmendBookingRequest,
 ) -> Result<v1::AmendBookingResponse, Status> {
     let body = v1::AmendBookingRequest { request_id: String::new(), ..request.clone() };
-    let key = (!request.preview).then(|| key(AMEND, &request.request_id, &body)).transpose()?;
+    let key = (!request.preview).then(|| key(path::AmendBooking, &request.request_id, &body)).transpose()?;
     let (id, automatic) = (read_id(&request.booking_id)?, Automatic::of(request.order.as_ref()));
     let terms = read_terms(request.terms).map_err(|refusal| refused(&refusal))?;
-    let (order, wanted) = (order::read(&core, request.order).map(Arc::new), terms.clone());
+    let (mut order, wanted) = (order::read(&core, request.order).map(Arc::new), terms.clone());
+    let buyer = core.consensus.look(|view| Some(visible(&view.state.0, &caller, &id).ok()?.buyer.clone()));
+    if let (Ok(amended), Some(buyer)) = (&order, buyer)
+        && let Some(missing) = core.missing_drawing(&buyer, amended).await?
+    {
+        order = Err(missing);
+    }
     let propose =
         move |state: &State, caller: &Caller| proposal::amendment(state, caller, id, order?, &wanted);
     let (revision, lots) = change(&core, caller, key, propose).await?;
@@ -62,7 +49,9 @@ pub(super) async fn resolve(
     request: v1::ResolveShortDeliveryRequest,
 ) -> Result<v1::ResolveShortDeliveryResponse, Status> {
     let body = v1::ResolveShortDeliveryRequest { request_id: String::new(), ..request.clone() };
-    let key = (!request.preview).then(|| key(RESOLVE, &request.request_id, &body)).transpose()?;
+    let key = (!request.preview)
+        .then(|| key(path::ResolveShortDelivery, &request.request_id, &body))
+        .transpose()?;
     let (booking, choice) = (read_id(&request.booking_id)?, request.choice);
     let propose = move |state: &State, caller: &Caller| match v1::ShortDeliveryChoice::try_from(choice) {
         Ok(v1::ShortDeliveryChoice::Accept) => Proposal::of(state, caller, Command::AcceptShort { booking }),

@@ -1,14 +1,13 @@
 //! `BookingService`.
 
-use super::access::Standing;
-use super::status::{self, failed, reasons, refused};
+use super::operations::path;
 use super::order::{self, Automatic};
-use super::stream::{self, Answers, Gone, Writer};
-use super::{Core, WATCH_PROGRESS, key, page_of};
+use super::status::{self, refused};
+use super::{Core, key, page_of};
 use crate::planner::notes;
 use crate::planner::pool::booked_ahead_s;
 use crate::planner::quote::{Candidate, Quoted, is_long};
-use crate::planner::{Failure, BookingRequest};
+use crate::planner::{BookingRequest, Failure};
 use crate::wire::{booking as wire, required};
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::Caller;
@@ -17,72 +16,11 @@ use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{
-    Booking, BookingId, Command, MachineId, Order, Outcome, PlantId, PrincipalId, Reason, Refusal, State,
-    Terms,
+    Booking, BookingId, Command, MachineId, Order, Outcome, PlantId, Reason, Refusal, State, Terms,
 };
-use millpool_proto::v1::{self, booking_service_server::BookingService};
+use millpool_proto::v1;
 use std::sync::Arc;
-use tokio::time::Instant;
-use tonic::{Code, Request, Response, Status};
-
-pub(super) const QUOTE: &str = "/millpool.v1.BookingService/Quote";
-pub(super) const BOOK: &str = "/millpool.v1.BookingService/Book";
-pub(super) const CONFIRM: &str = "/millpool.v1.BookingService/ConfirmBooking";
-pub(super) const CANCEL: &str = "/millpool.v1.BookingService/CancelBooking";
-const GET: &str = "/millpool.v1.BookingService/GetBooking";
-const LIST: &str = "/millpool.v1.BookingService/ListBookings";
-const WATCH: &str = "/millpool.v1.BookingService/WatchBookings";
-
-#[tonic::async_trait]
-impl BookingService for Core {
-    async fn quote(&self, request: Request<v1::QuoteRequest>) -> Result<Response<v1::QuoteResponse>, Status> {
-        match request.get_ref().consistency.is_some_and(|asked| asked.serializable) {
-            true => self.local(QUOTE, request, quote_here).await,
-            false => self.led(QUOTE, request, quote).await,
-        }
-    }
-
-    async fn book(&self, request: Request<v1::BookRequest>) -> Result<Response<v1::BookResponse>, Status> {
-        self.led(BOOK, request, book).await
-    }
-
-    async fn confirm_booking(
-        &self,
-        request: Request<v1::ConfirmBookingRequest>,
-    ) -> Result<Response<v1::ConfirmBookingResponse>, Status> {
-        self.led(CONFIRM, request, confirm).await
-    }
-
-    async fn cancel_booking(
-        &self,
-        request: Request<v1::CancelBookingRequest>,
-    ) -> Result<Response<v1::CancelBookingResponse>, Status> {
-        self.led(CANCEL, request, cancel).await
-    }
-
-    async fn get_booking(
-        &self,
-        request: Request<v1::GetBookingRequest>,
-    ) -> Result<Response<v1::GetBookingResponse>, Status> {
-        self.local(GET, request, get).await
-    }
-
-    async fn list_bookings(
-        &self,
-        request: Request<v1::ListBookingsRequest>,
-    ) -> Result<Response<v1::ListBookingsResponse>, Status> {
-        self.local(LIST, request, list).await
-    }
-
-    type WatchBookingsStream = Answers<v1::WatchBookingsResponse>;
-
-    async fn watch_bookings(
-        &self,
-        request: Request<v1::WatchBookingsRequest>,
-    ) -> Result<Response<Self::WatchBookingsStream>, Status> {
-        self.local(WATCH, request, watch).await
-    }
-}
+use tonic::Status;
 
 pub(super) async fn quote(
     core: Core,
@@ -101,7 +39,7 @@ pub(super) async fn quote(
 }
 
 /// A quote on what this node has applied, whoever leads.
-async fn quote_here(
+pub(super) async fn quote_here(
     core: Core,
     caller: Caller,
     request: v1::QuoteRequest,
@@ -154,6 +92,9 @@ fn quote_answer(
     order: &Order,
     quoted: Result<Quoted, Failure>,
 ) -> Result<v1::QuoteResponse, Status> {
+    if let Err(failure) = &quoted {
+        core.insights.count(order, failure);
+    }
     match quoted {
         Ok(quoted) => Ok(options(core, state, revision, order, &quoted)),
         // That nothing fits is an answer to a quote, not a failure of it.
@@ -221,16 +162,23 @@ pub(super) async fn book(
     request: v1::BookRequest,
 ) -> Result<v1::BookResponse, Status> {
     let body = v1::BookRequest { request_id: String::new(), ..request.clone() };
-    let key = key(BOOK, &request.request_id, &body)?;
+    let key = key(path::Book, &request.request_id, &body)?;
     let automatic = Automatic::of(request.order.as_ref());
-    let read = read_wish(&core, &caller, request);
+    let mut read = read_wish(&core, &caller, request);
+    if let Ok((wish, _)) = &read
+        && let Some(missing) = core.missing_drawing(&caller.id, &wish.order).await?
+    {
+        read = Err(missing);
+    }
     let terms = read.as_ref().map(|(wish, _)| wish.terms.clone()).unwrap_or_default();
     let outcome = match read {
-        Ok((wish, lots)) if lots.is_empty() => {
-            core.planner.book(caller, Some(key), wish).await.map_err(status::failure)?
-        }
         Ok((wish, lots)) => {
-            Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await.map_err(status::failure)?
+            let order = wish.order.clone();
+            let booked = match lots.is_empty() {
+                true => core.planner.book(caller, Some(key), wish).await,
+                false => Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await,
+            };
+            booked.inspect_err(|failure| core.insights.count(&order, failure)).map_err(status::failure)?
         }
         Err(refusal) => core.refuse(caller, key, refusal).await?,
     };
@@ -262,7 +210,11 @@ pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {
 }
 
 /// What is to be booked, and the sub-lots of its option if that has several.
-fn read_wish(core: &Core, caller: &Caller, request: v1::BookRequest) -> Result<(BookingRequest, Vec<Lot>), Refusal> {
+fn read_wish(
+    core: &Core,
+    caller: &Caller,
+    request: v1::BookRequest,
+) -> Result<(BookingRequest, Vec<Lot>), Refusal> {
     let order = order::read(core, request.order)?;
     let mut terms = read_terms(request.terms)?;
     let (mut quoted, mut lots) = (None, Vec::new());
@@ -323,7 +275,7 @@ pub(super) async fn confirm(
     request: v1::ConfirmBookingRequest,
 ) -> Result<v1::ConfirmBookingResponse, Status> {
     let body = v1::ConfirmBookingRequest { request_id: String::new(), ..request.clone() };
-    let key = key(CONFIRM, &request.request_id, &body)?;
+    let key = key(path::ConfirmBooking, &request.request_id, &body)?;
     let command = Command::Confirm { booking: read_id(&request.booking_id)? };
     let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
     Ok(v1::ConfirmBookingResponse { header: Some(header), booking: Some(booking) })
@@ -335,7 +287,7 @@ pub(super) async fn cancel(
     request: v1::CancelBookingRequest,
 ) -> Result<v1::CancelBookingResponse, Status> {
     let body = v1::CancelBookingRequest { request_id: String::new(), ..request.clone() };
-    let key = key(CANCEL, &request.request_id, &body)?;
+    let key = key(path::CancelBooking, &request.request_id, &body)?;
     let command = Command::Cancel { booking: read_id(&request.booking_id)?, reason: request.reason };
     let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
     Ok(v1::CancelBookingResponse { header: Some(header), booking: Some(booking) })
@@ -358,7 +310,7 @@ pub(super) fn visible<'a>(
         .ok_or_else(|| refused(&Refusal::unknown_booking(id)))
 }
 
-async fn get(
+pub(super) async fn get(
     core: Core,
     caller: Caller,
     request: v1::GetBookingRequest,
@@ -372,7 +324,7 @@ async fn get(
     })
 }
 
-async fn list(
+pub(super) async fn list(
     core: Core,
     caller: Caller,
     request: v1::ListBookingsRequest,
@@ -411,155 +363,4 @@ async fn list(
 
 fn bad_token(token: &str) -> Refusal {
     Refusal::invalid(Reason::InvalidField, "page.token", token, "a next_page_token as it was given")
-}
-
-/// Whose bookings a watcher sees, which, and by what right.
-struct Scope {
-    standing: Standing,
-    buyer: Option<PrincipalId>,
-    booking: Option<BookingId>,
-}
-
-impl Scope {
-    fn holds(&self, b: &Booking) -> bool {
-        self.buyer.as_ref().is_none_or(|buyer| b.buyer == *buyer)
-            && self.booking.as_ref().is_none_or(|id| b.id.whole() == id.whole())
-    }
-}
-
-async fn watch(
-    core: Core,
-    caller: Caller,
-    request: v1::WatchBookingsRequest,
-) -> Result<Answers<v1::WatchBookingsResponse>, Status> {
-    let booking = match request.booking_id.as_str() {
-        "" => None,
-        id => Some(read_id(id)?),
-    };
-    let buyer = (caller.role == Role::Buyer).then(|| caller.id.clone());
-    let scope = Scope { standing: core.standing(&caller), buyer, booking };
-    core.linearize().await?;
-    if let Some(id) = &scope.booking {
-        visible(&core.applied(), &caller, id)?;
-    }
-    let from = request.start_revision.checked_sub(1);
-    if let Some(after) = from {
-        core.history.after(after).map_err(compacted)?;
-    }
-    let (writer, answers) = stream::channel(core.held.of(&caller));
-    tokio::spawn(async move {
-        let after = match from {
-            Some(after) => after,
-            None => present(&core, &scope, &writer).await?,
-        };
-        follow(&core, &scope, &writer, after).await
-    });
-    Ok(answers)
-}
-
-pub(super) fn compacted(e: crate::watch::Compacted) -> Status {
-    let oldest = e.complete_after + 1;
-    failed(
-        Code::OutOfRange,
-        reasons::COMPACTED,
-        format!("revisions before {oldest} are no longer kept; read the present state and watch from there"),
-        &[("compacted_revision", oldest.to_string())],
-    )
-}
-
-/// Bookings of one message, so that it stays well below what a client accepts, and little waits for one who reads no more.
-const BOOKINGS_PER_MESSAGE: usize = 100;
-
-/// The present state of all that the watcher sees, in at least one message. Answers with its revision.
-async fn present(
-    core: &Core,
-    scope: &Scope,
-    writer: &Writer<v1::WatchBookingsResponse>,
-) -> Result<u64, Gone> {
-    let view = core.consensus.state();
-    let state = &view.state.0;
-    let all: Box<dyn Iterator<Item = &Arc<Booking>> + Send> = match &scope.buyer {
-        Some(buyer) => Box::new(state.bookings_of(buyer, BookingId::numbered(0))),
-        None => Box::new(state.bookings().values()),
-    };
-    let shown: Vec<&Arc<Booking>> = all.filter(|b| scope.holds(b)).collect();
-    if shown.is_empty() {
-        let header = Some(core.header(view.revision));
-        writer.send(v1::WatchBookingsResponse { header, ..Default::default() }, 0).await?;
-    }
-    tell(core, writer, view.revision, &shown, 0).await?;
-    Ok(view.revision)
-}
-
-/// Sends bookings as they are at a revision, in as many messages as it takes; the watcher has all up to `had`.
-async fn tell(
-    core: &Core,
-    writer: &Writer<v1::WatchBookingsResponse>,
-    revision: u64,
-    lots: &[&Arc<Booking>],
-    had: u64,
-) -> Result<(), Gone> {
-    let bookings: Vec<&[&Arc<Booking>]> = lots.chunk_by(|a, b| a.id.whole() == b.id.whole()).collect();
-    let mut parts = bookings.chunks(BOOKINGS_PER_MESSAGE).peekable();
-    while let Some(part) = parts.next() {
-        let wire = |lots: &&[&Arc<Booking>]| {
-            shown_lots(core, &lots.iter().copied().cloned().collect::<Vec<_>>()).ok()
-        };
-        let message = v1::WatchBookingsResponse {
-            header: Some(core.header(revision)),
-            bookings: part.iter().filter_map(wire).collect(),
-            continued: parts.peek().is_some(),
-        };
-        writer.send(message, had).await?;
-    }
-    Ok(())
-}
-
-async fn follow(
-    core: &Core,
-    scope: &Scope,
-    writer: &Writer<v1::WatchBookingsResponse>,
-    mut after: u64,
-) -> Result<(), Gone> {
-    let mut told = Instant::now();
-    loop {
-        if let Err(refused) = core.still_admits(&scope.standing) {
-            writer.end(refused);
-            return Ok(());
-        }
-        let revised = match core.history.after(after) {
-            Ok(revised) => revised,
-            Err(e) => {
-                writer.end(compacted(e));
-                return Ok(());
-            }
-        };
-        for (revision, changes) in revised {
-            let shown: Vec<_> = changes.bookings.values().filter(|b| scope.holds(b)).collect();
-            if !shown.is_empty() {
-                tell(core, writer, revision, &shown, after).await?;
-                told = Instant::now();
-            }
-            after = revision;
-        }
-        tokio::select! {
-            moved = core.history.wait_after(after) => if !moved {
-                writer.end(status::failure(Failure::Stopped));
-                return Ok(());
-            },
-            // However much happens to others meanwhile.
-            () = tokio::time::sleep_until(told + WATCH_PROGRESS) => {
-                // A node that has lost its cluster, or is no member any more, has no news, and does not say so.
-                if let Err(lost) = core.linearize().await {
-                    writer.end(lost);
-                    return Ok(());
-                }
-                // A start in the future does not make the present later than it is.
-                let header = Some(core.header(after.min(core.history.newest())));
-                writer.send(v1::WatchBookingsResponse { header, ..Default::default() }, after).await?;
-                told = Instant::now();
-            }
-            () = writer.closed() => return Err(Gone),
-        }
-    }
 }

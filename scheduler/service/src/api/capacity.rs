@@ -1,5 +1,6 @@
 //! `CapacityService`.
 
+use super::operations::path;
 use super::status::refused;
 use super::{Core, PAGE_TOKEN_LENGTH_MAX, key, paged};
 use crate::wire::{registry as wire, required};
@@ -9,86 +10,10 @@ use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::{Machine, Plant, Role};
 use millpool_alliance::zone::ZoneOffsets;
 use millpool_alliance::{Command, Format, OfferId, PlantId, Reason, Refusal, Reply, State};
-use millpool_proto::v1::{self, capacity_service_server::CapacityService};
+use millpool_proto::v1;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use tonic::{Request, Response, Status};
-
-pub(super) const PUT_MEMBER: &str = "/millpool.v1.CapacityService/PutMember";
-pub(super) const PUT_PLANT: &str = "/millpool.v1.CapacityService/PutPlant";
-pub(super) const PUT_MACHINE: &str = "/millpool.v1.CapacityService/PutMachine";
-pub(super) const CREATE_OFFER: &str = "/millpool.v1.CapacityService/CreateOffer";
-pub(super) const WITHDRAW_OFFER: &str = "/millpool.v1.CapacityService/WithdrawOffer";
-const LIST_MEMBERS: &str = "/millpool.v1.CapacityService/ListMembers";
-const LIST_PLANTS: &str = "/millpool.v1.CapacityService/ListPlants";
-const LIST_MACHINES: &str = "/millpool.v1.CapacityService/ListMachines";
-const LIST_OFFERS: &str = "/millpool.v1.CapacityService/ListOffers";
-
-#[tonic::async_trait]
-impl CapacityService for Core {
-    async fn put_member(
-        &self,
-        request: Request<v1::PutMemberRequest>,
-    ) -> Result<Response<v1::PutMemberResponse>, Status> {
-        self.led(PUT_MEMBER, request, put_member).await
-    }
-
-    async fn put_plant(
-        &self,
-        request: Request<v1::PutPlantRequest>,
-    ) -> Result<Response<v1::PutPlantResponse>, Status> {
-        self.led(PUT_PLANT, request, put_plant).await
-    }
-
-    async fn put_machine(
-        &self,
-        request: Request<v1::PutMachineRequest>,
-    ) -> Result<Response<v1::PutMachineResponse>, Status> {
-        self.led(PUT_MACHINE, request, put_machine).await
-    }
-
-    async fn create_offer(
-        &self,
-        request: Request<v1::CreateOfferRequest>,
-    ) -> Result<Response<v1::CreateOfferResponse>, Status> {
-        self.led(CREATE_OFFER, request, create_offer).await
-    }
-
-    async fn withdraw_offer(
-        &self,
-        request: Request<v1::WithdrawOfferRequest>,
-    ) -> Result<Response<v1::WithdrawOfferResponse>, Status> {
-        self.led(WITHDRAW_OFFER, request, withdraw_offer).await
-    }
-
-    async fn list_members(
-        &self,
-        request: Request<v1::ListMembersRequest>,
-    ) -> Result<Response<v1::ListMembersResponse>, Status> {
-        self.local(LIST_MEMBERS, request, list_members).await
-    }
-
-    async fn list_plants(
-        &self,
-        request: Request<v1::ListPlantsRequest>,
-    ) -> Result<Response<v1::ListPlantsResponse>, Status> {
-        self.local(LIST_PLANTS, request, list_plants).await
-    }
-
-    async fn list_machines(
-        &self,
-        request: Request<v1::ListMachinesRequest>,
-    ) -> Result<Response<v1::ListMachinesResponse>, Status> {
-        self.local(LIST_MACHINES, request, list_machines).await
-    }
-
-    async fn list_offers(
-        &self,
-        request: Request<v1::ListOffersRequest>,
-    ) -> Result<Response<v1::ListOffersResponse>, Status> {
-        self.local(LIST_OFFERS, request, list_offers).await
-    }
-}
+use tonic::Status;
 
 pub(super) async fn put_member(
     core: Core,
@@ -96,7 +21,7 @@ pub(super) async fn put_member(
     request: v1::PutMemberRequest,
 ) -> Result<v1::PutMemberResponse, Status> {
     let body = v1::PutMemberRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT_MEMBER, &request.request_id, &body)?;
+    let key = key(path::PutMember, &request.request_id, &body)?;
     let member = required("member", request.member).and_then(wire::read_member).map_err(|r| refused(&r))?;
     let command = Command::PutMember { member, expected_revision: request.expected_revision };
     let outcome = core.execute(caller, key, command).await?;
@@ -113,7 +38,7 @@ pub(super) async fn put_plant(
     request: v1::PutPlantRequest,
 ) -> Result<v1::PutPlantResponse, Status> {
     let body = v1::PutPlantRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT_PLANT, &request.request_id, &body)?;
+    let key = key(path::PutPlant, &request.request_id, &body)?;
     let plant = required("plant", request.plant).and_then(wire::read_plant).map_err(|r| refused(&r))?;
     State::check_time_zone(&plant.time_zone).map_err(|r| refused(&r))?;
     let may_be_put = keeps_its_shifts(&core.applied(), &caller, &plant);
@@ -175,7 +100,7 @@ pub(super) async fn put_machine(
     request: v1::PutMachineRequest,
 ) -> Result<v1::PutMachineResponse, Status> {
     let body = v1::PutMachineRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT_MACHINE, &request.request_id, &body)?;
+    let key = key(path::PutMachine, &request.request_id, &body)?;
     let machine = required("machine", request.machine).map_err(|r| refused(&r))?;
     let state = core.applied();
     let command = super::catalogue::read_machine(&state, machine).and_then(|machine| {
@@ -202,7 +127,7 @@ pub(super) async fn create_offer(
     request: v1::CreateOfferRequest,
 ) -> Result<v1::CreateOfferResponse, Status> {
     let body = v1::CreateOfferRequest { request_id: String::new(), ..request.clone() };
-    let key = key(CREATE_OFFER, &request.request_id, &body)?;
+    let key = key(path::CreateOffer, &request.request_id, &body)?;
     // Its open windows are worked out here, whatever the client says of them.
     let stated = |offer| v1::Offer { open: Vec::new(), ..offer };
     let offer = required("offer", request.offer).map(stated).and_then(wire::read_offer);
@@ -269,7 +194,7 @@ pub(super) async fn withdraw_offer(
         });
     }
     let body = v1::WithdrawOfferRequest { request_id: String::new(), ..request.clone() };
-    let key = key(WITHDRAW_OFFER, &request.request_id, &body)?;
+    let key = key(path::WithdrawOffer, &request.request_id, &body)?;
     let command = Command::WithdrawOffer { offer: id, accept_disturbance: request.accept_disturbance };
     let outcome = core.execute(caller.clone(), key, command).await?;
     let disturbed = match &outcome.result {
@@ -304,7 +229,7 @@ pub(super) fn sees_plant(state: &State, caller: &Caller, plant: &PlantId) -> boo
     }
 }
 
-async fn list_members(
+pub(super) async fn list_members(
     core: Core,
     _caller: Caller,
     request: v1::ListMembersRequest,
@@ -319,7 +244,7 @@ async fn list_members(
     })
 }
 
-async fn list_plants(
+pub(super) async fn list_plants(
     core: Core,
     _caller: Caller,
     request: v1::ListPlantsRequest,
@@ -335,7 +260,7 @@ async fn list_plants(
     })
 }
 
-async fn list_machines(
+pub(super) async fn list_machines(
     core: Core,
     caller: Caller,
     request: v1::ListMachinesRequest,
@@ -369,7 +294,7 @@ async fn list_machines(
     })
 }
 
-async fn list_offers(
+pub(super) async fn list_offers(
     core: Core,
     caller: Caller,
     request: v1::ListOffersRequest,

@@ -1,36 +1,17 @@
 //! `CatalogueService`, and the resolution of the names in clients' machines and orders.
 
+use super::operations::path;
 use super::status::refused;
 use super::{Core, key};
 use crate::wire::{catalogue as wire, registry, required};
 use millpool_alliance::command::Caller;
 use millpool_alliance::registry::Machine;
 use millpool_alliance::{Command, Refusal, Reply, State};
-use millpool_proto::v1::{self, catalogue_service_server::CatalogueService};
+use millpool_proto::v1;
 use std::sync::Arc;
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
-const GET: &str = "/millpool.v1.CatalogueService/GetCatalogue";
-pub(super) const PUT: &str = "/millpool.v1.CatalogueService/PutCatalogue";
-
-#[tonic::async_trait]
-impl CatalogueService for Core {
-    async fn get_catalogue(
-        &self,
-        request: Request<v1::GetCatalogueRequest>,
-    ) -> Result<Response<v1::GetCatalogueResponse>, Status> {
-        self.local(GET, request, get).await
-    }
-
-    async fn put_catalogue(
-        &self,
-        request: Request<v1::PutCatalogueRequest>,
-    ) -> Result<Response<v1::PutCatalogueResponse>, Status> {
-        self.led(PUT, request, put).await
-    }
-}
-
-async fn get(
+pub(super) async fn get(
     core: Core,
     _caller: Caller,
     request: v1::GetCatalogueRequest,
@@ -48,7 +29,7 @@ pub(super) async fn put(
     request: v1::PutCatalogueRequest,
 ) -> Result<v1::PutCatalogueResponse, Status> {
     let body = v1::PutCatalogueRequest { request_id: String::new(), ..request.clone() };
-    let key = key(PUT, &request.request_id, &body)?;
+    let key = key(path::PutCatalogue, &request.request_id, &body)?;
     let catalogue = required("catalogue", request.catalogue).map_err(|r| refused(&r))?;
     let catalogue = Arc::new(wire::read_catalogue(catalogue));
     let command = Command::PutCatalogue { catalogue, expected_revision: request.expected_revision };

@@ -1,9 +1,8 @@
-//! Passing a request on to the leader, and executing one that was passed on.
+//! Forwarding a request to the leader, and executing a forwarded request.
 
+use super::operations::path;
 use super::status::failed;
-use super::{
-    Core, access, admin, amendment, booking, capacity, catalogue, plan, plant, programs, reasons, remote,
-};
+use super::{Core, Operation, access, admin, reasons, remote, sign_in};
 use crate::consensus::{Forward, NodeId};
 use crate::wire::registry;
 use millpool_alliance::command::Caller;
@@ -36,8 +35,8 @@ pub(super) fn request(
 /// How long the leader may take; zero for as long as most requests take at most.
 fn patience(path: &str) -> Duration {
     match path {
-        remote::OPERATE => remote::OPERATED_WITHIN,
-        admin::ADD_NODE => admin::JOINED_WITHIN,
+        path::Operate => remote::OPERATED_WITHIN,
+        path::AddNode => admin::JOINED_WITHIN,
         _ => Duration::ZERO,
     }
 }
@@ -100,51 +99,25 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
     let malformed = |e: String| Status::invalid_argument(format!("the forwarded request: {e}"));
     let caller = state::Caller::decode(request.principal).map_err(|e| malformed(e.to_string()))?;
     let caller = registry::read_caller(&caller).map_err(|e| malformed(e.message))?;
+    // Not a public RPC: the other node has checked the person's password or session.
+    if request.method == sign_in::STORE_PERSON {
+        core.must_lead()?;
+        return answer(core, caller, request.request, sign_in::store_person).await;
+    }
     access::allow(&request.method, &caller)?;
     core.must_lead()?;
     let now = core.clock.now_s();
     core.consensus.look(|view| core.access.readmit(&caller, &request.token_sha256, &view.state, now))?;
     let bytes = request.request;
     let core = Core { planner: core.planner.doubting(request.in_doubt), ..core };
-    macro_rules! dispatch {
-        ($($path:expr => $local:path,)*) => {
-            match request.method.as_str() {
-                $(path if path == $path => answer(core, caller, bytes, $local).await,)*
-                other => Err(Status::unimplemented(format!("{other} is not passed on"))),
-            }
-        };
-    }
-    dispatch! {
-        booking::QUOTE => booking::quote,
-        booking::BOOK => booking::book,
-        booking::CONFIRM => booking::confirm,
-        booking::CANCEL => booking::cancel,
-        amendment::AMEND => amendment::amend,
-        amendment::RESOLVE => amendment::resolve,
-        capacity::PUT_MEMBER => capacity::put_member,
-        capacity::PUT_PLANT => capacity::put_plant,
-        capacity::PUT_MACHINE => capacity::put_machine,
-        capacity::CREATE_OFFER => capacity::create_offer,
-        capacity::WITHDRAW_OFFER => capacity::withdraw_offer,
-        catalogue::PUT => catalogue::put,
-        plant::PUT_CALENDAR => plant::put_calendar,
-        plant::BLOCK_TIME => plant::block_time,
-        plant::IMPORT_MACHINES => plant::import_machines,
-        plan::EXPLAIN => plan::explain,
-        remote::OPEN => remote::open,
-        remote::CLOSE => remote::close,
-        remote::OPERATE => remote::operate,
-        programs::UPLOAD => programs::upload,
-        admin::ADD_NODE => admin::add_node,
-        admin::REMOVE_NODE => admin::remove_node,
-        admin::TRANSFER_LEADER => admin::transfer_leader,
-        admin::PUT_PRINCIPAL => admin::put_principal,
-        admin::REVOKE_PRINCIPAL => admin::revoke_principal,
-        admin::PUT_POLICY => admin::put_policy,
+    match Operation::of(&request.method).and_then(|operation| operation.on_leader) {
+        Some(handler) => handler(core, caller, bytes).await,
+        None => Err(Status::unimplemented(format!("{} is not forwarded", request.method))),
     }
 }
 
-async fn answer<Q, A, F, Fut>(
+/// Runs a handler on an encoded request.
+pub(super) async fn answer<Q, A, F, Fut>(
     core: Core,
     caller: Caller,
     bytes: bytes::Bytes,

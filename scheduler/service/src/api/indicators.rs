@@ -1,15 +1,16 @@
 //! What machines did with their time, taken together as asked.
 
 use super::Core;
-use super::status::{failure, refused};
 use super::capacity::sees_plant;
+use super::status::{failure, refused};
 use crate::planner::Work;
 use crate::wire::{tally as wire, unknown_enum};
-use millpool_alliance::usage::Counted;
 use millpool_alliance::command::Caller;
 use millpool_alliance::line::Station;
 use millpool_alliance::registry::Role;
+use millpool_alliance::totals::MEMBERS_MIN;
 use millpool_alliance::totals::{Grain, UsageTotals};
+use millpool_alliance::usage::Counted;
 use millpool_alliance::{MachineId, MemberId, Reason, Refusal, State};
 use millpool_proto::v1::{self, IndicatorGrain, IndicatorGroup};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,8 +18,6 @@ use tonic::Status;
 
 /// Without a time the last days are meant.
 const SPAN_S: i64 = 7 * 86_400;
-/// From the figures of fewer members, each could reckon what the others did.
-pub(crate) const MEMBERS_MIN: usize = 3;
 /// Most indicators in an answer.
 const INDICATORS_MAX: usize = 20_000;
 

@@ -1,63 +1,76 @@
-//! The public services, one file each: who calls is made out, the message is read, the planner or the
-//! state answers.
+//! The public services. [`OPERATIONS`] lists them, and each has a file of handlers.
 //!
-//! Writes are the leader's, and so are quotes unless the caller takes any node's: another node passes them on to it ([`forward`])
-//! with the caller that it has made out. Reads are answered by every node, by default linearizable.
+//! Writes and quotes run on the leader; another node authenticates the caller and forwards the request. Every node serves
+//! reads, linearizably by default.
 
 mod access;
 mod admin;
 mod agent;
+mod agent_connections;
+mod agent_faults;
 mod amendment;
-mod status;
 mod booking;
+mod booking_watch;
 mod capacity;
 mod catalogue;
 mod clocks;
+mod dispatch;
+mod drawings;
 mod forward;
-mod quota;
-pub(crate) mod indicators;
+mod indicators;
+mod insights;
+mod offline;
+mod operations;
 mod order;
+mod password;
+mod people;
 mod plan;
 mod plant;
 mod programs;
+mod quota;
 mod remote;
-mod agent_connections;
-mod offline;
+mod routing;
+mod shop_floor;
+mod sign_in;
+mod status;
 mod stream;
 
 use access::Standing;
-pub use access::{Access, TABLE, hash as token_hash, operator};
-pub use status::{DOMAIN, reasons};
+pub use access::{Access, TABLE, hash as token_hash};
+pub use dispatch::Operation;
 pub use forward::Forwarded;
-pub use quota::{HELD_MAX, MemoryQuotas};
+pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
+pub use operations::{OPERATIONS, add_services, path};
+#[doc(hidden)]
+pub use quota::MemoryQuotas as Held;
+pub use quota::{HELD_MAX, MemoryQuotas};
+pub use sign_in::{NewSession, VerifiedIdentity};
+pub use status::{DOMAIN, failed, reason, reasons, refused};
 
 use crate::clock::Clock;
-use crate::consensus::{self, ForwardFailed, View};
-use crate::planner::{self, Failure, Quotes};
+use crate::consensus::{self, View};
+use crate::drawings::DrawingStore;
 use crate::injected::{Bug, planted};
+use crate::planner::{self, Quotes};
 use crate::replica::Replica;
 use crate::watch::History;
-use status::{failed, reason, refused};
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::encoding::checksum;
-use millpool_alliance::refusal::{text, within};
+use millpool_alliance::refusal::text;
 use millpool_alliance::{Command, Outcome, Refusal, State};
 use millpool_proto::v1;
-use std::future::Future;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::sync::Semaphore;
+use tokio::sync::{Mutex, Semaphore};
 use tokio::time::Instant;
 use tonic::metadata::MetadataMap;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Code, Status};
 
 /// The header by which a client says that an earlier try of the same request may have been done, or may still be on its way.
 pub const IN_DOUBT: &str = "millpool-in-doubt";
 /// How long a request waits for a leader before it is refused.
 pub const LEADER_WAIT: Duration = Duration::from_secs(5);
-/// How long a former leader's answer is waited for once another leads.
-const LAST_ANSWERS: Duration = Duration::from_millis(100);
 /// Largest message that a client may send, bytes.
 pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 /// Messages up to here are read, to be refused with all that a refusal says; larger ones are cut off, bytes.
@@ -100,6 +113,14 @@ pub struct Core {
     backups: Arc<Semaphore>,
     /// What callers make this node hold.
     pub held: MemoryQuotas,
+    /// The content of drawings; set once at start-up.
+    pub drawings: Arc<OnceLock<DrawingStore>>,
+    agent_faults: Arc<agent_faults::AgentFaults>,
+    insights: Arc<insights::Insights>,
+    /// Serialises the leader's writes of people.
+    people_writes: Arc<Mutex<()>>,
+    /// The hash of the session that this request came with, if it came with one.
+    session: Option<[u8; 32]>,
 }
 
 impl Core {
@@ -127,15 +148,24 @@ impl Core {
             quotes,
             backups,
             held: MemoryQuotas::default(),
+            drawings: Arc::default(),
+            agent_faults: Arc::default(),
+            insights: Arc::new(insights::Insights::new(clock.now_s())),
+            people_writes: Arc::default(),
+            session: None,
         };
         core.attend_agents(silent_after);
         tokio::spawn(core.clone().forget_programs());
         tokio::spawn(core.clone().roll_standing_offers());
+        tokio::spawn(core.clone().record_optimisations());
         core
     }
 
     fn standing(&self, caller: &Caller) -> Standing {
-        self.consensus.look(|view| self.access.standing(caller, &view.state))
+        match self.session {
+            Some(session) => Standing::of_session(session),
+            None => self.consensus.look(|view| self.access.standing(caller, &view.state)),
+        }
     }
 
     /// Refuses to serve on whose token is good no more.
@@ -145,13 +175,13 @@ impl Core {
     }
 
     /// The caller, if it may call `path`.
-    async fn admit(&self, path: &str, metadata: &MetadataMap) -> Result<Caller, Status> {
+    pub async fn admit(&self, path: &str, metadata: &MetadataMap) -> Result<Caller, Status> {
         let caller = self.caller(metadata).await?;
         access::allow(path, &caller).map(|()| caller)
     }
 
     /// The caller. A token that is not known here may be newer than what this node has applied.
-    async fn caller(&self, metadata: &MetadataMap) -> Result<Caller, Status> {
+    pub async fn caller(&self, metadata: &MetadataMap) -> Result<Caller, Status> {
         let look = || {
             let now = self.clock.now_s();
             self.consensus.look(|view| self.access.caller(metadata, &view.state, now))
@@ -164,106 +194,6 @@ impl Core {
         let current = self.consensus.linearize().await;
         current.map_err(|e| failed(Code::Unavailable, reasons::NO_LEADER, e.to_string(), &[]))?;
         look()
-    }
-
-    /// Answers here if this node leads, else passes the request on to the leader.
-    async fn led<Q, A, F, Fut>(
-        &self,
-        path: &'static str,
-        request: Request<Q>,
-        local: F,
-    ) -> Result<Response<A>, Status>
-    where
-        Q: prost::Message + Clone + Default,
-        A: prost::Message + Default,
-        F: Fn(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
-    {
-        let begun = Instant::now();
-        let caller = self.admit(path, request.metadata()).await?;
-        let token = access::token_of(request.metadata());
-        let was_tried = request.metadata().contains_key(IN_DOUBT);
-        let message = request.into_inner();
-        check_length(&message)?;
-        let mut in_doubt = false;
-        let answer = loop {
-            let core = Core { planner: self.planner.doubting(was_tried || in_doubt), ..self.clone() };
-            let answer = core.led_once(path, (&caller, token), &message, &local).await;
-            match &answer {
-                // Look again who leads.
-                Err(status) if begun.elapsed() < LEADER_WAIT && may_repeat(path, status) => {
-                    in_doubt |= unknown(status);
-                    tokio::time::sleep(Duration::from_millis(50)).await;
-                }
-                _ => break as_known(in_doubt, answer),
-            }
-        };
-        observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
-        answer.map(Response::new)
-    }
-
-    async fn led_once<Q, A, F, Fut>(
-        &self,
-        path: &'static str,
-        (caller, token): (&Caller, Option<[u8; 32]>),
-        message: &Q,
-        local: &F,
-    ) -> Result<A, Status>
-    where
-        Q: prost::Message + Clone + Default,
-        A: prost::Message + Default,
-        F: Fn(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
-    {
-        let leadership = self.consensus.leadership();
-        match leadership.leader {
-            _ if leadership.is_ready => local(self.clone(), caller.clone(), message.clone()).await,
-            Some(leader) if leader.node_id != self.consensus.node_id() => {
-                let request = forward::request(caller, token, path, message, self.planner.in_doubt());
-                // Only what may be asked again is given up where the leader has been succeeded.
-                let succeeded = async {
-                    match admin::WITHOUT_ID.contains(&path) {
-                        true => std::future::pending().await,
-                        false => self.consensus.succeeded(leader.node_id).await,
-                    }
-                    // One that has handed over in good order still answers what it has done.
-                    tokio::time::sleep(LAST_ANSWERS).await;
-                };
-                tokio::select! {
-                    answer = self.consensus.forward(leader.node_id, request) => match answer {
-                        Ok(response) => forward::read_response(response),
-                        Err(ForwardFailed::Unknown { .. }) => Err(status::failure(Failure::Unknown)),
-                        Err(e) => Err(failed(Code::Unavailable, reasons::NO_LEADER, e.to_string(), &[])),
-                    },
-                    () = succeeded => Err(status::failure(Failure::Unknown)),
-                }
-            }
-            _ => Err(failed(Code::Unavailable, reasons::NO_LEADER, "nobody leads at the moment", &[])),
-        }
-    }
-
-    /// Answers a read on this node.
-    async fn local<Q, A, F, Fut>(
-        &self,
-        path: &'static str,
-        request: Request<Q>,
-        local: F,
-    ) -> Result<Response<A>, Status>
-    where
-        Q: prost::Message,
-        F: FnOnce(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
-    {
-        let begun = Instant::now();
-        let caller = self.admit(path, request.metadata()).await?;
-        let standing = self.standing(&caller);
-        let message = request.into_inner();
-        check_length(&message)?;
-        let answer = local(self.clone(), caller, message).await;
-        // By now this node may have learnt that the caller's access was taken away.
-        let answer = answer.and_then(|answer| self.still_admits(&standing).map(|()| answer));
-        observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
-        answer.map(Response::new)
     }
 
     /// A state as fresh as asked.
@@ -350,47 +280,6 @@ fn seen(view: &View<Replica>) -> State {
     view.state.0.seen_at(view.revision)
 }
 
-fn check_length(message: &impl prost::Message) -> Result<(), Status> {
-    let (bytes, most) = (message.encoded_len() as i64, MESSAGE_BYTES_MAX as i64);
-    within("request (bytes)", bytes, 0, most).map_err(|refusal| refused(&refusal))
-}
-
-/// Nothing was done because nobody led, or somebody else: safe to try again at once.
-fn leaderless(status: &Status) -> bool {
-    matches!(reason(status).as_deref(), Some(reasons::NOT_LEADER | reasons::NO_LEADER))
-}
-
-/// With these a request is turned away before anybody looks whether it was done before.
-const UNSEEN: [&str; 3] = [reasons::OVERLOADED, reasons::STOPPING, reasons::UNAUTHENTICATED];
-
-/// An answer in the light of an earlier attempt: where nothing was done now, and nobody has looked whether it was done
-/// before, a request that was in doubt still is.
-fn as_known<A>(in_doubt: bool, answer: Result<A, Status>) -> Result<A, Status> {
-    answer.map_err(|status| {
-        let reason = reason(&status);
-        let not_looked =
-            leaderless(&status) || reason.as_deref().is_some_and(|reason| UNSEEN.contains(&reason));
-        if in_doubt && not_looked { status::failure(Failure::Unknown) } else { status }
-    })
-}
-
-/// The leader fell silent: what was asked may have been done.
-fn unknown(status: &Status) -> bool {
-    reason(status).as_deref() == Some(reasons::OUTCOME_UNKNOWN)
-}
-
-/// Whether asking again cannot do a thing twice: nothing was done, or whatever was done is found again by its request
-/// id, which all requests but a few have.
-fn may_repeat(path: &str, status: &Status) -> bool {
-    leaderless(status) || unknown(status) && !admin::WITHOUT_ID.contains(&path)
-}
-
-fn observe(path: &'static str, begun: Instant, code: Code) {
-    let seconds = begun.elapsed().as_secs_f64();
-    metrics::histogram!("millpool_rpc_seconds", "path" => path).record(seconds);
-    metrics::counter!("millpool_rpc_total", "path" => path, "code" => format!("{code:?}")).increment(1);
-}
-
 /// The key under which a request's answer is remembered. `body` is the message without its request id.
 fn key(path: &'static str, id: &str, body: &impl prost::Message) -> Result<RequestKey, Status> {
     text("request_id", id, 1, REQUEST_ID_LENGTH_MAX).map_err(|refusal| refused(&refusal))?;
@@ -439,31 +328,4 @@ fn page_of<T>(
         _ => String::new(),
     };
     Ok((shown, token))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use millpool_alliance::Reason;
-
-    #[test]
-    fn what_was_in_doubt_stays_in_doubt_until_somebody_has_looked() {
-        let told = |in_doubt, failure| {
-            let status = as_known::<()>(in_doubt, Err(status::failure(failure))).unwrap_err();
-            reason(&status).unwrap()
-        };
-        for failure in [Failure::NotLeader { leader: None }, Failure::Overloaded, Failure::Stopped] {
-            assert_eq!(told(true, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
-            assert_ne!(told(false, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
-        }
-        let unseen = || Err(failed(Code::Unauthenticated, reasons::UNAUTHENTICATED, "expired", &[]));
-        let told_of = |in_doubt| reason(&as_known::<()>(in_doubt, unseen()).unwrap_err()).unwrap();
-        assert_eq!(
-            (told_of(true).as_str(), told_of(false).as_str()),
-            (reasons::OUTCOME_UNKNOWN, reasons::UNAUTHENTICATED)
-        );
-        // A refusal has been looked into: the planner knows what was done under the request's id.
-        let refused = Failure::Refused(Refusal::because(Reason::NoCapacity, "nothing fits"));
-        assert_eq!(told(true, refused), Reason::NoCapacity.code());
-    }
 }

@@ -1,11 +1,12 @@
 //! `PlanService`.
 
 use super::access::Standing;
-use super::status::{self, refused};
-use super::booking::{compacted, read_id, visible};
+use super::booking::{read_id, visible};
+use super::booking_watch::compacted;
 use super::capacity::sees_plant;
+use super::status::{self, refused};
 use super::stream::{self, Answers, Gone, Writer};
-use super::{Core, WATCH_PROGRESS, indicators, order};
+use super::{Core, WATCH_PROGRESS, order};
 use crate::planner::Failure;
 use crate::planner::explain::Question;
 use crate::wire::{agent, booking as wire, registry};
@@ -13,52 +14,15 @@ use millpool_alliance::command::Caller;
 use millpool_alliance::line::{Occupation, Phase, Station, Use};
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Booking, Refusal, State};
-use millpool_proto::v1::{self, plan_service_server::PlanService};
+use millpool_proto::v1;
 use std::sync::Arc;
 use std::time::Duration;
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
-pub(super) const EXPLAIN: &str = "/millpool.v1.PlanService/Explain";
 /// The plan's figures follow each other at least this far apart.
 const FIGURES_APART: Duration = Duration::from_millis(100);
-const GET_PLAN: &str = "/millpool.v1.PlanService/GetPlan";
-const WATCH_PLAN: &str = "/millpool.v1.PlanService/WatchPlan";
-const GET_INDICATORS: &str = "/millpool.v1.PlanService/GetIndicators";
 
-#[tonic::async_trait]
-impl PlanService for Core {
-    async fn get_plan(
-        &self,
-        request: Request<v1::GetPlanRequest>,
-    ) -> Result<Response<v1::GetPlanResponse>, Status> {
-        self.local(GET_PLAN, request, get_plan).await
-    }
-
-    type WatchPlanStream = Answers<v1::WatchPlanResponse>;
-
-    async fn watch_plan(
-        &self,
-        request: Request<v1::WatchPlanRequest>,
-    ) -> Result<Response<Self::WatchPlanStream>, Status> {
-        self.local(WATCH_PLAN, request, watch_plan).await
-    }
-
-    async fn explain(
-        &self,
-        request: Request<v1::ExplainRequest>,
-    ) -> Result<Response<v1::ExplainResponse>, Status> {
-        self.led(EXPLAIN, request, explain).await
-    }
-
-    async fn get_indicators(
-        &self,
-        request: Request<v1::GetIndicatorsRequest>,
-    ) -> Result<Response<v1::GetIndicatorsResponse>, Status> {
-        self.local(GET_INDICATORS, request, indicators::get_indicators).await
-    }
-}
-
-async fn get_plan(
+pub(super) async fn get_plan(
     core: Core,
     caller: Caller,
     request: v1::GetPlanRequest,
@@ -160,20 +124,24 @@ pub(super) fn summary(state: &State) -> v1::PlanSummary {
         assignments: open().flat_map(|b| &b.steps).filter(|s| s.place.is_some() && !s.is_finished()).count()
             as u32,
         cost_fen: state.cost_fen(),
-        last_optimisation: state.optimisation().map(|o| v1::Optimisation {
-            base_revision: o.figures.base_revision,
-            committed_revision: o.committed_revision,
-            cost_before_fen: o.figures.cost_before_fen,
-            cost_fen: o.figures.cost_fen,
-            bound_fen: o.figures.bound_fen,
-            moved: o.moved,
-            took_ms: o.figures.took_ms,
-            at_s: o.at,
-        }),
+        last_optimisation: last_optimisation(state),
         bookings_at_risk: count_bookings(open().filter(|b| b.is_in_doubt(now))),
         open_s,
         booked_s,
     }
+}
+
+pub(super) fn last_optimisation(state: &State) -> Option<v1::Optimisation> {
+    state.optimisation().map(|o| v1::Optimisation {
+        base_revision: o.figures.base_revision,
+        committed_revision: o.committed_revision,
+        cost_before_fen: o.figures.cost_before_fen,
+        cost_fen: o.figures.cost_fen,
+        bound_fen: o.figures.bound_fen,
+        moved: o.moved,
+        took_ms: o.figures.took_ms,
+        at_s: o.at,
+    })
 }
 
 /// How many bookings these lots, which are sorted by id, belong to.
@@ -182,7 +150,7 @@ fn count_bookings<'a>(lots: impl Iterator<Item = &'a Arc<Booking>>) -> u32 {
     lots.filter(|lot| last.replace(lot.id.whole()) != Some(lot.id.whole())).count() as u32
 }
 
-async fn watch_plan(
+pub(super) async fn watch_plan(
     core: Core,
     caller: Caller,
     request: v1::WatchPlanRequest,

@@ -1,7 +1,8 @@
 //! `PlantService`, and the leader's task that rolls standing offers forward.
 
-use super::status::{self, refused};
 use super::capacity::{sees_plant, shown};
+use super::operations::path;
+use super::status::{self, refused};
 use super::{Core, catalogue, key, operator};
 use crate::consensus::limits::ENTRY_BYTES_MAX;
 use crate::planner::Work;
@@ -12,54 +13,23 @@ use millpool_alliance::import::{IMPORT_ROWS_MAX, Import, RowRefusals};
 use millpool_alliance::planning::{Blocking, Planned, Planning};
 use millpool_alliance::refusal::within;
 use millpool_alliance::{Command, Entry, Format, Outcome, PlantId, Reason, Refusal, Reply, State};
-use millpool_proto::v1::{self, plant_service_server::PlantService};
+use millpool_proto::v1;
 use std::sync::Arc;
 use std::time::Duration;
-use tonic::{Request, Response, Status};
-
-const GET_CALENDAR: &str = "/millpool.v1.PlantService/GetCalendar";
-pub(super) const PUT_CALENDAR: &str = "/millpool.v1.PlantService/PutCalendar";
-pub(super) const BLOCK_TIME: &str = "/millpool.v1.PlantService/BlockTime";
-pub(super) const IMPORT_MACHINES: &str = "/millpool.v1.PlantService/ImportMachines";
+use tonic::Status;
 
 /// How often the leader looks for standing offers to extend.
 const ROLL_EVERY: Duration = Duration::from_secs(2);
 /// Space in a log entry for its request id and method, bytes.
 const REQUEST_KEY_BYTES: usize = 512;
 
-#[tonic::async_trait]
-impl PlantService for Core {
-    async fn get_calendar(
-        &self,
-        request: Request<v1::GetCalendarRequest>,
-    ) -> Result<Response<v1::GetCalendarResponse>, Status> {
-        self.local(GET_CALENDAR, request, get_calendar).await
-    }
-
-    async fn put_calendar(
-        &self,
-        request: Request<v1::PutCalendarRequest>,
-    ) -> Result<Response<v1::PutCalendarResponse>, Status> {
-        self.led(PUT_CALENDAR, request, put_calendar).await
-    }
-
-    async fn block_time(
-        &self,
-        request: Request<v1::BlockTimeRequest>,
-    ) -> Result<Response<v1::BlockTimeResponse>, Status> {
-        self.led(BLOCK_TIME, request, block_time).await
-    }
-
-    async fn import_machines(
-        &self,
-        request: Request<v1::ImportMachinesRequest>,
-    ) -> Result<Response<v1::ImportMachinesResponse>, Status> {
-        self.led(IMPORT_MACHINES, request, import_machines).await
-    }
-}
-
 /// Refuses a plant that does not exist or that the caller does not see, in the same words.
-fn check_visible(state: &State, caller: &Caller, field: &str, plant: &PlantId) -> Result<(), Refusal> {
+pub(super) fn check_visible(
+    state: &State,
+    caller: &Caller,
+    field: &str,
+    plant: &PlantId,
+) -> Result<(), Refusal> {
     match state.plants().get(plant).is_some() && sees_plant(state, caller, plant) {
         true => Ok(()),
         false => Err(Refusal::unknown(field, plant)),
@@ -75,7 +45,7 @@ fn with_blocks(state: &State, calendar: &Calendar, now: i64) -> v1::Calendar {
     v1::Calendar { blocks: blocks.collect(), ..planning::calendar(calendar) }
 }
 
-async fn get_calendar(
+pub(super) async fn get_calendar(
     core: Core,
     caller: Caller,
     request: v1::GetCalendarRequest,
@@ -96,7 +66,7 @@ pub(super) async fn put_calendar(
     request: v1::PutCalendarRequest,
 ) -> Result<v1::PutCalendarResponse, Status> {
     let body = v1::PutCalendarRequest { request_id: String::new(), ..request.clone() };
-    let key = (!request.preview).then(|| key(PUT_CALENDAR, &request.request_id, &body)).transpose()?;
+    let key = (!request.preview).then(|| key(path::PutCalendar, &request.request_id, &body)).transpose()?;
     let calendar = required("calendar", request.calendar).and_then(planning::read_calendar);
     let calendar = calendar.map_err(|r| refused(&r))?;
     core.linearize().await?;
@@ -127,7 +97,7 @@ pub(super) async fn block_time(
     request: v1::BlockTimeRequest,
 ) -> Result<v1::BlockTimeResponse, Status> {
     let body = v1::BlockTimeRequest { request_id: String::new(), ..request.clone() };
-    let key = (!request.preview).then(|| key(BLOCK_TIME, &request.request_id, &body)).transpose()?;
+    let key = (!request.preview).then(|| key(path::BlockTime, &request.request_id, &body)).transpose()?;
     let blocking = planning::read_blocking(body).map_err(|r| refused(&r))?;
     if request.preview {
         core.linearize().await?;
@@ -147,7 +117,8 @@ pub(super) async fn import_machines(
     request: v1::ImportMachinesRequest,
 ) -> Result<v1::ImportMachinesResponse, Status> {
     let body = v1::ImportMachinesRequest { request_id: String::new(), ..request.clone() };
-    let key = (!request.preview).then(|| key(IMPORT_MACHINES, &request.request_id, &body)).transpose()?;
+    let key =
+        (!request.preview).then(|| key(path::ImportMachines, &request.request_id, &body)).transpose()?;
     let count = request.machines.len() as i64;
     within("machines (count)", count, 1, IMPORT_ROWS_MAX as i64).map_err(|r| refused(&r))?;
     core.linearize().await?;

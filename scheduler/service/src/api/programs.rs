@@ -20,9 +20,6 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::Status;
 
-pub(super) const UPLOAD: &str = "/millpool.v1.RemoteService/UploadProgram";
-pub(super) const FETCH: &str = "/millpool.v1.AgentService/FetchProgram";
-
 /// Longest part that is handed over, or fetched, bytes.
 pub const PART_BYTES_MAX: usize = 256 << 10;
 /// All programs that one buyer's sessions may have on their way, bytes.

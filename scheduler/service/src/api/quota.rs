@@ -1,11 +1,8 @@
-//! What callers make a node hold: requests that are open or still on their way, and answers that they have not taken. Whoever asks
-//! and reads nothing, or begins to ask and never ends, would fill its memory; he has so much of it and no more, and the others have
-//! theirs.
+//! Per-client memory quota: requests that are open or still arriving, and responses that the client has not read.
 
-use super::agent::ATTACH;
+use super::operations::path;
 use super::status::{failed, failure, reasons};
-use super::booking::BOOK;
-use super::{Core, MESSAGE_BYTES_READ_MAX, TABLE, access, observe};
+use super::{Core, MESSAGE_BYTES_READ_MAX, Operation, access, routing::observe};
 use crate::planner::Failure;
 use axum::body::Body;
 use axum::extract::Request;
@@ -84,7 +81,7 @@ impl Quota {
         let room =
             u32::try_from(bytes).ok().and_then(|bytes| self.0.clone().try_acquire_many_owned(bytes).ok());
         room.ok_or_else(|| {
-            let message = "too much is open for this caller: take the answers, then ask again";
+            let message = "this client's pending requests and unread responses exceed 256 MiB; read the responses, then retry";
             failed(Code::ResourceExhausted, reasons::OVERLOADED, message, &[])
         })
     }
@@ -164,18 +161,18 @@ impl Core {
         let metadata = MetadataMap::from_headers(request.headers().clone());
         let caller = self.caller(&metadata).await?;
         let path = request.uri().path();
-        let is_known = TABLE.iter().any(|(known, _)| *known == path);
-        if is_known {
+        let operation = Operation::of(path);
+        if operation.is_some() {
             access::allow(path, &caller)?;
         }
         let account = self.held.of(&caller);
         let (mut open, first) = (account.room(OVERHEAD)?, account.room(OVERHEAD)?);
         // Agents talk for as long as they are there, and so does who asks what there is.
-        let (talks, books) = (path == ATTACH || !is_known, path == BOOK);
+        let (talks, books) = (operation.is_none_or(|known| known.streams_requests), path == path::Book);
         let request = if talks { request } else { account.whole(request, &mut open).await? };
         // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
         if books && self.planner.is_crowded_for(&caller) {
-            observe(BOOK, Instant::now(), Code::ResourceExhausted);
+            observe(path::Book, Instant::now(), Code::ResourceExhausted);
             return Err(failure(Failure::Overloaded));
         }
         Ok(next.run(request).await.map(|body| account.answer(body, open, first)))
@@ -185,7 +182,7 @@ impl Core {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::access::operator;
+    use crate::api::operator;
     use futures::{StreamExt as _, stream};
     use millpool_alliance::registry::Role;
 
@@ -232,7 +229,7 @@ mod tests {
         assert_eq!(idle.room(OVERHEAD).unwrap_err().code(), Code::ResourceExhausted);
         let end = bodies[0].frame().await.unwrap().unwrap().into_trailers().expect("an end and no answer");
         let status = Status::from_header_map(&end).unwrap();
-        let reason = crate::api::reason(&status);
+        let reason = crate::api::status::reason(&status);
         assert_eq!(
             (status.code(), reason.as_deref()),
             (Code::ResourceExhausted, Some(reasons::OUTCOME_UNKNOWN))

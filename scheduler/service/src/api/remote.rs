@@ -3,23 +3,18 @@
 //! A command is put on record like every write; the session of the plant's agent ([`super::agent`]) passes it on, and
 //! what came of it comes back as one of the agent's events. So whoever asks waits for nothing but the state.
 
+use super::operations::path;
 use super::status::refused;
-use super::{Core, key, page_of, programs};
+use super::{Core, key, page_of};
 use crate::wire::remote as wire;
 use millpool_alliance::command::Caller;
 use millpool_alliance::remote::{Asked, Session, VALID_MAX_S, Verb};
 use millpool_alliance::{BookingId, Command, MachineId, Outcome, Reason, Refusal, Reply, SessionId};
-use millpool_proto::v1::{self, remote_service_server::RemoteService};
+use millpool_proto::v1;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
-
-pub(super) const OPEN: &str = "/millpool.v1.RemoteService/OpenSession";
-pub(super) const CLOSE: &str = "/millpool.v1.RemoteService/CloseSession";
-pub(super) const OPERATE: &str = "/millpool.v1.RemoteService/Operate";
-const GET: &str = "/millpool.v1.RemoteService/GetSession";
-const LIST: &str = "/millpool.v1.RemoteService/ListSessions";
+use tonic::Status;
 
 /// A command is good for so long if nothing else is asked, seconds.
 const VALID_DEFAULT_S: u32 = 5;
@@ -27,51 +22,6 @@ const VALID_DEFAULT_S: u32 = 5;
 const ANSWER_GRACE: Duration = Duration::from_secs(3);
 /// How long another node waits for the leader's answer to a command: longer than the leader itself.
 pub(super) const OPERATED_WITHIN: Duration = Duration::from_secs(VALID_MAX_S as u64 + 5);
-
-#[tonic::async_trait]
-impl RemoteService for Core {
-    async fn open_session(
-        &self,
-        request: Request<v1::OpenSessionRequest>,
-    ) -> Result<Response<v1::OpenSessionResponse>, Status> {
-        self.led(OPEN, request, open).await
-    }
-
-    async fn close_session(
-        &self,
-        request: Request<v1::CloseSessionRequest>,
-    ) -> Result<Response<v1::CloseSessionResponse>, Status> {
-        self.led(CLOSE, request, close).await
-    }
-
-    async fn operate(
-        &self,
-        request: Request<v1::OperateRequest>,
-    ) -> Result<Response<v1::OperateResponse>, Status> {
-        self.led(OPERATE, request, operate).await
-    }
-
-    async fn upload_program(
-        &self,
-        request: Request<v1::UploadProgramRequest>,
-    ) -> Result<Response<v1::UploadProgramResponse>, Status> {
-        self.led(programs::UPLOAD, request, programs::upload).await
-    }
-
-    async fn get_session(
-        &self,
-        request: Request<v1::GetSessionRequest>,
-    ) -> Result<Response<v1::GetSessionResponse>, Status> {
-        self.local(GET, request, get).await
-    }
-
-    async fn list_sessions(
-        &self,
-        request: Request<v1::ListSessionsRequest>,
-    ) -> Result<Response<v1::ListSessionsResponse>, Status> {
-        self.local(LIST, request, list).await
-    }
-}
 
 /// The session in an outcome, and the number of the command that was put on record. An answer may be remembered for longer
 /// than its session, which is forgotten with its booking: what was asked was done all the same.
@@ -91,7 +41,7 @@ pub(super) async fn open(
     request: v1::OpenSessionRequest,
 ) -> Result<v1::OpenSessionResponse, Status> {
     let body = v1::OpenSessionRequest { request_id: String::new(), ..request.clone() };
-    let key = key(OPEN, &request.request_id, &body)?;
+    let key = key(path::OpenSession, &request.request_id, &body)?;
     let booking = BookingId::parse(&request.booking_id).map_err(|refusal| refused(&refusal))?;
     let command = Command::OpenSession { booking, operation: request.operation };
     let (header, session, _) = told(&core, &*core.execute(caller, key, command).await?)?;
@@ -104,7 +54,7 @@ pub(super) async fn close(
     request: v1::CloseSessionRequest,
 ) -> Result<v1::CloseSessionResponse, Status> {
     let body = v1::CloseSessionRequest { request_id: String::new(), ..request.clone() };
-    let key = key(CLOSE, &request.request_id, &body)?;
+    let key = key(path::CloseSession, &request.request_id, &body)?;
     let command = Command::CloseSession { session: read_id(&request.session_id)?, because: request.because };
     let (header, session, _) = told(&core, &*core.execute(caller, key, command).await?)?;
     Ok(v1::CloseSessionResponse { header: Some(header), session: session.as_deref().map(wire::session) })
@@ -116,7 +66,7 @@ pub(super) async fn operate(
     request: v1::OperateRequest,
 ) -> Result<v1::OperateResponse, Status> {
     let body = v1::OperateRequest { request_id: String::new(), ..request.clone() };
-    let key = key(OPERATE, &request.request_id, &body)?;
+    let key = key(path::Operate, &request.request_id, &body)?;
     let valid_s = if request.valid_s == 0 { VALID_DEFAULT_S } else { request.valid_s };
     let asked = wire::read_asked(v1::OperateRequest { valid_s, ..request });
     let asked: Asked = asked.map_err(|refusal| refused(&refusal))?;
@@ -166,7 +116,7 @@ fn read_id(id: &str) -> Result<SessionId, Status> {
     SessionId::parse(id).map_err(|refusal| refused(&refusal))
 }
 
-async fn get(
+pub(super) async fn get(
     core: Core,
     caller: Caller,
     request: v1::GetSessionRequest,
@@ -181,7 +131,7 @@ async fn get(
     })
 }
 
-async fn list(
+pub(super) async fn list(
     core: Core,
     caller: Caller,
     request: v1::ListSessionsRequest,

@@ -1,4 +1,4 @@
-//! Answers that say no: a refusal or a failure becomes a gRPC status with machine-readable details.
+//! Refusals and failures as gRPC statuses with machine-readable details.
 //!
 //! Always ErrorInfo (reason, domain, metadata `field`, `value`, `accepted`); BadRequest where a field is at
 //! fault; PreconditionFailure with one violation an obstacle; RetryInfo where trying again helps.
@@ -35,6 +35,16 @@ pub mod reasons {
     pub const CLOCK_SKEW: &str = "CLOCK_SKEW";
     /// A stream's message came out of its order.
     pub const OUT_OF_ORDER: &str = "OUT_OF_ORDER";
+    /// The login, password or invitation is wrong.
+    pub const SIGN_IN_FAILED: &str = "SIGN_IN_FAILED";
+    /// An operator has not approved the application yet.
+    pub const NOT_APPROVED: &str = "NOT_APPROVED";
+    /// The person is disabled.
+    pub const DISABLED: &str = "DISABLED";
+    /// Too many attempts or bytes; metadata `retry_after_s` says how long to wait.
+    pub const THROTTLED: &str = "THROTTLED";
+    /// The object store cannot be reached, or lacks a drawing.
+    pub const STORAGE_UNAVAILABLE: &str = "STORAGE_UNAVAILABLE";
 }
 
 fn code(reason: Reason) -> Code {

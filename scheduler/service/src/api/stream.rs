@@ -1,7 +1,7 @@
 //! Server streams: a task writes, the client reads; a client that reads too slowly is dropped with a word.
 
-use super::status::{failed, reasons};
 use super::quota::{Quota, Room};
+use super::status::{failed, reasons};
 use std::pin::Pin;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;

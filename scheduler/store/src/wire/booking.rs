@@ -3,14 +3,17 @@
 use super::catalogue::{class_name, read_named_class};
 use super::registry::{class, read_size, size};
 use super::{narrow, nonzero, required, unknown_enum};
+use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Operation, Order, Terms};
 use millpool_alliance::price::{Carbon, Price};
+use millpool_alliance::program::Sha256;
 use millpool_alliance::{
     Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, PlantId, Progress, Promise, Refusal, State,
     Status, Step,
 };
 use millpool_proto::v1;
+use std::sync::Arc;
 
 /// An order on the wire.
 pub fn order(o: &Order) -> v1::Order {
@@ -30,7 +33,37 @@ pub fn order(o: &Order) -> v1::Order {
         machines_max: o.machines_max,
         wait_before_s: narrow(o.wait_before_s),
         outside_step_before: o.outside_step_before.clone(),
+        details: o.details.as_deref().map(details),
     }
+}
+
+fn details(d: &Details) -> v1::OrderDetails {
+    v1::OrderDetails {
+        drawings: d.drawings.iter().map(drawing).collect(),
+        contact_name: d.contact_name.clone(),
+        contact_phone: d.contact_phone.clone(),
+        delivery_address: d.delivery_address.clone(),
+        note: d.note.clone(),
+    }
+}
+
+/// A drawing on the wire.
+pub fn drawing(d: &Drawing) -> v1::Drawing {
+    v1::Drawing { sha256: d.sha256.to_string(), name: d.name.clone(), bytes: d.bytes }
+}
+
+fn read_details(d: v1::OrderDetails) -> Result<Arc<Details>, Refusal> {
+    let drawing = |(k, d): (usize, v1::Drawing)| {
+        let sha256 = Sha256::parse(&format!("order.details.drawings[{k}].sha256"), &d.sha256)?;
+        Ok(Drawing { sha256, name: d.name, bytes: d.bytes })
+    };
+    Ok(Arc::new(Details {
+        drawings: d.drawings.into_iter().enumerate().map(drawing).collect::<Result<_, Refusal>>()?,
+        contact_name: d.contact_name,
+        contact_phone: d.contact_phone,
+        delivery_address: d.delivery_address,
+        note: d.note,
+    }))
 }
 
 fn operation(o: &Operation) -> v1::Operation {
@@ -74,6 +107,7 @@ pub fn read_order(o: v1::Order) -> Result<Order, Refusal> {
         machines_max: o.machines_max,
         wait_before_s: o.wait_before_s.into(),
         outside_step_before: o.outside_step_before,
+        details: o.details.filter(|d| *d != v1::OrderDetails::default()).map(read_details).transpose()?,
     })
 }
 

@@ -1,7 +1,9 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
-use super::{agent, arrange, booking, catalogue, narrow, planning, read_format, registry, remote, required};
-use millpool_alliance::command::{Command, Entry, Move, PlanFigures, PlanKind, Request};
+use super::{
+    agent, arrange, booking, catalogue, narrow, people, planning, read_format, registry, remote, required,
+};
+use millpool_alliance::command::{Command, Entry, Event, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
     BookingId, Format, MachineId, OfferId, PlantId, PrincipalId, Reason, Refusal, SessionId,
 };
@@ -169,6 +171,15 @@ fn command(c: &Command) -> Wire {
             because: because.clone(),
         }),
         Command::Operate(asked) => Wire::Operate(remote::asked(asked)),
+        Command::PutPerson(person) => Wire::PutPerson(people::stored(person)),
+        Command::RemovePerson(login) => Wire::RemovePerson(state::RemovePerson { login: login.clone() }),
+        Command::PutBuyer(buyer) => Wire::PutBuyer(people::buyer(buyer)),
+        Command::ReportManually { machine, what } => Wire::ReportManually(agent::event(&Event {
+            seq: 0,
+            at: 0,
+            machine: machine.clone(),
+            what: what.clone(),
+        })),
     }
 }
 
@@ -253,6 +264,13 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
             Command::CloseSession { session: SessionId::parse(&r.session_id)?, because: r.because }
         }
         Wire::Operate(r) => Command::Operate(remote::read_asked(r)?),
+        Wire::PutPerson(p) => Command::PutPerson(Box::new(people::read_stored(p)?)),
+        Wire::RemovePerson(r) => Command::RemovePerson(r.login),
+        Wire::PutBuyer(b) => Command::PutBuyer(people::read_buyer(b)?),
+        Wire::ReportManually(e) => {
+            let Event { machine, what, .. } = agent::read_event(e)?;
+            Command::ReportManually { machine, what }
+        }
     })
 }
 

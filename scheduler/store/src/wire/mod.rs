@@ -9,6 +9,7 @@ mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;
+pub mod people;
 pub mod planning;
 pub mod registry;
 pub mod remote;
@@ -19,12 +20,12 @@ use millpool_alliance::{Format, Reason, Refusal};
 use std::ops::RangeInclusive;
 
 /// A message that must be there.
-pub(crate) fn required<T>(field: &str, value: Option<T>) -> Result<T, Refusal> {
+pub fn required<T>(field: &str, value: Option<T>) -> Result<T, Refusal> {
     value.ok_or_else(|| Refusal::invalid(Reason::InvalidField, field, "absent", "a value"))
 }
 
 /// An enumeration's number, or a refusal that lists the names.
-pub(crate) fn unknown_enum(field: &str, value: i32, accepted: &str) -> Refusal {
+pub fn unknown_enum(field: &str, value: i32, accepted: &str) -> Refusal {
     Refusal::invalid(Reason::InvalidField, field, value, accepted)
 }
 
@@ -43,6 +44,6 @@ pub(crate) fn nonzero(value: i64) -> Option<i64> {
 }
 
 /// A non-negative number that fits 32 bits on the wire; more is shown as the most.
-pub(crate) fn narrow(value: i64) -> u32 {
+pub fn narrow(value: i64) -> u32 {
     u32::try_from(value.max(0)).unwrap_or(u32::MAX)
 }

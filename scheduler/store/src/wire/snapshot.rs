@@ -2,10 +2,12 @@
 
 use super::catalogue::{catalogue, read_catalogue};
 use super::registry::{read_window, read_windows, window};
-use super::{booking, command, planning, read_format, registry, remote, required, tally, unknown_enum};
-use millpool_alliance::idempotency::{Answer, AnswerKey};
+use super::{
+    booking, command, people, planning, read_format, registry, remote, required, tally, unknown_enum,
+};
 use millpool_alliance::command::{Disturbed, Reply};
 use millpool_alliance::family::Family;
+use millpool_alliance::idempotency::{Answer, AnswerKey};
 use millpool_alliance::line::{Down, Occupation, Phase, Station, Use};
 use millpool_alliance::pieces::Pieces;
 use millpool_alliance::state::{Agent, Image, Optimisation, Outbox};
@@ -40,6 +42,8 @@ pub fn encode(image: &Image) -> Vec<u8> {
         principals: image.principals.iter().map(|p| registry::principal_with_token(p)).collect(),
         agents: image.agents.iter().map(|a| agent(a)).collect(),
         calendars: image.calendars.iter().map(|c| planning::calendar(c)).collect(),
+        people: image.people.iter().map(|p| people::stored(p)).collect(),
+        buyers: image.buyers.iter().map(|b| people::buyer(b)).collect(),
         sessions_given: image.sessions_given,
         sessions: image.sessions.iter().map(|s| remote::session(s)).collect(),
         accounts: image.accounts.iter().map(|a| tally::account(a)).collect(),
@@ -129,6 +133,8 @@ pub fn decode(bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
         })?,
         answers: s.answers.into_iter().map(|a| read_answer(a, &known)).collect::<Result<_, _>>()?,
         calendars: all(s.calendars, planning::read_calendar)?,
+        people: all(s.people, people::read_stored)?,
+        buyers: all(s.buyers, people::read_buyer)?,
         sessions_given: s.sessions_given,
         sessions: all(s.sessions, remote::read_session)?,
         accounts: all(s.accounts, tally::read_account)?,

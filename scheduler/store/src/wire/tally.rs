@@ -1,9 +1,9 @@
 //! What machines did with their time: as it is stored, and as indicators of ISO 22400-2.
 
 use super::registry::{machine_state, read_machine_state, read_window, window};
-use millpool_alliance::usage::{UsageTracker, Counted, STRETCHES_MAX, Stretch, TallyKey};
 use millpool_alliance::line::MachineState;
 use millpool_alliance::totals::{COUNT_MAX, DAY_S, Grain, Spent, UsageTotals};
+use millpool_alliance::usage::{Counted, STRETCHES_MAX, Stretch, TallyKey, UsageTracker};
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{BookingId, MachineId, Reason, Refusal, Window};
 use millpool_proto::{state::v1 as pb, v1};
@@ -140,7 +140,13 @@ pub fn read_tally(t: pb::Tally) -> Result<(TallyKey, Arc<Counted>), Refusal> {
 }
 
 /// What `machines` did together from `start` to `end`, and what it comes to.
-pub fn indicators(group_id: String, start: i64, end: i64, machines: u32, tally: &UsageTotals) -> v1::Indicators {
+pub fn indicators(
+    group_id: String,
+    start: i64,
+    end: i64,
+    machines: u32,
+    tally: &UsageTotals,
+) -> v1::Indicators {
     let (planned, busy, production, setup) =
         (tally.planned_busy_s(), tally.busy_s(), tally.production_s(), tally.setup_s());
     v1::Indicators {

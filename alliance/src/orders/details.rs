@@ -1,0 +1,68 @@
+//! Order details: drawings, contact and delivery address. They never affect the plan.
+
+use crate::program::Sha256;
+use crate::refusal::{Reason, Refusal, text, within};
+
+/// Most drawings of an order.
+pub const DRAWINGS_MAX: usize = 10;
+/// Largest drawing, bytes.
+pub const DRAWING_BYTES_MAX: u64 = 100 << 20;
+/// The endings of a drawing's name. None is a type that a browser or an operating system executes.
+const EXTENSIONS: [&str; 12] =
+    ["pdf", "step", "stp", "dxf", "png", "jpg", "jpeg", "gif", "webp", "bmp", "tif", "tiff"];
+
+/// What a plant needs besides the route.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Details {
+    /// Uploaded files.
+    pub drawings: Vec<Drawing>,
+    /// Whom to ask.
+    pub contact_name: String,
+    /// The contact's phone number or email address.
+    pub contact_phone: String,
+    /// Where the parts go.
+    pub delivery_address: String,
+    /// Instructions for the plant.
+    pub note: String,
+}
+
+/// An uploaded file. Its content is in the object store.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Drawing {
+    /// Hash of the content.
+    pub sha256: Sha256,
+    /// File name.
+    pub name: String,
+    /// Length of the content.
+    pub bytes: u64,
+}
+
+impl Details {
+    /// Refuses details that break a limit.
+    pub fn check(&self) -> Result<(), Refusal> {
+        within("order.details.drawings (count)", self.drawings.len() as i64, 0, DRAWINGS_MAX as i64)?;
+        for (k, drawing) in self.drawings.iter().enumerate() {
+            check_drawing_name(&format!("order.details.drawings[{k}].name"), &drawing.name)?;
+            let bytes = i64::try_from(drawing.bytes).unwrap_or(i64::MAX);
+            within(format_args!("order.details.drawings[{k}].bytes"), bytes, 1, DRAWING_BYTES_MAX as i64)?;
+        }
+        text("order.details.contact_name", &self.contact_name, 0, 100)?;
+        text("order.details.contact_phone", &self.contact_phone, 0, 100)?;
+        let one_line = |lines: &str| lines.replace(['\r', '\n'], " ");
+        text("order.details.delivery_address", &one_line(&self.delivery_address), 0, 300)?;
+        text("order.details.note", &one_line(&self.note), 0, 1000)
+    }
+}
+
+/// Refuses a name that is a path, is not a drawing's, or could be displayed with another ending than it has.
+pub fn check_drawing_name(field: &str, name: &str) -> Result<(), Refusal> {
+    text(field, name, 1, 150)?;
+    let is_forbidden = |c| matches!(c, '/' | '\\' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let is_known =
+        |(_, ending): (&str, &str)| EXTENSIONS.iter().any(|known| ending.eq_ignore_ascii_case(known));
+    if name.rsplit_once('.').is_some_and(is_known) && !name.contains(is_forbidden) {
+        return Ok(());
+    }
+    let accepted = format!("a file name without a folder that ends in .{}", EXTENSIONS.join(", ."));
+    Err(Refusal::invalid(Reason::InvalidField, field, name, &accepted))
+}

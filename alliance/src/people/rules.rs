@@ -1,0 +1,145 @@
+//! Rules for storing people and buyers, and lookups by session and invitation.
+
+use super::{APPLICATIONS_MAX, Buyer, Credential, PEOPLE_MAX, Person, SESSIONS_MAX, login};
+use crate::command::{Caller, Reply};
+use crate::format::Format;
+use crate::id::{MemberId, PrincipalId};
+use crate::refusal::{Reason, Refusal, text, within};
+use crate::registry::Role;
+use crate::state::State;
+use crate::table::Table;
+use std::sync::Arc;
+
+impl State {
+    /// People by login.
+    pub fn people(&self) -> &Table<String, Arc<Person>> {
+        &self.people
+    }
+
+    /// Buyer companies by id.
+    pub fn buyers(&self) -> &Table<PrincipalId, Arc<Buyer>> {
+        &self.buyers
+    }
+
+    /// As whom a person acts; None for an applicant, a disabled person, or one whose company's principal is revoked.
+    pub fn caller_of(&self, person: &Person) -> Option<Caller> {
+        let id = person.company.clone().filter(|_| !person.disabled)?;
+        let is_revoked =
+            self.principals.get(&(person.role, id.clone())).is_some_and(|principal| principal.revoked);
+        (!is_revoked).then_some(Caller { role: person.role, id })
+    }
+
+    /// The person who has an open session with this hash.
+    pub fn person_of_session(&self, sha256: &[u8; 32], now: i64) -> Option<&Arc<Person>> {
+        self.holder(sha256).filter(|person| person.sessions.iter().any(|open| is_valid(open, sha256, now)))
+    }
+
+    /// The person who has an open invitation with this hash.
+    pub fn person_of_invitation(&self, sha256: &[u8; 32], now: i64) -> Option<&Arc<Person>> {
+        self.holder(sha256)
+            .filter(|person| person.invitation.is_some_and(|open| is_valid(&open, sha256, now)))
+    }
+
+    /// As whom the session with this hash acts.
+    pub fn caller_of_session(&self, sha256: &[u8; 32], now: i64) -> Option<Caller> {
+        self.caller_of(self.person_of_session(sha256, now)?)
+    }
+
+    fn holder(&self, sha256: &[u8; 32]) -> Option<&Arc<Person>> {
+        self.people.get(self.credentials.get(sha256)?).filter(|person| self.caller_of(person).is_some())
+    }
+
+    /// Creates or replaces a person, and creates their buyer company if it does not exist.
+    pub(crate) fn put_person(&mut self, mut person: Person) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "signing in")?;
+        self.check_person(&person)?;
+        self.check_replaces(&person)?;
+        if let Some(id) = person.company.clone() {
+            let name = std::mem::take(&mut person.company_name);
+            if person.role == Role::Buyer && self.buyers.get(&id).is_none() {
+                self.put_buyer(Buyer { name: if name.is_empty() { id.to_string() } else { name }, id })?;
+            }
+        }
+        self.take_person(&person.login);
+        person.revision = self.revision;
+        self.keep_person(Arc::new(person));
+        Ok(Reply::Done)
+    }
+
+    fn check_person(&self, person: &Person) -> Result<(), Refusal> {
+        if login("person.login", &person.login)? != person.login {
+            return Err(Refusal::invalid(
+                Reason::InvalidField,
+                "person.login",
+                &person.login,
+                "a login in lower case",
+            ));
+        }
+        text("person.name", &person.name, 1, 100)?;
+        text("person.company_name", &person.company_name, usize::from(person.company.is_none()), 100)?;
+        text("person.application_note", &person.application_note, 0, 500)?;
+        text("person.oidc_subject", &person.oidc_subject, 0, 1000)?;
+        within("person.password_hash (bytes)", person.password_hash.len() as i64, 0, 200)?;
+        within("person.sessions (count)", person.sessions.len() as i64, 0, SESSIONS_MAX as i64)?;
+        match (person.role, &person.company) {
+            (Role::Member, Some(id)) if self.members.get(&MemberId::trusted(id.as_str())).is_none() => {
+                Err(Refusal::unknown("person.company_id", id))
+            }
+            (Role::Buyer, _) | (Role::Member | Role::Operator | Role::Auditor, Some(_)) => Ok(()),
+            (role, _) => {
+                let (role, accepted) =
+                    (format!("{role:?}").to_lowercase(), "buyer, member, operator or auditor");
+                Err(Refusal::invalid(Reason::InvalidField, "person.role", role, accepted))
+            }
+        }
+    }
+
+    fn check_replaces(&self, person: &Person) -> Result<(), Refusal> {
+        let refuse =
+            |reason, accepted| Err(Refusal::invalid(reason, "person.login", &person.login, accepted));
+        match (self.people.get(&person.login).map(|old| old.revision), person.revision) {
+            (Some(_), 0) => refuse(Reason::AlreadyExists, "a login that nobody has"),
+            (None, 0) => {
+                within("people (count)", self.people.len() as i64 + 1, 1, PEOPLE_MAX as i64)?;
+                let waiting = || self.people.values().filter(|other| other.company.is_none()).count();
+                if person.company.is_none() && waiting() >= APPLICATIONS_MAX {
+                    let message =
+                        "too many applications are waiting for approval; contact the alliance's operator";
+                    return Err(Refusal::because(Reason::WrongStatus, message));
+                }
+                Ok(())
+            }
+            (Some(found), expected) if found == expected => Ok(()),
+            _ => refuse(Reason::RevisionMismatch, "a person who has not changed meanwhile; try again"),
+        }
+    }
+
+    pub(crate) fn remove_person(&mut self, login: &String) -> Result<Reply, Refusal> {
+        self.take_person(login).map(|_| Reply::Done).ok_or_else(|| Refusal::unknown("login", login))
+    }
+
+    pub(crate) fn put_buyer(&mut self, buyer: Buyer) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "a buyer company")?;
+        text("buyer.name", &buyer.name, 1, 100)?;
+        self.buyers.put(buyer.id.clone(), Arc::new(buyer));
+        Ok(Reply::Done)
+    }
+
+    /// Stores a person and indexes their credentials.
+    pub(crate) fn keep_person(&mut self, person: Arc<Person>) {
+        person
+            .credentials()
+            .for_each(|credential| self.credentials.put(credential.sha256, person.login.clone()));
+        self.people.put(person.login.clone(), person);
+    }
+
+    fn take_person(&mut self, login: &String) -> Option<Arc<Person>> {
+        let person = self.people.take(login)?;
+        person.credentials().for_each(|credential| self.credentials.take(&credential.sha256));
+        Some(person)
+    }
+}
+
+fn is_valid(credential: &Credential, sha256: &[u8; 32], now: i64) -> bool {
+    credential.sha256 == *sha256 && credential.expires_at > now
+}

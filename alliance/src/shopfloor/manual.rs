@@ -1,0 +1,77 @@
+//! Manual reports: a person says what has just happened, in place of an agent.
+
+use crate::command::{Caller, Event, Happening, Reply};
+use crate::format::Format;
+use crate::id::MachineId;
+use crate::line::{MachineState, Phase};
+use crate::refusal::{Reason, Refusal, within};
+use crate::state::State;
+
+impl State {
+    /// Applies a report as an agent's would be, but refuses it if it changes nothing.
+    pub(crate) fn report_manually(
+        &mut self,
+        caller: &Caller,
+        machine: MachineId,
+        what: Happening,
+    ) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "a manual report")?;
+        let plant = self.station(&machine)?.machine.plant.clone();
+        self.owns_plant(caller, &plant, "machine_id", &machine)?;
+        self.check_manual(&machine, &what)?;
+        let event = Event { seq: 0, at: self.now, machine, what };
+        self.happen(&plant, &event, &[])?;
+        if let Some((booking, operation)) = event.what.in_hand() {
+            self.work_until_now(&booking, operation, self.now);
+        }
+        if self.agents.get(&plant).is_none() {
+            self.derive_state(&event.machine)?;
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Refuses counts and times that are most likely typing errors.
+    fn check_manual(&self, machine: &MachineId, what: &Happening) -> Result<(), Refusal> {
+        let pieces = |id, operation: &u32| Ok(self.known_to(machine, id, *operation)?.pieces_for(*operation));
+        let future = |field: &str, at: i64| match at == 0 || at > self.now {
+            true => Ok(()),
+            false => Err(Refusal::invalid(
+                Reason::InvalidField,
+                field,
+                at,
+                "a time in the future, or 0 if it is unknown",
+            )),
+        };
+        match what {
+            Happening::Finished { booking, operation, pieces_good, pieces_scrapped, .. } => {
+                let (all, lost): (i64, i64) = (pieces(booking, operation)?, (*pieces_scrapped).into());
+                within("finished.pieces_scrapped", lost, 0, all)?;
+                within("finished.pieces_good", (*pieces_good).into(), (lost < all).into(), all - lost)
+            }
+            Happening::Progress { booking, operation, pieces_good, expected_end, .. } => {
+                future("progress.expected_end_s", *expected_end)?;
+                within("progress.pieces_good", (*pieces_good).into(), 0, pieces(booking, operation)?)
+            }
+            Happening::Scrapped { booking, operation, pieces_scrapped, .. } => {
+                within("scrapped.pieces_scrapped", (*pieces_scrapped).into(), 1, pieces(booking, operation)?)
+            }
+            Happening::Down { expected_until, .. } => future("down.expected_until_s", *expected_until),
+            Happening::Started { .. } | Happening::Up => Ok(()),
+            _ => Err(Refusal::because(Reason::InvalidField, "only an agent can make this report")),
+        }
+    }
+
+    /// Without an agent, a machine's state follows from the reports, so that its time is counted.
+    fn derive_state(&mut self, machine: &MachineId) -> Result<(), Refusal> {
+        let station = self.station(machine)?;
+        let state = match station.line.iter().any(|o| o.phase == Phase::Running) {
+            _ if station.down.is_some() => MachineState::Blocked,
+            true => MachineState::Producing,
+            false => MachineState::Idle,
+        };
+        if state != station.state {
+            self.turn(machine, self.now, state);
+        }
+        Ok(())
+    }
+}

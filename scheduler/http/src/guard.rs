@@ -1,0 +1,162 @@
+//! What applies to every request: credentials, cookies, CSRF protection and security headers.
+
+use crate::error::{Error, Result};
+use crate::{App, Shared};
+use axum::extract::Request;
+use axum::http::{HeaderMap, HeaderValue, Method, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse as _, Response};
+use cookie::{Cookie, SameSite};
+use millpool_alliance::{Reason, Refusal};
+use millpool_scheduler_service::api::{IN_DOUBT, failed, reasons};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use std::net::IpAddr;
+use std::time::Duration;
+use tonic::Code;
+use tonic::metadata::MetadataMap;
+
+pub(crate) const SESSION: &str = "millpool_session";
+
+/// Styles may be inline, because the component library injects them. Scripts may not.
+const POLICY: &str = "default-src 'self'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
+                      font-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+
+pub(crate) async fn guard(app: Shared, request: Request, next: Next) -> Response {
+    let mut response = match check_host(&app, &request).and_then(|()| check_site(&app, &request)) {
+        Ok(()) => next.run(request).await,
+        Err(error) => error.into_response(),
+    };
+    let defaults = [
+        ("content-security-policy", POLICY),
+        ("x-content-type-options", "nosniff"),
+        ("referrer-policy", "no-referrer"),
+        ("cross-origin-opener-policy", "same-origin"),
+        ("cross-origin-resource-policy", "same-origin"),
+        ("cache-control", "no-store"),
+    ];
+    let https_only = app.settings.is_https.then_some(("strict-transport-security", "max-age=15552000"));
+    for (name, value) in defaults.into_iter().chain(https_only) {
+        response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
+    }
+    response
+}
+
+/// A development node believes any token, so a site that points its own name at this machine must not reach it.
+fn check_host(app: &App, request: &Request) -> Result<()> {
+    let named = request
+        .uri()
+        .authority()
+        .map(|authority| authority.as_str())
+        .or_else(|| text(request.headers(), "host"));
+    let named = named.unwrap_or_default();
+    let host = named.rsplit_once(':').filter(|(_, port)| !port.contains(']')).map_or(named, |(host, _)| host);
+    let is_local = host == "localhost"
+        || host.ends_with(".localhost")
+        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    match is_local || !app.core.access.insecure_dev {
+        true => Ok(()),
+        false => {
+            Err(not_allowed("host", named, "localhost or a loopback address, because insecure_dev is on"))
+        }
+    }
+}
+
+/// CSRF protection. Another site cannot send a custom header, because no response allows cross-origin requests.
+fn check_site(app: &App, request: &Request) -> Result<()> {
+    let headers = request.headers();
+    let uses_cookie = request.uri().path().starts_with("/auth/") || cookie(app, headers, SESSION).is_some();
+    if matches!(*request.method(), Method::GET | Method::HEAD)
+        || headers.contains_key(header::AUTHORIZATION)
+        || !uses_cookie
+    {
+        return Ok(());
+    }
+    if let Some(site) = text(headers, "sec-fetch-site").filter(|site| *site != "same-origin") {
+        return Err(not_allowed("sec-fetch-site", site, "a request from Millpool's own pages"));
+    }
+    match headers.contains_key("x-requested-with") {
+        true => Ok(()),
+        false => Err(not_allowed(
+            "x-requested-with",
+            "absent",
+            "any value; requests that use the session cookie need this header",
+        )),
+    }
+}
+
+fn not_allowed(field: &str, value: &str, accepted: &str) -> Error {
+    Refusal::invalid(Reason::NotAllowed, field, value, accepted).into()
+}
+
+pub(crate) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    headers.get(name)?.to_str().ok()
+}
+
+/// The request's bearer token or session as gRPC metadata. Unlike gRPC, HTTP needs one in development too.
+pub(crate) fn credentials(app: &App, headers: &HeaderMap) -> Result<MetadataMap> {
+    let token = text(headers, "authorization").map(str::to_owned);
+    let token = token.or_else(|| cookie(app, headers, SESSION).map(|session| format!("Bearer {session}")));
+    let token = token.filter(|token| token.starts_with("Bearer ") || token.starts_with("bearer "));
+    let missing =
+        || failed(Code::Unauthenticated, reasons::UNAUTHENTICATED, "sign in, or send a bearer token", &[]);
+    let mut metadata = MetadataMap::new();
+    metadata.insert("authorization", token.and_then(|token| token.parse().ok()).ok_or_else(missing)?);
+    if headers.contains_key(IN_DOUBT) {
+        metadata.insert(IN_DOUBT, 1_u32.into());
+    }
+    Ok(metadata)
+}
+
+/// Over HTTPS the prefix keeps other hosts of the domain from setting the cookie.
+fn cookie_name(app: &App, name: &str) -> String {
+    format!("{}{name}", if app.settings.is_https { "__Host-" } else { "" })
+}
+
+pub(crate) fn cookie(app: &App, headers: &HeaderMap, name: &str) -> Option<String> {
+    let name = cookie_name(app, name);
+    let lines = headers.get_all(header::COOKIE).iter().map(|line| String::from_utf8_lossy(line.as_bytes()));
+    let found = lines.flat_map(Cookie::split_parse).flatten().find(|cookie| cookie.name() == name);
+    found.map(|cookie| cookie.value().to_owned())
+}
+
+/// Sets an HttpOnly cookie; a lifetime of zero deletes it.
+pub(crate) fn set_cookie(
+    app: &App,
+    response: &mut Response,
+    (name, value): (&str, &str),
+    lifetime: Duration,
+) {
+    let cookie = Cookie::build((cookie_name(app, name), value))
+        .path("/")
+        .http_only(true)
+        .secure(app.settings.is_https)
+        .same_site(SameSite::Lax)
+        .max_age(cookie::time::Duration::seconds(lifetime.as_secs() as i64));
+    if let Ok(line) = HeaderValue::try_from(cookie.to_string()) {
+        response.headers_mut().append(header::SET_COOKIE, line);
+    }
+}
+
+/// The Content-Disposition of a download. The name is encoded, so it stays text whatever it contains.
+pub(crate) fn attachment(name: &str) -> String {
+    let plain: String =
+        name.chars().map(|c| if c.is_ascii_alphanumeric() || ".-".contains(c) { c } else { '_' }).collect();
+    format!(
+        "attachment; filename=\"{plain}\"; filename*=UTF-8''{}",
+        utf8_percent_encode(name, NON_ALPHANUMERIC)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_name_cannot_leave_its_header() {
+        let header = attachment("轴\";\r\n.pdf");
+        assert_eq!(
+            header,
+            "attachment; filename=\"_____.pdf\"; filename*=UTF-8''%E8%BD%B4%22%3B%0D%0A%2Epdf"
+        );
+    }
+}

@@ -1,0 +1,140 @@
+//! Request and response bodies: size limits, protobuf's JSON mapping and compression.
+
+use crate::error::{Error, Result};
+use axum::body::Body;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use flate2::{Compression, write::GzEncoder};
+use http_body_util::{BodyExt as _, LengthLimitError, Limited};
+use millpool_alliance::{Reason, Refusal};
+use prost::Message;
+use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+use std::io::Write as _;
+use std::sync::LazyLock;
+use std::time::Duration;
+use tonic::Status;
+
+/// Smallest response that is compressed, bytes.
+const COMPRESS_FROM: usize = 1024;
+/// A body has this long to arrive, and one second more for each 50 kB that it may have.
+const ARRIVAL_MIN: Duration = Duration::from_secs(30);
+
+pub(crate) static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
+    DescriptorPool::decode(millpool_proto::DESCRIPTORS).expect("the descriptors of this build")
+});
+
+/// The length that a request declares.
+pub(crate) fn declared_length(headers: &HeaderMap) -> Option<u64> {
+    headers.get(header::CONTENT_LENGTH)?.to_str().ok()?.parse().ok()
+}
+
+/// A body of at most `most` bytes. One that declares more is refused unread.
+pub(crate) async fn read_body(headers: &HeaderMap, body: Body, most: usize) -> Result<Bytes> {
+    let too_large = |length: String| {
+        Error::invalid("body (bytes)", length, &format!("at most {most}"))
+            .with_http(StatusCode::PAYLOAD_TOO_LARGE)
+    };
+    if let Some(length) = declared_length(headers).filter(|length| *length > most as u64) {
+        return Err(too_large(length.to_string()));
+    }
+    if let Some(coding) = headers.get(header::CONTENT_ENCODING).filter(|coding| *coding != "identity") {
+        return Err(
+            Status::unimplemented(format!("content-encoding is {coding:?}; accepted: identity")).into()
+        );
+    }
+    let patience = ARRIVAL_MIN + Duration::from_secs(most as u64 / 50_000);
+    match tokio::time::timeout(patience, Limited::new(body, most).collect()).await {
+        Ok(Ok(collected)) => Ok(collected.to_bytes()),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_large(format!("more than {most}"))),
+        Ok(Err(error)) => Err(Status::cancelled(format!("the request ended early: {error}")).into()),
+        Err(_) => Err(Status::deadline_exceeded("the request did not arrive in time").into()),
+    }
+}
+
+/// JSON to protobuf. An unknown field is refused, because it is most likely a typing error.
+pub(crate) fn to_protobuf(message: MessageDescriptor, json: &[u8]) -> Result<Bytes> {
+    let json = json.strip_prefix("\u{feff}".as_bytes()).unwrap_or(json);
+    let mut reader = serde_json::Deserializer::from_slice(if json.is_empty() { b"{}" } else { json });
+    let mut track = serde_path_to_error::Track::new();
+    let read =
+        DynamicMessage::deserialize(message, serde_path_to_error::Deserializer::new(&mut reader, &mut track));
+    read.and_then(|read| reader.end().map(|()| read.encode_to_vec().into())).map_err(|error| {
+        let field =
+            Some(track.path().to_string()).filter(|path| path != ".").unwrap_or_else(|| "body".to_owned());
+        let cause: String = error.to_string().chars().take(200).collect();
+        let message = format!("{field}: {cause}; /openapi.json describes the request");
+        Refusal { field, ..Refusal::because(Reason::InvalidField, message) }.into()
+    })
+}
+
+/// Protobuf to JSON.
+pub(crate) fn from_protobuf(message: MessageDescriptor, bytes: &[u8]) -> std::result::Result<Bytes, Status> {
+    let read = DynamicMessage::decode(message, bytes).map_err(|e| Status::internal(e.to_string()))?;
+    serde_json::to_vec(&read).map(Bytes::from).map_err(|e| Status::internal(e.to_string()))
+}
+
+fn descriptor(name: &str) -> Result<MessageDescriptor> {
+    let unknown = || Status::internal(format!("{name} is not in the schema")).into();
+    DESCRIPTORS.get_message_by_name(&format!("millpool.{name}")).ok_or_else(unknown)
+}
+
+/// A small JSON body as the message `millpool.NAME`.
+pub(crate) async fn read<M: Message + Default>(name: &str, headers: &HeaderMap, body: Body) -> Result<M> {
+    let bytes = to_protobuf(descriptor(name)?, &read_body(headers, body, 16 << 10).await?)?;
+    Ok(M::decode(bytes).map_err(|e| Status::internal(e.to_string()))?)
+}
+
+/// The message `millpool.NAME` as a JSON response to a request with these headers.
+pub(crate) fn respond(name: &str, message: &impl Message, request: &HeaderMap) -> Result {
+    Ok(compressed(request, "application/json", from_protobuf(descriptor(name)?, &message.encode_to_vec())?))
+}
+
+pub(crate) fn accepts_gzip(request: &HeaderMap) -> bool {
+    let accepted =
+        request.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    accepted
+        .split(',')
+        .map(str::trim)
+        .any(|coding| coding.split(';').next() == Some("gzip") && !coding.ends_with("q=0"))
+}
+
+/// A response, compressed if that helps and the client accepts it.
+pub(crate) fn compressed(request: &HeaderMap, media_type: &'static str, body: Bytes) -> Response {
+    let media_type = (header::CONTENT_TYPE, media_type);
+    if body.len() >= COMPRESS_FROM && accepts_gzip(request) {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        if let Ok(packed) = encoder.write_all(&body).and_then(|()| encoder.finish()) {
+            return ([media_type, (header::CONTENT_ENCODING, "gzip")], packed).into_response();
+        }
+    }
+    ([media_type], body).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_proto::v1;
+
+    fn quote(json: &str) -> std::result::Result<v1::QuoteRequest, String> {
+        let bytes = to_protobuf(descriptor("v1.QuoteRequest").unwrap(), json.as_bytes());
+        bytes
+            .map(|bytes| v1::QuoteRequest::decode(bytes).unwrap())
+            .map_err(|error| error.status.message().to_owned())
+    }
+
+    #[test]
+    fn both_spellings_of_a_field_and_of_a_number_are_read() {
+        let order = quote("\u{feff}{\"order\": {\"massG\": \"7\", \"due_s\": 9}}").unwrap().order.unwrap();
+        assert_eq!((order.mass_g, order.due_s), (7, 9));
+        assert_eq!(quote(""), Ok(v1::QuoteRequest::default()));
+    }
+
+    #[test]
+    fn an_error_names_the_field() {
+        let wrong = quote(r#"{"order": {"route": [{}, {"setupS": -1}]}}"#).unwrap_err();
+        assert!(wrong.starts_with("order.route[1].setupS: ") && wrong.contains("-1"), "{wrong}");
+        assert!(quote(r#"{"order": {"quantitiy": 1}}"#).unwrap_err().contains("quantitiy"));
+        assert!(quote("{} {}").unwrap_err().starts_with("body: "));
+    }
+}

@@ -1,0 +1,94 @@
+//! Templates and lists as xlsx or CSV downloads.
+
+use super::{Api, Options, clock, in_turn, or_empty};
+use crate::error::{Error, Result};
+use crate::{Shared, guard};
+use axum::extract::{Path, Query};
+use axum::http::HeaderMap;
+use axum::response::IntoResponse as _;
+use millpool_proto::v1;
+use millpool_scheduler_service::api::path;
+use millpool_tables::write::{Format, Language, Table};
+use millpool_tables::{export, templates};
+use tonic::Status;
+
+const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+
+/// A requested file: `NAME.xlsx` or `NAME.csv`.
+struct File<'a> {
+    name: &'a str,
+    ending: &'a str,
+    format: Format,
+    language: Language,
+}
+
+impl<'a> File<'a> {
+    fn of(file: &'a str, options: &Options) -> Result<Self> {
+        let (name, ending) = file.split_once('.').unwrap_or((file, ""));
+        let format = match ending {
+            "xlsx" => Format::Xlsx,
+            "csv" => Format::Csv,
+            _ => return Err(Error::invalid("file", file, "a name that ends in .xlsx or .csv")),
+        };
+        let language = if options.lang.starts_with("zh") { Language::Chinese } else { Language::English };
+        Ok(File { name, ending, format, language })
+    }
+
+    async fn download(self, table: Table) -> Result {
+        let (format, name) = (self.format, format!("{}.{}", table.name, self.ending));
+        let bytes = in_turn(move || table.write(format)).await?.map_err(Status::internal)?;
+        let media_type = if format == Format::Xlsx { XLSX } else { "text/csv; charset=utf-8" };
+        Ok((
+            [("content-type", media_type.to_owned()), ("content-disposition", guard::attachment(&name))],
+            bytes,
+        )
+            .into_response())
+    }
+}
+
+/// `GET /tables/templates/{machines,calendar,orders}.{xlsx,csv}?lang=zh`.
+pub(crate) async fn template(
+    app: Shared,
+    Path(file): Path<String>,
+    Query(options): Query<Options>,
+) -> Result {
+    let (file, clock) = (File::of(&file, &options)?, clock(&app, &options)?);
+    let today = clock.zone.to_datetime(clock.now).date();
+    let table = match file.name {
+        "machines" => templates::machines(file.language),
+        "calendar" => templates::calendar(file.language, today.year() + i16::from(today.month() >= 10)),
+        "orders" => templates::orders(file.language),
+        other => return Err(Error::invalid("file", other, "machines, calendar or orders")),
+    };
+    file.download(table).await
+}
+
+/// `GET /tables/export/{bookings,machines,plan}.{xlsx,csv}?plant=ID&lang=zh&zone=ZONE`.
+pub(crate) async fn list(
+    app: Shared,
+    Path(file): Path<String>,
+    Query(options): Query<Options>,
+    headers: HeaderMap,
+) -> Result {
+    let api = Api::admitted(&app, &headers, path::ListMachines).await?;
+    let (file, zone) = (File::of(&file, &options)?, clock(&app, &options)?.zone);
+    let table = match file.name {
+        "bookings" => export::bookings(&api.bookings(false).await?, &zone, file.language),
+        "machines" => export::machines(
+            &api.machines(&options.plant).await?,
+            &or_empty(api.offers().await)?,
+            file.language,
+        ),
+        "plan" => {
+            let plan = api
+                .call(
+                    path::GetPlan,
+                    v1::GetPlanRequest { plant_id: options.plant.clone(), ..Default::default() },
+                )
+                .await?;
+            export::plan(&plan, &or_empty(api.bookings(false).await)?, &zone, file.language)
+        }
+        other => return Err(Error::invalid("file", other, "bookings, machines or plan")),
+    };
+    file.download(table).await
+}

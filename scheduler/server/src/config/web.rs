@@ -1,0 +1,162 @@
+//! Settings of the web listener and of the store for drawings. Secrets stay in their files.
+
+use super::{BadSetting, Settings, bad};
+use axum::http::Uri;
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+
+/// The web listener.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Web {
+    /// Its address.
+    pub listen: SocketAddr,
+    /// Where browsers reach it, without a final slash.
+    pub url: Option<String>,
+    /// Its certificate chain and private key; None for plain HTTP.
+    pub tls: Option<(PathBuf, PathBuf)>,
+    /// How long a session lasts, hours.
+    pub session_hours: u64,
+    /// A folder that replaces the embedded web app.
+    pub root: Option<PathBuf>,
+    /// The OpenID Connect provider.
+    pub oidc: Option<Oidc>,
+}
+
+/// An OpenID Connect provider.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Oidc {
+    /// Its name on the sign-in page.
+    pub name: String,
+    /// Its issuer URL.
+    pub issuer: String,
+    /// Millpool's client id there.
+    pub client_id: String,
+    /// The file with the client secret.
+    pub client_secret_file: Option<PathBuf>,
+}
+
+/// Where drawings are kept.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Drawings {
+    /// In the node's data folder.
+    Own,
+    /// In this folder.
+    Folder(PathBuf),
+    /// In a bucket.
+    S3 {
+        /// The bucket's name.
+        bucket: String,
+        /// What every key begins with.
+        prefix: String,
+        /// The server's URL.
+        endpoint: String,
+        /// Its region.
+        region: String,
+        /// The file with the keys.
+        credentials_file: PathBuf,
+    },
+}
+
+impl Web {
+    pub(super) fn of(s: &Settings) -> Result<Option<Web>, BadSetting> {
+        let Some(listen) = s.web_listen else {
+            return match s.web_url.is_some() || s.oidc_issuer.is_some() || s.web_tls_cert.is_some() {
+                true => Err(bad(
+                    "web_listen",
+                    "",
+                    "an address; the other web and oidc settings have no effect without it",
+                )),
+                false => Ok(None),
+            };
+        };
+        let url = s.web_url.as_deref().map(|url| url.trim_end_matches('/').to_owned());
+        if let Some(url) = url
+            .as_ref()
+            .filter(|url| http_url(url).is_none_or(|uri| uri.path() != "/" || uri.query().is_some()))
+        {
+            return Err(bad("web_url", url, "https://HOST or https://HOST:PORT, without a path"));
+        }
+        let tls = match (s.web_tls_cert.clone(), s.web_tls_key.clone()) {
+            (Some(_), None) => return Err(bad("web_tls_key", "", "the key of web_tls_cert")),
+            (None, Some(_)) => return Err(bad("web_tls_cert", "", "the certificate of web_tls_key")),
+            (cert, key) => cert.zip(key).or(s.tls_cert.clone().zip(s.tls_key.clone())),
+        };
+        let session_hours = s.web_session_hours.unwrap_or(168);
+        if !(1..=8760).contains(&session_hours) {
+            return Err(bad("web_session_hours", session_hours, "1 to 8760"));
+        }
+        let web = Web { listen, url, tls, session_hours, root: s.web_root.clone(), oidc: Oidc::of(s)? };
+        match (listen.ip().is_loopback(), s.insecure_dev.unwrap_or(false), web.is_https()) {
+            (false, true, _) => {
+                Err(bad("web_listen", listen, "a loopback address, because insecure_dev is on"))
+            }
+            (false, _, false) => Err(bad(
+                "web_listen",
+                listen,
+                "a loopback address, unless you set web_tls_cert, or an https web_url behind a proxy",
+            )),
+            _ => Ok(Some(web)),
+        }
+    }
+
+    /// Whether browsers use HTTPS, to this node or to a proxy.
+    pub fn is_https(&self) -> bool {
+        self.tls.is_some() || self.url.as_ref().is_some_and(|url| url.starts_with("https://"))
+    }
+}
+
+impl Oidc {
+    fn of(s: &Settings) -> Result<Option<Oidc>, BadSetting> {
+        let Some(issuer) = s.oidc_issuer.clone() else { return Ok(None) };
+        let is_local =
+            |host: &str| host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
+        if !http_url(&issuer)
+            .is_some_and(|uri| uri.scheme_str() == Some("https") || uri.host().is_some_and(is_local))
+        {
+            return Err(bad("oidc_issuer", issuer, "an https URL, exactly as the provider states it"));
+        }
+        let client_id = s
+            .oidc_client_id
+            .clone()
+            .ok_or_else(|| bad("oidc_client_id", "", "Millpool's client id at oidc_issuer"))?;
+        if s.web_url.is_none() {
+            return Err(bad(
+                "web_url",
+                "",
+                "the URL at which browsers reach the web app, for the provider's redirect",
+            ));
+        }
+        let name = s.oidc_name.clone().filter(|name| !name.is_empty()).unwrap_or_else(|| "SSO".to_owned());
+        Ok(Some(Oidc { name, issuer, client_id, client_secret_file: s.oidc_client_secret_file.clone() }))
+    }
+}
+
+impl Drawings {
+    pub(super) fn of(s: &Settings) -> Result<Drawings, BadSetting> {
+        let Some(place) = &s.drawings else { return Ok(Drawings::Own) };
+        let rest = match place.split_once("://") {
+            None if !place.is_empty() => return Ok(Drawings::Folder(place.into())),
+            Some(("s3", rest)) if !rest.is_empty() && !rest.starts_with('/') => rest,
+            _ => return Err(bad("drawings", place, "a folder, or s3://BUCKET/PREFIX")),
+        };
+        let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+        let endpoint = s.s3_endpoint.clone().unwrap_or_default();
+        if http_url(&endpoint).is_none() {
+            return Err(bad("s3_endpoint", endpoint, "the server's URL, e.g. https://s3.example.com"));
+        }
+        let no_keys = || bad("s3_credentials_file", "", "a file that holds ACCESS_KEY_ID:SECRET_ACCESS_KEY");
+        Ok(Drawings::S3 {
+            bucket: bucket.to_owned(),
+            prefix: prefix.to_owned(),
+            endpoint: endpoint.trim_end_matches('/').to_owned(),
+            region: s.s3_region.clone().unwrap_or_else(|| "us-east-1".to_owned()),
+            credentials_file: s.s3_credentials_file.clone().ok_or_else(no_keys)?,
+        })
+    }
+}
+
+fn http_url(text: &str) -> Option<Uri> {
+    text.parse::<Uri>()
+        .ok()
+        .filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")) && uri.host().is_some())
+}

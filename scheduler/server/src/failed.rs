@@ -1,0 +1,56 @@
+//! Start-up and shutdown errors.
+
+use crate::config::BadSetting;
+use crate::consensus::{StartError, StopReason};
+use std::io;
+use std::net::SocketAddr;
+use std::path::Path;
+
+/// Why a coordinator could not start, or stopped by itself.
+#[derive(Debug, thiserror::Error)]
+pub enum Failed {
+    /// A listener's address cannot be had.
+    #[error("cannot listen on {address} ({what}): {source}")]
+    Listen {
+        /// Which listener.
+        what: &'static str,
+        /// Where.
+        address: SocketAddr,
+        /// Why not.
+        source: io::Error,
+    },
+    /// The data folder cannot be used.
+    #[error("data folder {folder}: {source}")]
+    Data {
+        /// Which.
+        folder: String,
+        /// Why not.
+        source: StartError,
+    },
+    /// A certificate or token file cannot be used.
+    #[error("{setting} {file}: {source}")]
+    File {
+        /// Which setting names it.
+        setting: &'static str,
+        /// The file.
+        file: String,
+        /// Why not.
+        source: io::Error,
+    },
+    /// A setting is wrong that could not be checked without a look at the disk.
+    #[error("{0}")]
+    Setting(#[from] BadSetting),
+    /// TLS cannot be set up with these certificates.
+    #[error("the certificates do not serve: {0}")]
+    Tls(String),
+    /// The planner's thread cannot be started.
+    #[error("cannot start the planner's thread: {0}")]
+    Planner(io::Error),
+    /// The node stopped by itself.
+    #[error("{0}")]
+    Stopped(StopReason),
+}
+
+pub(crate) fn unread(setting: &'static str, file: &Path, source: io::Error) -> Failed {
+    Failed::File { setting, file: file.display().to_string(), source }
+}

@@ -1,0 +1,84 @@
+//! The faults that agents report, kept in the leader's memory for the plant's web page.
+
+use super::Core;
+use super::plant::check_visible;
+use super::status::refused;
+use millpool_alliance::{Caller, PlantId};
+use millpool_proto::v1;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::time::Instant;
+use tonic::Status;
+
+/// A list that its agent has not repeated for this long is stale.
+const KEPT: Duration = Duration::from_secs(60);
+const FAULTS_MAX: usize = 200;
+const TEXT_LENGTH_MAX: usize = 500;
+
+type Reported = BTreeMap<PlantId, (Instant, Vec<v1::AgentFault>)>;
+
+/// Each plant's last list, and when it came.
+#[derive(Default)]
+pub(super) struct AgentFaults(Mutex<Reported>);
+
+impl AgentFaults {
+    fn lock(&self) -> MutexGuard<'_, Reported> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn visible_plant(core: &Core, caller: &Caller, id: &str) -> Result<PlantId, Status> {
+    let plant = PlantId::parse(id).map_err(|r| refused(&r))?;
+    core.consensus
+        .look(|view| check_visible(&view.state.0, caller, "plant_id", &plant))
+        .map_err(|r| refused(&r))?;
+    Ok(plant)
+}
+
+pub(super) async fn report(
+    core: Core,
+    caller: Caller,
+    request: v1::ReportAgentFaultsRequest,
+) -> Result<v1::ReportAgentFaultsResponse, Status> {
+    let plant = visible_plant(&core, &caller, &request.plant_id)?;
+    let cut = |text: &str| {
+        text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(TEXT_LENGTH_MAX).collect()
+    };
+    let faults = request.faults.iter().take(FAULTS_MAX).map(|fault| v1::AgentFault {
+        machine_id: cut(&fault.machine_id),
+        code: cut(&fault.code),
+        message: cut(&fault.message),
+        remedy: cut(&fault.remedy),
+    });
+    core.agent_faults.lock().insert(plant, (Instant::now(), faults.collect()));
+    Ok(v1::ReportAgentFaultsResponse {})
+}
+
+pub(super) async fn get_status(
+    core: Core,
+    caller: Caller,
+    request: v1::GetAgentStatusRequest,
+) -> Result<v1::GetAgentStatusResponse, Status> {
+    let plant = visible_plant(&core, &caller, &request.plant_id)?;
+    let state = core.applied();
+    let agent = state.agents().get(&plant);
+    let agent_state = match agent {
+        None => v1::AgentState::None,
+        Some(_) if core.seats.is_connected(&plant) => v1::AgentState::Connected,
+        Some(_) => v1::AgentState::Offline,
+    };
+    let faults = core
+        .agent_faults
+        .lock()
+        .get(&plant)
+        .filter(|(at, _)| at.elapsed() < KEPT)
+        .map(|(_, faults)| faults.clone());
+    Ok(v1::GetAgentStatusResponse {
+        header: Some(core.header(state.revision())),
+        state: agent_state.into(),
+        agent_id: agent.map(|agent| agent.agent.clone()).unwrap_or_default(),
+        offline_since_s: state.silences().get(&plant).copied().unwrap_or(0),
+        faults: faults.unwrap_or_default(),
+    })
+}

@@ -1,0 +1,117 @@
+//! The macro that turns the table in `operations.rs` into gRPC services and [`Operation`] rows.
+
+use super::Core;
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use millpool_alliance::Caller;
+use millpool_alliance::registry::Role;
+use tonic::Status;
+
+/// Runs a forwarded request: encoded request in, encoded response out.
+pub(super) type Forwardable = fn(Core, Caller, Bytes) -> BoxFuture<'static, Result<Vec<u8>, Status>>;
+
+/// A public RPC.
+#[derive(Clone, Copy)]
+pub struct Operation {
+    /// `/package.Service/Method`.
+    pub path: &'static str,
+    /// The roles that may call it.
+    pub roles: &'static [Role],
+    /// The client sends a stream of requests.
+    pub streams_requests: bool,
+    /// Its handler, if it runs on the leader.
+    pub(super) on_leader: Option<Forwardable>,
+}
+
+impl Operation {
+    /// The operation with this path.
+    pub fn of(path: &str) -> Option<&'static Operation> {
+        super::OPERATIONS.iter().find(|operation| operation.path == path)
+    }
+}
+
+macro_rules! operations {
+    ($($service:ident in $module:ident as $server:ident {$(
+        $name:ident $method:ident($request:ident) -> $response:ident, [$($role:ident),*], $runs:ident $handlers:tt;
+    )*})*) => {
+        use super::dispatch::Operation;
+        use super::{Core, MESSAGE_BYTES_READ_MAX, forward, stream::Answers};
+        use futures::future::BoxFuture;
+        use millpool_alliance::registry::Role;
+        use millpool_proto::v1;
+        use tonic::{Request, Response, Status, Streaming, service::Routes};
+
+        /// The path of each RPC, by its name.
+        #[allow(non_upper_case_globals)]
+        pub mod path {$($(
+            #[doc = concat!("`", stringify!($service), ".", stringify!($name), "`.")]
+            pub const $name: &str = concat!("/millpool.v1.", stringify!($service), "/", stringify!($name));
+        )*)*}
+
+        /// Every public RPC.
+        pub const OPERATIONS: &[Operation] = &[$($(Operation {
+            path: path::$name,
+            roles: &[$(Role::$role),*],
+            streams_requests: operations!(@streams_requests $runs),
+            on_leader: operations!(@on_leader $runs $handlers),
+        },)*)*];
+
+        /// Adds every public service to `routes`. [`Core::receive`] must be layered over them.
+        pub fn add_services(routes: Routes, core: &Core) -> Routes {
+            routes$(.add_service(v1::$module::$server::new(core.clone()).max_decoding_message_size(MESSAGE_BYTES_READ_MAX)))*
+        }
+
+        $(impl v1::$module::$service for Core {
+            $(operations!(@method path::$name, $method, v1::$request, v1::$response, $runs $handlers);)*
+        })*
+    };
+
+    (@streams_requests upload) => { true };
+    (@streams_requests duplex) => { true };
+    (@streams_requests $other:ident) => { false };
+
+    (@on_leader leader($handler:path)) => {
+        Some(|core, caller, bytes| Box::pin(forward::answer(core, caller, bytes, $handler)))
+    };
+    (@on_leader leader_or_local($leader:path, $local:path)) => { operations!(@on_leader leader($leader)) };
+    (@on_leader $other:ident $handlers:tt) => { None };
+
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, leader($handler:path)) => {
+        operations!(@fn $method, $in, $out, |core, request| core.led($path, request, $handler));
+    };
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, local($handler:path)) => {
+        operations!(@fn $method, $in, $out, |core, request| core.local($path, request, $handler));
+    };
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, leader_or_local($leader:path, $local:path)) => {
+        operations!(@fn $method, $in, $out, |core, request| async move {
+            match request.get_ref().consistency.is_some_and(|asked| asked.serializable) {
+                true => core.local($path, request, $local).await,
+                false => core.led($path, request, $leader).await,
+            }
+        });
+    };
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, stream($handler:path, $stream:ident)) => {
+        type $stream = Answers<$out>;
+        operations!(@fn $method, $in, Answers<$out>, |core, request| core.local($path, request, $handler));
+    };
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, upload($handler:path)) => {
+        operations!(@fn $method, Streaming<$in>, $out, |core, request| core.admitted($path, request, $handler));
+    };
+    (@method $path:expr, $method:ident, $in:ty, $out:ty, duplex($handler:path, $stream:ident)) => {
+        type $stream = Answers<$out>;
+        operations!(@fn $method, Streaming<$in>, Answers<$out>, |core, request| core.admitted($path, request, $handler));
+    };
+
+    // What `async_trait` makes of an `async fn`; it cannot look inside a macro call.
+    (@fn $method:ident, $in:ty, $out:ty, |$core:ident, $request:ident| $body:expr) => {
+        fn $method<'core, 'call>(&'core self, $request: Request<$in>) -> BoxFuture<'call, Result<Response<$out>, Status>>
+        where
+            'core: 'call,
+            Self: 'call,
+        {
+            let $core = self;
+            Box::pin($body)
+        }
+    };
+}
+pub(super) use operations;

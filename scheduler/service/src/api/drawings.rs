@@ -1,0 +1,153 @@
+//! `DrawingService`, and who may read a drawing.
+
+use super::booking::read_id;
+use super::shop_floor::assigned_steps;
+use super::status::{failed, reasons, refused};
+use super::stream::Answers;
+use super::{Core, MESSAGE_BYTES_MAX};
+use crate::drawings::{Content, DrawingStore, referenced};
+use crate::wire::booking as wire;
+use bytes::Bytes;
+use futures::{Stream, StreamExt as _, TryStreamExt as _, stream};
+use millpool_alliance::details::Drawing;
+use millpool_alliance::program::Sha256;
+use millpool_alliance::refusal::within;
+use millpool_alliance::registry::Role;
+use millpool_alliance::{Caller, Order, PrincipalId, Reason, Refusal};
+use millpool_proto::v1;
+use tonic::{Code, Status, Streaming};
+
+impl Core {
+    fn drawing_store(&self) -> Result<&DrawingStore, Status> {
+        let none = || {
+            failed(
+                Code::Unavailable,
+                reasons::STORAGE_UNAVAILABLE,
+                "this node has no store for drawings",
+                &[],
+            )
+        };
+        self.drawings.get().ok_or_else(none)
+    }
+
+    /// Stores a file for the caller, who has been admitted to `UploadDrawing`.
+    pub async fn upload_drawing(
+        &self,
+        caller: &Caller,
+        name: &str,
+        parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
+    ) -> Result<v1::Drawing, Status> {
+        millpool_alliance::details::check_drawing_name("name", name).map_err(|r| refused(&r))?;
+        Ok(wire::drawing(&self.drawing_store()?.put(&caller.id, name, parts).await?))
+    }
+
+    /// A drawing of a booking, if the caller is its buyer or has work on it. For anyone else it does not exist.
+    pub async fn read_drawing(
+        &self,
+        caller: &Caller,
+        booking: &str,
+        sha256: &str,
+    ) -> Result<(v1::Drawing, Content), Status> {
+        let (id, sha256) = (read_id(booking)?, Sha256::parse("sha256", sha256).map_err(|r| refused(&r))?);
+        self.linearize().await?;
+        let state = self.applied();
+        let lots = state.lots(&id.whole());
+        let may_read = lots.iter().any(|lot| match caller.role {
+            // An operator reads only the drawings of orders that it has placed itself.
+            Role::Buyer | Role::Operator => lot.buyer == caller.id,
+            Role::Member | Role::Agent => assigned_steps(&state, caller, lot).next().is_some(),
+            Role::Auditor => false,
+        });
+        let lot = lots.first().filter(|_| may_read).ok_or_else(|| refused(&Refusal::unknown_booking(&id)))?;
+        let drawing = drawings_of(&lot.order).iter().find(|drawing| drawing.sha256 == sha256);
+        let drawing = drawing.ok_or_else(|| refused(&Refusal::unknown("sha256", sha256)))?;
+        let content = self.drawing_store()?.get(&lot.buyer, drawing).await?.ok_or_else(|| {
+            let message = format!(
+                "the object store lacks {:?}; the operator must give every node the same `drawings` setting, or restore the file",
+                drawing.name
+            );
+            failed(Code::Unavailable, reasons::STORAGE_UNAVAILABLE, message, &[])
+        })?;
+        Ok((wire::drawing(drawing), content))
+    }
+
+    /// The refusal of an order with a drawing that `buyer` has not uploaded. Knowing a hash gives no access to a file.
+    pub(super) async fn missing_drawing(
+        &self,
+        buyer: &PrincipalId,
+        order: &Order,
+    ) -> Result<Option<Refusal>, Status> {
+        if let Some(Err(invalid)) = order.details.as_ref().map(|details| details.check()) {
+            return Ok(Some(invalid));
+        }
+        for (k, drawing) in drawings_of(order).iter().enumerate() {
+            if !self.drawing_store()?.has(buyer, drawing).await? {
+                let field = format!("order.details.drawings[{k}]");
+                let accepted = "a file that you have uploaded; upload it again (in a cluster, all nodes need one `drawings` store)";
+                return Ok(Some(Refusal::invalid(Reason::InvalidField, &field, &drawing.name, accepted)));
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn drawings_of(order: &Order) -> &[Drawing] {
+    order.details.as_ref().map_or(&[], |details| &details.drawings)
+}
+
+pub(super) async fn upload(
+    core: Core,
+    caller: Caller,
+    mut requests: Streaming<v1::UploadDrawingRequest>,
+) -> Result<v1::UploadDrawingResponse, Status> {
+    let first = crate::drawings::in_time(requests.message()).await??.unwrap_or_default();
+    let parts = stream::iter([Ok(first.part)]).chain(requests.map_ok(|request| request.part)).map(|part| {
+        let part = part?;
+        within("part (bytes)", part.len() as i64, 0, MESSAGE_BYTES_MAX as i64).map_err(|r| refused(&r))?;
+        Ok(part)
+    });
+    let parts: Content = Box::pin(parts);
+    Ok(v1::UploadDrawingResponse { drawing: Some(core.upload_drawing(&caller, &first.name, parts).await?) })
+}
+
+pub(super) async fn download(
+    core: Core,
+    caller: Caller,
+    request: v1::DownloadDrawingRequest,
+) -> Result<Answers<v1::DownloadDrawingResponse>, Status> {
+    let (drawing, content) = core.read_drawing(&caller, &request.booking_id, &request.sha256).await?;
+    let first = v1::DownloadDrawingResponse { drawing: Some(drawing), part: Bytes::new() };
+    Ok(Box::pin(
+        stream::iter([Ok(first)])
+            .chain(content.map_ok(|part| v1::DownloadDrawingResponse { drawing: None, part })),
+    ))
+}
+
+pub(super) async fn backup(
+    core: Core,
+    _caller: Caller,
+    _request: v1::BackupDrawingsRequest,
+) -> Result<Answers<v1::BackupDrawingsResponse>, Status> {
+    core.linearize().await?;
+    let files = stream::iter(referenced(&core.applied()))
+        .then(move |(owner, drawing)| backup_one(core.clone(), owner, drawing));
+    Ok(Box::pin(files.try_flatten()))
+}
+
+async fn backup_one(
+    core: Core,
+    owner: PrincipalId,
+    drawing: Drawing,
+) -> Result<Answers<v1::BackupDrawingsResponse>, Status> {
+    let content = core.drawing_store()?.get(&owner, &drawing).await?;
+    let first = v1::BackupDrawingsResponse {
+        owner: owner.to_string(),
+        drawing: Some(wire::drawing(&drawing)),
+        part: Bytes::new(),
+        missing: content.is_none(),
+    };
+    let parts = stream::iter(content)
+        .flatten()
+        .map_ok(|part| v1::BackupDrawingsResponse { part, ..Default::default() });
+    Ok(Box::pin(stream::iter([Ok(first)]).chain(parts)))
+}

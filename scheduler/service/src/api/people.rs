@@ -1,0 +1,188 @@
+//! `PeopleService`.
+
+use super::operations::path;
+use super::status::refused;
+use super::{Core, access, key, paged, password};
+use crate::wire::{people as wire, registry, required, unknown_enum};
+use millpool_alliance::people::{Credential, Person, login};
+use millpool_alliance::registry::Role;
+use millpool_alliance::{BookingId, Caller, Command, PrincipalId, Reason, Refusal, State};
+use millpool_proto::v1::{self, PersonAction};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tonic::Status;
+
+const INVITATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
+/// The company of operators and auditors, unless the invitation names another.
+const ALLIANCE: &str = "alliance";
+
+/// A new invitation and its secret.
+fn invitation(core: &Core) -> Result<(Credential, String), Status> {
+    let secret = access::fresh_token()?;
+    let expires_at = core.clock.now_s() + core.clock.stretch_s(INVITATION_LIFETIME);
+    Ok((Credential { sha256: access::hash(&secret), expires_at }, secret))
+}
+
+/// The person as stored now, and `secret` if it is their invitation's; a repeated request has made another.
+fn stored(core: &Core, login: &str, secret: String) -> (Option<v1::Person>, String) {
+    let (state, now) = (core.applied(), core.clock.now_s());
+    let person = state.people().get(login);
+    let is_open = person.and_then(|p| p.invitation).is_some_and(|open| open.sha256 == access::hash(&secret));
+    (person.map(|p| wire::person(&state, p, now)), if is_open { secret } else { String::new() })
+}
+
+pub(super) async fn invite(
+    core: Core,
+    caller: Caller,
+    request: v1::InvitePersonRequest,
+) -> Result<v1::InvitePersonResponse, Status> {
+    // The fingerprint is stored and is not a cryptographic hash, so the password stays out of it.
+    let body = v1::InvitePersonRequest { person: request.person.clone(), ..Default::default() };
+    let key = key(path::InvitePerson, &request.request_id, &body)?;
+    let mut person = read_person(request.person, core.clock.now_s()).map_err(|r| refused(&r))?;
+    let (credential, secret) = invitation(&core)?;
+    match request.password.as_str() {
+        "" => person.invitation = Some(credential),
+        initial => person.password_hash = password::hash("password", initial).await?,
+    }
+    let login = person.login.clone();
+    let outcome = core.execute(caller, key, Command::PutPerson(Box::new(person))).await?;
+    let (person, invitation) = stored(&core, &login, secret);
+    Ok(v1::InvitePersonResponse { header: Some(core.header(outcome.revision)), person, invitation })
+}
+
+fn read_person(asked: Option<v1::Person>, now: i64) -> Result<Person, Refusal> {
+    let asked = required("person", asked)?;
+    let role = registry::read_role(asked.role)?;
+    let company = match (role, asked.company_id.as_str()) {
+        (Role::Operator | Role::Auditor, "") => ALLIANCE,
+        (_, id) => id,
+    };
+    Ok(Person {
+        company: Some(wire::read_company("person.company_id", company)?),
+        company_name: asked.company_name.trim().to_owned(),
+        ..Person::new(login("person.login", &asked.login)?, asked.name.trim().to_owned(), role, now)
+    })
+}
+
+pub(super) async fn update(
+    core: Core,
+    caller: Caller,
+    request: v1::UpdatePersonRequest,
+) -> Result<v1::UpdatePersonResponse, Status> {
+    let body = v1::UpdatePersonRequest { request_id: String::new(), ..request.clone() };
+    let key = key(path::UpdatePerson, &request.request_id, &body)?;
+    let login = login("login", &request.login).map_err(|r| refused(&r))?;
+    let (credential, secret) = invitation(&core)?;
+    // A sign-in between the read and the write would make the write fail.
+    let turn = core.people_writes.lock().await;
+    core.linearize().await?;
+    let command = change(&core.applied(), &login, &request, credential);
+    let outcome = core.execute_if(caller, key, command).await?;
+    drop(turn);
+    let (person, invitation) = stored(&core, &login, secret);
+    Ok(v1::UpdatePersonResponse { header: Some(core.header(outcome.revision)), person, invitation })
+}
+
+fn change(
+    state: &State,
+    login: &str,
+    request: &v1::UpdatePersonRequest,
+    invitation: Credential,
+) -> Result<Command, Refusal> {
+    let old = Person::clone(state.people().get(login).ok_or_else(|| Refusal::unknown("login", login))?);
+    let wrong_status = |accepted| Err(Refusal::invalid(Reason::WrongStatus, "login", login, accepted));
+    let person = match (request.action(), old.company.is_some()) {
+        (PersonAction::Remove, _) => return Ok(Command::RemovePerson(old.login)),
+        (PersonAction::Approve, false) => Person { company: Some(approved_company(state, request)?), ..old },
+        (PersonAction::Approve, true) => {
+            return wrong_status("a person who has applied and is not approved yet");
+        }
+        (PersonAction::Unspecified, _) => {
+            return Err(unknown_enum(
+                "action",
+                request.action,
+                "approve, reset, sign out, disable, enable or remove",
+            ));
+        }
+        (_, false) => return wrong_status("an approved person; approve or remove an applicant"),
+        (PersonAction::Reset, _) => Person {
+            password_hash: String::new(),
+            oidc_subject: String::new(),
+            invitation: Some(invitation),
+            sessions: Vec::new(),
+            ..old
+        },
+        (PersonAction::SignOut, _) => Person { sessions: Vec::new(), ..old },
+        (PersonAction::Disable, _) => {
+            Person { disabled: true, sessions: Vec::new(), invitation: None, ..old }
+        }
+        (PersonAction::Enable, _) => Person { disabled: false, ..old },
+    };
+    Ok(Command::PutPerson(Box::new(person)))
+}
+
+/// The company that an applicant joins. An existing one must be meant: the applicant will see its bookings.
+fn approved_company(state: &State, request: &v1::UpdatePersonRequest) -> Result<PrincipalId, Refusal> {
+    let id = wire::read_company("company_id", &request.company_id)?;
+    let exists = state.buyers().get(&id).is_some()
+        || state.principals().get(&(Role::Buyer, id.clone())).is_some()
+        || state.bookings_of(&id, BookingId::numbered(0)).next().is_some();
+    match (exists, request.join_existing) {
+        (true, false) => {
+            let accepted = "a new id, or join_existing to add the person to that company";
+            Err(Refusal::invalid(Reason::AlreadyExists, "company_id", id, accepted))
+        }
+        (false, true) => Err(Refusal::unknown("company_id", id)),
+        _ => Ok(id),
+    }
+}
+
+pub(super) async fn list(
+    core: Core,
+    caller: Caller,
+    request: v1::ListPeopleRequest,
+) -> Result<v1::ListPeopleResponse, Status> {
+    let view = core.read(None).await?;
+    let (state, now) = (&view.state.0, core.clock.now_s());
+    let is_visible = |p: &&Arc<Person>| {
+        matches!(caller.role, Role::Operator | Role::Auditor)
+            || (p.role == caller.role && p.company.as_ref() == Some(&caller.id))
+    };
+    let (shown, next_page_token) =
+        paged(state.people().values().filter(is_visible), &request.page, |p| p.login.clone())?;
+    Ok(v1::ListPeopleResponse {
+        header: Some(core.header(view.revision)),
+        people: shown.into_iter().map(|p| wire::person(state, p, now)).collect(),
+        next_page_token,
+    })
+}
+
+pub(super) async fn put_buyer(
+    core: Core,
+    caller: Caller,
+    request: v1::PutBuyerRequest,
+) -> Result<v1::PutBuyerResponse, Status> {
+    let body = v1::PutBuyerRequest { request_id: String::new(), ..request.clone() };
+    let key = key(path::PutBuyer, &request.request_id, &body)?;
+    let buyer = required("buyer", request.buyer).and_then(wire::read_buyer).map_err(|r| refused(&r))?;
+    let outcome = core.execute(caller, key, Command::PutBuyer(buyer)).await?;
+    Ok(v1::PutBuyerResponse { header: Some(core.header(outcome.revision)) })
+}
+
+pub(super) async fn list_buyers(
+    core: Core,
+    _caller: Caller,
+    request: v1::ListBuyersRequest,
+) -> Result<v1::ListBuyersResponse, Status> {
+    let view = core.read(None).await?;
+    let state = &view.state.0;
+    let with_token =
+        state.principals().values().filter(|p| p.role == Role::Buyer).map(|p| (p.id.as_str(), ""));
+    let named = state.buyers().values().map(|buyer| (buyer.id.as_str(), buyer.name.as_str()));
+    let all: BTreeMap<&str, &str> = with_token.chain(named).collect();
+    let all = all.into_iter().map(|(id, name)| v1::Buyer { id: id.to_owned(), name: name.to_owned() });
+    let (buyers, next_page_token) = paged(all, &request.page, |buyer| buyer.id.clone())?;
+    Ok(v1::ListBuyersResponse { header: Some(core.header(view.revision)), buyers, next_page_token })
+}

@@ -1,0 +1,222 @@
+//! Where a request runs: on this node, or on the leader with retries through an election.
+
+use super::status::{self, failed, reason, reasons, refused};
+use super::{Core, IN_DOUBT, LEADER_WAIT, MESSAGE_BYTES_MAX, access, admin, forward};
+use crate::consensus::ForwardFailed;
+use crate::planner::Failure;
+use millpool_alliance::command::Caller;
+use millpool_alliance::refusal::within;
+use std::future::Future;
+use std::time::Duration;
+use tokio::time::Instant;
+use tonic::{Code, Request, Response, Status};
+
+/// How long a former leader's answer is waited for once another leads.
+const LAST_ANSWERS: Duration = Duration::from_millis(100);
+
+impl Core {
+    /// Answers here if this node leads, else passes the request on to the leader.
+    pub(super) async fn led<Q, A, F, Fut>(
+        &self,
+        path: &'static str,
+        request: Request<Q>,
+        local: F,
+    ) -> Result<Response<A>, Status>
+    where
+        Q: prost::Message + Clone + Default,
+        A: prost::Message + Default,
+        F: Fn(Core, Caller, Q) -> Fut,
+        Fut: Future<Output = Result<A, Status>>,
+    {
+        let begun = Instant::now();
+        let caller = self.admit(path, request.metadata()).await?;
+        let token = access::token_of(request.metadata());
+        let was_tried = request.metadata().contains_key(IN_DOUBT);
+        let message = request.into_inner();
+        check_length(&message)?;
+        let answer = self.on_leader(path, (&caller, token), was_tried, message, local).await;
+        observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
+        answer.map(Response::new)
+    }
+
+    /// Runs an admitted request on the leader, and retries through an election.
+    pub(super) async fn on_leader<Q, A, F, Fut>(
+        &self,
+        path: &'static str,
+        admitted: (&Caller, Option<[u8; 32]>),
+        was_tried: bool,
+        message: Q,
+        local: F,
+    ) -> Result<A, Status>
+    where
+        Q: prost::Message + Clone + Default,
+        A: prost::Message + Default,
+        F: Fn(Core, Caller, Q) -> Fut,
+        Fut: Future<Output = Result<A, Status>>,
+    {
+        let begun = Instant::now();
+        let mut in_doubt = false;
+        loop {
+            let core = Core { planner: self.planner.doubting(was_tried || in_doubt), ..self.clone() };
+            let answer = core.led_once(path, admitted, &message, &local).await;
+            match &answer {
+                // Look again who leads.
+                Err(status) if begun.elapsed() < LEADER_WAIT && may_repeat(path, status) => {
+                    in_doubt |= unknown(status);
+                    tokio::time::sleep(Duration::from_millis(50)).await;
+                }
+                _ => break as_known(in_doubt, answer),
+            }
+        }
+    }
+
+    async fn led_once<Q, A, F, Fut>(
+        &self,
+        path: &'static str,
+        (caller, token): (&Caller, Option<[u8; 32]>),
+        message: &Q,
+        local: &F,
+    ) -> Result<A, Status>
+    where
+        Q: prost::Message + Clone + Default,
+        A: prost::Message + Default,
+        F: Fn(Core, Caller, Q) -> Fut,
+        Fut: Future<Output = Result<A, Status>>,
+    {
+        let leadership = self.consensus.leadership();
+        match leadership.leader {
+            _ if leadership.is_ready => local(self.clone(), caller.clone(), message.clone()).await,
+            Some(leader) if leader.node_id != self.consensus.node_id() => {
+                let request = forward::request(caller, token, path, message, self.planner.in_doubt());
+                // Only what may be asked again is given up where the leader has been succeeded.
+                let succeeded = async {
+                    match admin::WITHOUT_ID.contains(&path) {
+                        true => std::future::pending().await,
+                        false => self.consensus.succeeded(leader.node_id).await,
+                    }
+                    // One that has handed over in good order still answers what it has done.
+                    tokio::time::sleep(LAST_ANSWERS).await;
+                };
+                tokio::select! {
+                    answer = self.consensus.forward(leader.node_id, request) => match answer {
+                        Ok(response) => forward::read_response(response),
+                        Err(ForwardFailed::Unknown { .. }) => Err(status::failure(Failure::Unknown)),
+                        Err(e) => Err(failed(Code::Unavailable, reasons::NO_LEADER, e.to_string(), &[])),
+                    },
+                    () = succeeded => Err(status::failure(Failure::Unknown)),
+                }
+            }
+            _ => Err(failed(Code::Unavailable, reasons::NO_LEADER, "nobody leads at the moment", &[])),
+        }
+    }
+
+    /// Answers a read on this node.
+    pub(super) async fn local<Q, A, F, Fut>(
+        &self,
+        path: &'static str,
+        request: Request<Q>,
+        local: F,
+    ) -> Result<Response<A>, Status>
+    where
+        Q: prost::Message,
+        F: FnOnce(Core, Caller, Q) -> Fut,
+        Fut: Future<Output = Result<A, Status>>,
+    {
+        let checked = |core, caller, message: Q| async move {
+            check_length(&message)?;
+            local(core, caller, message).await
+        };
+        self.admitted(path, request, checked).await
+    }
+
+    /// Runs a request of any kind on this node, if its caller may make it.
+    pub(super) async fn admitted<Q, A, F, Fut>(
+        &self,
+        path: &'static str,
+        request: Request<Q>,
+        local: F,
+    ) -> Result<Response<A>, Status>
+    where
+        F: FnOnce(Core, Caller, Q) -> Fut,
+        Fut: Future<Output = Result<A, Status>>,
+    {
+        let begun = Instant::now();
+        let (metadata, _, message) = request.into_parts();
+        let caller = self.admit(path, &metadata).await?;
+        let core = Core { session: access::session_of(&metadata), ..self.clone() };
+        let standing = core.standing(&caller);
+        let answer = local(core, caller, message).await;
+        // By now this node may have learnt that the caller's access was taken away.
+        let answer = answer.and_then(|answer| self.still_admits(&standing).map(|()| answer));
+        observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
+        answer.map(Response::new)
+    }
+}
+
+fn check_length(message: &impl prost::Message) -> Result<(), Status> {
+    let (bytes, most) = (message.encoded_len() as i64, MESSAGE_BYTES_MAX as i64);
+    within("request (bytes)", bytes, 0, most).map_err(|refusal| refused(&refusal))
+}
+
+/// Nothing was done because nobody led, or somebody else: safe to try again at once.
+fn leaderless(status: &Status) -> bool {
+    matches!(reason(status).as_deref(), Some(reasons::NOT_LEADER | reasons::NO_LEADER))
+}
+
+/// With these a request is turned away before anybody looks whether it was done before.
+const UNSEEN: [&str; 3] = [reasons::OVERLOADED, reasons::STOPPING, reasons::UNAUTHENTICATED];
+
+/// An answer in the light of an earlier attempt: where nothing was done now, and nobody has looked whether it was done
+/// before, a request that was in doubt still is.
+fn as_known<A>(in_doubt: bool, answer: Result<A, Status>) -> Result<A, Status> {
+    answer.map_err(|status| {
+        let reason = reason(&status);
+        let not_looked =
+            leaderless(&status) || reason.as_deref().is_some_and(|reason| UNSEEN.contains(&reason));
+        if in_doubt && not_looked { status::failure(Failure::Unknown) } else { status }
+    })
+}
+
+/// The leader fell silent: what was asked may have been done.
+fn unknown(status: &Status) -> bool {
+    reason(status).as_deref() == Some(reasons::OUTCOME_UNKNOWN)
+}
+
+/// Whether asking again cannot do a thing twice: nothing was done, or whatever was done is found again by its request
+/// id, which all requests but a few have.
+fn may_repeat(path: &str, status: &Status) -> bool {
+    leaderless(status) || unknown(status) && !admin::WITHOUT_ID.contains(&path)
+}
+
+pub(super) fn observe(path: &'static str, begun: Instant, code: Code) {
+    let seconds = begun.elapsed().as_secs_f64();
+    metrics::histogram!("millpool_rpc_seconds", "path" => path).record(seconds);
+    metrics::counter!("millpool_rpc_total", "path" => path, "code" => format!("{code:?}")).increment(1);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::{Reason, Refusal};
+
+    #[test]
+    fn what_was_in_doubt_stays_in_doubt_until_somebody_has_looked() {
+        let told = |in_doubt, failure| {
+            let status = as_known::<()>(in_doubt, Err(status::failure(failure))).unwrap_err();
+            reason(&status).unwrap()
+        };
+        for failure in [Failure::NotLeader { leader: None }, Failure::Overloaded, Failure::Stopped] {
+            assert_eq!(told(true, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
+            assert_ne!(told(false, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
+        }
+        let unseen = || Err(failed(Code::Unauthenticated, reasons::UNAUTHENTICATED, "expired", &[]));
+        let told_of = |in_doubt| reason(&as_known::<()>(in_doubt, unseen()).unwrap_err()).unwrap();
+        assert_eq!(
+            (told_of(true).as_str(), told_of(false).as_str()),
+            (reasons::OUTCOME_UNKNOWN, reasons::UNAUTHENTICATED)
+        );
+        // A refusal has been looked into: the planner knows what was done under the request's id.
+        let refused = Failure::Refused(Refusal::because(Reason::NoCapacity, "nothing fits"));
+        assert_eq!(told(true, refused), Reason::NoCapacity.code());
+    }
+}

@@ -1,0 +1,124 @@
+//! `ShopFloorService`: dispatch lists, jobs and manual reports. The agent's health is in `agent_faults.rs`.
+
+use super::booking::read_id;
+use super::capacity::sees_plant;
+use super::operations::path;
+use super::plant::check_visible;
+use super::status::refused;
+use super::{Core, key};
+use crate::wire::{agent, booking as wire, required};
+use millpool_alliance::command::{Event, Happening};
+use millpool_alliance::{
+    Booking, BookingId, Caller, Command, PlantId, Refusal, State, Status as BookingStatus, Step, price,
+};
+use millpool_proto::v1::{self, agent_event::What, report_work_request::Report};
+use std::collections::BTreeSet;
+use tonic::Status;
+
+/// The steps of a lot, with their indices, that the caller's plants have to do or have done.
+pub(super) fn assigned_steps<'a>(
+    state: &'a State,
+    caller: &'a Caller,
+    lot: &'a Booking,
+) -> impl Iterator<Item = usize> + 'a {
+    let is_ordered = matches!(lot.status, BookingStatus::Confirmed | BookingStatus::Completed);
+    let is_own = move |step: &Step| {
+        let station = step.place.as_ref().and_then(|place| state.stations().get(&place.machine));
+        station.is_some_and(|station| sees_plant(state, caller, &station.machine.plant))
+    };
+    (0..lot.steps.len()).filter(move |k| is_ordered && is_own(&lot.steps[*k]))
+}
+
+/// A lot as its plants see it; None if the caller has no work on it.
+fn job(state: &State, caller: &Caller, id: &BookingId) -> Option<v1::Job> {
+    let lot = state.bookings().get(id)?;
+    let assignments: Vec<_> =
+        assigned_steps(state, caller, lot).filter_map(|k| wire::lot_assignment(state, lot, k)).collect();
+    (!assignments.is_empty()).then(|| v1::Job {
+        booking_id: id.to_string(),
+        buyer_id: lot.buyer.to_string(),
+        buyer_name: state.buyers().get(&lot.buyer).map(|buyer| buyer.name.clone()).unwrap_or_default(),
+        order: Some(v1::Order { budget_fen: 0, excluded_plants: Vec::new(), ..wire::order(&lot.order) }),
+        assignments,
+        promised_by_s: lot.promise.by,
+        status: wire::status(lot.status).into(),
+    })
+}
+
+pub(super) async fn get_dispatch_list(
+    core: Core,
+    caller: Caller,
+    request: v1::GetDispatchListRequest,
+) -> Result<v1::GetDispatchListResponse, Status> {
+    let plant = PlantId::parse(&request.plant_id).map_err(|r| refused(&r))?;
+    let view = core.read(request.consistency).await?;
+    let state = view.state.0.as_of(core.clock.now_s());
+    check_visible(&state, &caller, "plant_id", &plant).map_err(|r| refused(&r))?;
+    let list = agent::dispatch_list(&state, &plant);
+    let items = list.items.iter().chain(&list.overtaken);
+    let lots: BTreeSet<BookingId> =
+        items.filter_map(|item| BookingId::parse(&item.booking_id).ok()).collect();
+    let jobs = lots.iter().filter_map(|id| job(&state, &caller, id)).collect();
+    Ok(v1::GetDispatchListResponse { header: Some(core.header(view.revision)), list: Some(list), jobs })
+}
+
+pub(super) async fn get_job(
+    core: Core,
+    caller: Caller,
+    request: v1::GetJobRequest,
+) -> Result<v1::GetJobResponse, Status> {
+    let id = read_id(&request.booking_id)?;
+    let view = core.read(request.consistency).await?;
+    let job = job(&view.state.0, &caller, &id).ok_or_else(|| refused(&Refusal::unknown_booking(&id)))?;
+    Ok(v1::GetJobResponse { header: Some(core.header(view.revision)), job: Some(job) })
+}
+
+pub(super) async fn report_work(
+    core: Core,
+    caller: Caller,
+    request: v1::ReportWorkRequest,
+) -> Result<v1::ReportWorkResponse, Status> {
+    let body = v1::ReportWorkRequest { request_id: String::new(), ..request.clone() };
+    let key = key(path::ReportWork, &request.request_id, &body)?;
+    let mut event = read_report(body).map_err(|r| refused(&r))?;
+    core.consensus.look(|view| model_energy(&view.state.0, &mut event));
+    let command = Command::ReportManually { machine: event.machine, what: event.what };
+    let outcome = core.execute(caller, key, command).await?;
+    Ok(v1::ReportWorkResponse { header: Some(core.header(outcome.revision)) })
+}
+
+/// Reads a report, without the fields that only an agent can know.
+fn read_report(request: v1::ReportWorkRequest) -> Result<Event, Refusal> {
+    let what = match required("report", request.report)? {
+        Report::Started(started) => What::OperationStarted(started),
+        Report::Progress(progress) => {
+            What::OperationProgress(v1::OperationProgress { left_s: 0, left_at_s: 0, ..progress })
+        }
+        Report::Finished(finished) => What::OperationFinished(v1::OperationFinished {
+            measured_s: 0,
+            energy_wh: 0,
+            energy_measured: false,
+            ..finished
+        }),
+        Report::Scrapped(scrapped) => What::OperationScrapped(scrapped),
+        Report::Down(down) => What::MachineDown(v1::MachineDown { is_over: false, ..down }),
+        Report::Up(up) => What::MachineUp(up),
+    };
+    agent::read_event(v1::AgentEvent {
+        machine_id: request.machine_id,
+        what: Some(what),
+        ..Default::default()
+    })
+}
+
+fn model_energy(state: &State, event: &mut Event) {
+    let Happening::Finished { booking, operation, energy_wh, .. } = &mut event.what else { return };
+    let (Some(lot), Some(station)) = (state.bookings().get(&*booking), state.stations().get(&event.machine))
+    else {
+        return;
+    };
+    if let Some(wanted) = lot.order.route.get(*operation as usize) {
+        *energy_wh =
+            price::reckon(wanted, lot.pieces_for(*operation), &station.machine).energy_wh.unsigned_abs();
+    }
+}

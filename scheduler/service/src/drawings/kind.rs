@@ -1,0 +1,41 @@
+//! File types of drawings, recognised by their first bytes.
+
+/// How many bytes [`media_type`] needs.
+pub(super) const HEAD_BYTES: usize = 4096;
+
+/// The media type that a file's name and content agree on, if it is a drawing's. Any image may have any image ending, because
+/// phones and chat programs rename them freely.
+pub fn media_type(name: &str, head: &[u8]) -> Option<&'static str> {
+    let head = &head[..head.len().min(HEAD_BYTES)];
+    let has = |text: &[u8]| head.windows(text.len()).any(|window| window == text);
+    match name.rsplit_once('.')?.1.to_ascii_lowercase().as_str() {
+        "pdf" => has(b"%PDF-").then_some("application/pdf"),
+        "step" | "stp" => has(b"ISO-10303-21").then_some("model/step"),
+        "dxf" => (has(b"SECTION") || has(b"AutoCAD Binary DXF")).then_some("image/vnd.dxf"),
+        _ => match head {
+            [0x89, b'P', b'N', b'G', ..] => Some("image/png"),
+            [0xff, 0xd8, 0xff, ..] => Some("image/jpeg"),
+            [b'G', b'I', b'F', b'8', ..] => Some("image/gif"),
+            [b'R', b'I', b'F', b'F', _, _, _, _, b'W', b'E', b'B', b'P', ..] => Some("image/webp"),
+            [b'B', b'M', ..] => Some("image/bmp"),
+            [b'I', b'I', 42, 0, ..] | [b'M', b'M', 0, 42, ..] => Some("image/tiff"),
+            _ => None,
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_content_must_be_what_the_name_says() {
+        assert_eq!(media_type("法兰.PDF", b"%PDF-1.7"), Some("application/pdf"));
+        assert_eq!(media_type("a.stp", b"\xef\xbb\xbfISO-10303-21;"), Some("model/step"));
+        assert_eq!(media_type("a.dxf", b"  0\r\nSECTION\r\n"), Some("image/vnd.dxf"));
+        assert_eq!(media_type("a.png", b"\xff\xd8\xff\xe0"), Some("image/jpeg"));
+        for name in ["a.pdf", "a.step", "a.dxf", "a.png", "a"] {
+            assert_eq!(media_type(name, b"<svg onload=alert(1)>"), None, "{name}");
+        }
+    }
+}

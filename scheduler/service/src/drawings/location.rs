@@ -1,0 +1,80 @@
+//! Where drawings are kept: a folder, or a bucket of an S3-compatible server.
+
+use object_store::aws::AmazonS3Builder;
+use object_store::local::LocalFileSystem;
+use object_store::path::Path as Key;
+use object_store::prefix::PrefixStore;
+use object_store::{ClientOptions, ObjectStore, RetryConfig};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Where drawings are kept.
+#[derive(Clone)]
+pub enum Location {
+    /// A folder, which is created with the first upload.
+    Folder(PathBuf),
+    /// A bucket.
+    S3(Bucket),
+}
+
+/// A bucket of an S3-compatible server. Credentials are always explicit: no instance metadata service is asked.
+#[derive(Clone)]
+pub struct Bucket {
+    /// Its name.
+    pub name: String,
+    /// What every key begins with; may be empty.
+    pub prefix: String,
+    /// The server's URL. If its host begins with the bucket's name, virtual-hosted requests are used.
+    pub endpoint: String,
+    /// The region that requests are signed for.
+    pub region: String,
+    /// The access key id.
+    pub access_key: String,
+    /// The secret access key.
+    pub secret_key: String,
+}
+
+impl Location {
+    pub(super) fn open(&self) -> Result<Arc<dyn ObjectStore>, Box<dyn std::error::Error + Send + Sync>> {
+        match self {
+            Location::Folder(folder) => {
+                let mut root = PathBuf::new();
+                // An object key has no `..`.
+                for part in std::path::absolute(folder)?.components() {
+                    root.push(part);
+                    root = root.canonicalize().unwrap_or(root);
+                }
+                Ok(Arc::new(PrefixStore::new(
+                    LocalFileSystem::new().with_fsync(true),
+                    Key::from_absolute_path(root)?,
+                )))
+            }
+            Location::S3(bucket) => {
+                // It fails only if a provider is installed already.
+                let _ = rustls::crypto::ring::default_provider().install_default();
+                let host = bucket.endpoint.split_once("://").map_or("", |(_, host)| host);
+                // The timeout covers a whole download, which a slow client draws out.
+                let options = ClientOptions::new()
+                    .with_allow_http(bucket.endpoint.starts_with("http://"))
+                    .with_timeout_disabled()
+                    .with_read_timeout(Duration::from_secs(30));
+                let store = AmazonS3Builder::new()
+                    .with_client_options(options)
+                    .with_retry(RetryConfig {
+                        max_retries: 3,
+                        retry_timeout: Duration::from_secs(10),
+                        ..Default::default()
+                    })
+                    .with_bucket_name(&bucket.name)
+                    .with_endpoint(&bucket.endpoint)
+                    .with_virtual_hosted_style_request(host.starts_with(&format!("{}.", bucket.name)))
+                    .with_region(&bucket.region)
+                    .with_access_key_id(&bucket.access_key)
+                    .with_secret_access_key(&bucket.secret_key)
+                    .build()?;
+                Ok(Arc::new(PrefixStore::new(store, bucket.prefix.as_str())))
+            }
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! The content of drawings, in an object store under `OWNER/SHA256`.
+//!
+//! The owner is part of the key, so a company cannot attach or read another's file by knowing its hash. Nothing is ever deleted.
+
+mod kind;
+mod location;
+
+pub use kind::media_type;
+pub use location::{Bucket, Location};
+
+use crate::api::{failed, reasons, refused};
+use bytes::Bytes;
+use futures::stream::BoxStream;
+use futures::{Stream, StreamExt as _, TryStreamExt as _};
+use millpool_alliance::details::{DRAWING_BYTES_MAX, Drawing};
+use millpool_alliance::program::Sha256;
+use millpool_alliance::{PrincipalId, Reason, Refusal, State};
+use object_store::buffered::BufWriter;
+use object_store::path::Path as Key;
+use object_store::{ObjectStore, ObjectStoreExt as _};
+use sha2::Digest as _;
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, SystemTime};
+use tokio::fs::File;
+use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _, AsyncWriteExt as _};
+use tokio::sync::Semaphore;
+use tonic::{Code, Status};
+
+/// Most bytes that one company stores in 24 hours.
+const DAILY_BYTES_MAX: u64 = 2 << 30;
+/// Most uploads of one company that a node receives at once; further ones wait.
+const UPLOADS_MAX: usize = 4;
+/// An upload that sends nothing for this long is given up.
+const IDLE_MAX: Duration = Duration::from_secs(30);
+/// Largest part of a download, bytes.
+const PART_BYTES_MAX: usize = 256 << 10;
+
+/// The bytes of a file, in parts.
+pub type Content = BoxStream<'static, Result<Bytes, Status>>;
+
+/// The object store for drawings.
+pub struct DrawingStore {
+    store: Arc<dyn ObjectStore>,
+    /// Where an upload waits until its hash is known.
+    spool: PathBuf,
+    uploads: Mutex<BTreeMap<PrincipalId, Arc<Semaphore>>>,
+}
+
+impl DrawingStore {
+    /// Opens the store without contacting it. `spool` is an existing folder for temporary files.
+    pub fn open(location: &Location, spool: PathBuf) -> Result<Self, String> {
+        Ok(DrawingStore {
+            store: location.open().map_err(|e| e.to_string())?,
+            spool,
+            uploads: Mutex::default(),
+        })
+    }
+
+    /// Stores an upload. One that is too large or not a drawing is refused as soon as that shows.
+    pub async fn put(
+        &self,
+        owner: &PrincipalId,
+        name: &str,
+        parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
+    ) -> Result<Drawing, Status> {
+        let uploads = {
+            let mut all = self.uploads.lock().unwrap_or_else(PoisonError::into_inner);
+            all.entry(owner.clone()).or_insert_with(|| Arc::new(Semaphore::new(UPLOADS_MAX))).clone()
+        };
+        let _turn = uploads.acquire().await;
+        self.check_daily_quota(owner).await?;
+        let (drawing, file) = self.receive(name, parts).await?;
+        self.write(owner, &drawing, file).await?;
+        Ok(drawing)
+    }
+
+    /// Copies a file of a backup into the store. Returns false if it is not the drawing's content.
+    pub async fn restore(
+        &self,
+        owner: &PrincipalId,
+        drawing: &Drawing,
+        mut file: File,
+    ) -> Result<bool, Status> {
+        let (mut hasher, mut buffer) = (sha2::Sha256::new(), vec![0; PART_BYTES_MAX]);
+        while let length @ 1.. = file.read(&mut buffer).await.map_err(unavailable)? {
+            hasher.update(&buffer[..length]);
+        }
+        if Sha256(hasher.finalize().into()) != drawing.sha256 {
+            return Ok(false);
+        }
+        self.write(owner, drawing, file).await.map(|()| true)
+    }
+
+    /// Whether the store has this drawing of `owner`.
+    pub async fn has(&self, owner: &PrincipalId, drawing: &Drawing) -> Result<bool, Status> {
+        Ok(found(self.store.head(&key(owner, drawing)).await)?.is_some_and(|meta| meta.size == drawing.bytes))
+    }
+
+    /// A drawing's content; None if the store lacks it. Damaged content ends in an error instead of its last part.
+    pub async fn get(&self, owner: &PrincipalId, drawing: &Drawing) -> Result<Option<Content>, Status> {
+        let object = found(self.store.get(&key(owner, drawing)).await)?;
+        let Some(object) = object.filter(|object| object.meta.size == drawing.bytes) else { return Ok(None) };
+        let (sha256, mut left, mut hasher) = (drawing.sha256, drawing.bytes, sha2::Sha256::new());
+        let checked = object.into_stream().map(move |part| {
+            let part = part.map_err(unavailable)?;
+            hasher.update(&part);
+            left = left.saturating_sub(part.len() as u64);
+            if left == 0 && Sha256(hasher.clone().finalize().into()) != sha256 {
+                return Err(unavailable(format!("the content of {sha256} is damaged")));
+            }
+            let pieces: Vec<_> = part.chunks(PART_BYTES_MAX).map(|piece| Ok(part.slice_ref(piece))).collect();
+            Ok(futures::stream::iter(pieces))
+        });
+        Ok(Some(Box::pin(checked.try_flatten())))
+    }
+
+    async fn receive(
+        &self,
+        name: &str,
+        mut parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
+    ) -> Result<(Drawing, File), Status> {
+        let mut file = File::from_std(tempfile::tempfile_in(&self.spool).map_err(unavailable)?);
+        let (mut hasher, mut head, mut bytes) = (sha2::Sha256::new(), Vec::new(), 0);
+        while let Some(part) = in_time(parts.try_next()).await?? {
+            bytes += part.len() as u64;
+            check_length(bytes)?;
+            if head.len() < kind::HEAD_BYTES {
+                head.extend(part.iter().take(kind::HEAD_BYTES));
+                if head.len() >= kind::HEAD_BYTES {
+                    check_kind(name, &head)?;
+                }
+            }
+            hasher.update(&part);
+            file.write_all(&part).await.map_err(unavailable)?;
+        }
+        check_kind(name, &head)?;
+        file.flush().await.map_err(unavailable)?;
+        Ok((Drawing { sha256: Sha256(hasher.finalize().into()), name: name.to_owned(), bytes }, file))
+    }
+
+    /// Writes even if the key exists, so that uploading again repairs a damaged object.
+    async fn write(&self, owner: &PrincipalId, drawing: &Drawing, mut file: File) -> Result<(), Status> {
+        let mut writer = BufWriter::new(self.store.clone(), key(owner, drawing)).with_max_concurrency(2);
+        file.rewind().await.map_err(unavailable)?;
+        let mut reader = tokio::io::BufReader::with_capacity(1 << 20, file);
+        if let Err(error) = tokio::io::copy_buf(&mut reader, &mut writer).await {
+            let _ = writer.abort().await;
+            return Err(unavailable(error));
+        }
+        writer.shutdown().await.map_err(unavailable)
+    }
+
+    async fn check_daily_quota(&self, owner: &PrincipalId) -> Result<(), Status> {
+        let yesterday = SystemTime::now() - Duration::from_secs(86_400);
+        let (mut objects, mut bytes) = (self.store.list(Some(&Key::from(owner.as_str()))), 0);
+        while let Some(object) = objects.try_next().await.map_err(unavailable)? {
+            if SystemTime::from(object.last_modified) > yesterday {
+                bytes += object.size;
+            }
+        }
+        if bytes < DAILY_BYTES_MAX {
+            return Ok(());
+        }
+        let message =
+            "your company has uploaded 2 GB of drawings within 24 hours, which is the limit; try again later";
+        Err(failed(
+            Code::ResourceExhausted,
+            reasons::THROTTLED,
+            message,
+            &[("retry_after_s", "3600".to_owned())],
+        ))
+    }
+}
+
+/// Every drawing that a booking refers to, once, with its owner.
+pub fn referenced(state: &State) -> Vec<(PrincipalId, Drawing)> {
+    let mut all = BTreeMap::new();
+    for booking in state.bookings().values() {
+        for drawing in booking.order.details.iter().flat_map(|details| &details.drawings) {
+            all.insert((&booking.buyer, drawing.sha256), drawing);
+        }
+    }
+    all.into_iter().map(|((owner, _), drawing)| (owner.clone(), drawing.clone())).collect()
+}
+
+/// Refuses a file that is over the limit.
+pub fn check_length(bytes: u64) -> Result<(), Status> {
+    if bytes <= DRAWING_BYTES_MAX {
+        return Ok(());
+    }
+    let accepted =
+        format!("at most {DRAWING_BYTES_MAX} (100 MB); split the drawing, or export it with less detail");
+    Err(refused(&Refusal::invalid(Reason::InvalidField, "file (bytes)", bytes, &accepted)))
+}
+
+fn check_kind(name: &str, head: &[u8]) -> Result<(), Status> {
+    let accepted = "a PDF, STEP, DXF or image file whose content matches its ending; export it again";
+    media_type(name, head)
+        .map(drop)
+        .ok_or_else(|| refused(&Refusal::invalid(Reason::InvalidField, "file", name, accepted)))
+}
+
+/// The next part of an upload, unless it stalls.
+pub(crate) async fn in_time<T>(next: impl Future<Output = T>) -> Result<T, Status> {
+    tokio::time::timeout(IDLE_MAX, next)
+        .await
+        .map_err(|_| Status::deadline_exceeded("the upload stalled; send it again"))
+}
+
+fn key(owner: &PrincipalId, drawing: &Drawing) -> Key {
+    Key::from(format!("{owner}/{}", drawing.sha256))
+}
+
+fn found<T>(result: object_store::Result<T>) -> Result<Option<T>, Status> {
+    match result {
+        Err(object_store::Error::NotFound { .. }) => Ok(None),
+        result => result.map(Some).map_err(unavailable),
+    }
+}
+
+/// The cause names paths and servers, so it goes to the log and not to the client.
+fn unavailable(cause: impl Display) -> Status {
+    tracing::error!(%cause, "the store for drawings failed");
+    let message =
+        "the store for drawings failed; try again, or ask the operator to look at the coordinator's log";
+    failed(Code::Unavailable, reasons::STORAGE_UNAVAILABLE, message, &[])
+}

@@ -1,0 +1,113 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { DescService } from '@bufbuild/protobuf';
+import { type Client, createClient, type Interceptor } from '@connectrpc/connect';
+import { createConnectTransport } from '@connectrpc/connect-web';
+import { expect } from '@playwright/test';
+import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
+
+/** The folder with the binaries under test. */
+export const BIN = resolve(process.env.MILLPOOL_BIN ?? '../target/release');
+
+export async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
+
+export interface Node {
+  url: string;
+  /** The gRPC listener, HOST:PORT. */
+  address: string;
+  args: string[];
+  process?: ChildProcess;
+}
+
+interface Options {
+  /** One node has real tokens. Three run with --insecure-dev, which needs no certificates; sessions are real in both. */
+  nodes?: 1 | 3;
+  /** Run a single node with --insecure-dev too, as a fast clock needs. */
+  insecureDev?: boolean;
+  args?: (url: string) => string[];
+}
+
+/** Real coordinators on free ports, in a temporary folder. */
+export class Cluster {
+  readonly folder = mkdtempSync(join(tmpdir(), 'millpool-e2e-'));
+  nodes: Node[] = [];
+  operatorToken = 'operator';
+
+  static async start({ nodes = 1, insecureDev = nodes > 1, args }: Options = {}): Promise<Cluster> {
+    const cluster = new Cluster();
+    const ports = await freePorts(4 * nodes);
+    const at = (node: number, listener: number) => `127.0.0.1:${ports[4 * node + listener]}`;
+    const indices = Array.from({ length: nodes }, (_, node) => node);
+    const members = indices.map((node) => `${node + 1}=${at(node, 1)}/${at(node, 0)}`).join(',');
+    cluster.nodes = indices.map((node) => ({
+      url: `http://${at(node, 3)}`,
+      address: at(node, 0),
+      args: [
+        ...['--node-id', `${node + 1}`, '--data-dir', join(cluster.folder, `node-${node + 1}`)],
+        ...['--public-listen', at(node, 0), '--peer-listen', at(node, 1), '--metrics-listen', at(node, 2)],
+        ...['--web-listen', at(node, 3), '--drawings', join(cluster.folder, 'drawings'), '--optimise-for-ms', '200'],
+        ...(nodes === 1 ? ['--single'] : ['--initial-cluster', members]),
+        ...(insecureDev ? ['--insecure-dev'] : []),
+        ...(args?.(`http://${at(node, 3)}`) ?? []),
+      ],
+    }));
+    indices.forEach((node) => cluster.startNode(node));
+    await expect(async () => {
+      if (!insecureDev)
+        cluster.operatorToken = readFileSync(join(cluster.folder, 'node-1/operator.token'), 'utf8').trim();
+      for (const node of indices) {
+        const status = await cluster.client(AdminService, cluster.operatorToken, node).getStatus({});
+        expect([status.leaderId > 0, status.format]).toEqual([true, status.formatMax]);
+      }
+    }).toPass({ timeout: 60_000, intervals: [100] });
+    return cluster;
+  }
+
+  /** The first node's web listener. */
+  get url(): string {
+    return this.nodes[0].url;
+  }
+
+  startNode(index: number): void {
+    const log = openSync(join(this.folder, `node-${index + 1}.log`), 'a');
+    const child = spawn(join(BIN, 'millpool-scheduler'), this.nodes[index].args, { stdio: ['ignore', log, log] });
+    this.nodes[index].process = child;
+    process.once('exit', () => child.kill('SIGKILL'));
+  }
+
+  async kill(index: number): Promise<void> {
+    const child = this.nodes[index].process;
+    this.nodes[index].process = undefined;
+    if (child?.kill('SIGKILL')) await once(child, 'exit');
+  }
+
+  /** The leader's index, as a running node knows it. */
+  async leader(): Promise<number> {
+    const running = this.nodes.findIndex((node) => node.process);
+    return Number((await this.client(AdminService, this.operatorToken, running).getStatus({})).leaderId) - 1;
+  }
+
+  /** A client of the HTTP API; the operator's unless a token is given. */
+  client<S extends DescService>(service: S, token = this.operatorToken, node = 0): Client<S> {
+    const authorize: Interceptor = (next) => (request) => {
+      request.header.set('authorization', `Bearer ${token}`);
+      return next(request);
+    };
+    return createClient(service, createConnectTransport({ baseUrl: this.nodes[node].url, interceptors: [authorize] }));
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.nodes.map((_, index) => this.kill(index)));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}

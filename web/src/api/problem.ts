@@ -1,0 +1,45 @@
+import { Code, ConnectError } from '@connectrpc/connect';
+
+/** A refusal or failure, from the ErrorInfo detail of its error. */
+export interface Problem {
+  code: Code;
+  /** As in common.proto, without REASON_. OFFLINE if no node responded; empty if the server gave none. */
+  reason: string;
+  /** In English. */
+  message: string;
+  /** The API's path of the field at fault, such as `order.route[0].setup_s`; may be empty. */
+  field: string;
+  value: string;
+  accepted: string;
+  metadata: Record<string, string>;
+}
+
+interface ErrorInfo {
+  reason?: string;
+  metadata?: Record<string, string>;
+}
+
+export function problemOf(thrown: unknown): Problem {
+  const error = ConnectError.from(thrown);
+  const detail = error.details.find((any) => 'type' in any && any.type === 'google.rpc.ErrorInfo');
+  const info = (detail && 'debug' in detail ? detail.debug : undefined) as ErrorInfo | undefined;
+  const metadata = info?.metadata ?? {};
+  // fetch rejects with a TypeError; a proxy in front of a dead node responds 502 to 504.
+  const isOffline = thrown instanceof TypeError || error.cause instanceof TypeError || error.code === Code.Unavailable;
+  return {
+    code: error.code,
+    reason: info?.reason ?? (isOffline ? 'OFFLINE' : ''),
+    message: error.rawMessage,
+    field: metadata.field ?? '',
+    value: metadata.value ?? '',
+    accepted: metadata.accepted ?? '',
+    metadata,
+  };
+}
+
+const TRANSIENT = ['OFFLINE', 'NO_LEADER', 'NOT_LEADER', 'OVERLOADED', 'STOPPING', 'OUTCOME_UNKNOWN'];
+
+/** Whether the same request may succeed later, and may already have been applied. */
+export function isTransient(problem: Problem): boolean {
+  return TRANSIENT.includes(problem.reason);
+}

@@ -1,0 +1,3 @@
+export default function Account(): null {
+  return null;
+}

@@ -1,0 +1,3 @@
+export default function PublicPages(): null {
+  return null;
+}

@@ -1,0 +1,3 @@
+export default function SignInAgain(): null {
+  return null;
+}

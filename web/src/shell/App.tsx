@@ -1,0 +1,93 @@
+import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-query';
+import { ConfigProvider } from 'antd';
+import enGB from 'antd/es/locale/en_GB';
+import zhCN from 'antd/es/locale/zh_CN';
+import dayjs from 'dayjs';
+import 'dayjs/locale/en-gb';
+import 'dayjs/locale/zh-cn';
+import { type ComponentType, lazy, type ReactNode, Suspense, useEffect } from 'react';
+import { BrowserRouter, Navigate, Route, Routes, useLocation } from 'react-router';
+import { sessionEnded } from '../api/retry';
+import { loadSession, session } from '../auth/session';
+import { Role } from '../gen/millpool/v1/admin_pb';
+import { useT } from '../i18n';
+import { useStore } from '../lib/store';
+import { Loaded, Loading } from '../ui/Loaded';
+import { CrashBoundary } from './CrashBoundary';
+import { Frame } from './Frame';
+import { theme } from './theme';
+
+const PublicPages = lazy(() => import('../auth/PublicPages'));
+const SignInAgain = lazy(() => import('../auth/SignInAgain'));
+const Operator = lazy(() => import('../operator'));
+const AREAS: Partial<Record<Role, ComponentType>> = {
+  [Role.BUYER]: lazy(() => import('../buyer')),
+  [Role.MEMBER]: lazy(() => import('../plant')),
+  [Role.OPERATOR]: Operator,
+  [Role.AUDITOR]: Operator,
+};
+
+// The transport repeats requests itself, and it decides what counts as offline.
+const queries = new QueryClient({
+  defaultOptions: { queries: { retry: false, networkMode: 'always', refetchOnReconnect: true } },
+});
+
+function SignedIn(): ReactNode {
+  const { person, setupNeeded } = useStore(session) ?? {};
+  const hasEnded = useStore(sessionEnded);
+  const { pathname, search } = useLocation();
+  const Area = person && AREAS[person.role];
+  if (!Area) {
+    const next = pathname === '/' ? '' : `?next=${encodeURIComponent(pathname + search)}`;
+    return <Navigate to={setupNeeded ? '/setup' : `/sign-in${next}`} replace />;
+  }
+  return (
+    <>
+      <Area />
+      <Suspense>{hasEnded && <SignInAgain />}</Suspense>
+    </>
+  );
+}
+
+function Pages(): ReactNode {
+  // Loaded once: when a session ends later, the page stays and SignInAgain covers it.
+  const first = useQuery({ queryKey: ['session'], queryFn: loadSession, staleTime: 'static' });
+  if (!first.data) {
+    return (
+      <Frame>
+        <div className="page">
+          <Loaded query={first}>{() => null}</Loaded>
+        </div>
+      </Frame>
+    );
+  }
+  return (
+    <Routes>
+      {['/sign-in', '/apply', '/invitation', '/setup'].map((path) => (
+        <Route key={path} path={path} element={<PublicPages />} />
+      ))}
+      <Route path="*" element={<SignedIn />} />
+    </Routes>
+  );
+}
+
+export function App(): ReactNode {
+  const t = useT();
+  dayjs.locale(t('en-gb', 'zh-cn'));
+  useEffect(() => {
+    document.documentElement.lang = t('en', 'zh-CN');
+  }, [t]);
+  return (
+    <ConfigProvider locale={t.language === 'zh' ? zhCN : enGB} theme={theme} button={{ autoInsertSpace: false }}>
+      <QueryClientProvider client={queries}>
+        <BrowserRouter>
+          <CrashBoundary>
+            <Suspense fallback={<Loading />}>
+              <Pages />
+            </Suspense>
+          </CrashBoundary>
+        </BrowserRouter>
+      </QueryClientProvider>
+    </ConfigProvider>
+  );
+}

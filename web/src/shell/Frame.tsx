@@ -1,0 +1,69 @@
+import { UserOutlined } from '@ant-design/icons';
+import { type ReactNode, Suspense } from 'react';
+import { Link, NavLink, useLocation } from 'react-router';
+import { connected } from '../api/retry';
+import { session } from '../auth/session';
+import { useT } from '../i18n';
+import { useStore } from '../lib/store';
+import { Loading } from '../ui/Loaded';
+import type { NavItem } from './area';
+import { CrashBoundary } from './CrashBoundary';
+import { LanguageButton } from './LanguageButton';
+
+interface Props {
+  nav?: NavItem[];
+  /** Shown above every page of the area, such as an alert. */
+  banner?: ReactNode;
+  children: ReactNode;
+}
+
+/** The bar, the navigation and the main region. On a phone the navigation is a tab bar at the bottom. */
+export function Frame({ nav = [], banner, children }: Props): ReactNode {
+  const t = useT();
+  const person = useStore(session)?.person;
+  const { pathname } = useLocation();
+  return (
+    <>
+      <header className="bar no-print">
+        <a className="skip" href="#main">
+          {t('Skip to content', '跳到正文')}
+        </a>
+        <Link to="/" className="brand">
+          <img src="/logo.svg" alt="" width={28} height={28} /> Millpool
+        </Link>
+        {nav.length > 0 && (
+          <nav aria-label={t('Main', '主导航')}>
+            {nav.map(({ to, label, icon }) => (
+              <NavLink key={to} to={to}>
+                <span aria-hidden>{icon}</span>
+                {label(t)}
+              </NavLink>
+            ))}
+          </nav>
+        )}
+        <div className="bar-end">
+          <LanguageButton />
+          {person && (
+            <Link to="/account" className="bar-button account" title={t('Your account', '我的账号')}>
+              <UserOutlined aria-hidden /> <span>{person.companyName || person.name}</span>
+            </Link>
+          )}
+        </div>
+      </header>
+      <main id="main" tabIndex={-1}>
+        {!useStore(connected) && (
+          <div role="status" className="offline no-print">
+            {t(
+              'Connection lost. Reconnecting; what you see may be out of date.',
+              '连接已断开，正在重连；当前显示的内容可能不是最新的。',
+            )}
+          </div>
+        )}
+        {banner}
+        <CrashBoundary key={pathname}>
+          <Suspense fallback={<Loading />}>{children}</Suspense>
+        </CrashBoundary>
+      </main>
+    </>
+  );
+}

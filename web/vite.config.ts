@@ -1,0 +1,20 @@
+import { defineConfig } from 'vite';
+
+// `npm run dev` passes everything but the pages to a coordinator's web listener.
+const coordinator = process.env.MILLPOOL_WEB_URL ?? 'http://127.0.0.1:7480';
+
+export default defineConfig({
+  build: {
+    // The content security policy allows no inline or data: scripts.
+    assetsInlineLimit: 0,
+    chunkSizeWarningLimit: 1500,
+    reportCompressedSize: false,
+    license: { fileName: 'licenses.md' },
+    rolldownOptions: {
+      onLog(level, log, report) {
+        if (log.code !== 'MODULE_LEVEL_DIRECTIVE') report(level, log);
+      },
+    },
+  },
+  server: { proxy: { '^/(auth/|drawings|tables/|millpool\\.|openapi)': coordinator } },
+});
