@@ -1,61 +1,55 @@
-# Millpool's commands. They all build with --release, so what is tested is what runs. CONTRIBUTING.md has the quick dev profile.
+# Millpool's commands. All use the release profile, so that what is tested is what runs. CONTRIBUTING.md has the quick dev loop.
 
 SHELL := /bin/sh
 CARGO ?= cargo
 SUDO := $(shell [ "$$(id -u)" = 0 ] || echo sudo)
-BINARIES := -p millpool-scheduler -p millpool-node-agent -p millpool-cli -p millpool-solver -p millpool-demo \
-	-p millpool-benches -p millpool-faults
+INSTALL := deploy/install-packages
+NPM := cd web && . scripts/install.sh && npm
+TESTS := --release --locked --workspace --lib --bins --tests
 say = @printf '\n== %s\n'
 
+# Runs the ignored tests whose names contain $(1).
+ignored = if $(CARGO) nextest --version >/dev/null 2>&1; then $(2) $(CARGO) nextest run $(TESTS) --cargo-quiet --run-ignored only $(1); \
+	else $(2) $(CARGO) test $(TESTS) --quiet -- --ignored $(1); fi
+
 .DEFAULT_GOAL := help
-.PHONY: help setup test-setup build demo test fmt clippy features breaking breaking-baseline upgrade-test node-setup unit doctest deps bench-load bench-agents bench-failures bench-etcd bench-beside-solver bench-failover bench-overload \
-	bench-rush bench-year soak bench-fjsp \
-	fuzz fuzz-build second-stack second-stack-setup faults faults-bugs faults-setup sim sim-bugs sim-build bench-ablation bench-alliance bench-solver bench-kernels clean-demo
+.NOTPARALLEL:
+.PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' $(MAKEFILE_LIST))
 
-help: ## Show this
+help: ## Show this list
 	@echo "Millpool: make TARGET"
-	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "  %-14s %s\n", $$1, $$2 }'
-	@echo
-	@echo "make demo SECONDS=90 [ORDERS=720] [SEED=1]   ends by itself, checks included"
-	@echo "make faults FAULTS='--only kill-one --rounds 50'   see target/release/millpool-faults --list"
-	@echo "make bench-load LOAD='--clients 1,16,64'     see target/release/millpool-load --help"
-	@echo "make bench-fjsp FJSP='--seconds 60 --every 3', bench-alliance ALLIANCE='--machines 60 --peer'"
+	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "  %-20s %s\n", $$1, $$2 }'
 
-setup: ## Install the system packages that are missing (cmake, clang, libclang, make, g++, pkg-config, python3)
-	@missing=""; \
-	need() { command -v "$$1" >/dev/null 2>&1 || missing="$$missing $$2"; }; \
-	need cmake cmake; need clang clang; need make make; need g++ g++; need pkg-config pkg-config; need python3 python3; \
-	ls /usr/lib/llvm-*/lib/libclang*.so* /usr/lib/*/libclang*.so* >/dev/null 2>&1 || missing="$$missing libclang-dev"; \
-	if [ -n "$$missing" ]; then \
-		command -v apt-get >/dev/null 2>&1 || { echo "please install:$$missing"; exit 1; }; \
-		echo "== Installing$$missing"; \
-		$(SUDO) apt-get update -qq && \
-		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
-	fi
+# ---- Building and the demo ----
+
+setup: ## Install the system packages that the build needs
+	@$(INSTALL) cmake clang libclang-dev make g++ pkg-config python3 nodejs=node npm
 	@command -v $(CARGO) >/dev/null 2>&1 || { echo "cargo is missing: install Rust 1.90 or later from https://rustup.rs"; exit 1; }
 
-test-setup: ## Install what tests need besides (mosquitto, python3-venv)
-	@missing=""; \
-	[ -x /usr/sbin/mosquitto ] || command -v mosquitto >/dev/null 2>&1 || missing="$$missing mosquitto"; \
-	python3 -c 'import ensurepip, venv' >/dev/null 2>&1 || missing="$$missing python3-venv"; \
-	if [ -n "$$missing" ]; then \
-		command -v apt-get >/dev/null 2>&1 || { echo "please install:$$missing"; exit 1; }; \
-		echo "== Installing$$missing"; \
-		$(SUDO) apt-get update -qq && \
-		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
-	fi
+build: setup ## Build every binary into target/release
+	$(say) "Building"
+	@$(CARGO) build --release --locked --workspace --bins
 
-build: setup ## Build every binary
-	$(say) "Building (a quarter of an hour on two cores the first time)"
-	@$(CARGO) build --release --locked --bins $(BINARIES)
-
-demo: build ## An alliance of 23 members on this machine; runs until Ctrl-C, or SECONDS=90
-	$(say) "The demonstration$(if $(SECONDS), of $(SECONDS) seconds)"
+demo: setup ## An alliance of 23 members with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1]
+	$(say) "Building the coordinator, the agent and the CLI"
+	@$(CARGO) build --release --locked --workspace --bin millpool-scheduler --bin millpool-node-agent --bin millpool --bin millpool-demo
+	$(say) "Demo$(if $(SECONDS), for $(SECONDS) seconds)"
 	@target/release/millpool-demo $(if $(SECONDS),--seconds $(SECONDS)) $(if $(ORDERS),--orders $(ORDERS)) \
 		$(if $(SEED),--seed $(SEED)) $(DEMO)
 
-test: setup test-setup fmt features breaking clippy unit doctest sim sim-bugs ## Formatting, schema check, lints, tests, doc tests, simulated clusters
+# ---- Tests ----
+
+test: setup test-setup fmt features breaking web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
 	$(say) "All tests passed"
+
+test-full: test sim sim-bugs ## The same, with 200 simulation seeds and the injected-bug suite
+
+test-setup:
+	@$(INSTALL) mosquitto python3-venv
+
+web-setup: setup
+	@$(INSTALL) chromium fonts-noto-cjk
+	@$(NPM) run --silent generate
 
 fmt:
 	$(say) "Formatting"
@@ -65,60 +59,86 @@ features:
 	$(say) "Dependency features"
 	@CARGO=$(CARGO) support/workspace-hack/check
 
-BUF_VERSION := 1.74.0
-BUF := target/buf-$(BUF_VERSION)/node_modules/.bin/buf
-
-$(BUF):
-	@$(MAKE) --no-print-directory node-setup
-	@npm install --silent --no-audit --no-fund --ignore-scripts --prefix target/buf-$(BUF_VERSION) @bufbuild/buf@$(BUF_VERSION)
-
-breaking: $(BUF) ## Fail if a .proto change breaks the last release's clients or stored data (installs buf with npm)
+breaking: web-setup ## Fail if a .proto change breaks the last release's clients or stored data
 	$(say) "Schema compatibility"
-	@$(BUF) breaking proto --against proto/released.binpb
+	@$(NPM) exec --no -- buf breaking ../proto --against ../proto/released.binpb
 
 breaking-baseline: breaking ## At a release: record its schema as the baseline of `make breaking`
-	@$(BUF) build proto --exclude-source-info --output proto/released.binpb
+	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
+
+web-lint: web-setup ## ESLint, Prettier, tsc and the unit tests of the web app
+	$(say) "Web app: lints, types and unit tests"
+	@$(NPM) run --silent lint && npm run --silent typecheck && npm run --silent test
 
 clippy:
 	$(say) "Lints"
 	@$(CARGO) clippy --release --locked --quiet --workspace --all-targets -- -D warnings
 
-# The process tests look for the built binaries, so they are built first. The simulation stays apart: with it known bugs
-# could be planted in what is tested.
+# The process tests run the built binaries.
 unit: build
 	$(say) "Tests"
 	@if $(CARGO) nextest --version >/dev/null 2>&1; then \
-		$(CARGO) nextest run --release --locked --workspace --exclude millpool-sim --lib --bins --tests --cargo-quiet --status-level fail --final-status-level flaky; \
-	else \
-		$(CARGO) test --release --locked --quiet --workspace --exclude millpool-sim --lib --bins --tests; \
-	fi
+		$(CARGO) nextest run $(TESTS) --cargo-quiet --no-fail-fast --status-level fail --final-status-level flaky; \
+	else $(CARGO) test $(TESTS) --quiet; fi
+
+# Fails if no crate has an example.
+doctest:
+	$(say) "Documentation tests"
+	@output=$$($(CARGO) test --release --locked --quiet --workspace --doc 2>&1) || { echo "$$output"; exit 1; }; \
+		echo "$$output" | grep '^test result: ok. [1-9]' || { echo "no example was tested"; exit 1; }
+
+e2e: build web-setup ## The web app in Chromium against real coordinators; SHOTS=DIR saves screenshots
+	$(say) "Browser tests"
+	@$(NPM) run --silent e2e
+
+data:
+	@[ -d "$(DATA)" ] || { echo "DATA is '$(DATA)'; set it to the folder of public data that CONTRIBUTING.md describes"; exit 1; }
+
+conformance: data test-setup build ## Checks on public job shops and machine recordings: make conformance DATA=DIR
+	$(say) "Public data"
+	@$(call ignored,conformance,MILLPOOL_DATA=$(abspath $(DATA)))
+
+test-s3: build ## Drawings on a real S3-compatible server (SeaweedFS)
+	$(say) "Drawings on S3"
+	@$(INSTALL) curl
+	@$(call ignored,drawings_in_s3,testing/with-s3)
 
 SEEDS ?= 200
 FROM ?= 1
 
-sim: sim-build ## Whole clusters under faults in simulated time: make sim SEEDS=1000 FROM=1
-	$(say) "Simulated clusters: $(SEEDS) seeds (a second each on two cores)"
+sim: build ## Whole clusters under faults in simulated time: make sim SEEDS=1000 FROM=1
+	$(say) "Simulation: $(SEEDS) seeds"
 	@target/release/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
-# Within how many seeds each must be found.
+sim-short: build
+	$(say) "Simulation: 20 seeds"
+	@target/release/millpool-sim --seeds 20
+
+# Each bug, and the number of seeds within which it must be found.
 SIM_BUGS := skip-fsync=50 forget-vote=100 answer-before-commit=50 apply-twice=50 stale-read=50 any-body=20 \
 	unchecked-plan=50 drop-watch-event=100 raise-early=20 delayed-plan=200 refuse-to-confirm=20 forget-too-soon=50 \
 	stay-silent=50 forget-work=20 tear-backwards=100 cut-at-echo=20
 
-sim-bugs: sim-build ## Known bugs are planted one by one, and each must be found by the simulation
-	$(say) "Planted bugs"
+sim-bugs: setup ## Injects known bugs one by one; the simulation must find each
+	$(say) "Injected bugs"
+	@$(CARGO) build --release --locked --quiet -p millpool-sim --features injected-bugs
 	@for bug in $(SIM_BUGS); do target/release/millpool-sim --quiet --bug $${bug%=*} --seeds $${bug#*=} || exit 1; done
 	@target/release/millpool-sim --quiet --bug spoilt-plan --seeds 10; code=$$?; \
-		[ $$code = 1 ] || { echo "spoilt plans must be refused, so that all seeds pass (exit code 1); it ended with $$code"; exit 1; }; \
-		echo "(as it must be: spoilt plans are refused)"
+		[ $$code = 1 ] || { echo "corrupted plans must be refused, so that all seeds pass (exit code 1); it ended with $$code"; exit 1; }; \
+		echo "(expected: the state machine refuses corrupted plans)"
 
-# The whole workspace is named, so that dependencies are built with the features that they have for everything else.
-sim-build: setup
-	@$(CARGO) build --release --locked --quiet --workspace --bin millpool-sim
+faults-setup:
+	@$(INSTALL) iproute2=ip nftables=nft e2fsprogs=mkfs.ext4 mount
 
-faults: build faults-setup ## Real nodes killed, frozen, cut off, out of disk and damaged, restarted, upgraded, restored (root; ten minutes)
-	$(say) "Faults of real processes"
+faults: build faults-setup ## Real nodes under kills, partitions, full and damaged disks (root; 10 minutes); options in FAULTS=
+	$(say) "Faults in real processes"
 	@$(SUDO) target/release/millpool-faults $(FAULTS)
+
+faults-bugs: build faults-setup ## The same with injected faults, each of which the checks must find (root)
+	$(say) "Injected faults"
+	@for bug in kill-one=lose kill-one=die kill-one=deaf freeze-leader=depose damage=swallow power-loss=unsynced cut-leader=stale; do \
+		$(SUDO) target/release/millpool-faults --only $${bug%=*} --plant $${bug#*=} --rounds 1; code=$$?; \
+		[ $$code = 1 ] || { echo "$$bug must end with exit code 1, and ended with $$code"; exit 1; }; done
 
 upgrade-test: build ## Rolling upgrade of three nodes under load: make upgrade-test OLD=folder/with/the/previous/binaries
 	$(say) "Rolling upgrade"
@@ -126,45 +146,14 @@ upgrade-test: build ## Rolling upgrade of three nodes under load: make upgrade-t
 		{ echo "OLD is '$(OLD)'; set it to a folder with the previous release's millpool-scheduler and millpool"; exit 1; }
 	@target/release/millpool-faults --only rolling-upgrade --former "$(OLD)/millpool-scheduler" --former-cli "$(OLD)/millpool"
 
-# What is planted must be found: by each of these the run breaks, with exit code 1.
-faults-bugs: build faults-setup ## Faults with something planted that must be found (root)
-	$(say) "Planted in real processes"
-	@for bug in kill-one=lose kill-one=die kill-one=deaf freeze-leader=depose damage=swallow power-loss=unsynced cut-leader=stale; do \
-		$(SUDO) target/release/millpool-faults --only $${bug%=*} --plant $${bug#*=} --rounds 1; code=$$?; \
-		[ $$code = 1 ] || { echo "$$bug must end with exit code 1, and ended with $$code"; exit 1; }; done
-
-second-stack: build second-stack-setup ## The agent reads a machine on node-opcua, another stack than the tests' own (npm; two minutes)
+second-stack: build ## The agent against a second OPC UA stack, node-opcua (2 minutes)
 	$(say) "A machine on node-opcua"
 	@python3 node-agent/tests/counterparts/check_node_opcua.py target/release/millpool-node-agent target/node-opcua
-
-second-stack-setup: node-setup ## Install what second-stack needs besides (nodejs, npm)
-
-node-setup:
-	@missing=""; \
-	need() { command -v "$$1" >/dev/null 2>&1 || missing="$$missing $$2"; }; \
-	need node nodejs; need npm npm; \
-	if [ -n "$$missing" ]; then \
-		command -v apt-get >/dev/null 2>&1 || { echo "please install:$$missing"; exit 1; }; \
-		echo "== Installing$$missing"; \
-		$(SUDO) apt-get update -qq && \
-		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
-	fi
-
-faults-setup: ## Install what faults needs besides (iproute2, nftables, e2fsprogs, mount)
-	@missing=""; \
-	need() { command -v "$$1" >/dev/null 2>&1 || [ -x "/usr/sbin/$$1" ] || missing="$$missing $$2"; }; \
-	need ip iproute2; need nft nftables; need mkfs.ext4 e2fsprogs; need mount mount; \
-	if [ -n "$$missing" ]; then \
-		command -v apt-get >/dev/null 2>&1 || { echo "please install:$$missing"; exit 1; }; \
-		echo "== Installing$$missing"; \
-		$(SUDO) apt-get update -qq && \
-		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null; \
-	fi
 
 FUZZ_SECONDS ?= 60
 FUZZ ?= $(shell sed -n 's/.*Target { name: "\([a-z-]*\)".*/\1/p' testing/fuzz/src/lib.rs)
 
-fuzz: fuzz-build ## Bytes that nobody meant, for every reader: make fuzz FUZZ_SECONDS=3600 FUZZ="entry state"
+fuzz: fuzz-build ## Fuzz the parsers: make fuzz FUZZ_SECONDS=300 FUZZ="entry state"
 	@for target in $(FUZZ); do \
 		printf '\n== %s, %s s\n' $$target $(FUZZ_SECONDS); mkdir -p target/fuzz/$$target testing/fuzz/corpus/$$target; \
 		MILLPOOL_FUZZ=$$target MILLPOOL_FUZZ_SEEDS=target/fuzz/$$target target/release/millpool-fuzz \
@@ -174,90 +163,91 @@ fuzz: fuzz-build ## Bytes that nobody meant, for every reader: make fuzz FUZZ_SE
 		grep -E 'stat::number_of_executed_units|stat::new_units_added|cov: ' target/fuzz/$$target.log | tail -3; done
 
 fuzz-build: setup
-	$(say) "Building the fuzzer (our own crates with coverage; the first time ten minutes)"
+	$(say) "Building the fuzzer (our crates with coverage; 10 minutes the first time)"
 	@RUSTC_WORKSPACE_WRAPPER=$(CURDIR)/testing/fuzz/instrument $(CARGO) build --release --locked --quiet -p millpool-fuzz --features guided
-
-# Crates without an example are not told of; none in all of them is a failure.
-doctest:
-	$(say) "Documentation tests"
-	@told=$$($(CARGO) test --release --locked --quiet --workspace --exclude millpool-sim --doc 2>&1) || { echo "$$told"; exit 1; }; \
-		echo "$$told" | grep '^test result: ok. [1-9]' || { echo "no example was tested"; exit 1; }
 
 deps: ## Licences and bans of all dependencies (needs cargo-deny)
 	$(say) "Licences and bans"
 	@$(CARGO) deny --version >/dev/null 2>&1 || { echo "cargo-deny is missing: cargo install --locked cargo-deny"; exit 1; }
 	@$(CARGO) deny --log-level error check licenses bans sources
 
-bench-load: build ## Throughput, latency and failover of a three-node cluster on this machine
+# ---- Benchmarks ----
+
+bench-load: build ## Throughput, latency and failover of three nodes; options in LOAD=
 	$(say) "Load"
 	@target/release/millpool-load $(LOAD)
 
-bench-etcd: build ## Bookings beside the puts of three members of etcd, in turn on this machine
-	$(say) "Beside etcd (four minutes)"
-	@command -v etcd >/dev/null 2>&1 || { $(SUDO) apt-get update -qq && \
-		$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends etcd-server >/dev/null; }
+bench-etcd: build ## Bookings against etcd's puts, on this machine
+	$(say) "Against etcd (four minutes)"
+	@$(INSTALL) etcd-server=etcd
 	@target/release/millpool-load --beside etcd --clients 1,16,64,256 --machines 300 --solver off $(LOAD)
 
-# Long enough for several searches of five seconds: the first is of a plan that was next to empty.
-bench-beside-solver: build ## Bookings while the solver never rests, and without it, in turn on this machine
-	$(say) "Beside the solver (five minutes)"
+# Twenty seconds cover several optimisations; the first is of a nearly empty plan.
+bench-beside-solver: build ## Booking latency with and without a busy optimiser
+	$(say) "With and without the optimiser (five minutes)"
 	@target/release/millpool-load --beside solver --machines 300 --seconds 20 $(LOAD)
 
-bench-fjsp: build ## Makespans and bounds on the public flexible job shops, against best known
+bench-fjsp: data build ## Public flexible job shops against the best known results; needs DATA=DIR
 	$(say) "Flexible job shops"
-	@python3 benches/solver/bench.py fjsp $(FJSP)
+	@python3 benches/solver/bench.py fjsp --data $(DATA) $(FJSP)
 
-bench-alliance: build ## Plans, bounds and speed on drawn alliances of 12 to 3,000 machines
+bench-alliance: build ## Plans, bounds and speed on generated alliances of 12 to 3,000 machines
 	$(say) "Alliances"
 	@$(CARGO) build --release --locked --quiet -p millpool-solver --example alliance_instance
 	@python3 benches/solver/bench.py alliance $(ALLIANCE)
 
-bench-ablation: build ## What the search and the integer master each contribute on drawn alliances
-	$(say) "Search and master (ten minutes)"
+bench-ablation: build ## What the search and the integer program each contribute
+	$(say) "Search and integer program (ten minutes)"
 	@$(CARGO) build --release --locked --quiet -p millpool-solver --example alliance_instance
 	@python3 benches/solver/bench.py ablation $(ABLATION)
 
-bench-solver: ## Quotes, repair, limits, cancel and memory of the solver, against its marks
-	$(say) "The solver's marks (about ten minutes)"
-	@$(CARGO) run --release --locked --quiet -p millpool-solver --example marks -- $(MARKS)
+bench-solver: ## The solver's quote, repair, cancellation and memory targets
+	$(say) "The solver's targets (about ten minutes)"
+	@$(CARGO) run --release --locked --quiet -p millpool-solver --example targets -- $(MARKS)
 
-bench-kernels: ## The solver's kernels, timed: placement, try, tabu move, check, bound
+bench-kernels: ## The solver's kernels, with criterion
 	$(say) "Kernels"
-	@$(CARGO) bench --locked --quiet -p millpool-solver --bench kernels -- $(KERNELS)
+	@$(CARGO) bench --locked --quiet -p millpool-benches --bench kernels -- $(KERNELS)
+
+bench-web: build web-setup ## Size of the buyer's first page, and speed of the Gantt chart at 10,000 bars
+	@$(NPM) run --silent bench
+
+bench-tables: ## Time and memory to validate 10,000 spreadsheet rows
+	@$(CARGO) run --release --locked --quiet -p millpool-tables --example validate
 
 bench-rush: build ## Latency of 200 rush orders that move other work, among 300 machines
 	$(say) "Rush orders"
 	@target/release/millpool-load --rush 200 --machines 300 --solver off $(LOAD)
 
-bench-failover: build ## A hundred leaders killed under load (eleven minutes)
+bench-failover: build ## 100 leader failovers under load (11 minutes)
 	$(say) "Failover"
 	@target/release/millpool-load --kills 100 $(LOAD)
 
-bench-agents: build ## 300 plants' agents, 3,000 machines with a change of state a second each
+bench-agents: build ## 300 agents with 3,000 machines, each changing state once a second
 	$(say) "Many agents"
 	@target/release/millpool-load --agents 300 --seconds 30 --solver off $(LOAD)
-	$(say) "A week of the same in a minute, and who asks for its indicators"
+	$(say) "A simulated week in a minute, with indicator queries"
 	@target/release/millpool-load --agents 300 --seconds 60 --scale 10000 --solver off $(LOAD)
 
-bench-failures: build ## Machines that fail among 300: until plants and buyers know where the work goes
-	$(say) "Machines that fail"
+bench-failures: build ## Time from a breakdown to the repaired plan, among 300 machines
+	$(say) "Breakdowns"
 	@target/release/millpool-load --failures 200 --machines 300 $(LOAD)
 
-bench-overload: build ## Ten times what the cluster bears: what still gets done
+bench-overload: build ## Throughput at ten times the capacity
 	$(say) "Overload with orders of eight operations, and then with the smallest (four minutes)"
 	@missed=0; for orders in "--operations 8" ""; do \
 		target/release/millpool-load --overload 10 --machines 300 --seconds 3 --solver off --yielding $$orders $(LOAD) \
 			|| missed=1; done; exit $$missed
 
-bench-year: build ## A year's 200,000 bookings known: snapshots, starts, memory (ten minutes)
+bench-year: build ## Snapshots, start-up and memory with a year's 200,000 bookings (10 minutes)
 	$(say) "A year"
 	@target/release/millpool-load --year 200000 --machines 300 $(LOAD)
 
 MINUTES ?= 30
 
-soak: build ## Most of what the cluster bears, for MINUTES=30
+soak: build ## Sustained high load for MINUTES=30
 	$(say) "Soak: $(MINUTES) minutes"
 	@target/release/millpool-load --soak $(MINUTES) --machines 300 $(LOAD)
 
-clean-demo: ## Remove what the demonstration left
+clean-demo: ## Remove the demo's files
 	@rm -rf .demo

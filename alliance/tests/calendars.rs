@@ -238,10 +238,7 @@ fn notice_applies_to_its_own_offers_time_only() {
     }
     alliance.book(hour(), &[("m1", local("01-07 15:30"))]);
     let place = [("m1", local("01-06 09:00"))];
-    let id = alliance
-        .try_book_on(hour(), terms(millpool_alliance::Objective::Cheapest), &place, 0)
-        .unwrap()
-        .to_string();
+    let id = alliance.try_book_on(hour(), terms(Objective::Cheapest), &place, 0).unwrap().to_string();
     let mut moved =
         |to| alliance.plan(PlanKind::Optimisation, vec![move_to(&id, 0, "m1", local(to))]).is_ok();
     assert!(moved("01-06 11:00"), "the day shift is not frozen by the evenings' notice");

@@ -11,7 +11,12 @@ fn rust_files(dir: &Path, found: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(dir).expect("a source folder") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
-            rust_files(&path, found);
+            if !["tests", "examples"]
+                .iter()
+                .any(|folder| dir.join("Cargo.toml").exists() && path.ends_with(folder))
+            {
+                rust_files(&path, found);
+            }
         } else if path.extension().is_some_and(|e| e == "rs") {
             found.push(path);
         }
@@ -54,29 +59,29 @@ fn pure_core() {
     for word in
         ["f64", "f32", "HashMap", "HashSet", "SystemTime", "Instant::", "std::fs", "std::net", "std::thread"]
     {
-        assert_eq!(lines_that_say("alliance/src", word, &["planted"]), Vec::<String>::new(), "{word}");
+        assert_eq!(lines_that_say("alliance/src", word, &["injected"]), Vec::<String>::new(), "{word}");
     }
 }
 
 #[test]
 fn one_vocabulary_each() {
     let none = Vec::<String>::new();
-    assert_eq!(lines_that_say("scheduler/src", "openraft::", &["/consensus/"]), none);
-    assert_eq!(lines_that_say("scheduler/src", "fjall::", &["/consensus/"]), none);
-    assert_eq!(lines_that_say("node-agent/src", "fjall::", &["/samples/shelf.rs"]), none);
-    assert_eq!(lines_that_say("scheduler/src", "millpool_solver::", &["/planner/"]), none);
+    assert_eq!(lines_that_say("scheduler", "openraft::", &["/consensus/"]), none);
+    assert_eq!(lines_that_say("scheduler", "fjall::", &["/consensus/"]), none);
+    assert_eq!(lines_that_say("node-agent/src", "fjall::", &["/samples/store.rs"]), none);
+    assert_eq!(lines_that_say("scheduler", "millpool_solver::", &["/planner/"]), none);
 }
 
 #[test]
 fn the_check_finds_what_it_looks_for() {
-    assert!(!lines_that_say("scheduler/src", "openraft::", &[]).is_empty());
-    assert!(!lines_that_say("scheduler/src", "millpool_solver::", &[]).is_empty());
-    assert!(!lines_that_say("scheduler/src", "fjall::", &[]).is_empty());
+    assert!(!lines_that_say("scheduler", "openraft::", &[]).is_empty());
+    assert!(!lines_that_say("scheduler", "millpool_solver::", &[]).is_empty());
+    assert!(!lines_that_say("scheduler", "fjall::", &[]).is_empty());
     assert!(!lines_that_say("node-agent/src", "fjall::", &[]).is_empty());
 }
 
-/// The meters that the code of a program moves.
-fn meters_moved(folder: &str) -> BTreeSet<String> {
+/// The metrics that the code of a program updates.
+fn metrics_used(folder: &str) -> BTreeSet<String> {
     let mut files = Vec::new();
     rust_files(&workspace().join(folder), &mut files);
     let mut moved = BTreeSet::new();
@@ -84,24 +89,28 @@ fn meters_moved(folder: &str) -> BTreeSet<String> {
         let text = std::fs::read_to_string(&file).expect("a source file");
         // The table itself moves nothing; what comes after it may.
         let text =
-            if file.ends_with("meters.rs") { text.split("\n];").nth(1).unwrap_or_default() } else { &text };
+            if file.ends_with("metrics.rs") { text.split("\n];").nth(1).unwrap_or_default() } else { &text };
         let named = text.split("\"millpool_").skip(1).filter_map(|rest| rest.split('"').next());
-        moved.extend(named.filter(|n| !n.contains('=')).map(|n| format!("millpool_{n}")));
+        moved.extend(
+            named
+                .filter(|n| !n.contains(['=', ':', '{']) && !["session", "oidc"].contains(n))
+                .map(|n| format!("millpool_{n}")),
+        );
     }
     moved
 }
 
-/// Every meter that the code moves stands in its program's table, and nothing else does. The agent's are read as text:
+/// Every metric that the code updates stands in its program's table, and nothing else does. The agent's are read as text:
 /// nothing of a coordinator knows the agent.
 #[test]
-fn meters_are_described() {
-    let described = millpool_scheduler::meters::METERS.iter().map(|m| m.0.to_owned()).collect();
-    assert_eq!(meters_moved("scheduler/src"), described);
-    let file = workspace().join("node-agent/src/meters.rs");
-    let text = std::fs::read_to_string(file).expect("the agent's meters");
+fn metrics_are_described() {
+    let described = millpool_scheduler::metrics::METRICS.iter().map(|m| m.0.to_owned()).collect();
+    assert_eq!(metrics_used("scheduler"), described);
+    let file = workspace().join("node-agent/src/metrics.rs");
+    let text = std::fs::read_to_string(file).expect("the agent's metrics");
     let table = text.split("\n];").next().expect("a table");
     let rows = table.split("\"millpool_").skip(1).filter_map(|rest| rest.split('"').next());
-    assert_eq!(meters_moved("node-agent/src"), rows.map(|name| format!("millpool_{name}")).collect());
+    assert_eq!(metrics_used("node-agent/src"), rows.map(|name| format!("millpool_{name}")).collect());
 }
 
 /// A machine is called in one place, and nothing there is asks for a job to be stored and started in one.
@@ -119,4 +128,22 @@ fn one_way_to_a_machine() {
         let there = lines_that_say("node-agent/src/adapter/opcua", word, &["nowhere"]);
         assert_eq!(there.is_empty(), matches!(word, ".write(&" | "StoreAndStart"), "{word}");
     }
+}
+
+/// Stored types lie below the rules that use them, and the basic types below everything.
+#[test]
+fn types_do_not_know_the_state() {
+    let rules = ["rules.rs", "lending.rs", "offer_id.rs", "cancellation.rs", "tests.rs"];
+    for folder in ["base", "capacity", "orders", "people"] {
+        let uses = lines_that_say(&format!("alliance/src/{folder}"), "crate::state::State", &rules);
+        assert_eq!(uses, Vec::<String>::new());
+    }
+    assert!(!lines_that_say("alliance/src/orders", "crate::state::State", &[]).is_empty());
+}
+
+/// No build of the whole workspace turns injected bugs on; the coordinator's `main.rs` would not compile with them.
+#[test]
+fn injected_bugs_are_opt_in() {
+    const { assert!(!millpool_scheduler::injected::ENABLED) };
+    assert!(!dependencies("testing/sim").contains("planted"));
 }

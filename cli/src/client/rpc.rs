@@ -42,6 +42,7 @@ write!(
     PutCalendarRequest,
     BlockTimeRequest,
     ImportMachinesRequest,
+    PutBuyerRequest,
     PutPrincipalRequest,
     RevokePrincipalRequest,
     PutPolicyRequest,
@@ -175,6 +176,8 @@ methods! {
 
     /// Adds a web app user. An empty request id is filled in.
     write PeopleServiceClient invite_person "InvitePerson" (InvitePersonRequest) -> InvitePersonResponse;
+    /// Creates or renames a buyer company.
+    write PeopleServiceClient put_buyer "PutBuyer" (PutBuyerRequest) -> PutBuyerResponse;
     /// Approves, resets, signs out, disables, enables or removes a user. An empty request id is filled in.
     write PeopleServiceClient update_person "UpdatePerson" (UpdatePersonRequest) -> UpdatePersonResponse;
     /// One page of users.

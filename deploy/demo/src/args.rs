@@ -27,9 +27,9 @@ pub(crate) struct Args {
     /// Everything that is drawn comes from this number
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,
-    /// Seconds of the alliance in one second
-    #[arg(long, value_name = "X", default_value_t = 600, value_parser = clap::value_parser!(i64).range(1..=10_000))]
-    pub(crate) scale: i64,
+    /// How fast the alliance's clock runs [default: 600 with --seconds, else 60, which leaves time to book by hand]
+    #[arg(long, value_name = "X", value_parser = clap::value_parser!(i64).range(1..=10_000))]
+    pub(crate) scale: Option<i64>,
     /// Keep the coordinators' and the agents' storage after the end; logs and plan.svg are always kept
     #[arg(long)]
     pub(crate) keep: bool,

@@ -72,6 +72,8 @@ pub struct Options {
     pub security: Option<Security>,
     /// In which version the nodes begin, until they are [upgraded](Cluster::upgrade_node).
     pub begins: Version,
+    /// The nodes serve the web app, and share a folder of drawings.
+    pub web: bool,
 }
 
 /// A version of the coordinator.
@@ -97,6 +99,7 @@ impl Options {
             sites: std::array::from_fn(site),
             security: None,
             begins: Version::Present,
+            web: false,
             bin_dir,
             data_dir,
             clock: AllianceClock::wall(),
@@ -124,6 +127,7 @@ struct Node {
     public: String,
     peer: String,
     metrics: String,
+    web: String,
     /// None while it is killed.
     process: Option<Child>,
 }
@@ -131,13 +135,13 @@ struct Node {
 impl Cluster {
     /// Starts three nodes on free ports, with empty storage.
     pub fn start(options: Options) -> anyhow::Result<Self> {
-        let mut ports = free_ports(3 * NODES)?.into_iter();
+        let mut ports = free_ports(4 * NODES)?.into_iter();
         let mut nodes = Vec::new();
         for (index, site) in options.sites.iter().enumerate() {
             let mut at =
                 |host: IpAddr| anyhow::Ok(format!("{host}:{}", ports.next().context("a free port")?));
             let (public, peer) = (at(site.host)?, at(site.host)?);
-            let metrics = at(Ipv4Addr::LOCALHOST.into())?;
+            let (metrics, web) = (at(Ipv4Addr::LOCALHOST.into())?, at(Ipv4Addr::LOCALHOST.into())?);
             nodes.push(Node {
                 id: index as u64 + 1,
                 folder: site.folder.clone(),
@@ -146,6 +150,7 @@ impl Cluster {
                 public,
                 peer,
                 metrics,
+                web,
                 process: None,
             });
         }
@@ -164,6 +169,11 @@ impl Cluster {
     /// The address of a node's metrics.
     pub fn metrics_address(&self, index: usize) -> &str {
         &self.nodes[index].metrics
+    }
+
+    /// The URL of a node's web app.
+    pub fn web_url(&self, index: usize) -> String {
+        format!("http://{}", self.nodes[index].web)
     }
 
     /// A node's process id, while it runs.
@@ -227,6 +237,10 @@ impl Cluster {
         set("public-listen", node.public.clone());
         set("peer-listen", node.peer.clone());
         set("metrics-listen", node.metrics.clone());
+        if options.web {
+            set("web-listen", node.web.clone());
+            set("drawings", options.data_dir.join("drawings").display().to_string());
+        }
         set("optimise-every-ms", options.optimise_every_ms.to_string());
         set("optimise-for-ms", options.optimise_for_ms.to_string());
         if let Some(entries) = options.snapshot_every {

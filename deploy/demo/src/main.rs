@@ -11,6 +11,7 @@ mod outage;
 mod report;
 mod run;
 mod screen;
+mod visitor;
 
 use clap::Parser as _;
 use std::process::ExitCode;

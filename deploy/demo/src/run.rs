@@ -6,6 +6,7 @@ use crate::observe::Observer;
 use crate::outage::{self, Outage};
 use crate::report::{self, Report};
 use crate::screen::{Scene, Screen};
+use crate::visitor;
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
@@ -87,11 +88,12 @@ async fn twice_interrupted() {
 async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
     let bin_dir = binaries()?;
     let data_dir = fresh_folder(&args.data)?;
-    let clock = AllianceClock::from_monday(wall_ms(), args.scale);
+    let scale = args.scale.unwrap_or(if args.seconds.is_some() { 600 } else { 60 });
+    let clock = AllianceClock::from_monday(wall_ms(), scale);
     let start_s = clock.now_s().div_euclid(60) * 60;
     let alliance = Alliance::new(Blueprint::demo(args.seed, start_s));
     let mut options = cluster::Options::new(bin_dir.clone(), data_dir.clone());
-    options.clock = clock;
+    (options.clock, options.web) = (clock, true);
     (options.optimise_every_ms, options.optimise_for_ms) = (500, 1000);
     options.log = "info,millpool_scheduler::planner=debug".to_owned();
     let mut cluster = Cluster::start(options)?;
@@ -124,6 +126,8 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
         "the plants' agents are at work on simulated machines; the alliance's clock runs {} times as fast",
         clock.scale
     ));
+    visitor::prepare(&cluster, &alliance, clock.now_s()).await.context("preparing the sign-ins")?;
+    screen.say(&visitor::sign_ins(&cluster));
     let market = Market::open(&cluster, clock, start_s, wall_ms() as u64)?;
     let observer = Observer::start(cluster.client("operator:demo", 1)?);
     Ok(Stage {
@@ -207,6 +211,7 @@ async fn play(
         if total.is_none() && buyers.is_empty() && !invited {
             invited = true;
             screen.say(&report::invitation(&stage.cluster.endpoints(), &stage.bin_dir, stage.clock.now_s()));
+            screen.say(&visitor::sign_ins(&stage.cluster));
         }
     }
     let _ = stop.send(true);
@@ -265,11 +270,15 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     if in_doubt > 0 {
         faults.push(Fault::new("every request is answered in the end", format!("{in_doubt} are in doubt")));
     }
+    // Only the visitor knows what they have booked and amended.
+    let simulated = evidence.bookings.iter().filter(|booking| booking.buyer != visitor::BUYER);
     let (from_table, others): (Vec<_>, Vec<_>) =
-        evidence.bookings.iter().cloned().partition(|booking| booking.buyer == spreadsheets::BUYER);
+        simulated.cloned().partition(|booking| booking.buyer == spreadsheets::BUYER);
     faults.extend(said::judge(&market.ledger, &others));
     faults.extend(said::judge(&imported.unwrap_or_default(), &from_table));
-    faults.extend(plan::judge(&alliance, &evidence.policy, &evidence.plan, &evidence.bookings));
+    let edited = visitor::as_edited(&operator, &alliance).await?;
+    let registry = if args.seconds.is_some() { &alliance } else { &edited };
+    faults.extend(plan::judge(registry, &evidence.policy, &evidence.plan, &evidence.bookings));
     let (promises, broken) = promises::judge(&evidence.bookings);
     faults.extend(broken);
     let agreed = agreement::compare(&cluster, Duration::from_secs(15)).await;
@@ -313,7 +322,7 @@ async fn draw(
 
 /// Leaves the logs and the drawing.
 fn tidy(data: &Path) -> anyhow::Result<()> {
-    for folder in ["node-1", "node-2", "node-3", "agents"] {
+    for folder in ["node-1", "node-2", "node-3", "agents", "drawings"] {
         let folder = data.join(folder);
         if folder.exists() {
             std::fs::remove_dir_all(&folder).with_context(|| format!("removing {}", folder.display()))?;

@@ -2,10 +2,8 @@
 //! be accepted; the node goes on, and its state is what it was.
 
 use crate::harness::*;
-use millpool_alliance::registry::Role;
 use millpool_proto::v1;
-use millpool_scheduler::api::{HELD_MAX, TABLE};
-use std::collections::BTreeMap;
+use millpool_scheduler::api::HELD_MAX;
 use tonic::{Code, Response, Status};
 use tonic_types::StatusExt as _;
 
@@ -631,78 +629,4 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
         cluster.client(0, "buyer:idle").admin().get_status(v1::GetStatusRequest {}).await.ok()
     })
     .await;
-}
-
-/// Calls an RPC with an empty message.
-async fn empty(client: &Client, path: &str) -> Result<(), Status> {
-    macro_rules! call {
-        ($service:ident, $($name:literal => $method:ident,)*) => {
-            match path.rsplit('/').next().unwrap_or_default() {
-                $($name => return client.$service().$method(tonic::Request::new(Default::default())).await.map(|_| ()),)*
-                _ => {}
-            }
-        };
-    }
-    call!(booking,
-        "Quote" => quote, "Book" => book, "ConfirmBooking" => confirm_booking, "GetBooking" => get_booking,
-        "ListBookings" => list_bookings, "WatchBookings" => watch_bookings, "CancelBooking" => cancel_booking,
-    );
-    call!(capacity,
-        "PutMember" => put_member, "ListMembers" => list_members, "PutPlant" => put_plant,
-        "ListPlants" => list_plants, "PutMachine" => put_machine, "ListMachines" => list_machines,
-        "CreateOffer" => create_offer, "ListOffers" => list_offers, "WithdrawOffer" => withdraw_offer,
-    );
-    call!(plants,
-        "GetCalendar" => get_calendar, "PutCalendar" => put_calendar, "BlockTime" => block_time,
-        "ImportMachines" => import_machines,
-    );
-    call!(remote,
-        "OpenSession" => open_session, "CloseSession" => close_session, "Operate" => operate,
-        "GetSession" => get_session, "ListSessions" => list_sessions, "UploadProgram" => upload_program,
-    );
-    call!(amendment, "AmendBooking" => amend_booking, "ResolveShortDelivery" => resolve_short_delivery,);
-    call!(catalogue, "GetCatalogue" => get_catalogue, "PutCatalogue" => put_catalogue,);
-    call!(agent, "FetchProgram" => fetch_program,);
-    call!(plan, "GetPlan" => get_plan, "WatchPlan" => watch_plan, "Explain" => explain,
-        "GetIndicators" => get_indicators,
-    );
-    call!(admin,
-        "GetStatus" => get_status, "AddNode" => add_node, "RemoveNode" => remove_node,
-        "TransferLeader" => transfer_leader, "TakeSnapshot" => take_snapshot, "Backup" => backup, "PutPrincipal" => put_principal,
-        "ListPrincipals" => list_principals, "RevokePrincipal" => revoke_principal, "GetPolicy" => get_policy,
-        "PutPolicy" => put_policy,
-    );
-    if path.ends_with("/Attach") {
-        let nothing = tokio_stream::iter([v1::AgentMessage::default()]);
-        return client.agent().attach(nothing).await.map(|_| ());
-    }
-    panic!("{path} is not tried");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn every_call_admits_the_roles_that_the_table_says_and_no_other() {
-    let cluster = Cluster::start(1).await;
-    let roles = [Role::Buyer, Role::Member, Role::Agent, Role::Operator, Role::Auditor];
-    let mut wrong = BTreeMap::new();
-    for (path, admitted) in TABLE {
-        for role in roles {
-            let name = format!("{role:?}").to_lowercase();
-            let client = cluster.client(0, &format!("{name}:x"));
-            let answer = empty(&client, path).await;
-            let denied = answer.as_ref().err().is_some_and(|status| said(status).reason == "NOT_ALLOWED");
-            if denied == admitted.contains(&role) {
-                wrong.insert(format!("{name} {path}"), format!("{answer:?}"));
-            }
-            if let Err(status) = &answer
-                && said(status).reason.is_empty()
-            {
-                wrong.insert(format!("{name} {path}, without a reason"), format!("{status:?}"));
-            }
-        }
-    }
-    assert!(wrong.is_empty(), "{wrong:#?}");
-    for token in ["king:x", "buyer:NOT AN ID", "buyer:"] {
-        let refused = cluster.client(0, token).get("b000001").await.unwrap_err();
-        assert!(!said(&refused).reason.is_empty(), "{refused:?}");
-    }
 }

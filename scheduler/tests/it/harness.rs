@@ -52,6 +52,7 @@ struct Node {
     public: u16,
     peer: u16,
     metrics: u16,
+    web: u16,
     process: Option<Child>,
 }
 
@@ -63,10 +64,10 @@ impl Cluster {
 
     /// Starts `count` nodes with these settings, and waits until they are led.
     pub async fn with(count: usize, settings: &[(&str, &str)]) -> Cluster {
-        let mut ports = free_ports(3 * count).unwrap().into_iter();
+        let mut ports = free_ports(4 * count).unwrap().into_iter();
         let mut port = || ports.next().unwrap();
         let nodes = (1..=count)
-            .map(|id| Node { id, public: port(), peer: port(), metrics: port(), process: None })
+            .map(|id| Node { id, public: port(), peer: port(), metrics: port(), web: port(), process: None })
             .collect();
         let settings = settings.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect();
         let mut cluster = Cluster { nodes, folder: tempfile::tempdir().unwrap(), settings };
@@ -97,6 +98,11 @@ impl Cluster {
         (node.public, node.peer, node.metrics)
     }
 
+    /// The port of a node's web listener.
+    pub fn web_port(&self, index: usize) -> u16 {
+        self.nodes[index].web
+    }
+
     /// The command that runs a node.
     pub fn command(&self, index: usize) -> Command {
         let node = &self.nodes[index];
@@ -123,6 +129,10 @@ impl Cluster {
             }
         }
         set("solver-threads", "1");
+        set("web-listen", &local(node.web));
+        if !self.settings.iter().any(|(flag, _)| flag == "drawings") {
+            set("drawings", &self.folder.path().join("drawings").display().to_string());
+        }
         self.settings.iter().for_each(|(flag, value)| set(flag, value));
         command
     }
@@ -282,7 +292,7 @@ impl Interceptor for Token {
     }
 }
 
-type Line = InterceptedService<Channel, Token>;
+pub type Line = InterceptedService<Channel, Token>;
 
 /// A caller of one node.
 #[derive(Clone)]
@@ -308,7 +318,7 @@ impl Client {
         Client { channel, token: Token(format!("Bearer {token}").parse().unwrap()) }
     }
 
-    fn line(&self) -> Line {
+    pub fn line(&self) -> Line {
         InterceptedService::new(self.channel.clone(), self.token.clone())
     }
 

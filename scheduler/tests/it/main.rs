@@ -4,18 +4,25 @@
 
 mod agents;
 mod agreement;
+mod arbitrary;
 mod bad_input;
 mod calendars;
 mod catalogue;
+mod drawings;
 mod flood;
 mod flow;
 mod harness;
+mod http;
+mod http_api;
 mod indicators;
 mod kills;
 mod orders;
 mod process;
 mod recovery;
 mod remote;
+mod roles;
+mod shop_floor;
+mod sign_in;
 mod stored;
 mod upgrade;
 mod wire;

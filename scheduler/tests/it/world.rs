@@ -1,19 +1,17 @@
 //! Random small alliances and what happens in them, from a seed, without a process.
 
+use crate::arbitrary::{any_command, any_i64, any_id, any_text};
 use millpool_alliance::command::{Caller, Event, Happening, Left, Request};
 use millpool_alliance::line::MachineState;
-use millpool_alliance::offer::{Offer, Shift};
-use millpool_alliance::program::Sha256;
+use millpool_alliance::offer::Offer;
 use millpool_alliance::registry::{
-    Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
-    TransportTariff,
+    Changeover, Machine, MachineClass, Member, Plant, Policy, PowerModel, Role, Size, TransportTariff,
 };
 use millpool_alliance::{
-    BookingId, Command, Entry, Format, MachineId, MemberId, Move, Objective, OfferId, Operation, Order,
-    Outcome, PlanFigures, PlanKind, PlantId, PrincipalId, SessionId, State, Terms, Window, Windows, remote,
+    BookingId, Command, Entry, Format, MachineId, MemberId, Objective, OfferId, Operation, Order, Outcome,
+    PlantId, PrincipalId, State, Terms, Window, Windows,
 };
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// Numbers from a seed (splitmix64).
 pub struct Rng(pub u64);
@@ -50,7 +48,7 @@ impl Rng {
     }
 }
 
-const MONDAY: i64 = 1_767_571_200;
+pub const MONDAY: i64 = 1_767_571_200;
 const HOUR: i64 = 3600;
 const FAMILIES: [&str; 4] = ["a", "b", "c", "d"];
 
@@ -255,6 +253,7 @@ impl World {
             machines_max: 0,
             wait_before_s: 0,
             outside_step_before: String::new(),
+            details: None,
         };
         if self.state.format() >= Format::V16 { self.with_real_route(order) } else { order }
     }
@@ -454,331 +453,5 @@ pub fn any_entry(r: &mut Rng) -> Entry {
             fingerprint: r.next(),
         }),
         command: any_command(r),
-    }
-}
-
-fn any_id(r: &mut Rng) -> String {
-    let length = r.within(1, 40);
-    (0..length).map(|_| *r.one(&['a', 'z', '0', '9', '-'])).collect()
-}
-
-fn any_text(r: &mut Rng) -> String {
-    (0..r.within(0, 12)).map(|_| *r.one(&['a', ' ', 'µ', '工', '\u{0}', '"', '😀'])).collect()
-}
-
-fn any_i64(r: &mut Rng) -> i64 {
-    match r.within(0, 6) {
-        0 => i64::MAX,
-        1 => i64::MIN,
-        2 => 0,
-        3 => -1,
-        4 => MONDAY,
-        _ => r.next() as i64,
-    }
-}
-
-fn any_u32(r: &mut Rng) -> u32 {
-    *r.one(&[0, 1, 60, 1000, u32::MAX, u32::MAX - 1])
-}
-
-fn any_set(r: &mut Rng) -> BTreeSet<String> {
-    (0..r.within(0, 3)).map(|_| any_text(r)).collect()
-}
-
-fn any_class(r: &mut Rng) -> MachineClass {
-    *r.one(&[
-        MachineClass::Lathe,
-        MachineClass::Mill,
-        MachineClass::FiveAxis,
-        MachineClass::Grinder,
-        MachineClass::Cmm,
-        MachineClass::of_id("wire-edm"),
-    ])
-}
-
-fn any_size(r: &mut Rng) -> Size {
-    Size { x_mm: any_u32(r), y_mm: any_u32(r), z_mm: any_u32(r) }
-}
-
-fn any_machine(r: &mut Rng) -> Machine {
-    Machine {
-        id: MachineId::trusted(&any_id(r)),
-        plant: PlantId::trusted(&any_id(r)),
-        name: any_text(r),
-        class: any_class(r),
-        axes: any_u32(r),
-        envelope: any_size(r),
-        mass_max_g: r.next(),
-        tolerance_um: any_u32(r),
-        materials: any_set(r),
-        material_ids: any_set(r),
-        certificates: any_set(r),
-        setup_families: any_set(r),
-        changeovers: (0..r.within(0, 3))
-            .map(|_| Changeover { from: any_text(r), to: any_text(r), seconds: any_u32(r).into() })
-            .collect(),
-        changeover_default_s: any_u32(r).into(),
-        initial_family: r.chance(50).then(|| "f".to_owned()),
-        rate_fen_per_hour: any_i64(r),
-        setup_rate_fen_per_hour: any_i64(r),
-        speed_permille: any_u32(r).max(1).into(),
-        power: PowerModel { idle_w: any_u32(r), setup_w: any_u32(r), cutting_w: any_u32(r) },
-        revision: r.next(),
-    }
-}
-
-fn any_order(r: &mut Rng) -> Order {
-    Order {
-        reference: any_text(r),
-        quantity: any_u32(r).into(),
-        material: any_text(r),
-        material_ids: any_set(r).into_iter().collect(),
-        size: any_size(r),
-        mass_g: r.next(),
-        route: (0..r.within(0, 4))
-            .map(|_| Operation {
-                class: any_class(r),
-                axes_min: any_u32(r),
-                tolerance_um: any_u32(r),
-                certificates: any_set(r),
-                setup_family: any_text(r),
-                setup_s: any_u32(r).into(),
-                run_s_per_piece: any_u32(r).into(),
-                splittable: r.chance(50),
-                between_pieces: false,
-                run_ms_per_piece: 0,
-                run_s_per_lot: any_u32(r).into(),
-                wait_s: any_u32(r).into(),
-                outside_step: any_text(r),
-            })
-            .collect(),
-        release: any_i64(r),
-        due: any_i64(r),
-        deadline: Some(any_i64(r)).filter(|d| *d != 0),
-        budget_fen: Some(any_i64(r)).filter(|d| *d != 0),
-        excluded_plants: (0..r.within(0, 3)).map(|_| PlantId::trusted(&any_id(r))).collect(),
-        machines_max: any_u32(r),
-        wait_before_s: any_u32(r).into(),
-        outside_step_before: any_text(r),
-    }
-}
-
-fn any_offer(r: &mut Rng) -> Offer {
-    let windows = |r: &mut Rng| -> Vec<Window> {
-        (0..r.within(0, 3)).map(|_| Window::new(any_i64(r), any_i64(r))).collect()
-    };
-    let start = MONDAY + 60 * r.within(0, 1000);
-    Offer {
-        id: OfferId::trusted(&any_id(r)),
-        machine: MachineId::trusted(&any_id(r)),
-        shifts: (0..r.within(0, 3))
-            .map(|_| Shift {
-                weekdays: (0..r.within(0, 7)).map(|_| any_u32(r)).collect(),
-                start_minute: any_u32(r).into(),
-                end_minute: any_u32(r).into(),
-            })
-            .collect(),
-        from: any_i64(r),
-        until: any_i64(r),
-        windows: windows(r),
-        except: windows(r),
-        notice_s: any_u32(r).into(),
-        open: Windows::union([Window::new(start, start + 60 * r.within(0, 100))]),
-        withdrawn: r.chance(50),
-        revision: r.next(),
-        standing: r.chance(50),
-    }
-}
-
-fn any_happening(r: &mut Rng) -> Happening {
-    let booking = BookingId::numbered(r.next());
-    let operation = any_u32(r);
-    match r.within(0, 8) {
-        8 => Happening::Operated {
-            session: SessionId::numbered(r.next()),
-            nonce: any_u32(r),
-            outcome: any_outcome(r),
-            taken_back: r.chance(50),
-        },
-        0 => Happening::State(*r.one(&[
-            MachineState::Unknown,
-            MachineState::Off,
-            MachineState::Idle,
-            MachineState::Setup,
-            MachineState::Producing,
-            MachineState::Held,
-            MachineState::Blocked,
-            MachineState::Maintenance,
-        ])),
-        1 => Happening::Started { booking, operation },
-        2 => Happening::Progress {
-            booking,
-            operation,
-            pieces_good: any_u32(r),
-            expected_end: any_i64(r),
-            left: Some(Left { at: any_i64(r) | 1, work_s: any_i64(r) }),
-        },
-        3 => Happening::Finished {
-            booking,
-            operation,
-            pieces_good: any_u32(r),
-            pieces_scrapped: any_u32(r),
-            measured_s: any_u32(r).into(),
-            energy_wh: r.next(),
-            energy_measured: r.chance(50),
-        },
-        4 => Happening::Scrapped { booking, operation, pieces_scrapped: any_u32(r), reason: any_text(r) },
-        5 => Happening::Down { reason: any_text(r), expected_until: any_i64(r), is_over: r.chance(50) },
-        6 => Happening::Up,
-        _ => Happening::Gap { seconds: r.within(0, 1_000_000_000) },
-    }
-}
-
-fn any_asked(r: &mut Rng) -> remote::Asked {
-    remote::Asked {
-        session: SessionId::numbered(r.next()),
-        verb: r.one(&remote::Verb::TABLE).0,
-        program: any_text(r),
-        sha256: any_sha256(r),
-        bytes: r.next(),
-        consent_s: any_u32(r).into(),
-        valid_s: any_u32(r).into(),
-    }
-}
-
-fn any_sha256(r: &mut Rng) -> Option<Sha256> {
-    r.chance(50).then(|| Sha256([r.within(0, 255) as u8; 32]))
-}
-
-fn any_outcome(r: &mut Rng) -> remote::Outcome {
-    use remote::Verdict;
-    remote::Outcome {
-        verdict: *r.one(&[Verdict::Refused, Verdict::Done, Verdict::Rejected, Verdict::Unknown]),
-        at: any_i64(r),
-        words: any_text(r),
-        consent: any_text(r),
-        interlocks: (0..r.within(0, 3))
-            .map(|_| remote::Interlock { name: any_text(r), holds: r.chance(50), seen: any_text(r) })
-            .collect(),
-        return_status: r.next(),
-    }
-}
-
-fn any_command(r: &mut Rng) -> Command {
-    let plant = PlantId::trusted(&any_id(r));
-    let booking = BookingId::numbered(r.next());
-    let expected_revision = r.next();
-    match r.within(0, 19) {
-        0 => Command::Tick,
-        16 => Command::OpenSession { booking, operation: any_u32(r) },
-        17 => Command::CloseSession { session: SessionId::numbered(r.next()), because: any_text(r) },
-        18 => Command::Operate(any_asked(r)),
-        19 => Command::NoteSilence { plant, since: r.chance(50).then(|| any_i64(r)) },
-        15 => Command::RaiseFormat { to: *r.one(Format::ALL) },
-        1 => Command::PutMember {
-            member: Member { id: MemberId::trusted(&any_id(r)), name: any_text(r), revision: r.next() },
-            expected_revision,
-        },
-        2 => Command::PutPlant {
-            plant: Plant {
-                id: plant,
-                member: MemberId::trusted(&any_id(r)),
-                name: any_text(r),
-                time_zone: any_text(r),
-                east_m: any_i64(r),
-                north_m: any_i64(r),
-                grid_region: any_text(r),
-                revision: r.next(),
-            },
-            expected_revision,
-        },
-        3 => Command::PutMachine { machine: any_machine(r), expected_revision },
-        4 => Command::CreateOffer(any_offer(r)),
-        5 => Command::WithdrawOffer { offer: OfferId::trusted(&any_id(r)), accept_disturbance: r.chance(50) },
-        6 => Command::PutPolicy {
-            policy: Policy {
-                freeze_s: any_u32(r).into(),
-                lead_s: any_u32(r).into(),
-                promise_slack_s: any_u32(r).into(),
-                quote_valid_s: any_u32(r).into(),
-                tardiness_fen_per_minute: any_i64(r),
-                transport: TransportTariff {
-                    base_s: any_u32(r).into(),
-                    s_per_km: any_u32(r).into(),
-                    base_fen: any_i64(r),
-                    fen_per_km: any_i64(r),
-                    g_per_km: any_i64(r),
-                },
-                grid_factors: (0..r.within(0, 3))
-                    .map(|_| GridFactor {
-                        region: any_text(r),
-                        year: any_u32(r),
-                        mg_per_kwh: any_u32(r),
-                        basis: any_text(r),
-                        source: any_text(r),
-                    })
-                    .collect(),
-                request_id_keep_s: any_u32(r).into(),
-                holds_max_per_buyer: any_u32(r).into(),
-                revision: r.next(),
-                history_keep_s: any_u32(r).into(),
-                day_start_s: any_u32(r).into(),
-                shift_s: any_u32(r).into(),
-            },
-            expected_revision,
-        },
-        7 => Command::PutPrincipal(Principal {
-            id: PrincipalId::trusted(&any_id(r)),
-            role: Role::Member,
-            token_sha256: std::array::from_fn(|_| r.next() as u8),
-            expires_at: any_i64(r),
-            revoked: r.chance(50),
-        }),
-        8 => Command::RevokePrincipal { role: Role::Agent, id: PrincipalId::trusted(&any_id(r)) },
-        9 => Command::Book {
-            buyer: PrincipalId::trusted(&any_id(r)),
-            order: Arc::new(any_order(r)),
-            terms: Terms {
-                objective: *r.one(&[Objective::Cheapest, Objective::Fastest, Objective::Greenest]),
-                promised_by: Some(any_i64(r)).filter(|d| *d != 0),
-                price_max_fen: Some(any_i64(r)).filter(|d| *d != 0),
-            },
-            placement: (0..r.within(0, 4)).map(|_| (MachineId::trusted(&any_id(r)), any_i64(r))).collect(),
-            hold_s: any_u32(r).into(),
-        },
-        10 => Command::Confirm { booking },
-        11 => Command::Cancel { booking, reason: any_text(r) },
-        12 => Command::CommitPlan {
-            kind: *r.one(&[PlanKind::Optimisation, PlanKind::Repair]),
-            base_revision: r.next(),
-            moves: (0..r.within(0, 4))
-                .map(|_| Move {
-                    booking: BookingId::numbered(r.next()),
-                    operation: any_u32(r),
-                    machine: MachineId::trusted(&any_id(r)),
-                    start: any_i64(r),
-                })
-                .collect(),
-            figures: PlanFigures {
-                base_revision: 7,
-                cost_before_fen: any_i64(r),
-                cost_fen: any_i64(r),
-                bound_fen: any_i64(r),
-                took_ms: r.next(),
-            },
-        },
-        13 => Command::AttachAgent { plant, agent: any_text(r), outbox: any_text(r) },
-        _ => Command::Report {
-            plant,
-            outbox: any_text(r),
-            events: (0..r.within(0, 4))
-                .map(|_| Event {
-                    seq: r.next(),
-                    at: r.within(-1_000_000_000_000, 1_000_000_000_000),
-                    machine: MachineId::trusted(&any_id(r)),
-                    what: any_happening(r),
-                })
-                .collect(),
-        },
     }
 }

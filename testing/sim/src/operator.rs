@@ -110,7 +110,60 @@ impl Operator {
         let began = turmoil::elapsed();
         let answered = self.client.create_offer(request).await.map(|answer| answer.header);
         self.note(request_id, began, &answered);
-        answered.map(|_| format!("{id} is lent"))
+        answered?;
+        self.administer(&id).await.map(|what| format!("{id} is lent, and {what}"))
+    }
+
+    /// One of the registry commands of format 16, which older formats refuse.
+    async fn administer(&mut self, machine: &str) -> Result<&'static str, ClientError> {
+        let (client, request_id, began) = (&self.client, self.client.fresh_request_id(), turmoil::elapsed());
+        let id = request_id.clone();
+        let (what, answered) = match self.random.random_range(0..4) {
+            0 => {
+                let (machine_ids, windows) =
+                    (vec![machine.to_owned()], self.hours(machine).windows.split_off(3));
+                let request =
+                    v1::BlockTimeRequest { request_id: id, machine_ids, windows, ..Default::default() };
+                ("two of its days are blocked", client.block_time(request).await.map(|answer| answer.header))
+            }
+            1 => {
+                let plant = v1::GetCalendarRequest { plant_id: PLANTS[0].into(), consistency: None };
+                let mut calendar = client.get_calendar(plant).await?.calendar.unwrap_or_default();
+                calendar.days = vec![v1::CalendarDay {
+                    date: "2040-10-01".into(),
+                    works_as_weekday: 0,
+                    name: machine.into(),
+                }];
+                let (expected_revision, calendar) = (calendar.revision, Some(calendar));
+                let request = v1::PutCalendarRequest {
+                    request_id: id,
+                    calendar,
+                    expected_revision,
+                    ..Default::default()
+                };
+                ("a holiday is set", client.put_calendar(request).await.map(|answer| answer.header))
+            }
+            2 => {
+                let mut catalogue =
+                    client.get_catalogue(Default::default()).await?.catalogue.unwrap_or_default();
+                catalogue.classes.push(v1::CatalogueEntry { id: machine.into(), ..Default::default() });
+                let (expected_revision, catalogue) = (catalogue.revision, Some(catalogue));
+                let request = v1::PutCatalogueRequest { request_id: id, catalogue, expected_revision };
+                ("a class is added", client.put_catalogue(request).await.map(|answer| answer.header))
+            }
+            _ => {
+                let buyer = Some(v1::Buyer { id: machine.into(), name: machine.into() });
+                (
+                    "a buyer is named",
+                    client
+                        .put_buyer(v1::PutBuyerRequest { request_id: id, buyer })
+                        .await
+                        .map(|answer| answer.header),
+                )
+            }
+        };
+        self.note(request_id, began, &answered);
+        answered.map(|_| what)
     }
 
     /// An offer of a machine for five days, ten hours each.

@@ -2,6 +2,11 @@
 //!
 //! If one of these tests fails, a released format's log would replay differently. Keep the old value below a new gate.
 
+mod modules {
+    pub(super) use crate::shopfloor::in_progress;
+    pub(super) use crate::*;
+}
+
 use super::Format;
 use crate::command::Command;
 use crate::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
@@ -44,7 +49,7 @@ fn the_initial_policy_never_changes() {
 
 macro_rules! pinned {
     ($($module:ident { $($name:ident = $value:expr),* $(,)? })*) => {$($(
-        assert_eq!(crate::$module::$name, $value, "{}::{}", stringify!($module), stringify!($name));
+        assert_eq!(modules::$module::$name, $value, "{}::{}", stringify!($module), stringify!($name));
     )*)*};
 }
 
@@ -52,12 +57,12 @@ macro_rules! pinned {
 #[test]
 fn the_named_limits_of_released_formats_never_change() {
     pinned! {
-        account { PIECES_TIMES_MAX = 100, LATE_MAX_S = 2 * DAY, STRETCHES_MAX = 1024, FORGOTTEN_MAX = 16 }
-        answer { ANSWERS_MAX = 500_000, SMALL_BYTES = 4096, REQUEST_ID_LENGTH_MAX = 100 }
+        usage { PIECES_TIMES_MAX = 100, LATE_MAX_S = 2 * DAY, STRETCHES_MAX = 1024, FORGOTTEN_MAX = 16 }
+        idempotency { ANSWERS_MAX = 500_000, SMALL_BYTES = 4096, REQUEST_ID_LENGTH_MAX = 100 }
         booking { DISTURBANCES_MAX = 32, PLANTS_LEFT_MAX = 8 }
-        giving_way { PUT_OFF_MAX_S = HOUR, TOLD_WITHIN_S = DAY }
+        rescheduling { PUT_OFF_MAX_S = HOUR, TOLD_WITHIN_S = DAY }
         id { ID_LENGTH_MAX = 40 }
-        in_hand { TOLD_OF_S = 20 * MINUTE }
+        in_progress { TOLD_OF_S = 20 * MINUTE }
         lending { GRID_MAX_M = 10_000_000, PLANTS_MAX = 100, MACHINES_MAX = 1000, OFFERS_STANDING_MAX = 64 }
         offer { OFFER_SPAN_MAX_S = 92 * DAY + 2 * HOUR, OFFER_WINDOWS_MAX = 512, NOTICE_MAX_S = 31 * DAY }
         order { ROUTE_MAX = 16, QUANTITY_MAX = 1_000_000, OPERATION_MAX_S = 30 * DAY, AHEAD_MAX_S = 366 * DAY }
