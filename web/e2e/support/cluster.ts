@@ -34,6 +34,8 @@ interface Options {
   nodes?: 1 | 3;
   /** Run a single node with --insecure-dev too, as a fast clock needs. */
   insecureDev?: boolean;
+  /** 0 turns the optimiser off. */
+  optimiseForMs?: number;
   args?: (url: string) => string[];
 }
 
@@ -43,7 +45,12 @@ export class Cluster {
   nodes: Node[] = [];
   operatorToken = 'operator';
 
-  static async start({ nodes = 1, insecureDev = nodes > 1, args }: Options = {}): Promise<Cluster> {
+  static async start({
+    nodes = 1,
+    insecureDev = nodes > 1,
+    optimiseForMs = 200,
+    args,
+  }: Options = {}): Promise<Cluster> {
     const cluster = new Cluster();
     const ports = await freePorts(4 * nodes);
     const at = (node: number, listener: number) => `127.0.0.1:${ports[4 * node + listener]}`;
@@ -55,7 +62,8 @@ export class Cluster {
       args: [
         ...['--node-id', `${node + 1}`, '--data-dir', join(cluster.folder, `node-${node + 1}`)],
         ...['--public-listen', at(node, 0), '--peer-listen', at(node, 1), '--metrics-listen', at(node, 2)],
-        ...['--web-listen', at(node, 3), '--drawings', join(cluster.folder, 'drawings'), '--optimise-for-ms', '200'],
+        ...['--web-listen', at(node, 3), '--drawings', join(cluster.folder, 'drawings')],
+        ...['--optimise-for-ms', `${optimiseForMs}`],
         ...(nodes === 1 ? ['--single'] : ['--initial-cluster', members]),
         ...(insecureDev ? ['--insecure-dev'] : []),
         ...(args?.(`http://${at(node, 3)}`) ?? []),
