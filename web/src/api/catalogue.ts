@@ -20,7 +20,8 @@ export function classId(of: { class: MachineClass; className: string }): string 
   return BUILT_IN[of.class] ?? of.className;
 }
 
-const HAN = /\p{Script=Han}/u;
+/** Two characters or more: 车床 names a class, 车 only a process. */
+const HAN = /\p{Script=Han}{2}/u;
 
 /** An entry's name: in Chinese its first Chinese alias, unless it is a grade such as 6061. */
 export function entryName(entry: CatalogueEntry, t: Translate): string {
