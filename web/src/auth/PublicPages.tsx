@@ -1,3 +1,19 @@
-export default function PublicPages(): null {
-  return null;
+import type { ReactNode } from 'react';
+import { useLocation } from 'react-router';
+import { Frame } from '../shell/Frame';
+import { Apply } from './Apply';
+import { Invitation } from './Invitation';
+import { Setup } from './Setup';
+import { SignIn } from './SignIn';
+
+const PAGES: Record<string, () => ReactNode> = { apply: Apply, invitation: Invitation, setup: Setup };
+
+/** The pages that need no session. */
+export default function PublicPages(): ReactNode {
+  const Shown = PAGES[useLocation().pathname.replaceAll('/', '')] ?? SignIn;
+  return (
+    <Frame>
+      <Shown />
+    </Frame>
+  );
 }

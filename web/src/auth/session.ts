@@ -25,6 +25,12 @@ export async function loadSession(): Promise<Session> {
   return adopt(await persistently(async () => parse(SessionSchema, await request('/auth/session'))));
 }
 
+/** Adopts a session that was opened in another tab, if there is one. */
+export async function recheckSession(): Promise<void> {
+  const current = await parse(SessionSchema, await request('/auth/session'));
+  if (current.person) adopt(current);
+}
+
 /** A POST under /auth, whose body is the JSON of its message in web.proto. */
 export async function postAuth(route: string, body: object = {}): Promise<Session> {
   const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
@@ -33,7 +39,7 @@ export async function postAuth(route: string, body: object = {}): Promise<Sessio
 
 /** The same for a route that changes who is signed in. */
 export async function changeSession(route: 'sign-in' | 'sign-out' | 'accept', body?: object): Promise<Session> {
-  return adopt(await postAuth(route, body));
+  return adopt(await persistently(() => postAuth(route, body)));
 }
 
 /** Who is signed in; for pages that need somebody. */

@@ -1,11 +1,39 @@
-import type { ReactNode } from 'react';
+import { ControlOutlined, FileExcelOutlined, ProfileOutlined, ThunderboltOutlined } from '@ant-design/icons';
+import { lazy, type ReactNode } from 'react';
+import { Route } from 'react-router';
+import { useBookingWatch } from '../orders/live';
+import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
+import { RiskBanner } from './RiskBanner';
+import './buyer.css';
+
+const QuotePage = lazy(() => import('./quote/QuotePage'));
+const ImportPage = lazy(() => import('./import/ImportPage'));
+const OrdersPage = lazy(() => import('./OrdersPage'));
+const OrderPage = lazy(() => import('../orders/OrderPage'));
+const SessionsPage = lazy(() => import('./SessionsPage'));
+const SessionPage = lazy(() => import('../remote/SessionPage'));
+
+const NAV: NavItem[] = [
+  { to: '/quote', label: (t) => t('Quote', '在线报价'), icon: <ThunderboltOutlined /> },
+  { to: '/orders', label: (t) => t('Orders', '我的订单'), icon: <ProfileOutlined /> },
+  { to: '/import', label: (t) => t('Import', '批量导入'), icon: <FileExcelOutlined /> },
+  { to: '/sessions', label: (t) => t('Remote', '远程操作'), icon: <ControlOutlined /> },
+];
 
 export default function Area(): ReactNode {
+  useBookingWatch('');
   return (
-    <Frame>
-      <AreaRoutes home="/quote">{null}</AreaRoutes>
+    <Frame nav={NAV} banner={<RiskBanner />}>
+      <AreaRoutes home="/quote">
+        <Route path="/quote" element={<QuotePage />} />
+        <Route path="/import" element={<ImportPage />} />
+        <Route path="/orders" element={<OrdersPage />} />
+        <Route path="/orders/:id" element={<OrderPage />} />
+        <Route path="/sessions" element={<SessionsPage />} />
+        <Route path="/sessions/:id" element={<SessionPage />} />
+      </AreaRoutes>
     </Frame>
   );
 }

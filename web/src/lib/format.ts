@@ -1,4 +1,5 @@
-import { type Language, type Translate, useT } from '../i18n';
+import { createContext, useContext } from 'react';
+import { type Translate, useT } from '../i18n';
 import { nowS } from './clock';
 
 type Whole = number | bigint;
@@ -19,12 +20,13 @@ export interface Format {
 
 const NONE = '–';
 
-function formatOf(t: Translate): Format {
+function formatOf(t: Translate, defaultZone: string | undefined): Format {
   const locale = t('en-GB', 'zh-CN');
   const cache = new Map<string, Intl.DateTimeFormat>();
   const at = (seconds: Whole, timeZone: string | undefined, options: Intl.DateTimeFormatOptions): string => {
     const key = JSON.stringify([timeZone, options]);
-    if (!cache.has(key)) cache.set(key, new Intl.DateTimeFormat(locale, { ...options, timeZone }));
+    if (!cache.has(key))
+      cache.set(key, new Intl.DateTimeFormat(locale, { ...options, timeZone: timeZone ?? defaultZone }));
     const date = new Date(Number(seconds) * 1000);
     return Number(seconds) === 0 || Number.isNaN(date.getTime()) ? NONE : cache.get(key)!.format(date);
   };
@@ -63,12 +65,15 @@ function formatOf(t: Translate): Format {
   };
 }
 
-const formats: Partial<Record<Language, Format>> = {};
+const formats: Record<string, Format> = {};
 
-export function formatFor(t: Translate): Format {
-  return (formats[t.language] ??= formatOf(t));
+/** Replaces the browser's time zone for the components under it. */
+export const DefaultZone = createContext<string | undefined>(undefined);
+
+export function formatFor(t: Translate, defaultZone?: string): Format {
+  return (formats[`${t.language} ${defaultZone}`] ??= formatOf(t, defaultZone));
 }
 
 export function useFormat(): Format {
-  return formatFor(useT());
+  return formatFor(useT(), useContext(DefaultZone));
 }

@@ -1,0 +1,330 @@
+import { readFileSync } from 'node:fs';
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import type { Page } from '@playwright/test';
+import { Role } from '../src/gen/millpool/v1/admin_pb';
+import { type Booking, BookingService, BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
+import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
+import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
+import { choose, describePart, signIn } from './support/buyer';
+import { Cluster } from './support/cluster';
+import { addPerson, addPlant, book, id, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
+import { audit, expect, test } from './support/test';
+
+let cluster: Cluster;
+let buyers = 0;
+
+test.beforeAll(async () => {
+  cluster = await Cluster.start();
+  await seedAlliance(cluster);
+});
+test.afterAll(() => cluster.stop());
+
+/** A buyer company of the test's own. */
+async function newBuyer() {
+  const login = `buyer@company-${++buyers}.example`;
+  await addPerson(cluster, login, Role.BUYER, `company-${buyers}`, '渝北机器人');
+  const token = await tokenOf(cluster, login);
+  const bookings = async () => (await cluster.client(BookingService, token).listBookings({})).bookings;
+  return { login, token, bookings };
+}
+
+/** A plant with the only machine of its class, so that no other test's work is in the way. */
+async function routeOnOwnMachine(className: string) {
+  await addPlant(cluster, className, '江津机械', [className]);
+  return [{ className, setupS: 1200, runSPerPiece: 360, pause: PauseRule.BETWEEN_PIECES }];
+}
+
+function report(booking: Booking, report: MessageInitShape<typeof ReportWorkRequestSchema>['report']) {
+  return cluster
+    .client(ShopFloorService)
+    .reportWork({ requestId: id(), machineId: booking.assignments[0].machineId, report });
+}
+
+const file = (name: string, content: string) => ({
+  name,
+  mimeType: 'application/octet-stream',
+  buffer: Buffer.from(content),
+});
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const status = (page: Page) => page.locator('.page-head .status-pill');
+
+test('a first booking with a drawing takes three screens, and a double click books once', async ({ page }) => {
+  const buyer = await newBuyer();
+  const [drawing, markup] = [file('支架 <img src=x>.pdf', '%PDF-1.4 bracket'), '<b>支架</b> PO-2701'];
+  await page.goto(`${cluster.url}/sign-in`);
+  await signIn(page, buyer.login, PASSWORD);
+
+  // Screen 1: the quote.
+  await expect(page.getByText('Your price and date appear here')).toBeVisible();
+  await audit(page, 'quote-empty');
+  await page.getByLabel('Drop drawings').setInputFiles([drawing, file('macro.exe', 'MZ')]);
+  await expect(page.getByText('Not a drawing')).toBeVisible();
+  await button(page, 'Remove macro.exe').click();
+  await describePart(page, { quantity: '６０' });
+  await expect(page.getByLabel('Mass each')).toHaveValue('0.81');
+  await button(page, 'Add outside step').click();
+  await page.getByLabel('Process').fill('阳极氧化');
+  await page.getByLabel('Turnaround').fill('24');
+  await expect(page.getByRole('article', { name: 'Fastest' })).toContainText('北碚机械');
+  await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('嘉陵精密');
+  await expect(page.getByText('One option is the cheapest and greenest')).toBeVisible();
+  await audit(page, 'quote');
+  await choose(page);
+
+  // Screen 2: the review.
+  await page.getByLabel('Phone or email').fill('023-6800 0000');
+  await page.getByLabel('Delivery address').fill('重庆市渝北区工业园 8 号');
+  await page.getByLabel('Your order number').fill(markup);
+  await audit(page, 'checkout');
+  const price = await page.getByRole('dialog').locator('.price').innerText();
+  await page.getByRole('button', { name: 'Book for' }).dblclick();
+
+  // Screen 3: the order.
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(markup);
+  await expect(page.getByRole('region', { name: 'Summary' })).toContainText(price);
+  await audit(page, 'order');
+  const download = page.waitForEvent('download');
+  await page.getByRole('link', { name: drawing.name }).click();
+  expect(readFileSync(await (await download).path())).toEqual(drawing.buffer);
+  expect(await buyer.bookings()).toMatchObject([
+    { order: { quantity: 60, massG: 810n, route: [{ runSPerPiece: 450, waitS: 86_400 }] } },
+  ]);
+
+  await button(page, 'Reorder').click();
+  await expect(page.getByLabel('Quantity')).toHaveValue('60');
+  await expect(page.getByText(drawing.name)).toBeVisible();
+  await button(page, 'Start over').click();
+  await button(page, 'Try an example').click();
+  await choose(page);
+  await expect(page.getByLabel('Delivery address')).toHaveValue('重庆市渝北区工业园 8 号');
+});
+
+test('errors appear at their field, and a refusal says what would help', async ({ page }) => {
+  await openAs(page, cluster, 'buyer@yubei.example');
+  await page.getByLabel('Material', { exact: true }).fill('铝合');
+  await expect(page.locator('.ant-select-item-option', { hasText: '1060' })).toBeVisible();
+  await describePart(page, { quantity: '2.5' });
+  await expect(page.getByLabel('Quantity')).toHaveAccessibleDescription(/whole number from 1 to 1,000,000/);
+  await page.getByLabel('Quantity').fill('20');
+  await page.getByText('Tolerance and other requirements').click();
+  await page.getByLabel('Tolerance', { exact: true }).fill('0.002');
+  await expect(page.getByText('The best machine holds 0.01 mm')).toBeVisible();
+  await expect(page.getByText('Loosen the tolerance of operation 1')).toBeVisible();
+  await page.getByText('Budget, dates and plants').click();
+  await audit(page, 'quote-obstacle');
+  await page.getByLabel('Tolerance', { exact: true }).fill('');
+  await page.getByLabel('Budget', { exact: true }).fill('5');
+  await expect(page.getByText('Raise the budget', { exact: true })).toBeVisible();
+  await expect(page.getByLabel('Budget', { exact: true })).toHaveAttribute('aria-invalid', 'true');
+  await page.getByLabel('Budget', { exact: true }).fill('');
+  await page.getByLabel('Due date').fill('2099-01-01');
+  await expect(page.getByLabel('Due date')).toHaveAttribute('aria-invalid', 'true');
+  await expect(page.getByLabel('Quantity')).toHaveValue('20');
+});
+
+test('an option that another buyer took is replaced, not booked', async ({ page }) => {
+  const [buyer, route] = [await newBuyer(), await routeOnOwnMachine('wire-edm')];
+  await openAs(page, cluster, buyer.login);
+  await describePart(page);
+  await page.getByLabel('Machine class').fill('线切割');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('article')).toHaveText([/江津机械/]);
+  await choose(page);
+  await expect(page.getByRole('dialog')).toBeVisible();
+  const rival = { ...route[0], runSPerPiece: 3600 };
+  await book(cluster, await tokenOf(cluster, 'buyer@nanan.example'), {
+    route: [rival],
+    dueS: BigInt(Math.round(Date.now() / 1000)),
+  });
+  await page.getByRole('button', { name: 'Book for' }).click();
+  await expect(page.getByText('That option is no longer available')).toBeVisible();
+  expect(await buyer.bookings()).toEqual([]);
+  await page.getByRole('button', { name: 'Book for' }).click();
+  await expect(status(page)).toHaveText('Confirmed');
+});
+
+test('a booking whose response was lost is not repeated after a reload', async ({ page }) => {
+  const buyer = await newBuyer();
+  await openAs(page, cluster, buyer.login);
+  await describePart(page);
+  await choose(page);
+  await page.route('**/Book', (route) => void route.fetch(), { times: 1 });
+  await page.getByRole('button', { name: 'Book for' }).click();
+  await expect.poll(buyer.bookings).toHaveLength(1);
+  await page.reload();
+  await choose(page, 'Fastest');
+  await page.getByLabel('Your order number').fill('second attempt');
+  await page.getByRole('button', { name: 'Book for' }).click();
+  await expect(page.getByText('Your earlier attempt was booked')).toBeVisible();
+  expect(await buyer.bookings()).toHaveLength(1);
+});
+
+test('a hold is confirmed, amended and cancelled', async ({ page }) => {
+  const buyer = await newBuyer();
+  await openAs(page, cluster, buyer.login);
+  await describePart(page);
+  await choose(page);
+  await button(page, 'Hold').click();
+  await expect(page.getByRole('timer')).toHaveText(/^00:59:/);
+  await audit(page, 'order-held');
+  await button(page, 'Confirm order').click();
+  await expect(status(page)).toHaveText('Confirmed');
+
+  await button(page, 'Amend').click();
+  await page.getByLabel('Quantity').fill('30');
+  await audit(page, 'amend');
+  await button(page, 'Preview change').click();
+  await expect(page.getByRole('row', { name: 'Quantity 20 30' })).toBeVisible();
+  expect(await buyer.bookings()).toMatchObject([{ order: { quantity: 20 } }]);
+  await audit(page, 'amend-preview');
+  await button(page, 'Confirm change').click();
+  await expect(page.getByText('30 pcs')).toBeVisible();
+
+  await button(page, 'Cancel order').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
+  await expect(status(page)).toHaveText('Cancelled');
+  expect(await buyer.bookings()).toMatchObject([{ status: BookingStatus.CANCELLED, order: { quantity: 30 } }]);
+});
+
+test('a breakdown raises the at-risk alert, and the list can be searched and exported', async ({ page }) => {
+  const buyer = await newBuyer();
+  await book(cluster, buyer.token, { reference: '电机端盖 PO-2688' });
+  const booking = await book(cluster, buyer.token, {
+    reference: '液压阀块 PO-2702',
+    route: await routeOnOwnMachine('honing'),
+  });
+  await openAs(page, cluster, buyer.login, '/orders');
+  await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Confirmed');
+  await report(booking, { case: 'down', value: { reason: '主轴故障' } });
+  await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('At risk');
+  await audit(page, 'orders');
+  await page.getByLabel('Search by number').fill('ｐｏ-2688');
+  await expect(page.locator('.order-link')).toHaveText(['电机端盖 PO-2688']);
+  const download = page.waitForEvent('download');
+  await page.getByRole('link', { name: 'Export to Excel' }).click();
+  expect((await download).suggestedFilename()).toMatch(/\.xlsx$/);
+
+  await page.getByRole('link', { name: 'Quote', exact: true }).click();
+  await page.getByRole('alert').getByRole('link', { name: 'See why' }).click();
+  await expect(page.getByRole('heading', { name: 'What would help' })).toBeVisible();
+  await expect(page.getByText('Machine breakdown', { exact: true })).toBeVisible();
+  await audit(page, 'order-at-risk');
+
+  await addPerson(cluster, 'auditor@alliance.example', Role.AUDITOR);
+  await openAs(page, cluster, 'auditor@alliance.example', `/orders/${booking.id}`);
+  await expect(status(page)).toHaveText(['Confirmed', 'At risk']);
+  await expect(page.locator('.page').getByRole('button')).toHaveCount(0);
+  await openAs(page, cluster, 'buyer@nanan.example', `/orders/${booking.id}`);
+  await expect(page.locator('.ant-alert-error')).toBeVisible();
+  await expect(page.getByText('PO-2702')).toBeHidden();
+});
+
+test('progress is live, and a short delivery is remade or accepted', async ({ page }) => {
+  const [buyer, route] = [await newBuyer(), await routeOnOwnMachine('drill')];
+  for (const [choice, outcome] of [
+    ['Accept 17', BookingStatus.COMPLETED],
+    ['Remake 3', BookingStatus.CONFIRMED],
+  ] as const) {
+    const booking = await book(cluster, buyer.token, { route });
+    const bookingId = booking.id;
+    await openAs(page, cluster, buyer.login, `/orders/${bookingId}`);
+    await report(booking, { case: 'started', value: { bookingId } });
+    await report(booking, { case: 'progress', value: { bookingId, piecesGood: 8 } });
+    await expect(page.getByText('8 of 20 good')).toBeVisible();
+    await report(booking, { case: 'finished', value: { bookingId, piecesGood: 17, piecesScrapped: 3 } });
+    await expect(page.getByText('A remake would be done by')).toBeVisible();
+    if (outcome === BookingStatus.COMPLETED) await audit(page, 'order-short');
+    await button(page, choice).click();
+    await expect(page.getByText('Only 17 of 20')).toBeHidden();
+    expect((await buyer.bookings()).at(-1)?.status).toBe(outcome);
+  }
+});
+
+test('a spreadsheet is checked, quoted and booked once', async ({ page }) => {
+  const buyer = await newBuyer();
+  const sheet = (quantity: string) =>
+    file(
+      '一月订单.csv',
+      [
+        '订单号,数量,材料,毛坯尺寸（mm）,单重（kg）,交期,工序名称,准备时间（分钟）,单件工时（分钟）',
+        `PO-11,${quantity},6061-T6,150x80x25,0.8,+14d,加工中心,30,7.5`,
+        'PO-12,20,40Cr,Φ60x180,4,+21d,数控车床,20,15',
+        'PO-13,10,45,100x50x20,1,+21d,加工中心,20,5',
+        'PO-14,10,45,100x50x20,1,+21d,滚齿机,20,5',
+      ].join('\n'),
+    );
+  await openAs(page, cluster, buyer.login);
+  await page.getByLabel('Drop drawings').setInputFiles(sheet('很多'));
+  await expect(page.getByRole('cell', { name: 'row 2 · column B' })).toBeVisible();
+  await audit(page, 'import-problems');
+  const input = page.locator('input[type=file]');
+  await input.setInputFiles(sheet('60'));
+  await expect(page.getByRole('row', { name: 'PO-14' })).toContainText('No member lends');
+  await page.getByRole('checkbox', { name: 'PO-13' }).uncheck();
+  await button(page, 'Book selected (2)').dblclick();
+  await expect(page.getByText('Orders booked: 2')).toBeVisible();
+
+  await input.setInputFiles(sheet('70'));
+  await expect(page.getByText('Already booked')).toHaveCount(2);
+  await expect(page.getByRole('row', { name: 'PO-11' })).toContainText('differs in quantity');
+  await expect(button(page, 'Book selected (1)')).toBeEnabled();
+  await audit(page, 'import');
+  expect((await buyer.bookings()).map(({ order }) => order?.reference)).toEqual(['PO-11', 'PO-12']);
+});
+
+test('the offline banner comes and goes, and the quote catches up', async ({ page, context }) => {
+  await openAs(page, cluster, 'buyer@yubei.example');
+  await expect(page.getByLabel('Quantity')).toBeVisible();
+  await context.setOffline(true);
+  await describePart(page);
+  await expect(page.getByText('Connection lost')).toBeVisible();
+  await context.setOffline(false);
+  await expect(page.getByRole('article', { name: 'Cheapest' })).toBeVisible();
+  await expect(page.getByText('Connection lost')).toBeHidden();
+});
+
+test('a remote session records each command once, and each side has its own commands', async ({ page }) => {
+  const buyer = await newBuyer();
+  const booking = await book(cluster, buyer.token, { route: await routeOnOwnMachine('turn-mill') });
+  await addPerson(cluster, 'planner@turn-mill.example', Role.MEMBER, 'turn-mill');
+  await report(booking, { case: 'started', value: { bookingId: booking.id } });
+  await openAs(page, cluster, buyer.login, `/orders/${booking.id}`);
+  await button(page, 'Operate remotely').click();
+  await expect(page.getByRole('region', { name: 'Machine' })).toContainText('Producing');
+  const path = new URL(page.url()).pathname;
+  const trail = page.getByRole('region', { name: 'Audit trail' }).getByRole('listitem');
+
+  await page.getByLabel('Drop an NC program').setInputFiles(file('O1001.nc', 'G0 X0\n'.repeat(50_000)));
+  await expect(trail).toHaveText([/Send program.*O1001\.nc/]);
+  await button(page, 'Allow start').click();
+  await expect(page.getByRole('dialog')).toContainText('The machine may start moving');
+  await expect(trail).toHaveCount(1);
+  await page.getByRole('dialog').getByRole('button', { name: 'Allow start' }).click();
+  await expect(trail).toHaveCount(2);
+  // No agent responds, so the start is still pending. Stop does not wait for it.
+  await button(page, 'Stop').dblclick();
+  await expect(trail).toHaveCount(3);
+  await expect(button(page, 'Abort')).toBeHidden();
+  await audit(page, 'session-buyer');
+  await page.getByRole('link', { name: 'Remote', exact: true }).click();
+  await expect(page.getByRole('row', { name: booking.id })).toContainText('Open');
+  await audit(page, 'sessions');
+
+  await openAs(page, cluster, 'planner@turn-mill.example', path);
+  const commands = page.getByRole('region', { name: 'Commands' }).getByRole('button');
+  await expect(commands).toHaveText(['Pause', 'Revoke start', 'Stop', 'Abort', 'Give consent', 'Withdraw consent']);
+  await button(page, 'Withdraw consent').click();
+  await expect(trail).toHaveCount(4);
+  await audit(page, 'session-member');
+  await button(page, 'Close session').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Close session' }).click();
+  await expect(page.getByText('This session closed')).toBeVisible();
+  await expect(commands).toHaveCount(0);
+  const { session } = await cluster.client(RemoteService).getSession({ sessionId: path.split('/')[2] });
+  expect(session?.commands.map(({ verb }) => verb)).toEqual([
+    RemoteVerb.PUT,
+    RemoteVerb.START,
+    RemoteVerb.STOP,
+    RemoteVerb.WITHDRAW,
+  ]);
+});

@@ -1,0 +1,57 @@
+import { BookingService } from '../src/gen/millpool/v1/booking_pb';
+import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
+import { choose, describePart } from './support/buyer';
+import { Cluster } from './support/cluster';
+import { id, openAs, seedAlliance } from './support/seed';
+import { expect, test } from './support/test';
+
+let cluster: Cluster;
+test.beforeAll(async () => {
+  cluster = await Cluster.start({ nodes: 3 });
+  await seedAlliance(cluster);
+});
+test.afterAll(() => cluster.stop());
+
+test('killing the leader during a booking books once, and live progress resumes', async ({ page }) => {
+  const leader = await cluster.leader();
+  const [follower, other] = [(leader + 1) % 3, (leader + 2) % 3];
+  await openAs(page, cluster, 'buyer@yubei.example', '/', follower);
+  await describePart(page);
+  await choose(page);
+
+  // The worst moment: the leader has committed the booking and dies, and the response never arrives.
+  await page.route(
+    '**/Book',
+    async (route) => {
+      await route.fetch();
+      await cluster.kill(leader);
+      await route.abort('connectionreset');
+    },
+    { times: 1 },
+  );
+  const button = page.getByRole('button', { name: 'Book for' });
+  await button.click();
+  // On a slow machine the election can outlast the automatic retries; the user then clicks again.
+  const unconfirmed = page.getByText('it will not be booked twice');
+  await expect(page.getByText('Your order is booked').or(unconfirmed)).toBeVisible({ timeout: 60_000 });
+  if (await unconfirmed.isVisible()) await button.click();
+  await expect(page.getByText('Confirmed', { exact: true })).toBeVisible();
+
+  const { bookings } = await cluster.client(BookingService, cluster.operatorToken, other).listBookings({});
+  expect(bookings).toHaveLength(1);
+  const [{ id: bookingId, assignments }] = bookings;
+  await expect(page).toHaveURL(new RegExp(`/orders/${bookingId}$`));
+
+  // The list never polls, so only the watch can change it. Its own node restarts too, which breaks the stream.
+  await page.getByRole('link', { name: 'Orders' }).click();
+  await expect(page.getByRole('row', { name: bookingId })).toContainText('Confirmed');
+  cluster.startNode(leader);
+  await cluster.kill(follower);
+  await expect(page.getByText('Connection lost')).toBeVisible();
+  const report = { case: 'started', value: { bookingId } } as const;
+  const request = { requestId: id(), machineId: assignments[0].machineId, report };
+  await expect(() => cluster.client(ShopFloorService, cluster.operatorToken, other).reportWork(request)).toPass();
+  cluster.startNode(follower);
+  await expect(page.getByRole('row', { name: bookingId })).toContainText('In production', { timeout: 60_000 });
+  await expect(page.getByText('Connection lost')).toBeHidden();
+});

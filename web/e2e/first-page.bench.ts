@@ -1,0 +1,28 @@
+import { Cluster } from './support/cluster';
+import { openAs, seedAlliance } from './support/seed';
+import { expect, test } from './support/test';
+
+const TARGET_BYTES = 400_000;
+
+test.use({ locale: 'zh-CN' });
+
+test('transfer of the buyer’s first page, with an empty cache', async ({ page }) => {
+  const cluster = await Cluster.start();
+  try {
+    await seedAlliance(cluster);
+    const sizes: Promise<number>[] = [];
+    page.on('requestfinished', (request) => {
+      sizes.push(request.sizes().then((size) => size.responseHeadersSize + size.responseBodySize));
+    });
+    await openAs(page, cluster, 'buyer@yubei.example');
+    await page.getByRole('button', { name: '填入示例' }).click();
+    await expect(page.getByRole('article', { name: '最快' })).toContainText('北碚机械');
+    const bytes = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
+    console.log(
+      `Buyer's first page in Chinese, with a quote: ${bytes} bytes in ${sizes.length} responses, headers included`,
+    );
+    expect(bytes).toBeLessThan(TARGET_BYTES);
+  } finally {
+    await cluster.stop();
+  }
+});

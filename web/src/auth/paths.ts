@@ -1,0 +1,8 @@
+/** `next` if it is a path on this site, else the start page. Browsers read a backslash as a slash, and skip tabs. */
+export function localPath(next: string | null): string {
+  return next && /^\/(?!\/)[^\\\s]*$/.test(next) ? next : '/';
+}
+
+export function providerUrl(next: string): string {
+  return `/auth/oidc/start?next=${encodeURIComponent(next)}`;
+}

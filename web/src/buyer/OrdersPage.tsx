@@ -1,0 +1,160 @@
+import { DownloadOutlined, SearchOutlined } from '@ant-design/icons';
+import { Button, Empty, Input, Progress, Select, Table, type TableColumnsType } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { Link, useNavigate, useSearchParams } from 'react-router';
+import { useCatalogue } from '../api/catalogue';
+import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { browserZone, useFormat } from '../lib/format';
+import { useBookings, useBookingsAtRisk } from '../orders/live';
+import { isOpen, isShort, OrderStatus, shareDone } from '../orders/status';
+import { Loaded } from '../ui/Loaded';
+import { Page } from '../ui/Page';
+
+function fold(text: string): string {
+  return text.normalize('NFKC').toLowerCase().trim();
+}
+
+function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
+  const [t, format, names] = [useT(), useFormat(), useCatalogue()];
+  const promised = (booking: Booking): bigint =>
+    (isOpen(booking) || booking.status === BookingStatus.COMPLETED ? booking.promise?.byS : 0n) ?? 0n;
+  const price = ({ delivery, promise }: Booking): number => Number(delivery?.amountDueFen ?? promise?.price?.totalFen);
+  return [
+    {
+      title: t('Order', '订单'),
+      render: (_, { id, order }) => (
+        <>
+          <Link to={`/orders/${id}`} className="order-link">
+            {order!.reference || id}
+          </Link>
+          <div className="muted">
+            {order!.reference && `${id} · `}
+            {names.materialName(order!.material)} · {format.number(order!.quantity)} {t('pcs', '件')}
+          </div>
+        </>
+      ),
+    },
+    {
+      title: t('Status', '状态'),
+      render: (_, booking) => (
+        <>
+          <OrderStatus booking={booking} atRisk={atRisk.has(booking.id)} />
+          {promised(booking) > 0 && <div className="muted phone-only">{format.date(promised(booking))}</div>}
+        </>
+      ),
+    },
+    {
+      title: t('Progress', '进度'),
+      width: 180,
+      responsive: ['lg'],
+      render: (_, booking) =>
+        promised(booking) > 0 && (
+          <Progress size="small" percent={Math.round(100 * shareDone(booking))} aria-label={t('Progress', '进度')} />
+        ),
+    },
+    {
+      title: t('Promised by', '承诺交期'),
+      responsive: ['md'],
+      sorter: (a, b) => Number(promised(a) - promised(b)),
+      render: (_, booking) => <span className="figure">{format.dateTime(promised(booking))}</span>,
+    },
+    {
+      title: t('Price', '金额'),
+      align: 'right',
+      responsive: ['md'],
+      sorter: (a, b) => price(a) - price(b),
+      render: (_, booking) => <span className="figure">{format.money(price(booking))}</span>,
+    },
+  ];
+}
+
+function OrderList({ bookings }: { bookings: Booking[] }): ReactNode {
+  const [t, names, [query, setQuery]] = [useT(), useCatalogue(), useSearchParams()];
+  const [search, setSearch] = useState('');
+  const atRisk = new Set(useBookingsAtRisk().data?.map(({ id }) => id));
+  const columns = useColumns(atRisk);
+  const filters: [string, string, (booking: Booking) => boolean][] = [
+    ['all', t('All', '全部'), () => true],
+    ['confirmed', t('In progress', '进行中'), ({ status }) => status === BookingStatus.CONFIRMED],
+    ['at-risk', t('At risk', '交期有风险'), ({ id }) => atRisk.has(id)],
+    [
+      'decide',
+      t('Waiting for you', '待我确认'),
+      (booking) => booking.status === BookingStatus.HELD || isShort(booking),
+    ],
+    ['completed', t('Completed', '已完成'), ({ status }) => status === BookingStatus.COMPLETED],
+    [
+      'cancelled',
+      t('Cancelled or expired', '已取消或过期'),
+      ({ status }) => status === BookingStatus.CANCELLED || status === BookingStatus.EXPIRED,
+    ],
+  ];
+  const [status, , hasStatus] = filters.find(([value]) => value === query.get('status')) ?? filters[0]!;
+  const isFound = ({ id, order }: Booking): boolean =>
+    fold(`${id} ${order!.reference} ${order!.material} ${names.materialName(order!.material)}`).includes(fold(search));
+  const searchLabel = t('Search by number or material', '搜索订单号或材料');
+  return (
+    <div className="stack">
+      <div className="list-tools">
+        <Input
+          allowClear
+          prefix={<SearchOutlined aria-hidden />}
+          aria-label={searchLabel}
+          placeholder={searchLabel}
+          value={search}
+          onChange={({ target }) => setSearch(target.value)}
+        />
+        <Select
+          aria-label={t('Status', '状态')}
+          value={status}
+          options={filters.map(([value, label, test]) => ({
+            value,
+            label: `${label} (${bookings.filter(test).length})`,
+          }))}
+          onChange={(value) => setQuery({ status: value }, { replace: true })}
+        />
+      </div>
+      <Table
+        rowKey="id"
+        size="middle"
+        columns={columns}
+        dataSource={bookings.filter(hasStatus).filter(isFound).reverse()}
+        showSorterTooltip={false}
+        locale={{ emptyText: <p className="muted">{t('No order matches.', '没有符合条件的订单。')}</p> }}
+        pagination={{ pageSize: 25, hideOnSinglePage: true, showSizeChanger: false }}
+      />
+    </div>
+  );
+}
+
+export default function OrdersPage(): ReactNode {
+  const [t, query, navigate] = [useT(), useBookings(), useNavigate()];
+  const exported = `/tables/export/bookings.xlsx?lang=${t.language}&zone=${encodeURIComponent(browserZone)}`;
+  const actions = !!query.data?.length && (
+    <Button icon={<DownloadOutlined aria-hidden />} href={exported} download>
+      {t('Export to Excel', '导出 Excel')}
+    </Button>
+  );
+  const empty = (
+    <Empty
+      image={Empty.PRESENTED_IMAGE_SIMPLE}
+      description={t('No orders yet. A quote takes a minute.', '还没有订单，一分钟即可获得报价。')}
+    >
+      <Button type="primary" onClick={() => navigate('/quote')}>
+        {t('Get a quote', '在线报价')}
+      </Button>
+    </Empty>
+  );
+  return (
+    <Page
+      title={t('Orders', '我的订单')}
+      hint={t('Your company’s orders, updated live.', '本企业的全部订单，实时更新。')}
+      actions={actions}
+    >
+      <section className="panel">
+        <Loaded query={query}>{(bookings) => (bookings.length ? <OrderList bookings={bookings} /> : empty)}</Loaded>
+      </section>
+    </Page>
+  );
+}

@@ -1,0 +1,168 @@
+import { Alert, Button, Modal, Select } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { Link, useNavigate } from 'react-router';
+import { useCatalogue } from '../../api/catalogue';
+import { isTransient, type Problem } from '../../api/problem';
+import { useWrite } from '../../api/useWrite';
+import { usePerson } from '../../auth/session';
+import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
+import { useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { useFormat } from '../../lib/format';
+import { CONTACT_FIELDS, ContactFields } from '../../orders/form/ContactFields';
+import { DraftContext, useDraftForm } from '../../orders/form/Field';
+import { fieldOf } from '../../orders/form/read';
+import { freshDraft, rememberContact, savedDraft } from '../../orders/form/savedDraft';
+import type { JustBooked } from '../../orders/OrderPage';
+import { ProblemAlert } from '../../ui/ProblemAlert';
+import { book, objectiveOf, type Purchase } from './book';
+import { OptionCard } from './OptionCard';
+import type { Quote } from './useQuote';
+
+/** Refusals which mean that the option's date or price can no longer be had. */
+const STALE = ['PLACEMENT_CONFLICT', 'LATER_THAN_TERMS', 'PRICE_ABOVE_TERMS', 'NO_CAPACITY'];
+
+function Failure({ problem }: { problem: Problem }): ReactNode {
+  const t = useT();
+  if (problem.reason === 'REQUEST_ID_REUSED') {
+    const title = t('Your earlier attempt was booked after all.', '您之前提交的订单实际已下单成功。');
+    return (
+      <Alert
+        type="warning"
+        showIcon
+        title={title}
+        description={<Link to="/orders">{t('See your orders', '查看我的订单')}</Link>}
+      />
+    );
+  }
+  if (!isTransient(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
+  const title = t(
+    'The server has not confirmed it. Try again: it will not be booked twice.',
+    '尚未收到服务器确认。请重试，不会重复下单。',
+  );
+  return <Alert type="warning" showIcon title={title} />;
+}
+
+interface Props {
+  order: Order;
+  chosen: Option;
+  quote: Quote;
+  onClose: () => void;
+}
+
+/** The last step: delivery details, then book or hold the option as it is shown. */
+export default function Checkout({ order, chosen, quote, onClose }: Props): ReactNode {
+  const [t, format, server, names] = [useT(), useFormat(), useServerText(), useCatalogue()];
+  const [person, form, navigate] = [usePerson(), useDraftForm(), useNavigate()];
+  const [option, setOption] = useState(chosen);
+  const [replaced, setReplaced] = useState<Option>();
+  const [holdS, setHoldS] = useState(3600);
+  const [last, setLast] = useState<Purchase>();
+  const write = useWrite((purchase: Purchase, id) => book(person.login, purchase, id), requote);
+  const { problem, pending } = write;
+  const isStale = problem !== undefined && STALE.includes(problem.reason);
+  // Work starts only after a hold ends, so a long hold can miss the quoted date however fresh the quote is.
+  const isHoldTooLong = problem?.reason === 'LATER_THAN_TERMS' && !!last?.holdS && !last.anyDate;
+
+  async function requote({ reason }: Problem): Promise<void> {
+    if (!STALE.includes(reason)) return;
+    const current = (await quote.refresh())?.options.find(({ bestFor }) => bestFor.includes(objectiveOf(option)));
+    if (!current) return;
+    if (current.promisedByS !== option.promisedByS || current.price?.totalFen !== option.price?.totalFen)
+      setReplaced(option);
+    setOption(current);
+  }
+
+  async function buy(terms: Pick<Purchase, 'holdS' | 'anyDate'>): Promise<void> {
+    const purchase = { order, option, ...terms };
+    setLast(purchase);
+    setReplaced(undefined);
+    const { booking, notes = [] } = (await write.run(purchase)) ?? {};
+    if (!booking) return;
+    const state: JustBooked = {
+      revision: `${booking.revision}`,
+      notes: notes.map(({ code, text }) => ({ code, text })),
+    };
+    rememberContact(person, form.draft);
+    savedDraft(person).set(freshDraft(person));
+    void navigate(`/orders/${booking.id}`, { state });
+  }
+
+  const field = problem && fieldOf(problem.field, form.draft);
+  const errors =
+    field && CONTACT_FIELDS.includes(field) ? { [field]: server.problem(problem, { atField: true }) } : undefined;
+  const drawings = form.draft.drawings.length;
+  const before = replaced && `${format.money(replaced.price?.totalFen ?? 0)}, ${format.dateTime(replaced.promisedByS)}`;
+  const footer = (
+    <div className="checkout-foot">
+      <Select
+        aria-label={t('Length of the hold', '预留时长')}
+        value={holdS}
+        options={[1, 4, 24].map((hours) => ({ value: hours * 3600, label: format.duration(hours * 3600) }))}
+        popupMatchSelectWidth={false}
+        onChange={setHoldS}
+      />
+      <Button disabled={pending} onClick={() => buy({ holdS })}>
+        {t('Hold', '先预留')}
+      </Button>
+      <Button type="primary" loading={pending} onClick={() => buy({ holdS: 0 })}>
+        {t(
+          `Book for ${format.money(option.price?.totalFen ?? 0)}`,
+          `确认下单 ${format.money(option.price?.totalFen ?? 0)}`,
+        )}
+      </Button>
+    </div>
+  );
+  return (
+    <Modal
+      open
+      title={t('Review and book', '确认订单')}
+      width={620}
+      style={{ top: 32 }}
+      mask={{ closable: false }}
+      closable={!pending}
+      footer={footer}
+      onCancel={() => pending || onClose()}
+    >
+      <div className="stack">
+        <div className="muted">
+          {names.materialName(order.material)} · {format.number(order.quantity)} {t('pcs', '件')} ·{' '}
+          {order.route.map(({ className }) => names.className(className)).join(' → ')} ·{' '}
+          {drawings ? t(`Drawings: ${drawings}`, `图纸 ${drawings} 份`) : t('No drawing', '未上传图纸')}
+        </div>
+        <OptionCard option={option} quantity={order.quantity} dueS={order.dueS} />
+        <DraftContext value={{ ...form, errors: errors ?? {} }}>
+          <ContactFields />
+        </DraftContext>
+        {isStale && before && !isHoldTooLong ? (
+          <Alert
+            type="warning"
+            showIcon
+            title={t('That option is no longer available, and nothing was booked.', '所选方案已失效，尚未下单。')}
+            description={t(
+              `It was ${before}. Check the new price and date above, then book again.`,
+              `原方案为 ${before}。请核对上方的最新价格和交期后再下单。`,
+            )}
+          />
+        ) : (
+          problem && !errors && !isHoldTooLong && <Failure problem={problem} />
+        )}
+        {isHoldTooLong && (
+          <Alert
+            type="warning"
+            showIcon
+            title={t(
+              'Work starts only after a hold ends, so this hold would miss the promised date.',
+              '预留结束后才能开工，按此预留时长无法保证上述交期。',
+            )}
+            description={
+              <Button onClick={() => buy({ holdS, anyDate: true })}>
+                {t('Hold with a later date', '顺延交期并预留')}
+              </Button>
+            }
+          />
+        )}
+      </div>
+    </Modal>
+  );
+}

@@ -1,0 +1,72 @@
+import { Button } from 'antd';
+import type { ReactNode } from 'react';
+import { Objective, type Option } from '../../gen/millpool/v1/booking_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { usePlants } from '../../orders/api';
+import { PriceFacts } from '../../orders/PriceFacts';
+import { Pill, type Tone } from '../../ui/Pill';
+import { objectiveName, OBJECTIVES } from '../objectives';
+
+const TONES: Partial<Record<Objective, Tone>> = {
+  [Objective.FASTEST]: 'info',
+  [Objective.CHEAPEST]: 'warning',
+  [Objective.GREENEST]: 'good',
+};
+
+interface Props {
+  option: Option;
+  quantity: number;
+  dueS: bigint;
+  /** Without it the card has no button. */
+  onChoose?: () => void;
+  disabled?: boolean;
+}
+
+export function OptionCard({ option, quantity, dueS, onChoose, disabled }: Props): ReactNode {
+  const [t, format, { plantName }] = [useT(), useFormat(), usePlants()];
+  const wins = OBJECTIVES.filter((objective) => option.bestFor.includes(objective));
+  const title = wins.map((objective) => objectiveName(objective, t)).join(', ') || t('Alternative', '其他方案');
+  const plants = [...new Set(option.assignments.map(({ plantId }) => plantName(plantId)))];
+  const subLots = Math.max(...option.assignments.map(({ subLot }) => subLot));
+  const total = Number(option.price?.totalFen);
+  const late = option.promisedByS > dueS && format.duration(option.promisedByS - dueS);
+  return (
+    <article className="option-card" aria-label={title}>
+      <div className="badges">
+        {wins.length === 0 && <Pill>{title}</Pill>}
+        {wins.map((objective) => (
+          <Pill key={objective} tone={TONES[objective]}>
+            {objectiveName(objective, t)}
+          </Pill>
+        ))}
+      </div>
+      <div className="headline">
+        <div>
+          <div className="price figure">{format.money(total)}</div>
+          <div className="muted">
+            {format.money(Math.round(total / quantity))} {t('each', '/ 件')}
+          </div>
+        </div>
+        <div>
+          <div className="muted">{t('Promised by', '承诺交期')}</div>
+          <strong className="promise">{format.dateTime(option.promisedByS)}</strong>
+          {late && <div className="late">{t(`${late} after your due date`, `比期望交期晚 ${late}`)}</div>}
+        </div>
+      </div>
+      <div className="breakdown">
+        <PriceFacts price={option.price} carbon={option.carbon} />
+        <div>
+          <span className="muted">{t('Made at ', '承制工厂：')}</span>
+          {plants.join(t(', ', '、'))}
+          {subLots > 1 && t(`, in ${subLots} sub-lots`, `，分 ${subLots} 个子批次`)}
+        </div>
+      </div>
+      {onChoose && (
+        <Button block type="primary" disabled={disabled} onClick={onChoose}>
+          {t('Choose', '选择此方案')}
+        </Button>
+      )}
+    </article>
+  );
+}

@@ -1,0 +1,54 @@
+import type { ReactNode } from 'react';
+import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
+import { useT } from '../../i18n';
+import { objectiveName, OBJECTIVES } from '../objectives';
+import { OptionCard } from './OptionCard';
+
+interface Props {
+  options: Option[];
+  order: Order;
+  disabled: boolean;
+  onChoose: (option: Option) => void;
+}
+
+/** The fastest, cheapest and greenest options side by side, and the compromises between them folded away. */
+export function Options({ options, order, disabled, onChoose }: Props): ReactNode {
+  const t = useT();
+  const winners = [
+    ...new Set(OBJECTIVES.flatMap((objective) => options.find(({ bestFor }) => bestFor.includes(objective)) ?? [])),
+  ];
+  const others = options.filter((option) => !winners.includes(option));
+  const several = winners.find(({ bestFor }) => bestFor.length > 1);
+  const wins = OBJECTIVES.filter((objective) => several?.bestFor.includes(objective)).map((objective) =>
+    objectiveName(objective, t),
+  );
+  const list = new Intl.ListFormat(t('en-GB', 'zh-CN')).format(wins).toLowerCase();
+  const cards = (shown: Option[]): ReactNode => (
+    <div className="option-cards">
+      {shown.map((option, index) => (
+        <OptionCard
+          key={index}
+          option={option}
+          quantity={order.quantity}
+          dueS={order.dueS}
+          disabled={disabled}
+          onChoose={() => onChoose(option)}
+        />
+      ))}
+    </div>
+  );
+  return (
+    <>
+      {cards(winners)}
+      {several && (
+        <div className="muted">{t(`One option is the ${list} at once.`, `同一个方案同时做到了${list}。`)}</div>
+      )}
+      {others.length > 0 && (
+        <details className="draft-more">
+          <summary>{t(`Other options (${others.length})`, `其他方案（${others.length}）`)}</summary>
+          {cards(others)}
+        </details>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,113 @@
+import { Button } from 'antd';
+import { lazy, type ReactNode, Suspense, useState } from 'react';
+import { Link, useNavigate } from 'react-router';
+import { useCatalogue } from '../../api/catalogue';
+import { usePerson } from '../../auth/session';
+import type { Option } from '../../gen/millpool/v1/booking_pb';
+import { useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { useStore } from '../../lib/store';
+import type { Draft } from '../../orders/form/draft';
+import { DrawingFields } from '../../orders/form/DrawingFields';
+import { DraftContext } from '../../orders/form/Field';
+import { LimitFields } from '../../orders/form/LimitFields';
+import { PartFields } from '../../orders/form/PartFields';
+import { fieldOf, readDraft } from '../../orders/form/read';
+import { RouteFields } from '../../orders/form/RouteFields';
+import { freshDraft, savedDraft } from '../../orders/form/savedDraft';
+import { useUploads } from '../../orders/form/uploads';
+import { Page } from '../../ui/Page';
+import { dropTable, isTable } from '../import/handover';
+import { QuotePanel } from './QuotePanel';
+import { useQuote } from './useQuote';
+import './quote.css';
+
+const Checkout = lazy(() => import('./Checkout'));
+
+export default function QuotePage(): ReactNode {
+  const [t, server, person, navigate, { materials }] = [
+    useT(),
+    useServerText(),
+    usePerson(),
+    useNavigate(),
+    useCatalogue(),
+  ];
+  const store = savedDraft(person);
+  const [draft, uploads] = [useStore(store), useUploads(store)];
+  const [chosen, setChosen] = useState<Option>();
+  const [blanks, setBlanks] = useState(0);
+  const { order, missing, errors } = readDraft(draft, materials, t);
+  const quote = useQuote(order);
+  const field = quote.problem && fieldOf(quote.problem.field, draft);
+  if (quote.problem && field) errors[field] = server.problem(quote.problem, { atField: true });
+  const change = (changes: Partial<Draft>): void => store.set({ ...store.get(), ...changes });
+
+  function take(files: File[]): void {
+    const table = files.find(isTable);
+    if (!table || files.length > 1) return uploads.add(files);
+    dropTable(table);
+    void navigate('/import');
+  }
+
+  function clear(): void {
+    uploads.list.forEach(uploads.remove);
+    store.set(freshDraft(person));
+    setBlanks(blanks + 1);
+  }
+
+  const hint = (
+    <>
+      {t(
+        'Describe the part, and compare prices and dates as you type. Many orders? ',
+        '填写零件信息，实时比较价格和交期。订单较多？',
+      )}
+      <Link to="/import">{t('Import a spreadsheet', '从 Excel 导入')}</Link>
+    </>
+  );
+  return (
+    <div
+      className="quote-page"
+      onDragOver={(event) => event.dataTransfer.types.includes('Files') && event.preventDefault()}
+      onDrop={(event) => {
+        if (event.dataTransfer.files.length === 0) return;
+        event.preventDefault();
+        take([...event.dataTransfer.files]);
+      }}
+    >
+      <Page title={t('Get a quote', '在线报价')} hint={hint}>
+        <DraftContext value={{ draft, change, missing, errors }}>
+          <div className="quote-columns">
+            <div className="stack" key={blanks}>
+              <section className="panel draft-fields">
+                <div className="quote-head">
+                  <h2>{t('Part', '零件')}</h2>
+                  <Button type="text" size="small" onClick={clear}>
+                    {t('Start over', '清空重填')}
+                  </Button>
+                </div>
+                <DrawingFields uploads={uploads} onFiles={take} />
+                <PartFields />
+                <LimitFields />
+              </section>
+              <section className="panel">
+                <h2>{t('Route', '工艺路线')}</h2>
+                <RouteFields />
+              </section>
+            </div>
+            <QuotePanel
+              quote={quote}
+              isComplete={order !== undefined}
+              isUploading={uploads.isBusy}
+              onChoose={setChosen}
+            />
+          </div>
+          <Suspense>
+            {chosen && order && (
+              <Checkout order={order} chosen={chosen} quote={quote} onClose={() => setChosen(undefined)} />
+            )}
+          </Suspense>
+        </DraftContext>
+      </Page>
+    </div>
+  );
+}

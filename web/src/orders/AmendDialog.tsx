@@ -1,0 +1,151 @@
+import { Button, Modal } from 'antd';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { useCatalogue } from '../api/catalogue';
+import { clientOf } from '../api/client';
+import { useWrite } from '../api/useWrite';
+import { type AmendBookingResponse, AmendmentService } from '../gen/millpool/v1/amendment_pb';
+import type { Booking, Order } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { useServerText } from '../i18n/server';
+import { useFormat } from '../lib/format';
+import { Store, useStore } from '../lib/store';
+import { ProblemAlert } from '../ui/ProblemAlert';
+import { ContactFields } from './form/ContactFields';
+import { type Draft, draftOf } from './form/draft';
+import { DrawingFields } from './form/DrawingFields';
+import { DraftContext } from './form/Field';
+import { LimitFields } from './form/LimitFields';
+import { PartFields } from './form/PartFields';
+import { fieldOf, readDraft } from './form/read';
+import { RouteFields } from './form/RouteFields';
+import { useUploads } from './form/uploads';
+import { Notes } from './Notes';
+import { usePermissions } from './permissions';
+import { hasBegun } from './status';
+
+const amendmentService = clientOf(AmendmentService);
+
+function Comparison({ before, after }: { before: Booking; after: Booking }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const rows: [string, (booking: Booking) => string][] = [
+    [t('Quantity', '数量'), ({ order }) => format.number(order?.quantity ?? 0)],
+    [t('Promised by', '承诺交期'), ({ promise }) => format.dateTime(promise?.byS ?? 0)],
+    [t('Price', '总价'), ({ promise }) => format.money(promise?.price?.totalFen ?? 0)],
+  ];
+  return (
+    <table className="comparison">
+      <thead>
+        <tr>
+          <td />
+          <th scope="col">{t('Now', '当前')}</th>
+          <th scope="col">{t('After the change', '修改后')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(([label, show]) => (
+          <tr key={label}>
+            <th scope="row">{label}</th>
+            <td>{show(before)}</td>
+            <td>{show(before) === show(after) ? show(after) : <strong>{show(after)}</strong>}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** Edits an order, previews the new promise, and commits no worse than the preview showed. */
+export default function AmendDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
+  const [t, server, { materials }, { isBuyer }] = [useT(), useServerText(), useCatalogue(), usePermissions()];
+  const [store] = useState(() => new Store(draftOf(booking.order!)));
+  const [draft, uploads] = [useStore(store), useUploads(store)];
+  const [preview, setPreview] = useState<AmendBookingResponse>();
+  const { order, missing, errors } = readDraft(draft, materials, t);
+  const bookingId = booking.id;
+  const previewing = useWrite((order: Order) => amendmentService.amendBooking({ bookingId, order, preview: true }));
+  const promise = preview?.booking?.promise;
+  const terms = { promisedByS: promise?.byS, priceMaxFen: promise?.price?.totalFen };
+  const amending = useWrite((request: { order: Order; terms: typeof terms }, requestId) =>
+    amendmentService.amendBooking({ ...request, bookingId, requestId }),
+  );
+  const { problem } = previewing;
+  const field = problem && fieldOf(problem.field, draft);
+  if (field) errors[field] = server.problem(problem, { atField: true });
+  const body = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (problem) body.current?.querySelector<HTMLElement>('[aria-invalid=true]')?.focus();
+  }, [problem]);
+
+  function change(changes: Partial<Draft>): void {
+    previewing.reset();
+    store.set({ ...store.get(), ...changes });
+  }
+
+  function back(): void {
+    amending.reset();
+    setPreview(undefined);
+  }
+
+  const footer = preview ? (
+    <>
+      <Button key="back" onClick={back}>
+        {t('Back', '返回')}
+      </Button>
+      <Button
+        key="confirm"
+        type="primary"
+        loading={amending.pending}
+        onClick={async () => order && (await amending.run({ order, terms })) && onClose()}
+      >
+        {t('Confirm change', '确认修改')}
+      </Button>
+    </>
+  ) : (
+    <Button
+      type="primary"
+      disabled={!order || uploads.isBusy}
+      loading={previewing.pending}
+      onClick={async () => order && setPreview(await previewing.run(order))}
+    >
+      {t('Preview change', '预览修改')}
+    </Button>
+  );
+  return (
+    <Modal
+      open
+      title={t('Amend order', '修改订单')}
+      width={600}
+      style={{ top: 32 }}
+      mask={{ closable: false }}
+      footer={footer}
+      onCancel={onClose}
+    >
+      {preview?.booking ? (
+        <div className="stack">
+          <Comparison before={booking} after={preview.booking} />
+          <Notes notes={preview.notes} />
+          <ProblemAlert problem={amending.problem} />
+        </div>
+      ) : (
+        <DraftContext value={{ draft, change, missing, errors }}>
+          <div className="stack" ref={body}>
+            <div className="muted">
+              {hasBegun(booking)
+                ? t(
+                    'Work has begun: the part and its route are fixed, and the quantity can only rise.',
+                    '订单已开工：零件和工艺路线不能再改，数量只能增加。',
+                  )
+                : t('You see the new date and price before anything changes.', '确认之前，您会先看到新的交期和价格。')}
+            </div>
+            <PartFields />
+            {!hasBegun(booking) && <RouteFields />}
+            <LimitFields />
+            {isBuyer && <DrawingFields uploads={uploads} onFiles={uploads.add} />}
+            <ContactFields />
+            <ProblemAlert problem={field && !field.startsWith('steps') ? undefined : problem} />
+          </div>
+        </DraftContext>
+      )}
+    </Modal>
+  );
+}

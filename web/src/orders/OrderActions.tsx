@@ -1,0 +1,74 @@
+import { Button, Modal } from 'antd';
+import { lazy, type ReactNode, Suspense, useState } from 'react';
+import { useNavigate } from 'react-router';
+import { useWrite } from '../api/useWrite';
+import { usePerson } from '../auth/session';
+import type { Booking } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { ProblemAlert } from '../ui/ProblemAlert';
+import { bookingService } from './api';
+import { reorderOf } from './form/draft';
+import { savedDraft } from './form/savedDraft';
+import { usePermissions } from './permissions';
+import { hasBegun, isOpen } from './status';
+
+const AmendDialog = lazy(() => import('./AmendDialog'));
+
+function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
+  const [t, { isBuyer }] = [useT(), usePermissions()];
+  const cancel = useWrite((bookingId: string, requestId) => bookingService.cancelBooking({ bookingId, requestId }));
+  const begun = isBuyer
+    ? t(
+        'Work has begun, so you may need the alliance’s operator to cancel it.',
+        '订单已开工，可能需要联系联盟运营方才能取消。',
+      )
+    : t('Work has begun. Tell the plant to stop.', '订单已开工，请通知工厂停止加工。');
+  return (
+    <Modal
+      open
+      title={t('Cancel this order?', '确定取消订单？')}
+      okText={t('Cancel order', '取消订单')}
+      cancelText={t('Keep order', '保留订单')}
+      okButtonProps={{ danger: true, loading: cancel.pending }}
+      onOk={async () => (await cancel.run(booking.id)) && onClose()}
+      onCancel={onClose}
+    >
+      <p>
+        {t(
+          'Its machine time goes back to the pool. This cannot be undone.',
+          '取消后，已占用的设备时段将被释放，且无法恢复。',
+        )}{' '}
+        {hasBegun(booking) && begun}
+      </p>
+      <ProblemAlert problem={cancel.problem} />
+    </Modal>
+  );
+}
+
+/** Reorder, amend and cancel, as far as the role and the order's status allow. */
+export function OrderActions({ booking }: { booking: Booking }): ReactNode {
+  const [t, person, navigate, { isBuyer, mayAct }] = [useT(), usePerson(), useNavigate(), usePermissions()];
+  const [dialog, setDialog] = useState<'amend' | 'cancel'>();
+  const close = (): void => setDialog(undefined);
+
+  function reorder(): void {
+    savedDraft(person).set(reorderOf(booking.order!));
+    void navigate('/quote');
+  }
+
+  return (
+    <>
+      {isBuyer && <Button onClick={reorder}>{t('Reorder', '再来一单')}</Button>}
+      {mayAct && isOpen(booking) && (
+        <>
+          <Button onClick={() => setDialog('amend')}>{t('Amend', '修改订单')}</Button>
+          <Button danger onClick={() => setDialog('cancel')}>
+            {t('Cancel order', '取消订单')}
+          </Button>
+        </>
+      )}
+      <Suspense>{dialog === 'amend' && <AmendDialog booking={booking} onClose={close} />}</Suspense>
+      {dialog === 'cancel' && <CancelDialog booking={booking} onClose={close} />}
+    </>
+  );
+}

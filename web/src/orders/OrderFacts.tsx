@@ -1,0 +1,72 @@
+import { PaperClipOutlined } from '@ant-design/icons';
+import type { ReactNode } from 'react';
+import { useCatalogue } from '../api/catalogue';
+import type { Booking } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { fileSize } from '../lib/bytes';
+import { useFormat } from '../lib/format';
+import { type Fact, Facts } from '../ui/Facts';
+import { usePlants } from './api';
+import { usePermissions } from './permissions';
+import { PriceFacts } from './PriceFacts';
+
+/** The order page's side column: part, price, drawings and delivery. */
+export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
+  const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
+  const { isBuyer, mayAct } = usePermissions();
+  const order = booking.order!;
+  const { size, details } = order;
+  const delivery: Fact[] = [
+    [t('Contact', '联系人'), details?.contactName],
+    [t('Phone or email', '电话或邮箱'), details?.contactPhone],
+    [t('Address', '收货地址'), details?.deliveryAddress],
+    [t('Note', '备注'), details?.note],
+  ];
+  return (
+    <div className="stack">
+      <section className="panel">
+        <h2>{t('Part', '零件')}</h2>
+        <Facts
+          items={[
+            [t('Buyer', '需求方'), !isBuyer && booking.buyer],
+            [t('Material', '材料'), names.materialName(order.material)],
+            [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
+            [t('Stock', '毛坯尺寸'), size && `${size.xMm} × ${size.yMm} × ${size.zMm} mm`],
+            [t('Mass each', '单重'), `${format.number(Number(order.massG) / 1000, 3)} kg`],
+            [t('Material ready on', '来料日期'), order.releaseS > 0 && format.date(order.releaseS)],
+            [t('Latest acceptable date', '最迟交期'), order.deadlineS > 0 && format.date(order.deadlineS)],
+            [t('Budget', '预算上限'), order.budgetFen > 0 && format.money(order.budgetFen)],
+            [t('Excluded plants', '排除的工厂'), order.excludedPlants.map(plantName).join('\n')],
+          ]}
+        />
+      </section>
+      <section className="panel">
+        <h2>{t('Price breakdown', '费用明细')}</h2>
+        <PriceFacts price={booking.promise?.price} carbon={booking.promise?.carbon} />
+      </section>
+      <section className="panel">
+        <h2>{t('Drawings', '图纸')}</h2>
+        {!details?.drawings.length && <div className="muted">{t('None attached.', '未上传图纸。')}</div>}
+        {details?.drawings.map(({ sha256, name, bytes }, index) => (
+          <div key={index} className="drawing-link">
+            <PaperClipOutlined aria-hidden />
+            {mayAct ? (
+              <a href={`/drawings/${booking.id}/${sha256}`} download>
+                {name}
+              </a>
+            ) : (
+              <span>{name}</span>
+            )}
+            <span className="muted figure">{fileSize(bytes)}</span>
+          </div>
+        ))}
+      </section>
+      {delivery.some(([, value]) => value) && (
+        <section className="panel">
+          <h2>{t('Delivery', '收货信息')}</h2>
+          <Facts items={delivery} />
+        </section>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,155 @@
+import { Alert, Button } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { useLocation, useParams } from 'react-router';
+import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { useSessions } from '../remote/api';
+import SessionList from '../remote/SessionList';
+import { Facts } from '../ui/Facts';
+import { Loaded } from '../ui/Loaded';
+import { Page } from '../ui/Page';
+import { Disturbances } from './Disturbances';
+import Explanation from './Explanation';
+import { HoldNotice } from './HoldNotice';
+import { useBooking, useBookingWatch } from './live';
+import { Notes } from './Notes';
+import { OrderActions } from './OrderActions';
+import { OrderFacts } from './OrderFacts';
+import { usePermissions } from './permissions';
+import { RouteProgress } from './RouteProgress';
+import { ShortDelivery } from './ShortDelivery';
+import { isOpen, isShort, OrderStatus } from './status';
+import './orders.css';
+
+/** The navigation state with which the quote page opens a new order. */
+export interface JustBooked {
+  revision: string;
+  notes: Pick<Note, 'code' | 'text'>[];
+}
+
+function Notices({ booking }: { booking: Booking }): ReactNode {
+  const t = useT();
+  const booked = useLocation().state as Partial<JustBooked> | null;
+  const isNew = booked?.revision === `${booking.revision}`;
+  return (
+    <>
+      {isNew && booking.status === BookingStatus.CONFIRMED && (
+        <Alert
+          type="success"
+          showIcon
+          title={t('Your order is booked. This page follows its progress.', '下单成功，本页将实时更新生产进度。')}
+        />
+      )}
+      {booking.status === BookingStatus.HELD && <HoldNotice booking={booking} />}
+      {isNew && <Notes notes={booked.notes ?? []} />}
+      {isShort(booking) && <ShortDelivery booking={booking} />}
+    </>
+  );
+}
+
+function Summary({ booking }: { booking: Booking }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const { promise, delivery, completesAtS } = booking;
+  const isCompleted = booking.status === BookingStatus.COMPLETED;
+  const planned = completesAtS ? format.dateTime(completesAtS) : t('To be replanned', '待重新排产');
+  return (
+    <section className="panel" aria-label={t('Summary', '概要')}>
+      <Facts
+        large
+        items={[
+          [t('Promised by', '承诺交期'), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
+          [t('Planned completion', '预计完工'), isOpen(booking) && planned],
+          [t('Completed on', '完工时间'), isCompleted && planned],
+          [t('Due date', '期望交期'), format.date(booking.order!.dueS)],
+          [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
+          [
+            t('Price', '总价'),
+            format.money((isCompleted && delivery ? delivery.amountDueFen : promise?.price?.totalFen) ?? 0),
+          ],
+        ]}
+      />
+    </section>
+  );
+}
+
+/** Explain is costly, so an order that is on time asks only on request. */
+function Why({ booking }: { booking: Booking }): ReactNode {
+  const [t, { mayAct }] = [useT(), usePermissions()];
+  const [isAsked, setAsked] = useState(false);
+  const isLate = booking.completesAtS > booking.order!.dueS;
+  if (!isOpen(booking) || !mayAct) return null;
+  const late = isLate
+    ? t('Why it is later than the due date', '为何晚于期望交期')
+    : t('Could it be sooner or cheaper?', '能否更快或更省？');
+  return (
+    <section className={booking.atRisk ? 'panel at-risk' : 'panel'}>
+      <h2>{booking.atRisk ? t('Why the promise is at risk', '交期为何有风险') : late}</h2>
+      {booking.atRisk || isLate || isAsked ? (
+        <Explanation
+          about={{ bookingId: booking.id }}
+          version={`${booking.id} ${booking.revision} ${booking.atRisk}`}
+        />
+      ) : (
+        <Button onClick={() => setAsked(true)}>{t('Analyse the schedule', '分析排产')}</Button>
+      )}
+    </section>
+  );
+}
+
+function Details({ booking }: { booking: Booking }): ReactNode {
+  const t = useT();
+  const subLots = Math.max(1, ...booking.assignments.map(({ subLot }) => subLot));
+  const sessions = useSessions(booking.id, subLots).data ?? [];
+  return (
+    <div className="stack">
+      <Notices booking={booking} />
+      <Summary booking={booking} />
+      <div className="order-columns">
+        <div className="stack">
+          {booking.atRisk && <Why booking={booking} />}
+          <section className="panel">
+            <h2>{t('Progress', '生产进度')}</h2>
+            <RouteProgress booking={booking} />
+          </section>
+          {!booking.atRisk && <Why booking={booking} />}
+          <Disturbances disturbances={booking.disturbances} />
+          {sessions.length > 0 && (
+            <section className="panel">
+              <h2>{t('Remote sessions', '远程操作记录')}</h2>
+              <SessionList bookingId={booking.id} subLots={subLots} />
+            </section>
+          )}
+        </div>
+        <OrderFacts booking={booking} />
+      </div>
+    </div>
+  );
+}
+
+/** One order, for its buyer, an operator or, read-only, an auditor. */
+export default function OrderPage(): ReactNode {
+  const [t, format, { id = '' }, { isBuyer }] = [useT(), useFormat(), useParams(), usePermissions()];
+  const query = useBooking(id);
+  const booking = query.data;
+  // The buyer's area follows all of its orders already.
+  useBookingWatch(isBuyer || !booking ? undefined : id);
+  const hint = booking && (
+    <div className="row" style={{ marginTop: 4 }}>
+      <OrderStatus booking={booking} />
+      <span>
+        {booking.id} ·{' '}
+        {t(`placed ${format.dateTime(booking.createdAtS)}`, `${format.dateTime(booking.createdAtS)} 下单`)}
+      </span>
+    </div>
+  );
+  return (
+    <Page
+      title={booking?.order?.reference || t(`Order ${id}`, `订单 ${id}`)}
+      hint={hint}
+      actions={booking && <OrderActions booking={booking} />}
+    >
+      <Loaded query={query}>{(loaded) => <Details booking={loaded} />}</Loaded>
+    </Page>
+  );
+}

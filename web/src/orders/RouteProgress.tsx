@@ -1,0 +1,109 @@
+import { CheckOutlined } from '@ant-design/icons';
+import { Progress } from 'antd';
+import { Fragment, type ReactNode } from 'react';
+import { classId, useCatalogue } from '../api/catalogue';
+import { type Assignment, type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { OpenSessionButton } from '../remote/OpenSessionButton';
+import { Pill } from '../ui/Pill';
+import { useMachineName, usePlants } from './api';
+import { usePermissions } from './permissions';
+import { isOpen } from './status';
+
+function AssignmentLine({ booking, assignment }: { booking: Booking; assignment: Assignment }): ReactNode {
+  const [t, format, { plantName }, machineName] = [useT(), useFormat(), usePlants(), useMachineName()];
+  const { isBuyer } = usePermissions();
+  const { state, subLot, piecesGood, piecesScrapped } = assignment;
+  const quantity = assignment.subLotQuantity || booking.order!.quantity;
+  const status = {
+    [OperationState.PLANNED]: <Pill>{t('Planned', '待加工')}</Pill>,
+    [OperationState.RUNNING]: <Pill tone="info">{t('Running', '加工中')}</Pill>,
+    [OperationState.FINISHED]: <Pill tone="good">{t('Finished', '已完工')}</Pill>,
+  }[state];
+  const mayOperate = isBuyer && booking.status === BookingStatus.CONFIRMED && state !== OperationState.FINISHED;
+  return (
+    <div className="assignment">
+      <div className="row">
+        {status}
+        {subLot > 0 && <strong>{t(`Sub-lot ${subLot}`, `子批次 ${subLot}`)}</strong>}
+        <span>
+          {plantName(assignment.plantId)} · {machineName(assignment.machineId)}
+        </span>
+        <span className="figure pieces">
+          {t(`${piecesGood} of ${quantity} good`, `合格 ${piecesGood} / ${quantity} 件`)}
+          {piecesScrapped > 0 && t(`, ${piecesScrapped} scrapped`, `，报废 ${piecesScrapped} 件`)}
+        </span>
+      </div>
+      {state === OperationState.RUNNING && (
+        <Progress
+          percent={(100 * piecesGood) / quantity}
+          showInfo={false}
+          status="normal"
+          aria-label={t('Good pieces', '合格件数')}
+        />
+      )}
+      <div className="muted">
+        {format.dateTime(assignment.startedAtS || assignment.startS)} –{' '}
+        {format.dateTime(assignment.finishedAtS || assignment.endS)}
+      </div>
+      {mayOperate && <OpenSessionButton bookingId={booking.id} assignment={assignment} />}
+    </div>
+  );
+}
+
+function OutsideLine({ name, waitS }: { name: string; waitS: number }): ReactNode {
+  const [t, format, names] = [useT(), useFormat(), useCatalogue()];
+  if (!name && !waitS) return null;
+  const steps = name.split(' + ').map((id) => names.outsideStepName(id));
+  return (
+    <li>
+      <span className="marker outside" />
+      <h3>
+        {name ? `${t('Outside step: ', '外协：')}${steps.join(' + ')}` : t('Wait', '等待')}{' '}
+        <span className="muted">{format.duration(waitS)}</span>
+      </h3>
+    </li>
+  );
+}
+
+/** The route, with where and how far each sub-lot is in each operation. */
+export function RouteProgress({ booking }: { booking: Booking }): ReactNode {
+  const [t, format, names] = [useT(), useFormat(), useCatalogue()];
+  const order = booking.order!;
+  return (
+    <ol className="route-progress">
+      <OutsideLine name={order.outsideStepBefore} waitS={order.waitBeforeS} />
+      {order.route.map((operation, index) => {
+        const assignments = booking.assignments.filter((assignment) => assignment.operation === index);
+        const placed = assignments.reduce((sum, { subLotQuantity }) => sum + (subLotQuantity || order.quantity), 0);
+        const isPlaced = placed >= order.quantity;
+        const isDone = isPlaced && assignments.every(({ state }) => state === OperationState.FINISHED);
+        const each = format.number((operation.runMsPerPiece / 1000 || operation.runSPerPiece) / 60, 2);
+        return (
+          <Fragment key={index}>
+            <li>
+              <span className={isDone ? 'marker done' : 'marker'}>
+                {isDone ? <CheckOutlined aria-hidden /> : index + 1}
+              </span>
+              <h3>
+                {names.className(classId(operation))}{' '}
+                <span className="muted">
+                  {operation.runSPerPiece
+                    ? t(`${each} min per piece`, `单件 ${each} 分钟`)
+                    : format.duration(operation.runSPerLot)}
+                  {operation.toleranceUm > 0 && ` · ${t('tolerance', '公差')} ${operation.toleranceUm / 1000} mm`}
+                </span>
+              </h3>
+              {assignments.map((assignment) => (
+                <AssignmentLine key={assignment.subLot} booking={booking} assignment={assignment} />
+              ))}
+              {!isPlaced && isOpen(booking) && <Pill tone="bad">{t('Waiting for a machine', '等待重新排产')}</Pill>}
+            </li>
+            <OutsideLine name={operation.outsideStep} waitS={operation.waitS} />
+          </Fragment>
+        );
+      })}
+    </ol>
+  );
+}

@@ -1,0 +1,83 @@
+import { CloseOutlined, PaperClipOutlined } from '@ant-design/icons';
+import { Button } from 'antd';
+import type { ReactNode } from 'react';
+import { type Translate, useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { fileSize } from '../../lib/bytes';
+import { FileDrop } from '../../ui/FileDrop';
+import { useDraftForm } from './Field';
+import { DRAWING_TYPES, type Objection, type Uploads } from './uploads';
+
+function objectionText(objection: Objection, { size }: File, t: Translate): string {
+  return {
+    type: t('Not a drawing. Use PDF, STEP, DXF or an image.', '不支持此格式，请上传 PDF、STEP、DXF 或图片。'),
+    empty: t('The file is empty. Export it again.', '文件为空，请重新导出。'),
+    size: t(`It has ${fileSize(size)}; the limit is 100 MB.`, `文件大小为 ${fileSize(size)}，不能超过 100 MB。`),
+    count: t('An order takes 10 drawings. Remove one first.', '每个订单最多 10 张图纸，请先删除一张。'),
+  }[objection];
+}
+
+function FileLine({
+  name,
+  onRemove,
+  children,
+}: {
+  name: string;
+  onRemove: () => void;
+  children: ReactNode;
+}): ReactNode {
+  const t = useT();
+  return (
+    <div className="file-line">
+      <PaperClipOutlined aria-hidden />
+      <div>
+        <span>{name}</span> {children}
+      </div>
+      <Button
+        type="text"
+        size="small"
+        icon={<CloseOutlined aria-hidden />}
+        aria-label={t(`Remove ${name}`, `移除 ${name}`)}
+        onClick={onRemove}
+      />
+    </div>
+  );
+}
+
+export function DrawingFields({ uploads, onFiles }: { uploads: Uploads; onFiles: (files: File[]) => void }): ReactNode {
+  const [t, server, { draft, change }] = [useT(), useServerText(), useDraftForm()];
+  return (
+    <div className="draft-fields">
+      <FileDrop
+        multiple
+        accept={DRAWING_TYPES.join(',')}
+        title={t('Drop drawings here, or browse', '拖入图纸，或点击选择')}
+        hint={t('PDF, STEP, DXF or images, up to 100 MB each', 'PDF、STEP、DXF 或图片，单个不超过 100 MB')}
+        onFiles={onFiles}
+      />
+      {draft.drawings.map((drawing) => (
+        <FileLine
+          key={drawing.sha256}
+          name={drawing.name}
+          onRemove={() => change({ drawings: draft.drawings.filter((other) => other !== drawing) })}
+        >
+          <span className="muted figure">{fileSize(drawing.bytes)}</span>
+        </FileLine>
+      ))}
+      {uploads.list.map((upload, index) => {
+        const { file, failure, share } = upload;
+        return (
+          <FileLine key={index} name={file.name} onRemove={() => uploads.remove(upload)}>
+            {failure ? (
+              <div role="alert" className="wrong">
+                {typeof failure === 'string' ? objectionText(failure, file, t) : server.problem(failure)}
+              </div>
+            ) : (
+              <progress value={share} aria-label={t('Uploading', '正在上传')} />
+            )}
+          </FileLine>
+        );
+      })}
+    </div>
+  );
+}

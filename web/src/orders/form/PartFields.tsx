@@ -1,0 +1,73 @@
+import { Radio } from 'antd';
+import type { ReactNode } from 'react';
+import { useCatalogue } from '../../api/catalogue';
+import { useT } from '../../i18n';
+import { CatalogueInput } from './CatalogueInput';
+import type { Draft } from './draft';
+import { DraftField, Field, TextField, useDraftForm } from './Field';
+import { estimateMassKg } from './materials';
+
+/** Material, stock, quantity and due date. */
+export function PartFields(): ReactNode {
+  const [t, { materials }, { draft, change }] = [useT(), useCatalogue(), useDraftForm()];
+  const estimate = estimateMassKg(draft, materials);
+  const edge = { kind: 'number', unit: 'mm' } as const;
+  const massHint =
+    draft.massKg === null ? (
+      estimate && t('Estimated', '按尺寸估算')
+    ) : (
+      <button type="button" className="text-button" onClick={() => change({ massKg: null })}>
+        {t('Use estimate', '恢复估算值')}
+      </button>
+    );
+  return (
+    <div className="draft-fields">
+      <div className="draft-grid">
+        <Field name="material" label={t('Material', '材料')}>
+          {(control) => (
+            <CatalogueInput
+              {...control}
+              entries={materials}
+              value={draft.material}
+              placeholder={t('6061, 304, steel…', '6061、45钢、不锈钢…')}
+              onChange={(material) => change({ material })}
+            />
+          )}
+        </Field>
+        <div className="draft-field">
+          <span aria-hidden>{t('Stock', '毛坯')}</span>
+          <Radio.Group
+            block
+            aria-label={t('Stock', '毛坯')}
+            optionType="button"
+            value={draft.shape}
+            options={[
+              { value: 'block', label: t('Block', '方料') },
+              { value: 'round', label: t('Round', '圆料') },
+            ]}
+            onChange={({ target }) => change({ shape: target.value as Draft['shape'] })}
+          />
+        </div>
+      </div>
+      <div className="draft-grid thirds">
+        {draft.shape === 'round' && <DraftField name="diameter" label={t('Diameter', '直径')} {...edge} />}
+        <DraftField name="length" label={t('Length', '长')} {...edge} />
+        {draft.shape === 'block' && <DraftField name="width" label={t('Width', '宽')} {...edge} />}
+        {draft.shape === 'block' && <DraftField name="height" label={t('Height', '高')} {...edge} />}
+      </div>
+      <div className="draft-grid with-date">
+        <DraftField name="quantity" label={t('Quantity', '数量')} kind="number" unit={t('pcs', '件')} />
+        <TextField
+          name="massKg"
+          label={t('Mass each', '单重')}
+          kind="number"
+          unit="kg"
+          value={draft.massKg ?? `${estimate ?? ''}`}
+          hint={massHint}
+          onChange={(massKg) => change({ massKg })}
+        />
+        <DraftField name="due" label={t('Due date', '期望交期')} kind="date" />
+      </div>
+    </div>
+  );
+}

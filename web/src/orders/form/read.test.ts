@@ -1,0 +1,77 @@
+import { create } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
+import { translators } from '../../i18n';
+import { type Draft, draftOf, emptyDraft, machineStep } from './draft';
+import { estimateMassKg, searchCatalogue } from './materials';
+import { fieldOf, readDraft } from './read';
+import { parseNumber } from './units';
+
+const materials = [
+  { id: 'aluminium', aliases: ['铝合金'] },
+  { id: '6061', group: 'aluminium' },
+  { id: 'steel', aliases: ['钢'] },
+  { id: '10', group: 'steel' },
+].map((entry) => create(CatalogueEntrySchema, entry));
+
+const draft: Draft = {
+  ...emptyDraft(),
+  ...{ material: '6061-T6', length: '150', width: '80', height: '24.2', quantity: '１，２００' },
+  steps: [
+    { kind: 'outside', name: 'forging', waitHours: '24' },
+    machineStep({ runMin: '0.125', toleranceMm: '0.02' }),
+    { kind: 'outside', name: 'hardening', waitHours: '12' },
+    { kind: 'outside', name: 'tempering', waitHours: '1.5' },
+    machineStep({ className: 'grinder', lotMin: '10' }),
+  ],
+};
+const read = (changes: Partial<Draft> = {}) => readDraft({ ...draft, ...changes }, materials, translators.en);
+
+test('typed units become API units, and outside steps become waits', () => {
+  expect(read().order).toMatchObject({
+    quantity: 1200,
+    size: { xMm: 150, yMm: 80, zMm: 25 },
+    massG: 784n,
+    waitBeforeS: 86_400,
+    route: [
+      { runMsPerPiece: 7500, setupS: 1800, toleranceUm: 20, waitS: 48_600, outsideStep: 'hardening + tempering' },
+      { className: 'grinder', runSPerPiece: 0, runSPerLot: 600 },
+    ],
+  });
+});
+
+test('an order survives a round trip through a draft exactly', () => {
+  const order = read().order!;
+  order.dueS -= 12_345n;
+  Object.assign(order.route[0], { setupS: 1001, runMsPerPiece: 7001, waitS: 61 });
+  expect(readDraft(draftOf(order), materials, translators.en).order).toEqual(order);
+});
+
+test('missing and wrong fields are named, and give no order', () => {
+  const { order, missing, errors } = read({ quantity: '2.5', width: '', budget: '-1' });
+  expect([order, missing, Object.keys(errors)]).toEqual([undefined, ['width'], ['quantity', 'budget']]);
+});
+
+test('ambiguous numbers are refused', () => {
+  expect(['1,5', '1e3', '0x10', '3 4', '７。５'].map(parseNumber)).toEqual([NaN, NaN, NaN, NaN, 7.5]);
+});
+
+test('round stock of an unknown material weighs as steel', () => {
+  expect(estimateMassKg({ ...draft, material: '?', shape: 'round', diameter: '60', length: '180' }, materials)).toBe(
+    3.995,
+  );
+});
+
+test('a search for a group finds its grades', () => {
+  expect(searchCatalogue('铝', materials).map(({ id }) => id)).toEqual(['aluminium', '6061']);
+});
+
+test('API paths skip outside steps', () => {
+  const paths = ['order.route[1].setup_s', 'order.route[0].wait_s', 'order.details.note', 'terms.price_max_fen'];
+  expect(paths.map((path) => fieldOf(path, draft))).toEqual([
+    'steps.4.setupMin',
+    'steps.2.waitHours',
+    'note',
+    undefined,
+  ]);
+});

@@ -1,0 +1,92 @@
+import { fromJsonString } from '@bufbuild/protobuf';
+import { useState } from 'react';
+import { CSRF_HEADER, errorOf } from '../../api/http';
+import { type Problem, problemOf } from '../../api/problem';
+import { persistently } from '../../api/retry';
+import { DrawingSchema } from '../../gen/millpool/v1/booking_pb';
+import type { Store } from '../../lib/store';
+import type { Draft, DraftDrawing } from './draft';
+
+export const DRAWING_TYPES: string[] = 'pdf step stp dxf png jpg jpeg gif webp bmp tif tiff'
+  .split(' ')
+  .map((ending) => `.${ending}`);
+const BYTES_MAX = 100 * 2 ** 20;
+const DRAWINGS_MAX = 10;
+
+export type Objection = 'type' | 'empty' | 'size' | 'count';
+
+/** A file that is on its way, or was not accepted. */
+export interface Upload {
+  file: File;
+  cancel: AbortController;
+  share: number;
+  failure?: Objection | Problem;
+}
+
+export interface Uploads {
+  list: Upload[];
+  isBusy: boolean;
+  add(files: File[]): void;
+  remove(upload: Upload): void;
+}
+
+function objectionTo({ name, size }: File): Objection | undefined {
+  if (!DRAWING_TYPES.some((ending) => name.toLowerCase().endsWith(ending))) return 'type';
+  if (size === 0) return 'empty';
+  return size > BYTES_MAX ? 'size' : undefined;
+}
+
+/** XMLHttpRequest, because fetch reports no upload progress. */
+function post(file: File, signal: AbortSignal, onProgress: (share: number) => void): Promise<DraftDrawing> {
+  return new Promise<string>((resolve, reject) => {
+    signal.throwIfAborted();
+    const request = new XMLHttpRequest();
+    request.open('POST', `/drawings?name=${encodeURIComponent(file.name)}`);
+    Object.entries(CSRF_HEADER).forEach(([name, value]) => request.setRequestHeader(name, value));
+    request.upload.onprogress = ({ loaded }) => onProgress(loaded / file.size);
+    request.onloadend = () =>
+      request.status === 200 ? resolve(request.responseText) : reject(errorOf(request.status, request.responseText));
+    signal.addEventListener('abort', () => request.abort());
+    request.send(file);
+  }).then((json) => {
+    const { sha256, name, bytes } = fromJsonString(DrawingSchema, json, { ignoreUnknownFields: true });
+    return { sha256, name, bytes: Number(bytes) };
+  });
+}
+
+/** Uploads drawings, and adds each to the draft when it has arrived. */
+export function useUploads(store: Store<Draft>): Uploads {
+  const [list, setList] = useState<Upload[]>([]);
+  const running = list.filter(({ failure }) => !failure).length;
+
+  function remove({ cancel }: Upload): void {
+    cancel.abort();
+    setList((all) => all.filter((other) => other.cancel !== cancel));
+  }
+
+  async function send(upload: Upload): Promise<void> {
+    const { file, cancel } = upload;
+    const update = (changes: Partial<Upload>): void =>
+      setList((all) => all.map((other) => (other.cancel === cancel ? { ...other, ...changes } : other)));
+    try {
+      const drawing = await persistently(() => post(file, cancel.signal, (share) => update({ share })), cancel.signal);
+      const others = store.get().drawings.filter(({ sha256 }) => sha256 !== drawing.sha256);
+      store.set({ ...store.get(), drawings: [...others, drawing] });
+      remove(upload);
+    } catch (error) {
+      update({ failure: problemOf(error) });
+    }
+  }
+
+  function add(files: File[]): void {
+    let free = DRAWINGS_MAX - store.get().drawings.length - running;
+    const added = files.map((file): Upload => {
+      const failure = objectionTo(file) ?? (free-- > 0 ? undefined : 'count');
+      return { file, cancel: new AbortController(), share: 0, failure };
+    });
+    setList((all) => [...all.filter(({ failure }) => !failure), ...added]);
+    added.filter(({ failure }) => !failure).forEach((upload) => void send(upload));
+  }
+
+  return { list, isBusy: running > 0, add, remove };
+}

@@ -1,0 +1,55 @@
+import type { ReactNode } from 'react';
+import { type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
+import { type Translate, useT } from '../i18n';
+import { Pill, type Tone } from '../ui/Pill';
+
+export function isOpen({ status }: Booking): boolean {
+  return status === BookingStatus.HELD || status === BookingStatus.CONFIRMED;
+}
+
+export function hasBegun(booking: Booking): boolean {
+  return booking.assignments.some(({ state }) => state !== OperationState.PLANNED);
+}
+
+/** A short delivery that the buyer has neither accepted nor had remade. */
+export function isShort({ status, delivery, order }: Booking): boolean {
+  if (status !== BookingStatus.COMPLETED || !delivery || !order) return false;
+  return !delivery.acceptedShort && delivery.piecesGood < order.quantity;
+}
+
+/** The share of all pieces and operations that is done, 0 to 1. */
+export function shareDone({ status, order, assignments }: Booking): number {
+  if (status === BookingStatus.COMPLETED || !order) return order ? 1 : 0;
+  const done = assignments.map(({ state, subLotQuantity, piecesGood }) =>
+    state === OperationState.FINISHED ? subLotQuantity || order.quantity : piecesGood,
+  );
+  const pieces = done.reduce((sum, count) => sum + count, 0);
+  // A remake repeats operations, so an open order can exceed its quantity.
+  return Math.min(0.99, pieces / (order.quantity * order.route.length));
+}
+
+function standing(booking: Booking, t: Translate): [Tone, string] {
+  switch (booking.status) {
+    case BookingStatus.HELD:
+      return ['warning', t('On hold', '预留中')];
+    case BookingStatus.CONFIRMED:
+      return ['info', hasBegun(booking) ? t('In production', '生产中') : t('Confirmed', '已确认')];
+    case BookingStatus.COMPLETED:
+      return isShort(booking) ? ['warning', t('Short delivery', '数量不足')] : ['good', t('Completed', '已完成')];
+    case BookingStatus.EXPIRED:
+      return ['neutral', t('Hold expired', '预留已过期')];
+    default:
+      return ['neutral', t('Cancelled', '已取消')];
+  }
+}
+
+export function OrderStatus({ booking, atRisk = booking.atRisk }: { booking: Booking; atRisk?: boolean }): ReactNode {
+  const t = useT();
+  const [tone, label] = standing(booking, t);
+  return (
+    <span className="row" style={{ display: 'inline-flex', gap: 4 }}>
+      <Pill tone={tone}>{label}</Pill>
+      {atRisk && isOpen(booking) && <Pill tone="bad">{t('At risk', '交期有风险')}</Pill>}
+    </span>
+  );
+}
