@@ -1,11 +1,58 @@
-import type { ReactNode } from 'react';
+import { BarChartOutlined, CalendarOutlined, DesktopOutlined, ProfileOutlined, ToolOutlined } from '@ant-design/icons';
+import { lazy, type ReactNode } from 'react';
+import { Route } from 'react-router';
+import { DefaultZone } from '../lib/format';
+import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
+import { Notice } from './common/Notice';
+import { useZone } from './plants/chosen';
+import { NeedsPlant } from './plants/NeedsPlant';
+import { PlantBar } from './plants/PlantBar';
+import { SessionAlert } from './SessionAlert';
+import './plant.css';
+
+const CalendarPage = lazy(() => import('./calendar/CalendarPage'));
+const JobPage = lazy(() => import('./job/JobPage'));
+const MachinesPage = lazy(() => import('./machines/MachinesPage'));
+const PlantsPage = lazy(() => import('./plants/PlantsPage'));
+const ReportsPage = lazy(() => import('./reports/ReportsPage'));
+const SessionPage = lazy(() => import('../remote/SessionPage'));
+const SessionsPage = lazy(() => import('./SessionsPage'));
+const WorkPage = lazy(() => import('./work/WorkPage'));
+
+const NAV: NavItem[] = [
+  { to: '/work', label: (t) => t('Work', '派工单'), icon: <ProfileOutlined /> },
+  { to: '/calendar', label: (t) => t('Calendar', '日历'), icon: <CalendarOutlined /> },
+  { to: '/machines', label: (t) => t('Machines', '设备'), icon: <ToolOutlined /> },
+  { to: '/reports', label: (t) => t('Reports', '报表'), icon: <BarChartOutlined /> },
+  { to: '/sessions', label: (t) => t('Remote', '远程操作'), icon: <DesktopOutlined /> },
+];
 
 export default function Area(): ReactNode {
+  const banner = (
+    <>
+      <PlantBar />
+      <SessionAlert />
+      <Notice />
+    </>
+  );
   return (
-    <Frame>
-      <AreaRoutes home="/work">{null}</AreaRoutes>
-    </Frame>
+    <DefaultZone value={useZone()}>
+      <Frame nav={NAV} banner={banner}>
+        <AreaRoutes home="/work">
+          <Route element={<NeedsPlant />}>
+            <Route path="/work" element={<WorkPage />} />
+            <Route path="/jobs/:id" element={<JobPage />} />
+            <Route path="/calendar" element={<CalendarPage />} />
+            <Route path="/machines" element={<MachinesPage />} />
+            <Route path="/reports" element={<ReportsPage />} />
+            <Route path="/plants" element={<PlantsPage />} />
+          </Route>
+          <Route path="/sessions" element={<SessionsPage />} />
+          <Route path="/sessions/:id" element={<SessionPage />} />
+        </AreaRoutes>
+      </Frame>
+    </DefaultZone>
   );
 }

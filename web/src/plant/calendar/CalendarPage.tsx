@@ -1,0 +1,52 @@
+import { Tabs } from 'antd';
+import type { ReactNode } from 'react';
+import { useSearchParams } from 'react-router';
+import type { Calendar } from '../../gen/millpool/v1/plant_pb';
+import { useT } from '../../i18n';
+import { Loaded } from '../../ui/Loaded';
+import { Page } from '../../ui/Page';
+import { useCalendar, useMachines } from '../common/data';
+import { NextStep } from '../work/NextStep';
+import { BoardTab } from './BoardTab';
+import { OffersTab } from './OffersTab';
+import { ShiftsTab } from './ShiftsTab';
+import './calendar.css';
+
+export default function CalendarPage(): ReactNode {
+  const [t, machines, query] = [useT(), useMachines(), useCalendar()];
+  const [search, setSearch] = useSearchParams();
+  const board = (calendar: Calendar): ReactNode => (
+    <Loaded query={machines}>
+      {(all) => (all.length > 0 ? <BoardTab machines={all} calendar={calendar} /> : <NextStep hasMachines={false} />)}
+    </Loaded>
+  );
+  return (
+    <Page
+      wide
+      title={t('Calendar', '产能日历')}
+      hint={t(
+        'Drag across the board to lend time, or to block it for your own use.',
+        '在看板上横向拖选，即可共享时段或留作自用。',
+      )}
+    >
+      <Loaded query={query}>
+        {(calendar) => (
+          <Tabs
+            destroyOnHidden
+            activeKey={['shifts', 'offers'].find((tab) => tab === search.get('tab')) ?? 'board'}
+            onChange={(tab) => setSearch({ tab }, { replace: true })}
+            items={[
+              { key: 'board', label: t('Board', '看板'), children: board(calendar) },
+              {
+                key: 'shifts',
+                label: t('Shifts and holidays', '班次与节假日'),
+                children: <ShiftsTab calendar={calendar} />,
+              },
+              { key: 'offers', label: t('Offers', '共享时段'), children: <OffersTab calendar={calendar} /> },
+            ]}
+          />
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,59 @@
+import { Button } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { useT } from '../../i18n';
+import './table.css';
+
+export interface Column<R> {
+  title: string;
+  cell(row: R): ReactNode;
+  /** Right-aligned. */
+  isFigure?: boolean;
+  /** Left out on a phone. */
+  isExtra?: boolean;
+}
+
+interface Props<R> {
+  label: string;
+  columns: Column<R>[];
+  rows: R[];
+}
+
+const ROWS_AT_FIRST = 100;
+
+/** A plain table that scrolls sideways by touch or keyboard when it must. */
+export function DataTable<R>({ label, columns, rows }: Props<R>): ReactNode {
+  const t = useT();
+  const [limit, setLimit] = useState(ROWS_AT_FIRST);
+  const classOf = (column: Column<R>): string => `${column.isFigure ? 'number' : ''} ${column.isExtra ? 'extra' : ''}`;
+  return (
+    <div className="plant-table" role="group" aria-label={label} tabIndex={0}>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column.title} scope="col" className={classOf(column)}>
+                {column.title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, limit).map((row, index) => (
+            <tr key={index}>
+              {columns.map((column) => (
+                <td key={column.title} className={classOf(column)}>
+                  {column.cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > limit && (
+        <Button type="link" onClick={() => setLimit(Infinity)}>
+          {t(`Show all ${rows.length} rows`, `显示全部 ${rows.length} 行`)}
+        </Button>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,86 @@
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { Alert } from 'antd';
+import type { ReactNode } from 'react';
+import { problemOf } from '../../api/problem';
+import type { DisturbedOperation } from '../../gen/millpool/v1/capacity_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { ProblemAlert } from '../../ui/ProblemAlert';
+import { useZone } from '../plants/chosen';
+import { useDispatchList, useMachineName } from './data';
+import { period } from './period';
+
+export type Preview = UseQueryResult<DisturbedOperation[]>;
+
+/** Asks what a change would displace. `change` is undefined while the form is incomplete. */
+export function usePreview<C>(
+  change: C | undefined,
+  ask: (change: C) => Promise<{ disturbed: DisturbedOperation[] }>,
+): Preview {
+  const key = JSON.stringify(change, (_, value: unknown) => (typeof value === 'bigint' ? `${value}` : value));
+  return useQuery({
+    queryKey: ['plant-preview', key],
+    queryFn: async () => (await ask(change!)).disturbed,
+    enabled: change !== undefined,
+    gcTime: 0,
+  });
+}
+
+/** The booked work that a change would displace. */
+export function Displaced({ operations }: { operations: DisturbedOperation[] }): ReactNode {
+  const [t, format, zone, machineName] = [useT(), useFormat(), useZone(), useMachineName()];
+  const jobs = useDispatchList().data?.jobs;
+  const count = operations.length;
+  if (count === 0)
+    return <Alert type="success" showIcon title={t('No booked work is affected.', '不影响已排产的工序。')} />;
+  const item = ({ bookingId, operation, machineId, window }: DisturbedOperation): ReactNode => {
+    if (!window) return t("A later operation at another member's plant", '其他成员企业的一道后续工序');
+    const job = jobs?.find((job) => job.bookingId === bookingId);
+    const step = t(`operation ${operation + 1}`, `工序 ${operation + 1}`);
+    return (
+      <>
+        <b>{[job?.order?.reference, bookingId].filter(Boolean).join(' · ')}</b> {job?.buyerName}
+        <br />
+        {machineName(machineId)} · {step} · {period(format, window, zone)}
+      </>
+    );
+  };
+  return (
+    <Alert
+      type="warning"
+      title={t(
+        `${count} booked ${count === 1 ? 'operation' : 'operations'} would be displaced`,
+        `将影响 ${count} 道已排产的工序`,
+      )}
+      description={
+        <>
+          {t(
+            'Displaced work is rescheduled, possibly at another plant, and may miss its promise. Undoing the change does not bring it back.',
+            '这些工序将重新排产，可能转到其他工厂，也可能延误承诺交期；事后撤销本次更改也不会恢复原排产。',
+          )}
+          <ul className="plant-displaced" tabIndex={0} aria-label={t('Displaced work', '受影响的工序')}>
+            {operations.map((operation, index) => (
+              <li key={index}>{item(operation)}</li>
+            ))}
+          </ul>
+        </>
+      }
+    />
+  );
+}
+
+export function Impact({ preview }: { preview: Preview }): ReactNode {
+  const [t, zone] = [useT(), useZone()];
+  if (!preview.isEnabled) return null;
+  return (
+    <div className="plant-impact">
+      {preview.data ? (
+        <Displaced operations={preview.data} />
+      ) : preview.error ? (
+        <ProblemAlert problem={problemOf(preview.error)} zone={zone} onRetry={() => void preview.refetch()} />
+      ) : (
+        <Alert type="info" showIcon title={t('Checking booked work…', '正在检查已排产的工序…')} />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,99 @@
+import { Code, ConnectError } from '@connectrpc/connect';
+import { Alert } from 'antd';
+import type { ReactNode } from 'react';
+import { classId, useCatalogue } from '../../api/catalogue';
+import { ImportOutcome, type ImportMachinesResponse } from '../../gen/millpool/v1/plant_pb';
+import type { MachineRow, TablePreview } from '../../gen/millpool/web/v1/web_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { shiftsText } from '../calendar/shifts';
+import { plantService, useCalendar } from '../common/data';
+import { DataTable } from '../common/DataTable';
+import { usePreview } from '../common/Impact';
+import { ImportDialog } from '../common/ImportDialog';
+import { Pill, type Tone } from '../../ui/Pill';
+import { WriteForm } from '../common/WriteForm';
+import { usePlant } from '../plants/chosen';
+
+/** A refused row fails the whole import, though the call succeeds. */
+function accepted(response: ImportMachinesResponse): ImportMachinesResponse {
+  const refused = response.results.find(({ outcome }) => outcome === ImportOutcome.REFUSED);
+  if (refused) throw new ConnectError(refused.message, Code.InvalidArgument);
+  return response;
+}
+
+function Confirm({ table, notes, onClose }: { table: TablePreview; notes: ReactNode; onClose(): void }): ReactNode {
+  const [t, format, names, calendar] = [useT(), useFormat(), useCatalogue(), useCalendar().data];
+  const change = { plantId: usePlant().id, machines: table.machines.map((row) => row.imported!) };
+  const preview = usePreview(change, () => plantService.importMachines({ ...change, preview: true }).then(accepted));
+  const outcomes = new Map<ImportOutcome, [Tone, string]>([
+    [ImportOutcome.CREATED, ['good', t('New', '新增')]],
+    [ImportOutcome.UPDATED, ['info', t('Updated', '更新')]],
+    [ImportOutcome.UNCHANGED, ['neutral', t('Unchanged', '无变化')]],
+  ]);
+  const mark = (outcome: ImportOutcome, count?: number): ReactNode => (
+    <Pill key={outcome} tone={outcomes.get(outcome)?.[0]}>
+      {outcomes.get(outcome)?.[1]} {count}
+    </Pill>
+  );
+  const lent = ({ imported }: MachineRow): string =>
+    imported!.lendPlantShifts ? t("The plant's shifts", '按工厂班次') : shiftsText(t, imported!.shifts) || '–';
+  const machine = (row: MachineRow) => row.imported!.machine!;
+  return (
+    <WriteForm
+      preview={preview}
+      action={t('Import', '导入')}
+      done={t('Machines imported', '设备已导入')}
+      send={(_, requestId, acceptDisturbance) =>
+        plantService.importMachines({ ...change, requestId, acceptDisturbance }).then(accepted)
+      }
+      onClose={onClose}
+    >
+      <div className="row">
+        {[...outcomes.keys()].map((outcome) =>
+          mark(outcome, table.machines.filter((row) => row.outcome === outcome).length),
+        )}
+      </div>
+      <DataTable
+        label={t('Machines in the file', '文件中的设备')}
+        rows={table.machines}
+        columns={[
+          { title: t('Row', '行'), cell: ({ row }) => row, isExtra: true },
+          { title: t('Result', '结果'), cell: ({ outcome }) => mark(outcome) },
+          { title: t('Machine', '设备'), cell: (row) => machine(row).name },
+          {
+            title: t('Class', '类型'),
+            cell: (row) => names.className(machine(row).className || classId(machine(row))),
+            isExtra: true,
+          },
+          { title: t('Lent in', '共享班次'), cell: lent, isExtra: true },
+          {
+            title: t('Rate per hour', '每小时单价'),
+            cell: (row) => format.money(machine(row).rateFenPerHour),
+            isFigure: true,
+          },
+        ]}
+      />
+      {notes}
+      {calendar?.shifts.length === 0 && change.machines.some((row) => row.lendPlantShifts) && (
+        <Alert
+          type="info"
+          showIcon
+          title={t(
+            'The plant has no weekly shifts yet. Set them in the calendar next, so that these machines can be booked.',
+            '本厂尚未设置班次。导入后请到“日历”设置班次，这些设备才能接单。',
+          )}
+        />
+      )}
+    </WriteForm>
+  );
+}
+
+export function MachineImport({ onClose }: { onClose(): void }): ReactNode {
+  const t = useT();
+  return (
+    <ImportDialog kind="machines" title={t('Import machines', '导入设备')} onClose={onClose}>
+      {(table, notes) => <Confirm table={table} notes={notes} onClose={onClose} />}
+    </ImportDialog>
+  );
+}

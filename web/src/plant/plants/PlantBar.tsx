@@ -1,0 +1,34 @@
+import { ShopOutlined } from '@ant-design/icons';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { useT } from '../../i18n';
+import { useNow } from '../../lib/clock';
+import { useFormat } from '../../lib/format';
+import { choosePlant, useChosenPlant, usePlants } from './chosen';
+
+/** Which plant the pages are about, and its clock. */
+export function PlantBar(): ReactNode {
+  const [t, format, now] = [useT(), useFormat(), useNow()];
+  const [plants = [], plant] = [usePlants().data, useChosenPlant()];
+  if (!plant) return null;
+  return (
+    <div className="plant-bar no-print">
+      <ShopOutlined aria-hidden />
+      {plants.length > 1 ? (
+        <select aria-label={t('Plant', '工厂')} value={plant.id} onChange={(event) => choosePlant(event.target.value)}>
+          {plants.map(({ id, name }) => (
+            <option key={id} value={id}>
+              {name}
+            </option>
+          ))}
+        </select>
+      ) : (
+        <b>{plant.name}</b>
+      )}
+      <span className="muted figure" title={plant.timeZone}>
+        {t('Plant time', '工厂时间')} {format.time(now, plant.timeZone)}
+      </span>
+      <Link to="/plants">{t('Manage plants', '工厂管理')}</Link>
+    </div>
+  );
+}

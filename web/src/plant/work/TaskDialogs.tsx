@@ -1,0 +1,227 @@
+/** Reports on one operation. None of them can be undone, so each is confirmed in a dialog that names the work. */
+
+import { Alert, Form } from 'antd';
+import type { ReactNode } from 'react';
+import { useT } from '../../i18n';
+import { nowS } from '../../lib/clock';
+import { useFormat } from '../../lib/format';
+import { shopFloorService } from '../common/data';
+import { Dialog } from '../common/Dialog';
+import { HOUR_S } from '../common/time';
+import { numberOf } from '../common/typed';
+import { useValues, WriteForm } from '../common/WriteForm';
+import { useZone } from '../plants/chosen';
+import { CountField, ReasonField, UntilField, untilS } from './inputs';
+import { isTask, piecesSoFar, type Queue, type Task, titleOf } from './tasks';
+
+export interface TaskProps {
+  task: Task;
+  queue: Queue;
+  onClose(): void;
+}
+
+type Report = Parameters<typeof shopFloorService.reportWork>[0]['report'];
+
+function report({ item }: Task, requestId: string, what: Report): Promise<unknown> {
+  return shopFloorService.reportWork({ requestId, machineId: item.machineId, report: what });
+}
+
+function operationOf({ item }: Task): { bookingId: string; operation: number } {
+  return { bookingId: item.bookingId, operation: item.operation };
+}
+
+function TaskDialog({
+  title,
+  task,
+  queue,
+  onClose,
+  children,
+}: TaskProps & { title: string; children: ReactNode }): ReactNode {
+  const t = useT();
+  const { operation, pieces } = task.item;
+  return (
+    <Dialog title={title} width={460} onClose={onClose}>
+      <p className="work-subject">
+        <b>{titleOf(task)}</b>
+        <br />
+        {queue.machine.name} · {t(`operation ${operation + 1} · ${pieces} pcs`, `工序 ${operation + 1} · ${pieces} 件`)}
+      </p>
+      {children}
+    </Dialog>
+  );
+}
+
+export function StartDialog(props: TaskProps): ReactNode {
+  const [t, format, zone] = [useT(), useFormat(), useZone()];
+  const { task, queue, onClose } = props;
+  const { item } = task;
+  const first = queue.entries.filter(isTask).find((other) => !other.item.overtaken) ?? task;
+  const [other, planned] = [titleOf(first), format.dateTime(item.startS, zone)];
+  const warnings = [
+    queue.machine.down && t('This machine is reported as down.', '该设备目前处于停机状态。'),
+    item.waitsForPart &&
+      t(
+        'The previous operation has not been reported as started. Check that the parts are here.',
+        '上道工序尚未报开工，请确认工件已到。',
+      ),
+    first !== task &&
+      (first.item.running
+        ? t(
+            `${other} is still running here. Finish it first if it is done.`,
+            `${other} 仍在加工中；如已完成，请先报完工。`,
+          )
+        : t(`${other} is planned before this one, and may be moved.`, `${other} 排在本任务之前，可能因此被调整。`)),
+    Number(item.startS) > nowS() + HOUR_S &&
+      t(`It is not planned until ${planned}.`, `计划开工时间为 ${planned}，现在属于提前开工。`),
+  ];
+  return (
+    <TaskDialog {...props} title={t('Start this operation?', '确认开工？')}>
+      <WriteForm
+        action={t('Start now', '确认开工')}
+        done={t('Start reported', '已报开工')}
+        send={(_, id) => report(task, id, { case: 'started', value: operationOf(task) })}
+        onClose={onClose}
+      >
+        {warnings.map((warning) => warning && <Alert key={warning} type="warning" showIcon title={warning} />)}
+      </WriteForm>
+    </TaskDialog>
+  );
+}
+
+export function ProgressDialog(props: TaskProps): ReactNode {
+  const [t, format, zone] = [useT(), useFormat(), useZone()];
+  const { task, onClose } = props;
+  const { overtaken, pieces, endS } = task.item;
+  return (
+    <TaskDialog
+      {...props}
+      title={overtaken ? t('Resume this operation', '继续加工') : t('Report progress', '汇报进度')}
+    >
+      <WriteForm
+        initial={{ good: `${piecesSoFar(task)}`, until: '' }}
+        fields={{ 'progress.pieces_good': 'good', 'progress.expected_end_s': 'until' }}
+        action={t('Report', '提交')}
+        done={t('Progress reported', '进度已提交')}
+        send={({ good, until }, id) => {
+          const value = { ...operationOf(task), piecesGood: numberOf(good), expectedEndS: untilS(until, zone) };
+          return report(task, id, { case: 'progress', value });
+        }}
+        onClose={onClose}
+      >
+        <CountField name="good" label={t('Good pieces so far', '累计合格数')} max={pieces} />
+        <UntilField label={t('New expected end', '新的预计完工时间')} isRequired={overtaken} />
+        {!overtaken && (
+          <p className="muted plant-help">
+            {t(
+              `Leave it empty to keep ${format.dateTime(endS, zone)}.`,
+              `留空则仍按 ${format.dateTime(endS, zone)} 完工。`,
+            )}
+          </p>
+        )}
+      </WriteForm>
+    </TaskDialog>
+  );
+}
+
+export function FinishDialog(props: TaskProps): ReactNode {
+  const t = useT();
+  const { task, onClose } = props;
+  const { pieces } = task.item;
+  const initial = { good: `${pieces}`, scrapped: '0' };
+  const [form] = Form.useForm<typeof initial>();
+  const values = useValues(form, initial);
+  const [good, scrapped] = [numberOf(values.good), numberOf(values.scrapped) || 0];
+  const missing = pieces - good;
+
+  function lowerGood(changed: Partial<typeof initial>): void {
+    const rest = pieces - numberOf(changed.scrapped);
+    // The good count follows the scrapped count for as long as the two add up.
+    if (rest >= 0 && good + scrapped === pieces) form.setFields([{ name: 'good', value: `${rest}`, errors: [] }]);
+  }
+
+  return (
+    <TaskDialog {...props} title={t('Finish this operation', '报完工')}>
+      <WriteForm
+        form={form}
+        initial={initial}
+        fields={{ 'finished.pieces_good': 'good', 'finished.pieces_scrapped': 'scrapped' }}
+        action={
+          missing > 0 ? t(`Finish ${missing} short`, `短缺 ${missing} 件，确认完工`) : t('Finish now', '确认完工')
+        }
+        isDangerous={missing > 0}
+        done={t('Finish reported', '已报完工')}
+        send={(sent, id) => {
+          const counts = { piecesGood: numberOf(sent.good), piecesScrapped: numberOf(sent.scrapped) };
+          return report(task, id, { case: 'finished', value: { ...operationOf(task), ...counts } });
+        }}
+        onChange={lowerGood}
+        onClose={onClose}
+      >
+        <CountField
+          name="good"
+          label={t('Good pieces', '合格数')}
+          min={scrapped < pieces ? 1 : 0}
+          max={Math.max(0, pieces - scrapped)}
+        />
+        <CountField name="scrapped" label={t('Scrapped pieces', '报废数')} max={pieces} />
+        {missing > 0 && (
+          <Alert
+            type="warning"
+            showIcon
+            title={
+              scrapped === pieces
+                ? t('All pieces are lost, so the whole lot will be made again.', '整批报废，将按工艺路线重新生产。')
+                : t(
+                    `Only ${good} of ${pieces} pieces are good. The order goes on short, and the buyer pays for good pieces only or asks for a remake. If you are still working, report progress instead.`,
+                    `应交 ${pieces} 件，合格仅 ${good} 件。订单将短缺流转，需求方只按合格数付款或要求补做。如尚未做完，请改用“报进度”。`,
+                  )
+            }
+          />
+        )}
+      </WriteForm>
+    </TaskDialog>
+  );
+}
+
+export function ScrapDialog(props: TaskProps): ReactNode {
+  const t = useT();
+  const { task, onClose } = props;
+  const { pieces } = task.item;
+  const initial = { scrapped: '1', reason: '' };
+  const [form] = Form.useForm<typeof initial>();
+  const left = pieces - (numberOf(useValues(form, initial).scrapped) || 0);
+  return (
+    <TaskDialog {...props} title={t('Scrap and redo', '报废并返工')}>
+      <WriteForm
+        form={form}
+        initial={initial}
+        fields={{ 'scrapped.pieces_scrapped': 'scrapped' }}
+        action={t('Scrap and redo', '确认报废')}
+        isDangerous
+        done={t('Scrap reported', '已登记报废')}
+        send={({ scrapped, reason }, id) => {
+          const value = { ...operationOf(task), piecesScrapped: numberOf(scrapped), reason: reason.trim() };
+          return report(task, id, { case: 'scrapped', value });
+        }}
+        onClose={onClose}
+      >
+        <CountField name="scrapped" label={t('Scrapped pieces', '报废数')} min={1} max={pieces} />
+        <ReasonField
+          common={[t('Out of tolerance', '尺寸超差'), t('Broken tool', '断刀'), t('Material defect', '材料缺陷')]}
+        />
+        <Alert
+          type="warning"
+          showIcon
+          title={
+            left > 0
+              ? t(
+                  `The operation stops and is planned again for the other ${left} pieces. If the lot can go on, enter the bad pieces when you finish instead.`,
+                  `本工序将中止，剩余 ${left} 件重新排产返工。如果只是个别废品、可以继续加工，请在报完工时填写报废数。`,
+                )
+              : t('All pieces are lost, so the whole lot will be made again.', '整批报废，将按工艺路线重新生产。')
+          }
+        />
+      </WriteForm>
+    </TaskDialog>
+  );
+}

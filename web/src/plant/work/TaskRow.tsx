@@ -1,0 +1,132 @@
+import { FileTextOutlined } from '@ant-design/icons';
+import { Button } from 'antd';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { useCatalogue } from '../../api/catalogue';
+import type { PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { Pill } from '../../ui/Pill';
+import { period } from '../common/period';
+import { useZone } from '../plants/chosen';
+import { isBegun, piecesSoFar, type Task, titleOf } from './tasks';
+
+export type TaskAction = 'start' | 'progress' | 'finish' | 'scrap';
+
+interface Props {
+  task: Task;
+  /** It is the one to start now, as nothing runs on its machine. */
+  isNext: boolean;
+  /** Overtaken work can be resumed only while nothing else runs. */
+  isMachineFree: boolean;
+  now: number;
+  onAction(action: TaskAction): void;
+}
+
+function Marks({ task, now }: { task: Task; now: number }): ReactNode {
+  const t = useT();
+  const { item } = task;
+  const isRunning = item.running && !item.overtaken;
+  return (
+    <>
+      {isRunning && <Pill tone="good">{t('Running', '加工中')}</Pill>}
+      {isRunning && item.endS < now && <Pill tone="warning">{t('Past its planned end', '已超计划完工时间')}</Pill>}
+      {item.overtaken && <Pill tone="bad">{t('Not reported as finished', '未报完工')}</Pill>}
+      {!isBegun(task) && item.frozen && <Pill tone="info">{t('Frozen', '已锁定')}</Pill>}
+      {!isBegun(task) && item.startS < now && <Pill tone="warning">{t('Due to start', '应开工')}</Pill>}
+      {item.waitsForPart && <Pill tone="warning">{t('Waits for parts', '待来料')}</Pill>}
+      {item.lostS > 0n && <Pill tone="warning">{t('Redo', '返工')}</Pill>}
+    </>
+  );
+}
+
+export function TaskRow({ task, isNext, isMachineFree, now, onAction }: Props): ReactNode {
+  const [t, format, zone, names] = [useT(), useFormat(), useZone(), useCatalogue()];
+  const { item, job } = task;
+  const [step, steps, done] = [item.operation + 1, job?.order?.route.length ?? '?', piecesSoFar(task)];
+  const [setup, run, wait] = [item.setupS, item.runS, item.waitS].map((seconds) => format.duration(seconds));
+  const outside = names.outsideStepName(item.outsideStep);
+  const button = (action: TaskAction, label: string, isMain = false): ReactNode => (
+    <Button type={isMain ? 'primary' : 'default'} danger={action === 'scrap'} onClick={() => onAction(action)}>
+      {label}
+    </Button>
+  );
+  const facts = [
+    job?.buyerName || job?.buyerId,
+    names.materialName(item.material),
+    t(`operation ${step} of ${steps}`, `工序 ${step}/${steps}`),
+    item.setupFamily && t(`family ${item.setupFamily}`, `换型族 ${item.setupFamily}`),
+  ];
+  return (
+    <li className={`work-task ${item.overtaken ? 'overtaken' : item.running ? 'running' : ''}`}>
+      <div className="work-what">
+        <div className="row">
+          <Link to={`/jobs/${item.bookingId}`} title={t('Job sheet', '工序卡')}>
+            <FileTextOutlined aria-hidden /> {titleOf(task)}
+          </Link>
+          <Marks task={task} now={now} />
+        </div>
+        <div className="muted">{facts.filter(Boolean).join(' · ')}</div>
+        {(item.waitS > 0 || outside) && (
+          <div className="muted">
+            {outside
+              ? t(`Then outside step: ${outside}, ${wait}`, `完工后外协：${outside}，${wait}`)
+              : t(`Then wait ${wait}`, `完工后等待 ${wait}`)}
+          </div>
+        )}
+        {item.overtaken && (
+          <div>
+            {t(
+              'Other work has started since. Finish this one, or resume it when the machine is free.',
+              '该设备已开始其他任务。请补报完工，或待设备空出后继续加工。',
+            )}
+          </div>
+        )}
+      </div>
+      <div className="work-count figure">
+        <b>{isBegun(task) && done > 0 ? `${done} / ${item.pieces}` : item.pieces}</b> {t('pcs', '件')}
+        {item.pieces !== item.quantity && (
+          <div className="muted">{t(`${item.quantity} ordered`, `订单 ${item.quantity} 件`)}</div>
+        )}
+      </div>
+      <div className="work-when">
+        <div>{period(format, item, zone)}</div>
+        <div className="muted">{t(`Setup ${setup} · run ${run}`, `调机 ${setup} · 加工 ${run}`)}</div>
+      </div>
+      <div className="work-actions">
+        {isBegun(task) ? (
+          <>
+            {button('scrap', t('Scrap', '报废'))}
+            {(!item.overtaken || isMachineFree) &&
+              button('progress', item.overtaken ? t('Resume', '继续加工') : t('Progress', '报进度'))}
+            {button('finish', t('Finish', '完工'), true)}
+          </>
+        ) : (
+          <>
+            {item.startS < now && button('finish', t('Already done', '补报完工'))}
+            {button('start', t('Start', '开工'), isNext)}
+          </>
+        )}
+      </div>
+    </li>
+  );
+}
+
+export function ChangeoverRow({ changeover }: { changeover: PlannedChangeover }): ReactNode {
+  const [t, format, zone] = [useT(), useFormat(), useZone()];
+  const { setupFamily, window, changeoverS } = changeover;
+  return (
+    <li className="work-task">
+      <div className="work-what">
+        <b>{setupFamily ? t(`Change over to ${setupFamily}`, `换型至 ${setupFamily}`) : t('Changeover', '换型')}</b>
+        <div className="muted">
+          {t('The next job depends on it. No report is needed.', '下一任务需要先完成此换型，无需报工。')}
+        </div>
+      </div>
+      <div className="work-when">
+        <div>{window && period(format, window, zone)}</div>
+        <div className="muted">{format.duration(changeoverS)}</div>
+      </div>
+    </li>
+  );
+}

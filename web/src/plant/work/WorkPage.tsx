@@ -1,0 +1,67 @@
+import { DownloadOutlined } from '@ant-design/icons';
+import { Button, Select } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { useT } from '../../i18n';
+import { useNow } from '../../lib/clock';
+import { load, save } from '../../lib/storage';
+import { Loaded } from '../../ui/Loaded';
+import { Page } from '../../ui/Page';
+import { useDispatchList, useMachines } from '../common/data';
+import { usePlant } from '../plants/chosen';
+import { NextStep } from './NextStep';
+import { QueuePanel } from './QueuePanel';
+import { type Queue, queuesOf } from './tasks';
+import './work.css';
+
+export default function WorkPage(): ReactNode {
+  const [t, plant, now, machines, dispatch] = [useT(), usePlant(), useNow(), useMachines(), useDispatchList()];
+  // A phone that stays beside one machine keeps showing that machine.
+  const [chosen, setChosen] = useState(() => load<string>('localStorage', 'machine'));
+  const only = machines.data?.find(({ id }) => id === chosen)?.id ?? '';
+  const choose = (id: string): void => {
+    save('localStorage', 'machine', id);
+    setChosen(id);
+  };
+  const query = new URLSearchParams({ plant: plant.id, zone: plant.timeZone, lang: t.language });
+  const actions = (
+    <>
+      <Select
+        className="work-filter"
+        aria-label={t('Show', '筛选设备')}
+        value={only}
+        onChange={choose}
+        options={[
+          { value: '', label: t('All machines', '全部设备') },
+          ...(machines.data ?? []).map(({ id, name }) => ({ value: id, label: name })),
+        ]}
+      />
+      <Button icon={<DownloadOutlined aria-hidden />} href={`/tables/export/plan.xlsx?${query}`} download>
+        {t('Export to Excel', '导出 Excel')}
+      </Button>
+    </>
+  );
+  const show = (queues: Queue[]): ReactNode => (
+    <div className="stack">
+      {queues.every(({ entries }) => entries.length === 0) && <NextStep hasMachines={queues.length > 0} />}
+      {queues
+        .filter(({ machine }) => !only || machine.id === only)
+        .map((queue) => (
+          <QueuePanel key={queue.machine.id} queue={queue} now={now} />
+        ))}
+    </div>
+  );
+  return (
+    <Page
+      title={t('Dispatch list', '派工单')}
+      hint={t(
+        'Frozen work stays where it is; later work may still move.',
+        '已锁定的任务不再调整，其余任务仍可能变动。',
+      )}
+      actions={Boolean(machines.data?.length) && actions}
+    >
+      <Loaded query={machines}>
+        {(all) => <Loaded query={dispatch}>{(list) => show(queuesOf(all, list))}</Loaded>}
+      </Loaded>
+    </Page>
+  );
+}

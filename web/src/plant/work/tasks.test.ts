@@ -1,0 +1,22 @@
+import { create } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import { MachineSchema } from '../../gen/millpool/v1/capacity_pb';
+import { GetDispatchListResponseSchema } from '../../gen/millpool/v1/shopfloor_pb';
+import { isTask, queuesOf, titleOf } from './tasks';
+
+test('a queue has overtaken work first, and changeovers at their time', () => {
+  const item = (bookingId: string, startS: bigint) => ({ machineId: 'busy', bookingId, startS });
+  const response = create(GetDispatchListResponseSchema, {
+    list: {
+      items: [item('b1', 100n), { ...item('b2', 200n), running: true }, item('b3', 900n)],
+      overtaken: [{ ...item('b4', 150n), overtaken: true }],
+      changeovers: [{ machineId: 'busy', window: { startS: 800n, endS: 900n } }],
+    },
+    jobs: [{ bookingId: 'b3', order: { reference: 'PO-3' } }],
+  });
+  const machines = [{ id: 'idle' }, { id: 'busy' }, { id: 'down', down: true }].map((of) => create(MachineSchema, of));
+  const queues = queuesOf(machines, response);
+  expect(queues.map(({ machine }) => machine.id)).toEqual(['busy', 'down', 'idle']);
+  const titles = queues[0].entries.map((entry) => (isTask(entry) ? titleOf(entry) : 'changeover'));
+  expect(titles).toEqual(['b4', 'b2', 'b1', 'changeover', 'PO-3']);
+});
