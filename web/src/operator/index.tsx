@@ -1,11 +1,51 @@
-import type { ReactNode } from 'react';
+import {
+  ClusterOutlined,
+  LineChartOutlined,
+  ProfileOutlined,
+  ScheduleOutlined,
+  SettingOutlined,
+  TeamOutlined,
+} from '@ant-design/icons';
+import { lazy, type ReactNode } from 'react';
+import { Route } from 'react-router';
+import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
+import './operator.css';
+import { ApplicationsBanner } from './people/ApplicationsBanner';
 
+const PlanPage = lazy(() => import('./plan/PlanPage'));
+const OrdersPage = lazy(() => import('./orders/OrdersPage'));
+const OrderPage = lazy(() => import('../orders/OrderPage'));
+const SessionPage = lazy(() => import('../remote/SessionPage'));
+const InsightsPage = lazy(() => import('./insights/InsightsPage'));
+const PeoplePage = lazy(() => import('./people/PeoplePage'));
+const SettingsPage = lazy(() => import('./settings/SettingsPage'));
+const ClusterPage = lazy(() => import('./cluster/ClusterPage'));
+
+const NAV: NavItem[] = [
+  { to: '/plan', label: (t) => t('Plan', '排产'), icon: <ScheduleOutlined /> },
+  { to: '/orders', label: (t) => t('Bookings', '订单'), icon: <ProfileOutlined /> },
+  { to: '/insights', label: (t) => t('Insights', '分析'), icon: <LineChartOutlined /> },
+  { to: '/people', label: (t) => t('People', '人员'), icon: <TeamOutlined /> },
+  { to: '/settings', label: (t) => t('Settings', '设置'), icon: <SettingOutlined /> },
+  { to: '/cluster', label: (t) => t('Cluster', '集群'), icon: <ClusterOutlined /> },
+];
+
+/** The area of operators and auditors. */
 export default function Area(): ReactNode {
   return (
-    <Frame>
-      <AreaRoutes home="/plan">{null}</AreaRoutes>
+    <Frame nav={NAV} banner={<ApplicationsBanner />}>
+      <AreaRoutes home="/plan">
+        <Route path="/plan" element={<PlanPage />} />
+        <Route path="/orders" element={<OrdersPage />} />
+        <Route path="/orders/:id" element={<OrderPage />} />
+        <Route path="/sessions/:id" element={<SessionPage />} />
+        <Route path="/insights" element={<InsightsPage />} />
+        <Route path="/people" element={<PeoplePage />} />
+        <Route path="/settings" element={<SettingsPage />} />
+        <Route path="/cluster" element={<ClusterPage />} />
+      </AreaRoutes>
     </Frame>
   );
 }

@@ -1,0 +1,50 @@
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { clientOf } from '../../api/client';
+import { InsightService } from '../../gen/millpool/v1/insight_pb';
+import { IndicatorGroup } from '../../gen/millpool/v1/plan_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import IndicatorsView from '../../plant/reports/IndicatorsView';
+import { Loaded } from '../../ui/Loaded';
+import { Page } from '../../ui/Page';
+import { PageTabs } from '../parts/PageTabs';
+import { CostTrend } from './CostTrend';
+import { Refused } from './Refused';
+
+const insightService = clientOf(InsightService);
+
+export default function InsightsPage(): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const query = useQuery({
+    queryKey: ['operator', 'insights'],
+    queryFn: () => insightService.getInsights({}),
+    refetchInterval: 10_000,
+  });
+  const since = format.dateTime(query.data?.sinceS ?? 0);
+  return (
+    <Page title={t('Insights', '运营分析')}>
+      <PageTabs
+        tabs={[
+          {
+            key: 'cost',
+            label: t('Plan cost', '计划成本'),
+            children: (
+              <Loaded query={query}>{(data) => <CostTrend points={data.optimisations} since={since} />}</Loaded>
+            ),
+          },
+          {
+            key: 'refused',
+            label: t('Refused demand', '未承接需求'),
+            children: <Loaded query={query}>{(data) => <Refused rows={data.refused} since={since} />}</Loaded>,
+          },
+          {
+            key: 'utilisation',
+            label: t('Utilisation', '利用率与 OEE'),
+            children: <IndicatorsView group={IndicatorGroup.MEMBER} />,
+          },
+        ]}
+      />
+    </Page>
+  );
+}

@@ -1,0 +1,71 @@
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import type { Booking } from '../../gen/millpool/v1/booking_pb';
+import { useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { useNow } from '../../lib/clock';
+import { useFormat } from '../../lib/format';
+import { Loaded } from '../../ui/Loaded';
+import { listBookings, namer, useMachines } from '../data';
+import { DataTable } from '../parts/DataTable';
+import { Section } from '../parts/Section';
+import { useColumns } from './columns';
+import { disturbanceName, symptomsOf } from './risk';
+
+function Causes({ booking }: { booking: Booking }): ReactNode {
+  const [t, format, server, now] = [useT(), useFormat(), useServerText(), useNow()];
+  const machineName = namer(useMachines().data);
+  return (
+    <ul className="op-list">
+      {symptomsOf(booking, now, t).map((symptom) => (
+        <li key={symptom} className="op-alarm">
+          {symptom}
+        </li>
+      ))}
+      {booking.disturbances.slice(-2).map(({ kind, machineId, atS, reason }, index) => (
+        <li key={index} className="op-small">
+          {[disturbanceName(kind, t), machineName(machineId), format.dateTime(atS), server.text(reason)]
+            .filter(Boolean)
+            .join(' · ')}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function AtRisk(): ReactNode {
+  const [t, columns] = [useT(), useColumns()];
+  const query = useQuery({
+    queryKey: ['operator', 'at-risk'],
+    queryFn: () => listBookings({ atRiskOnly: true }),
+    refetchInterval: 5000,
+  });
+  const title = t('At risk', '交期有风险');
+  return (
+    <Section title={title} hint={t('The earliest promise comes first.', '按承诺交期由近到远排列。')}>
+      <Loaded query={query}>
+        {(bookings) => (
+          <DataTable<Booking>
+            label={title}
+            rows={bookings.toSorted((a, b) => Number((a.promise?.byS ?? 0n) - (b.promise?.byS ?? 0n)))}
+            rowKey={({ id }) => id}
+            pageSize={5}
+            empty={t('Every promise is on track.', '所有承诺交期正常。')}
+            columns={[
+              columns.booking,
+              columns.buyer,
+              { ...columns.promise, responsive: ['md'] },
+              { title: t('Cause', '原因'), render: (_, booking) => <Causes booking={booking} /> },
+              {
+                title: t('Plan', '排产'),
+                render: (_, { id, assignments }) =>
+                  assignments.length > 0 && <Link to={`/plan?booking=${id}`}>{t('Show', '查看')}</Link>,
+              },
+            ]}
+          />
+        )}
+      </Loaded>
+    </Section>
+  );
+}

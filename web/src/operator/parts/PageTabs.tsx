@@ -1,0 +1,15 @@
+import { Tabs } from 'antd';
+import type { ReactNode } from 'react';
+import { useParam } from './useParam';
+
+interface Tab {
+  key: string;
+  label: string;
+  children: ReactNode;
+}
+
+/** A page's tabs; `?tab=` names the open one. */
+export function PageTabs({ tabs }: { tabs: [Tab, ...Tab[]] }): ReactNode {
+  const [key, setKey] = useParam('tab', tabs[0].key);
+  return <Tabs items={tabs} activeKey={tabs.some((tab) => tab.key === key) ? key : tabs[0].key} onChange={setKey} />;
+}

@@ -1,0 +1,108 @@
+import { Checkbox, Form, Input } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'react-router';
+import { Role } from '../../gen/millpool/v1/admin_pb';
+import type { InvitePersonResponse } from '../../gen/millpool/v1/people_pb';
+import { useT } from '../../i18n';
+import { peopleService, useBuyers, useMembers } from '../data';
+import { FormDialog } from '../parts/FormDialog';
+import { ChoiceField, NewIdField, NewOrExistingField, RoleField } from './fields';
+import { nameRules, suggestId } from './ids';
+import { InvitationDialog } from './SecretDialog';
+
+interface Values {
+  role: Role;
+  name: string;
+  login: string;
+  memberId?: string;
+  isNew?: boolean;
+  buyerId?: string;
+  newId?: string;
+  companyName?: string;
+  hasPassword: boolean;
+  password?: string;
+}
+
+const FIELDS: Record<string, keyof Values> = {
+  'person.login': 'login',
+  'person.name': 'name',
+  'person.company_name': 'companyName',
+  password: 'password',
+};
+
+function send(values: Values, requestId: string): Promise<InvitePersonResponse> {
+  const { role, name, login, companyName, password } = values;
+  const companyId = values.memberId ?? values.buyerId ?? values.newId;
+  return peopleService.invitePerson({ requestId, person: { role, name, login, companyId, companyName }, password });
+}
+
+export function InviteDialog({ firstRole, onClose }: { firstRole: Role; onClose: () => void }): ReactNode {
+  const [t, [form], members, buyers] = [useT(), Form.useForm<Values>(), useMembers().data, useBuyers().data ?? []];
+  const role = Form.useWatch('role', form) ?? firstRole;
+  const isNew = Form.useWatch('isNew', form) ?? true;
+  const hasPassword = Form.useWatch('hasPassword', { form, preserve: true });
+  const [invited, setInvited] = useState<InvitePersonResponse>();
+  if (invited) {
+    return <InvitationDialog login={invited.person?.login ?? ''} invitation={invited.invitation} onClose={onClose} />;
+  }
+  const taken = buyers.map(({ id }) => id);
+  const addMember = members?.length === 0 && (
+    <Link to="/people?tab=companies&add=member">{t('Add a member first', '请先添加成员企业')}</Link>
+  );
+  return (
+    <FormDialog<Values, InvitePersonResponse>
+      title={t('Invite a person', '邀请人员')}
+      action={hasPassword ? t('Create account', '创建账号') : t('Create invitation', '生成邀请链接')}
+      form={form}
+      initialValues={{ role: firstRole, isNew: true }}
+      onValuesChange={({ companyName }) => {
+        if (companyName === undefined || form.isFieldTouched('newId')) return;
+        form.setFields([{ name: 'newId', value: suggestId(companyName, taken), touched: false, errors: [] }]);
+      }}
+      send={send}
+      fieldOf={({ field }) => FIELDS[field]}
+      onDone={hasPassword ? onClose : setInvited}
+      onClose={onClose}
+    >
+      <RoleField roles={[Role.MEMBER, Role.BUYER, Role.OPERATOR, Role.AUDITOR]} role={role} />
+      {role === Role.MEMBER && (
+        <ChoiceField name="memberId" label={t('Company', '所属企业')} choices={members ?? []} extra={addMember} />
+      )}
+      {role === Role.BUYER && buyers.length > 0 && <NewOrExistingField />}
+      {role === Role.BUYER && !isNew && (
+        <ChoiceField name="buyerId" label={t('Company', '所属企业')} choices={buyers} />
+      )}
+      {role === Role.BUYER && isNew && (
+        <>
+          <Form.Item name="companyName" label={t('Company name', '企业名称')} rules={nameRules(t)}>
+            <Input autoComplete="off" />
+          </Form.Item>
+          <NewIdField name="newId" taken={taken} />
+        </>
+      )}
+      <Form.Item name="name" label={t('Name', '姓名')} rules={nameRules(t)}>
+        <Input autoComplete="off" />
+      </Form.Item>
+      <Form.Item
+        name="login"
+        label={t('Login', '登录账号')}
+        extra={t('An email address, phone number or user name.', '邮箱、手机号或用户名。')}
+        rules={[{ required: true, message: t('Enter a login.', '请输入登录账号。') }]}
+      >
+        <Input autoComplete="off" autoCapitalize="none" />
+      </Form.Item>
+      <Form.Item name="hasPassword" valuePropName="checked">
+        <Checkbox>{t('Set a password instead of sending a link', '直接设置初始密码，不使用邀请链接')}</Checkbox>
+      </Form.Item>
+      {hasPassword && (
+        <Form.Item
+          name="password"
+          label={t('Initial password', '初始密码')}
+          rules={[{ required: true, min: 10, message: t('Use at least 10 characters.', '至少需要 10 个字符。') }]}
+        >
+          <Input.Password autoComplete="new-password" />
+        </Form.Item>
+      )}
+    </FormDialog>
+  );
+}

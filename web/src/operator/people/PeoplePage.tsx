@@ -1,0 +1,42 @@
+import type { ReactNode } from 'react';
+import { PersonStatus } from '../../gen/millpool/v1/people_pb';
+import { useT } from '../../i18n';
+import { Loaded } from '../../ui/Loaded';
+import { Page } from '../../ui/Page';
+import { usePeople } from '../data';
+import { PageTabs } from '../parts/PageTabs';
+import { Accounts } from './Accounts';
+import { Applications } from './Applications';
+import { Companies } from './Companies';
+import { Tokens } from './Tokens';
+
+function People(): ReactNode {
+  return (
+    <Loaded query={usePeople()}>
+      {(people) => {
+        const applicants = people.filter(({ status }) => status === PersonStatus.APPLIED);
+        return (
+          <div className="stack">
+            {applicants.length > 0 && <Applications applicants={applicants} />}
+            <Accounts people={people.filter(({ status }) => status !== PersonStatus.APPLIED)} />
+          </div>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+export default function PeoplePage(): ReactNode {
+  const t = useT();
+  return (
+    <Page title={t('People and companies', '人员与企业')}>
+      <PageTabs
+        tabs={[
+          { key: 'people', label: t('People', '人员'), children: <People /> },
+          { key: 'companies', label: t('Companies', '企业'), children: <Companies /> },
+          { key: 'tokens', label: t('Tokens', '令牌'), children: <Tokens /> },
+        ]}
+      />
+    </Page>
+  );
+}

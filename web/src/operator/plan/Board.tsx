@@ -1,0 +1,111 @@
+import { Segmented, Select } from 'antd';
+import { type ReactNode, useEffect, useMemo } from 'react';
+import { classId, useCatalogue } from '../../api/catalogue';
+import { useT } from '../../i18n';
+import { namer, useMachines, usePlants } from '../data';
+import { useParam } from '../parts/useParam';
+import { Gantt } from './Gantt';
+import { buildModel, type PlanData } from './model';
+import { PlanTable } from './PlanTable';
+
+interface FilterProps {
+  param: string;
+  label: string;
+  all: string;
+  options: { value: string; label: string }[];
+}
+
+function FilterSelect({ param, label, all, options }: FilterProps): ReactNode {
+  const [value, setValue] = useParam(param);
+  return (
+    <Select<string>
+      className="op-select"
+      aria-label={label}
+      placeholder={all}
+      allowClear
+      showSearch={{ optionFilterProp: 'label' }}
+      popupMatchSelectWidth={240}
+      options={options}
+      value={value || undefined}
+      onChange={setValue}
+    />
+  );
+}
+
+/** The plan with its filters, as a chart or a table. */
+export function Board({ data }: { data: PlanData }): ReactNode {
+  const [t, catalogue] = [useT(), useCatalogue()];
+  const { data: plants, refetch: refetchPlants } = usePlants();
+  const { data: machines, refetch: refetchMachines } = useMachines();
+  const [[plant], [machineClass], [booking]] = [useParam('plant'), useParam('class'), useParam('booking')];
+  const [view, setView] = useParam('view', 'chart');
+
+  const lacksNames = machines !== undefined && machines.length < data.plan.rows.length;
+  useEffect(() => {
+    if (lacksNames) void Promise.all([refetchPlants(), refetchMachines()]);
+  }, [lacksNames, refetchPlants, refetchMachines]);
+
+  const names = useMemo(
+    () => ({ plant: namer(plants), machine: namer(machines), machineClass: catalogue.className }),
+    [plants, machines, catalogue],
+  );
+  const model = useMemo(
+    () => buildModel(data, { plant, machineClass, booking }, names),
+    [data, plant, machineClass, booking, names],
+  );
+  const options = useMemo(() => {
+    const of = (ids: string[], name = (id: string): string => id): FilterProps['options'] =>
+      [...new Set(ids)].sort().map((value) => ({ value, label: name(value) }));
+    const { rows, entries } = data.plan;
+    const plantIds = rows.map((row) => row.plantId);
+    return {
+      plants: of(plantIds, names.plant),
+      classes: of(rows.map(classId), names.machineClass),
+      bookings: of(entries.map((entry) => entry.bookingId)),
+    };
+  }, [data, names]);
+
+  const toolbar = (
+    <div className="row">
+      <Segmented
+        aria-label={t('View', '视图')}
+        value={view}
+        onChange={setView}
+        options={[
+          { value: 'chart', label: t('Chart', '甘特图') },
+          { value: 'table', label: t('Table', '表格') },
+        ]}
+      />
+      <FilterSelect
+        param="plant"
+        label={t('Plant', '工厂')}
+        all={t('All plants', '全部工厂')}
+        options={options.plants}
+      />
+      <FilterSelect
+        param="class"
+        label={t('Machine class', '设备类型')}
+        all={t('All classes', '全部设备类型')}
+        options={options.classes}
+      />
+      <FilterSelect
+        param="booking"
+        label={t('Booking', '订单')}
+        all={t('All bookings', '全部订单')}
+        options={options.bookings}
+      />
+    </div>
+  );
+  return (
+    <div className="panel gantt">
+      {view === 'table' ? (
+        <>
+          <div className="gantt-toolbar">{toolbar}</div>
+          <PlanTable model={model} booking={booking} />
+        </>
+      ) : (
+        <Gantt model={model} booking={booking} toolbar={toolbar} />
+      )}
+    </div>
+  );
+}

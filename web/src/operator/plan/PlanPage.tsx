@@ -1,0 +1,38 @@
+import type { ReactNode } from 'react';
+import { useCatalogue } from '../../api/catalogue';
+import { useT } from '../../i18n';
+import { Loaded } from '../../ui/Loaded';
+import { Page } from '../../ui/Page';
+import { useMachines, usePlants } from '../data';
+import { ExportButton } from '../parts/ExportButton';
+import { useParam } from '../parts/useParam';
+import { Board } from './Board';
+import { FirstSteps } from './FirstSteps';
+import { Headline } from './Headline';
+import './plan.css';
+import { useLivePlan } from './useLivePlan';
+
+export default function PlanPage(): ReactNode {
+  const [t, [plant], { query, summary }] = [useT(), useParam('plant'), useLivePlan()];
+  // The board's names load beside the plan instead of after it.
+  useCatalogue();
+  usePlants();
+  useMachines();
+  const hasMachines = Boolean(query.data?.plan.rows.length);
+  return (
+    <Page wide title={t('Pool plan', '联盟排产')} actions={hasMachines && <ExportButton list="plan" plant={plant} />}>
+      <Loaded query={query}>
+        {(data) =>
+          hasMachines ? (
+            <div className="stack plan">
+              {summary && <Headline summary={summary} />}
+              <Board data={data} />
+            </div>
+          ) : (
+            <FirstSteps />
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,215 @@
+/** Paints the rows and the time that are in view, and nothing else. */
+
+import type { Translate } from '../../i18n';
+import { type Tick, ticksOf } from './axis';
+import type { Bar, BarState, Model, Row, Span } from './model';
+import { INK, STATES } from './palette';
+import { AXIS_HEIGHT, type Viewport } from './viewport';
+
+export interface Scene {
+  model: Model;
+  /** The highlighted booking's operations, in route order. */
+  highlighted: Bar[];
+  selected: Bar | undefined;
+  now: number;
+  t: Translate;
+}
+
+type Pen = CanvasRenderingContext2D;
+type Box = [x: number, y: number, width: number, height: number];
+
+const FAMILY = "system-ui, 'Segoe UI', 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
+/** Lower rows have no text and no rounded corners. */
+const DETAILED_ROW = 16;
+
+function overlaps(view: Viewport, span: Span): boolean {
+  return span.end > view.start && span.start < view.end;
+}
+
+/** Whole pixels, which are much quicker to fill, cut to the width of the chart. */
+function boxOf(view: Viewport, span: Span, row: number, inset = 0.14): Box {
+  const left = Math.round(Math.max(view.labelWidth - 4, view.x(span.start)));
+  const right = Math.round(Math.min(view.width + 4, view.x(span.end)));
+  const [top, bottom] = [Math.round(view.y(row + inset)), Math.round(view.y(row + 1 - inset))];
+  const gap = inset > 0 && right - left > 3 ? 1 : 0;
+  return [left, top, Math.max(1, right - left - gap), Math.max(1, bottom - top)];
+}
+
+function fill(pen: Pen, color: string, ...box: Box): void {
+  pen.fillStyle = color;
+  pen.fillRect(...box);
+}
+
+function shortened(pen: Pen, text: string, width: number): string {
+  const full = pen.measureText(text).width;
+  if (full <= width) return text;
+  const letters = [...text];
+  letters.length = Math.max(0, Math.floor((letters.length * width) / full));
+  while (letters.length > 0 && pen.measureText(`${letters.join('')}…`).width > width) letters.pop();
+  return `${letters.join('')}…`;
+}
+
+function drawBackground(pen: Pen, view: Viewport, rows: [number, Row][], ticks: Tick[]): void {
+  fill(pen, INK.closed, 0, 0, view.width, view.y(view.rows));
+  pen.fillStyle = INK.open;
+  for (const [index, row] of rows) {
+    for (const window of row.open) if (overlaps(view, window)) pen.fillRect(...boxOf(view, window, index, 0));
+  }
+  for (const { time } of ticks) fill(pen, INK.grid, Math.round(view.x(time)), 0, 1, view.y(view.rows));
+  for (const [index, row] of rows) {
+    if (row.machines) fill(pen, INK.heading, ...boxOf(view, view, index, 0));
+    else if (view.rowHeight >= DETAILED_ROW) fill(pen, INK.grid, 0, Math.round(view.y(index + 1)), view.width, 1);
+  }
+}
+
+function drawLabel(pen: Pen, bar: Bar, [x, y, width, height]: Box, left: number, t: Translate): void {
+  const room = x + width - left - 8;
+  if (room < 40) return;
+  const id = bar.state === 'atRisk' ? `! ${bar.bookingId}` : bar.bookingId;
+  const texts = [`${id} · ${t(`op ${bar.operation}`, `工序 ${bar.operation}`)}`, id];
+  const text = texts.find((candidate) => pen.measureText(candidate).width <= room);
+  if (text) pen.fillText(text, left + 5, y + height / 2 + 0.5);
+}
+
+function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
+  const isDetailed = view.rowHeight >= DETAILED_ROW;
+  const changeoverOf = (bar: Bar): Span => ({ start: bar.start, end: Math.min(bar.end, bar.start + bar.changeoverS) });
+  pen.font = `11px ${FAMILY}`;
+  for (const state of Object.keys(STATES) as BarState[]) {
+    const boxes = bars.filter((bar) => bar.state === state).map((bar) => [bar, boxOf(view, bar, bar.row)] as const);
+    pen.fillStyle = STATES[state].fill;
+    for (const [, box] of boxes) {
+      if (isDetailed && box[2] > 12) {
+        pen.beginPath();
+        pen.roundRect(...box, 3);
+        pen.fill();
+      } else pen.fillRect(...box);
+    }
+    pen.fillStyle = INK.changeover;
+    for (const [bar] of boxes) {
+      if (bar.changeoverS * view.pixelsPerSecond >= 1) pen.fillRect(...boxOf(view, changeoverOf(bar), bar.row));
+    }
+    if (!isDetailed) continue;
+    pen.fillStyle = STATES[state].text;
+    for (const [bar, box] of boxes) {
+      drawLabel(pen, bar, box, Math.max(view.labelWidth, view.x(changeoverOf(bar).end)), t);
+    }
+  }
+}
+
+/** Fades other work, and joins the booking's operations. */
+function drawHighlight(pen: Pen, view: Viewport, { highlighted, selected, t }: Scene): void {
+  fill(pen, 'rgba(255, 255, 255, 0.6)', 0, 0, view.width, view.height);
+  pen.strokeStyle = INK.text;
+  pen.lineWidth = 1;
+  pen.beginPath();
+  highlighted.forEach((bar, index) => {
+    const before = highlighted[index - 1];
+    if (before?.subLot !== bar.subLot) return;
+    pen.moveTo(view.x(before.end), view.y(before.row + 0.5));
+    pen.lineTo(view.x(bar.start), view.y(bar.row + 0.5));
+  });
+  pen.stroke();
+  const visible = highlighted.filter((bar) => overlaps(view, bar));
+  drawBars(pen, view, visible, t);
+  for (const bar of visible) {
+    pen.lineWidth = bar === selected ? 2.5 : 1;
+    pen.beginPath();
+    pen.roundRect(...boxOf(view, bar, bar.row), 3);
+    pen.stroke();
+  }
+}
+
+function drawNames(pen: Pen, view: Viewport, rows: [number, Row][], { model }: Scene): void {
+  const { labelWidth, rowHeight } = view;
+  const detailWidth = labelWidth > 200 ? 70 : 0;
+  const drawPlant = (name: string, top: number): void => {
+    fill(pen, INK.heading, 0, Math.round(top), labelWidth, Math.max(DETAILED_ROW, Math.round(rowHeight)));
+    pen.font = `600 12px ${FAMILY}`;
+    pen.fillStyle = INK.text;
+    pen.fillText(shortened(pen, name, labelWidth - 16), 10, top + Math.max(DETAILED_ROW, rowHeight) / 2);
+  };
+  fill(pen, INK.open, 0, 0, labelWidth, view.height);
+  let freeFrom = -Infinity;
+  for (const [index, row] of rows) {
+    const top = view.y(index);
+    if (row.machines && top >= freeFrom) {
+      drawPlant(row.name, top);
+      freeFrom = top + DETAILED_ROW;
+    } else if (rowHeight >= DETAILED_ROW) {
+      pen.font = `12px ${FAMILY}`;
+      pen.fillStyle = INK.text;
+      pen.fillText(shortened(pen, row.name, labelWidth - detailWidth - 24), 16, top + rowHeight / 2);
+      if (!detailWidth) continue;
+      pen.font = `11px ${FAMILY}`;
+      pen.fillStyle = INK.muted;
+      const detail = shortened(pen, row.detail, detailWidth - 4);
+      pen.fillText(detail, labelWidth - 8 - pen.measureText(detail).width, top + rowHeight / 2);
+    }
+  }
+  // The corner names the plant whose heading has scrolled away.
+  fill(pen, INK.open, 0, 0, view.width, AXIS_HEIGHT);
+  const first = model.rows[Math.floor(view.top)];
+  if (first && !first.machines) drawPlant(first.plantName, AXIS_HEIGHT - Math.max(DETAILED_ROW, rowHeight));
+}
+
+function drawAxis(pen: Pen, view: Viewport, major: Tick[], minor: Tick[]): void {
+  pen.font = `600 12px ${FAMILY}`;
+  major.forEach(({ time, label }, index) => {
+    const left = Math.max(view.labelWidth, Math.round(view.x(time)));
+    const right = view.x(major[index + 1]?.time ?? Infinity);
+    fill(pen, INK.line, left, 0, 1, view.height);
+    pen.fillStyle = INK.text;
+    if (pen.measureText(label).width + 10 < right - left) pen.fillText(label, left + 7, 13);
+  });
+  pen.font = `11px ${FAMILY}`;
+  for (const { time, label } of minor) {
+    const x = Math.round(view.x(time));
+    if (x < view.labelWidth || x > view.width) continue;
+    fill(pen, INK.line, x, AXIS_HEIGHT - 16, 1, 16);
+    pen.fillStyle = INK.muted;
+    pen.fillText(label, x + 5, AXIS_HEIGHT - 11);
+  }
+  fill(pen, INK.line, 0, AXIS_HEIGHT - 1, view.width, 1);
+}
+
+function drawNow(pen: Pen, view: Viewport, now: number): void {
+  const x = Math.round(view.x(now));
+  if (x < view.labelWidth) return;
+  fill(pen, INK.now, x - 1, AXIS_HEIGHT, 2, view.height);
+  pen.beginPath();
+  pen.arc(x, AXIS_HEIGHT, 4, 0, 2 * Math.PI);
+  pen.fill();
+}
+
+function drawScrollbar(pen: Pen, view: Viewport): void {
+  if (view.rowsInView >= view.rows - 0.01) return;
+  const perRow = (view.height - AXIS_HEIGHT) / view.rows;
+  pen.fillStyle = 'rgba(16, 35, 60, 0.35)';
+  pen.beginPath();
+  pen.roundRect(view.width - 7, AXIS_HEIGHT + view.top * perRow, 5, view.rowsInView * perRow, 3);
+  pen.fill();
+}
+
+/** Paints one frame, and returns the number of bars in it. */
+export function draw(pen: Pen, view: Viewport, scene: Scene): number {
+  const first = Math.floor(view.top);
+  const inView = scene.model.rows.slice(first, Math.ceil(view.top + view.rowsInView));
+  const rows = inView.map((row, offset): [number, Row] => [first + offset, row]);
+  const bars = inView.flatMap((row) => row.bars.filter((bar) => overlaps(view, bar)));
+  const { major, minor } = ticksOf(view, view.pixelsPerSecond, scene.t);
+  pen.textBaseline = 'middle';
+  fill(pen, INK.open, 0, 0, view.width, view.height);
+  drawBackground(pen, view, rows, minor);
+  pen.fillStyle = INK.changeover;
+  for (const [index, row] of rows) {
+    for (const span of row.changeovers) if (overlaps(view, span)) pen.fillRect(...boxOf(view, span, index));
+  }
+  drawBars(pen, view, bars, scene.t);
+  if (scene.highlighted.length > 0) drawHighlight(pen, view, scene);
+  drawNames(pen, view, rows, scene);
+  drawAxis(pen, view, major, minor);
+  drawNow(pen, view, scene.now);
+  drawScrollbar(pen, view);
+  return bars.length;
+}

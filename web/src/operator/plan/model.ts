@@ -1,0 +1,145 @@
+/** The plan as rows of bars, with times as plain numbers. */
+
+import { classId } from '../../api/catalogue';
+import { OperationState } from '../../gen/millpool/v1/booking_pb';
+import type { Window } from '../../gen/millpool/v1/common_pb';
+import type { GetPlanResponse, Optimisation, PlanEntry } from '../../gen/millpool/v1/plan_pb';
+
+export type BarState = 'planned' | 'frozen' | 'running' | 'finished' | 'held' | 'atRisk';
+
+export interface Span {
+  start: number;
+  end: number;
+}
+
+export interface Bar extends Span {
+  /** The same across changes of the plan. */
+  key: string;
+  bookingId: string;
+  /** From 1. */
+  operation: number;
+  subLot: number;
+  changeoverS: number;
+  state: BarState;
+  row: number;
+}
+
+/** A machine, or the heading of a plant's machines. */
+export interface Row {
+  name: string;
+  /** A machine's class. */
+  detail: string;
+  plantName: string;
+  /** Of a heading: how many machines follow. 0 for a machine. */
+  machines: number;
+  open: Span[];
+  changeovers: Span[];
+  /** By start. */
+  bars: Bar[];
+}
+
+export interface Model {
+  rows: Row[];
+  /** By row and start. */
+  bars: Bar[];
+  machines: number;
+}
+
+export interface PlanData {
+  plan: GetPlanResponse;
+  atRisk: Set<string>;
+  held: Set<string>;
+}
+
+export interface Filter {
+  plant: string;
+  machineClass: string;
+  booking: string;
+}
+
+export type Namers = Record<'plant' | 'machine' | 'machineClass', (id: string) => string>;
+
+function grouped<T>(items: T[], keyOf: (item: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group) group.push(item);
+    else groups.set(keyOf(item), [item]);
+  }
+  return groups;
+}
+
+function spanOf(window: Window | undefined): Span {
+  return { start: Number(window?.startS ?? 0), end: Number(window?.endS ?? 0) };
+}
+
+function stateOf({ assignment, bookingId, frozen }: PlanEntry, data: PlanData): BarState {
+  if (assignment?.state === OperationState.FINISHED) return 'finished';
+  if (data.atRisk.has(bookingId)) return 'atRisk';
+  if (assignment?.state === OperationState.RUNNING) return 'running';
+  if (data.held.has(bookingId)) return 'held';
+  return frozen ? 'frozen' : 'planned';
+}
+
+function barOf(entry: PlanEntry, data: PlanData, row: number): Bar {
+  const { operation, subLot, changeoverS, startS, endS } = entry.assignment!;
+  return {
+    key: `${entry.bookingId}/${subLot}/${operation}`,
+    bookingId: entry.bookingId,
+    operation: operation + 1,
+    subLot,
+    changeoverS,
+    start: Number(startS),
+    end: Number(endS),
+    state: stateOf(entry, data),
+    row,
+  };
+}
+
+/** The machines that pass the filter, grouped by plant. A booking filter keeps the machines that work on it. */
+export function buildModel(data: PlanData, filter: Filter, names: Namers): Model {
+  const placed = data.plan.entries.filter((entry) => entry.assignment);
+  const entries = grouped(placed, (entry) => entry.machineId);
+  const changeovers = grouped(data.plan.changeovers, (changeover) => changeover.machineId);
+  const { compare } = new Intl.Collator('zh', { numeric: true });
+  const machines = data.plan.rows
+    .filter((row) => !filter.plant || row.plantId === filter.plant)
+    .filter((row) => !filter.machineClass || classId(row) === filter.machineClass)
+    .filter((row) => !filter.booking || entries.get(row.machineId)?.some((entry) => entry.bookingId === filter.booking))
+    .sort((a, b) => compare(names.machine(a.machineId), names.machine(b.machineId)));
+  const plants = [...grouped(machines, (row) => row.plantId)];
+  const rows: Row[] = [];
+  for (const [plantId, group] of plants.sort(([a], [b]) => compare(names.plant(a), names.plant(b)))) {
+    const plantName = names.plant(plantId);
+    rows.push({ name: plantName, detail: '', plantName, machines: group.length, open: [], changeovers: [], bars: [] });
+    for (const machine of group) {
+      rows.push({
+        name: names.machine(machine.machineId),
+        detail: names.machineClass(classId(machine)),
+        plantName,
+        machines: 0,
+        open: machine.open.map(spanOf),
+        changeovers: (changeovers.get(machine.machineId) ?? []).map(({ window }) => spanOf(window)),
+        bars: (entries.get(machine.machineId) ?? []).map((entry) => barOf(entry, data, rows.length)),
+      });
+    }
+  }
+  return { rows, bars: rows.flatMap((row) => row.bars), machines: machines.length };
+}
+
+/** The time that the bars cover; undefined without any. */
+export function extentOf(bars: Bar[]): Span | undefined {
+  return bars.reduce<Span | undefined>(
+    (all = { start: Infinity, end: -Infinity }, bar) => ({
+      start: Math.min(all.start, bar.start),
+      end: Math.max(all.end, bar.end),
+    }),
+    undefined,
+  );
+}
+
+/** The share of a plan's cost that a perfect plan could save at most. */
+export function gapOf(optimisation: Optimisation | undefined): number | undefined {
+  if (!optimisation || optimisation.costFen <= 0n) return undefined;
+  return Math.max(0, 1 - Number(optimisation.boundFen) / Number(optimisation.costFen));
+}

@@ -1,0 +1,115 @@
+import { useQuery } from '@tanstack/react-query';
+import { Alert, Button, Form } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { type Problem, problemOf } from '../../api/problem';
+import { useWrite } from '../../api/useWrite';
+import type { Policy } from '../../gen/millpool/v1/admin_pb';
+import { useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { showAtField } from '../../ui/fieldProblem';
+import { Loaded } from '../../ui/Loaded';
+import { ProblemAlert } from '../../ui/ProblemAlert';
+import { adminService, useCanWrite } from '../data';
+import { Section } from '../parts/Section';
+import { GridFactors } from './GridFactors';
+import { NumberField } from './NumberField';
+import { policyGroups } from './policyFields';
+import { policyOf, type PolicyTexts, rebased, textsOf } from './policyForm';
+
+async function fetchPolicy(): Promise<Policy> {
+  return (await adminService.getPolicy({})).policy!;
+}
+
+function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
+  const [t, server, canWrite, [form]] = [useT(), useServerText(), useCanWrite(), Form.useForm<PolicyTexts>()];
+  // The policy that the edits started from; a background refresh must not replace them.
+  const [base, setBase] = useState(loaded);
+  const [state, setState] = useState<'unchanged' | 'edited' | 'saved' | 'conflict'>('unchanged');
+  const [problem, setProblem] = useState<Problem>();
+  const groups = policyGroups(t);
+  const fields = groups.flatMap((group) => group.fields);
+
+  function show(policy: Policy, next: typeof state, texts = textsOf(policy, fields)): void {
+    setBase(policy);
+    setState(next);
+    setProblem(undefined);
+    form.setFieldsValue(texts);
+  }
+
+  function onRefusal(refusal: Problem): void {
+    if (refusal.reason === 'REVISION_MISMATCH') {
+      const mine = (): PolicyTexts => form.getFieldsValue(true) as PolicyTexts;
+      fetchPolicy().then(
+        (latest) => show(latest, 'conflict', rebased(textsOf(base, fields), mine(), textsOf(latest, fields))),
+        (error) => setProblem(problemOf(error)),
+      );
+      return;
+    }
+    const field = fields.find(({ path }) => `policy.${path}` === refusal.field);
+    if (!showAtField(form, refusal, () => field && ['numbers', field.path], server)) setProblem(refusal);
+  }
+
+  const write = useWrite(
+    (policy: Policy, requestId) => adminService.putPolicy({ requestId, policy, expectedRevision: policy.revision }),
+    onRefusal,
+  );
+
+  async function save(texts: PolicyTexts): Promise<void> {
+    setProblem(undefined);
+    const saved = (await write.run(policyOf(base, texts, fields)))?.policy;
+    if (saved) show(saved, 'saved');
+  }
+
+  const isEdited = state === 'edited' || state === 'conflict';
+  const conflict = t(
+    'Someone else has changed the policy. Their changes are now in the form, together with yours. Check it and save again.',
+    '其他人刚刚修改了规则。表单已合并对方的修改并保留了您的输入，请核对后再次保存。',
+  );
+  return (
+    <Form<PolicyTexts>
+      name="policy"
+      form={form}
+      layout="vertical"
+      requiredMark={false}
+      className="stack"
+      initialValues={textsOf(base, fields)}
+      onValuesChange={() => setState('edited')}
+      onFinish={(texts) => canWrite && void save(texts)}
+      scrollToFirstError={{ block: 'center', focus: true }}
+    >
+      {groups.map((group, index) => (
+        <Section key={index} title={group.title}>
+          <div className="op-fields">
+            {group.fields.map((field) => (
+              <NumberField key={field.path} name={['numbers', field.path]} field={field} />
+            ))}
+          </div>
+        </Section>
+      ))}
+      <GridFactors />
+      {canWrite && (
+        <div className={state === 'unchanged' ? 'panel' : 'panel op-save'}>
+          <ProblemAlert problem={problem} />
+          {state === 'conflict' && <Alert type="warning" showIcon title={conflict} style={{ marginBottom: 12 }} />}
+          <div className="row op-end">
+            <span role="status" className="muted">
+              {state === 'saved' && t('Saved.', '已保存。')}
+              {isEdited && t('Unsaved changes', '有未保存的修改')}
+            </span>
+            <Button disabled={!isEdited} onClick={() => show(base, 'unchanged')}>
+              {t('Discard', '放弃修改')}
+            </Button>
+            <Button type="primary" htmlType="submit" loading={write.pending}>
+              {t('Save policy', '保存规则')}
+            </Button>
+          </div>
+        </div>
+      )}
+    </Form>
+  );
+}
+
+export function PolicyEditor(): ReactNode {
+  const query = useQuery({ queryKey: ['operator', 'policy'], queryFn: fetchPolicy, gcTime: 0 });
+  return <Loaded query={query}>{(policy) => <PolicyForm loaded={policy} />}</Loaded>;
+}

@@ -1,0 +1,20 @@
+import type { ReactNode } from 'react';
+import { useT } from '../../i18n';
+import { Page } from '../../ui/Page';
+import { PageTabs } from '../parts/PageTabs';
+import { CatalogueEditor } from './CatalogueEditor';
+import { PolicyEditor } from './PolicyEditor';
+
+export default function SettingsPage(): ReactNode {
+  const t = useT();
+  return (
+    <Page title={t('Settings', '设置')}>
+      <PageTabs
+        tabs={[
+          { key: 'catalogue', label: t('Catalogue', '目录'), children: <CatalogueEditor /> },
+          { key: 'policy', label: t('Policy', '规则'), children: <PolicyEditor /> },
+        ]}
+      />
+    </Page>
+  );
+}

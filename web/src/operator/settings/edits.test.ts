@@ -1,0 +1,55 @@
+import { create } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import { PolicySchema } from '../../gen/millpool/v1/admin_pb';
+import { translators } from '../../i18n';
+import { entryOf, merged } from './catalogueEdit';
+import { policyGroups } from './policyFields';
+import { policyOf, rebased, textsOf } from './policyForm';
+import { chinaTime, scaled } from './units';
+
+const fields = policyGroups(translators.en).flatMap((group) => group.fields);
+const policy = create(PolicySchema, {
+  freezeS: 7201,
+  leadS: 1800,
+  historyKeepS: 61,
+  shiftS: 4320,
+  dayStartS: 57_600,
+  tardinessFenPerMinute: 57n,
+  transport: { baseS: 1800, sPerKm: 91, fenPerKm: 351n },
+  gridFactors: [{ region: 'CN-CQ', year: 2022, mgPerKwh: 522_701, source: 'MEE' }],
+  revision: 9n,
+});
+
+test('an unedited policy comes back exactly', () => {
+  expect(policyOf(policy, textsOf(policy, fields), fields)).toEqual(policy);
+});
+
+test('fields that the form does not show are preserved', () => {
+  const shown = fields.filter(({ path }) => path === 'lead_s');
+  const texts = { ...textsOf(policy, shown), numbers: { lead_s: '45' } };
+  expect(policyOf(policy, texts, shown)).toEqual({ ...policy, leadS: 2700 });
+});
+
+test('numbers may be full-width, and anything else is refused', () => {
+  const yuan = scaled('yuan', 100);
+  expect(['３．５', '1,200', '0.07'].map(yuan.read)).toEqual([350, 120_000, 7]);
+  expect(['', '-1', '1e3', '3,5', 'ten'].map(yuan.read)).toEqual(Array(5).fill(NaN));
+  expect(scaled('', 1).read('1.5')).toBeNaN();
+});
+
+test('the start of the day is in China time', () => {
+  const { show, read } = chinaTime(translators.en);
+  expect([show(57_600), show(0), read('0：00'), read('24:00')]).toEqual(['00:00', '08:00', 57_600, NaN]);
+});
+
+test("a conflict keeps both people's policy edits", () => {
+  const texts = (lead: string, freeze: string) => ({ numbers: { lead, freeze }, factors: [] });
+  expect(rebased(texts('1', '1'), texts('2', '1'), texts('3', '3'))).toEqual(texts('2', '3'));
+});
+
+test("a conflict keeps both people's alias edits", () => {
+  const entry = (aliases: string, group = '') => entryOf({ id: 'x', aliases, group });
+  expect(merged(entry('a, b, c'), entry('b，c、mine'), entry('a\nb\ntheirs', 'g'))).toEqual(
+    entry('b, mine, theirs', 'g'),
+  );
+});
