@@ -157,7 +157,7 @@ fn work_that_has_begun_can_only_grow_or_change_its_dates() {
     let id = alliance.book(pieces(60), &[("m1", EIGHT)]);
     at(&mut alliance, EIGHT, "m1", started(&id, 0));
     let replaced = arrange(&mut alliance, amend(id, pieces(30), false), &[(30, "m2", TEN)], vec![]);
-    assert!(replaced.unwrap_err().message.contains("has begun"));
+    assert!(replaced.unwrap_err().message.contains("has started"));
     assert!(
         arrange(
             &mut alliance,

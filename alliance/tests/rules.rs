@@ -371,7 +371,7 @@ fn a_hold_that_a_disturbance_has_made_late_is_not_confirmed_until_it_stands_in_t
     assert_eq!(alliance.booking(&held).lateness_s(), Some(2 * HOUR));
     let late = alliance.refused(buyer("bo"), confirm.clone());
     assert_eq!((late.reason, &late.message), (Reason::WrongStatus, &without_place.message));
-    assert!(late.message.contains("placed anew"), "{late}");
+    assert!(late.message.contains("being rescheduled"), "{late}");
     alliance.plan(PlanKind::Repair, vec![move_to(&held.to_string(), 0, "m2", EIGHT)]).expect("in time");
     alliance.ok(buyer("bo"), confirm);
 }
@@ -438,7 +438,7 @@ fn what_is_due_may_have_begun_and_takes_an_operator_to_cancel() {
     alliance.now = NINE + MINUTE;
     let refusal = alliance.refused(buyer("bo"), cancel(due));
     assert_eq!(refusal.reason, Reason::WrongStatus);
-    assert!(refusal.message.contains("it takes an operator"), "{}", refusal.message);
+    assert!(refusal.message.contains("only an operator can cancel"), "{}", refusal.message);
     alliance.ok(operator(), cancel(due));
     alliance.ok(buyer("bo"), cancel(not_to_be_made));
     assert_eq!(alliance.refused(buyer("bo"), cancel(never_told_of)).reason, Reason::WrongStatus);

@@ -1,4 +1,4 @@
-//! `millpool-scheduler`: settings in, a coordinator out.
+//! `millpool-scheduler`: the coordinator's binary.
 
 use clap::Parser as _;
 use millpool_scheduler::clock::Clock;
@@ -151,7 +151,7 @@ async fn signalled(in_terminal: bool) {
     let (Ok(mut term), Ok(mut int), Ok(mut hangup)) =
         (signal(SignalKind::terminate()), signal(SignalKind::interrupt()), signal(SignalKind::hangup()))
     else {
-        tracing::error!("signals cannot be received; stop this process by SIGKILL, which is safe");
+        tracing::error!("cannot install signal handlers; stop this process with SIGKILL, which is safe");
         return std::future::pending().await;
     };
     loop {
@@ -162,7 +162,7 @@ async fn signalled(in_terminal: bool) {
                 if in_terminal {
                     return;
                 }
-                tracing::warn!("SIGHUP changes nothing: settings are read at the start only");
+                tracing::warn!("SIGHUP is ignored: settings are read only at start-up");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Typed ids: a plant's id is not a machine's. Cheap to clone, ordered, at most 40 characters.
+//! Typed ids: cheap to clone, ordered, at most 40 characters.
 //!
 //! Tables are searched by them all the time, and a text lies elsewhere in memory than the table. So an id has the beginning
 //! of its text in itself, which decides nearly every comparison.
@@ -118,12 +118,7 @@ impl BookingId {
             Some(Self(number.parse().ok()?, lot.parse::<u8>().ok()?.checked_sub(1)?))
         };
         read().filter(|id| id.to_string() == text).ok_or_else(|| {
-            Refusal::invalid(
-                Reason::InvalidField,
-                "booking_id",
-                text,
-                "an id as it was given, such as b000001",
-            )
+            Refusal::invalid(Reason::InvalidField, "booking_id", text, "a booking id, such as b000001")
         })
     }
 }
@@ -163,12 +158,7 @@ impl SessionId {
     pub fn parse(text: &str) -> Result<Self, Refusal> {
         let number = text.strip_prefix('s').and_then(|digits| digits.parse().ok()).map(Self);
         number.filter(|id| id.to_string() == text).ok_or_else(|| {
-            Refusal::invalid(
-                Reason::InvalidField,
-                "session_id",
-                text,
-                "an id as it was given, such as s000001",
-            )
+            Refusal::invalid(Reason::InvalidField, "session_id", text, "a session id, such as s000001")
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Stretches of time and sets of them. The plan's clock ticks in whole minutes: windows are cut inward
+//! Time windows and sets of them. The plan's clock ticks in whole minutes: windows are cut inward
 //! to ticks and durations rounded up, so that what is planned always fits what is real.
 
 use std::sync::Arc;

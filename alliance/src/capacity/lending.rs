@@ -58,7 +58,10 @@ impl State {
             if moved && let Some(booking) = self.counts_on(inside) {
                 return Err(Refusal::because(
                     Reason::WouldDisturb,
-                    format!("{booking} is made in {}, which can move when it is done", plant.id),
+                    format!(
+                        "{booking} has work in {}; change the plant's position after that booking is completed",
+                        plant.id
+                    ),
                 ));
             }
         } else if self.format >= Format::V15 {
@@ -160,27 +163,33 @@ impl State {
     /// Gives a machine new properties, if all that is planned on it can stay, at the price that was promised.
     fn refit(&mut self, id: &MachineId, machine: Arc<Machine>) -> Result<(), Refusal> {
         let disturb = |how: String| {
-            Refusal::because(Reason::WouldDisturb, format!("work planned on {id} would not stand: {how}"))
+            Refusal::because(
+                Reason::WouldDisturb,
+                format!("this change conflicts with work planned on {id}: {how}"),
+            )
         };
         let station = self.station(id)?.clone();
         if machine.plant != station.machine.plant
             && let Some(booking) = self.counts_on(|m| m == id)
         {
-            return Err(disturb(format!("{booking} is made on it, in {}", station.machine.plant)));
+            return Err(disturb(format!("{booking} is planned on it, in {}", station.machine.plant)));
         }
         for o in station.line.iter().filter(|o| o.phase == Phase::Planned) {
             let Use::Work { booking, operation } = &o.purpose else { continue };
             let booking = self.booking(booking)?;
             let wanted = &booking.order.route[*operation as usize];
             if let Some(unmet) = crate::eligibility::unmet(&booking.order, wanted, &machine) {
-                return Err(disturb(format!("{unmet} of operation {operation} of {}", booking.id)));
+                return Err(disturb(format!(
+                    "it would not meet {unmet} of operation {operation} of {}",
+                    booking.id
+                )));
             }
             let quantity = booking.order.quantity;
             let then =
                 crate::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
             if (then.work_s, then.pieces, then.family) != (o.work_s, o.pieces, o.family) {
                 return Err(disturb(format!(
-                    "operation {operation} of {} would take another time",
+                    "the duration of operation {operation} of {} would change",
                     booking.id
                 )));
             }
@@ -375,7 +384,7 @@ impl State {
         if !takes_as_long
             && let Some((id, TooSoon { operation, how, .. })) = self.open_bookings().find_map(too_soon)
         {
-            let words = format!("with this transport tariff operation {operation} of {id} {how}");
+            let words = format!("with this transport tariff, operation {operation} of {id} {how}");
             return Err(Refusal::because(Reason::WouldDisturb, words));
         }
         Ok(Reply::Policy(self.policy.clone()))
@@ -448,7 +457,7 @@ fn expect(what: &str, id: &str, found: Option<u64>, expected: u64) -> Result<(),
             Reason::AlreadyExists,
             &format!("{what}.id"),
             id,
-            "a new id, or expected_revision to replace what exists",
+            "a new id, or expected_revision to replace the existing one",
         )),
         Some(revision) if revision == expected => Ok(()),
         Some(revision) => Err(mismatch(what, revision, expected)),
@@ -460,7 +469,7 @@ pub(crate) fn check_accepted(disturbed: &[Disturbed], accept_disturbance: bool) 
     if disturbed.is_empty() || accept_disturbance {
         return Ok(());
     }
-    let accepted = format!("true, to disturb {} planned operations", disturbed.len());
+    let accepted = format!("true, to displace {} planned operations", disturbed.len());
     Err(Refusal::invalid(Reason::WouldDisturb, "accept_disturbance", false, &accepted))
 }
 
@@ -469,6 +478,6 @@ pub(crate) fn mismatch(what: &str, revision: u64, expected: u64) -> Refusal {
         Reason::RevisionMismatch,
         "expected_revision",
         expected,
-        &format!("{revision}, the {what}'s present revision"),
+        &format!("{revision}, the {what}'s current revision"),
     )
 }

@@ -1,4 +1,4 @@
-//! Offers: what is lent, and when. Shifts repeat every week in the plant's local time. The time zone database is read
+//! Offers: the time that a machine is lent. Shifts repeat every week in the plant's local time. The time zone database is read
 //! **before** an offer enters the log ([`Offer::expand`], [`crate::zone`]), so that nodes with different databases never
 //! disagree about what was lent.
 

@@ -33,15 +33,15 @@ impl State {
         let in_the_way = match booking.status {
             status if !booking.is_open() => Some(format!("{status:?}")),
             _ if is_up_to_caller => None,
-            _ if booking.in_work().next().is_some() => Some("in work".into()),
-            _ if self.may_have_begun(booking) => {
-                Some("due, and may be made all the same, so that it takes an operator to cancel it".into())
-            }
+            _ if booking.in_work().next().is_some() => Some("in progress".into()),
+            _ if self.may_have_begun(booking) => Some(
+                "due at its plant and may already be in production, so only an operator can cancel it".into(),
+            ),
             _ => None,
         };
         if let Some(standing) = in_the_way {
             let accepted =
-                format!("a held or confirmed booking of which nothing is in work; this one is {standing}");
+                format!("a held or confirmed booking with no work in progress; this one is {standing}");
             return Err(Refusal::invalid(Reason::WrongStatus, "booking_id", id.whole(), &accepted));
         }
         self.end_what_is_in_work(id);

@@ -98,7 +98,7 @@ impl State {
         let refuse =
             |reason, accepted| Err(Refusal::invalid(reason, "person.login", &person.login, accepted));
         match (self.people.get(&person.login).map(|old| old.revision), person.revision) {
-            (Some(_), 0) => refuse(Reason::AlreadyExists, "a login that nobody has"),
+            (Some(_), 0) => refuse(Reason::AlreadyExists, "a login that is not in use"),
             (None, 0) => {
                 within("people (count)", self.people.len() as i64 + 1, 1, PEOPLE_MAX as i64)?;
                 let waiting = || self.people.values().filter(|other| other.company.is_none()).count();

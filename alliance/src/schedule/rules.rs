@@ -41,7 +41,7 @@ impl State {
         if placement.len() != order.route.len() {
             return Err(Refusal::because(
                 Reason::PlacementConflict,
-                "a placement names one machine an operation",
+                "a placement must name one machine per operation",
             ));
         }
         let machines: Vec<MachineId> = placement.iter().map(|(machine, _)| machine.clone()).collect();
@@ -102,9 +102,7 @@ impl State {
             self.seat(id, k as u32, machine, *start)?;
             let soonest = self.first_start(self.station(machine)?);
             if *start < soonest {
-                return Err(conflict(format!(
-                    "{machine} takes new work from {soonest} on, not from {start}"
-                )));
+                return Err(conflict(format!("{machine} takes new work from {soonest} on, not at {start}")));
             }
         }
         Ok(())
@@ -183,8 +181,8 @@ impl State {
                 return Err(Refusal::because(
                     Reason::WrongStatus,
                     format!(
-                        "a disturbance has taken the place in time that {id} held; it is being placed anew, \
-                         and can be confirmed once it stands in time again"
+                        "a disturbance has displaced the work that {id} held; it is being rescheduled, and can be confirmed \
+                         once it is on time again"
                     ),
                 ));
             }
@@ -193,7 +191,7 @@ impl State {
                     Reason::HoldExpired,
                     "booking_id",
                     id,
-                    "a hold whose first operation has not been due to start; book again",
+                    "a hold whose first operation is not past its planned start; book again",
                 ));
             }
             Status::Held if !(planted(Bug::ConfirmationRefused) && booking.created_at % 2 == 0) => {}
@@ -263,7 +261,7 @@ impl State {
                 return Err(Refusal::because(
                     Reason::FrozenMoved,
                     format!(
-                        "{} would get work at {}, inside its frozen stretch until {soonest}",
+                        "{} would get work at {}, inside its freeze period, which lasts until {soonest}",
                         m.machine, m.start
                     ),
                 ));
@@ -296,7 +294,7 @@ impl State {
         unchanged(&booking.id, booking.revision, base)?;
         let step = booking.steps.get(m.operation as usize).filter(|s| s.is_planned() && booking.is_open());
         let step = step.ok_or_else(|| {
-            conflict(format!("operation {} of {} is not waiting for its turn", m.operation, m.booking))
+            conflict(format!("operation {} of {} is not waiting to start", m.operation, m.booking))
         })?;
         let Some(place) = step.place.clone() else { return Ok(None) };
         let station = self.station(&place.machine)?;
@@ -344,7 +342,7 @@ impl State {
         }
         // Only what has stood somewhere can be there already.
         if stood && station.find(id, operation).is_some() {
-            return Err(conflict(format!("operation {operation} of {id} stands twice")));
+            return Err(conflict(format!("operation {operation} of {id} is scheduled twice")));
         }
         let planned =
             Occupation::of((*id, operation), wanted, booking.order.quantity, &station.machine, start);
@@ -420,7 +418,7 @@ impl State {
         if worse && !planted(Bug::PromiseUnchecked) {
             return Err(Refusal::because(
                 Reason::PromiseWorsened,
-                format!("{id} is promised by {} and would not be done by then", booking.promise.by),
+                format!("{id} is promised by {} and would not be completed by then", booking.promise.by),
             ));
         }
         // A new one has just been priced where it stands.
@@ -433,7 +431,7 @@ impl State {
             return Err(Refusal::because(
                 Reason::PromiseWorsened,
                 // No figures: part of the price may be another member's.
-                format!("{id} would cost more than is promised"),
+                format!("{id} would cost more than its promised price"),
             ));
         }
         Ok(())
@@ -451,7 +449,7 @@ impl State {
                 Err(Refusal::because(
                     Reason::PromiseWorsened,
                     format!(
-                        "{id} was booked as the greenest way, and would emit {now_g} g instead of {allowed}"
+                        "{id} was booked as the greenest option, and would emit {now_g} g instead of {allowed}"
                     ),
                 ))
             }

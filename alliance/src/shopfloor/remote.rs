@@ -317,14 +317,10 @@ impl Asked {
         let takes = verb.takes();
         match takes {
             Takes::Nothing | Takes::Span if !program.is_empty() => {
-                return wrong("program", program.clone(), "none, for a verb that is not about one");
+                return wrong("program", program.clone(), "none, because this verb takes no program");
             }
             Takes::Job if program.is_empty() && sha256.is_some() => {
-                return wrong(
-                    "program",
-                    program.clone(),
-                    "the name of the program, where its SHA-256 is named",
-                );
+                return wrong("program", program.clone(), "the program's name, because its SHA-256 is given");
             }
             Takes::Job => text("program", program, 0, PROGRAM_LENGTH_MAX)?,
             Takes::Content | Takes::Sealed => file_name("program", program)?,
@@ -342,7 +338,7 @@ impl Asked {
                 return wrong(
                     "program_sha256",
                     sha256.to_string(),
-                    "none, for a verb that is not about a program",
+                    "none, because this verb takes no program",
                 );
             }
             _ => {}

@@ -62,7 +62,7 @@ impl Agents {
     /// Fails if the agents have ended, with the end of their log.
     pub fn check_alive(&mut self) -> anyhow::Result<()> {
         match self.process.try_wait()? {
-            Some(status) => bail!("the agents have ended ({status}):\n{}", tail(&self.log_file)),
+            Some(status) => bail!("the agents exited ({status}):\n{}", tail(&self.log_file)),
             None => Ok(()),
         }
     }

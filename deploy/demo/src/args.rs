@@ -3,8 +3,8 @@
 use clap::Parser;
 use std::path::PathBuf;
 
-/// An alliance of 23 members on this machine: three coordinators, the plants' agents with simulated
-/// machines, and buyers; the leader is killed once; at the end everything that was promised is checked.
+/// Runs an alliance of 23 members on this machine: three coordinators, the plants' agents with simulated
+/// machines, and buyers. It kills the leader once, and checks every promise at the end.
 #[derive(Parser, Clone, Debug)]
 #[command(
     name = "millpool-demo",
@@ -13,9 +13,9 @@ use std::path::PathBuf;
     after_help = "\
 Examples:
   millpool-demo                 runs until Ctrl-C, and prints commands to try meanwhile
-  millpool-demo --seconds 90    ends by itself
+  millpool-demo --seconds 90    stops after 90 seconds
 
-Exit codes: 0 every promise and invariant held, 1 one did not and is named, 2 it could not be carried out."
+Exit codes: 0 every promise and invariant held, 1 one was violated (the output names it), 2 the demo could not run."
 )]
 pub(crate) struct Args {
     /// End after this many seconds, checks included; without it, run until Ctrl-C
@@ -24,16 +24,16 @@ pub(crate) struct Args {
     /// Orders that the buyers place
     #[arg(long, value_name = "N", default_value_t = 720)]
     pub(crate) orders: usize,
-    /// Everything that is drawn comes from this number
+    /// Random seed
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,
-    /// How fast the alliance's clock runs [default: 600 with --seconds, else 60, which leaves time to book by hand]
+    /// Speed factor of the alliance's clock [default: 600 with --seconds, else 60, which leaves time to book by hand]
     #[arg(long, value_name = "X", value_parser = clap::value_parser!(i64).range(1..=10_000))]
     pub(crate) scale: Option<i64>,
     /// Keep the coordinators' and the agents' storage after the end; logs and plan.svg are always kept
     #[arg(long)]
     pub(crate) keep: bool,
-    /// Folder for storage, logs and plan.svg; made anew
+    /// Folder for storage, logs and plan.svg; recreated on every run
     #[arg(long, value_name = "DIR", default_value = ".demo")]
     pub(crate) data: PathBuf,
 }

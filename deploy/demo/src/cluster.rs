@@ -264,7 +264,11 @@ impl Cluster {
         let id = self.nodes[index].id;
         let ended = self.wait_for_end(index, STOP_WAIT).await?;
         let status = ended.with_context(|| format!("coordinator {id} did not stop within {STOP_WAIT:?}"))?;
-        ensure!(status.success(), "coordinator {id} stopped badly ({status}); see {}", self.logs().display());
+        ensure!(
+            status.success(),
+            "coordinator {id} stopped with an error ({status}); see {}",
+            self.logs().display()
+        );
         Ok(())
     }
 
@@ -339,7 +343,7 @@ impl Cluster {
             let Some(process) = &mut self.nodes[index].process else { continue };
             if let Some(status) = process.try_wait()? {
                 let file = self.log_file(index);
-                bail!("coordinator {} has ended ({status}):\n{}", self.nodes[index].id, tail(&file));
+                bail!("coordinator {} exited ({status}):\n{}", self.nodes[index].id, tail(&file));
             }
         }
         Ok(())
@@ -421,7 +425,10 @@ impl Cluster {
             if applied.len() == NODES && applied.iter().all(|applied| Some(*applied) >= furthest) {
                 return Ok(());
             }
-            ensure!(began.elapsed() < patience, "the nodes are not level after {patience:?}: {applied:?}");
+            ensure!(
+                began.elapsed() < patience,
+                "the nodes have not caught up after {patience:?}: {applied:?}"
+            );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -456,7 +463,7 @@ fn inside(namespace: Option<&str>, program: &Path) -> Command {
 /// Starts a process that logs to a file, in a group of its own, to die with its handle.
 pub fn spawn(command: &mut Command, log_file: &Path) -> anyhow::Result<Child> {
     if let Some(folder) = log_file.parent() {
-        std::fs::create_dir_all(folder).with_context(|| format!("making {}", folder.display()))?;
+        std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
     }
     let log = std::fs::File::options().create(true).append(true).open(log_file);
     let log = log.with_context(|| format!("opening {}", log_file.display()))?;

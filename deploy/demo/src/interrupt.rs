@@ -1,4 +1,4 @@
-//! Breaking off: Ctrl-C, or a polite kill.
+//! Shutdown on Ctrl-C or SIGTERM.
 
 use tokio::signal::unix::{SignalKind, signal};
 

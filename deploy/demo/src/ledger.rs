@@ -1,4 +1,4 @@
-//! What clients were told: every answer that somebody may rely on, to be held against the state
+//! The record of responses that clients may rely on, to be checked against the state
 //! afterwards.
 
 use millpool_proto::v1::{BookRequest, Booking, BookingStatus};

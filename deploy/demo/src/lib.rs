@@ -1,4 +1,4 @@
-//! What the demonstration, load runs and fault runs share: the demo alliance, a cluster of real processes, and
+//! Code shared by the demo, load runs and fault runs: the demo alliance, a cluster of real processes, and
 //! the checks that hold its answers against what it did afterwards.
 //!
 //! - [`alliance`]: 23 members, their plants, machines, offers and orders, drawn from a seed.

@@ -1,4 +1,4 @@
-//! The buyers: sixteen clients, each another buyer, who ask, book, hold, confirm and cancel.
+//! Simulated buyers: sixteen clients that quote, book, hold, confirm and cancel.
 
 use anyhow::Context as _;
 use hdrhistogram::Histogram;

@@ -1,4 +1,4 @@
-//! What the background optimisation does while buyers book.
+//! Statistics of the background optimisation while buyers book.
 
 use millpool_cli::client::{Client, WatchEvent};
 use millpool_proto::v1::{Optimisation, PlanSummary, WatchPlanRequest};

@@ -1,4 +1,4 @@
-//! The leader's death by SIGKILL while buyers go on, and what it cost them.
+//! Failover: kills the leader with SIGKILL under load, and measures the outage.
 
 use crate::market::Market;
 use anyhow::Context as _;
@@ -31,7 +31,7 @@ pub(crate) async fn kill_leader(
     let died = cluster.wait_for_leader(PATIENCE).await?;
     cluster.kill_node(died).await.context("killing the leader")?;
     let killed = Instant::now();
-    let leads = cluster.wait_for_leader(PATIENCE).await.context("after the leader's death")?;
+    let leads = cluster.wait_for_leader(PATIENCE).await.context("after the leader was killed")?;
     while more_to_come && gap(market, killed).is_none() && killed.elapsed() < PATIENCE {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

@@ -1,4 +1,4 @@
-//! Ports of loopback for processes that are started in a moment, or again and again.
+//! Free loopback ports for processes that are about to start or restart.
 
 use anyhow::Context as _;
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};

@@ -1,4 +1,4 @@
-//! What is said at the end, and how figures are written.
+//! The closing report and its number formats.
 
 use crate::market::Tally;
 use crate::observe::Seen;
@@ -60,7 +60,7 @@ pub(crate) fn verdict(report: &Report) -> usize {
     }
     match report.faults.len() {
         0 => println!("every promise and every invariant held"),
-        count if count > FAULTS_SHOWN => eprintln!("{count} faults, of which {FAULTS_SHOWN} are shown"),
+        count if count > FAULTS_SHOWN => eprintln!("{count} violations, of which {FAULTS_SHOWN} are shown"),
         _ => {}
     }
     report.faults.len()
@@ -72,18 +72,18 @@ fn bookings(tally: &Tally) -> Vec<(&'static str, String)> {
     reasons.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
     let reasons: Vec<String> = reasons.iter().map(|(reason, count)| format!("{count} {reason}")).collect();
     let mut rows = vec![
-        ("bookings asked", tally.asked.to_string()),
+        ("booking requests", tally.asked.to_string()),
         (
             "promised",
             format!(
-                "{}, of which {} first held, {} cancelled again",
+                "{}, of which {} were held first and {} were cancelled",
                 tally.promised, tally.confirmed_holds, tally.cancelled
             ),
         ),
         ("refused", if refused == 0 { "0".to_owned() } else { format!("{refused}: {}", reasons.join(", ")) }),
     ];
     if tally.unanswered > 0 {
-        rows.push(("unanswered in time", tally.unanswered.to_string()));
+        rows.push(("timed out", tally.unanswered.to_string()));
     }
     rows
 }
@@ -92,11 +92,11 @@ fn kept(report: &Report) -> Vec<(&'static str, String)> {
     let Promises { kept, late_with_cause, on_time, at_risk_with_cause, broken, disturbances } =
         report.promises;
     vec![
-        ("promises kept", format!("{kept} done in time, {on_time} to come and in time")),
+        ("promises kept", format!("{kept} completed on time, {on_time} open and on schedule")),
         (
             "disturbed",
             format!(
-                "{late_with_cause} done late, {at_risk_with_cause} at risk, by {disturbances} recorded disturbances"
+                "{late_with_cause} completed late, {at_risk_with_cause} at risk, from {disturbances} recorded disturbances"
             ),
         ),
         ("broken without cause", broken.to_string()),
@@ -110,14 +110,14 @@ fn pool(report: &Report) -> Vec<(&'static str, String)> {
         (
             "allocation efficiency",
             format!(
-                "{} before (own work), {} after, of {} h manned in two weeks",
+                "{} before (own work), {} after, of {} staffed hours in two weeks",
                 share(hours.own_s, hours.shift_s),
                 share(hours.own_s + booked_s, hours.shift_s),
                 hours.shift_s / 3600
             ),
         ),
         (
-            "of all time lent ahead",
+            "lent time",
             format!("{} booked ({} of {} h)", share(booked_s, lent_s), booked_s / 3600, lent_s / 3600),
         ),
     ]
@@ -149,7 +149,7 @@ fn lent_and_booked(evidence: &Evidence) -> (i64, i64) {
 
 fn optimisation(report: &Report) -> Vec<(&'static str, String)> {
     let summary = report.evidence.plan.summary.unwrap_or_default();
-    let mut rows = vec![("cost of the plan", money(summary.cost_fen))];
+    let mut rows = vec![("plan cost", money(summary.cost_fen))];
     match &summary.last_optimisation {
         Some(last) => rows.push((
             "last optimisation",
@@ -178,8 +178,8 @@ fn optimisation(report: &Report) -> Vec<(&'static str, String)> {
 
 fn times(report: &Report) -> Vec<(&'static str, String)> {
     let mut rows = vec![
-        ("time of a quote", latency(&report.tally.quote_us)),
-        ("time of a booking", latency(&report.tally.book_us)),
+        ("quote latency", latency(&report.tally.quote_us)),
+        ("booking latency", latency(&report.tally.book_us)),
     ];
     if let Some(cost) = &report.outage {
         rows.push(("failover", outage(cost)));
@@ -195,9 +195,9 @@ fn checks(report: &Report) -> Vec<(&'static str, String)> {
     let bookings = report.evidence.bookings.len();
     vec![
         ("checked", format!("{bookings} bookings and {} occupations", report.evidence.plan.entries.len())),
-        ("requests repeated", report.repeated.to_string()),
+        ("requests retried", report.repeated.to_string()),
         ("replicas", agreed),
-        ("faults", report.faults.len().to_string()),
+        ("violations", report.faults.len().to_string()),
     ]
 }
 
@@ -205,9 +205,9 @@ fn checks(report: &Report) -> Vec<(&'static str, String)> {
 pub(crate) fn outage(cost: &Outage) -> String {
     let without = match cost.without_writes {
         Some(gap) => format!("{:.2} s without an acknowledged write", gap.as_secs_f64()),
-        None => "nothing was written around it".to_owned(),
+        None => "no writes were attempted around it".to_owned(),
     };
-    format!("node {} died leading, node {} took over: {without}", cost.died, cost.leads)
+    format!("leader {} was killed, node {} took over: {without}", cost.died, cost.leads)
 }
 
 /// The plan's figures in a few words.
@@ -231,7 +231,7 @@ pub(crate) fn invitation(endpoints: &[String], bin_dir: &Path, now_s: i64) -> St
     let millpool = format!("{millpool} --endpoints {}", endpoints.join(","));
     let (due, until) = (instant(now_s + 5 * DAY_S), instant(now_s + DAY_S));
     format!(
-        "every order is placed; machines and optimisation go on until Ctrl-C. Try, in another terminal:\n\
+        "every order is placed; machines and optimisation keep running until Ctrl-C. Try, in another terminal:\n\
          \n  {millpool} status\
          \n  {millpool} plan --until {until} --bars\
          \n  MILLPOOL_TOKEN=buyer:heron {millpool} list\
@@ -254,7 +254,7 @@ fn latency(histogram: &Histogram<u64>) -> String {
         return "none".to_owned();
     }
     let ms = |quantile: f64| histogram.value_at_quantile(quantile) as f64 / 1000.0;
-    format!("p50 {:.1} ms, p99 {:.1} ms, of {}, failover included", ms(0.5), ms(0.99), histogram.len())
+    format!("p50 {:.1} ms, p99 {:.1} ms, {} samples, failover included", ms(0.5), ms(0.99), histogram.len())
 }
 
 /// Parts of a whole in percent.

@@ -1,4 +1,4 @@
-//! The run: start, alliance, agents, buyers, the leader's death, the end, the checks.
+//! The demo's steps: start, alliance, agents, buyers, failover and checks.
 
 use crate::args::Args;
 use crate::market::{Appointment, Market};
@@ -99,7 +99,7 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
     let mut cluster = Cluster::start(options)?;
     let leader = cluster.wait_for_leader(FIRST_LEADER).await?;
     screen.say(&format!(
-        "three coordinators on {}; node {} leads",
+        "three coordinators on {}; node {} is the leader",
         cluster.endpoints().join(", "),
         leader + 1
     ));
@@ -123,7 +123,7 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
     let fate = Fate::ordinary(args.seed);
     let agents = Agents::start(&bin_dir, &data_dir, &alliance, clock, &cluster.endpoints(), fate)?;
     screen.say(&format!(
-        "the plants' agents are at work on simulated machines; the alliance's clock runs {} times as fast",
+        "the plants' agents are running simulated machines; the alliance's clock runs {} times as fast",
         clock.scale
     ));
     visitor::prepare(&cluster, &alliance, clock.now_s()).await.context("preparing the sign-ins")?;
@@ -161,7 +161,7 @@ fn binaries() -> anyhow::Result<PathBuf> {
 
 /// An empty folder; a former demonstration's is made anew, anybody else's is left alone.
 fn fresh_folder(folder: &Path) -> anyhow::Result<PathBuf> {
-    let what = || format!("making {} anew", folder.display());
+    let what = || format!("recreating {}", folder.display());
     if folder.exists() {
         let empty = std::fs::read_dir(folder).with_context(what)?.next().is_none();
         ensure!(
@@ -202,7 +202,7 @@ async fn play(
             stage.imported = Some(ledger);
         }
         if outage.is_none() && began.elapsed() >= trading / 2 {
-            screen.say("killing the leader with SIGKILL while the buyers go on");
+            screen.say("killing the leader with SIGKILL while the buyers keep booking");
             let cost = outage::kill_leader(&mut stage.cluster, &stage.market, !buyers.is_empty()).await?;
             screen.say(&report::outage(&cost));
             outage = Some(cost);
@@ -257,7 +257,7 @@ async fn wait_for(buyers: &mut JoinSet<()>, stage: &mut Stage, screen: &mut Scre
 async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> anyhow::Result<Report> {
     let Stage { args, bin_dir, alliance, cluster, agents, operator, market, observer, imported, .. } = stage;
     screen.clear();
-    screen.say("the day is over; checking everything that was said");
+    screen.say("the run has ended; checking every promise and invariant");
     let clients = |buyer: &str| market.client_of(buyer);
     let in_doubt = said::settle_doubts(&clients, &market.ledger).await;
     agents.stop().await?;
@@ -265,10 +265,11 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     let evidence =
         evidence::gather(&operator, alliance.blueprint.start_s).await.context("reading the bookings")?;
     if !evidence.at_one_revision {
-        faults.push(Fault::new("the state comes to rest", "it changed during every look at it"));
+        faults.push(Fault::new("the state becomes stable", "it changed during every read"));
     }
     if in_doubt > 0 {
-        faults.push(Fault::new("every request is answered in the end", format!("{in_doubt} are in doubt")));
+        faults
+            .push(Fault::new("every request eventually gets a response", format!("{in_doubt} are in doubt")));
     }
     // Only the visitor knows what they have booked and amended.
     let simulated = evidence.bookings.iter().filter(|booking| booking.buyer != visitor::BUYER);
@@ -288,7 +289,7 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     let seen = observer.seen();
     drop(observer);
     if seen.moved == 0 && tally.promised >= WORTH_OPTIMISING {
-        faults.push(Fault::new("the plan gets better in the background", "no optimisation moved anything"));
+        faults.push(Fault::new("the plan improves in the background", "no optimisation moved anything"));
     }
     cluster.stop().await?;
     faults.extend(logs::judge(&args.data.join("logs")).context("reading the logs")?);

@@ -1,4 +1,4 @@
-//! A state on its way from one cluster to another.
+//! Backup, salvage and restore: moving a state from one cluster to another.
 //!
 //! - [`Handle::backup`] gives a running cluster's state as a file, which is a snapshot's file, byte for byte;
 //! - [`salvage`] reads what is left in the store of a node that has lost its cluster, and changes nothing there;
@@ -83,7 +83,7 @@ pub fn read_backup<S: StateMachine>(file: Bytes, reader: &S) -> Result<Taken<S>,
     let body = snapshot::parse(file)?;
     let header = &body.header;
     body.verify(&header.cluster_id)?;
-    let last = header.last_log_id.ok_or_else(|| format::bad("it has the state of no entry"))?;
+    let last = header.last_log_id.ok_or_else(|| format::bad("its state has no applied entry"))?;
     Ok(Taken {
         cluster_id: header.cluster_id.clone(),
         revision: last.index,
@@ -98,7 +98,7 @@ pub async fn salvage<S: StateMachine>(storage: &Storage, initial: S) -> Result<S
     let identity = disk.slot(Slot::Identity)?.ok_or_else(|| {
         StartError::Storage(io::Error::new(
             io::ErrorKind::NotFound,
-            format!("{} is empty: nothing was ever kept there", disk.place()),
+            format!("{} is empty: nothing was ever stored there", disk.place()),
         ))
     })?;
     let identity: pb::StoreIdentity = format::decode("the store's identity", identity)

@@ -1,4 +1,4 @@
-//! What can go wrong, as the callers see it.
+//! Errors of the consensus crate.
 
 use super::types::{LeaderHint, NodeId, Revision};
 use std::io;
@@ -84,13 +84,12 @@ pub enum StopReason {
         reason: String,
     },
     /// The disk failed.
-    #[error("storage failed and is not tried again: {0}; check the disk, then restart or replace the node")]
+    #[error("storage failed and is not retried: {0}; check the disk, then restart or replace the node")]
     Storage(String),
     /// This node's state is not the others'.
     #[error(
-        "this node's state at revision {revision} has hash {ours:016x}, that of nodes {nodes:?} has \
-         {theirs:016x}: this node must not serve; keep its data folder for the investigation and \
-         replace the node under a new id"
+        "this node's state at revision {revision} has hash {ours:016x}, but nodes {nodes:?} have {theirs:016x}: this node \
+         must not serve; keep its data folder for the investigation and replace the node under a new id"
     )]
     Diverged {
         /// The revision at which they differ.
@@ -143,8 +142,8 @@ pub enum ProposeError {
 
 fn hint(leader: &Option<LeaderHint>) -> String {
     match leader {
-        Some(leader) => format!("; node {} at {} leads", leader.node_id, leader.addresses.public),
-        None => "; nobody is known to lead".to_owned(),
+        Some(leader) => format!("; the leader is node {} at {}", leader.node_id, leader.addresses.public),
+        None => "; no leader is known".to_owned(),
     }
 }
 
@@ -152,7 +151,7 @@ fn hint(leader: &Option<LeaderHint>) -> String {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LinearizeError {
     /// Nobody is known to lead.
-    #[error("nobody is known to lead")]
+    #[error("no leader is known")]
     NoLeader,
     /// A majority did not confirm the leader.
     #[error("a majority did not confirm the leader: {0}")]
@@ -199,7 +198,7 @@ pub enum MembershipError {
     #[error("this node already belongs to a cluster")]
     AlreadyInitialized,
     /// A node could not be asked who it is.
-    #[error("node {node} at {address} does not answer: {reason}")]
+    #[error("node {node} at {address} does not respond: {reason}")]
     Unreachable {
         /// The node.
         node: NodeId,
@@ -210,8 +209,7 @@ pub enum MembershipError {
     },
     /// Somebody else answers at the address.
     #[error(
-        "at {address} answers node {found_node} of cluster {found_cluster:?}, not node {node} of \
-         cluster {cluster:?}"
+        "{address} is node {found_node} of cluster {found_cluster:?}, not node {node} of cluster {cluster:?}"
     )]
     OtherNode {
         /// The node meant.
@@ -227,8 +225,8 @@ pub enum MembershipError {
     },
     /// The id belonged to a store that is gone.
     #[error(
-        "node {node} is a member with another store: its disk was replaced, and what it had \
-         promised is lost; remove it and add the new one under an id never used before"
+        "node {node} is a member with another store: its disk was replaced, and its votes and entries are lost; remove it \
+         and add the new one under an id never used before"
     )]
     StoreReplaced {
         /// The node.
@@ -245,7 +243,7 @@ pub enum MembershipError {
     },
     /// A node does not understand what the cluster writes.
     #[error(
-        "node {node} understands formats up to {understood}, the cluster writes {format}: upgrade it first"
+        "node {node} supports formats up to {understood}, and the cluster writes {format}: upgrade it first"
     )]
     TooOld {
         /// The node.
@@ -257,8 +255,8 @@ pub enum MembershipError {
     },
     /// The node is of a version that no longer reads what the cluster writes.
     #[error(
-        "node {node} reads the state from format {oldest} on, and the cluster writes {format}: add one of the version that the others \
-         have, or upgrade those first"
+        "node {node} reads format {oldest} and later, and the cluster writes {format}: add a node of the same version as \
+         the others, or upgrade those first"
     )]
     TooNew {
         /// The node.
@@ -272,7 +270,7 @@ pub enum MembershipError {
     #[error("refused: {0}")]
     Refused(String),
     /// Not done in time; it may still happen.
-    #[error("not done in time, it may still happen: {0}")]
+    #[error("timed out, and may still complete: {0}")]
     Unknown(String),
     /// The node has stopped.
     #[error("the node has stopped: {0}")]
@@ -294,7 +292,7 @@ pub enum ForwardFailed {
         reason: String,
     },
     /// It may have been executed.
-    #[error("node {node} did not answer, the outcome is unknown: {reason}")]
+    #[error("node {node} did not respond, so the outcome is unknown: {reason}")]
     Unknown {
         /// The node.
         node: NodeId,

@@ -102,7 +102,7 @@ pub(super) fn entry(from: &Entry) -> pb::Entry {
 
 pub(super) fn read_entry(from: pb::Entry) -> Result<Entry, DecodeError> {
     check_format("a log entry", from.format)?;
-    let log_id = from.log_id.as_ref().map(read_log_id).ok_or_else(|| bad("a log entry without its place"))?;
+    let log_id = from.log_id.as_ref().map(read_log_id).ok_or_else(|| bad("a log entry without a log id"))?;
     let payload: Payload = match from.payload {
         Some(pb::entry::Payload::Blank(_)) => EntryPayload::Blank,
         Some(pb::entry::Payload::Command(bytes)) => EntryPayload::Normal(Command(bytes)),

@@ -1,4 +1,4 @@
-//! What the rest of the coordinator holds: proposals, reads, changes, and where things stand.
+//! The consensus handle: proposals, reads, change subscriptions and status.
 
 use super::disk::Offload;
 use super::error::{ForwardFailed, LinearizeError, ProposeError, StopReason, WaitError};
@@ -147,8 +147,8 @@ impl<S: StateMachine> Handle<S> {
             match tokio::time::timeout(this.0.options.propose_deadline, answered).await {
                 Ok(Ok(Ok(written))) => this.committed(written),
                 Ok(Ok(Err(error))) => Err(this.unwritten(error)),
-                Ok(Err(_)) => Err(unknown("the core ended before it answered")),
-                Err(_) => Err(unknown("it was not answered in time")),
+                Ok(Err(_)) => Err(unknown("the consensus core stopped before it responded")),
+                Err(_) => Err(unknown("it timed out")),
             }
         })
     }
@@ -216,7 +216,7 @@ impl<S: StateMachine> Handle<S> {
             answer.await.map_err(|_| stopped())?
         };
         let revision = tokio::time::timeout(limits::LINEARIZE_DEADLINE, asked).await;
-        let revision = revision.map_err(|_| LinearizeError::NoQuorum("no answer in time".into()))??;
+        let revision = revision.map_err(|_| LinearizeError::NoQuorum("timed out".into()))??;
         self.wait_applied(revision, limits::LINEARIZE_DEADLINE).await?;
         // A node that has found itself wrong meanwhile must not answer from its state.
         self.check_running()?;
@@ -237,7 +237,7 @@ impl<S: StateMachine> Handle<S> {
                 _ = stop.wait() => return,
             }
             let answer = tokio::time::timeout(limits::LINEARIZE_DEADLINE, self.read_index()).await;
-            let late = |_| Err(LinearizeError::NoQuorum("no answer in time".into()));
+            let late = |_| Err(LinearizeError::NoQuorum("timed out".into()));
             let answer = answer.unwrap_or_else(late);
             for reader in round.drain(..) {
                 // A reader may have given up.
@@ -254,7 +254,7 @@ impl<S: StateMachine> Handle<S> {
         let read = tokio::select! {
             read = self.0.peers.read_index(leader) => read.map_err(|e| e.to_string()),
             // One that is frozen does not say that it leads no more.
-            next = self.successor(leader) => Err(format!("node {next} leads now")),
+            next = self.successor(leader) => Err(format!("node {next} is now the leader")),
         };
         read.map_err(|reason| LinearizeError::Leader { leader, reason })
     }
@@ -414,11 +414,11 @@ impl<S: StateMachine> Handle<S> {
             && others()
             && let Err(e) = self.transfer_leader(None).await
         {
-            tracing::info!("leadership was not handed on: {e}");
+            tracing::info!("leadership was not transferred: {e}");
         }
         self.0.stop.set(StopReason::Shutdown);
         if let Err(e) = self.0.raft.shutdown().await {
-            tracing::warn!("the consensus core ended badly: {e}");
+            tracing::warn!("the consensus core failed: {e}");
         }
         let end = self.0.writer_end.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some(end) = end

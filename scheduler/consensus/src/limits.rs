@@ -1,4 +1,4 @@
-//! Every bound of the consensus room, with its unit.
+//! Limits of the consensus crate, with their units.
 
 use std::time::Duration;
 

@@ -155,7 +155,7 @@ impl<S: StateMachine> Drop for Machine<S> {
         if std::thread::panicking() {
             let next = self.applied.map_or(0, |id| id.index + 1);
             let what = format!(
-                "the state machine panicked at entry {next} or soon after; what it said is in the log"
+                "the state machine panicked at entry {next} or soon after; the panic message is in the log"
             );
             self.outlets.stop.set(StopReason::Core(what));
         }

@@ -1,4 +1,4 @@
-//! Who takes part: the first members, and changes of them. Each is an explicit step of an operator's.
+//! Cluster membership: the first members, and changes to them. Each change is an explicit step by an operator.
 //!
 //! Invariant: a node id belongs to one store for ever. Before a node becomes a member it is asked who it
 //! is, and its store's number goes into the membership; a node that comes back with another store is
@@ -130,7 +130,7 @@ impl<S: StateMachine> Handle<S> {
             }
             heard = self.last_heard(node).map_or(heard, |at| heard.max(at));
             if heard.elapsed() > JOIN_SILENCE_MAX {
-                let words = format!("node {node} has not caught up, and answers no more");
+                let words = format!("node {node} has not caught up, and no longer responds");
                 return Err(MembershipError::Unknown(words));
             }
             tokio::time::sleep(LOOK_AGAIN).await;
@@ -193,8 +193,8 @@ impl<S: StateMachine> Handle<S> {
         }
         let silent = silent(&self.0.raft.metrics().borrow_watched());
         Err(MembershipError::Refused(format!(
-            "the voters would be nodes {voters:?}, of which {silent:?} do not answer: without a majority nothing could be \
-             committed any more. Start what is down, or remove it first"
+            "the voters would be nodes {voters:?}, of which {silent:?} do not respond: without a majority nothing could be \
+             committed. Start the nodes that are down, or remove them first"
         )))
     }
 
@@ -229,8 +229,8 @@ impl<S: StateMachine> Handle<S> {
             let joint = self.joint_since();
             if joint.is_some() && joint == seen {
                 match self.change(ChangeMembers::AddVoterIds(BTreeSet::new())).await {
-                    Ok(_) => tracing::info!("a change of the voters, cut in half, is complete"),
-                    Err(e) => tracing::warn!("a change of the voters, cut in half, is not complete yet: {e}"),
+                    Ok(_) => tracing::info!("an interrupted membership change is now complete"),
+                    Err(e) => tracing::warn!("an interrupted membership change is not complete yet: {e}"),
                 }
             }
             seen = joint;
@@ -270,14 +270,14 @@ impl<S: StateMachine> Handle<S> {
             }
         };
         if tokio::time::timeout(self.0.options.election_timeout_max, answering).await.is_err() {
-            return Err(MembershipError::Refused(format!("node {chosen} does not answer")));
+            return Err(MembershipError::Refused(format!("node {chosen} does not respond")));
         }
         let order = self.0.raft.trigger().transfer_leader(chosen).await;
         order.map_err(|e| MembershipError::Unknown(e.to_string()))?;
         let moved = tokio::time::timeout(TRANSFER_DEADLINE, self.successor(self.node_id())).await;
         match moved {
             Ok(leader) if to.is_some_and(|meant| meant != leader) => Err(MembershipError::Refused(format!(
-                "node {leader} leads now: node {chosen} could not take over"
+                "node {leader} is now the leader: node {chosen} could not take over"
             ))),
             Ok(leader) => Ok(leader),
             Err(_) => Err(MembershipError::Unknown(format!("node {chosen} has not taken over yet"))),

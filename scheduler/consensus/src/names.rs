@@ -1,4 +1,4 @@
-//! What the peers' names stand for.
+//! DNS resolution of the peers' host names.
 //!
 //! A call to a peer is given up after a fraction of a second, and its connection with it. A lookup that takes longer, as it
 //! does while the first of two name servers is down, would begin anew with each call, and nodes that have lost one another
@@ -68,7 +68,7 @@ impl Names {
         let found = match last {
             None => {
                 let found = tokio::time::timeout(CONNECT_DEADLINE, newest).await;
-                let late = |_| io::Error::new(io::ErrorKind::TimedOut, "no name server has answered yet");
+                let late = |_| io::Error::new(io::ErrorKind::TimedOut, "no name server has responded yet");
                 found.map_err(late)?.map_err(|e| io::Error::new(e.kind(), e))?
             }
             Some(last) => match tokio::time::timeout(NEWEST_WAIT, newest).await {

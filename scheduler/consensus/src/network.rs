@@ -1,4 +1,4 @@
-//! The way to the peers: connections, and what this node asks on them.
+//! The peer client: connections to other coordinators, and the calls on them.
 //!
 //! Every connection is made in one place, [`Transport`], so that a simulated network is a matter of
 //! the closure given to it. Each peer has four connections: log traffic must not queue behind a
@@ -101,9 +101,9 @@ struct Inner {
 pub(super) enum CallError {
     #[error("node {0} is not a member")]
     NoSuchNode(NodeId),
-    #[error("cannot be dialled: {0}")]
+    #[error("cannot connect: {0}")]
     Dial(String),
-    #[error("no answer within {} ms", .0.as_millis())]
+    #[error("no response within {} ms", .0.as_millis())]
     Deadline(Duration),
     #[error("{}: {}", .0.code(), .0.message())]
     Status(Box<Status>),
@@ -363,7 +363,7 @@ impl Peers {
 }
 
 fn hung_up() -> CallError {
-    CallError::Status(Box::new(Status::unavailable("the peer hung up")))
+    CallError::Status(Box::new(Status::unavailable("the peer closed the connection")))
 }
 
 fn failed(rpc: &'static str) {

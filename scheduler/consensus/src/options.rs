@@ -1,4 +1,4 @@
-//! What a node is told when it starts.
+//! Start-up options of a consensus node.
 
 use super::{NodeId, limits};
 use std::time::Duration;

@@ -28,7 +28,7 @@ pub(super) async fn read_index<S: StateMachine>(
     let server = raft.server_metrics();
     let vote = server.borrow_watched().vote;
     if !vote.committed || vote.leader_id.voted_for != peers.node_id() {
-        return Err(no_quorum("this node does not lead".to_owned()));
+        return Err(no_quorum("this node is not the leader".to_owned()));
     }
     // Heard lately is enough for openraft here: it saves its round, and the one below is what counts.
     let read = raft.get_read_linearizer(LinearizerOption::new(None, true)).await;
@@ -48,10 +48,10 @@ async fn still_follow(peers: &Peers, vote: Vote, voters: &[BTreeSet<NodeId>]) ->
     };
     let mut answers: FuturesUnordered<_> = others.difference(&following).copied().map(ask).collect();
     while !is_majority(&following, voters) {
-        match answers.next().await.ok_or("too few nodes answer")? {
+        match answers.next().await.ok_or("too few nodes respond")? {
             (node, Ok(true)) => drop(following.insert(node)),
             (node, Ok(false)) => return Err(format!("node {node} knows of a later election")),
-            (node, Err(e)) => tracing::debug!("whether node {node} follows: {e}"),
+            (node, Err(e)) => tracing::debug!("checking that node {node} follows: {e}"),
         }
     }
     // Whoever is slower is heard out all the same: a call that is dropped costs both sides a reset, and of some thousands

@@ -1,4 +1,4 @@
-//! The peers' service: what this node answers when another coordinator calls.
+//! The peer service: this node's handlers for calls from other coordinators.
 //!
 //! Every request is checked for its address first. What does not fit is refused and changes
 //! nothing.
@@ -71,22 +71,21 @@ impl Identity {
         }
         if address.to_node_id != self.node_id {
             return refuse(format!(
-                "the request is for node {}, here answers node {}: check the members' addresses",
+                "the request is for node {}, but this is node {}: check the members' addresses",
                 address.to_node_id, self.node_id
             ));
         }
         if address.to_store_id != 0 && address.to_store_id != self.store_id {
             self.told.call_once(|| {
                 tracing::error!(
-                    "node {} takes no part: it became a member with another store, and its data folder was empty. \
-                     Mount its disk and restart it, or remove it from the cluster and add a new one under an id \
-                     never used before",
+                    "node {} cannot take part: it became a member with another store, and its data folder was empty. Mount \
+                     its disk and restart it, or remove it from the cluster and add a new one under an id never used before",
                     self.node_id
                 );
             });
             return refuse(format!(
-                "node {} became a member with another store: its disk was replaced, and what it had promised is \
-                 lost; remove it from the cluster and add the new one under an id never used before",
+                "node {} became a member with another store: its disk was replaced, and its votes and entries are lost; \
+                 remove it from the cluster and add the new one under an id never used before",
                 self.node_id
             ));
         }
@@ -136,7 +135,7 @@ fn read_append(request: pb::PeerAppendRequest) -> Result<AppendEntriesRequest<Ty
     let entries: Result<Vec<_>, _> = request.entries.into_iter().map(format::read_entry).collect();
     let (entries, prev_log_id) = (entries.map_err(malformed)?, read_log_id(&request.previous));
     if !follow_one_another(prev_log_id, &entries) {
-        return Err(Status::invalid_argument("the entries do not follow one another"));
+        return Err(Status::invalid_argument("the entries are not consecutive"));
     }
     Ok(AppendEntriesRequest {
         vote: format::read_vote(&request.vote.ok_or_else(|| missing("a vote"))?),
@@ -254,7 +253,7 @@ async fn next_part(
     chunks: &mut Streaming<pb::PeerSnapshotChunk>,
 ) -> Result<Option<peer_snapshot_chunk::Part>, Status> {
     let message = tokio::time::timeout(CHUNK_DEADLINE, chunks.message()).await;
-    match message.map_err(|_| Status::deadline_exceeded("the snapshot's next chunk did not come"))?? {
+    match message.map_err(|_| Status::deadline_exceeded("the snapshot's next chunk did not arrive"))?? {
         Some(chunk) => chunk.part.map(Some).ok_or_else(|| missing("a part")),
         None => Ok(None),
     }
@@ -412,7 +411,7 @@ mod tests {
         for (cluster_id, node, store, says) in [
             ("b", 2, 7, "belongs to cluster \"a\""),
             ("", 2, 7, "belongs to cluster \"a\""),
-            ("a", 3, 7, "here answers node 2"),
+            ("a", 3, 7, "but this is node 2"),
             ("a", 2, 8, "its disk was replaced"),
         ] {
             let refused = identity.check(Some(&address(cluster_id, node, store))).unwrap_err();

@@ -112,7 +112,7 @@ impl Body {
         let state = reader.decode(&self.state)?;
         let (knows, given) = (state.revision(), self.header.last_log_id.map_or(0, |id| id.index));
         if knows > given {
-            return Err(bad(format!("its header is of revision {given}, its state of {knows}")));
+            return Err(bad(format!("its header has revision {given}, but its state has {knows}")));
         }
         Ok(state)
     }
@@ -196,9 +196,8 @@ impl Snapshots {
         let told = match e.kind() {
             io::ErrorKind::PermissionDenied => format!("snapshot {place} cannot be read: {e}. {CHOWN}"),
             _ => format!(
-                "snapshot {place} is damaged: {e}. This node cannot start from it. Keep its data folder, remove the \
-                 node from its cluster, and add a new one under a new id; or put back an undamaged copy of this \
-                 very file"
+                "snapshot {place} is damaged: {e}. This node cannot start from it. Keep its data folder, remove the node \
+                 from its cluster, and add a new one under a new id; or put back an undamaged copy of the same file"
             ),
         };
         io::Error::new(e.kind(), told)

@@ -1,4 +1,4 @@
-//! Putting the room together: the store's identity is checked, what it has is recovered, and openraft is
+//! Consensus start-up: the store's identity is checked, its content is recovered, and openraft is
 //! started on it.
 
 use super::disk::{REPLACE, Slot, Storage, Write};
@@ -106,7 +106,7 @@ pub(super) fn check(options: &Options) -> Result<(), StartError> {
         return bad("an election timeout must be at least three heartbeats");
     }
     if options.election_timeout_min >= options.election_timeout_max {
-        return bad("the least election timeout must be below the greatest");
+        return bad("the minimum election timeout must be below the maximum");
     }
     Ok(())
 }
@@ -136,8 +136,8 @@ fn identify(storage: &Storage, options: &Options) -> Result<u64, StartError> {
     }
     if let Some(snapshot) = storage.snapshots.list()?.first() {
         return Err(damaged(format!(
-            "{} is there, and {} is empty: either a restoration was cut short, then empty the data folder and restore \
-             again; or the log is lost. {REPLACE}",
+            "{} exists, but {} is empty: either a restore was interrupted, so empty the data folder and restore again; or \
+             the log is lost. {REPLACE}",
             storage.snapshots.place(snapshot),
             disk.place()
         )));

@@ -1,4 +1,4 @@
-//! The first reason for which the node stopped, and the news of it.
+//! The stop signal, with the first reason for which the node stopped.
 
 use super::error::StopReason;
 use std::sync::Arc;

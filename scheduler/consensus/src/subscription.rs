@@ -1,4 +1,4 @@
-//! What the applied entries changed, for whoever watches.
+//! Subscriptions to the changes of applied entries.
 
 use super::types::Revision;
 use tokio::sync::broadcast;

@@ -1,4 +1,4 @@
-//! The applied state, where the machine changes it and everybody else looks at it.
+//! The shared view of the applied state: the state machine writes it, and everything else reads it.
 //!
 //! What somebody holds on to is not changed any more: the entries that come after copy what they change of it. So a [`View`]
 //! to be kept is made when it is asked for and not before, and while nobody asks, entries change what is there. Who has a

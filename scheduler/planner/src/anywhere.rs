@@ -1,4 +1,4 @@
-//! Quotes from any node: on the plan as this node has applied it, which the leader's may be ahead of.
+//! Serializable quotes: computed on any node from its applied state, which may lag the leader's.
 //!
 //! A quote is not a reservation, so one that is some milliseconds old is as good as one that was read a moment ago. With
 //! these, followers take quotes off the leader, each with all of its processors. And the leader answers so for long routes,

@@ -54,7 +54,7 @@ pub(super) async fn optimise(
             Ok(Round::Done { plan_revision }) => seen = Some((plan_revision, unheard)),
             Ok(Round::Nothing) => seen = Some((plan_revision, unheard)),
             Ok(Round::Overtaken) => {}
-            Err(failure) => tracing::debug!(%failure, "the optimisation came to nothing"),
+            Err(failure) => tracing::debug!(%failure, "the optimisation failed"),
         }
     }
 }
@@ -224,7 +224,7 @@ async fn round(
             }
             Err(Failure::Refused(refusal)) => {
                 metrics::counter!("millpool_plans_overtaken_total").increment(1);
-                tracing::debug!(%refusal, "the improved plan was overtaken");
+                tracing::debug!(%refusal, "the improved plan is stale and was discarded");
                 former = Some(improvement);
                 time_limit = FIT_LIMIT.min(schedule.time_limit);
             }

@@ -1,4 +1,4 @@
-//! Why a booking is where it is, why an order finds no place, and what would help: the same search, with
+//! Explain: why a booking is late or an order does not fit, and what would help. It runs the same search with
 //! one constraint relaxed at a time.
 
 use super::notes::{self, duration};
@@ -116,7 +116,7 @@ pub(super) fn with_search(
             let found = amended.map(|amended| Candidate::of_lots(&amended.lots));
             if let Some(found) = found.ok().filter(|found| found.completes_at < end) {
                 let what = match found.sub_lots.len() {
-                    0 => "an amendment that places it again".to_owned(),
+                    0 => "an amendment that reschedules it".to_owned(),
                     count => format!("machines_max: an amendment that splits it into {count} sub-lots"),
                 };
                 let (completes_at, price_fen) = measures(&found);
@@ -136,7 +136,7 @@ fn measures(option: &Candidate) -> (i64, i64) {
 /// Says where a booking stands; answers with completion and price.
 fn stands(state: &State, booking: &Booking, reasons: &mut Vec<String>) -> Option<(i64, i64)> {
     for d in booking.disturbances.iter().rev().take(3) {
-        reasons.push(format!("operation {} lost its place: {:?}, {}", d.operation, d.kind, d.reason));
+        reasons.push(format!("operation {} was displaced: {:?}, {}", d.operation, d.kind, d.reason));
     }
     let completes_at = booking.completes_at()?;
     let late = booking.lateness_s().unwrap_or(0);
@@ -145,12 +145,13 @@ fn stands(state: &State, booking: &Booking, reasons: &mut Vec<String>) -> Option
         _ => format!("it completes {} after its promise", duration(late)),
     });
     if booking.is_unbegun(state.now()) {
-        reasons.push("an operation's time has passed, and no plant has told that it began".to_owned());
+        reasons
+            .push("an operation's planned time has passed, and no plant has reported its start".to_owned());
     }
     let over = state.now() - booking.promise.by;
     if booking.is_open() && over > 0 {
         reasons.push(format!(
-            "its promise was over {} ago, and no plant has told that it is done",
+            "its promised time passed {} ago, and no plant has reported it finished",
             duration(over)
         ));
     }
@@ -187,7 +188,9 @@ fn fits(order: &Order, options: &Result<Vec<Candidate>, Refusal>) -> Option<Stri
                     "as one lot, with nothing moved, the soonest completion is {} after the due date",
                     duration(late)
                 ),
-                false => format!("it fits, {} before the due date at the soonest", duration(-late)),
+                false => {
+                    format!("it fits: the soonest completion is {} before the due date", duration(-late))
+                }
             })
         }
         Err(refusal) => Some(refusal.message.clone()),
@@ -226,7 +229,8 @@ fn bottleneck(state: &State, pool: &Pool, order: &Order, reasons: &mut Vec<Strin
         .max();
     if let Some((percent, k, class)) = scarcest {
         reasons.push(format!(
-            "operation {k} ({}) is the tightest: {percent} % of the open time of the machines that could do it is booked until then",
+            "operation {k} ({}) is the bottleneck: {percent} % of the open time of its eligible machines is booked until \
+             then",
             class.name()
         ));
     }

@@ -27,9 +27,7 @@ impl Planner {
         let (at, caller) = (self.clock.now_s(), crate::operator());
         // Later entries follow this one in the log, so nothing waits for its commit.
         match self.commit(Entry { at, caller, request: None, command: Command::RaiseFormat { to } }).await {
-            Ok(_) => tracing::info!(
-                "every coordinator understands format {to}: the cluster writes it from here on"
-            ),
+            Ok(_) => tracing::info!("every coordinator supports format {to}; the cluster now writes it"),
             Err(failure) => tracing::warn!(%failure, "the format stays {from}"),
         }
     }

@@ -1,4 +1,4 @@
-//! How the planner is asked: what can be asked, and what may come of it. Whoever asks awaits the answer, while the request waits
+//! The planner's handle: requests, responses and failures. The caller awaits the response while the request waits
 //! for its turn in `queue`.
 
 use super::anywhere::Quotes;
@@ -28,19 +28,19 @@ pub enum Failure {
     #[error(transparent)]
     Refused(#[from] Refusal),
     /// This node does not lead.
-    #[error("this node does not lead")]
+    #[error("this node is not the leader")]
     NotLeader {
         /// Who does, if known.
         leader: Option<LeaderHint>,
     },
     /// Too much is asked at once.
-    #[error("too much is asked at once")]
+    #[error("too many requests at once")]
     Overloaded,
     /// It may or may not be done.
     #[error("the outcome is unknown")]
     Unknown,
     /// The node is going down.
-    #[error("the node is going down")]
+    #[error("the node is shutting down")]
     Stopped,
 }
 
@@ -247,7 +247,7 @@ impl Handle {
             // Nothing that is asked under an id is answered so.
             Ok(done) if matches!(done.result, Ok(Reply::Done)) => {
                 let words =
-                    "an earlier try was refused, and this one came too late: ask under a new request id";
+                    "an earlier attempt was refused, and this one arrived too late; use a new request id";
                 Err(Failure::Refused(Refusal::because(Reason::WrongStatus, words)))
             }
             outcome => outcome,

@@ -1,4 +1,4 @@
-//! Proposals on their way to the log, and whether they came out as the live state had assumed.
+//! In-flight proposals, and the check that their outcomes match the live state.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};

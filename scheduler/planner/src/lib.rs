@@ -179,7 +179,7 @@ impl Planner {
             if AssertUnwindSafe(self.turn(ask)).catch_unwind().await.is_err() {
                 metrics::counter!("millpool_planner_panics_total").increment(1);
                 tracing::error!(
-                    "the planner stumbled; what it was asked is not answered, and it begins anew"
+                    "the planner panicked; its current request gets no response, and it restarts"
                 );
                 self.live = None;
             }
@@ -510,7 +510,7 @@ impl Planner {
         let done = self.repair_all().await;
         self.repair_broken_off = done.is_err();
         if let Err(failure) = done {
-            tracing::warn!(%failure, "the repair was broken off, and will be taken up again");
+            tracing::warn!(%failure, "the repair was interrupted and will be retried");
             if let Some(live) = &mut self.live {
                 live.needs_repair = false;
             }
@@ -524,7 +524,7 @@ impl Planner {
         let live = self.settled().await?;
         let wanting = live.begin_repair(at);
         if !wanting.is_empty() {
-            tracing::info!(bookings = wanting.len(), "placing disturbed work anew");
+            tracing::info!(bookings = wanting.len(), "rescheduling displaced work");
         }
         let mut waiting = 0;
         for id in wanting {
@@ -542,14 +542,14 @@ impl Planner {
             match committed {
                 Ok(Ok(Ok(_))) => {}
                 Ok(Ok(Err(Failure::Refused(refusal)))) => {
-                    tracing::warn!(booking = %id, %refusal, "displaced work was not placed");
+                    tracing::warn!(booking = %id, %refusal, "displaced work was not rescheduled");
                 }
                 Ok(Ok(Err(failure))) => return Err(failure),
                 Ok(Err(_)) | Err(_) => return Err(Failure::Unknown),
             }
         }
         if waiting > 0 {
-            tracing::info!(bookings = waiting, "nothing is free yet that would help them");
+            tracing::info!(bookings = waiting, "no free time yet for the displaced bookings");
         }
         Ok(())
     }
@@ -561,7 +561,7 @@ impl Planner {
         let Ok(live) = self.live().await else { return };
         let waiting = broken_off || live.wants_repair_again(at);
         if let Err(failure) = self.let_happen(State::next_due, at).await {
-            tracing::warn!(%failure, "what was due did not happen: holds to expire, or bookings to be forgotten");
+            tracing::warn!(%failure, "expiring holds or purging closed bookings failed");
         }
         if waiting {
             self.repair().await;

@@ -1,4 +1,4 @@
-//! The live state: what is applied with what is on its way, and the pool beside it.
+//! The live state: the applied state plus in-flight proposals, and the pool derived from it.
 
 use super::handle::{BookingRequest, Write};
 use super::pool::{Pool, takes_work_from};
@@ -72,7 +72,7 @@ impl Live {
         match machines.find_map(|machine| plant(machine).filter(|plant| plants.contains(*plant))) {
             None => Ok(()),
             Some(plant) => {
-                let words = format!("{plant} is not heard any more, and works on from the list that it has");
+                let words = format!("{plant} is offline and keeps working from its last dispatch list");
                 Err(Refusal::because(Reason::PlanOutdated, words))
             }
         }
@@ -86,7 +86,7 @@ impl Live {
         if moves && improved.saved_fen(&self.state, &outcome.changes) <= 0 {
             return Err(Refusal::because(
                 Reason::PlanOutdated,
-                "the plan has changed so that the improvement is none any more",
+                "the plan has changed, and the new one is no longer an improvement",
             ));
         }
         self.state = improved;
@@ -135,14 +135,14 @@ impl Live {
         }
         let words = if let Some(held) = self.confirmed_unheard(&entry) {
             format!(
-                "{} stands at a plant that is not heard at the moment, and nothing else is free within its promise; it can be \
-                 confirmed once the plant is heard again, if its hold lasts until then",
+                "{} is planned at a plant that is offline, and nothing else is free within its promise; it can be confirmed \
+                 when the plant is back online, if its hold lasts until then",
                 held.id.whole()
             )
         } else if let Some(booking) = self.cancelled_unheard(&entry, unheard) {
             format!(
-                "{booking} stands at a plant that is not heard at the moment, and may be made there all the same; it can be \
-                 cancelled or amended once the plant is heard again, or by an operator"
+                "{booking} is planned at a plant that is offline and may still make it; it can be cancelled or amended when \
+                 the plant is back online, or by an operator"
             )
         } else {
             return self.accept(entry);
@@ -167,7 +167,7 @@ impl Live {
         match holds || self.state.answered(&entry.caller, entry.request.as_ref()).is_some() {
             true => Ok(()),
             false => {
-                Err(Refusal::because(Reason::PlacementConflict, "a plant cannot be told of this in time"))
+                Err(Refusal::because(Reason::PlacementConflict, "a plant cannot be notified of this in time"))
             }
         }
     }

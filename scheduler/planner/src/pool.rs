@@ -1,4 +1,4 @@
-//! The alliance's state in the solver's words: machines with their calendars and lines, and in `jobs` orders and bookings.
+//! The solver's model of the alliance: machines with their calendars and schedules, and in `jobs` orders and bookings.
 //! Times become ticks of a minute after an epoch, ids become indices.
 //!
 //! What is in hand on a machine, or should have begun, is not in the solver's hands: it closes the machine

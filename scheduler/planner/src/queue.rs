@@ -1,4 +1,4 @@
-//! Where requests wait for the planner, and whose turn it is. Waiting is bounded in number and in time.
+//! The planner's request queues and their scheduling. Waiting is bounded in number and in time.
 //!
 //! There are three queues, served in turn. However many want to book, holds are confirmed and machines are stopped; and whatever
 //! buyers and members ask, plants are heard. Within a queue callers take turns, and where it is full, whoever has most in it gives

@@ -1,6 +1,5 @@
-//! Repair: work that a disturbance has left without a place gets one, in time for its promise if any place
-//! is, else as soon as it can be; and so does what is stranded where it stands ([`State::stranded_by`]). Work that is late where
-//! it stands moves if that makes it in time, or much less late. Nothing else moves.
+//! Repair: reschedules work that a disturbance has displaced or stranded ([`State::stranded_by`]), within its promise if
+//! possible, else as soon as possible. Late work moves if that makes it on time, or much less late. Nothing else moves.
 
 use super::pool::{Freedom, Pool};
 use millpool_alliance::line::Station;

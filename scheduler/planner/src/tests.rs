@@ -417,7 +417,7 @@ fn what_a_plant_makes_that_is_not_heard_is_not_cancelled_behind_its_back() {
     let cancel = |caller| alliance.entry(caller, Command::Cancel { booking: id, reason: "".into() });
     let unheard = BTreeSet::from([PlantId::trusted("ya-1")]);
     let refusal = live.execute(cancel(buyer("bo")), &unheard).expect_err("it may be made");
-    assert!(refusal.message.contains("not heard at the moment"), "{refusal:?}");
+    assert!(refusal.message.contains("at a plant that is offline"), "{refusal:?}");
     live.execute(cancel(operator()), &unheard).expect("an operator may");
     let mut live = Live::new(1, alliance.state.clone());
     live.execute(cancel(buyer("bo")), &BTreeSet::new()).expect("its plant hears of it");

@@ -1,5 +1,4 @@
-//! Work that takes a while and needs no planner, and whose turn it is. It runs beside the threads that serve the network, and
-//! elections.
+//! Fair scheduling of slow work that needs no planner. It runs off the threads that serve the network and elections.
 //!
 //! Of each kind of work there is one line, first come, first served; but a caller has only as much in it as is done at once. The rest
 //! of his waits at a door of his own, so that however much he asks, others are behind one turn of his.

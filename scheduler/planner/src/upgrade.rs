@@ -1,4 +1,4 @@
-//! A cluster goes on to a newer format once every coordinator understands it.
+//! Storage format upgrade: the cluster moves to a newer format once every coordinator supports it.
 //!
 //! During a rolling upgrade old and new versions work side by side, in the format of the old one. The leader asks the
 //! members what they understand, and when the last one is upgraded it says so in the log. From that entry on there is
@@ -52,7 +52,7 @@ pub(crate) async fn supported_above(node: &consensus::Handle<Replica>, from: For
         _ if planted(Bug::FormatRaisedEarly) => Some(Format::NEWEST),
         Ok(number) => Format::of(number),
         Err(error) => {
-            tracing::info!(%error, "the format stays {from} while a coordinator cannot be asked");
+            tracing::info!(%error, "the format stays {from} while a coordinator is unreachable");
             None
         }
     };
@@ -64,7 +64,7 @@ async fn raise(node: &consensus::Handle<Replica>, planner: &Handle, from: Format
     let Some(to) = supported_above(node, from).await else { return false };
     match planner.execute(operator(), None, Command::RaiseFormat { to }).await {
         Ok(_) => {
-            tracing::info!("every coordinator understands format {to}: the cluster writes it from here on");
+            tracing::info!("every coordinator supports format {to}; the cluster now writes it");
             true
         }
         // The planner raised it first, at the start of its term.

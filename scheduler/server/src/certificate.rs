@@ -1,4 +1,4 @@
-//! Whether the other nodes will take this one's certificate, before they have to find out.
+//! Start-up check that the other nodes will accept this node's certificate.
 //!
 //! It is looked at as both ends of a connection between nodes do: by the same authority, today, and by the name under which the
 //! others reach this node.
@@ -24,8 +24,8 @@ pub fn check(config: &Config) -> Result<(), String> {
     let host = address.map(|at| at.rsplit_once(':').map_or(at, |(host, _)| host).trim_matches(['[', ']']));
     verify(&tls.cert, authority, host).map_err(|why| {
         format!(
-            "tls_cert {}, by peer_ca {}: {why}. Accepted: a certificate in force, of that authority, for the address of \
-             this node, and for both serverAuth and clientAuth",
+            "tls_cert {}, by peer_ca {}: {why}. Accepted: a valid certificate from that certificate authority (CA), for \
+             this node's address, and for both serverAuth and clientAuth",
             tls.cert.display(),
             authority.display()
         )

@@ -272,7 +272,7 @@ impl Config {
         }
         let member = self.initial_cluster.iter().any(|m| m.node_id == self.node_id);
         if !self.initial_cluster.is_empty() && !member {
-            let accepted = "an id that initial_cluster names; or no initial_cluster, where a cluster is to add this node";
+            let accepted = "an id that initial_cluster names; or no initial_cluster, if an existing cluster is to add this node";
             return Err(bad("node_id", self.node_id, accepted));
         }
         self.check_security()
@@ -281,9 +281,11 @@ impl Config {
     /// Without certificates only this machine may speak to a node, and a node only to itself.
     fn check_security(&self) -> Result<(), BadSetting> {
         match &self.tls {
-            Some(tls) if tls.peer_ca.is_none() && !self.single => {
-                Err(bad("peer_ca", "", "the authority that signs the coordinators' certificates"))
-            }
+            Some(tls) if tls.peer_ca.is_none() && !self.single => Err(bad(
+                "peer_ca",
+                "",
+                "the certificate authority (CA) that signs the coordinators' certificates",
+            )),
             Some(_) if !self.insecure_dev => Ok(()),
             None if !self.insecure_dev && !self.single => Err(bad(
                 "tls_cert",
@@ -298,10 +300,10 @@ impl Config {
         let listeners = [("public_listen", self.public_listen), ("peer_listen", self.peer_listen)];
         match listeners.into_iter().find(|(_, address)| !address.ip().is_loopback()) {
             Some((setting, address)) if self.insecure_dev => {
-                Err(bad(setting, address, "a loopback address, as insecure_dev is on"))
+                Err(bad(setting, address, "a loopback address, because insecure_dev is on"))
             }
             Some((setting, address)) => {
-                Err(bad(setting, address, "a loopback address, as there is no certificate (tls_cert)"))
+                Err(bad(setting, address, "a loopback address, because there is no certificate (tls_cert)"))
             }
             None => Ok(()),
         }

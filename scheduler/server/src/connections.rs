@@ -1,5 +1,5 @@
-//! So many connections and no more, and none that says nothing for ever. Each has a file descriptor, and whoever opens them
-//! needs no token: a node that had none left for its next snapshot would stop.
+//! Connection limits and idle timeouts. Each connection takes a file descriptor and needs no token, and a node with no
+//! descriptor left for its next snapshot would stop.
 
 use axum::serve::Listener;
 use futures::stream::BoxStream;

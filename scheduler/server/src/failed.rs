@@ -41,7 +41,7 @@ pub enum Failed {
     #[error("{0}")]
     Setting(#[from] BadSetting),
     /// TLS cannot be set up with these certificates.
-    #[error("the certificates do not serve: {0}")]
+    #[error("the certificates cannot be used: {0}")]
     Tls(String),
     /// The planner's thread cannot be started.
     #[error("cannot start the planner's thread: {0}")]

@@ -1,4 +1,4 @@
-//! Beginning again: what is done to data folders while no coordinator runs on them.
+//! Disaster recovery: salvage and restore, on data folders that no coordinator is using.
 //!
 //! - [`salvage`] writes a backup of what a lost cluster's node still has;
 //! - [`restore`] makes the first node of a new cluster from a backup.
@@ -49,7 +49,7 @@ pub enum Failed {
     /// The log cannot be read, and a snapshot is there.
     #[error(
         "data folder {folder}: {source}. If no majority is left to do so, and nothing else uses the folder, restore its \
-         newest snapshot, as a backup: {snapshot}. What came after it is lost then"
+         newest snapshot, as a backup: {snapshot}. Later changes are then lost"
     )]
     Log {
         /// The data folder.
@@ -90,15 +90,15 @@ pub fn salvage<'a>(config: &'a Config, to: &'a Path) -> BoxFuture<'a, Result<Str
         let (taken, state) = (&found.taken, &found.taken.state.0);
         let doubt = match found.in_doubt {
             0 => "Everything in it is known to have been committed.".to_owned(),
-            n => format!("Its last {n} entries may have been acknowledged, or not: both can be."),
+            n => format!("Its last {n} entries may or may not have been acknowledged."),
         };
         let lost = lacking.map_or_else(String::new, |lacking| {
             format!("\nThe log is damaged: {lacking}. What is missing may have been acknowledged.")
         });
         Ok(format!(
             "{} has the state of cluster {:?} at term {}, revision {}, with {} bookings. {doubt}{lost}\n\
-         What this node had not heard of is not in it: salvage every node that is left, and restore the one with \
-         the highest term, and among those the highest revision.",
+             It lacks the entries that this node never received: salvage every remaining node, and restore the backup with \
+             the highest term, and among those the highest revision.",
             to.display(),
             taken.cluster_id,
             taken.term,
@@ -126,13 +126,12 @@ pub fn restore<'a>(
     Box::pin(async move {
         let file = || from.display().to_string();
         if reason.trim().is_empty() || reason.chars().count() > RESTORATION_REASON_LENGTH_MAX {
-            let accepted =
-                format!("1 to {RESTORATION_REASON_LENGTH_MAX} characters, for those who ask later");
+            let accepted = format!("1 to {RESTORATION_REASON_LENGTH_MAX} characters, for the record");
             return Err(Failed::Asked(format!("--reason is {reason:?}; accepted: {accepted}")));
         }
         if config.format_max < Format::NEWEST {
             return Err(Failed::Asked(format!(
-                "format_max is {}; accepted: {}, in which a restored cluster begins",
+                "format_max is {}; accepted: {}, the format of a restored cluster",
                 config.format_max,
                 Format::NEWEST
             )));
@@ -143,8 +142,8 @@ pub fn restore<'a>(
             .map_err(|source| Failed::Backup { file: file(), source })?;
         if taken.cluster_id == config.cluster_id {
             return Err(Failed::Asked(format!(
-                "cluster_id is {:?}; accepted: another name than that of the cluster that the backup is of, so that none \
-             of its nodes can come back into this one",
+                "cluster_id is {:?}; accepted: a name other than that of the backup's cluster, so that none of its nodes \
+                 can join this one",
                 config.cluster_id
             )));
         }
@@ -165,17 +164,17 @@ pub fn restore<'a>(
         let drawings = restore_drawings(config, from, &taken.state.0).await?;
         consensus::restore(&storage, &options, addresses, &taken).await.map_err(data)?;
         let next = match config.single {
-            true => "start this node. It stays alone".to_owned(),
+            true => "start this node. It runs as a single node".to_owned(),
             false => format!(
-                "start this node, which the others will find at {peers}, and clients at {public}; then two more with empty \
-                 data folders and the same cluster_id, without initial_cluster, and add each: \
-                 millpool nodes add ID --peer HOST:PORT --public HOST:PORT"
+                "start this node, which peers will reach at {peers} and clients at {public}; then start two more with empty \
+                 data folders and the same cluster_id, without initial_cluster, and add each: millpool nodes add ID --peer \
+                 HOST:PORT --public HOST:PORT"
             ),
         };
         Ok(format!(
-            "Node {} begins cluster {:?} with {bookings} bookings, as cluster {cluster:?} stood at revision {revision}. \
-             Whatever that acknowledged later is gone.\n\
-             Revisions go on from {begins}, and bookings' ids above all that were given before.\n\
+            "Node {} starts cluster {:?} with {bookings} bookings, restored from cluster {cluster:?} at revision \
+             {revision}. Anything acknowledged after that is lost.\n\
+             Revisions continue from {begins}, and new booking ids are higher than all earlier ones.\n\
              {drawings}Next: {next}",
             config.node_id, config.cluster_id,
         ))
@@ -225,7 +224,7 @@ fn addresses(config: &Config) -> Result<Addresses, Failed> {
     let nowhere = |address: &str| address.parse::<SocketAddr>().is_ok_and(|at| at.ip().is_unspecified());
     match own.into_iter().find(|(_, address)| nowhere(address)) {
         Some((setting, address)) => Err(Failed::Asked(format!(
-            "{setting} is {address:?}, as the listener's; accepted: HOST:PORT at which others reach this node"
+            "{setting} is {address:?}, taken from the listener; accepted: HOST:PORT at which others reach this node"
         ))),
         None => Ok(Addresses { peers: config.peer_address.clone(), public: config.public_address.clone() }),
     }

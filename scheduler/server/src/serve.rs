@@ -1,4 +1,4 @@
-//! Starting and stopping a coordinator: listeners, the consensus room, the planner, the services.
+//! Starting and stopping a coordinator: listeners, consensus, the planner and the services.
 
 use crate::api::{self, Access, Core, Forwarded};
 use crate::clock::Clock;
@@ -123,7 +123,7 @@ pub fn run_with(
             scale => Clock::scaled(config.clock_epoch_ms, scale),
         };
         if config.insecure_dev {
-            tracing::warn!("INSECURE DEVELOPMENT MODE: no certificates, callers are who they say they are");
+            tracing::warn!("INSECURE DEVELOPMENT MODE: no certificates, and callers are not authenticated");
         }
         let (public_server, peers_server) = (server(&config, false)?, server(&config, true)?);
         // It may be the others' that are wrong, and clients are served all the same.
@@ -195,7 +195,7 @@ pub fn run_with(
         stopping.send_replace(true);
         let drained = futures::future::join_all(tasks);
         if tokio::time::timeout(DRAIN, drained).await.is_err() {
-            tracing::info!("open streams are cut");
+            tracing::info!("closing the streams that are still open");
         }
         if let Some(showing) = showing {
             showing.end().await;

@@ -1,4 +1,4 @@
-//! Tokens: how many end soon, until when an operator has access, and how the first operator comes by his, from a file.
+//! Token expiry metrics, and the first operator's token, which is read from a file.
 
 use crate::api::{self, Core};
 use crate::config::Config;
@@ -46,11 +46,11 @@ pub async fn first_operator(core: Core, config: Config) {
         match let_in(&core, &file, config.single).await {
             Ok(()) => {
                 told.clear();
-                tracing::info!("the first operator's token is in force");
+                tracing::info!("the first operator's token is active");
             }
             Err(why) if why != told => {
                 let file = file.display();
-                tracing::error!("no operator has access, nor gets any by operator_token_file {file}: {why}");
+                tracing::error!("no operator has access, and operator_token_file {file} grants none: {why}");
                 told = why;
             }
             Err(_) => {}
@@ -66,7 +66,8 @@ async fn let_in(core: &Core, file: &Path, may_make: bool) -> Result<(), String> 
     };
     let (token, now) = (token.map_err(|e| e.to_string())?, core.clock.now_s());
     let operator = core.consensus.look(|view| operator_by(&token, &view.state.0, now));
-    let operator = operator.ok_or("its token was in force before, and has ended; accepted: a new one")?;
+    let operator =
+        operator.ok_or("its token was used before, and has expired or was revoked; accepted: a new one")?;
     let put = core.planner.execute(api::operator(), None, Command::PutPrincipal(operator)).await;
     put.map(drop).map_err(|e| e.to_string())
 }
@@ -106,7 +107,7 @@ fn make_token(file: &Path) -> io::Result<String> {
     recovery::write_new(&unfinished, &[format!("{token}\n").into()])?;
     std::fs::rename(&unfinished, file)?;
     recovery::sync_name(file)?;
-    tracing::info!(file = %file.display(), "made the first operator's token");
+    tracing::info!(file = %file.display(), "created the first operator's token");
     Ok(token)
 }
 

@@ -1,4 +1,4 @@
-//! What each plant did with its machines' time since the alliance's day began, as meters: for who watches by Prometheus.
+//! Daily metrics per plant: machine usage since the alliance's day began, for Prometheus.
 
 use millpool_alliance::totals::{Grain, UsageTotals};
 use millpool_alliance::{PlantId, State};

@@ -1,4 +1,4 @@
-//! The alliance's state as the consensus room drives it: bytes in, outcomes out.
+//! The alliance's state as the consensus crate drives it: bytes in, outcomes out.
 
 use crate::consensus::{Applied, ApplyError, DecodeError, Revision, StateMachine};
 use crate::injected::{Bug, planted};

@@ -201,7 +201,7 @@ async fn one_agent_a_plant_with_a_clock_that_is_right_and_its_own_machines() {
     assert_eq!((first.welcome.cluster_id.as_str(), first.welcome.applied_seq), ("test", 0));
     let told = cluster.log(leader);
     assert!(told.contains("mill-9"), "somebody is told");
-    let unnamed = |line: &str| line.contains("does not name") && line.contains("[mill-2]");
+    let unnamed = |line: &str| line.contains("does not list") && line.contains("[mill-2]");
     assert!(told.lines().any(unnamed), "and of what it lends besides: {told}");
     assert_eq!(cluster.status(leader).await.unwrap().agents_connected, 1);
     for outbox in ["box", "box-2"] {
@@ -312,7 +312,7 @@ async fn a_node_that_leads_again_does_not_miss_whom_it_missed_before() {
         };
         bo.booking().cancel_booking(request).await
     };
-    let is_missed = |status: Status| status.message().contains("not heard at the moment");
+    let is_missed = |status: Status| status.message().contains("at a plant that is offline");
     let kept = eventually("the plant to be missed", || async {
         let booking = bo.book(wanted.clone()).await;
         cancel(&booking).await.is_err_and(is_missed).then_some(booking)

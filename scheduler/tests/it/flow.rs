@@ -68,7 +68,7 @@ async fn a_buyer_is_told_that_nobody_has_begun_what_was_due() {
     assert!(bo.get(&booking.id).await.unwrap().at_risk);
     let why = v1::ExplainRequest { booking_id: booking.id, order: None };
     let why = bo.plan().explain(why).await.unwrap().into_inner().reasons;
-    assert!(why.iter().any(|reason| reason.contains("no plant has told that it began")), "{why:?}");
+    assert!(why.iter().any(|reason| reason.contains("no plant has reported its start")), "{why:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -292,7 +292,7 @@ async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
     capacity.create_offer(create_offer(nights())).await.unwrap();
     let refused = said(&capacity.put_plant(put(&known[0])).await.unwrap_err());
     assert_eq!(refused.field, "plant.time_zone");
-    assert!(refused.accepted.contains("Asia/Shanghai, as long as offer nights"), "{refused:?}");
+    assert!(refused.accepted.contains("Asia/Shanghai, while offer nights"), "{refused:?}");
     let other = cluster.client(0, "member:beta");
     let refused = said(&other.capacity().put_plant(put(&known[0])).await.unwrap_err());
     assert!(!refused.accepted.contains("nights"), "another's offers are not told: {refused:?}");
@@ -301,7 +301,7 @@ async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
     let moved = capacity.put_machine(put_machine(mill("mill-1", &known[1].id))).await;
     let refused = said(&moved.unwrap_err());
     assert_eq!(refused.field, "machine.plant_id");
-    assert!(refused.accepted.contains("as long as offer nights"), "{refused:?}");
+    assert!(refused.accepted.contains("while offer nights"), "{refused:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -599,6 +599,6 @@ async fn what_was_refused_to_one_in_doubt_is_not_done_later() {
         operator.capacity().put_machine(put_machine(mill(machine, "p-1"))).await.unwrap();
     }
     let refusal = operator.capacity().create_offer(doubted).await.unwrap_err();
-    assert!(refusal.message().contains("an earlier try was refused"), "{refusal:?}");
+    assert!(refusal.message().contains("an earlier attempt was refused"), "{refusal:?}");
     operator.capacity().create_offer(plain).await.expect("a refusal that nobody doubts is not remembered");
 }

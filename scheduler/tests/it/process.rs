@@ -218,7 +218,7 @@ async fn a_collector_is_told_what_a_node_counts() {
     let (unit, meaning) = collector.described("millpool_rpc_seconds");
     assert_eq!(
         (unit.as_str(), meaning.as_str()),
-        ("s", "Time to answer a request, by path; of a stream, to open it")
+        ("s", "Request latency, by path; for a stream, the time to open it")
     );
     let named = [
         ("service.name", "millpool-scheduler"),

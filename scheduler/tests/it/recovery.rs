@@ -93,7 +93,7 @@ async fn an_alliance_goes_on_from_a_backup_in_another_cluster() {
     std::fs::write(&damaged, bytes).unwrap();
     let nowhere = folder.path().join("nothing-here");
     for (from, cluster_id, reason, says) in [
-        (&file, "test", "a drill", "another name"),
+        (&file, "test", "a drill", "a name other than"),
         (&file, "again", " ", "--reason"),
         (&damaged, "again", "a drill", "checksum"),
         (&nowhere, "again", "a drill", "nothing-here"),

@@ -98,7 +98,7 @@ async fn a_node_of_a_former_version_is_not_added_to_a_cluster_that_has_gone_on()
     let mut refusal = String::new();
     for _ in 0..100 {
         refusal = admin.add_node(request.clone()).await.unwrap_err().message().to_owned();
-        if !refusal.contains("does not answer") {
+        if !refusal.contains("does not respond") {
             break;
         }
         tokio::time::sleep(Duration::from_millis(100)).await;

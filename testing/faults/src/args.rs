@@ -3,7 +3,7 @@
 use clap::{Parser, ValueEnum};
 use std::path::PathBuf;
 
-/// Breaks a cluster of three real coordinators in many ways, and checks what must hold.
+/// Injects faults into a cluster of three real coordinators, and checks its guarantees.
 #[derive(Parser, Clone, Debug)]
 #[command(
     name = "millpool-faults",
@@ -12,35 +12,35 @@ use std::path::PathBuf;
     after_help = "\
 Examples:
   millpool-faults                                  every scenario
-  millpool-faults --list                           what they are
-  millpool-faults --only kill-one --rounds 100     a hundred deaths under load
+  millpool-faults --list                           describe the scenarios
+  millpool-faults --only kill-one --rounds 100     kill a node 100 times under load
   millpool-faults --only kill-one --plant lose     a check that must fail
 
-Some scenarios need root, and the commands that the message names where one is missing: they make network \
-namespaces and small filesystems, and remove them again.
+Some scenarios need root and extra commands, because they create and remove network namespaces and small \
+filesystems. An error names any missing command.
 
-Exit codes: 0 all held, 1 something broke, 2 a scenario could not be carried out."
+Exit codes: 0 all checks passed, 1 a check failed, 2 a scenario could not run."
 )]
 pub(crate) struct Args {
-    /// Only the scenarios whose names begin like this
+    /// Only the scenarios whose names start with this
     #[arg(long, value_name = "NAME")]
     pub(crate) only: Option<String>,
-    /// How often each fault strikes [default: as --list says]
+    /// How often each fault is injected [default: as --list shows]
     #[arg(long, value_name = "N", value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(1..))]
     pub(crate) rounds: Option<usize>,
-    /// What is drawn comes from this number; what the processes make of it does not
+    /// Random seed for the faults; the processes' timing is not reproducible
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,
-    /// Keep storage and logs of the scenarios that held, too
+    /// Also keep the storage and logs of scenarios that passed
     #[arg(long)]
     pub(crate) keep: bool,
-    /// Say what the scenarios are, and run none
+    /// Describe the scenarios without running them
     #[arg(long)]
     pub(crate) list: bool,
-    /// Plant something that must be found: the run must then end with exit code 1
+    /// Inject a bug that the checks must find: the run must then end with exit code 1
     #[arg(long, value_name = "BUG")]
     pub(crate) plant: Option<Plant>,
-    /// A former version's millpool-scheduler, for rolling-upgrade [default: this one, held at the former format]
+    /// A previous version's millpool-scheduler, for rolling-upgrade [default: this one, limited to the previous format]
     #[arg(long, value_name = "FILE")]
     pub(crate) former: Option<PathBuf>,
     /// The previous release's millpool, for rolling-upgrade: it books and lists at every stage of the upgrade
@@ -51,21 +51,21 @@ pub(crate) struct Args {
     pub(crate) data: Option<PathBuf>,
 }
 
-/// What can be planted.
+/// Bugs that can be injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Plant {
-    /// A booking is taken for acknowledged that nobody has made
+    /// A booking that was never made counts as acknowledged
     Lose,
-    /// A node dies that nobody has killed
+    /// A node dies unexpectedly
     Die,
-    /// After the fault no majority comes back
+    /// No majority returns after the fault
     Deaf,
-    /// A leader is deposed, though nothing is broken any more (scenario `freeze-leader`)
+    /// A leader is deposed after the fault has ended (scenario `freeze-leader`)
     Depose,
-    /// A damaged log is cut before the damage, and the node is kept from knowing (scenario `damage`)
+    /// A damaged log is truncated before the damage, and the node cannot detect it (scenario `damage`)
     Swallow,
-    /// Nothing that a node writes is synced, whatever it asks for (scenario `power-loss`)
+    /// A node's fsync calls do nothing (scenario `power-loss`)
     Unsynced,
-    /// A former leader is asked for what it has, and not for what is (scenario `cut-leader`)
+    /// A deposed leader serves a stale read (scenario `cut-leader`)
     Stale,
 }

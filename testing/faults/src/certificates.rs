@@ -1,4 +1,4 @@
-//! An authority, a certificate for each node, and the operator's token: what a cluster needs that is not on
+//! A certificate authority, a certificate for each node, and the operator's token: what a cluster needs that is not on
 //! loopback.
 
 use anyhow::Context as _;
@@ -9,7 +9,7 @@ use std::path::Path;
 
 /// Makes everything anew in a folder. A node's certificate names its address.
 pub(crate) fn issue(folder: &Path, sites: &[Site; NODES]) -> anyhow::Result<Security> {
-    fs::create_dir_all(folder).with_context(|| format!("making {}", folder.display()))?;
+    fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
     let key = KeyPair::generate()?;
     let mut params = CertificateParams::new(Vec::new())?;
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);

@@ -1,4 +1,4 @@
-//! What must hold after every scenario, whatever the fault was.
+//! Checks that run after every scenario.
 //!
 //! - Every acknowledged booking is there once, as it was promised, and its request repeated gives the same
 //!   answer. What got no answer is settled by repeating it.
@@ -72,7 +72,8 @@ impl Witness<'_> {
         let left = said::settle_doubts(&clients, ledger).await;
         let (mut faults, repeated) = said::repeat(&clients, ledger, REPEATED_MAX).await;
         if left > 0 {
-            faults.push(Fault::new("every request is answered in the end", format!("{left} are in doubt")));
+            faults
+                .push(Fault::new("every request eventually gets a response", format!("{left} are in doubt")));
         }
         faults.extend(logs::judge(&self.cluster.logs())?);
         let mut verdict = self.look().await?;
@@ -89,10 +90,12 @@ impl Witness<'_> {
         let mut faults = said::judge(ledger, &evidence.bookings);
         faults.extend(plan::judge(self.alliance, &evidence.policy, &evidence.plan, &evidence.bookings));
         let refused_wrongly = self.book.refused_wrongly().into_iter();
-        faults.extend(refused_wrongly.map(|how| Fault::new("a refusal has a reason that can be right", how)));
+        faults.extend(refused_wrongly.map(|how| Fault::new("a refusal has a plausible reason", how)));
         if !evidence.at_one_revision {
-            faults
-                .push(Fault::new("the state comes to rest", "it changed at every look, with nobody at work"));
+            faults.push(Fault::new(
+                "the state becomes stable",
+                "it changed during every read, with no client active",
+            ));
         }
         faults.extend(agreement::compare(self.cluster, AGREE_WITHIN).await.err());
         Ok(Verdict {

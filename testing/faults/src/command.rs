@@ -1,5 +1,4 @@
-//! The command `millpool` in the hands of somebody who knows nothing of nodes, while they die: it books, lists and
-//! watches, and must not be heard of it.
+//! The `millpool` command during failovers: it books, lists and watches, and its user must not notice them.
 
 use crate::check::broken;
 use crate::stage::{Account, Run, Stage};
@@ -49,8 +48,8 @@ pub(crate) async fn run(run: &Run) -> anyhow::Result<Account> {
     watch.kill().await?;
     let commands = 2 * run.rounds;
     stage.account.notes.push(format!(
-        "{commands} commands all ended with exit code 0, a booking {:.2} s after the death at most; the watch told {} \
-         of {} bookings",
+        "{commands} commands all ended with exit code 0, a booking at most {:.2} s after the kill; the watch reported {} of \
+         {} bookings",
         longest.as_secs_f64(),
         booked.intersection(&seen).count(),
         booked.len()
@@ -122,7 +121,7 @@ impl Told {
             return Ok(told.clone());
         }
         let missing: Vec<String> = booked.difference(&self.0.borrow()).cloned().collect();
-        Err(broken(format!("the watch has not told of {}", missing.join(", "))))
+        Err(broken(format!("the watch has not reported {}", missing.join(", "))))
     }
 }
 
@@ -130,7 +129,7 @@ impl Told {
 async fn watch(program: &Path, stage: &Stage) -> anyhow::Result<(Child, Told)> {
     let mut watch = command(program, stage, &["watch"]);
     let mut process = watch.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let mut lines = BufReader::new(process.stdout.take().context("what the watch says")?).lines();
+    let mut lines = BufReader::new(process.stdout.take().context("the watch's output")?).lines();
     let (to, told) = tokio::sync::watch::channel(BTreeSet::new());
     tokio::spawn(async move {
         while let Ok(Some(line)) = lines.next_line().await {

@@ -1,4 +1,4 @@
-//! Cuts in the network: the leader from both followers, one way only, and a node with a client beside it.
+//! Network partitions: the leader from both followers, one way only, and a node together with a client.
 
 use crate::certificates;
 use crate::check::broken;
@@ -67,7 +67,7 @@ async fn play(run: &Run, way: impl Fn(usize) -> Way) -> anyhow::Result<Account> 
     stage
         .account
         .notes
-        .push(format!("{answered} of {} fresh reads answered by the node cut off", run.rounds));
+        .push(format!("{answered} of {} linearizable reads served by the partitioned node", run.rounds));
     end(stage, network).await
 }
 

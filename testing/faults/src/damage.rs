@@ -107,12 +107,12 @@ pub(crate) async fn run(run: &Run) -> anyhow::Result<Account> {
         }
         counts = [counts[0] + refused, counts[1] + blows.len()];
         let name = file.display();
-        stage.account.notes.push(format!("{name}: {} blows, {refused} refused", blows.len()));
+        stage.account.notes.push(format!("{name}: {} corruptions, {refused} refused", blows.len()));
     }
     let [refused, struck] = counts;
     stage.account.faults = struck;
     let harmless = struck - refused - found.len();
-    stage.account.notes.push(format!("{refused} of {struck} blows refused, {harmless} did no harm"));
+    stage.account.notes.push(format!("{refused} of {struck} corruptions refused, {harmless} did no harm"));
     // With its own storage again, and all three nodes, everything is as it was.
     for index in [DAMAGED, BEHIND] {
         restore(&sound, index, stage.cluster.folder(index))?;
@@ -254,7 +254,7 @@ impl Trial<'_> {
         }
         let said = fs::read_to_string(stage.cluster.log_file(DAMAGED)).unwrap_or_default();
         if said.contains("panicked at") {
-            return Err(broken(format!("it took the blow and panicked:\n{said}")));
+            return Err(broken(format!("it accepted the corruption and panicked:\n{said}")));
         }
         let looked = stage.witness().look().await;
         if let Some(ended) = stage.cluster.wait_for_end(DAMAGED, Duration::from_millis(1)).await? {
@@ -274,7 +274,7 @@ impl Trial<'_> {
         let said = fs::read_to_string(stage.cluster.log_file(DAMAGED)).unwrap_or_default();
         let bad = |what: &str| Err(broken(format!("it ended with {code:?} and {what}:\n{said}")));
         if !code.is_some_and(|code| REFUSED.contains(&code)) {
-            return bad("another code than for damaged data");
+            return bad("not the exit code for damaged data");
         }
         if said.contains("panicked at") {
             return bad("panicked");

@@ -123,7 +123,7 @@ async fn strike(
     let ended = stage.cluster.wait_for_end(index, STOPS_WITHIN).await?;
     let said = fs::read_to_string(&log)?.split_off(said_before);
     let Some(ended) = ended else {
-        return Err(broken(format!("node {} goes on with its disk {trouble:?}:\n{said}", index + 1)));
+        return Err(broken(format!("node {} keeps running with its disk {trouble:?}:\n{said}", index + 1)));
     };
     if ended.code() != Some(1) || !STOPPED.iter().all(|part| said.contains(part)) {
         return Err(broken(format!("node {} did not say what is wrong ({ended}):\n{said}", index + 1)));

@@ -39,7 +39,10 @@ pub(crate) async fn leader(run: &Run) -> anyhow::Result<Account> {
         answered += usize::from(read?);
         stage.recovers(began, thawed?).await?;
     }
-    stage.account.notes.push(format!("{answered} of {} fresh reads answered by the thawed node", run.rounds));
+    stage
+        .account
+        .notes
+        .push(format!("{answered} of {} linearizable reads served by the resumed node", run.rounds));
     stage.finish().await
 }
 

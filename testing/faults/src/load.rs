@@ -1,4 +1,4 @@
-//! Buyers who book meanwhile, and a note of everything that they were told.
+//! Background load: buyers who keep booking, and a record of every response.
 
 use millpool_cli::client::{Client, ClientError, ErrorKind};
 use millpool_demo::ledger::{Ledger, Standing};

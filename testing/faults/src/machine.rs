@@ -1,4 +1,4 @@
-//! What scenarios ask of the machine that they run on: root, and commands.
+//! Host requirements of the scenarios: root and external commands.
 
 use anyhow::{Context as _, bail, ensure};
 use std::ffi::OsStr;

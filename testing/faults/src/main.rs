@@ -60,13 +60,13 @@ struct Scenario {
     play: Play,
 }
 
-const SERVED: &str = "somebody is served within 10 s of the fault, and again of its end; all nodes level within 30 s, and by then \
-                      every buyer has been served; a node that comes back deposes no leader that did without it";
+const SERVED: &str = "a client is served within 10 s of the fault, and again of its end; all nodes catch up within 30 s, \
+    and by then every buyer has been served; a returning node does not depose the current leader";
 
 const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "kill-one",
-        does: "kill -9 of one node, mostly the leader, and its return, over and over",
+        does: "kill -9 of one node, mostly the leader, and its restart, repeatedly",
         holds: SERVED,
         rounds: 20,
         needs: &[],
@@ -74,8 +74,8 @@ const SCENARIOS: [Scenario; 18] = [
     },
     Scenario {
         name: "kill-all",
-        does: "kill -9 of all nodes at once, and their return, over and over",
-        holds: "somebody is served within 10 s of their return; all nodes level within 30 s",
+        does: "kill -9 of all nodes at once, and their restart, repeatedly",
+        holds: "a client is served within 10 s of their restart; all nodes catch up within 30 s",
         rounds: 8,
         needs: &[],
         play: |run| Box::pin(kills::all(run)),
@@ -83,7 +83,7 @@ const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "freeze-leader",
         does: "SIGSTOP of the leader, for moments and for seconds, and SIGCONT",
-        holds: "the others go on; thawed, it answers no fresh read from what it knew before",
+        holds: "the others keep serving; once resumed, it serves no linearizable read from stale state",
         rounds: 6,
         needs: &[],
         play: |run| Box::pin(freeze::leader(run)),
@@ -99,22 +99,22 @@ const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "cut-leader",
         does: "the leader cut off from both followers, in network namespaces, and the cut healed",
-        holds: "the others go on; cut off, it answers no fresh read from what it knew before",
+        holds: "the others keep serving; while cut off, it serves no linearizable read from stale state",
         rounds: 4,
         needs: cuts::NEEDS,
         play: |run| Box::pin(cuts::leader(run)),
     },
     Scenario {
         name: "cut-one-way",
-        does: "the leader cut off one way: it is not heard, or hears nothing",
-        holds: "the others go on; cut off, it answers no fresh read from what it knew before",
+        does: "the leader cut off one way: it cannot send, or cannot receive",
+        holds: "the others keep serving; while cut off, it serves no linearizable read from stale state",
         rounds: 4,
         needs: cuts::NEEDS,
         play: |run| Box::pin(cuts::one_way(run)),
     },
     Scenario {
         name: "cut-one-link",
-        does: "one follower does not hear the leader, and everybody else does",
+        does: "one follower receives nothing from the leader, while all other links work",
         holds: SERVED,
         rounds: 4,
         needs: cuts::NEEDS,
@@ -123,7 +123,8 @@ const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "cut-minority",
         does: "one node cut off together with a client that knows no other",
-        holds: "nothing is acknowledged to that client meanwhile; everybody else is served, and it is again when healed",
+        holds: "nothing is acknowledged to that client meanwhile; all other clients are served, and so is it once the cut \
+             is healed",
         rounds: 3,
         needs: cuts::NEEDS,
         play: |run| Box::pin(cuts::minority(run)),
@@ -131,7 +132,8 @@ const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "disk-full",
         does: "a node's disk is full, the leader's first (ext4 on a loop device)",
-        holds: "it stops, says so and what to do, and refuses to start; with room again it is back. The others go on",
+        holds: "it stops, reports the cause and the remedy, and refuses to start; with free space it returns. The others \
+             keep serving",
         rounds: 3,
         needs: disks::NEEDS,
         play: |run| Box::pin(disks::full(run)),
@@ -139,7 +141,8 @@ const SCENARIOS: [Scenario; 18] = [
     Scenario {
         name: "disk-read-only",
         does: "a node's disk turns read-only, the leader's first (ext4 on a loop device)",
-        holds: "it stops, says so and what to do, and refuses to start; repaired it is back. The others go on",
+        holds: "it stops, reports the cause and the remedy, and refuses to start; once repaired it returns. The others keep \
+             serving",
         rounds: 3,
         needs: disks::NEEDS,
         play: |run| Box::pin(disks::read_only(run)),
@@ -155,8 +158,8 @@ const SCENARIOS: [Scenario; 18] = [
     },
     Scenario {
         name: "damage",
-        does: "one byte flipped in each file of a stopped node, at many places; files cut in half, and gone; a tail \
-               torn in the middle of a write. The node then has to answer for its cluster",
+        does: "one byte flipped in each file of a stopped node, at many offsets; files truncated to half, and deleted; a \
+             tail torn in the middle of a write. The cluster then depends on that node's data",
         holds: "the node refuses to start, and says which file or folder and what to do, or nothing is lost",
         rounds: 4,
         needs: &[],
@@ -164,8 +167,8 @@ const SCENARIOS: [Scenario; 18] = [
     },
     Scenario {
         name: "command",
-        does: "kill -9 of one node, mostly the leader, and at once somebody types millpool book, and millpool list",
-        holds: "every command does what it is told within 5 s; a millpool watch tells every booking, whoever dies",
+        does: "kill -9 of one node, mostly the leader, immediately followed by millpool book and millpool list",
+        holds: "every command succeeds within 5 s; millpool watch reports every booking, whichever node is killed",
         rounds: 6,
         needs: &[],
         play: |run| Box::pin(command::run(run)),
@@ -180,7 +183,8 @@ const SCENARIOS: [Scenario; 18] = [
     },
     Scenario {
         name: "rolling-upgrade",
-        does: "every node in turn is stopped, and started in the present version, which then leads the former ones",
+        does: "every node in turn is stopped and started in the current version, which then leads the nodes of the previous \
+             one",
         holds: "the format of log and snapshots rises when the last node is upgraded, and not before",
         rounds: 1,
         needs: &[],
@@ -196,16 +200,17 @@ const SCENARIOS: [Scenario; 18] = [
     },
     Scenario {
         name: "restore",
-        does: "a backup is taken under load; all nodes are lost with their disks, and a new cluster begins from a backup",
-        holds: "everything that was acknowledged before a backup is in it, and stands in the new cluster",
+        does: "a backup is taken under load; all nodes are lost with their disks, and a new cluster is restored from a \
+             backup",
+        holds: "everything that was acknowledged before a backup is in it, and in the new cluster",
         rounds: 2,
         needs: &[],
         play: |run| Box::pin(recover::from_backup(run)),
     },
     Scenario {
         name: "quorum-loss",
-        does: "two of three nodes are lost with their disks; a new cluster begins from what the third one has",
-        holds: "everything that the third one had stands in the new cluster",
+        does: "two of three nodes are lost with their disks; a new cluster is restored from the third one's data",
+        holds: "everything that the third one had is in the new cluster",
         rounds: 2,
         needs: &[],
         play: |run| Box::pin(recover::from_one_node(run)),
@@ -284,7 +289,7 @@ impl Scenario {
                 EXIT_BROKEN
             }
             Err(error) => {
-                eprintln!("millpool-faults: {} could not be carried out: {error:#}", self.name);
+                eprintln!("millpool-faults: {} could not be run: {error:#}", self.name);
                 EXIT_FAILED
             }
         };
@@ -299,7 +304,7 @@ impl Scenario {
 
     async fn play(&self, args: &Args, folder: &Path) -> anyhow::Result<Account> {
         machine::require(self.needs)?;
-        std::fs::create_dir_all(folder).with_context(|| format!("making {}", folder.display()))?;
+        std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
         let rounds = args.rounds.unwrap_or(self.rounds);
         let (bin_dir, folder) = (stage::binaries()?, folder.to_owned());
         (self.play)(&Run { args: args.clone(), rounds, bin_dir, folder }).await
@@ -313,8 +318,8 @@ fn tell(account: &Account) {
         println!("  {} faults", account.faults);
     } else {
         println!(
-            "  {} faults: at most {} without a booking; {} from the end of a fault to a booking, {} to level nodes; then at \
-             most {} without a booking",
+            "  {} faults: at most {} without a booking; {} from the end of a fault to a booking, {} until all nodes caught \
+             up; then at most {} without a booking",
             account.faults,
             s(account.unanswered_max),
             s(account.answered_max),
@@ -323,7 +328,7 @@ fn tell(account: &Account) {
         );
     }
     println!(
-        "  {} bookings acknowledged, {} refused, {} in doubt at first; {} repeated, {} there in the end",
+        "  {} bookings acknowledged, {} refused, {} in doubt at first; {} retried, {} present at the end",
         verdict.acknowledged, verdict.refused, verdict.in_doubt_at_first, verdict.repeated, verdict.bookings
     );
     for note in &account.notes {
@@ -333,6 +338,6 @@ fn tell(account: &Account) {
         println!("  BROKEN  {fault}");
     }
     if verdict.faults.len() > TOLD_MAX {
-        println!("  {} broken rules, of which {TOLD_MAX} are told", verdict.faults.len());
+        println!("  {} broken rules, of which {TOLD_MAX} are shown", verdict.faults.len());
     }
 }

@@ -1,4 +1,4 @@
-//! What operators do while buyers book: restarts, upgrades and replacements, one node after the other.
+//! Operator actions under load: rolling restarts, upgrades and replacements.
 
 use crate::check::broken;
 use crate::command;
@@ -58,7 +58,9 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         stage.was_calm(Instant::now())?;
         let node_id = stage.cluster.as_member(index).id;
         let lead = stage.operator.transfer_leader(TransferLeaderRequest { node_id }).await;
-        lead.map_err(|error| broken(format!("node {node_id} could not be given the lead: {error}")))?;
+        lead.map_err(|error| {
+            broken(format!("leadership could not be transferred to node {node_id}: {error}"))
+        })?;
         stage.operator.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
         use_former_cli(run, &mut stage, index).await?;
     }
@@ -83,7 +85,7 @@ async fn use_former_cli(run: &Run, stage: &mut Stage, round: usize) -> anyhow::R
     stage
         .account
         .notes
-        .push(format!("the former command booked and listed {id} with {upgraded} nodes upgraded"));
+        .push(format!("the previous CLI booked and listed {id} with {upgraded} nodes upgraded"));
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! The end of a cluster, and how its alliance begins again in another one.
+//! Disaster recovery: a cluster is lost, and its alliance is restored into a new one.
 
 use crate::check::broken;
 use crate::operate::join;
@@ -66,10 +66,10 @@ pub(crate) async fn from_one_node(run: &Run) -> anyhow::Result<Account> {
         let level = stage.cluster.wait_until_level(LEVEL_WITHIN).await;
         level.map_err(|error| broken(format!("{error:#}")))?;
         let left = run.folder.join(format!("{round}-left.backup"));
-        let left = left.to_str().context("a folder's name that is no text")?;
+        let left = left.to_str().context("a folder name is not UTF-8")?;
         let running = stage.cluster.perform(SURVIVOR, &["salvage", left]).await?;
         if running.status.success() {
-            return Err(broken("a node that runs was salvaged"));
+            return Err(broken("a running node was salvaged"));
         }
         lose(&mut stage, &[0, 1]).await?;
         stage.cluster.kill_node(SURVIVOR).await?;
@@ -96,7 +96,7 @@ async fn go_on(stage: &mut Stage, cluster_id: &str, backup: &Path) -> anyhow::Re
     restore(stage, backup).await?;
     stage.cluster.start_node(0)?;
     let led = stage.cluster.wait_for_leader(LEVEL_WITHIN).await;
-    led.map_err(|error| broken(format!("a restored node does not lead: {error:#}")))?;
+    led.map_err(|error| broken(format!("a restored node did not become the leader: {error:#}")))?;
     for index in 1..NODES {
         stage.cluster.start_node(index)?;
         join(stage, index).await?;
@@ -111,7 +111,7 @@ async fn go_on(stage: &mut Stage, cluster_id: &str, backup: &Path) -> anyhow::Re
 }
 
 async fn restore(stage: &Stage, backup: &Path) -> anyhow::Result<String> {
-    let backup = backup.to_str().context("a folder's name that is no text")?;
+    let backup = backup.to_str().context("a folder name is not UTF-8")?;
     succeeded(stage.cluster.perform(0, &["restore", backup, "--reason", REASON]).await?)
 }
 
@@ -143,7 +143,7 @@ fn number_after(words: &str, told: &str) -> anyhow::Result<u64> {
 
 async fn back_up(operator: &Client, to: &Path) -> anyhow::Result<()> {
     let failed = |error| broken(format!("a backup could not be taken: {error}"));
-    let mut file = std::fs::File::create_new(to).context("making a backup's file")?;
+    let mut file = std::fs::File::create_new(to).context("creating a backup file")?;
     let mut backup = operator.backup(BackupRequest::default()).await.map_err(failed)?;
     while let Some(bytes) = backup.next().await.map_err(failed)? {
         std::io::Write::write_all(&mut file, &bytes)?;

@@ -1,4 +1,4 @@
-//! What a scenario plays on: a cluster with an alliance in it, buyers at work, and the account of how long
+//! A scenario's fixture: a cluster with an alliance, buyers at work, and the record of how long
 //! whatever happened kept them waiting.
 
 use crate::args::{Args, Plant};
@@ -209,7 +209,7 @@ impl Stage {
         let principal =
             Principal { id: name.to_owned(), role: Role::Buyer.into(), expires_at_s, revoked: false };
         let request = PutPrincipalRequest { principal: Some(principal), ..Default::default() };
-        Ok(self.operator.put_principal(request).await.context("making a buyer's token")?.token)
+        Ok(self.operator.put_principal(request).await.context("creating a buyer's token")?.token)
     }
 
     /// What the buyers were told so far.
@@ -304,7 +304,7 @@ impl Stage {
         let began = Instant::now();
         while self.book().newest().is_some() && !self.reads_freshly(index, READ_PATIENCE).await? {
             if began.elapsed() > ANSWERS_WITHIN {
-                return Err(broken(format!("node {} answers no fresh read", index + 1)));
+                return Err(broken(format!("node {} serves no linearizable read", index + 1)));
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }

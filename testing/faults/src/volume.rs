@@ -42,7 +42,7 @@ pub(crate) struct Volume {
 impl Volume {
     /// Makes one and mounts it in a new folder.
     pub(crate) fn create(mount: &Path) -> anyhow::Result<Self> {
-        fs::create_dir_all(mount).with_context(|| format!("making {}", mount.display()))?;
+        fs::create_dir_all(mount).with_context(|| format!("creating {}", mount.display()))?;
         let image = mount.with_extension("ext4");
         File::create(&image)?.set_len(BYTES)?;
         // An error makes it read-only; no room is set aside for root.

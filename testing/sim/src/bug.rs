@@ -1,44 +1,44 @@
-//! Known bugs, one of which can be planted in a simulation, to see that it is found.
+//! Known bugs that can be injected into a simulation, to prove that the checks find them.
 
 use clap::ValueEnum;
 use millpool_scheduler::consensus::disk::memory::Bug as DiskBug;
 
-/// A defect to plant.
+/// A bug to inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Bug {
-    /// The disk says that it has kept what it has not
+    /// The disk acknowledges an fsync without performing it
     SkipFsync,
     /// A vote does not survive a power loss
     ForgetVote,
-    /// Of a torn write the end is kept, and not the beginning
+    /// A torn write keeps its end instead of its beginning
     TearBackwards,
-    /// A follower that hears entries a second time drops those behind them
+    /// A follower that receives entries twice drops the later ones
     CutAtEcho,
-    /// A write is answered once it is on its way
+    /// A write is acknowledged before it is committed
     AnswerBeforeCommit,
-    /// A state from a snapshot does not know which requests are done
+    /// A state loaded from a snapshot lacks its idempotency records
     ApplyTwice,
-    /// A fresh read is answered from what the node knows
+    /// A linearizable read is served from the node's local state
     StaleRead,
-    /// A known request id is answered whatever is asked under it
+    /// A known request id gets its stored response whatever the body
     AnyBody,
-    /// An optimised plan is spoilt, and nobody checks it
+    /// An optimised plan is corrupted, and not checked
     UncheckedPlan,
-    /// An optimised plan is spoilt, and checked: this one is not to be found
+    /// An optimised plan is corrupted, but checked: no seed may fail
     SpoiltPlan,
-    /// An optimised plan has its work a day later, and nobody looks at promises
+    /// An optimised plan delays its work by a day, and promises are not checked
     DelayedPlan,
-    /// What is held since an even second cannot be confirmed, though nothing is in the way
+    /// Holds created at an even second cannot be confirmed
     RefuseToConfirm,
-    /// Watchers do not learn that a snapshot has taken changes away
+    /// Watchers are not notified of changes skipped by a snapshot
     DropWatchEvent,
-    /// The cluster goes on to a newer format before its last node is upgraded
+    /// The cluster moves to a newer format before its last node is upgraded
     RaiseEarly,
-    /// What is over is forgotten sooner than the policy says
+    /// Closed bookings are purged sooner than the policy allows
     ForgetTooSoon,
-    /// A plant that is heard again goes on to count as silent
+    /// A plant that is back online still counts as offline
     StaySilent,
-    /// Second operations are on no plant's list
+    /// Second operations are missing from dispatch lists
     ForgetWork,
 }
 

@@ -1,4 +1,4 @@
-//! What must hold at the end of a run, whatever broke: each check can refute a guarantee.
+//! End-of-run checks; each can refute a guarantee.
 //!
 //! The whole log is put together from the disks, and replayed through the pure state machine. Every answer carries
 //! the revision at which it was given, so it is compared with the replayed state at that very revision, and the order
@@ -51,7 +51,7 @@ impl Ending {
     pub fn of(world: &World, at: Duration) -> Result<Ending, NotEnded> {
         let yet = |why: &str| NotEnded::Yet(why.to_owned());
         let leader = world.leader().and_then(|leader| world.nodes[leader].handle.as_ref());
-        let leader = leader.ok_or_else(|| yet("nobody leads"))?;
+        let leader = leader.ok_or_else(|| yet("there is no leader"))?;
         let status = leader.status();
         let members: BTreeSet<u64> = status.members.iter().map(|member| member.node_id).collect();
         let view = leader.state();
@@ -105,10 +105,10 @@ fn has_come_through(plant: &Plant, id: &str, state: &State) -> Result<(), String
         Dispatch::open(&plant.data_dir, id, &Ground::Machine).map_err(|error| error.to_string())?;
     let (outbox, kept, plant) = (outbox.borrow(), dispatch.watch().borrow().clone(), PlantId::trusted(id));
     if outbox.acked_seq < outbox.last_seq {
-        return Err(format!("{id} has told of {}, not of {}", outbox.acked_seq, outbox.last_seq));
+        return Err(format!("{id} has reported {}, not {}", outbox.acked_seq, outbox.last_seq));
     }
     if let Some(since) = state.silences().get(&plant) {
-        return Err(format!("{id} is heard, and counts as silent since {since}"));
+        return Err(format!("{id} is connected, but counts as offline since {since}"));
     }
     let due = wire::agent::dispatch_list(state, &plant);
     if kept.list.as_ref().is_none_or(|list| list.items != [due.items, due.overtaken].concat()) {
@@ -180,7 +180,7 @@ pub fn everything(world: &World, ending: &Ending) -> Result<Summary, Vec<String>
     let operations = &world.history.operations;
     let replayed = replay(world, ending, &mut wrong);
     if replayed.state.hash() != ending.hash {
-        wrong.push("the replayed log gives another state than the nodes have".into());
+        wrong.push("the replayed log gives a different state than the nodes have".into());
     }
     in_real_time(operations, &mut wrong);
     undone_is_undone(&replayed, operations, &mut wrong);
@@ -221,7 +221,7 @@ fn asked(world: &World, replayed: &Replayed, wrong: &mut Vec<String>) {
                 == (command.verb, &command.by, command.asked_at_s)
         };
         if !recorded.as_ref().is_some_and(|recorded| same(recorded) && as_told(recorded)) {
-            wrong.push(format!("{session_id}: {command:?} was answered, and {recorded:?} is on record"));
+            wrong.push(format!("{session_id}: {command:?} was returned, but {recorded:?} is recorded"));
         }
     }
 }
@@ -347,7 +347,9 @@ impl Replayed {
                 Some(since) => since.map_or(i64::MIN, |since| since + keep_s),
             };
             if due > now {
-                wrong.push(format!("revision {revision}: {id} is forgotten at {now}, kept for {keep_s} s"));
+                wrong.push(format!(
+                    "revision {revision}: {id} is purged at {now}, with a retention of {keep_s} s"
+                ));
             }
             // A policy excuses no refusal from before it was set.
             self.forgotten.insert(*id, (revision, due.max(self.keeps_since_s)));
@@ -411,7 +413,7 @@ fn is_true(
     if let (Some(asked), Some(answered)) = (operation.call.booking(), booking)
         && asked != answered.id
     {
-        return Err(format!("booking {} was answered", answered.id));
+        return Err(format!("booking {} was acknowledged", answered.id));
     }
     if let Some(request_id) = operation.call.request_id() {
         let Some((request, result)) = reply else {
@@ -512,7 +514,7 @@ fn undone_is_undone(replayed: &Replayed, operations: &[Operation], wrong: &mut V
         let booked = id.and_then(|id| replayed.done.get(id)?.as_ref());
         // The id of another order is refused, and that order may well be booked.
         if undone && booked.is_some_and(|booked| is_asked(operation, booked)) {
-            wrong.push(format!("{}: and yet it was done", told(operation)));
+            wrong.push(format!("{}: but it was applied", told(operation)));
         }
     }
 }
@@ -562,7 +564,7 @@ fn refused_rightly(replayed: &Replayed, operations: &[Operation], wrong: &mut Ve
         if !is_right {
             let id = operation.call.booking();
             let changed = replayed.changes.values().flatten().filter(|booking| id == Some(&booking.id));
-            wrong.push(format!("{}; it stood {:?}", told(operation), changed.collect::<Vec<_>>()));
+            wrong.push(format!("{}; its status was {:?}", told(operation), changed.collect::<Vec<_>>()));
         }
     }
 }
@@ -609,7 +611,7 @@ fn watched(world: &World, replayed: &Replayed, wrong: &mut Vec<String>) {
         if due != seen {
             let at = due.iter().zip(&seen).take_while(|(due, seen)| due == seen).count();
             wrong.push(format!(
-                "{}: after {} to {} it should have been told {:?}, and was told {:?}",
+                "{}: after {} to {} it should have received {:?}, but received {:?}",
                 watched.who,
                 watched.after,
                 watched.until,
@@ -631,7 +633,7 @@ fn reported(plant: &Plant, id: &str, replayed: &Replayed, wrong: &mut Vec<String
     let happened: Result<Vec<Event>, Refusal> = happened.into_iter().map(wire::agent::read_event).collect();
     let happened = match happened {
         Ok(happened) => happened,
-        Err(refusal) => return wrong.push(format!("{id} has an event that nobody can read: {refusal}")),
+        Err(refusal) => return wrong.push(format!("{id} has an unreadable event: {refusal}")),
     };
     let reports: Vec<_> = replayed.reported.iter().filter(|((plant, _), _)| plant == id).collect();
     let none = Vec::new();

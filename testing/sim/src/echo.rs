@@ -1,4 +1,4 @@
-//! Messages of consensus that come twice, and out of their order.
+//! Duplicated and reordered consensus messages.
 //!
 //! TCP does neither within a connection, but Raft is to bear both. So what a node hears from its peers is kept, through its crashes
 //! too, and while it storms it hears some of it again: a moment later, or many terms. Clients' requests that were passed on have no

@@ -1,4 +1,4 @@
-//! What clients asked, when, and what they were answered.
+//! The history of client requests and responses.
 
 use millpool_cli::client::{ClientError, ErrorKind};
 use millpool_proto::v1;

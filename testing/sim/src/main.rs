@@ -39,29 +39,29 @@ const SEED_MAX: Duration = Duration::from_secs(120);
 /// The exit code where one did not end.
 const NOT_ENDED: u8 = 3;
 
-/// Simulates clusters under faults, one from each seed, and checks every answer against the log.
+/// Simulates one cluster under faults for each seed, and checks every response against the log.
 ///
-/// Exit codes: 0 all is well (with --bug: it was found), 1 a seed failed (with --bug: all passed), 2 usage, 3 a seed
-/// did not end, and none failed.
+/// Exit codes: 0 all seeds passed (with --bug: the bug was found), 1 a seed failed (with --bug: all passed), 2 usage
+/// error, 3 a seed timed out and none failed.
 #[derive(Parser)]
 #[command(name = "millpool-sim", version)]
 struct Arguments {
-    /// How many seeds
+    /// Number of seeds
     #[arg(long, default_value_t = 50)]
     seeds: u64,
-    /// The first of them
+    /// The first seed
     #[arg(long, default_value_t = 1)]
     from: u64,
-    /// One seed alone, with the tale of what happens
+    /// Run one seed, and print its event trace
     #[arg(long, conflicts_with_all = ["seeds", "from"])]
     seed: Option<u64>,
-    /// Says nothing but the outcome, and, of many, which seeds fail and why
+    /// Print only the outcome, and which seeds fail and why
     #[arg(long)]
     quiet: bool,
-    /// A defect to plant, which a seed must find
+    /// Inject a bug that a seed must find
     #[arg(long, value_enum)]
     bug: Option<Bug>,
-    /// Simulations at once
+    /// Simulations to run in parallel
     #[arg(long, default_value_t = std::thread::available_parallelism().map_or(1, usize::from))]
     at_once: usize,
 }

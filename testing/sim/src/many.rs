@@ -1,4 +1,4 @@
-//! One seed after another, each in a process of its own, and some at once.
+//! Seed sweeps: each seed runs in its own process, several in parallel.
 
 use crate::bug::Bug;
 use crate::{Arguments, NOT_ENDED};
@@ -61,7 +61,8 @@ pub fn run(arguments: &Arguments) -> ExitCode {
         let (took, calls, failed) = (began.elapsed().as_secs(), count(&tally.calls), violated + otherwise);
         let (silences, echoes) = (count(&tally.silences), count(&tally.echoes));
         println!(
-            "{ran} seeds in {took} s, {calls} calls done, {silences} silences, {echoes} echoes, {failed} seeds failed"
+            "{ran} seeds in {took} s, {calls} calls done, {silences} offline periods, {echoes} duplicated messages, \
+             {failed} seeds failed"
         );
         return ExitCode::from(if violated == 0 && is_same { clean } else { 1 });
     };
@@ -79,7 +80,7 @@ impl Tally {
         let bug = arguments.bug.map_or_else(String::new, |bug| format!(" --bug {}", bug.name()));
         let tell = |said: &str| {
             if !arguments.quiet || arguments.bug.is_none() {
-                println!("{said}\n  again: millpool-sim --seed {seed}{bug}");
+                println!("{said}\n  to reproduce: millpool-sim --seed {seed}{bug}");
             }
         };
         match ended {
@@ -120,7 +121,7 @@ impl Tally {
         match simulate(from, None) {
             Ended::Well(again) if again == *first => true,
             Ended::Well(again) | Ended::Violated(again) | Ended::Otherwise(again) => {
-                println!("seed {from} is not the same twice:\n  {first}\n  {again}");
+                println!("seed {from} is not deterministic:\n  {first}\n  {again}");
                 false
             }
         }
@@ -132,7 +133,7 @@ fn simulate(seed: u64, bug: Option<Bug>) -> Ended {
     let program = match std::env::current_exe() {
         Ok(program) => program,
         Err(error) => {
-            return Ended::Otherwise(format!("seed {seed}: this program is not to be found: {error}"));
+            return Ended::Otherwise(format!("seed {seed}: cannot find this program: {error}"));
         }
     };
     let mut command = Command::new(program);

@@ -80,7 +80,7 @@ impl Operator {
         let what = match act {
             0 | 1 => {
                 let request = v1::TransferLeaderRequest { node_id: 0 };
-                self.client.transfer_leader(request).await.map(|_| "leadership is handed over".to_owned())
+                self.client.transfer_leader(request).await.map(|_| "leadership is transferred".to_owned())
             }
             2 => {
                 let request = v1::TakeSnapshotRequest {};
@@ -91,7 +91,7 @@ impl Operator {
             5 => self.add().await,
             _ => self.remove().await,
         };
-        let told = what.unwrap_or_else(|error| format!("the operator's act failed: {error}"));
+        let told = what.unwrap_or_else(|error| format!("the operator's action failed: {error}"));
         self.world.borrow_mut().tell(turmoil::elapsed(), told);
     }
 
@@ -190,7 +190,7 @@ impl Operator {
         let began = turmoil::elapsed();
         let answered = self.client.put_policy(request).await.map(|answer| answer.header);
         self.note(request_id, began, &answered);
-        answered.map(|_| format!("what is over is known for {history_keep_s} s"))
+        answered.map(|_| format!("closed bookings are kept for {history_keep_s} s"))
     }
 
     fn note(&self, request_id: String, began: Duration, answered: &Result<Option<v1::Header>, ClientError>) {
@@ -218,7 +218,7 @@ impl Operator {
 
     async fn remove(&mut self) -> Result<String, ClientError> {
         if self.members.len() <= VOTERS_MIN {
-            return Ok("no node is to spare".into());
+            return Ok("no node can be spared".into());
         }
         let at = self.random.random_range(0..self.members.len());
         let node_id = self.members[at] as u64 + 1;

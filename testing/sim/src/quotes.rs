@@ -1,6 +1,5 @@
-//! What a leader quotes once everybody has been served again. Nothing is on its way then, so that its live plan is what it
-//! has applied, and a plan that is made anew of that gives the same quotes. Work that the live plan has kept, though it came
-//! to nothing, would be in every buyer's way, and no other answer would show it.
+//! Check of the leader's quotes after recovery. Nothing is in flight then, so a plan rebuilt from its applied state must give
+//! the same quotes as its live plan. No other response would reveal uncommitted work that the live plan has wrongly kept.
 
 use crate::buyer;
 use crate::world::Shared;

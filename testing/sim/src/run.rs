@@ -180,14 +180,16 @@ fn weather(
     }
     storm.step(sim, false);
     world.borrow_mut().healed = true;
-    world.borrow_mut().tell(sim.elapsed(), "all is healed");
+    world.borrow_mut().tell(sim.elapsed(), "all faults are healed");
     let healed = sim.elapsed();
     // A node that stops by itself even now is an answer, too: it is started again, and told of.
     while !step(sim)? {
         storm.step(sim, false);
         if sim.elapsed() > healed + SERVED_WITHIN {
             let waited = SERVED_WITHIN.as_secs();
-            return Err(wrong(format!("{waited} s after all was healed, not every client has been served")));
+            return Err(wrong(format!(
+                "{waited} s after all faults were healed, not every client has been served"
+            )));
         }
     }
     world.borrow_mut().tell(sim.elapsed(), "all clients have been served");
@@ -206,7 +208,7 @@ fn weather(
         if sim.elapsed() > served + AGREED_WITHIN {
             let waited = AGREED_WITHIN.as_secs();
             return Err(wrong(format!(
-                "{waited} s after all were served they do not know the same: {missing}"
+                "{waited} s after all clients were served, the hosts have not converged: {missing}"
             )));
         }
     }

@@ -1,4 +1,4 @@
-//! The faults: what breaks next, and when it is well again, from the seed.
+//! Fault injection: the seed decides what breaks next and when it recovers.
 
 use crate::buyer::{self, WATCHERS, watcher};
 use crate::node::{NO_SPACE, TORN};

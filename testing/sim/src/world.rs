@@ -1,5 +1,5 @@
-//! What the hosts of a simulation and the one who runs it share: each node's disk, and what it says of itself; the
-//! clocks; what clients have asked and been answered; and a tale of what happened.
+//! State shared by a simulation's hosts and its driver: each node's disk and status, the clocks, the clients' history and the
+//! event trace.
 
 use crate::echo::Heard;
 use crate::history::{Answer, Call, History, Operation};

@@ -70,8 +70,10 @@ impl State {
         let is_offline = |lot: &Booking| lot.steps.iter().any(|step| self.is_listed_in_silence(lot, step));
         let has_begun = |lot: &Booking| !lot.steps.iter().all(Step::is_planned) || self.may_have_begun(lot);
         let why = match whole.lots {
-            lots if lots.iter().any(|lot| has_begun(lot)) => "has begun, or is due to have begun",
-            lots if lots.iter().any(|lot| is_offline(lot)) => "is on the list of a plant that is offline",
+            lots if lots.iter().any(|lot| has_begun(lot)) => "has started, or is past its planned start",
+            lots if lots.iter().any(|lot| is_offline(lot)) => {
+                "is on the dispatch list of a plant that is offline"
+            }
             _ => return Ok(()),
         };
         let message = format!(
@@ -226,7 +228,7 @@ impl State {
             self.seat(&m.booking, m.operation, &m.machine, m.start)?;
             let station = self.station(&m.machine)?;
             if m.start < self.frozen_until(station).max(self.earliest_start(station)) {
-                return Err(conflict(format!("{} would get other work inside its frozen time", m.machine)));
+                return Err(conflict(format!("{} would get other work inside its freeze period", m.machine)));
             }
             machines.insert(m.machine.clone());
         }
@@ -288,7 +290,7 @@ impl State {
         let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(id))?;
         let Some(completes_at) = kept.or(whole.completes_at()) else {
             let message =
-                format!("{id} is being rescheduled after a disturbance; amend it once it has a place again");
+                format!("{id} is being rescheduled after a disturbance; amend it once it is scheduled again");
             return Err(Refusal::because(Reason::WrongStatus, message));
         };
         let by = self.promise_within(order, terms, whole.promise().price.total_fen(), Some(completes_at))?;

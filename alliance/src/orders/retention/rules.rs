@@ -94,7 +94,8 @@ impl State {
         if open < BOOKINGS_OPEN_MAX {
             return Ok(());
         }
-        let accepted = format!("fewer than {BOOKINGS_OPEN_MAX} in the alliance: cancel what is not wanted");
+        let accepted =
+            format!("fewer than {BOOKINGS_OPEN_MAX} in the alliance: cancel bookings that are not needed");
         Err(Refusal::invalid(Reason::TooManyBookings, "open bookings (count)", open, &accepted))
     }
 

@@ -1,4 +1,4 @@
-//! The canonical encoding behind the state hash and the size of remembered answers.
+//! The canonical encoding behind the state hash and the size of idempotency records.
 //!
 //! Coordinators of different releases compare state hashes and must refuse the same entries, so this encoding is part of
 //! every storage format. It depends neither on the compiler nor on the order in which fields and variants are declared.

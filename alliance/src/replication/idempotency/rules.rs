@@ -39,7 +39,7 @@ impl State {
             return Some(Ok((answer.reply.clone(), answer.revision)));
         }
         let accepted = match answer.reply {
-            Reply::Done => "a new request id: what was asked first under this one was refused, and stays so",
+            Reply::Done => "a new request id: the first request with this one was refused, and that is final",
             _ => "a new request id for a new request: this one was used with another body",
         };
         Some(Err(Refusal::invalid(Reason::RequestIdReused, "request_id", &request.id, accepted)))
@@ -64,8 +64,9 @@ impl State {
         let taken = self.keep_answer(asked, Arc::new(answer));
         if let Some(bytes) = taken.filter(|bytes| is_limited && *bytes > LARGE_BYTES_MAX) {
             let keep_s = self.policy.request_id_keep_s;
-            let accepted = format!("at most {LARGE_BYTES_MAX}; each goes {keep_s} s after its request");
-            let field = "large answers that are remembered for the caller (bytes)";
+            let accepted =
+                format!("at most {LARGE_BYTES_MAX}; each record expires {keep_s} s after its request");
+            let field = "large idempotency records of this caller (bytes)";
             return Err(Refusal::invalid(Reason::TooMuchRemembered, field, bytes, &accepted));
         }
         self.forget_answers(ANSWERS_MAX);

@@ -1,4 +1,4 @@
-//! How the state keeps remote sessions: who may open one, see it and ask in it, and when it ends.
+//! Rules for remote sessions: who may open one, see it and send commands in it, and when it ends.
 
 use super::{
     Asked, COMMANDS_MAX, Closed, INTERLOCKS_MAX, OVERTIME_S, Outcome, RemoteCommand, SESSIONS_MAX, Session,
@@ -109,7 +109,8 @@ impl State {
         if !is_operated && !is_superseded {
             return Ok(());
         }
-        let words = format!("other work is in hand on {machine}, until its plant tells that it is over");
+        let words =
+            format!("other work is in progress on {machine}; wait until its plant reports it finished");
         Err(Refusal::because(Reason::WrongStatus, words))
     }
 
@@ -188,7 +189,7 @@ impl State {
         if !self.sides(caller, &session).iter().any(|side| verb.sides().contains(side)) {
             let sides = verb.sides().iter().map(|side| match side {
                 Side::Holder => "the session's holder",
-                Side::Plant => "the member whose plant it is",
+                Side::Plant => "the member that owns the plant",
             });
             let accepted = sides.collect::<Vec<_>>().join(" or ");
             let value = format!("{verb:?} by {:?} {}", caller.role, caller.id).to_lowercase();
@@ -209,7 +210,7 @@ impl State {
             ));
         }
         if verb.sets_in_motion() && self.lent_until(&session.machine) <= self.now {
-            let words = format!("{} is down, or its member's own at this hour", session.machine);
+            let words = format!("{} is down, or is not lent at this time", session.machine);
             return Err(Refusal::because(Reason::WrongStatus, words));
         }
         let mut session = Session::clone(&session);

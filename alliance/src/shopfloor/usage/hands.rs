@@ -1,4 +1,4 @@
-//! What work was in hand, and since when, though it is told hours later: people write up their day in the evening.
+//! Attribution of past machine time to operations, for reports that arrive hours late.
 
 use super::{Counted, Operation, Stretch, UsageTracker, remembered};
 use crate::booking::Step;

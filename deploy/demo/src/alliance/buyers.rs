@@ -1,4 +1,4 @@
-//! Who buys: small firms with made-up names.
+//! The demo's buyers: small firms with made-up names.
 
 /// Ids of the demo's buyers.
 pub const BUYERS: [&str; 16] = [

@@ -1,4 +1,4 @@
-//! What is lent of a machine: the shifts of the week less the member's own work.
+//! A machine's lent time: the week's shifts less the member's own work.
 
 use super::{Blueprint, DAY_S, Hours, ZONE_OFFSET_S, happens, pick};
 use millpool_proto::v1::{Offer, Shift, Window};

@@ -1,4 +1,4 @@
-//! The demo alliance: who lends what, and who wants what made, drawn from one seed.
+//! The demo alliance: members, machines and orders, generated from one seed.
 //!
 //! The shape is that of the alliance that Millpool is modelled on: 23 companies within an hour of each
 //! other, about 60 machines in five classes, of whose shift hours 41 % are the members' own work. The same

@@ -1,4 +1,4 @@
-//! What buyers want made: short routes over the classes of machine, most of them possible.
+//! The demo's orders: short routes over the machine classes, most of them feasible.
 
 use super::{Alliance, BUYERS, DAY_S, FAMILIES, happens, pick};
 use millpool_proto::v1::{MachineClass, Objective, Operation, Order, Size};

@@ -1,4 +1,4 @@
-//! What the coordinators now show.
+//! The final state, as read from the coordinators.
 
 use millpool_cli::client::{Client, ClientError};
 use millpool_proto::v1::{

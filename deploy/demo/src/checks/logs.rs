@@ -1,4 +1,4 @@
-//! No process panicked, as its log tells.
+//! Check that no process logged a panic.
 
 use super::Fault;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! Whether everything that was said is so, once a run has ended.
+//! End-of-run checks of promises and invariants.
 //!
 //! - [`evidence`]: the bookings and the plan as the coordinators now show them, read at one revision.
 //! - [`said`]: every acknowledged booking is there, once, with the promise it was given or a better one.

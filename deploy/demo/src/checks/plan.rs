@@ -1,4 +1,4 @@
-//! The plan held against the rules of the contract, anew and without the coordinator's code: no overlap,
+//! Independent check of the plan against the API's rules, without the coordinator's code: no overlap,
 //! inside what is lent, on machines that can do it, each operation after the one before it and the way
 //! between.
 
@@ -11,9 +11,9 @@ use millpool_proto::v1::{
 use std::collections::BTreeMap;
 
 const OVERLAP: &str = "occupations of a machine do not overlap";
-const LENT: &str = "work stands inside what is lent";
+const LENT: &str = "work lies inside lent time";
 const ABLE: &str = "a machine can do its work";
-const LONG: &str = "work has the time that it takes";
+const LONG: &str = "work has enough time";
 const CHAIN: &str = "an operation follows the one before it";
 const SAME: &str = "plan and bookings agree";
 
@@ -193,7 +193,7 @@ fn lacks(order: &Order, operation: &Operation, machine: &Machine) -> Option<&'st
             "the setup family",
             operation.setup_family.is_empty() || machine.setup_families.contains(&operation.setup_family),
         ),
-        ("the buyer's leave", !order.excluded_plants.contains(&machine.plant_id)),
+        ("the buyer's permission", !order.excluded_plants.contains(&machine.plant_id)),
     ];
     checks.into_iter().find(|(_, met)| !met).map(|(lacks, _)| lacks)
 }
@@ -219,7 +219,7 @@ fn differences(plan: &GetPlanResponse, bookings: &[Booking]) -> Vec<Fault> {
     told.sort_unstable();
     let only = |these: &[Place], those: &[Place], whose: &str| -> Vec<Fault> {
         let missing = these.iter().filter(|place| those.binary_search(place).is_err());
-        missing.map(|place| Fault::new(SAME, format!("only {whose} knows {place:?}"))).collect()
+        missing.map(|place| Fault::new(SAME, format!("only {whose} has {place:?}"))).collect()
     };
     let mut faults = only(&planned, &told, "the plan");
     faults.extend(only(&told, &planned, "the booking"));

@@ -1,4 +1,4 @@
-//! How the promises stand: kept, at risk by a recorded disturbance, or broken without cause.
+//! Promise outcomes: kept, at risk from a recorded disturbance, or broken without cause.
 
 use super::Fault;
 use millpool_proto::v1::{Booking, BookingStatus};

@@ -7,10 +7,10 @@ use millpool_cli::client::{Client, ClientError, ErrorKind};
 use millpool_proto::v1::{Booking, BookingStatus};
 use std::collections::{BTreeMap, BTreeSet};
 
-const THERE: &str = "an acknowledged booking is there";
-const ONCE: &str = "a request is done once";
+const THERE: &str = "an acknowledged booking exists";
+const ONCE: &str = "a request is applied once";
 const PROMISE: &str = "a promise is never worsened";
-const STANDING: &str = "a booking stands as it was said";
+const STANDING: &str = "a booking has its acknowledged status";
 
 /// Repetitions on their way at once.
 const AT_ONCE: usize = 8;
@@ -38,7 +38,7 @@ fn one(told: &Told, booking: &Booking) -> Vec<Fault> {
     if booking.buyer != told.buyer
         || reference(booking) != told.request.order.as_ref().map(|o| o.reference.clone())
     {
-        faults.push(Fault::new(THERE, format!("{id} is another's now: {}", booking.buyer)));
+        faults.push(Fault::new(THERE, format!("{id} now has another buyer or order: {}", booking.buyer)));
     }
     let promise = booking.promise.clone().unwrap_or_default();
     if promise.by_s > told.promised_by_s || promise.by_s == 0 {
@@ -62,7 +62,7 @@ fn one(told: &Told, booking: &Booking) -> Vec<Fault> {
     };
     if !fits {
         let how =
-            format!("{id} was told to be {:?} and is {}", told.standing, booking.status().as_str_name());
+            format!("{id} was acknowledged as {:?} and is {}", told.standing, booking.status().as_str_name());
         faults.push(Fault::new(STANDING, how));
     }
     faults
@@ -95,8 +95,7 @@ fn doubled(told: &[Told], ledger: &Ledger, bookings: &[Booking]) -> Vec<Fault> {
         })
         .collect();
     for ((buyer, reference), ids) in orders.iter().filter(|(order, _)| !asked.contains(*order)) {
-        let how =
-            format!("{reference:?} of {buyer} was refused, or nobody asked for it, and there is {ids:?}");
+        let how = format!("{reference:?} of {buyer} was refused or never requested, but {ids:?} exists");
         faults.push(Fault::new(ONCE, how));
     }
     faults
@@ -122,17 +121,18 @@ fn again(told: &Told, answer: Result<Option<Booking>, ClientError>) -> Option<Fa
     match answer {
         Ok(Some(booking)) if booking.id == told.booking_id => {
             let by_s = booking.promise.map_or(0, |promise| promise.by_s);
-            let how = || format!("request {id} was promised {}, repeated it says {by_s}", told.promised_by_s);
+            let how =
+                || format!("request {id} was promised {}, but its retry says {by_s}", told.promised_by_s);
             (by_s != told.promised_by_s).then(|| Fault::new(ONCE, how()))
         }
         Ok(booking) => {
             let other = booking.map(|booking| booking.id).unwrap_or_default();
-            let how = format!("request {id} gave {}, repeated it gives {other:?}", told.booking_id);
+            let how = format!("request {id} gave {}, but its retry gives {other:?}", told.booking_id);
             Some(Fault::new(ONCE, how))
         }
         Err(error) => Some(Fault::new(
             ONCE,
-            format!("request {id} gave {}, repeated it fails: {error}", told.booking_id),
+            format!("request {id} gave {}, but its retry fails: {error}", told.booking_id),
         )),
     }
 }

@@ -47,7 +47,7 @@ fn entry_key(index: u64) -> [u8; 9] {
 fn entry_index(key: &[u8]) -> io::Result<u64> {
     let index = key.get(1..9).and_then(|bytes| bytes.try_into().ok()).map(u64::from_be_bytes);
     index.ok_or_else(|| {
-        io::Error::new(io::ErrorKind::InvalidData, "the log store has a key of a strange length")
+        io::Error::new(io::ErrorKind::InvalidData, "the log store has a key of an unexpected length")
     })
 }
 
@@ -75,10 +75,10 @@ impl FjallDisk {
             let place = folder.display();
             let then = match kind {
                 io::ErrorKind::StorageFull | io::ErrorKind::ReadOnlyFilesystem => {
-                    "Mend the disk, and start again".into()
+                    "Repair the disk, and start again".into()
                 }
                 io::ErrorKind::ResourceBusy => {
-                    "Stop that one first: a node that still runs, most likely".into()
+                    "Stop that process first; it is most likely a node that is still running".into()
                 }
                 _ => format!("If the disk is neither full nor read-only, it is damaged. {REPLACE}"),
             };
@@ -155,13 +155,15 @@ impl FjallDisk {
         let merging = move || {
             let before = keys.disk_space();
             match keys.major_compact() {
-                Ok(()) => tracing::info!(before, after = keys.disk_space(), "merged the log's tables, bytes"),
-                Err(error) => tracing::warn!(%error, "the log's tables cannot be merged; it is tried again"),
+                Ok(()) => {
+                    tracing::info!(before, after = keys.disk_space(), "compacted the log's tables, bytes")
+                }
+                Err(error) => tracing::warn!(%error, "the log's tables cannot be compacted; will retry"),
             }
             is_merging.store(false, Ordering::Release);
         };
         if let Err(error) = std::thread::Builder::new().name("log-merge".into()).spawn(merging) {
-            tracing::warn!(%error, "the log's tables cannot be merged; it is tried again");
+            tracing::warn!(%error, "the log's tables cannot be compacted; will retry");
             self.is_merging.store(false, Ordering::Release);
         }
     }

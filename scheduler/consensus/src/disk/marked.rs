@@ -1,4 +1,4 @@
-//! A log's disk that knows if it has lost what it had.
+//! The log's high-water mark, which detects a disk that has lost entries or a vote.
 //!
 //! A log store may take a journal whose rest it cannot read for one that ends there. After a crash in the middle of
 //! a write that is right. Where a byte has changed on the disk it is not: everything after it is gone without a
@@ -69,7 +69,7 @@ impl Mark {
         };
         let mark = Self::decode(&bytes);
         if mark.is_none() {
-            tracing::warn!("{} cannot be read: the log is taken for as long as it looks", path.display());
+            tracing::warn!("{} cannot be read, so a truncated log cannot be detected", path.display());
         }
         Ok(mark)
     }
@@ -199,7 +199,7 @@ impl Notes {
             }
             match self.note() {
                 Ok(mark) => noted = mark,
-                Err(e) => return tracing::error!("how far the log has got is no longer noted: {e}"),
+                Err(e) => return tracing::error!("the log's high-water mark is no longer recorded: {e}"),
             }
             // Syncs come by the thousand: most need no mark of their own.
             std::thread::sleep(NOTE_PAUSE);

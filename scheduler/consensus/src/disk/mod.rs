@@ -24,12 +24,11 @@ const LOG: &str = "log";
 const MARK: &str = "log.mark";
 const SNAPSHOTS: &str = "snapshots";
 /// What to do with a node whose disk has lost something.
-pub(super) const REPLACE: &str = "This node must not start: what it has lost may have been acknowledged. Keep its data \
-                                  folder, remove the node from its cluster, and add a new one under a new id";
+pub(super) const REPLACE: &str = "This node must not start: the lost data may have been acknowledged. Keep its data folder, \
+    remove the node from its cluster, and add a new one under a new id";
 /// What to do where a node may not read or write what is its own.
-pub(super) const CHOWN: &str = "Something in the data folder belongs to another user, perhaps because somebody has \
-                                started or restored this node as root. Give the whole folder to the service's user \
-                                (chown -R), and run everything on it as that user";
+pub(super) const CHOWN: &str = "A file in the data folder belongs to another user, perhaps because this node was started or \
+    restored as root. Give the whole folder to the service's user (chown -R), and run every command on it as that user";
 
 /// What is stored once, next to the entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -135,7 +134,7 @@ impl Offload {
             // Whoever asked may have gone.
             let _ = answer.send(work());
         })?;
-        answered.await.map_err(|_| io::Error::other("work aside has stumbled"))
+        answered.await.map_err(|_| io::Error::other("a background task panicked"))
     }
 }
 
@@ -199,7 +198,7 @@ fn make_private(folder: &Path) -> io::Result<()> {
         let is_missing = matches!(folder.try_exists(), Ok(false));
         match e.kind() {
             io::ErrorKind::PermissionDenied if is_missing => io::Error::other(format!(
-                "it does not exist, and cannot be made: {e}. Mount its disk, or make it for the service's user \
+                "it does not exist, and cannot be created: {e}. Mount its disk, or create it for the service's user \
                  (install -d -o USER -m 700 FOLDER)"
             )),
             _ => e,

@@ -1,4 +1,4 @@
-//! openraft's way to one peer: votes, the stream of appends, the handing over of leadership, snapshots.
+//! openraft's link to one peer: votes, the append stream, leadership transfer and snapshots.
 //!
 //! An append stream is one call for thousands of requests, so each request has a deadline of its own.
 
@@ -99,7 +99,7 @@ impl Link {
 }
 
 fn protocol(what: &str) -> RPCError<Types> {
-    RPCError::Network(NetworkError::from_string(format!("the peer's answer lacks {what}")))
+    RPCError::Network(NetworkError::from_string(format!("the peer's response lacks {what}")))
 }
 
 fn read_vote_response(response: pb::PeerVoteResponse) -> Result<VoteResponse<Types>, RPCError<Types>> {
@@ -206,7 +206,7 @@ fn read_append_response(
         Outcome::Matched(matched) => Ok(Ok(matched.last.as_ref().map(format::read_log_id))),
         Outcome::Conflict(conflict) => {
             let expected: LogId =
-                conflict.expected.as_ref().map(format::read_log_id).ok_or_else(|| protocol("a place"))?;
+                conflict.expected.as_ref().map(format::read_log_id).ok_or_else(|| protocol("a log id"))?;
             Ok(Err(StreamAppendError::Conflict(expected)))
         }
         Outcome::HigherVote(vote) => Ok(Err(StreamAppendError::HigherVote(format::read_vote(&vote)))),

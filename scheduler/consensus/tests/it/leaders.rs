@@ -111,7 +111,7 @@ async fn leadership_is_not_handed_to_a_dead_node() {
     cluster.kill(dead);
     tokio::time::sleep(Duration::from_millis(2200)).await;
     let refused = cluster.handle(leader).transfer_leader(Some(dead)).await;
-    assert_eq!(refused, Err(MembershipError::Refused(format!("node {dead} does not answer"))));
+    assert_eq!(refused, Err(MembershipError::Refused(format!("node {dead} does not respond"))));
     assert_eq!(cluster.leader().await, leader);
     let begun = Instant::now();
     let next = cluster.handle(leader).transfer_leader(None).await.expect("it moves");

@@ -70,7 +70,7 @@ async fn a_change_that_would_leave_no_majority_is_refused() {
     for sound in [wrong, leader] {
         let refused = handle.remove(sound).await.expect_err("the wrong one");
         assert!(matches!(refused, MembershipError::Refused(_)), "{refused}");
-        assert!(refused.to_string().contains(&format!("[{dead}] do not answer")), "{refused}");
+        assert!(refused.to_string().contains(&format!("[{dead}] do not respond")), "{refused}");
     }
     cluster.propose(2).await.expect("nothing has changed");
     cluster.handle(cluster.leader().await).remove(dead).await.expect("the right one");

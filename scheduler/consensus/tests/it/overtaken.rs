@@ -71,7 +71,7 @@ async fn a_read_does_not_wait_for_a_leader_that_has_a_successor() {
     }
     // Where the next one was known before it was asked, that one has answered.
     let read = read.await.expect("no panic").map_err(|e| e.to_string());
-    assert!(read.as_ref().map_or_else(|e| e.contains("leads now"), |_| true), "{read:?}");
+    assert!(read.as_ref().map_or_else(|e| e.contains("is now the leader"), |_| true), "{read:?}");
 }
 
 /// Restarts a node so that the others reach it, and it reaches each of them, by lines that can be held; and has it lead.

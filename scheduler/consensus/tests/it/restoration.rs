@@ -18,12 +18,12 @@ async fn a_state_that_knows_of_more_than_its_revision_is_damaged() {
     // The last entry need not be one of the state's own.
     assert!(read(7).is_ok() && read(9).is_ok());
     let refused = read(6).expect_err("it cannot have been taken there").to_string();
-    assert!(refused.contains("header is of revision 6, its state of 7"), "{refused}");
+    assert!(refused.contains("header has revision 6, but its state has 7"), "{refused}");
 
     let disk = MemoryDisk::new().storage(Offload::Inline);
     restore(&disk, &options(1), addresses("127.0.0.1:1"), &taken(6)).await.expect("it is empty");
     let refused = salvage(&disk, Ledger::default()).await.expect_err("it is the same").to_string();
-    assert!(refused.contains("header is of revision 6, its state of 7"), "{refused}");
+    assert!(refused.contains("header has revision 6, but its state has 7"), "{refused}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -52,7 +52,7 @@ impl Pool {
         if order.quantity > order.lot_size_max() {
             let most = order.lot_size_max();
             let message = format!(
-                "one lot can have {most} of these pieces at most, as an operation takes 30 days at most"
+                "one lot can have at most {most} of these pieces, because an operation may take at most 30 days"
             );
             return Err(Refusal::because(Reason::NoCapacity, message));
         }
@@ -427,7 +427,7 @@ fn nobody_can(state: &State, order: &Order, index: usize) -> Refusal {
     Refusal {
         field: format!("order.route[{index}].{}", first.map_or("class", |o| o.requirement)),
         value: first.map(|o| o.asked.clone()).unwrap_or_default(),
-        accepted: first.map(|o| format!("the best there is: {}", o.available)).unwrap_or_default(),
+        accepted: first.map(|o| format!("best available: {}", o.available)).unwrap_or_default(),
         obstacles: obstacles.clone(),
         ..Refusal::because(Reason::NoEligibleMachine, format!("operation {index} ({class}): {why}"))
     }

@@ -6,13 +6,15 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
-Settings come from the file given by --config, then the environment, then flags; the later wins.
+Settings come from the file given by --config, then the environment, then flags; later ones take precedence.
 
 Examples:
   millpool-scheduler --single
       one node on loopback; the operator's token is in ./millpool-data/operator.token
   millpool-scheduler --single --insecure-dev --data-dir ./data
-      the same, and everybody is who they say they are: to try things out
+      the same without authentication, for trying things out
+  millpool-scheduler --single --web-listen 127.0.0.1:7480
+      one node that also serves the web app and the HTTP API at http://127.0.0.1:7480
   millpool-scheduler --config /etc/millpool/scheduler.toml
       a node of a cluster
   millpool-scheduler restore monday.backup --reason 'disks failed' --config /etc/millpool/scheduler.toml \\
@@ -22,19 +24,23 @@ Examples:
       --public-listen 10.0.0.1:7400 --tls-cert node.pem --tls-key node.key --peer-ca peers-ca.pem \\
       --initial-cluster 1=10.0.0.1:7401/10.0.0.1:7400,2=10.0.0.2:7401/10.0.0.2:7400,3=10.0.0.3:7401/10.0.0.3:7400
 
-Exit codes: 0 stopped in good order, 1 the node failed and said why, 2 a setting is wrong,
-3 the data folder is damaged, another node's or user's, or has an entry that this version cannot
-apply, or another state than most nodes, 4 an address cannot be listened on.
+Exit codes:
+  0  clean shutdown
+  1  the node failed; the message gives the cause
+  2  a setting is invalid
+  3  the data folder is damaged, belongs to another node or user, has an entry that this version
+     cannot apply, or has a state that differs from the majority's
+  4  cannot listen on an address
 
-Health and metrics: http://METRICS_LISTEN/health and /metrics; gRPC health, and with a token
-reflection, on the public listener.";
+Health and metrics: http://METRICS_LISTEN/health and /metrics. The public listener also serves gRPC
+health and, with a token, reflection.";
 
 /// The command line. Every flag is also a setting of the file and of the environment.
 #[derive(Parser, Debug)]
 #[command(
     name = "millpool-scheduler",
     version,
-    about = "The coordinator of a Millpool alliance: books machine time, keeps the plan, answers plants' agents",
+    about = "The coordinator of a Millpool alliance: books machine time, keeps the plan and serves the plants' agents",
     after_help = AFTER_HELP
 )]
 pub struct Flags {
@@ -44,14 +50,14 @@ pub struct Flags {
     /// Check the settings and the files that they name, print the settings, and exit
     #[arg(long)]
     pub check_config: bool,
-    /// What to do instead of serving
+    /// An offline command to run instead of serving
     #[command(subcommand)]
     pub act: Option<Act>,
     #[command(flatten)]
     pub(super) settings: Settings,
 }
 
-/// What can be done with a data folder while no coordinator runs on it.
+/// Commands for a data folder that no coordinator is using.
 #[derive(Subcommand, Clone, Debug)]
 pub enum Act {
     /// Make this node the first of a new cluster, from a backup. Its data folder must be empty
@@ -59,32 +65,32 @@ pub enum Act {
     Restore {
         /// A backup, made by `millpool backup` or by `salvage`
         backup: PathBuf,
-        /// Why, in words; kept, and shown by `millpool status`
+        /// The reason for the restore; stored, and shown by `millpool status`
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
-    /// Write a backup of what the data folder of a lost cluster's node still has; nothing in it is lost by that
+    /// Write a backup from the data folder of a lost cluster's node; no data in the folder is lost
     #[command(after_help = SALVAGE_HELP)]
     Salvage {
-        /// The file to write; it must not be there yet
+        /// The file to write; it must not exist yet
         backup: PathBuf,
     },
 }
 
 const RESTORE_HELP: &str = "\
-The alliance goes on as it stood when the backup was taken; whatever was acknowledged later is gone. The new
-cluster needs another cluster_id than the old one had. Other nodes begin with empty data folders and are added.
-Run it as the service's user: a service cannot open what root has written.
+The alliance continues from the state in the backup; anything acknowledged later is lost. The new cluster needs a
+different cluster_id from the old one. Start the other nodes with empty data folders, and add them.
+Run it as the service's user: the service cannot open files that root has written.
 
 Example:
   sudo -u millpool millpool-scheduler restore /var/tmp/monday.backup --reason 'two halls flooded' \\
       --config /etc/millpool/scheduler.toml --cluster-id yangtze-2";
 
 const SALVAGE_HELP: &str = "\
-For when most coordinators are lost for good. Salvage every node that is left, restore the backup with the
-highest term, and among those the highest revision. Entries of which the node does not know whether they were
-acknowledged are taken in. Where a log cannot be read, its newest snapshot can be restored, as a backup can.
-Run it as the service's user: a service cannot open what root has written.
+Use this when a majority of coordinators is permanently lost. Salvage every remaining node, then restore the backup
+with the highest term, and among those the highest revision. Entries that may or may not have been acknowledged
+are included. If a log cannot be read, you can restore the node's newest snapshot like a backup.
+Run it as the service's user: the service cannot open files that root has written.
 
 Example:
   sudo -u millpool millpool-scheduler salvage /var/tmp/node-3.backup --config /etc/millpool/scheduler.toml";
@@ -111,13 +117,13 @@ macro_rules! settings {
 }
 
 settings! {
-    /// This node's id in the cluster, never used before [default: 1]
+    /// This node's id in the cluster; never reuse one [default: 1]
     node_id: u64 = "MILLPOOL_NODE_ID", "N";
     /// The cluster's name; nodes of another cluster are refused [default: millpool]
     cluster_id: String = "MILLPOOL_CLUSTER_ID", "NAME";
-    /// Where log and snapshots are kept [default: ./millpool-data]
+    /// Folder for the log and snapshots [default: ./millpool-data]
     data_dir: PathBuf = "MILLPOOL_DATA_DIR", "DIR";
-    /// Run a cluster of one: no peers' listener [default: false]
+    /// Run a single-node cluster, without a peer listener [default: false]
     single: bool = "MILLPOOL_SINGLE", "BOOL";
     /// The first members, ID=PEER_ADDRESS/PUBLIC_ADDRESS,...; used only on an empty data folder
     initial_cluster: String = "MILLPOOL_INITIAL_CLUSTER", "LIST";
@@ -160,42 +166,42 @@ settings! {
     public_address: String = "MILLPOOL_PUBLIC_ADDRESS", "HOST:PORT";
     /// Address at which other coordinators reach this node, if not the listener's
     peer_address: String = "MILLPOOL_PEER_ADDRESS", "HOST:PORT";
-    /// Development on loopback: no certificates, and a caller is who it says it is [default: false]
+    /// Development on loopback: no certificates, and callers are not authenticated [default: false]
     insecure_dev: bool = "MILLPOOL_INSECURE_DEV", "BOOL";
     /// This node's certificate chain, PEM
     tls_cert: PathBuf = "MILLPOOL_TLS_CERT", "FILE";
     /// Its private key, PEM
     tls_key: PathBuf = "MILLPOOL_TLS_KEY", "FILE";
-    /// The authority that signs the coordinators' certificates, PEM
+    /// Certificate authority (CA) that signs the coordinators' certificates, PEM
     peer_ca: PathBuf = "MILLPOOL_PEER_CA", "FILE";
     /// File that holds the first operator's token; read while no operator has access [default: with single,
-    /// DATA_DIR/operator.token, made if missing]
+    /// DATA_DIR/operator.token, created if missing]
     operator_token_file: PathBuf = "MILLPOOL_OPERATOR_TOKEN_FILE", "FILE";
     /// Pause between two optimisations of the plan, ms [default: 5000]
     optimise_every_ms: u64 = "MILLPOOL_OPTIMISE_EVERY_MS", "MS";
-    /// Time for one optimisation, ms; 0 switches them off [default: 5000]
+    /// Time limit of one optimisation, ms; 0 disables optimisation [default: 5000]
     optimise_for_ms: u64 = "MILLPOOL_OPTIMISE_FOR_MS", "MS";
-    /// Solver threads, at idle priority [default: cores less one, at least 1]
+    /// Solver threads, at idle priority [default: cores minus one, at least 1]
     solver_threads: usize = "MILLPOOL_SOLVER_THREADS", "N";
-    /// A plant whose agent has been away for so long counts as silent, s: what its machines do is unknown [default: 60]
+    /// Time without its agent after which a plant counts as offline and its machines' state as unknown, s [default: 60]
     silent_after_s: u64 = "MILLPOOL_SILENT_AFTER_S", "S";
     /// Log entries between two snapshots [default: 50000]
     snapshot_every: u64 = "MILLPOOL_SNAPSHOT_EVERY", "N";
-    /// Newest format of log and snapshots that this node takes part in; held at the former one during an upgrade, the
-    /// way back stays open [default: the newest there is]
+    /// Highest storage format this node accepts. Set it to the previous format during an upgrade to allow rollback
+    /// [default: latest]
     format_max: u32 = "MILLPOOL_FORMAT_MAX", "N";
-    /// Collector that meters are sent to by OTLP over gRPC, http://HOST:PORT or https://HOST:PORT [default: none]
+    /// Collector that receives metrics by OTLP over gRPC, http://HOST:PORT or https://HOST:PORT [default: none]
     otlp_endpoint: String = "MILLPOOL_OTLP_ENDPOINT", "URL";
-    /// Time between two exports to it, s [default: 10]
+    /// Interval between exports to the collector, s [default: 10]
     otlp_every_s: u64 = "MILLPOOL_OTLP_EVERY_S", "S";
-    /// The authority that signed its certificate, PEM; with https
+    /// Certificate authority (CA) of the collector's certificate, PEM; for https
     otlp_ca: PathBuf = "MILLPOOL_OTLP_CA", "FILE";
-    /// Demonstrations: how fast the alliance's clock runs [default: 1]
+    /// Demos only: speed factor of the alliance's clock [default: 1]
     clock_scale: i64 = "MILLPOOL_CLOCK_SCALE", "N";
-    /// Demonstrations: when the clock began to run fast, ms since the Unix epoch
+    /// Demos only: when the clock began to run fast, ms since the Unix epoch
     clock_epoch_ms: i64 = "MILLPOOL_CLOCK_EPOCH_MS", "MS";
-    /// What is logged, e.g. info or millpool_scheduler=debug [default: info, and warn of the libraries]
+    /// Log filter, e.g. info or millpool_scheduler=debug [default: info, and warn for libraries]
     log: String = "MILLPOOL_LOG", "FILTER";
-    /// How it is logged: text or json [default: text]
+    /// Log format: text or json [default: text]
     log_format: String = "MILLPOOL_LOG_FORMAT", "FORMAT";
 }

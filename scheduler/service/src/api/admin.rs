@@ -211,8 +211,7 @@ fn not_oneself(core: &Core, caller: &Caller, role: i32, id: &str) -> Result<(), 
     if core.access.insecure_dev || (role, id) != (wire::role(caller.role) as i32, caller.id.as_str()) {
         return Ok(());
     }
-    let accepted =
-        "another principal than the one that asks: put a second operator first, and ask with its token";
+    let accepted = "a principal other than the caller; create a second operator first, and use its token";
     Err(refused(&Refusal::invalid(Reason::NotAllowed, "principal.id", id, accepted)))
 }
 

@@ -1,4 +1,4 @@
-//! `AgentService`: one stream a plant's agent. Events go to the log in order, each once; the plant's
+//! `AgentService`: one stream per plant's agent. Events go to the log in order, each once; the plant's
 //! dispatch list comes back whenever it changes.
 
 use super::access::Standing;
@@ -68,7 +68,7 @@ impl Core {
         };
         let outcome = self.planner.execute(operator(), None, attach).await.map_err(failure)?;
         let Ok(Reply::Applied(applied_seq, _)) = outcome.result else {
-            return Err(Status::internal("an agent's command was answered with something else"));
+            return Err(Status::internal("unexpected reply to an agent's command"));
         };
         let backlog = hello.last_seq.saturating_sub(applied_seq);
         let v1::Hello { agent_id, version, .. } = &hello;
@@ -105,7 +105,7 @@ fn turned_away(refusal: &Refusal, hello: &v1::Hello, last: Option<&Agent>) -> St
         outbox = outbox_id,
         last_agent,
         last_outbox,
-        "an agent is refused: its plant has another one"
+        "agent refused: its plant already has one"
     );
     refused(refusal)
 }
@@ -121,7 +121,9 @@ async fn hello(incoming: &mut Streaming<v1::AgentMessage>) -> Result<v1::Hello, 
     let first = tokio::time::timeout(SILENCE_MAX, incoming.message()).await;
     match first.map_err(|_| Status::deadline_exceeded("no Hello in time"))?? {
         Some(v1::AgentMessage { body: Some(agent_message::Body::Hello(hello)) }) => Ok(hello),
-        _ => Err(failed(Code::InvalidArgument, reasons::OUT_OF_ORDER, "the first message is Hello", &[])),
+        _ => {
+            Err(failed(Code::InvalidArgument, reasons::OUT_OF_ORDER, "the first message must be Hello", &[]))
+        }
     }
 }
 
@@ -152,16 +154,16 @@ impl Core {
         if !unknown.is_empty() {
             metrics::counter!("millpool_machines_unknown_total").increment(unknown.len() as u64);
             tracing::warn!(%plant, agent = hello.agent_id, machines = ?unknown,
-                "the plant has no such machines, and reports on them are refused: put them into the registry, or correct \
-                 their ids in the agent's settings");
+                "the plant has no such machines, so reports on them are refused; register them, or correct their ids in the \
+                 agent's settings");
         }
         let is_named = |id: &MachineId| hello.machines.iter().any(|named| named.machine_id == id.as_str());
         let lent = state.stations().values().filter(|s| s.machine.plant == *plant && is_lent(s, state.now()));
         let unnamed: Vec<_> = lent.map(|s| s.id()).filter(|id| !is_named(id)).collect();
         if !unnamed.is_empty() {
             tracing::warn!(%plant, agent = hello.agent_id, machines = ?unnamed,
-                "the plant lends machines that its agent does not name, and nobody tells what becomes of the work on them: put \
-                 them into the agent's settings, or withdraw their offers");
+                "the plant lends machines that its agent does not list, so their work is not reported; add them to the \
+                 agent's settings, or withdraw their offers");
         }
         Ok(())
     }
@@ -177,7 +179,7 @@ impl Core {
                 Code::FailedPrecondition,
                 reasons::CLOCK_SKEW,
                 format!(
-                    "the agent's clock is {} s off the coordinator's; set it, e.g. by NTP",
+                    "the agent's clock differs from the coordinator's by {} s; correct it, e.g. with NTP",
                     off_ms / 1000
                 ),
                 &[
@@ -274,7 +276,7 @@ struct Unkept {
 impl Session {
     async fn run(mut self, mut incoming: Incoming, writer: Writer<v1::CoordinatorMessage>) {
         if let Err(Some(status)) = self.serve(&mut incoming, &writer).await {
-            tracing::info!(plant = %self.plant, caller = %self.caller.id, %status, "agent's session ends");
+            tracing::info!(plant = %self.plant, caller = %self.caller.id, %status, "agent disconnected");
             writer.end(status);
         }
     }
@@ -315,7 +317,7 @@ impl Session {
                     self.core.must_lead()?;
                     self.core.still_admits(&self.standing)?;
                     if self.seat.silence() > SILENCE_MAX {
-                        return Err(Some(Status::deadline_exceeded("no sign of life from the agent")));
+                        return Err(Some(Status::deadline_exceeded("no heartbeat from the agent")));
                     }
                     self.tell_unkept();
                     let beat =
@@ -434,7 +436,7 @@ impl Session {
         unkept.told = true;
         metrics::counter!("millpool_lists_unkept_total").increment(1);
         tracing::warn!(plant = %self.plant, revision = unkept.revision,
-            "the agent has not kept its dispatch list; the plant works on from an older one");
+            "the agent has not stored its dispatch list; the plant is working from an older one");
     }
 
     /// A list is kept. Where it is not the newest, the plant does keep lists, and has a while for the next.
@@ -468,7 +470,7 @@ impl Session {
             Some(agent_message::Body::Hello(_)) | None => Err(Some(failed(
                 Code::InvalidArgument,
                 reasons::OUT_OF_ORDER,
-                "after Hello come events, DispatchKept and heartbeats",
+                "only events, DispatchKept and heartbeats may follow Hello",
                 &[],
             ))),
         }
@@ -480,7 +482,7 @@ impl Session {
             let Some(agent_event::What::EvidenceGap(gap)) = &event.what else { continue };
             metrics::counter!("millpool_evidence_gaps_total").increment(1);
             tracing::warn!(plant = %self.plant, machine = event.machine_id, from_ms = gap.from_ms,
-                until_ms = gap.until_ms, reason = gap.reason, "a gap in the evidence");
+                until_ms = gap.until_ms, reason = gap.reason, "the agent reported a gap in a machine's telemetry");
         }
     }
 
@@ -508,7 +510,7 @@ impl Session {
         let outcome =
             self.core.planner.execute(operator(), None, command).await.map_err(|f| Some(failure(f)))?;
         let Ok(Reply::Applied(seq, refused)) = &outcome.result else {
-            return Err(Some(Status::internal("a report was answered with something else")));
+            return Err(Some(Status::internal("unexpected reply to a report")));
         };
         self.applied_seq = *seq;
         metrics::counter!("millpool_agent_events_total").increment(count);

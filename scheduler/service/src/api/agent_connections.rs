@@ -1,4 +1,4 @@
-//! The agents connected to this node, one a plant. Each is woken when something of its plant changes, and only then:
+//! Agent connections on this node, one per plant. Each is woken when something of its plant changes, and only then:
 //! with hundreds of agents that report every second, looking at every list after every entry would be most of the work.
 
 use super::Core;
@@ -138,7 +138,7 @@ impl AgentConnections {
                 Reason::AgentAlreadyConnected,
                 "agent_id",
                 &hello.agent_id,
-                &format!("one agent a plant; {} is connected for {plant}: stop it first", present.agent),
+                &format!("one agent per plant; {} is connected for {plant}: stop it first", present.agent),
             ));
         }
         if let Some(last) = last.filter(|last| last.outbox != hello.outbox_id) {
@@ -146,8 +146,8 @@ impl AgentConnections {
             if asked.elapsed() < self.kept_for {
                 let (Agent { agent, outbox, .. }, kept_s) = (last, self.kept_for.as_secs());
                 let accepted = format!(
-                    "{outbox}, with which {agent} served {plant} last; another is let in once it has asked for {kept_s} s, if \
-                     that one is not back by then"
+                    "{outbox}, which {agent} last used for {plant}; another outbox is admitted after it has retried for \
+                     {kept_s} s, unless that agent is back by then"
                 );
                 let (reason, given) = (Reason::AgentAlreadyConnected, &hello.outbox_id);
                 return Err(Refusal::invalid(reason, "outbox_id", given, &accepted));
@@ -268,7 +268,7 @@ impl AgentConnection {
             true => Failure::Refused(Refusal::because(
                 Reason::AgentAlreadyConnected,
                 format!(
-                    "the agent of {} has connected once more; if it has not, another one works with a copy of its data \
+                    "the agent of {} has reconnected; if it has not, a second agent is running with a copy of its data \
                      folder: stop that one",
                     self.plant
                 ),

@@ -250,7 +250,7 @@ fn read_seats(assignments: &[v1::Assignment], operations: usize) -> Result<Vec<(
             Reason::InvalidField,
             "option.assignments (count)",
             assignments.len(),
-            &format!("{operations}, one an operation of the route"),
+            &format!("{operations}, one per operation of the route"),
         ));
     }
     assignments.iter().map(|a| Ok((MachineId::parse(&a.machine_id)?, a.start_s))).collect()
@@ -264,8 +264,7 @@ fn booked(core: &Core, outcome: &Outcome) -> Result<(v1::Header, v1::Booking), S
 
 /// The booking that these are the lots of.
 pub(super) fn shown_lots(core: &Core, lots: &[Arc<Booking>]) -> Result<v1::Booking, Status> {
-    let whole = Whole::of(lots)
-        .ok_or_else(|| Status::internal("a booking's command was answered with something else"))?;
+    let whole = Whole::of(lots).ok_or_else(|| Status::internal("unexpected reply to a booking command"))?;
     Ok(core.consensus.look(|view| wire::whole(&view.state.0, whole)))
 }
 
@@ -362,5 +361,5 @@ pub(super) async fn list(
 }
 
 fn bad_token(token: &str) -> Refusal {
-    Refusal::invalid(Reason::InvalidField, "page.token", token, "a next_page_token as it was given")
+    Refusal::invalid(Reason::InvalidField, "page.token", token, "the next_page_token of an earlier response")
 }

@@ -63,7 +63,7 @@ pub(super) fn compacted(e: crate::watch::Compacted) -> Status {
     failed(
         Code::OutOfRange,
         reasons::COMPACTED,
-        format!("revisions before {oldest} are no longer kept; read the present state and watch from there"),
+        format!("revisions before {oldest} are no longer kept; read the current state and watch from there"),
         &[("compacted_revision", oldest.to_string())],
     )
 }

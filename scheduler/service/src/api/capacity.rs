@@ -91,7 +91,7 @@ fn shifts_of(state: &State, is_meant: impl Fn(&Machine) -> bool) -> Option<&Arc<
 }
 
 fn as_long_as(offer: &Offer) -> String {
-    format!("as long as offer {} with its shifts stands: withdraw it first", offer.id.plain())
+    format!("while offer {} has shifts: withdraw it first", offer.id.plain())
 }
 
 pub(super) async fn put_machine(

@@ -1,4 +1,4 @@
-//! Whose clock is wrong, where a plant's and this node's differ.
+//! Clock skew: decides whether a plant's clock or this node's is wrong.
 //!
 //! As a rule it is the plant's, whose agent is refused. Where most plants differ in the same way it is this node's own: it
 //! would hear none of them, and nothing could be booked while it leads. So another node is to lead.
@@ -58,10 +58,10 @@ impl Core {
             let behind_s = off_ms / 1000;
             tracing::error!(
                 behind_s,
-                "this node's clock is wrong, as most plants have it: set it, e.g. by NTP; another node is to lead"
+                "this node's clock is wrong according to most plants; correct it, e.g. with NTP. Transferring leadership"
             );
             if let Err(why) = consensus.transfer_leader(None).await {
-                tracing::error!(%why, "no other node leads instead: plants are refused, and nothing can be booked");
+                tracing::error!(%why, "leadership could not be transferred: plants are refused, and nothing can be booked");
             }
         });
     }

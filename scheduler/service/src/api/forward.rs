@@ -47,7 +47,7 @@ pub(super) fn read_response<A: Message + Default>(response: v1::ForwardResponse)
     match response.result {
         Some(Wire::Response(bytes)) => A::decode(bytes).map_err(|e| Status::internal(e.to_string())),
         Some(Wire::Error(e)) => Err(Status::with_details(Code::from(e.code), e.message, e.details)),
-        None => Err(Status::internal("the leader's answer is empty")),
+        None => Err(Status::internal("the leader's response is empty")),
     }
 }
 
@@ -80,7 +80,7 @@ impl Forward for Forwarded {
         let answer = match core {
             Some(core) => execute(core, request).await,
             None => {
-                Err(failed(Code::Unavailable, reasons::NO_LEADER, "the node starts, or has stopped", &[]))
+                Err(failed(Code::Unavailable, reasons::NO_LEADER, "the node is starting or has stopped", &[]))
             }
         };
         let result = match answer {

@@ -1,4 +1,4 @@
-//! What machines did with their time, taken together as asked.
+//! `PlanService.GetIndicators`: machine usage, aggregated by group and period.
 
 use super::Core;
 use super::capacity::sees_plant;
@@ -111,7 +111,7 @@ fn gather(
             }
         }
         if all.len() > INDICATORS_MAX {
-            let words = "fewer than 20,000: ask by plant, by day, or for a shorter time";
+            let words = "fewer than 20,000: group by plant or by day, or choose a shorter period";
             return Err(Refusal::invalid(Reason::InvalidField, "indicators (count)", all.len(), words));
         }
     }

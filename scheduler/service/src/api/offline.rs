@@ -1,5 +1,5 @@
-//! The leader notes which plants' agents are not heard, and which are heard again: what their machines do meanwhile
-//! nobody knows ([`millpool_alliance::offline`]).
+//! Offline detection: the leader records which plants' agents are offline or back online. The state of an offline plant's
+//! machines is unknown ([`millpool_alliance::offline`]).
 
 use super::agent_connections::{UNHEARD_MIN, Word};
 use super::{Core, operator};
@@ -99,11 +99,13 @@ impl Core {
         let command = Command::NoteSilence { plant: plant.clone(), since };
         match (self.planner.execute(operator(), None, command).await, since) {
             (Ok(_), Some(_)) => {
-                tracing::warn!(%plant, "nothing is heard of the plant's agent: what its machines do is unknown")
+                tracing::warn!(%plant, "the plant's agent is offline; the state of its machines is unknown")
             }
-            (Ok(_), None) => tracing::info!(%plant, "the plant's agent is heard again"),
+            (Ok(_), None) => tracing::info!(%plant, "the plant's agent is back online"),
             // It is looked at again.
-            (Err(failure), _) => tracing::info!(%plant, %failure, "a plant's silence could not be noted"),
+            (Err(failure), _) => {
+                tracing::info!(%plant, %failure, "a plant's offline state could not be recorded")
+            }
         }
     }
 }

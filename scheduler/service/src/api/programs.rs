@@ -1,7 +1,6 @@
-//! Programs on their way to a plant. A session's holder hands the content over in parts; it is kept in the leader's
-//! memory alone, held against its SHA-256, and fetched by the plant's agent once that has let a PUT pass. Nothing of it
-//! goes to the log: what is on record is the name, the hash and the length. A new leader has nothing of it, and whoever
-//! uploads begins again.
+//! NC program uploads. A session's holder sends the content in parts. It is kept only in the leader's memory, verified against
+//! its SHA-256, and fetched by the plant's agent once that has accepted a PUT. The log records only the name, the hash and the
+//! length. A new leader has no content, so the upload starts again.
 
 use super::Core;
 use super::status::refused;
@@ -111,15 +110,15 @@ fn make_room(held: &BTreeMap<SessionId, Upload>, holder: &PrincipalId, bytes: u6
         return Ok(());
     }
     let words = format!(
-        "programs of {own} bytes of yours, and of {all} in all, are on their way; with this one of {bytes} there would \
-         be more than {HOLDER_BYTES_MAX} of yours, or than {HELD_BYTES_MAX}; close sessions, or wait {} minutes",
+        "you have {own} bytes of programs in transit, of {all} in total; {bytes} more would exceed your limit of \
+         {HOLDER_BYTES_MAX} or the total limit of {HELD_BYTES_MAX}; close sessions, or wait {} minutes",
         KEPT.as_secs() / 60
     );
     Err(Refusal::because(Reason::TooManyHolds, words))
 }
 
 fn out_of_order(offset: u64, received: u64) -> Refusal {
-    let accepted = format!("{received}: so much of it has been received here");
+    let accepted = format!("{received}, the number of bytes received so far");
     Refusal::invalid(Reason::WrongStatus, "offset", offset, &accepted)
 }
 
@@ -150,7 +149,7 @@ impl Upload {
             return Err(out_of_order(part.offset, received));
         }
         if end > self.bytes {
-            let accepted = format!("parts of {} bytes in all", self.bytes);
+            let accepted = format!("parts of {} bytes in total", self.bytes);
             return Err(Refusal::invalid(Reason::InvalidField, "part", end, &accepted));
         }
         self.begun.extend_from_slice(part.content);
@@ -158,7 +157,7 @@ impl Upload {
         if end == self.bytes {
             let found = Sha256(std::mem::take(&mut self.hasher).finalize().into());
             if found != self.sha256 {
-                let accepted = format!("{found}, which is the SHA-256 of the content that came");
+                let accepted = format!("{found}, the SHA-256 of the received content");
                 return Err(Refusal::invalid(Reason::InvalidField, "program_sha256", self.sha256, &accepted));
             }
             self.whole = Some(std::mem::take(&mut self.begun).into());
@@ -244,7 +243,7 @@ pub(super) async fn fetch(
         return Err(refused(&Refusal::unknown("session_id", id)));
     }
     let part = core.programs.part(&id, &sha256, request.offset).ok_or_else(|| {
-        let words = "the program's content is not here (any more): it has to be uploaded again";
+        let words = "the program's content is not on this node; upload it again";
         refused(&Refusal::because(Reason::WrongStatus, words))
     })?;
     Ok(v1::FetchProgramResponse { part })

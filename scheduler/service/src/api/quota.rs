@@ -145,8 +145,8 @@ impl Quota {
 
 /// How an answer ends that there is no room for.
 fn untaken() -> HeaderMap {
-    let message = "it may have been done, but too many answers wait for this caller: take them, then ask again with the same \
-                   request id";
+    let message = "the request may have been applied, but this client has too many unread responses; read them, then retry \
+         with the same request id";
     let mut trailers = HeaderMap::new();
     // Only a text that is no header would fail.
     let _ = failed(Code::ResourceExhausted, reasons::OUTCOME_UNKNOWN, message, &[]).add_header(&mut trailers);

@@ -1,4 +1,4 @@
-//! `RemoteService`: sessions, and what is asked of machines in them.
+//! `RemoteService`: sessions and their commands.
 //!
 //! A command is put on record like every write; the session of the plant's agent ([`super::agent`]) passes it on, and
 //! what came of it comes back as one of the agent's events. So whoever asks waits for nothing but the state.
@@ -31,7 +31,7 @@ fn told(core: &Core, outcome: &Outcome) -> Result<(v1::Header, Option<Arc<Sessio
             let session = core.consensus.look(|view| view.state.0.sessions().get(id).cloned());
             Ok((core.header(outcome.revision), session, *nonce))
         }
-        _ => Err(Status::internal("a session's command was answered with something else")),
+        _ => Err(Status::internal("unexpected reply to a session command")),
     }
 }
 
@@ -105,7 +105,8 @@ pub(super) async fn operate(
 fn must_have_program(core: &Core, asked: &Asked) -> Result<(), Refusal> {
     match asked.sha256.filter(|_| asked.verb == Verb::Put) {
         Some(sha256) if !core.programs.has(&asked.session, &sha256, asked.bytes) => {
-            let accepted = "that of a program of this length that was uploaded in this session, to its end";
+            let accepted =
+                "the SHA-256 of a program of this length that was completely uploaded in this session";
             Err(Refusal::invalid(Reason::WrongStatus, "program_sha256", sha256, accepted))
         }
         _ => Ok(()),
@@ -141,7 +142,7 @@ pub(super) async fn list(
     let before = match request.page.as_ref().map_or("", |page| &page.token) {
         "" => None,
         token => Some(SessionId::parse(token).map_err(|_| {
-            let accepted = "a next_page_token as it was given";
+            let accepted = "the next_page_token of an earlier response";
             refused(&Refusal::invalid(Reason::InvalidField, "page.token", token, accepted))
         })?),
     };

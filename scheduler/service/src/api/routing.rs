@@ -106,7 +106,12 @@ impl Core {
                     () = succeeded => Err(status::failure(Failure::Unknown)),
                 }
             }
-            _ => Err(failed(Code::Unavailable, reasons::NO_LEADER, "nobody leads at the moment", &[])),
+            _ => Err(failed(
+                Code::Unavailable,
+                reasons::NO_LEADER,
+                "the cluster has no leader at the moment",
+                &[],
+            )),
         }
     }
 

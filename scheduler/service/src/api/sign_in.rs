@@ -158,7 +158,7 @@ impl Core {
         self.linearize().await?;
         let checked = holder(&self.applied())?.password_hash.clone();
         if !password::verify(&request.password, &checked).await? {
-            return Err(sign_in_failed("password", "the present password is wrong"));
+            return Err(sign_in_failed("password", "the current password is wrong"));
         }
         let password_hash = password::hash("new_password", &request.new_password).await?;
         self.change_person(|state| {

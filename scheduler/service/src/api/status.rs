@@ -94,7 +94,7 @@ pub fn refused(refusal: &Refusal) -> Status {
                     o.requirement,
                     format!("operation {}", o.operation),
                     format!(
-                        "asked: {}; the best there is: {}; excludes {} of {} machines",
+                        "requested: {}; best available: {}; excludes {} of {} machines",
                         o.asked, o.available, o.excluded, o.of_class
                     ),
                 )
@@ -133,23 +133,23 @@ pub fn failure(failure: Failure) -> Status {
             failed(
                 Code::Unavailable,
                 reasons::NOT_LEADER,
-                format!("this node does not lead; the leader is {address:?}"),
+                format!("this node is not the leader; the leader is {address:?}"),
                 &[("leader", address)],
             )
         }
         Failure::Overloaded => failed(
             Code::ResourceExhausted,
             reasons::OVERLOADED,
-            "more is asked than can be done; try again after the delay",
+            "the node is overloaded; retry after the delay",
             &[],
         ),
         Failure::Unknown => failed(
             Code::DeadlineExceeded,
             reasons::OUTCOME_UNKNOWN,
-            "it may or may not have been done: repeat it with the same request id",
+            "the request may or may not have been applied; retry it with the same request id",
             &[],
         ),
-        Failure::Stopped => failed(Code::Unavailable, reasons::STOPPING, "the node is going down", &[]),
+        Failure::Stopped => failed(Code::Unavailable, reasons::STOPPING, "the node is shutting down", &[]),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Server streams: a task writes, the client reads; a client that reads too slowly is dropped with a word.
+//! Server streams: a task writes, the client reads; a client that reads too slowly is dropped with an error.
 
 use super::quota::{Quota, Room};
 use super::status::{failed, reasons};

@@ -1,4 +1,4 @@
-//! What agents report, and what they are told to do.
+//! Protobuf mapping of agents' events and dispatch lists.
 
 use super::registry::{machine_state, power, read_machine_state, window};
 use super::{narrow, remote, required};

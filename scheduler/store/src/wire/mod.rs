@@ -1,4 +1,4 @@
-//! Between wire and business: protobuf messages to `alliance` types and back, one file a subject.
+//! Protobuf mapping: messages to `alliance` types and back, one file per subject.
 //!
 //! Reading checks form (ids, enumerations, presence) and names the field that is wrong; meaning is checked
 //! by `alliance` itself. The same functions serve the API, the log and the snapshots, so that there is one

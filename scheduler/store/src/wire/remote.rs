@@ -1,4 +1,4 @@
-//! Sessions of remote operation, and what is asked in them.
+//! Protobuf mapping of remote sessions and their commands.
 
 use super::registry::machine_state;
 use super::{narrow, required, unknown_enum};

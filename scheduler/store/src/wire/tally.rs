@@ -1,4 +1,4 @@
-//! What machines did with their time: as it is stored, and as indicators of ISO 22400-2.
+//! Protobuf mapping of machine usage: as it is stored, and as indicators of ISO 22400-2.
 
 use super::registry::{machine_state, read_machine_state, read_window, window};
 use millpool_alliance::line::MachineState;
@@ -70,7 +70,7 @@ pub fn read_account(a: pb::Account) -> Result<UsageTracker, Refusal> {
     let is_remembered_soundly = account.lately.len() <= STRETCHES_MAX
         && account.stretches().all(|(s, end)| s.since < end && times_are(s.since, end));
     if !is_lent_soundly || !is_remembered_soundly || !times_are(a.since_s, a.until_s) {
-        let words = format!("an account of {} makes no sense", a.machine_id);
+        let words = format!("the usage record of {} is invalid", a.machine_id);
         return Err(Refusal::because(Reason::InvalidField, words));
     }
     Ok(account)
@@ -120,7 +120,7 @@ pub fn read_tally(t: pb::Tally) -> Result<(TallyKey, Arc<Counted>), Refusal> {
     if !times_sound || !spent_sound || !counts_sound {
         return Err(Refusal::because(
             Reason::InvalidField,
-            format!("a tally of {} makes no sense", t.machine_id),
+            format!("the usage totals of {} are invalid", t.machine_id),
         ));
     }
     let spent = t.spent.iter().map(|s| {
