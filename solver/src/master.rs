@@ -6,6 +6,8 @@
 //! at a time, at the least cost (HiGHS, through good_lp). Setups are taken as they stood in the column's own plan, so
 //! what comes out is laid on the lines anew; a job that no longer fits is inserted again. It knows neither resources
 //! nor the makespan: what it gives is taken only where it turns out better.
+//!
+//! Columns come from cooled plans only, because the master's result would otherwise replace a hot plan and end its annealing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, mpsc};
@@ -21,7 +23,7 @@ use crate::{Fen, Fixed, Instance, Step, Tick};
 
 /// Columns that a pool keeps a job, the newest.
 const COLUMNS_MAX: usize = 10;
-/// Jobs that one master decides on; the others stay as they are.
+/// Jobs that one master decides on; the others stay as they are. With 100, HiGHS finds nothing within its time limit.
 const JOBS_MAX: usize = 40;
 /// How often these are put back in another order, for columns that go with what stays.
 const RECREATIONS: usize = 40;

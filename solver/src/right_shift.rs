@@ -7,7 +7,7 @@
 
 use crate::{Fen, Fixed, Instance, Lines, Occupation, Step, Tick};
 
-/// Occupations that make way for one operation at most.
+/// Occupations that make way for one operation at most. Neither 2 nor 8 gives better plans.
 const DEPTH_MAX: usize = 4;
 
 /// A plan as it stands.

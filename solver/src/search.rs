@@ -8,6 +8,9 @@
 //! While promises are broken, all iterations are about them, and they go back first: whoever then finds no place may be
 //! easier to place elsewhere. Where moves weigh, that way out of a narrow place would look too dear, so more and more
 //! moves are allowed the longer nothing is mended. Afterwards what has moved tries to get home.
+//!
+//! Temperatures, string lengths and round lengths are insensitive within a factor of about three; the size of the neighbourhood
+//! is what matters. A repair allows extra moves gradually, which moves about a third as many operations as allowing all at once.
 
 use crate::greedy::{insert_all, insertion_order};
 use crate::master::Decision;

@@ -63,7 +63,7 @@ impl State {
         self.take_person(&person.login);
         person.revision = self.revision;
         self.keep_person(Arc::new(person));
-        Ok(Reply::Done)
+        Ok(Reply::Stored)
     }
 
     fn check_person(&self, person: &Person) -> Result<(), Refusal> {
@@ -115,14 +115,14 @@ impl State {
     }
 
     pub(crate) fn remove_person(&mut self, login: &String) -> Result<Reply, Refusal> {
-        self.take_person(login).map(|_| Reply::Done).ok_or_else(|| Refusal::unknown("login", login))
+        self.take_person(login).map(|_| Reply::Stored).ok_or_else(|| Refusal::unknown("login", login))
     }
 
     pub(crate) fn put_buyer(&mut self, buyer: Buyer) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a buyer company")?;
         text("buyer.name", &buyer.name, 1, 100)?;
         self.buyers.put(buyer.id.clone(), Arc::new(buyer));
-        Ok(Reply::Done)
+        Ok(Reply::Stored)
     }
 
     /// Stores a person and indexes their credentials.

@@ -397,7 +397,7 @@ pub struct Disturbed {
 /// What was done.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Reply {
-    /// Nothing to tell.
+    /// No result. Under a request id it means that the request was refused for good, so no RPC may succeed with it.
     Done,
     /// The member as stored.
     Member(Arc<Member>),
@@ -425,6 +425,8 @@ pub enum Reply {
     Lots(Vec<Arc<Booking>>),
     /// What a planning command did.
     Planned(Arc<Planned>),
+    /// The change is stored, and there is nothing else to return.
+    Stored,
 }
 
 impl Reply {

@@ -27,7 +27,7 @@ impl State {
         if self.agents.get(&plant).is_none() {
             self.derive_state(&event.machine)?;
         }
-        Ok(Reply::Done)
+        Ok(Reply::Stored)
     }
 
     /// Refuses counts and times that are most likely typing errors.

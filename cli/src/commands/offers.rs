@@ -225,8 +225,8 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
     }
     if answer.plant_unheard {
         context.output.notice(format!(
-            "No agent has connected for this plant yet, so it will not receive work booked on {}. Start \
-             the agent before work is due.",
+            "No agent has connected for this plant yet, so work booked on {} must be reported in the web app. Start \
+             an agent to report it automatically.",
             offer.machine_id
         ))?;
     }

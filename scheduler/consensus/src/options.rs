@@ -20,7 +20,8 @@ pub struct Options {
     /// How often the leader says that it is there.
     pub heartbeat_interval: Duration,
     /// A follower that has heard nothing for the leader's lease, and then for a random time between
-    /// this and [`election_timeout_max`](Self::election_timeout_max), stands for election.
+    /// this and [`election_timeout_max`](Self::election_timeout_max), stands for election. The defaults cause no
+    /// spurious election at 1,024 clients beside the solver; shorter ones are untested.
     pub election_timeout_min: Duration,
     /// See [`election_timeout_min`](Self::election_timeout_min). Also the leader's lease: while a
     /// node has heard from its leader within it, it votes for nobody else. So a dead leader is

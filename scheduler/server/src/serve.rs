@@ -96,7 +96,7 @@ pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'stati
     run_with(config, &[], shutdown)
 }
 
-/// The same, with the web app's files.
+/// The same, with the web app's files. The future is boxed so that it compiles once, and not in every crate that awaits it.
 pub fn run_with(
     config: Config,
     files: Files,

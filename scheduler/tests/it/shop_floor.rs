@@ -19,6 +19,8 @@ async fn a_plant_reports_by_hand_until_the_booking_is_complete() {
     let (machine, shown) = (&list["list"]["items"][0]["machineId"], &list["jobs"][0]["order"]);
     assert_eq!(shown["details"]["deliveryAddress"], "北碚区\n1 号");
     assert!(shown["budgetFen"].is_null() && shown["excludedPlants"].is_null(), "{shown}");
+    let exported = plant.get("/tables/export/plan.csv?plant=p-1").await.bytes;
+    assert!(String::from_utf8_lossy(&exported).contains("steel"), "{exported:?}");
     assert_eq!(rival.rpc("ShopFloorService/GetJob", json!({ "bookingId": "b000001" })).await.status, 404);
 
     let report = async |who: &Http, id: &str, kind: &str, mut what: Value| {

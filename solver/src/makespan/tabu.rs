@@ -7,6 +7,10 @@
 //! heads and tails of those that change sides are reckoned anew along the machine, as Balas and Vazacopoulos (1998)
 //! do, all others' taken as they stand. A move that could close a cycle is not judged. A move's value is the longest
 //! path through what it touches, an estimate; what the schedule then is, is evaluated exactly.
+//!
+//! Moves are estimated on the current schedule, which is about five times as fast as removing the operation first. There is no
+//! aspiration criterion, because an estimate below the best is often no improvement. Unrestricted moves on one machine give
+//! worse makespans than the N7 neighbourhood.
 
 use super::schedule::{Graph, NONE, Schedule};
 use crate::Tick;

@@ -288,6 +288,7 @@ encode! {
         Catalogue(catalogue) = 50,
         Lots(lots) = 30,
         Planned(planned) = 40,
+        Stored = 60,
     }
 }
 

@@ -86,7 +86,11 @@ pub(crate) async fn list(
                     v1::GetPlanRequest { plant_id: options.plant.clone(), ..Default::default() },
                 )
                 .await?;
-            export::plan(&plan, &or_empty(api.bookings(false).await)?, &zone, file.language)
+            let mut bookings = or_empty(api.bookings(false).await)?;
+            if bookings.is_empty() && !options.plant.is_empty() {
+                bookings = or_empty(api.jobs(&options.plant).await)?;
+            }
+            export::plan(&plan, &bookings, &zone, file.language)
         }
         other => return Err(Error::invalid("file", other, "bookings, machines or plan")),
     };

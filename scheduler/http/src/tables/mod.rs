@@ -77,6 +77,19 @@ impl<'a> Api<'a> {
         Ok(self.app.backend.all(path::ListOffers, &self.metadata, request, split).await?)
     }
 
+    /// A plant's jobs as bookings, for a member, who may not list bookings.
+    async fn jobs(&self, plant: &str) -> Result<Vec<v1::Booking>> {
+        let request = v1::GetDispatchListRequest { plant_id: plant.to_owned(), consistency: None };
+        let response: v1::GetDispatchListResponse = self.call(path::GetDispatchList, request).await?;
+        let booking = |job: v1::Job| v1::Booking {
+            id: job.booking_id.split('-').next().unwrap_or_default().to_owned(),
+            buyer: job.buyer_id,
+            order: job.order,
+            ..Default::default()
+        };
+        Ok(response.jobs.into_iter().map(booking).collect())
+    }
+
     async fn bookings(&self, own_only: bool) -> Result<Vec<v1::Booking>> {
         let request = |page| v1::ListBookingsRequest { own_only, page, ..Default::default() };
         let split = |response: v1::ListBookingsResponse| (response.bookings, response.next_page_token);

@@ -406,6 +406,7 @@ fn read_step(s: pb::Step) -> Result<Step, Refusal> {
 fn answer(key: &AnswerKey, a: &Answer) -> pb::Answer {
     use pb::answer::Reply as Wire;
     let reply = match &a.reply {
+        Reply::Stored => Wire::Stored(pb::Tick {}),
         Reply::Done => Wire::Done(pb::Tick {}),
         Reply::Member(m) => Wire::Member(registry::member(m)),
         Reply::Plant(p) => Wire::Plant(registry::plant(p)),
@@ -462,6 +463,7 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
     use pb::answer::Reply as Wire;
     let request = required("answer.request", a.request)?;
     let reply = match required("answer.reply", a.reply)? {
+        Wire::Stored(_) => Reply::Stored,
         Wire::Done(_) => Reply::Done,
         Wire::Member(m) => Reply::Member(Arc::new(registry::read_member(m)?)),
         Wire::Plant(p) => Reply::Plant(Arc::new(registry::read_plant(p)?)),
