@@ -14,6 +14,7 @@ export const SERIES_COLORS: string[] = [COLORS.primary, '#2f9e6b', '#e0982b', '#
 export const theme: ThemeConfig = {
   token: {
     colorPrimary: COLORS.primary,
+    colorPrimaryHover: '#1d6cba',
     colorPrimaryBg: '#eaf3fc',
     colorInfo: COLORS.primary,
     colorInfoBg: '#eaf3fc',
