@@ -2,7 +2,7 @@ import { DeleteOutlined, PlusOutlined } from '@ant-design/icons';
 import { Button, Checkbox, Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
-import { required } from '../common/fields';
+import { required, rule } from '../common/fields';
 import { DAY_SHIFT, weekdayName, WEEKDAYS } from './shifts';
 
 /** A list of `ShiftValues`, as `shifts`. It cannot be made shorter than `fewest`. */
@@ -16,7 +16,7 @@ export function ShiftsField({ fewest = 0 }: { fewest?: number }): ReactNode {
             <div key={key} className="shift-row" role="group" aria-label={t(`Shift ${name + 1}`, `班次 ${name + 1}`)}>
               <Form.Item
                 name={[name, 'weekdays']}
-                rules={[{ required: true, message: t('Choose at least one day.', '请至少选择一天。') }]}
+                rules={[rule((days) => days.length === 0 && t('Choose at least one day.', '请至少选择一天。'))]}
               >
                 <Checkbox.Group options={WEEKDAYS.map((value) => ({ value, label: weekdayName(t, value) }))} />
               </Form.Item>

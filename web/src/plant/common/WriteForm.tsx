@@ -1,3 +1,4 @@
+import { CheckOutlined } from '@ant-design/icons';
 import { Button, Form, type FormInstance } from 'antd';
 import { type ReactNode, useState } from 'react';
 import type { Problem } from '../../api/problem';
@@ -81,6 +82,8 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
           type="primary"
           htmlType="submit"
           danger={props.isDangerous || displaced > 0}
+          // Without an icon, antd animates its spinner, which can stay in the button's name after a quick refusal.
+          icon={<CheckOutlined aria-hidden />}
           loading={write.pending}
           disabled={Boolean(preview?.isEnabled && !preview.data)}
         >

@@ -14,6 +14,8 @@ const LAYOUT = { legend: { top: 0 }, grid: { top: 56, left: 8, right: 20, bottom
 const USE_COLORS = ['#0b5cad', '#7db2e6', '#e0982b', '#d9dfe7'];
 /** The table has the rest. */
 const BARS_MAX = 40;
+/** One outlier must not flatten the other values. */
+const SHARE_MAX = 1.2;
 
 export function HoursChart({ title, rows }: { title: string; rows: Row[] }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -23,7 +25,7 @@ export function HoursChart({ title, rows }: { title: string; rows: Row[] }): Rea
     color: USE_COLORS,
     tooltip: { valueFormatter: (hours: number) => `${format.number(hours, 1)} ${t('h', '小时')}` },
     xAxis: { type: 'category', data: rows.map(({ name }) => name) },
-    yAxis: { type: 'value' },
+    yAxis: { type: 'value', minInterval: 1 },
     series: uses.map((name, use) => ({
       name,
       type: 'bar',
@@ -48,7 +50,7 @@ export function SharesChart({ title, rows, kind }: { title: string; rows: Row[];
   const shares = {
     type: 'value',
     min: 0,
-    max: ({ max }: { max: number }) => (max > 1 ? null : 1),
+    max: ({ max }: { max: number }) => (max > 1 ? SHARE_MAX : 1),
     axisLabel: { formatter: (share: number) => format.percent(share), hideOverlap: true },
   };
   const option = {

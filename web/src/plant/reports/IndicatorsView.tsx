@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { Segmented } from 'antd';
+import { Alert, Segmented } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { listAll } from '../../api/client';
 import { IndicatorGrain, IndicatorGroup, type Indicators } from '../../gen/millpool/v1/plan_pb';
@@ -63,7 +63,11 @@ function Headline({ total }: { total: Indicators }): ReactNode {
   const energyKwh = Number(total.energyMeasuredWh + total.energyModelledWh) / 1000;
   const shares = measures(t).filter(({ key }) => key !== 'availability' && key !== 'effectiveness');
   const figures = [
-    ...shares.map(({ key, name, short }) => [name, format.percent(total[key]), short]),
+    ...shares.map(({ key, name, short }) => [
+      name,
+      (total[key] ?? 0) > 1 ? '> 100%' : format.percent(total[key]),
+      short,
+    ]),
     [
       t('Good pieces', '合格件数'),
       format.number(total.piecesGood),
@@ -157,6 +161,16 @@ export default function IndicatorsView({ plantId, group, zone = browserZone }: P
     return (
       <>
         <Headline total={total} />
+        {(total.oee ?? 0) > 1 && (
+          <Alert
+            type="info"
+            showIcon
+            title={t(
+              'More work was reported as finished than fits into the lent time of this period, so OEE says little. Choose a longer period, and report starts and finishes when they happen.',
+              '该时段报完工的定额工时超过了共享时间，OEE 暂无参考意义。请选择更长的统计周期，并及时报开工、完工。',
+            )}
+          />
+        )}
         <div className="report-pair">
           <SharesChart kind="line" title={t('Efficiency by day', '每日效率')} rows={dayRows} />
           <HoursChart title={t('Use of lent hours by day', '每日共享工时构成')} rows={dayRows} />

@@ -34,7 +34,11 @@ export function piecesSoFar({ item, job }: Task): number {
 /** A queue for every machine; those with work, or that are down, come first. */
 export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListResponse): Queue[] {
   const jobOf = new Map(jobs.map((job) => [job.bookingId, job]));
-  const tasks = [...(list?.overtaken ?? []), ...(list?.items ?? [])].map((item) => ({
+  const listed = list?.items ?? [];
+  // The server moves overtaken work to its own list only later. Until then a machine has several running items.
+  const lastBegun = new Map(listed.filter(({ running }) => running).map((item) => [item.machineId, item]));
+  const items = listed.map((item) => ({ ...item, overtaken: item.running && lastBegun.get(item.machineId) !== item }));
+  const tasks = [...(list?.overtaken ?? []), ...items].map((item) => ({
     item,
     job: jobOf.get(item.bookingId),
   }));
