@@ -114,7 +114,9 @@ test('five wrong passwords throttle the right one', async ({ page }) => {
   const login = await addBuyer('throttled');
   await page.goto(`${cluster.url}/sign-in`);
   for (let attempt = 1; attempt <= 5; attempt++) {
+    const refusal = page.waitForResponse('**/auth/sign-in');
     await signIn(page, login, `wrong password ${attempt}`);
+    expect((await refusal).status()).toBe(401);
     await expect(page.getByLabel('Password', { exact: true })).toHaveAttribute('aria-invalid', 'true');
     await expect(page.getByRole('button', { name: 'Sign in', exact: true })).toBeVisible();
   }

@@ -7,7 +7,7 @@ import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
 import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { choose, describePart, signIn } from './support/buyer';
 import { Cluster } from './support/cluster';
-import { addPerson, addPlant, book, id, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
+import { addPerson, addPlant, book, id, inDays, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
 import { audit, expect, test } from './support/test';
 
 let cluster: Cluster;
@@ -134,7 +134,7 @@ test('an option that another buyer took is replaced, not booked', async ({ page 
   const rival = { ...route[0], runSPerPiece: 3600 };
   await book(cluster, await tokenOf(cluster, 'buyer@nanan.example'), {
     route: [rival],
-    dueS: BigInt(Math.round(Date.now() / 1000)),
+    dueS: inDays(0),
   });
   await page.getByRole('button', { name: 'Book for' }).click();
   await expect(page.getByText('That option is no longer available')).toBeVisible();
@@ -195,7 +195,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   });
   await openAs(page, cluster, buyer.login, '/orders');
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Confirmed');
-  await report(booking, { case: 'down', value: { reason: '主轴故障' } });
+  await report(booking, { case: 'down', value: { reason: '主轴故障', expectedUntilS: inDays(10) } });
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('At risk');
   await audit(page, 'orders');
   await page.getByLabel('Search by number').fill('ｐｏ-2688');

@@ -115,7 +115,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
       open
       title={t('Amend order', '修改订单')}
       width={600}
-      style={{ top: 32 }}
+      className="draft-dialog"
       mask={{ closable: false }}
       footer={footer}
       onCancel={onClose}

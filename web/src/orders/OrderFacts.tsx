@@ -6,7 +6,7 @@ import { useT } from '../i18n';
 import { fileSize } from '../lib/bytes';
 import { useFormat } from '../lib/format';
 import { type Fact, Facts } from '../ui/Facts';
-import { usePlants } from './api';
+import { useBuyerName, usePlants } from './api';
 import { usePermissions } from './permissions';
 import { PriceFacts } from './PriceFacts';
 
@@ -14,6 +14,7 @@ import { PriceFacts } from './PriceFacts';
 export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
   const { isBuyer, mayAct } = usePermissions();
+  const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
   const order = booking.order!;
   const { size, details } = order;
   const delivery: Fact[] = [
@@ -28,7 +29,7 @@ export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
         <h2>{t('Part', '零件')}</h2>
         <Facts
           items={[
-            [t('Buyer', '需求方'), !isBuyer && booking.buyer],
+            [t('Buyer', '需求方'), buyerName],
             [t('Material', '材料'), names.materialName(order.material)],
             [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
             [t('Stock', '毛坯尺寸'), size && `${size.xMm} × ${size.yMm} × ${size.zMm} mm`],

@@ -16,6 +16,7 @@ function AssignmentLine({ booking, assignment }: { booking: Booking; assignment:
   const { isBuyer } = usePermissions();
   const { state, subLot, piecesGood, piecesScrapped } = assignment;
   const quantity = assignment.subLotQuantity || booking.order!.quantity;
+  const [start, end] = [assignment.startedAtS || assignment.startS, assignment.finishedAtS || assignment.endS];
   const status = {
     [OperationState.PLANNED]: <Pill>{t('Planned', '待加工')}</Pill>,
     [OperationState.RUNNING]: <Pill tone="info">{t('Running', '加工中')}</Pill>,
@@ -44,8 +45,7 @@ function AssignmentLine({ booking, assignment }: { booking: Booking; assignment:
         />
       )}
       <div className="muted">
-        {format.dateTime(assignment.startedAtS || assignment.startS)} –{' '}
-        {format.dateTime(assignment.finishedAtS || assignment.endS)}
+        {format.dateTime(start)} – {format.date(start) === format.date(end) ? format.time(end) : format.dateTime(end)}
       </div>
       {mayOperate && <OpenSessionButton bookingId={booking.id} assignment={assignment} />}
     </div>

@@ -2,9 +2,11 @@ import { useQuery } from '@tanstack/react-query';
 import { clientOf, listAll } from '../api/client';
 import { BookingService } from '../gen/millpool/v1/booking_pb';
 import { CapacityService, type Plant } from '../gen/millpool/v1/capacity_pb';
+import { PeopleService } from '../gen/millpool/v1/people_pb';
 
 export const bookingService = clientOf(BookingService);
 const capacityService = clientOf(CapacityService);
+const peopleService = clientOf(PeopleService);
 
 /** The plants that the caller may see, and the name of one; an unknown id stands for itself. */
 export function usePlants(): { plants: Plant[]; plantName: (id: string) => string } {
@@ -33,4 +35,19 @@ export function useMachineName(): (id: string) => string {
     staleTime: 300_000,
   });
   return (id) => data?.get(id) || id;
+}
+
+/** A buyer company's name, for operators and auditors; undefined for no id. */
+export function useBuyerName(id: string | undefined): string | undefined {
+  const { data } = useQuery({
+    queryKey: ['names', 'buyers'],
+    queryFn: () =>
+      listAll(
+        (page) => peopleService.listBuyers({ page }),
+        (response) => response.buyers,
+      ),
+    enabled: id !== undefined,
+    staleTime: 60_000,
+  });
+  return data?.find((buyer) => buyer.id === id)?.name || id;
 }

@@ -1,5 +1,5 @@
 import { UserOutlined } from '@ant-design/icons';
-import { type ReactNode, Suspense } from 'react';
+import { type ReactNode, Suspense, useEffect } from 'react';
 import { Link, NavLink, useLocation } from 'react-router';
 import { connected } from '../api/retry';
 import { session } from '../auth/session';
@@ -22,6 +22,9 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
   const t = useT();
   const person = useStore(session)?.person;
   const { pathname } = useLocation();
+  useEffect(() => {
+    window.scrollTo(0, 0);
+  }, [pathname]);
   return (
     <>
       <header className="bar no-print">

@@ -35,6 +35,8 @@ export const theme: ThemeConfig = {
     colorTextTertiary: COLORS.muted,
     colorTextPlaceholder: '#6b7480',
     colorBgLayout: '#f4f6f9',
+    colorErrorHover: '#a8171c',
+    opacityLoading: 1,
     borderRadius: 8,
     controlHeight: 36,
     fontFamily:

@@ -28,7 +28,9 @@ function AlreadyBooked({ row: { bookingId, differences } }: { row: OrderRow }): 
   };
   return (
     <>
-      <Pill>{t('Already booked', '此前已下单')}</Pill> <Link to={`/orders/${bookingId}`}>{bookingId}</Link>
+      <div className="row">
+        <Pill>{t('Already booked', '此前已下单')}</Pill> <Link to={`/orders/${bookingId}`}>{bookingId}</Link>
+      </div>
       {differences.length > 0 && (
         <div className="import-warning">
           {t(

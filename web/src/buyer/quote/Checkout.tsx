@@ -1,4 +1,4 @@
-import { Alert, Button, Modal, Select } from 'antd';
+import { Alert, Button, Modal, Select, Space } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
@@ -95,16 +95,18 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
   const before = replaced && `${format.money(replaced.price?.totalFen ?? 0)}, ${format.dateTime(replaced.promisedByS)}`;
   const footer = (
     <div className="checkout-foot">
-      <Select
-        aria-label={t('Length of the hold', '预留时长')}
-        value={holdS}
-        options={[1, 4, 24].map((hours) => ({ value: hours * 3600, label: format.duration(hours * 3600) }))}
-        popupMatchSelectWidth={false}
-        onChange={setHoldS}
-      />
-      <Button disabled={pending} onClick={() => buy({ holdS })}>
-        {t('Hold', '先预留')}
-      </Button>
+      <Space.Compact>
+        <Button disabled={pending} onClick={() => buy({ holdS })}>
+          {t('Hold', '先预留')}
+        </Button>
+        <Select
+          aria-label={t('Length of the hold', '预留时长')}
+          value={holdS}
+          options={[1, 4, 24].map((hours) => ({ value: hours * 3600, label: format.duration(hours * 3600) }))}
+          popupMatchSelectWidth={false}
+          onChange={setHoldS}
+        />
+      </Space.Compact>
       <Button type="primary" loading={pending} onClick={() => buy({ holdS: 0 })}>
         {t(
           `Book for ${format.money(option.price?.totalFen ?? 0)}`,
@@ -118,7 +120,7 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
       open
       title={t('Review and book', '确认订单')}
       width={620}
-      style={{ top: 32 }}
+      className="draft-dialog"
       mask={{ closable: false }}
       closable={!pending}
       footer={footer}

@@ -30,6 +30,7 @@ export function OptionCard({ option, quantity, dueS, onChoose, disabled }: Props
   const plants = [...new Set(option.assignments.map(({ plantId }) => plantName(plantId)))];
   const subLots = Math.max(...option.assignments.map(({ subLot }) => subLot));
   const total = Number(option.price?.totalFen);
+  const planned = format.dateTime(option.completesAtS);
   const late = option.promisedByS > dueS && format.duration(option.promisedByS - dueS);
   return (
     <article className="option-card" aria-label={title}>
@@ -51,6 +52,7 @@ export function OptionCard({ option, quantity, dueS, onChoose, disabled }: Props
         <div>
           <div className="muted">{t('Promised by', '承诺交期')}</div>
           <strong className="promise">{format.dateTime(option.promisedByS)}</strong>
+          <div className="muted planned">{t(`Planned: ${planned}`, `预计 ${planned} 完工`)}</div>
           {late && <div className="late">{t(`${late} after your due date`, `比期望交期晚 ${late}`)}</div>}
         </div>
       </div>

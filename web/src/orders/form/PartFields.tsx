@@ -63,6 +63,7 @@ export function PartFields(): ReactNode {
           kind="number"
           unit="kg"
           value={draft.massKg ?? `${estimate ?? ''}`}
+          placeholder={t('Auto', '自动')}
           hint={massHint}
           onChange={(massKg) => change({ massKg })}
         />
