@@ -13,8 +13,9 @@ import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
 import './operator.css';
 import { ApplicationsBanner } from './people/ApplicationsBanner';
+// The start page is not lazy, which saves a round trip before the plan is requested.
+import PlanPage from './plan/PlanPage';
 
-const PlanPage = lazy(() => import('./plan/PlanPage'));
 const OrdersPage = lazy(() => import('./orders/OrdersPage'));
 const OrderPage = lazy(() => import('../orders/OrderPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));

@@ -49,8 +49,8 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       <Section title={costTitle}>
         <div className="op-empty">
           {t(
-            `The optimiser has not improved the plan since ${since}. Each improvement will add a point here.`,
-            `自 ${since} 起尚无优化记录。每次优化改进计划后，这里会增加一个数据点。`,
+            `The optimiser has reported no result since ${since}. Each result will add a point here.`,
+            `自 ${since} 起尚无优化记录。每次优化后，这里会增加一个数据点。`,
           )}
         </div>
       </Section>

@@ -1,4 +1,4 @@
-import { PlusOutlined } from '@ant-design/icons';
+import { EditOutlined, PlusOutlined } from '@ant-design/icons';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { Button, type TableColumnsType } from 'antd';
 import { type ReactNode, useState } from 'react';
@@ -81,9 +81,13 @@ function CompanyList({ kind, query }: { kind: 'member' | 'buyer'; query: UseQuer
       width: 110,
       hidden: !canWrite,
       render: (_, { id }) => (
-        <Button size="small" onClick={() => setRenaming(id)}>
-          {t('Rename', '改名')}
-        </Button>
+        <Button
+          size="small"
+          icon={<EditOutlined />}
+          aria-label={t('Rename', '修改名称')}
+          title={t('Rename', '修改名称')}
+          onClick={() => setRenaming(id)}
+        />
       ),
     },
   ];

@@ -1,12 +1,14 @@
 import { Segmented, Select } from 'antd';
-import { type ReactNode, useEffect, useMemo } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect, useMemo } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
+import { Loading } from '../../ui/Loaded';
 import { namer, useMachines, usePlants } from '../data';
 import { useParam } from '../parts/useParam';
 import { Gantt } from './Gantt';
 import { buildModel, type PlanData } from './model';
-import { PlanTable } from './PlanTable';
+
+const PlanTable = lazy(() => import('./PlanTable'));
 
 interface FilterProps {
   param: string;
@@ -101,7 +103,9 @@ export function Board({ data }: { data: PlanData }): ReactNode {
       {view === 'table' ? (
         <>
           <div className="gantt-toolbar">{toolbar}</div>
-          <PlanTable model={model} booking={booking} />
+          <Suspense fallback={<Loading />}>
+            <PlanTable model={model} booking={booking} />
+          </Suspense>
         </>
       ) : (
         <Gantt model={model} booking={booking} toolbar={toolbar} />

@@ -31,7 +31,7 @@ export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
         {
           label: t('Plan cost', '计划成本'),
           value: format.money(costFen),
-          note: t('Machining, setups, transport, lateness', '加工、调机、运输及延期成本'),
+          note: t('Machining, setups, transport, lateness', '含加工、调机、运输、延期'),
         },
         {
           label: t('Optimality gap', '最优性差距'),

@@ -9,7 +9,7 @@ export function Legend(): ReactNode {
     ...[planned, frozen, running, finished, held, atRisk].map(({ fill, name }) => [fill, name(t)]),
     [INK.changeover, t('Changeover', '换型')],
     [INK.open, t('Lent', '共享时段')],
-    [INK.closed, t('Not lent', '未共享')],
+    [INK.closed, t('Not lent, or down', '未共享或停机')],
   ];
   return (
     <ul className="gantt-legend" aria-label={t('Legend', '图例')}>

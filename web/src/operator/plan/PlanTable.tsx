@@ -7,7 +7,7 @@ import type { Bar, Model } from './model';
 import { STATES } from './palette';
 
 /** The chart's bars as text. */
-export function PlanTable({ model, booking }: { model: Model; booking: string }): ReactNode {
+export default function PlanTable({ model, booking }: { model: Model; booking: string }): ReactNode {
   const t = useT();
   return (
     <DataTable<Bar>

@@ -64,11 +64,11 @@ function drawBackground(pen: Pen, view: Viewport, rows: [number, Row][], ticks: 
 
 function drawLabel(pen: Pen, bar: Bar, [x, y, width, height]: Box, left: number, t: Translate): void {
   const room = x + width - left - 8;
-  if (room < 40) return;
-  const id = bar.state === 'atRisk' ? `! ${bar.bookingId}` : bar.bookingId;
-  const texts = [`${id} · ${t(`op ${bar.operation}`, `工序 ${bar.operation}`)}`, id];
-  const text = texts.find((candidate) => pen.measureText(candidate).width <= room);
-  if (text) pen.fillText(text, left + 5, y + height / 2 + 0.5);
+  if (room < 16) return;
+  const [mark, id] = [bar.state === 'atRisk' ? '! ' : '', bar.bookingId];
+  const texts = [`${id} · ${t(`op ${bar.operation}`, `工序 ${bar.operation}`)}`, id, id.replace(/^b0*/, '#')];
+  const text = texts.find((candidate) => pen.measureText(mark + candidate).width <= room);
+  if (text) pen.fillText(mark + text, left + 5, y + height / 2 + 0.5);
 }
 
 function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
@@ -130,6 +130,7 @@ function drawNames(pen: Pen, view: Viewport, rows: [number, Row][], { model }: S
     pen.fillText(shortened(pen, name, labelWidth - 16), 10, top + Math.max(DETAILED_ROW, rowHeight) / 2);
   };
   fill(pen, INK.open, 0, 0, labelWidth, view.height);
+  fill(pen, INK.line, labelWidth, 0, 1, view.height);
   let freeFrom = -Infinity;
   for (const [index, row] of rows) {
     const top = view.y(index);
@@ -158,7 +159,7 @@ function drawAxis(pen: Pen, view: Viewport, major: Tick[], minor: Tick[]): void 
   major.forEach(({ time, label }, index) => {
     const left = Math.max(view.labelWidth, Math.round(view.x(time)));
     const right = view.x(major[index + 1]?.time ?? Infinity);
-    fill(pen, INK.line, left, 0, 1, view.height);
+    fill(pen, INK.line, left, 0, 1, AXIS_HEIGHT);
     pen.fillStyle = INK.text;
     if (pen.measureText(label).width + 10 < right - left) pen.fillText(label, left + 7, 13);
   });
@@ -182,6 +183,24 @@ function drawNow(pen: Pen, view: Viewport, now: number): void {
   pen.fill();
 }
 
+/** Points to work at risk that is planned after the time in view. */
+function drawRiskArrows(pen: Pen, view: Viewport, rows: [number, Row][]): void {
+  pen.beginPath();
+  for (const [index, row] of rows) {
+    if (!row.bars.some((bar) => bar.state === 'atRisk' && bar.start >= view.end)) continue;
+    const [x, y] = [view.width - 10, view.y(index + 0.5)];
+    pen.moveTo(x - 9, y - 6);
+    pen.lineTo(x, y);
+    pen.lineTo(x - 9, y + 6);
+    pen.closePath();
+  }
+  pen.strokeStyle = INK.open;
+  pen.lineWidth = 3;
+  pen.stroke();
+  pen.fillStyle = STATES.atRisk.fill;
+  pen.fill();
+}
+
 function drawScrollbar(pen: Pen, view: Viewport): void {
   if (view.rowsInView >= view.rows - 0.01) return;
   const perRow = (view.height - AXIS_HEIGHT) / view.rows;
@@ -200,12 +219,13 @@ export function draw(pen: Pen, view: Viewport, scene: Scene): number {
   const { major, minor } = ticksOf(view, view.pixelsPerSecond, scene.t);
   pen.textBaseline = 'middle';
   fill(pen, INK.open, 0, 0, view.width, view.height);
-  drawBackground(pen, view, rows, minor);
+  drawBackground(pen, view, rows, [...major, ...minor]);
   pen.fillStyle = INK.changeover;
   for (const [index, row] of rows) {
     for (const span of row.changeovers) if (overlaps(view, span)) pen.fillRect(...boxOf(view, span, index));
   }
   drawBars(pen, view, bars, scene.t);
+  drawRiskArrows(pen, view, rows);
   if (scene.highlighted.length > 0) drawHighlight(pen, view, scene);
   drawNames(pen, view, rows, scene);
   drawAxis(pen, view, major, minor);

@@ -89,7 +89,7 @@ export function CatalogueEditor(): ReactNode {
               },
               {
                 title: t('Aliases', '别名'),
-                render: (_, { aliases }) => <span className="op-small">{aliases.join(t(', ', '、'))}</span>,
+                render: (_, { aliases }) => <span className="op-small op-aliases">{aliases.join(t(', ', '、'))}</span>,
               },
               {
                 title: t('Actions', '操作'),

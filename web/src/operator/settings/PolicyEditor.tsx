@@ -75,7 +75,7 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
       initialValues={textsOf(base, fields)}
       onValuesChange={() => setState('edited')}
       onFinish={(texts) => canWrite && void save(texts)}
-      scrollToFirstError={{ block: 'center', focus: true }}
+      scrollToFirstError={{ block: 'center', scrollMode: 'always', focus: true }}
     >
       {groups.map((group, index) => (
         <Section key={index} title={group.title}>
