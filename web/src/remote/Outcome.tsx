@@ -40,7 +40,7 @@ export function OutcomeDetails({ command: { outcome, takenBack } }: { command: R
       {outcome?.interlocks.map(({ name, holds, seen }, index) => (
         <div key={index}>
           <Pill tone={holds ? 'good' : 'bad'}>{holds ? t('Passed', '满足') : t('Failed', '不满足')}</Pill>{' '}
-          {interlocks[name] ?? server.text(name)} <span className="muted">{server.text(seen)}</span>
+          {interlocks[name] ?? server.text(name)} <span className="muted">{server.text(seen, name)}</span>
         </div>
       ))}
       {takenBack && (

@@ -1,6 +1,6 @@
 import type { FormInstance } from 'antd';
 import type { Problem } from '../api/problem';
-import type { ServerText } from '../i18n/server';
+import { loadCatalogue, type ServerText } from '../i18n/server';
 
 /** A form's field for the API's field path, if it has one. */
 export type FieldOf = (apiField: string) => string | (string | number)[] | undefined;
@@ -9,7 +9,8 @@ export type FieldOf = (apiField: string) => string | (string | number)[] | undef
 export function showAtField(form: FormInstance, problem: Problem, fieldOf: FieldOf, server: ServerText): boolean {
   const name = fieldOf(problem.field);
   if (name === undefined) return false;
-  form.setFields([{ name, errors: [server.problem(problem, { atField: true })] }]);
+  // A form's error is set once and not rendered again, so it waits for its translation.
+  void loadCatalogue().then(() => form.setFields([{ name, errors: [server.problem(problem, { atField: true })] }]));
   form.scrollToField(name, { block: 'center', focus: true });
   return true;
 }
