@@ -1,6 +1,7 @@
 import { PaperClipOutlined } from '@ant-design/icons';
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../api/catalogue';
+import { usePerson } from '../auth/session';
 import type { Booking } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { fileSize } from '../lib/bytes';
@@ -13,7 +14,7 @@ import { PriceFacts } from './PriceFacts';
 /** The order page's side column: part, price, drawings and delivery. */
 export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
-  const { isBuyer, mayAct } = usePermissions();
+  const [{ isBuyer }, { companyId }] = [usePermissions(), usePerson()];
   const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
   const order = booking.order!;
   const { size, details } = order;
@@ -51,7 +52,7 @@ export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
         {details?.drawings.map(({ sha256, name, bytes }, index) => (
           <div key={index} className="drawing-link">
             <PaperClipOutlined aria-hidden />
-            {mayAct ? (
+            {booking.buyer === companyId ? (
               <a href={`/drawings/${booking.id}/${sha256}`} download>
                 {name}
               </a>
