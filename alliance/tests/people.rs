@@ -39,9 +39,11 @@ fn a_session_ends_by_time_by_number_and_with_the_companys_access() {
     let (id, role) = (PrincipalId::trusted("bo"), Role::Buyer);
     let principal =
         Principal { id: id.clone(), role, token_sha256: [77; 32], expires_at: MONDAY + DAY, revoked: false };
-    alliance.ok(operator(), Command::PutPrincipal(principal));
+    alliance.ok(operator(), Command::PutPrincipal(principal.clone()));
     alliance.ok(operator(), Command::RevokePrincipal { role, id });
     assert!(!is_open(&alliance.state, 1, MONDAY));
+    alliance.ok(operator(), Command::PutPrincipal(principal));
+    assert!(!is_open(&alliance.state, 1, MONDAY), "a new token revives no session");
 }
 
 #[test]

@@ -417,6 +417,7 @@ impl State {
         let old = self.principals.get(&key).ok_or_else(|| Refusal::unknown("id", id))?;
         let revoked = Arc::new(Principal { revoked: true, ..Principal::clone(old) });
         self.principals.put(key, revoked.clone());
+        self.sign_out_company(role, id);
         if role == Role::Buyer {
             self.close_sessions_held_by(id, "its holder's access was taken away");
         }

@@ -48,7 +48,7 @@ impl Details {
         }
         text("order.details.contact_name", &self.contact_name, 0, 100)?;
         text("order.details.contact_phone", &self.contact_phone, 0, 100)?;
-        let one_line = |lines: &str| lines.replace(['\r', '\n'], " ");
+        let one_line = |lines: &str| lines.replace(['\r', '\n', '\t'], " ");
         text("order.details.delivery_address", &one_line(&self.delivery_address), 0, 300)?;
         text("order.details.note", &one_line(&self.note), 0, 1000)
     }

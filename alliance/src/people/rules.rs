@@ -125,6 +125,21 @@ impl State {
         Ok(Reply::Stored)
     }
 
+    /// Ends the sessions and invitations of a company's people, so that a new token for it does not revive them.
+    pub(crate) fn sign_out_company(&mut self, role: Role, id: &PrincipalId) {
+        let own = self.people.values().filter(|p| p.role == role && p.company.as_ref() == Some(id));
+        for person in own.cloned().collect::<Vec<_>>() {
+            self.take_person(&person.login);
+            let (sessions, revision) = (Vec::new(), self.revision);
+            self.keep_person(Arc::new(Person {
+                sessions,
+                invitation: None,
+                revision,
+                ..Person::clone(&person)
+            }));
+        }
+    }
+
     /// Stores a person and indexes their credentials.
     pub(crate) fn keep_person(&mut self, person: Arc<Person>) {
         person

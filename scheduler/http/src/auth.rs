@@ -1,6 +1,6 @@
 //! The routes under `/auth`. Each responds with the session as it is afterwards.
 
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::guard::{SESSION, cookie, set_cookie};
 use crate::listener::Client;
 use crate::throttle::Counter;
@@ -8,6 +8,7 @@ use crate::{App, Shared, json};
 use axum::Extension;
 use axum::body::Body;
 use axum::http::HeaderMap;
+use axum::response::IntoResponse as _;
 use millpool_alliance::people::login;
 use millpool_proto::{v1, web::v1 as web};
 use millpool_scheduler_service::api::NewSession;
@@ -56,10 +57,13 @@ pub(crate) async fn sign_in(
 }
 
 pub(crate) async fn sign_out(app: Shared, headers: HeaderMap) -> Result {
-    if let Some(token) = cookie(&app, &headers, SESSION) {
-        app.core.sign_out(&token).await?;
-    }
-    let mut response = respond(&app, &headers, None)?;
+    let ended = match cookie(&app, &headers, SESSION) {
+        Some(token) => app.core.sign_out(&token).await,
+        None => Ok(()),
+    };
+    // The browser forgets the session even if the cluster cannot end it now.
+    let mut response =
+        ended.map_err(Error::from).and_then(|()| respond(&app, &headers, None)).into_response();
     set_cookie(&app, &mut response, (SESSION, ""), Duration::ZERO);
     Ok(response)
 }

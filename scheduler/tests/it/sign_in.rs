@@ -75,6 +75,10 @@ async fn an_applicant_gets_in_only_once_approved_and_never_into_a_company_by_acc
     let web = Http::of(&cluster, 0);
     let operator = web.token("operator");
     invite(&operator, "first", "bo", PASSWORD).await;
+    let stranger = json!({ "login": "second", "name": "采购", "role": "ROLE_BUYER", "companyId": "bo", "companyName": "别厂" });
+    let refused =
+        operator.rpc("PeopleService/InvitePerson", json!({ "requestId": fresh(), "person": stranger })).await;
+    assert_eq!(refused.refusal(), "409 ALREADY_EXISTS person.company_id");
     let application =
         json!({ "login": "13800000000", "name": "采购", "companyName": "新厂", "password": PASSWORD });
     web.auth("apply", application.clone()).await.ok();

@@ -2,10 +2,14 @@
 
 use super::Core;
 use super::booking::read_order;
+use super::operations::path;
+use super::status::refused;
 use crate::planner::notes::{self, Note};
 use crate::planner::open_time::needs_pauses;
 use millpool_alliance::{Format, Order, Refusal};
 use millpool_proto::v1;
+use prost::Message;
+use tonic::Status;
 
 /// The indices of the operations for which a request leaves the pause rule to the coordinator.
 #[derive(Clone, Debug)]
@@ -46,4 +50,24 @@ pub(super) fn read(core: &Core, order: Option<v1::Order>) -> Result<Order, Refus
 /// Notes on the wire.
 pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
     notes.into_iter().map(|note| v1::Note { code: note.code.to_owned(), text: note.text }).collect()
+}
+
+impl Core {
+    /// Refuses to forward an order that the cluster's format cannot store: an older leader would ignore its new fields.
+    pub(super) async fn refuse_newer_order(&self, rpc: &str, message: &impl Message) -> Result<(), Status> {
+        if self.consensus.look(|view| view.state.0.format()) >= Format::V16 {
+            return Ok(());
+        }
+        let bytes = message.encode_to_vec();
+        let order = match rpc {
+            path::Book => v1::BookRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
+            path::Quote => v1::QuoteRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
+            _ => return Ok(()),
+        };
+        // The leader refuses an overdue order itself, after it has looked for the request id.
+        let feature = read_order(self, order).ok().and_then(|order| order.feature_of_format_16(i64::MIN));
+        let Some(feature) = feature else { return Ok(()) };
+        self.linearize().await?;
+        self.applied().require_format(Format::V16, feature).map_err(|refusal| refused(&refusal))
+    }
 }

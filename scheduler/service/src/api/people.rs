@@ -47,9 +47,22 @@ pub(super) async fn invite(
         initial => person.password_hash = password::hash("password", initial).await?,
     }
     let login = person.login.clone();
-    let outcome = core.execute(caller, key, Command::PutPerson(Box::new(person))).await?;
+    let command = check_company_name(&core.applied(), &person).map(|()| Command::PutPerson(Box::new(person)));
+    let outcome = core.execute_if(caller, key, command).await?;
     let (person, invitation) = stored(&core, &login, secret);
     Ok(v1::InvitePersonResponse { header: Some(core.header(outcome.revision)), person, invitation })
+}
+
+/// Refuses an invitation that names a new buyer company under another's id: the person would see that company's bookings.
+fn check_company_name(state: &State, person: &Person) -> Result<(), Refusal> {
+    let existing = person.company.as_ref().and_then(|id| state.buyers().get(id));
+    match existing.filter(|_| person.role == Role::Buyer && !person.company_name.is_empty()) {
+        Some(buyer) if buyer.name != person.company_name => {
+            let accepted = "a new id, or no company_name to add the person to the company that has this one";
+            Err(Refusal::invalid(Reason::AlreadyExists, "person.company_id", &buyer.id, accepted))
+        }
+        _ => Ok(()),
+    }
 }
 
 fn read_person(asked: Option<v1::Person>, now: i64) -> Result<Person, Refusal> {

@@ -87,6 +87,7 @@ impl Core {
         match leadership.leader {
             _ if leadership.is_ready => local(self.clone(), caller.clone(), message.clone()).await,
             Some(leader) if leader.node_id != self.consensus.node_id() => {
+                self.refuse_newer_order(path, message).await?;
                 let request = forward::request(caller, token, path, message, self.planner.in_doubt());
                 // Only what may be asked again is given up where the leader has been succeeded.
                 let succeeded = async {
@@ -169,7 +170,8 @@ fn leaderless(status: &Status) -> bool {
 }
 
 /// With these a request is turned away before anybody looks whether it was done before.
-const UNSEEN: [&str; 3] = [reasons::OVERLOADED, reasons::STOPPING, reasons::UNAUTHENTICATED];
+const UNSEEN: [&str; 4] =
+    [reasons::STORAGE_UNAVAILABLE, reasons::OVERLOADED, reasons::STOPPING, reasons::UNAUTHENTICATED];
 
 /// An answer in the light of an earlier attempt: where nothing was done now, and nobody has looked whether it was done
 /// before, a request that was in doubt still is.
