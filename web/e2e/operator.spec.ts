@@ -254,6 +254,8 @@ test('applications show on every page, and are approved or declined', async ({ p
   await dialog.getByRole('combobox').click();
   await page.getByTitle('渝北机器人 (yubei)').click();
   await audit(page, 'approve');
+  // The list stays open over the button if it was clicked while opening.
+  await button(dialog, 'Approve').focus();
   await button(dialog, 'Approve').click();
   await expect(dialog).toHaveCount(0);
   const colleague = cluster.client(BookingService, await tokenOf(cluster, 'second@yubei.example'));

@@ -351,7 +351,7 @@ async fn jobs_are_stored_started_and_followed() {
     assert_eq!(ask(Verb::Start, "c/0").await.unwrap().to_string(), "no such job (return status 2)");
     assert!(!ask(Verb::Pause, "b/0").await.unwrap().is_done(), "it does not run");
     let why = ask(Verb::Abort, "b/0").await.unwrap_err().to_string();
-    assert_eq!(why, "the machine has no Abort");
+    assert_eq!(why, "the machine has no Abort method");
 
     assert!(ask(Verb::Start, "b/0").await.unwrap().is_done());
     plant.until_report("m", "the job is at hand", |report| report.operation.as_deref() == Some("b/0")).await;

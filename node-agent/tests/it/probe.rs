@@ -103,9 +103,10 @@ async fn probe_https(
             }
         }
     });
-    let ca = tempfile::NamedTempFile::new().unwrap();
+    // Kept, because the printed configuration names it.
+    let (_, ca) = tempfile::NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).unwrap().keep().unwrap();
     std::fs::write(&ca, trusted.pem()).unwrap();
-    probe(&Flags { url, ca_file: Some(ca.path().into()), ..Flags::default() }, &[]).await
+    probe(&Flags { url, ca_file: Some(ca), ..Flags::default() }, &[]).await
 }
 
 #[tokio::test]

@@ -228,7 +228,7 @@ async fn one_agent_a_plant_with_a_clock_that_is_right_and_its_own_machines() {
     let refused = || async { other().await.err().filter(|status| said(status).field == "outbox_id") };
     let kept = said(&eventually("the place to be empty", refused).await);
     assert_eq!((kept.reason.as_str(), kept.value.as_str()), ("AGENT_ALREADY_CONNECTED", "box-2"));
-    assert!(kept.accepted.starts_with("box, with which a-1 served p-1 last"), "{kept:?}");
+    assert!(kept.accepted.starts_with("box, which a-1 last used for p-1"), "{kept:?}");
     assert!(cluster.log(leader).contains("box-2"), "somebody is told");
     Agent::attach(&at, "p-1", "a-1", "box").await.expect("its own place");
     eventually("the place to be given away", || async { other().await.ok() }).await;
