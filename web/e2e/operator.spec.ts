@@ -251,11 +251,11 @@ test('applications show on every page, and are approved or declined', async ({ p
   const dialog = page.getByRole('dialog');
   await button(rowOf(page, 'second@yubei.example'), 'Approve').click();
   await dialog.getByRole('radio', { name: 'Existing company' }).check();
-  await dialog.getByRole('combobox').click();
-  await page.getByTitle('渝北机器人 (yubei)').click();
+  await dialog.getByRole('combobox').fill('yubei');
+  await expect(page.locator('.ant-select-item-option-active')).toHaveText('渝北机器人 (yubei)');
+  await dialog.getByRole('combobox').press('Enter');
+  await expect(dialog.getByText('渝北机器人 (yubei)').first()).toBeVisible();
   await audit(page, 'approve');
-  // The list stays open over the button if it was clicked while opening.
-  await button(dialog, 'Approve').focus();
   await button(dialog, 'Approve').click();
   await expect(dialog).toHaveCount(0);
   const colleague = cluster.client(BookingService, await tokenOf(cluster, 'second@yubei.example'));

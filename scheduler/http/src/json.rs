@@ -10,6 +10,7 @@ use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use millpool_alliance::{Reason, Refusal};
 use prost::Message;
 use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+use serde_path_to_error::{Path, Segment};
 use std::io::Write as _;
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -60,12 +61,24 @@ pub(crate) fn to_protobuf(message: MessageDescriptor, json: &[u8]) -> Result<Byt
     let read =
         DynamicMessage::deserialize(message, serde_path_to_error::Deserializer::new(&mut reader, &mut track));
     read.and_then(|read| reader.end().map(|()| read.encode_to_vec().into())).map_err(|error| {
-        let field =
-            Some(track.path().to_string()).filter(|path| path != ".").unwrap_or_else(|| "body".to_owned());
+        let path = track.path();
+        let field = Some(path.to_string()).filter(|path| path != ".").unwrap_or_else(|| "body".to_owned());
         let cause: String = error.to_string().chars().take(200).collect();
-        let message = format!("{field}: {cause}; /openapi.json describes the request");
+        let found = number_at(json, &path).map(|number| format!(" (it is {number})")).unwrap_or_default();
+        let message = format!("{field}: {cause}{found}; /openapi.json describes the request");
         Refusal { field, ..Refusal::because(Reason::InvalidField, message) }.into()
     })
+}
+
+/// The number at `path`, which an error about its range does not quote.
+fn number_at(json: &[u8], path: &Path) -> Option<serde_json::Number> {
+    let root: serde_json::Value = serde_json::from_slice(json).ok()?;
+    let value = path.iter().try_fold(&root, |value, segment| match segment {
+        Segment::Seq { index } => value.get(*index),
+        Segment::Map { key } => value.get(key),
+        _ => None,
+    });
+    value?.as_number().cloned()
 }
 
 /// Protobuf to JSON.
