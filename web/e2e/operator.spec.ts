@@ -254,7 +254,7 @@ test('applications show on every page, and are approved or declined', async ({ p
   await dialog.getByRole('combobox').fill('yubei');
   await expect(page.locator('.ant-select-item-option-active')).toHaveText('渝北机器人 (yubei)');
   await dialog.getByRole('combobox').press('Enter');
-  await expect(dialog.getByText('渝北机器人 (yubei)').first()).toBeVisible();
+  await expect(dialog).toContainText('渝北机器人 (yubei)');
   await audit(page, 'approve');
   await button(dialog, 'Approve').click();
   await expect(dialog).toHaveCount(0);
