@@ -300,7 +300,8 @@ fn two_lines_of_one_name_to_a_broker_are_refused() {
     );
     let text = text.replace("mqtt://10.0.0.5", "mqtt://127.0.0.1");
     let found = problems(&text);
-    let expected = "agent[1].machine m6.sparkplug.client_id = \"millpool-p2\": expected a different client_id";
+    let expected =
+        "agent[1].machine m6.sparkplug.client_id = \"millpool-p2\": expected a different client_id";
     assert!(found.iter().any(|problem| problem.starts_with(expected)), "{found:#?}");
 }
 
