@@ -65,7 +65,8 @@ pub(crate) fn to_protobuf(message: MessageDescriptor, json: &[u8]) -> Result<Byt
         let field = Some(path.to_string()).filter(|path| path != ".").unwrap_or_else(|| "body".to_owned());
         let cause: String = error.to_string().chars().take(200).collect();
         let found = number_at(json, &path).map(|number| format!(" (it is {number})")).unwrap_or_default();
-        let message = format!("{field}: {cause}{found}; /openapi.json describes the request");
+        let cause = cause + &found;
+        let message = format!("{field}: {cause}; /openapi.json describes the request");
         Refusal { field, ..Refusal::because(Reason::InvalidField, message) }.into()
     })
 }
