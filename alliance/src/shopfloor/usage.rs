@@ -6,7 +6,7 @@
 //! what is heard late, but in order, counts where it belongs. What nobody knows is counted as unknown, never as idle.
 //!
 //! What was in hand is often told later than what the machine did. So the last stretches are remembered, and where such word
-//! comes they are counted anew (`account/hands.rs`).
+//! comes they are counted again (`usage/hands.rs`).
 
 mod rules;
 

@@ -98,7 +98,7 @@ fn describe(table: &[Metric]) {
 }
 
 impl Shown {
-    /// Shows it until [`Showing::end`]. `look` sets those gauges that are cheaper to reckon when somebody looks than at
+    /// Shows it until [`Showing::end`]. `look` sets those gauges that are cheaper to compute when somebody looks than at
     /// every change; it is called before every export.
     pub fn begin(self, look: Box<dyn FnMut() + Send>) -> Showing {
         let (end, ended) = oneshot::channel::<()>();
