@@ -162,7 +162,7 @@ test('bookings at risk come first with their causes; all can be searched and exp
   await expect(risky.last()).toContainText(
     new RegExp(`${atRisk.id}.*Planned to finish .* late.*Machine breakdown · GRINDER 2`),
   );
-  await audit(page, 'orders');
+  await audit(page, 'all-orders');
   const all = page.getByRole('region', { name: 'All bookings' });
   await all.getByRole('searchbox').fill('ｓｈａｆｔ');
   await expect(all.getByRole('link')).toHaveText([shaft.id]);
@@ -179,8 +179,8 @@ test('bookings at risk come first with their causes; all can be searched and exp
 
 test('refused demand is counted by class and reason', async ({ page }) => {
   const quote = (changes: object) => cluster.client(BookingService, buyer).quote({ order: order(changes) });
-  await quote({ route: [step('wire-edm', 900)] });
-  await quote({ route: [step('wire-edm', 900)] });
+  await quote({ reference: 'PO-DIE', route: [step('wire-edm', 900)] });
+  await quote({ reference: 'PO-PUNCH', route: [step('wire-edm', 900)] });
   await expect(quote({ budgetFen: 100n })).rejects.toThrow();
   await openAs(page, cluster, OPERATOR, '/insights');
   await expect(page.getByRole('region', { name: 'Cost and lower bound' })).toBeVisible();
@@ -251,9 +251,8 @@ test('applications show on every page, and are approved or declined', async ({ p
   const dialog = page.getByRole('dialog');
   await button(rowOf(page, 'second@yubei.example'), 'Approve').click();
   await dialog.getByRole('radio', { name: 'Existing company' }).check();
-  await dialog.getByRole('combobox').fill('yubei');
-  await expect(page.locator('.ant-select-item-option-active')).toHaveText('渝北机器人 (yubei)');
-  await dialog.getByRole('combobox').press('Enter');
+  await dialog.getByRole('combobox').click();
+  await page.getByTitle('渝北机器人 (yubei)').click();
   await expect(dialog).toContainText('渝北机器人 (yubei)');
   await audit(page, 'approve');
   await button(dialog, 'Approve').click();
@@ -389,16 +388,19 @@ test('the cluster page reports what its node knows, also without a majority', as
   const three = await Cluster.start({ nodes: 3 });
   try {
     await addPerson(three, OPERATOR, Role.OPERATOR);
-    const leader = await three.leader();
-    const [follower, other] = [(leader + 1) % 3, (leader + 2) % 3];
-    await openAs(page, three, OPERATOR, '/cluster', leader);
-    await expect(page.getByText('The cluster is accepting bookings')).toBeVisible();
-    await expect(rowOf(page, 'Serves this page')).toContainText('Leader');
-    await expect(page.getByText('Up to date', { exact: true })).toHaveCount(3);
+    await three.withLeader(async (leader) => {
+      await openAs(page, three, OPERATOR, '/cluster', leader);
+      await expect(page.getByText('The cluster is accepting bookings')).toBeVisible();
+      await expect(rowOf(page, 'Serves this page')).toContainText('Leader');
+      await expect(page.getByText('Up to date', { exact: true })).toHaveCount(3);
+    });
     await audit(page, 'cluster');
-    await page.goto(`${three.nodes[follower].url}/cluster`);
-    await expect(page.getByText('Unknown here')).toHaveCount(3);
-    await Promise.all([three.kill(leader), three.kill(other)]);
+    const follower = await three.withLeader(async (leader) => {
+      await page.goto(`${three.nodes[(leader + 1) % 3].url}/cluster`);
+      await expect(page.getByText('Unknown here')).toHaveCount(3);
+      return (leader + 1) % 3;
+    });
+    await Promise.all([three.kill((follower + 1) % 3), three.kill((follower + 2) % 3)]);
     await page.reload();
     await expect(page.getByText('No majority: bookings and changes are paused')).toBeVisible();
     await expect(rowOf(page, 'Serves this page')).toContainText(`Node ${follower + 1}`);

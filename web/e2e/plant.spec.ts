@@ -10,7 +10,7 @@ import { RemoteService } from '../src/gen/millpool/v1/remote_pb';
 import { BIN, freePorts } from './support/cluster';
 import { drawingPdf } from './support/pdf';
 import { id, inDays } from './support/seed';
-import { button, chinaTime, chooseCsv, confirm, nextWeek, Pool, type Shop } from './support/shop';
+import { button, chinaTime, chooseCsv, confirm, nextWeek, Pool, type Shop, stayInOneWeek } from './support/shop';
 import { audit, expect, test } from './support/test';
 
 const PHONE = { width: 390, height: 800 };
@@ -19,6 +19,11 @@ const MILLING = { className: 'mill', setupS: 1200, runSPerPiece: 360, pause: Pau
 let pool: Pool;
 test.beforeAll(async () => {
   pool = await Pool.start();
+});
+test.beforeEach(async () => {
+  const { timeout } = test.info();
+  test.setTimeout(2 * timeout);
+  await stayInOneWeek(timeout);
 });
 test.afterAll(() => pool.cluster.stop());
 

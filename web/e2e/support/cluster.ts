@@ -99,10 +99,27 @@ export class Cluster {
     if (child?.kill('SIGKILL')) await once(child, 'exit');
   }
 
-  /** The leader's index, as a running node knows it. */
+  /** The leader's index, as a running node knows it. Waits for an election to end. */
   async leader(): Promise<number> {
     const running = this.nodes.findIndex((node) => node.process);
-    return Number((await this.client(AdminService, this.operatorToken, running).getStatus({})).leaderId) - 1;
+    let leaderId = 0;
+    await expect(async () => {
+      leaderId = Number((await this.client(AdminService, this.operatorToken, running).getStatus({})).leaderId);
+      expect(leaderId).toBeGreaterThan(0);
+    }).toPass({ timeout: 60_000, intervals: [100] });
+    return leaderId - 1;
+  }
+
+  /** Runs `check`, and again if it failed while the leader changed, as happens on a busy machine. */
+  async withLeader<T>(check: (leader: number) => Promise<T>): Promise<T> {
+    for (;;) {
+      const leader = await this.leader();
+      try {
+        return await check(leader);
+      } catch (error) {
+        if ((await this.leader()) === leader) throw error;
+      }
+    }
   }
 
   /** A client of the HTTP API; the operator's unless a token is given. */

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { Locator, Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
@@ -86,6 +87,12 @@ export async function confirm(page: Page, name: string) {
 export function chooseCsv(page: Page, lines: string[]) {
   const file = { name: '台账.csv', mimeType: 'text/csv', buffer: Buffer.from(lines.join('\r\n')) };
   return page.getByRole('dialog').locator('input[type=file]').setInputFiles(file);
+}
+
+/** Waits for Monday in China if it comes within `ms`, so that a test and its pages agree on which week is next. */
+export async function stayInOneWeek(ms: number): Promise<void> {
+  const left = Number(chinaTime(nextWeek(1), '00:00')) * 1000 - Date.now();
+  if (left < ms) await setTimeout(left + 1000);
 }
 
 /** A date of next week in China; 1 is Monday. */

@@ -36,6 +36,9 @@ export const theme: ThemeConfig = {
     colorTextPlaceholder: '#6b7480',
     colorBgLayout: '#f4f6f9',
     colorErrorHover: '#a8171c',
+    // On a slow device, antd's animations move a list away between press and release, so the click is lost. They also wait
+    // for a transition that a quick response never starts, which leaves "loading" in a button's name.
+    motion: false,
     opacityLoading: 1,
     borderRadius: 8,
     controlHeight: 36,

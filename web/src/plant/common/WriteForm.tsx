@@ -82,7 +82,6 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
           type="primary"
           htmlType="submit"
           danger={props.isDangerous || displaced > 0}
-          // Without an icon, antd animates its spinner, which can stay in the button's name after a quick refusal.
           icon={<CheckOutlined aria-hidden />}
           loading={write.pending}
           disabled={Boolean(preview?.isEnabled && !preview.data)}
