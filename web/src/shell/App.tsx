@@ -19,12 +19,12 @@ import { theme } from './theme';
 
 const PublicPages = lazy(() => import('../auth/PublicPages'));
 const SignInAgain = lazy(() => import('../auth/SignInAgain'));
-const Operator = lazy(() => import('../operator'));
-const AREAS: Partial<Record<Role, ComponentType>> = {
-  [Role.BUYER]: lazy(() => import('../buyer')),
-  [Role.MEMBER]: lazy(() => import('../plant')),
-  [Role.OPERATOR]: Operator,
-  [Role.AUDITOR]: Operator,
+type LoadArea = () => Promise<{ default: ComponentType }>;
+const AREAS: Partial<Record<Role, LoadArea>> = {
+  [Role.BUYER]: () => import('../buyer'),
+  [Role.MEMBER]: () => import('../plant'),
+  [Role.OPERATOR]: () => import('../operator'),
+  [Role.AUDITOR]: () => import('../operator'),
 };
 
 // The transport repeats requests itself, and it decides what counts as offline.
@@ -32,18 +32,28 @@ const queries = new QueryClient({
   defaultOptions: { queries: { retry: false, networkMode: 'always', refetchOnReconnect: true } },
 });
 
+/** A query loads it, because React shows a lazy component's fallback for at least 300 ms. */
+function Area({ role }: { role: Role }): ReactNode {
+  const { data } = useQuery({
+    queryKey: ['area', role],
+    queryFn: AREAS[role],
+    staleTime: 'static',
+    throwOnError: true,
+  });
+  return data ? <data.default /> : <Loading />;
+}
+
 function SignedIn(): ReactNode {
   const { person, setupNeeded } = useStore(session) ?? {};
   const hasEnded = useStore(sessionEnded);
   const { pathname, search } = useLocation();
-  const Area = person && AREAS[person.role];
-  if (!Area) {
+  if (!person || !AREAS[person.role]) {
     const next = pathname === '/' ? '' : `?next=${encodeURIComponent(pathname + search)}`;
     return <Navigate to={setupNeeded ? '/setup' : `/sign-in${next}`} replace />;
   }
   return (
     <>
-      <Area />
+      <Area role={person.role} />
       <Suspense>{hasEnded && <SignInAgain />}</Suspense>
     </>
   );

@@ -3,6 +3,7 @@
 import type { Translate } from '../../i18n';
 import { type Tick, ticksOf } from './axis';
 import type { Bar, BarState, Model, Row, Span } from './model';
+import { drawOverview } from './overview';
 import { INK, STATES } from './palette';
 import { AXIS_HEIGHT, type Viewport } from './viewport';
 
@@ -72,14 +73,14 @@ function drawLabel(pen: Pen, bar: Bar, [x, y, width, height]: Box, left: number,
 }
 
 function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
-  const isDetailed = view.rowHeight >= DETAILED_ROW;
+  if (view.rowHeight < DETAILED_ROW) return drawOverview(pen, view, bars);
   const changeoverOf = (bar: Bar): Span => ({ start: bar.start, end: Math.min(bar.end, bar.start + bar.changeoverS) });
   pen.font = `11px ${FAMILY}`;
   for (const state of Object.keys(STATES) as BarState[]) {
     const boxes = bars.filter((bar) => bar.state === state).map((bar) => [bar, boxOf(view, bar, bar.row)] as const);
     pen.fillStyle = STATES[state].fill;
     for (const [, box] of boxes) {
-      if (isDetailed && box[2] > 12) {
+      if (box[2] > 12) {
         pen.beginPath();
         pen.roundRect(...box, 3);
         pen.fill();
@@ -89,7 +90,6 @@ function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
     for (const [bar] of boxes) {
       if (bar.changeoverS * view.pixelsPerSecond >= 1) pen.fillRect(...boxOf(view, changeoverOf(bar), bar.row));
     }
-    if (!isDetailed) continue;
     pen.fillStyle = STATES[state].text;
     for (const [bar, box] of boxes) {
       drawLabel(pen, bar, box, Math.max(view.labelWidth, view.x(changeoverOf(bar).end)), t);
@@ -215,7 +215,8 @@ export function draw(pen: Pen, view: Viewport, scene: Scene): number {
   const first = Math.floor(view.top);
   const inView = scene.model.rows.slice(first, Math.ceil(view.top + view.rowsInView));
   const rows = inView.map((row, offset): [number, Row] => [first + offset, row]);
-  const bars = inView.flatMap((row) => row.bars.filter((bar) => overlaps(view, bar)));
+  const bars: Bar[] = [];
+  for (const row of inView) for (const bar of row.bars) if (overlaps(view, bar)) bars.push(bar);
   const { major, minor } = ticksOf(view, view.pixelsPerSecond, scene.t);
   pen.textBaseline = 'middle';
   fill(pen, INK.open, 0, 0, view.width, view.height);
