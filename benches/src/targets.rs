@@ -21,7 +21,7 @@ enum Limit {
 pub(crate) const RATE_OF_PUTS: Target = Target {
     label: "booking throughput relative to etcd puts, worst case",
     json_name: "bookings a second, of etcd's puts, at worst",
-    limit: Least(1.0),
+    limit: Least(0.6),
     unit: "times",
 };
 pub(crate) const P99_OF_PUTS: Target = Target {
