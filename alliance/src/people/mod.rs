@@ -37,6 +37,8 @@ pub struct Person {
     pub oidc_subject: String,
     /// The open invitation.
     pub invitation: Option<Credential>,
+    /// The id of the request that made the latest invitation.
+    pub invitation_request_id: String,
     /// Sessions, oldest first.
     pub sessions: Vec<Credential>,
     /// Seconds since the Unix epoch.
@@ -79,6 +81,7 @@ impl Person {
             password_hash: String::new(),
             oidc_subject: String::new(),
             invitation: None,
+            invitation_request_id: String::new(),
             sessions: Vec::new(),
             created_at: now,
             signed_in_at: 0,

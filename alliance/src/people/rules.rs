@@ -4,6 +4,7 @@ use super::{APPLICATIONS_MAX, Buyer, Credential, PEOPLE_MAX, Person, SESSIONS_MA
 use crate::command::{Caller, Reply};
 use crate::format::Format;
 use crate::id::{MemberId, PrincipalId};
+use crate::idempotency::REQUEST_ID_LENGTH_MAX;
 use crate::refusal::{Reason, Refusal, text, within};
 use crate::registry::Role;
 use crate::state::State;
@@ -79,6 +80,7 @@ impl State {
         text("person.company_name", &person.company_name, usize::from(person.company.is_none()), 100)?;
         text("person.application_note", &person.application_note, 0, 500)?;
         text("person.oidc_subject", &person.oidc_subject, 0, 1000)?;
+        text("person.invitation_request_id", &person.invitation_request_id, 0, REQUEST_ID_LENGTH_MAX)?;
         within("person.password_hash (bytes)", person.password_hash.len() as i64, 0, 200)?;
         within("person.sessions (count)", person.sessions.len() as i64, 0, SESSIONS_MAX as i64)?;
         match (person.role, &person.company) {

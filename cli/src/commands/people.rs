@@ -188,7 +188,7 @@ impl LinkArgs {
     fn print(&self, login: &str, secret: &str, output: &mut Output) -> Result<(), Failure> {
         if secret.is_empty() {
             output.notice(format!(
-                "The invitation is only in the first response. Run 'millpool people reset {login}' to get a new one."
+                "This request's invitation is no longer open. Run 'millpool people reset {login}' to get a new one."
             ))?;
         } else if !output.json {
             let url = self.web_url.as_deref().unwrap_or_default();

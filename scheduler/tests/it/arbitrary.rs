@@ -249,6 +249,7 @@ fn any_person(r: &mut Rng) -> Person {
         password_hash: any_text(r),
         oidc_subject: any_text(r),
         invitation: (r.within(0, 1) == 0).then(|| credential(r)),
+        invitation_request_id: any_text(r),
         sessions: (0..r.within(0, 3)).map(|_| credential(r)).collect(),
         created_at: any_i64(r),
         signed_in_at: any_i64(r),

@@ -82,7 +82,12 @@ async fn an_applicant_gets_in_only_once_approved_and_never_into_a_company_by_acc
     let application =
         json!({ "login": "13800000000", "name": "采购", "companyName": "新厂", "password": PASSWORD });
     web.auth("apply", application.clone()).await.ok();
-    assert_eq!(web.auth("apply", application).await.refusal(), "409 ALREADY_EXISTS person.login");
+    web.auth("apply", application.clone()).await.ok();
+    for field in ["password", "companyName"] {
+        let mut other = application.clone();
+        other[field] = "somebody else's".into();
+        assert_eq!(web.auth("apply", other).await.refusal(), "409 ALREADY_EXISTS person.login");
+    }
     assert_eq!(web.sign_in("13800000000", PASSWORD).await.refusal(), "403 NOT_APPROVED");
     let approve = |company| json!({ "requestId": fresh(), "login": "13800000000", "action": "PERSON_ACTION_APPROVE", "companyId": company });
     assert_eq!(
@@ -121,4 +126,48 @@ async fn another_site_cannot_use_the_cookie_and_guessing_is_throttled() {
     let locked = web.sign_in("BUYER", PASSWORD).await;
     assert!(locked.refusal() == "429 THROTTLED" && !locked.header("retry-after").is_empty());
     web.with("x-forwarded-for", "192.0.2.7").sign_in("buyer", PASSWORD).await.ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_repeated_invitation_or_reset_returns_a_link_that_works() {
+    let cluster = Cluster::start(1).await;
+    let web = Http::of(&cluster, 0);
+    let person = json!({ "login": "buyer", "name": "采购", "role": "ROLE_BUYER", "companyId": "bo" });
+    let invite = ("PeopleService/InvitePerson", json!({ "requestId": fresh(), "person": person }));
+    let reset = json!({ "requestId": fresh(), "login": "buyer", "action": "PERSON_ACTION_RESET" });
+    let reset = ("PeopleService/UpdatePerson", reset);
+    let link = async |(rpc, request): &(&str, Value)| {
+        web.token("operator").rpc(rpc, request.clone()).await.ok()["invitation"].clone()
+    };
+    let is_open =
+        async |link: &Value| web.auth("invitation", json!({ "invitation": link })).await.status == 200;
+    for request in [&invite, &reset] {
+        let links = [link(request).await, link(request).await, link(request).await];
+        assert_eq!(
+            [is_open(&links[0]).await, is_open(&links[1]).await, is_open(&links[2]).await],
+            [false, false, true]
+        );
+    }
+
+    let latest = link(&reset).await;
+    assert!(link(&invite).await.is_null(), "the reset has replaced it");
+    web.auth("accept", json!({ "invitation": latest, "password": PASSWORD })).await.ok();
+    assert!(link(&reset).await.is_null(), "it is used");
+    web.sign_in("buyer", PASSWORD).await.ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn signing_out_without_a_majority_still_clears_the_cookie() {
+    let mut cluster = Cluster::start(3).await;
+    let web = Http::of(&cluster, 0);
+    invite(&web.token("operator"), "buyer", "bo", PASSWORD).await;
+    let browser = web.session(&web.sign_in("buyer", PASSWORD).await);
+    cluster.kill(1);
+    cluster.kill(2);
+    let reply = browser.auth("sign-out", json!({})).await;
+    assert_eq!(reply.status, 503, "the session has not ended on the server");
+    let cookie = reply.header("set-cookie");
+    assert!(cookie.starts_with("millpool_session=;") && cookie.contains("Max-Age=0"), "{cookie}");
+    // The web app then repeats the request, without the cookie.
+    assert!(web.auth("sign-out", json!({})).await.ok()["person"].is_null());
 }

@@ -129,7 +129,7 @@ encode! {
 encode! {
     struct Person {
         login, name, role, company, company_name, application_note, disabled, password_hash, oidc_subject, invitation,
-        sessions, created_at, signed_in_at, revision,
+        invitation_request_id, sessions, created_at, signed_in_at, revision,
     }
 }
 encode! { struct Credential { sha256, expires_at } }

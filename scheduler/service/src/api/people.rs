@@ -1,7 +1,7 @@
 //! `PeopleService`.
 
 use super::operations::path;
-use super::status::refused;
+use super::status::{failure, refused};
 use super::{Core, access, key, paged, password};
 use crate::wire::{people as wire, registry, required, unknown_enum};
 use millpool_alliance::people::{Credential, Person, login};
@@ -24,12 +24,31 @@ fn invitation(core: &Core) -> Result<(Credential, String), Status> {
     Ok((Credential { sha256: access::hash(&secret), expires_at }, secret))
 }
 
-/// The person as stored now, and `secret` if it is their invitation's; a repeated request has made another.
-fn stored(core: &Core, login: &str, secret: String) -> (Option<v1::Person>, String) {
-    let (state, now) = (core.applied(), core.clock.now_s());
-    let person = state.people().get(login);
-    let is_open = person.and_then(|p| p.invitation).is_some_and(|open| open.sha256 == access::hash(&secret));
-    (person.map(|p| wire::person(&state, p, now)), if is_open { secret } else { String::new() })
+/// The secret of the invitation that a request has made; empty if that is no longer open. Only hashes are stored, so a
+/// repeated request replaces the invitation of its first attempt with `own`.
+async fn open_invitation(
+    core: &Core,
+    caller: Caller,
+    login: &str,
+    request_id: &str,
+    (own, secret): (Credential, String),
+) -> Result<String, Status> {
+    let _turn = core.people_writes.lock().await;
+    let person = core.applied().people().get(login).cloned();
+    let Some(person) = person.filter(|p| p.invitation.is_some() && p.invitation_request_id == request_id)
+    else {
+        return Ok(String::new());
+    };
+    if person.invitation != Some(own) {
+        let renewed = Person { invitation: Some(own), ..Person::clone(&person) };
+        core.planner.execute(caller, None, Command::PutPerson(Box::new(renewed))).await.map_err(failure)?;
+    }
+    Ok(secret)
+}
+
+fn stored(core: &Core, login: &str) -> Option<v1::Person> {
+    let state = core.applied();
+    state.people().get(login).map(|person| wire::person(&state, person, core.clock.now_s()))
 }
 
 pub(super) async fn invite(
@@ -43,13 +62,18 @@ pub(super) async fn invite(
     let mut person = read_person(request.person, core.clock.now_s()).map_err(|r| refused(&r))?;
     let (credential, secret) = invitation(&core)?;
     match request.password.as_str() {
-        "" => person.invitation = Some(credential),
+        "" => {
+            person.invitation = Some(credential);
+            person.invitation_request_id = request.request_id.clone();
+        }
         initial => person.password_hash = password::hash("password", initial).await?,
     }
     let login = person.login.clone();
     let command = check_company_name(&core.applied(), &person).map(|()| Command::PutPerson(Box::new(person)));
-    let outcome = core.execute_if(caller, key, command).await?;
-    let (person, invitation) = stored(&core, &login, secret);
+    let outcome = core.execute_if(caller.clone(), key, command).await?;
+    let invitation =
+        open_invitation(&core, caller, &login, &request.request_id, (credential, secret)).await?;
+    let person = stored(&core, &login);
     Ok(v1::InvitePersonResponse { header: Some(core.header(outcome.revision)), person, invitation })
 }
 
@@ -92,9 +116,15 @@ pub(super) async fn update(
     let turn = core.people_writes.lock().await;
     core.linearize().await?;
     let command = change(&core.applied(), &login, &request, credential);
-    let outcome = core.execute_if(caller, key, command).await?;
+    let outcome = core.execute_if(caller.clone(), key, command).await?;
     drop(turn);
-    let (person, invitation) = stored(&core, &login, secret);
+    let invitation = match request.action() {
+        PersonAction::Reset => {
+            open_invitation(&core, caller, &login, &request.request_id, (credential, secret)).await?
+        }
+        _ => String::new(),
+    };
+    let person = stored(&core, &login);
     Ok(v1::UpdatePersonResponse { header: Some(core.header(outcome.revision)), person, invitation })
 }
 
@@ -124,6 +154,7 @@ fn change(
             password_hash: String::new(),
             oidc_subject: String::new(),
             invitation: Some(invitation),
+            invitation_request_id: request.request_id.clone(),
             sessions: Vec::new(),
             ..old
         },

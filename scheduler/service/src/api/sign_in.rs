@@ -133,7 +133,7 @@ impl Core {
         .await
     }
 
-    /// Records an application for a buyer account.
+    /// Records an application for a buyer account. Repeating one that waits for approval succeeds and changes nothing.
     pub async fn apply(&self, application: web::ApplyRequest) -> Result<(), Status> {
         let login = login("person.login", &application.login).map_err(|r| refused(&r))?;
         let person = Person {
@@ -142,7 +142,20 @@ impl Core {
             password_hash: password::hash("password", &application.password).await?,
             ..Person::new(login, application.name.trim().to_owned(), Role::Buyer, self.clock.now_s())
         };
-        self.store(&person).await
+        let stored = self.store(&person).await;
+        if stored.as_ref().is_err_and(|status| status.code() == Code::AlreadyExists) {
+            self.linearize().await?;
+            let waiting = self.applied().people().get(&person.login).cloned().filter(|old| {
+                old.company.is_none()
+                    && (&old.name, &old.company_name, &old.application_note)
+                        == (&person.name, &person.company_name, &person.application_note)
+            });
+            let first_hash = waiting.as_ref().map_or("", |old| &old.password_hash);
+            if password::verify(&application.password, first_hash).await? {
+                return Ok(());
+            }
+        }
+        stored
     }
 
     /// Changes the password of the person who has this session, and ends their other sessions.
