@@ -72,6 +72,32 @@ async fn only_the_buyer_and_the_assigned_plant_read_a_drawing() {
     assert!(served.header("content-security-policy").starts_with("sandbox"));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_operator_adds_a_drawing_to_a_buyers_booking() {
+    let cluster = Cluster::start(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    let web = Http::of(&cluster, 0);
+    let upload =
+        async |token, bytes| web.token(token).post("/drawings?name=a.pdf", "", pdf(bytes)).await.ok();
+    let (own, added, foreign) =
+        (upload("buyer:bo", 100).await, upload("operator", 200).await, upload("buyer:li", 300).await);
+    let order = book(&web.token("buyer:bo"), &own, 0).await.ok()["booking"]["order"].clone();
+    let amend = async |token, drawing: &Value| {
+        let mut order = order.clone();
+        order["details"]["drawings"] = json!([own, drawing]);
+        let request = json!({ "requestId": fresh(), "bookingId": "b000001", "order": order });
+        web.token(token).rpc("AmendmentService/AmendBooking", request).await
+    };
+    for (token, drawing) in [("buyer:bo", &added), ("operator", &foreign)] {
+        assert_eq!(amend(token, drawing).await.refusal(), "400 INVALID_FIELD order.details.drawings[1]");
+    }
+    amend("operator", &added).await.ok();
+    for reader in ["buyer:bo", "member:acme"] {
+        assert!(web.token(reader).get(&path_of(&added)).await.bytes == pdf(200), "{reader}");
+    }
+    assert_eq!(web.token("operator").get(&path_of(&own)).await.status, 404);
+}
+
 /// Uploads at one node and reads at another; then backs up with the CLI and restores into a store of its own.
 async fn survives_backup_and_restore(settings: &[(&str, &str)], restored_store: &str, bytes: usize) {
     let cluster = Cluster::with(3, settings).await;

@@ -20,7 +20,6 @@ import { fieldOf, readDraft } from './form/read';
 import { RouteFields } from './form/RouteFields';
 import { useUploads } from './form/uploads';
 import { Notes } from './Notes';
-import { usePermissions } from './permissions';
 import { hasBegun } from './status';
 
 const amendmentService = clientOf(AmendmentService);
@@ -56,7 +55,7 @@ function Comparison({ before, after }: { before: Booking; after: Booking }): Rea
 
 /** Edits an order, previews the new promise, and commits no worse than the preview showed. */
 export default function AmendDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
-  const [t, server, { materials }, { isBuyer }] = [useT(), useServerText(), useCatalogue(), usePermissions()];
+  const [t, server, { materials }] = [useT(), useServerText(), useCatalogue()];
   const [store] = useState(() => new Store(draftOf(booking.order!)));
   const [draft, uploads] = [useStore(store), useUploads(store)];
   const [preview, setPreview] = useState<AmendBookingResponse>();
@@ -140,7 +139,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
             <PartFields />
             {!hasBegun(booking) && <RouteFields />}
             <LimitFields />
-            {isBuyer && <DrawingFields uploads={uploads} onFiles={uploads.add} />}
+            <DrawingFields uploads={uploads} onFiles={uploads.add} />
             <ContactFields />
             <ProblemAlert problem={field && !field.startsWith('steps') ? undefined : problem} />
           </div>

@@ -26,10 +26,11 @@ pub(super) async fn amend(
     let terms = read_terms(request.terms).map_err(|refusal| refused(&refusal))?;
     let (mut order, wanted) = (order::read(&core, request.order).map(Arc::new), terms.clone());
     let buyer = core.consensus.look(|view| Some(visible(&view.state.0, &caller, &id).ok()?.buyer.clone()));
-    if let (Ok(amended), Some(buyer)) = (&order, buyer)
-        && let Some(missing) = core.missing_drawing(&buyer, amended).await?
-    {
-        order = Err(missing);
+    if let (Ok(amended), Some(buyer)) = (&order, buyer) {
+        core.hand_over_drawings(&caller, &buyer, amended).await?;
+        if let Some(missing) = core.missing_drawing(&buyer, amended).await? {
+            order = Err(missing);
+        }
     }
     let propose =
         move |state: &State, caller: &Caller| proposal::amendment(state, caller, id, order?, &wanted);

@@ -71,6 +71,27 @@ impl Core {
         Ok((wire::drawing(drawing), content))
     }
 
+    /// Copies the drawings that an operator has uploaded for a buyer's order to that buyer, who owns a booking's files.
+    pub(super) async fn hand_over_drawings(
+        &self,
+        caller: &Caller,
+        buyer: &PrincipalId,
+        order: &Order,
+    ) -> Result<(), Status> {
+        if caller.role != Role::Operator
+            || order.details.as_ref().is_some_and(|details| details.check().is_err())
+        {
+            return Ok(());
+        }
+        for drawing in drawings_of(order) {
+            let store = self.drawing_store()?;
+            if !store.has(buyer, drawing).await? && store.has(&caller.id, drawing).await? {
+                store.copy(&caller.id, buyer, drawing).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// The refusal of an order with a drawing that `buyer` has not uploaded. Knowing a hash gives no access to a file.
     pub(super) async fn missing_drawing(
         &self,

@@ -99,6 +99,11 @@ impl DrawingStore {
         Ok(found(self.store.head(&key(owner, drawing)).await)?.is_some_and(|meta| meta.size == drawing.bytes))
     }
 
+    /// Gives `to` a copy of a drawing that `from` has.
+    pub async fn copy(&self, from: &PrincipalId, to: &PrincipalId, drawing: &Drawing) -> Result<(), Status> {
+        self.store.copy(&key(from, drawing), &key(to, drawing)).await.map_err(unavailable)
+    }
+
     /// A drawing's content; None if the store lacks it. Damaged content ends in an error instead of its last part.
     pub async fn get(&self, owner: &PrincipalId, drawing: &Drawing) -> Result<Option<Content>, Status> {
         let object = found(self.store.get(&key(owner, drawing)).await)?;
