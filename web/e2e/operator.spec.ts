@@ -186,7 +186,7 @@ test('refused demand is counted by class and reason', async ({ page }) => {
   await expect(page.getByRole('region', { name: 'Cost and lower bound' })).toBeVisible();
   await audit(page, 'insights-cost');
   await page.getByRole('tab', { name: 'Refused demand' }).click();
-  await expect(page.getByText(/Counted since .*Every quote or booking attempt counts/)).toBeVisible();
+  await expect(page.getByText(/Counted since .*count once in 5 minutes/)).toBeVisible();
   await expect(rowOf(page, 'Wire EDM').getByRole('cell')).toHaveText(['Wire EDM', /No suitable machine/, '2', '10.7']);
   await expect(rowOf(page, 'Over budget')).toContainText('Mill');
   await audit(page, 'insights-refused');

@@ -58,7 +58,7 @@ pub const METRICS: &[Meter] = &[
         "millpool_demand_refused_total",
         Counter,
         Unit::Count,
-        "Quotes and bookings that the pool could not serve, by machine class and reason",
+        "Quotes and bookings that the pool could not serve, by machine class and reason; repeats within 5 minutes count once",
     ),
     ("millpool_web_connections", Gauge, Unit::Count, "Open connections to the web listener"),
     (

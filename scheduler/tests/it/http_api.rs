@@ -72,13 +72,16 @@ async fn bad_requests_get_connect_errors_that_name_the_field() {
     }
     let mut laser = order_json();
     laser["route"][0]["className"] = "线切割".into();
-    assert!(buyer.rpc("BookingService/Quote", json!({ "order": laser })).await.ok()["options"].is_null());
+    for typed in [1, 10] {
+        laser["quantity"] = typed.into();
+        assert!(buyer.rpc("BookingService/Quote", json!({ "order": laser })).await.ok()["options"].is_null());
+    }
     let refused =
         &nobody.token("operator").rpc("InsightService/GetInsights", json!({})).await.ok()["refused"];
     assert_eq!(refused.as_array().unwrap().len(), 1, "an invalid order is no demand: {refused}");
     assert_eq!(
-        [&refused[0]["className"], &refused[0]["reason"], &refused[0]["workS"]],
-        ["wire-edm", "NO_ELIGIBLE_MACHINE", "3600"]
+        [&refused[0]["className"], &refused[0]["reason"], &refused[0]["requests"], &refused[0]["workS"]],
+        ["wire-edm", "NO_ELIGIBLE_MACHINE", "1", "3600"]
     );
     assert_eq!(nobody.get("/openapi.json").await.ok()["paths"][quote]["post"]["operationId"], "Quote");
 }

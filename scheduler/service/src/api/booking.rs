@@ -34,8 +34,8 @@ pub(super) async fn quote(
         return quote_applied(&core, caller, &order, &automatic).await;
     }
     let quoted = core.planner.quote(caller.clone(), order.clone()).await;
-    let quoted = improved(&core, caller, &order, &automatic, quoted).await;
-    core.consensus.look(|view| quote_answer(&core, &view.state.0, view.revision, &order, quoted))
+    let quoted = improved(&core, caller.clone(), &order, &automatic, quoted).await;
+    core.consensus.look(|view| quote_answer(&core, &caller, &view.state.0, view.revision, &order, quoted))
 }
 
 /// A quote on what this node has applied, whoever leads.
@@ -80,20 +80,21 @@ async fn quote_applied(
     let consensus = core.consensus.clone();
     let quoted = core.quotes.quote(caller.clone(), move || consensus.state(), order.clone()).await;
     let (view, quoted) = quoted.map_err(status::failure)?;
-    let quoted = improved(core, caller, order, automatic, quoted.map_err(Failure::Refused)).await;
-    quote_answer(core, &view.state.0, view.revision, order, quoted)
+    let quoted = improved(core, caller.clone(), order, automatic, quoted.map_err(Failure::Refused)).await;
+    quote_answer(core, &caller, &view.state.0, view.revision, order, quoted)
 }
 
 /// `revision` is the applied one.
 fn quote_answer(
     core: &Core,
+    caller: &Caller,
     state: &State,
     revision: u64,
     order: &Order,
     quoted: Result<Quoted, Failure>,
 ) -> Result<v1::QuoteResponse, Status> {
     if let Err(failure) = &quoted {
-        core.insights.count(order, failure);
+        core.insights.count(&caller.id, order, failure);
     }
     match quoted {
         Ok(quoted) => Ok(options(core, state, revision, order, &quoted)),
@@ -173,12 +174,14 @@ pub(super) async fn book(
     let terms = read.as_ref().map(|(wish, _)| wish.terms.clone()).unwrap_or_default();
     let outcome = match read {
         Ok((wish, lots)) => {
-            let order = wish.order.clone();
+            let (buyer, order) = (caller.id.clone(), wish.order.clone());
             let booked = match lots.is_empty() {
                 true => core.planner.book(caller, Some(key), wish).await,
                 false => Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await,
             };
-            booked.inspect_err(|failure| core.insights.count(&order, failure)).map_err(status::failure)?
+            booked
+                .inspect_err(|failure| core.insights.count(&buyer, &order, failure))
+                .map_err(status::failure)?
         }
         Err(refusal) => core.refuse(caller, key, refusal).await?,
     };

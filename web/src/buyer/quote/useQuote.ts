@@ -38,7 +38,7 @@ export function useQuote(order: Order | undefined): Quote {
     enabled: key !== '',
     placeholderData: keepPreviousData,
     gcTime: 0,
-    // The operator's statistics count every refusal as unmet demand, so only a quote with options repeats.
+    // A refusal that repeats for long would count as more unmet demand, so only a quote with options does.
     refetchInterval: ({ state }) => (state.data?.options.length && !state.error ? REFRESH_MS : false),
     refetchOnWindowFocus: ({ state }) => !!state.data?.options.length,
   });

@@ -64,8 +64,8 @@ export function Refused({ rows, since }: { rows: RefusedDemand[]; since: string 
 
   const title = t('Refused demand', '未能承接的需求');
   const hint = t(
-    `Counted since ${since}, when the present leader node started. Every quote or booking attempt counts, so one order can appear several times.`,
-    `自 ${since}（当前主节点启动）起统计。每次询价或下单都计一次，同一订单可能被重复计入。`,
+    `Counted since ${since}, when the present leader node started. A buyer's repeated attempts at one order count once in 5 minutes.`,
+    `自 ${since}（当前主节点启动）起统计。同一需求方对同一订单的反复询价，5 分钟内只计一次。`,
   );
   return (
     <Section title={title} hint={hint}>
