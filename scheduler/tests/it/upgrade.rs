@@ -28,6 +28,28 @@ fn the_demonstrations_former_format_is_the_one_before_the_newest() {
     assert_eq!(millpool_demo::cluster::FORMER_FORMAT + 1, newest());
 }
 
+/// A leader of the previous release would drop the new fields and book something else.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_refuses_an_order_of_a_newer_format_instead_of_forwarding_it() {
+    let mut cluster = Cluster::with(3, &[("optimise-for-ms", "0"), ("format-max", "15")]).await;
+    let leader = cluster.leader().await;
+    found_alliance(&cluster.operator(leader)).await;
+    let buyer = cluster.client((leader + 1) % 3, "buyer:bo");
+    let plain = order(vec![operation("a", 60)]);
+    buyer.book(plain.clone()).await;
+    // The leader would refuse the quantity first, so a refusal for the format is the follower's.
+    let newer = Some(v1::Order { machines_max: 2, quantity: 0, ..plain });
+    let quote = v1::QuoteRequest { order: newer.clone(), ..Default::default() };
+    let book = v1::BookRequest { request_id: fresh(), order: newer, ..Default::default() };
+    let at_leader = cluster.client(leader, "buyer:bo").booking().quote(quote.clone()).await.unwrap_err();
+    assert_eq!(said(&at_leader).field, "order.quantity");
+    for refusal in
+        [buyer.booking().quote(quote).await.unwrap_err(), buyer.booking().book(book).await.unwrap_err()]
+    {
+        assert!(refusal.message().contains("order.machines_max needs storage format 16"), "{refusal}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_writes_the_former_format_until_its_last_node_is_upgraded() {
     let mut cluster = Cluster::with(3, &[("optimise-for-ms", "0"), ("format-max", &former())]).await;
