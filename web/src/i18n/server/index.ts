@@ -16,31 +16,45 @@ export interface ServerText {
   text(english: string, interlock?: string): string;
 }
 
-const translator = new Store<typeof import('./translate') | undefined>(undefined);
+const translator = new Store<typeof import('./translate') | 'loading' | 'failed'>('loading');
 let loading: Promise<void> | undefined;
 
 /** Loads the catalogue, which is a chunk of its own. After a failure, the next call tries again. */
 export function loadCatalogue(): Promise<void> {
   return (loading ??= import('./translate').then(
     (loaded) => translator.set(loaded),
-    () => (loading = undefined),
+    () => {
+      loading = undefined;
+      translator.set('failed');
+    },
   ));
 }
 
-function loadedTranslator(): ReturnType<typeof translator.get> {
+function currentTranslator(): ReturnType<typeof translator.get> {
   void loadCatalogue();
   return translator.get();
 }
 
-/** Until the catalogue has loaded, a problem gets its reason's general sentence and a text stays as it is. */
+/**
+ * The server's own words name API fields and commands, so they stay hidden while the catalogue loads. They are shown only if
+ * it lacks them or cannot be loaded.
+ */
 export function serverTextFor(t: Translate, defaultZone?: string): ServerText {
   return {
-    problem: (problem, { atField = false, zone = defaultZone } = {}) =>
-      fixedSentence(problem, t) ??
-      loadedTranslator()?.problemText(problem, { t, format: formatFor(t, zone), atField }) ??
-      fallback(problem, t),
-    text: (english, interlock) =>
-      loadedTranslator()?.otherText(english, { t, format: formatFor(t, defaultZone), interlock }) ?? english,
+    problem: (problem, { atField = false, zone = defaultZone } = {}) => {
+      const fixed = fixedSentence(problem, t);
+      if (fixed) return fixed;
+      const catalogue = currentTranslator();
+      if (catalogue === 'loading') return fallback({ ...problem, message: '' }, t);
+      if (catalogue === 'failed') return fallback(problem, t);
+      return catalogue.problemText(problem, { t, format: formatFor(t, zone), atField }) ?? fallback(problem, t);
+    },
+    text: (english, interlock) => {
+      const catalogue = currentTranslator();
+      if (catalogue === 'loading') return english && '…';
+      if (catalogue === 'failed') return english;
+      return catalogue.otherText(english, { t, format: formatFor(t, defaultZone), interlock }) ?? english;
+    },
   };
 }
 

@@ -211,12 +211,31 @@ describe('text', () => {
   );
 });
 
-test('before the catalogue has loaded, a problem gets its reason’s sentence', async () => {
+test.each([
+  'person.login is "li"; accepted: a login that is not in use',
+  'person.company_id is "bo"; accepted: a new id, or no company_name to add the person to the company that has this one',
+  'company_id is "bo"; accepted: a new id, or join_existing to add the person to that company',
+  'machine.id is "m1"; accepted: each id in one row',
+  'machine.id is "m1"; accepted: another id: a machine of another plant has this one, and p-m1 is taken too or longer than 40 characters',
+  'plant.id is "p"; accepted: a new id, or expected_revision to replace the existing one',
+  'offer.id is "o"; accepted: an id that no offer has',
+  "default shifts: those of the plant's calendar ('millpool import calendar') (rows 2, 3, 4, 5, 6 and 7 more)",
+  "an import does not stop lending a machine; use 'millpool offers withdraw' (row 2)",
+  "no row with known column names was found; 'millpool template machines FILE' writes an example",
+])('no field path or command is shown for: %s', (message) => {
+  for (const server of [en, zh]) {
+    const shown = server.text(message) + server.problem(problem('ALREADY_EXISTS', message));
+    expect(shown).not.toMatch(/[a-z][._][a-z]|millpool/);
+  }
+});
+
+test('before the catalogue has loaded, the server’s words are not shown', async () => {
   vi.resetModules();
   const fresh = await import('.');
   const server = fresh.serverTextFor(translators.zh);
   const refusal = problem('SIGN_IN_FAILED', 'the current password is wrong');
-  expect(server.problem(refusal)).toBe('登录失败，请检查账号和密码。（the current password is wrong）');
+  expect(server.problem(refusal)).toBe('登录失败，请检查账号和密码。');
+  expect(server.text('default setup time: 0')).toBe('…');
   await fresh.loadCatalogue();
   expect(server.problem(refusal)).toBe('当前密码错误。');
 });

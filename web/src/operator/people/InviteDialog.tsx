@@ -60,7 +60,7 @@ export function InviteDialog({ firstRole, onClose }: { firstRole: Role; onClose:
         form.setFields([{ name: 'newId', value: suggestId(companyName, taken), touched: false, errors: [] }]);
       }}
       send={send}
-      fieldOf={({ field }) => FIELDS[field]}
+      fieldOf={({ field }, { newId }) => (field === 'person.company_id' && newId ? 'newId' : FIELDS[field])}
       onDone={hasPassword ? onClose : setInvited}
       onClose={onClose}
     >

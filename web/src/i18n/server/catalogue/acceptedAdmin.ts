@@ -32,6 +32,11 @@ export const ACCEPTED_ADMIN: readonly Entry[] = [
     'this person is not approved yet; approve or decline the application first',
   ],
   [
+    'a new id, or no company_name to add the person to the company that has this one',
+    '企业编号{value}已存在，请更换编号，或选择加入该企业',
+    'a company with the ID {value} exists; choose a new ID, or add the person to that company',
+  ],
+  [
     'a new id, or join_existing to add the person to that company',
     '企业编号{value}已存在，请更换编号，或选择加入该企业',
     'a company with the ID {value} exists; choose a new ID, or add the person to that company',
