@@ -334,8 +334,10 @@ test('the dispatch list follows changes, and shows overtaken work, outside steps
   await expect(page.getByRole('link', { name: session!.id })).toBeVisible();
   await page.getByRole('link', { name: 'Review' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toContainText(session!.id);
+  const alert = page.getByText('A buyer has opened remote operation');
+  await expect(alert).toBeVisible();
   await remote.closeSession({ requestId: id(), sessionId: session!.id });
-  await expect(page.getByRole('link', { name: 'Review' })).toHaveCount(0);
+  await expect(alert).toHaveCount(0);
 });
 
 test('the job sheet renders a PDF and an image, and prints on A4', async ({ page }) => {

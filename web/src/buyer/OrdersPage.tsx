@@ -30,7 +30,10 @@ function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
           </Link>
           <div className="muted">
             {order!.reference && `${id} · `}
-            {names.materialName(order!.material)} · {format.number(order!.quantity)} {t('pcs', '件')}
+            {names.materialName(order!.material)} ·{' '}
+            <span className="figure">
+              {format.number(order!.quantity)} {t('pcs', '件')}
+            </span>
           </div>
         </>
       ),
@@ -40,7 +43,11 @@ function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
       render: (_, booking) => (
         <>
           <OrderStatus booking={booking} atRisk={atRisk.has(booking.id)} />
-          {promised(booking) > 0 && <div className="muted phone-only">{format.date(promised(booking))}</div>}
+          {promised(booking) > 0 && (
+            <div className="muted phone-only">
+              {t('Promised', '交期')} <span className="figure">{format.date(promised(booking))}</span>
+            </div>
+          )}
         </>
       ),
     },

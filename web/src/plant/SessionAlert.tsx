@@ -1,7 +1,7 @@
 import { WarningFilled } from '@ant-design/icons';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { Link } from 'react-router';
+import { Link, useLocation } from 'react-router';
 import { clientOf } from '../api/client';
 import { RemoteService } from '../gen/millpool/v1/remote_pb';
 import { useT } from '../i18n';
@@ -11,7 +11,7 @@ const remote = clientOf(RemoteService);
 
 /** Shown on every page while a buyer has a session open on a machine of any of the member's plants. */
 export function SessionAlert(): ReactNode {
-  const t = useT();
+  const [t, { pathname }] = [useT(), useLocation()];
   const sessions = useQuery({
     queryKey: ['plant-open-sessions'],
     queryFn: async () => (await remote.listSessions({ openOnly: true })).sessions,
@@ -25,13 +25,14 @@ export function SessionAlert(): ReactNode {
   }).data;
   if (!first) return null;
   const [name, count] = [machines?.find(({ id }) => id === first.machineId)?.name ?? first.machineId, sessions.length];
+  const target = count === 1 ? `/sessions/${first.id}` : '/sessions';
   return (
     <div role="alert" className="plant-sessions no-print">
       <WarningFilled aria-hidden />{' '}
       {count === 1
         ? t(`A buyer has opened remote operation of ${name}.`, `需求方已对 ${name} 发起远程操作。`)
         : t(`Remote operation is open on ${count} machines.`, `${count} 台设备已被发起远程操作。`)}{' '}
-      <Link to={count === 1 ? `/sessions/${first.id}` : '/sessions'}>{t('Review', '查看详情')}</Link>
+      {pathname !== target && <Link to={target}>{t('Review', '查看详情')}</Link>}
     </div>
   );
 }

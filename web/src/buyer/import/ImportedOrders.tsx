@@ -73,7 +73,9 @@ function RowResult({ row, state: { quote, booking, problem }, option, objective 
         {booking && <Pill tone="good">{t('Booked', '已下单')}</Pill>}
         {booking && <Link to={`/orders/${booking.id}`}>{booking.id}</Link>}
       </div>
-      <span className="muted">{t(`Promised by ${format.dateTime(byS)}`, `承诺交期 ${format.dateTime(byS)}`)}</span>
+      <span className="muted">
+        {t('Promised by', '承诺交期')} <span className="figure">{format.dateTime(byS)}</span>
+      </span>
     </>
   );
 }

@@ -15,6 +15,7 @@ import { Section } from '../parts/Section';
 import { useParam } from '../parts/useParam';
 import { ActionDialog, actionsFor } from './ActionDialog';
 import { InviteDialog } from './InviteDialog';
+import { PersonCell } from './PersonCell';
 import { roleName } from './roles';
 
 function Status({ person: { status, invitationExpiresAtS } }: { person: Person }): ReactNode {
@@ -69,7 +70,7 @@ export function Accounts({ people }: { people: Person[] }): ReactNode {
         rowKey={({ login }) => login}
         empty={t('Nobody matches.', '没有符合条件的人员。')}
         columns={[
-          { title: t('Person', '人员'), render: (_, { name, login }) => <TwoLines first={name} second={login} /> },
+          { title: t('Person', '人员'), render: (_, person) => <PersonCell person={person} /> },
           {
             title: t('Role', '角色'),
             render: (_, { role, companyName }) => <TwoLines first={roleName(role, t)} second={companyName} />,

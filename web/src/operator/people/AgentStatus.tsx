@@ -17,7 +17,7 @@ export function AgentStatus({ plantId }: { plantId: string }): ReactNode {
   });
   if (isError) return <Pill tone="neutral">{t('Agent status unknown', '代理状态未知')}</Pill>;
   if (!data) return null;
-  if (data.state === AgentState.NONE) return <Pill tone="neutral">{t('Manual reports', '人工报工')}</Pill>;
+  if (data.state === AgentState.NONE) return <Pill tone="neutral">{t('Manual reports', '手动报工')}</Pill>;
   if (data.state === AgentState.CONNECTED) {
     const faults = data.faults.length;
     if (faults === 0) return <Pill tone="good">{t('Agent connected', '代理在线')}</Pill>;

@@ -8,6 +8,7 @@ import { DataTable, TwoLines } from '../parts/DataTable';
 import { Section } from '../parts/Section';
 import { ActionDialog } from './ActionDialog';
 import { ApproveDialog } from './ApproveDialog';
+import { PersonCell } from './PersonCell';
 
 export function Applications({ applicants }: { applicants: Person[] }): ReactNode {
   const [t, format, canWrite, buyers] = [useT(), useFormat(), useCanWrite(), useBuyers().data];
@@ -22,7 +23,7 @@ export function Applications({ applicants }: { applicants: Person[] }): ReactNod
         pageSize={5}
         empty={null}
         columns={[
-          { title: t('Applicant', '申请人'), render: (_, { name, login }) => <TwoLines first={name} second={login} /> },
+          { title: t('Applicant', '申请人'), render: (_, person) => <PersonCell person={person} /> },
           {
             title: t('Company', '企业'),
             render: (_, person) => <TwoLines first={person.companyName} second={person.applicationNote} />,

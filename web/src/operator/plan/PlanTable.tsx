@@ -31,7 +31,7 @@ export default function PlanTable({ model, booking }: { model: Model; booking: s
           ),
         },
         { title: t('Time', '时间'), sorter: (a, b) => a.start - b.start, render: (_, bar) => period(bar, t) },
-        { title: t('State', '状态'), render: (_, bar) => STATES[bar.state].name(t) },
+        { title: t('State', '状态'), render: (_, bar) => <span className="figure">{STATES[bar.state].name(t)}</span> },
       ]}
     />
   );

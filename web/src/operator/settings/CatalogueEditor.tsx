@@ -4,7 +4,7 @@ import { Button, Segmented } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { catalogueService, entryName, useCatalogue } from '../../api/catalogue';
 import type { CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
-import { useT } from '../../i18n';
+import { type Translate, useT } from '../../i18n';
 import { Loaded } from '../../ui/Loaded';
 import { matches, useCanWrite } from '../data';
 import { DataTable, TwoLines } from '../parts/DataTable';
@@ -14,6 +14,12 @@ import type { SectionName } from './catalogueEdit';
 import { EntryDialog, RemoveEntryDialog } from './EntryDialog';
 
 const BUILT_IN_CLASSES = ['lathe', 'mill', 'five-axis', 'grinder', 'cmm'];
+
+/** Those in the reader's language come first, because a long list is cut off. */
+function aliasList(aliases: string[], t: Translate): string {
+  const isForeign = (alias: string): number => Number(/\p{Script=Han}/u.test(alias) !== (t.language === 'zh'));
+  return [...aliases].sort((a, b) => isForeign(a) - isForeign(b)).join(t(', ', '、'));
+}
 
 export function CatalogueEditor(): ReactNode {
   const [t, canWrite, { materialName }] = [useT(), useCanWrite(), useCatalogue()];
@@ -89,7 +95,7 @@ export function CatalogueEditor(): ReactNode {
               },
               {
                 title: t('Aliases', '别名'),
-                render: (_, { aliases }) => <span className="op-small op-aliases">{aliases.join(t(', ', '、'))}</span>,
+                render: (_, { aliases }) => <span className="op-small op-aliases">{aliasList(aliases, t)}</span>,
               },
               {
                 title: t('Actions', '操作'),

@@ -69,7 +69,7 @@ export function AgentPanel(): ReactNode {
               <b>{t('Agent', '采集代理')}</b>
               <Connection status={status} />
             </div>
-            {status.faults.map(({ machineId, message, remedy }, index) => (
+            {status.faults.map(({ machineId, code, message, remedy }, index) => (
               <Alert
                 key={index}
                 type="error"
@@ -77,9 +77,19 @@ export function AgentPanel(): ReactNode {
                 title={machineId ? machineName(machineId) : t('The agent itself', '采集代理本身')}
                 description={
                   <>
-                    <div>{server.text(message)}</div>
+                    <div>
+                      {code === 'no_connection'
+                        ? t('The agent cannot connect.', '采集代理无法连接。')
+                        : server.text(message)}
+                    </div>
                     <b>{t('What to do: ', '处理方法：')}</b>
                     {server.text(remedy)}
+                    {code === 'no_connection' && (
+                      <details className="plant-notes">
+                        <summary>{t('Technical details', '技术详情')}</summary>
+                        {server.text(message)}
+                      </details>
+                    )}
                   </>
                 }
               />
