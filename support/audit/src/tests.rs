@@ -1,0 +1,94 @@
+use crate::*;
+
+/// A log with one record per byte.
+fn tree(records: &[u8]) -> MemoryTree {
+    records.chunks(1).map(leaf_hash).collect()
+}
+
+fn signed(origin: &str, records: &[u8], backups: &[(&str, usize)]) -> Signed {
+    let root_of = |size: usize| root(size as u64, &tree(records)).unwrap();
+    let fork = |&(origin, size): &(&str, usize)| Fork {
+        origin: origin.into(),
+        size: size as u64,
+        root: root_of(size),
+    };
+    let checkpoint = Checkpoint {
+        origin: origin.into(),
+        size: records.len() as u64,
+        root: root_of(records.len()),
+        forks: backups.iter().map(fork).collect(),
+    };
+    let signed = Signed::open(&Signer::from_seed(&[7; 32]).sign(&checkpoint)).unwrap();
+    assert_eq!(signed.checkpoint, checkpoint);
+    signed
+}
+
+fn follow(
+    kept: &Signed,
+    origin: &str,
+    records: &[u8],
+    backups: &[(&str, usize)],
+) -> Result<Continuity, Error> {
+    let proof = prove_consistency(kept.checkpoint.size, records.len() as u64, &tree(records));
+    signed(origin, records, backups).follows(kept, &proof.unwrap_or_default())
+}
+
+#[test]
+fn the_root_matches_the_certificate_transparency_test_vector() {
+    let tree: MemoryTree = [&b""[..], b"\x00", b"\x10"].into_iter().map(leaf_hash).collect();
+    let hex = root(3, &tree).unwrap().map(|byte| format!("{byte:02x}")).concat();
+    assert_eq!(hex, "aeb6bcfe274b70a14fb067a5e5578264db0fa9b51af5e0ba159158f329e06e77");
+}
+
+#[test]
+fn a_proof_holds_only_for_its_own_record_and_position() {
+    let tree = tree(&Vec::from_iter(0..20));
+    for size in 1..=20 {
+        let top = root(size, &tree).unwrap();
+        for index in 0..size {
+            let (leaf, proof) = (leaf_hash(&[index as u8]), prove_inclusion(index, size, &tree).unwrap());
+            assert!(verify_inclusion(index, &leaf, size, &top, &proof));
+            assert!(!verify_inclusion(index + 1, &leaf, size, &top, &proof));
+            assert!(!verify_inclusion(index, &leaf_hash(b"other"), size, &top, &proof));
+        }
+    }
+    assert!(root(21, &tree).is_err());
+}
+
+#[test]
+fn an_altered_dropped_or_reordered_record_is_detected() {
+    let kept = signed("a", b"12345", &[]);
+    assert_eq!(follow(&kept, "a", b"12345", &[]), Ok(Continuity::Extends));
+    assert_eq!(follow(&kept, "a", b"1234567", &[]), Ok(Continuity::Extends));
+    assert_eq!(follow(&signed("a", b"", &[]), "a", b"1", &[]), Ok(Continuity::Extends));
+    for records in ["12x4567", "124567", "1324567", "1234x"] {
+        assert_eq!(follow(&kept, "a", records.as_bytes(), &[]), Err(Error::Rewritten(5)), "{records}");
+    }
+    assert_eq!(follow(&kept, "a", b"1234", &[]), Err(Error::Shorter { kept: 5, size: 4 }));
+    let stranger = Signed::open(&Signer::from_seed(&[8; 32]).sign(&kept.checkpoint)).unwrap();
+    assert_eq!(stranger.follows(&kept, &[]), Err(Error::OtherKey));
+}
+
+#[test]
+fn a_restore_is_accepted_only_if_declared() {
+    let kept = signed("a", b"12345", &[]);
+    assert_eq!(follow(&kept, "b", b"123x", &[]), Err(Error::OtherLog));
+    assert_eq!(follow(&kept, "b", b"123x", &[("a", 3)]), Ok(Continuity::Forked { shared: 3, lost: 2 }));
+    assert_eq!(follow(&kept, "b", b"123456x", &[("a", 6)]), Ok(Continuity::Forked { shared: 5, lost: 0 }));
+    assert_eq!(follow(&kept, "b", b"1x3456x", &[("a", 6)]), Err(Error::Rewritten(5)));
+
+    let kept = signed("b", b"123x", &[("a", 3)]);
+    assert_eq!(follow(&kept, "c", b"123y", &[("a", 3)]), Ok(Continuity::Forked { shared: 3, lost: 1 }));
+    assert_eq!(follow(&kept, "b", b"123y", &[("a", 3)]), Err(Error::Rewritten(4)));
+    assert_eq!(follow(&kept, "a", b"12345", &[]), Err(Error::OtherLog));
+}
+
+#[test]
+fn every_changed_byte_of_a_note_is_refused() {
+    let note = signed("两江 +\n", b"123", &[("a b", 2)]).note();
+    for at in 0..note.len() {
+        let mut changed = note.clone().into_bytes();
+        changed[at] ^= 1;
+        assert!(Signed::open(&String::from_utf8_lossy(&changed)).is_err(), "byte {at}");
+    }
+}
