@@ -109,7 +109,7 @@ impl Client {
     }
 
     /// The error of a transfer that failed on endpoint `at`. Unless it was refused, the next call goes elsewhere.
-    fn transfer_failed(&self, rpc: &'static str, at: usize, status: &Status) -> ClientError {
+    pub(super) fn transfer_failed(&self, rpc: &'static str, at: usize, status: &Status) -> ClientError {
         let kind = if refused_for_good(status.code()) {
             ErrorKind::Refused
         } else {
@@ -126,7 +126,7 @@ fn mismatch(name: &str) -> Status {
     Status::data_loss(format!("the length or SHA-256 of '{name}' does not match"))
 }
 
-async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
+pub(super) async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
     let message = tokio::time::timeout(IDLE_MAX, stream.message()).await;
     message.unwrap_or_else(|_| Err(Status::unavailable(format!("no data received for {IDLE_MAX:?}"))))
 }

@@ -39,6 +39,7 @@
 pub mod backup;
 pub mod drawings;
 pub mod error;
+pub mod instance;
 pub mod retry;
 mod rpc;
 pub mod watch;

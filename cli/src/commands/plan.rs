@@ -1,4 +1,4 @@
-//! `millpool plan`: the pool's plan as a table, as bars in the terminal, or drawn as SVG.
+//! `millpool plan`: the pool's plan as a table, as bars in the terminal, drawn as SVG, or exported for the solver.
 
 use super::status::optimisation;
 use super::{Context, save};
@@ -21,6 +21,7 @@ Examples:
   millpool plan --machine dmu50-1
   millpool plan --until +3d --bars
   millpool plan --until +5d --svg plan.svg --group class
+  millpool plan --instance live.json --hint plan.json
   millpool plan --json | jq '.summary'")]
 pub struct PlanArgs {
     /// Only this machine
@@ -44,6 +45,12 @@ pub struct PlanArgs {
     /// Draw the plan as bars in the terminal
     #[arg(long, conflicts_with = "svg")]
     bars: bool,
+    /// Write the live scheduling problem to this file, for millpool-solve (operators only)
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["machine", "plant", "from", "until", "svg", "group", "bars"])]
+    instance: Option<PathBuf>,
+    /// With --instance: also write the current plan to this file, for millpool-solve --hint
+    #[arg(long, value_name = "FILE", requires = "instance")]
+    hint: Option<PathBuf>,
 }
 
 /// How machines are grouped.
@@ -55,6 +62,9 @@ enum Group {
 
 /// Runs it.
 pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    if let Some(instance) = &args.instance {
+        return export(instance, args.hint.as_deref(), context).await;
+    }
     let clock = &context.output.clock;
     let from_s = args.from.as_ref().map_or(Ok(0), |from| from.resolve_s(clock));
     let from_s = from_s.map_err(|error| format!("--from: {error}"))?;
@@ -77,6 +87,33 @@ pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failu
     output.answer("GetPlanResponse", &plan, |output| {
         figures(&plan, output)?;
         if args.bars { bars(&plan, (from_s, until_s), output) } else { table(&plan, output) }
+    })
+}
+
+async fn export(instance: &Path, hint: Option<&Path>, context: &mut Context<'_>) -> Result<(), Failure> {
+    if hint == Some(instance) {
+        return Err(Failure::Usage(format!(
+            "--hint {}: name another file than --instance",
+            instance.display()
+        )));
+    }
+    let export = context.client()?.export_instance().await?;
+    let write = |flag: &str, path: &Path, content: &[u8]| {
+        std::fs::write(path, content).map_err(|error| format!("{flag} {}: {error}", path.display()))
+    };
+    write("--instance", instance, &export.instance)?;
+    if let Some(hint) = hint {
+        write("--hint", hint, &export.plan)?;
+    }
+    let summary = &export.summary;
+    context.output.answer("InstanceSummary", summary, |output| {
+        Ok(output.line(format!(
+            "{}: {} operations, {} of them movable; the current plan costs {}",
+            instance.display(),
+            summary.operations,
+            summary.movable,
+            display::money(summary.cost_fen)
+        ))?)
     })
 }
 

@@ -1,5 +1,9 @@
 //! Re-optimisation: the open work as an instance, the solver's plan as moves.
 
+mod export;
+
+pub use export::Export;
+
 use super::pool::{Freedom, Pool};
 use millpool_alliance::{Booking, BookingId, Move, PlanFigures, State, TICK_S};
 use millpool_solver as solver;
@@ -39,6 +43,10 @@ impl Problem {
     /// The problem of moving what is not frozen. `state` has the clock of the time by which the result will
     /// be committed, so that nothing freezes meanwhile. None if nothing can move.
     pub fn of(state: &State) -> Option<Problem> {
+        Some(Problem::build(state)).filter(|problem| problem.movable() > 0)
+    }
+
+    fn build(state: &State) -> Problem {
         let pool = Pool::build(state, state.now());
         let (mut cost_before_fen, mut overdue_fen) = (0, 0);
         let mut jobs = Vec::new();
@@ -76,7 +84,6 @@ impl Problem {
             incumbent.assignments.push(solver::Assignment { job: work.len(), ..kept.assignment });
             work.push(kept.job);
         }
-        let movable = work.iter().flat_map(|j| &j.ops).any(|op| op.fixed.is_none());
         let horizon = pool.horizon().max(incumbent.assignments.iter().map(|a| a.end).max().unwrap_or(0));
         let instance = solver::Instance {
             name: format!("plan at revision {}", state.revision()),
@@ -87,7 +94,7 @@ impl Problem {
             jobs: work,
         };
         let (base_revision, plan_revision) = (state.revision(), state.plan_revision());
-        movable.then_some(Problem {
+        Problem {
             base_revision,
             plan_revision,
             pool,
@@ -96,7 +103,7 @@ impl Problem {
             cost_before_fen,
             overdue_fen,
             jobs,
-        })
+        }
     }
 
     /// Operations that can move.

@@ -19,6 +19,7 @@ mod drawings;
 mod forward;
 mod indicators;
 mod insights;
+mod instance;
 mod offline;
 mod operations;
 mod order;

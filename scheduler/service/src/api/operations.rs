@@ -14,7 +14,7 @@
 use super::dispatch::operations;
 use super::{
     admin, agent, agent_faults, amendment, booking, booking_watch, capacity, catalogue, drawings, indicators,
-    insights, people, plan, plant, programs, remote, shop_floor,
+    insights, instance, people, plan, plant, programs, remote, shop_floor,
 };
 
 operations! {
@@ -165,5 +165,7 @@ operations! {
     InsightService in insight_service_server as InsightServiceServer {
         GetInsights get_insights(GetInsightsRequest) -> GetInsightsResponse,
             [Operator, Auditor], leader(insights::get);
+        ExportInstance export_instance(ExportInstanceRequest) -> ExportInstanceResponse,
+            [Operator], stream(instance::export, ExportInstanceStream);
     }
 }
