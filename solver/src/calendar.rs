@@ -120,25 +120,8 @@ impl Calendar {
         pieces: Pieces,
         end_max: Tick,
     ) -> Option<Tick> {
-        // Callers may pass pieces that were never checked: those must not divide by zero or overflow.
-        let per_tick = i64::from(pieces.per_tick.clamp(1, PER_TICK_MAX));
-        let each = i64::from(pieces.each.max(1));
-        let mut head = i64::try_from(pieces.head(work).max(0)).ok()?;
-        let mut left = i64::from(pieces.count);
-        for &(open, close) in self.windows[i..].iter().take_while(|w| w.0 < end_max) {
-            let from = open.max(start);
-            let room = (close - from) * per_tick;
-            if head > room {
-                head -= room;
-                continue;
-            }
-            let fitting = (room - head) / each;
-            if left <= fitting {
-                return Some(from + (head + left * each + per_tick - 1) / per_tick);
-            }
-            (head, left) = (0, left - fitting);
-        }
-        None
+        let windows = self.windows[i..].iter().take_while(|w| w.0 < end_max);
+        finish_pieces(windows.map(|&(open, close)| (open.max(start), close)), work, pieces)
     }
 
     /// The end of work that begins in window `i` and pauses anywhere.
@@ -195,6 +178,32 @@ impl Calendar {
         }
         Some(found)
     }
+}
+
+/// The end of work that starts with the first of `windows` and pauses between pieces.
+pub(crate) fn finish_pieces(
+    windows: impl Iterator<Item = (Tick, Tick)>,
+    work: Tick,
+    pieces: Pieces,
+) -> Option<Tick> {
+    // Callers may pass pieces that were never checked: those must not divide by zero or overflow.
+    let per_tick = i64::from(pieces.per_tick.clamp(1, PER_TICK_MAX));
+    let each = i64::from(pieces.each.max(1));
+    let mut head = i64::try_from(pieces.head(work).max(0)).ok()?;
+    let mut left = i64::from(pieces.count);
+    for (from, close) in windows {
+        let room = (close - from) * per_tick;
+        if head > room {
+            head -= room;
+            continue;
+        }
+        let fitting = (room - head) / each;
+        if left <= fitting {
+            return Some(from + (head + left * each + per_tick - 1) / per_tick);
+        }
+        (head, left) = (0, left - fitting);
+    }
+    None
 }
 
 #[cfg(test)]

@@ -1,10 +1,11 @@
-//! The exchange formats: instances and plans as JSON, and the flexible job shop's text format.
+//! The exchange formats: instances and plans as JSON.
 //!
 //! Readers refuse what is malformed with its place and the reason, and never panic: every file is
 //! taken to be hostile. The structs here are the wire's shape; [`crate::Instance`] is the solver's.
 
 use std::collections::BTreeMap;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -166,6 +167,8 @@ struct WirePlan {
     assignments: Vec<WireAssignment>,
     #[serde(default)]
     rejected: Vec<String>,
+    #[serde(skip_deserializing, skip_serializing_if = "BTreeMap::is_empty")]
+    rejection_reasons: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     objective: Option<Fen>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -183,24 +186,49 @@ struct WireAssignment {
     end: Tick,
 }
 
-fn unreadable(error: &serde_json::Error) -> Malformed {
+/// Parses JSON in which whole numbers may be written as decimals. Only a text that fails the plain parse is rewritten.
+fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Malformed> {
+    let text = text.trim_start_matches('\u{feff}');
+    serde_json::from_str(text).or_else(|_| {
+        let text = crate::number::with_integers(text);
+        let mut json = serde_json::Deserializer::from_str(&text);
+        let value =
+            serde_path_to_error::deserialize(&mut json).map_err(|e| unreadable(e.inner(), Some(e.path())))?;
+        json.end().map(|()| value).map_err(|e| unreadable(&e, None))
+    })
+}
+
+fn unreadable(error: &serde_json::Error, path: Option<&serde_path_to_error::Path>) -> Malformed {
     let place = format!("line {} column {}", error.line(), error.column());
     let text = error.to_string();
     let reason = text.rsplit_once(" at line ").map_or(text.as_str(), |(reason, _)| reason);
-    Malformed::new(place, reason)
+    let reason = match reason.rsplit_once(", expected ") {
+        Some((found, "i64")) => format!("{found}, expected a whole number"),
+        Some((found, "u32" | "usize")) => format!("{found}, expected a whole number from 0"),
+        _ => reason.to_owned(),
+    };
+    match path.filter(|path| error.is_data() && path.iter().next().is_some()) {
+        Some(path) => Malformed::new(place, format!("{path}: {reason}")),
+        None => Malformed::new(place, reason),
+    }
 }
 
-/// Reads an instance in either format: JSON where the text begins with a brace, else `.fjs`.
+/// Whether a text is meant as JSON: it begins with a brace.
+pub fn is_json(text: &str) -> bool {
+    text.trim_start_matches('\u{feff}').trim_start().starts_with('{')
+}
+
+/// Reads an alliance instance in JSON, or one job shop in any [`crate::Layout`].
 pub fn read_instance(name: &str, text: &str) -> Result<Instance, Malformed> {
-    match text.trim_start().starts_with('{') {
+    match is_json(text) {
         true => read_json(text),
-        false => crate::read_fjs(name, text),
+        false => crate::job_shop::read_single(name, text, None),
     }
 }
 
 /// Reads an alliance instance.
 pub fn read_json(text: &str) -> Result<Instance, Malformed> {
-    let wire: WireInstance = serde_json::from_str(text).map_err(|e| unreadable(&e))?;
+    let wire: WireInstance = parse(text)?;
     if wire.format != INSTANCE_FORMAT {
         let reason = format!("\"{}\" is not \"{INSTANCE_FORMAT}\"", wire.format);
         return Err(Malformed::new("format", reason));
@@ -294,7 +322,8 @@ fn job_from_wire(job: WireJob, shop: &mut Shop, places: &Places) -> Result<Job, 
     Ok(Job {
         ops: ops.collect::<Result<_, Malformed>>()?,
         id: job.id,
-        release: job.release,
+        // Nothing can be planned in the past, not even the trip from the origin.
+        release: job.release.max(0),
         due: job.due,
         deadline: job.deadline,
         tardiness_weight: job.tardiness_weight,
@@ -461,6 +490,7 @@ impl Plan {
             instance: instance.name.clone(),
             assignments: self.assignments.iter().map(assignment).collect(),
             rejected: self.rejected.iter().map(|&j| instance.jobs[j].id.clone()).collect(),
+            rejection_reasons: self.rejection_reasons(instance),
             objective: self.objective,
             bound: self.bound,
         };
@@ -469,7 +499,7 @@ impl Plan {
 
     /// Reads a plan for `instance`; names that the instance does not know are refused.
     pub fn read_json(instance: &Instance, text: &str) -> Result<Plan, Malformed> {
-        let wire: WirePlan = serde_json::from_str(text).map_err(|e| unreadable(&e))?;
+        let wire: WirePlan = parse(text)?;
         let jobs: BTreeMap<&str, usize> =
             instance.jobs.iter().enumerate().map(|(j, job)| (job.id.as_str(), j)).collect();
         let machines: BTreeMap<(&str, u32), usize> = instance

@@ -5,7 +5,8 @@
 
 use std::fmt::Write;
 
-use crate::{Assignment, Instance, Objective, Plan, Tick};
+use crate::lines::raw_occupation;
+use crate::{Assignment, Instance, Objective, Occupation, Plan, Tick};
 
 const LEFT: f64 = 168.0;
 const RIGHT: f64 = 28.0;
@@ -247,7 +248,7 @@ impl<'a> Chart<'a> {
         let mut lines: Vec<Vec<&Assignment>> = vec![Vec::new(); self.tops.len()];
         plan.assignments.iter().for_each(|a| lines[a.machine].push(a));
         for (m, line) in lines.iter_mut().enumerate() {
-            line.sort_by_key(|a| a.start);
+            line.sort_by_key(|a| (a.start, a.end));
             let mut family = None;
             for a in line.iter() {
                 let next = self.instance.jobs[a.job].ops[a.op].family;
@@ -273,7 +274,8 @@ impl<'a> Chart<'a> {
             a.op, a.start, a.end, escaped(&machine.id), if late { ", late" } else { "" }
         ));
         if setup > 0 {
-            let done = machine.calendar.finish(a.start, setup, true).unwrap_or(a.end);
+            let span = Occupation { setup, ..raw_occupation(job, a) }.span(a.machine);
+            let done = span.setup_end(&self.instance.shop, a.start).unwrap_or(a.end);
             let hatched = (self.x(done) - x).max(0.6);
             self.put(format_args!(
                 "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{hatched:.1}\" height=\"{h:.1}\" fill=\"url(#setup)\"/>"

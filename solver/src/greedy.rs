@@ -98,7 +98,8 @@ fn first_slot(
     let line = lines.on(mode.machine);
     for at in line.partition_point(|o| o.end <= from)..=line.len() {
         let before = at.checked_sub(1).map(|i| &line[i]);
-        let open = before.map_or(from, |o| o.end.max(from));
+        let open =
+            before.map_or(from, |o| o.free_for(shop, mode.machine, op.family, mode.duration).max(from));
         let close = line.get(at).map_or(instance.horizon, |o| o.start);
         let setup = shop.setup_ticks(mode.machine, before.map(|o| o.family as usize), op.family);
         let same =

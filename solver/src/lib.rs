@@ -2,7 +2,7 @@
 //!
 //! The map:
 //!
-//! - [`Instance`], [`Shop`], [`Job`] and their parts (`model`), read and written by `format`;
+//! - [`Instance`], [`Shop`], [`Job`] and their parts (`model`), read and written by `format`; `job_shop` reads benchmark text;
 //! - [`Objective`]: what is minimised, measures and their weights; [`Resource`]: what operations need besides machines;
 //! - [`Calendar`]: when a machine is open; [`Pause`]: where work may stop for a break;
 //!   [`Lines`]: what stands on each machine;
@@ -22,6 +22,7 @@
 //! [`Instance::check`] bounds them so that no sum overflows. For a seed and an iteration limit the
 //! result is the same on every run.
 
+mod attendance;
 #[doc(hidden)]
 pub mod bench;
 mod bound;
@@ -29,16 +30,17 @@ mod calendar;
 mod completions;
 mod conflict;
 mod explain;
-mod fjs;
 mod format;
 mod front;
 mod gantt;
 pub mod generate;
 mod greedy;
+mod job_shop;
 mod lines;
 mod makespan;
 mod master;
 mod model;
+mod number;
 mod objective;
 mod pause;
 mod place;
@@ -46,6 +48,7 @@ mod plan;
 mod prices;
 mod printable;
 mod random;
+mod rejection;
 mod resource;
 mod right_shift;
 mod run;
@@ -64,9 +67,9 @@ pub use explain::{
     Change, Constraint, Ends, Exclusion, Explanation, ModeFate, OpExplained, Outcome, Overtime, Place,
     Relaxation, Relaxed, Unexplained, Verdict, Wait, explain,
 };
-pub use fjs::read_fjs;
-pub use format::{INSTANCE_FORMAT, read_instance, read_json, write_json};
+pub use format::{INSTANCE_FORMAT, is_json, read_instance, read_json, write_json};
 pub use gantt::gantt;
+pub use job_shop::{JobShopFile, Layout, read_fjs};
 pub use lines::{Key, Lines, Occupation, Refusal};
 pub use model::{FEN_MAX, Fixed, Instance, Job, Machine, Malformed, Mode, Op, SetupMatrix, Shop, TICK_MAX};
 pub use objective::Objective;

@@ -76,10 +76,20 @@ impl Occupation {
     /// Whether a longer changeover fits in the time that its pieces leave unused before a break. Never where the
     /// changeover holds a resource, which might not be free for longer.
     fn absorbs(&self, shop: &Shop, machine: usize, setup: Tick) -> bool {
-        let end = |setup| shop.machines[machine].calendar.finish(self.start, setup + self.work, self.pause());
+        let end = |setup| Span { setup, ..self.span(machine) }.finish(shop, self.start);
         self.start + setup + self.work <= self.end
             && shop.needs_of(self.needs as usize).iter().all(|need| need.during != During::Setup)
             && end(setup).is_some_and(|longer| Some(longer) == end(self.setup))
+    }
+
+    /// The earliest start for an operation of `family` and duration `work` that follows it on its machine.
+    ///
+    /// Machine sequences are rebuilt from start times. So two operations of zero duration share a start only where their order
+    /// makes no difference to any changeover.
+    #[inline]
+    pub(crate) fn free_for(&self, shop: &Shop, machine: usize, family: usize, work: Tick) -> Tick {
+        let is_tied = work == 0 && self.start == self.end;
+        self.end + Tick::from(is_tied && !shop.interchangeable(machine, self.family as usize, family))
     }
 
     pub(crate) fn span(&self, machine: usize) -> Span {
@@ -332,10 +342,7 @@ impl Lines {
         let mut o = line[at];
         let before = at.checked_sub(1).map(|i| line[i].family as usize);
         o.setup = shop.setup_ticks(m, before, o.family as usize);
-        let calendar = &shop.machines[m].calendar;
-        o.end = calendar
-            .finish(o.start, o.setup + o.work, o.pause())
-            .ok_or(Refusal::Closed { machine: m, start: o.start })?;
+        o.end = o.span(m).finish(shop, o.start).ok_or(Refusal::Closed { machine: m, start: o.start })?;
         Ok(o)
     }
 
@@ -396,6 +403,17 @@ impl Lines {
         if o.needs != 0 {
             self.usage.give_back(shop, &o.span(machine), (o.start, o.end));
         }
+    }
+
+    /// A copy in which interchangeable operations of zero duration are in a fixed order, for comparison.
+    #[cfg(test)]
+    pub(crate) fn with_ties_sorted(&self) -> Lines {
+        let mut sorted = self.clone();
+        for line in &mut sorted.lines {
+            line.chunk_by_mut(|a, b| (a.start, a.end) == (b.start, b.end))
+                .for_each(|tied| tied.sort_by_key(|o| o.key));
+        }
+        sorted
     }
 
     /// What is taken of the resources.

@@ -3,7 +3,7 @@
 mod command;
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,8 +14,9 @@ use clap::Parser;
 use command::csv;
 use command::explain;
 use command::hint::Hint;
+use command::input;
 use command::log::Log;
-use millpool_solver::{Instance, Objective, Options, Part, Plan, Solution, SolveError, read_instance, solve};
+use millpool_solver::{Instance, Layout, Objective, Options, Part, Plan, Solution, SolveError, solve};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::{flag, low_level};
 
@@ -23,7 +24,8 @@ const AFTER_HELP: &str = "\
 Ctrl-C or SIGTERM stops the search and writes the best plan so far. A second signal exits immediately.
 
 The last line of standard output is JSON with: instance, status (optimal, time limit, iteration limit, cancelled), \
-objective, bound, gap, seconds, found_by, iterations, accepted, rejected, late. With --explain, the explanation and \
+objective, bound, gap, seconds, found_by, iterations, accepted, rejected, late, and rejection_reasons for jobs \
+that fit nowhere. With --explain, the explanation and \
 machine time prices come before it. The log and the progress bar go to standard error.
 
 Exit codes:
@@ -36,12 +38,18 @@ Exit codes:
 /// As a shell has it for a command that SIGINT has ended.
 const KILLED: i32 = 130;
 
-/// Schedule an alliance instance (JSON) or a flexible job shop (.fjs), and prove a lower bound.
+/// Schedule an alliance instance (JSON) or a job shop (text), and prove a lower bound.
 #[derive(Parser)]
 #[command(version, after_help = AFTER_HELP)]
 struct Arguments {
-    /// The instance: an alliance in JSON, or a flexible job shop in .fjs format, for which the makespan is minimised.
+    /// The instance: an alliance in JSON, or a job shop in .fjs, OR-Library or Taillard text, for which the makespan is minimised.
     instance: PathBuf,
+    /// The layout of job shop text: flexible, job-shop or taillard. By default it is recognised from the content.
+    #[arg(long)]
+    layout: Option<Layout>,
+    /// The instance to solve from a text file of several: its name or, if it has none, its position from 1.
+    #[arg(long, value_name = "NAME")]
+    pick: Option<String>,
     /// Time limit in seconds. If it is too short to build a first plan, some jobs are left out.
     #[arg(long, default_value_t = 10.0, value_parser = seconds)]
     seconds: f64,
@@ -154,7 +162,8 @@ fn listen(cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
 }
 
 fn run(arguments: &Arguments, cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
-    let mut instance = load(&arguments.instance).map_err(Failure::File)?;
+    let mut instance = input::load(&arguments.instance, arguments.layout, arguments.pick.as_deref())
+        .map_err(Failure::File)?;
     instance.objective = arguments.objective.unwrap_or(instance.objective);
     let options = Options { cancel: cancel.clone(), ..options(arguments, &instance).map_err(Failure::File)? };
     let asked = arguments.explain.as_ref().map(|id| explain::job_named(&instance, id)).transpose();
@@ -184,6 +193,7 @@ fn run(arguments: &Arguments, cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
         SolveError::Cancelled { .. } => Failure::Cancelled(error.into()),
         SolveError::Broken(_) => Failure::Solver(error.into()),
     })?;
+    solution.solver_errors.iter().for_each(|error| log.say(&format!("warning: {error}")));
     let status = status(&options, &solution);
     log.summary(&instance, &options, &solution, status);
     explained(&solution.plan)?;
@@ -206,18 +216,11 @@ fn status(options: &Options, solution: &Solution) -> &'static str {
     }
 }
 
-fn load(path: &Path) -> anyhow::Result<Instance> {
-    let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
-    let name = path.file_stem().and_then(|s| s.to_str()).unwrap_or("instance");
-    read_instance(name, &text).with_context(|| format!("{} is malformed", path.display()))
-}
-
 fn options(arguments: &Arguments, instance: &Instance) -> anyhow::Result<Options> {
     let incumbent =
         match &arguments.hint {
             Some(path) => {
-                let text = std::fs::read_to_string(path)
-                    .with_context(|| format!("cannot read {}", path.display()))?;
+                let text = input::read_text(path)?;
                 let plan = Plan::read_json(instance, &text);
                 Some(plan.with_context(|| {
                     format!("{} is not a valid plan for {}", path.display(), instance.name)
@@ -255,7 +258,7 @@ fn write_out(
     write(&arguments.out, &|| plan.write_json(instance))?;
     write(&arguments.csv, &|| csv::write(instance, plan))?;
     write(&arguments.gantt, &|| millpool_solver::gantt(instance, plan))?;
-    let line = serde_json::json!({
+    let mut line = serde_json::json!({
         "instance": instance.name,
         "status": status,
         "objective": solution.cost,
@@ -268,6 +271,10 @@ fn write_out(
         "rejected": solution.plan.rejected.len(),
         "late": solution.priced.late,
     });
+    let reasons = plan.rejection_reasons(instance);
+    if !reasons.is_empty() {
+        line["rejection_reasons"] = serde_json::json!(reasons);
+    }
     let line = millpool_solver::printable(&line.to_string());
     let mut stdout = std::io::stdout();
     writeln!(stdout, "{line}").and_then(|()| stdout.flush()).context("cannot write to standard output")

@@ -152,6 +152,14 @@ impl Shop {
         self.setups[m.setup].ticks(before.or(m.initial_family), family)
     }
 
+    /// Whether two families need no changeover between them on `machine`, and the same ones to and from all others.
+    pub(crate) fn interchangeable(&self, machine: usize, f: usize, g: usize) -> bool {
+        let matrix = &self.setups[self.machines[machine].setup];
+        let ticks = |from, to| matrix.ticks(Some(from), to);
+        ticks(f, g) == 0
+            && (0..matrix.families()).all(|h| ticks(f, h) == ticks(g, h) && ticks(h, f) == ticks(h, g))
+    }
+
     /// A set of needs.
     pub fn needs_of(&self, set: usize) -> &[Need] {
         self.needs.get(set).map_or(&[], Vec::as_slice)
@@ -192,7 +200,7 @@ impl Shop {
 pub struct Mode {
     /// Index of the machine.
     pub machine: usize,
-    /// Open ticks of work, without setup.
+    /// Open ticks of work, without setup. May be 0.
     pub duration: Tick,
     /// What it adds to the plan's cost.
     pub cost: Fen,
@@ -220,7 +228,7 @@ pub struct Fixed {
 pub struct Op {
     /// Its setup family.
     pub family: usize,
-    /// Whether it may pause while its machine is closed.
+    /// Whether it may pause while its machine, or a resource that it needs, is closed.
     pub splittable: bool,
     /// The ways to do it, at most one a machine.
     pub modes: Vec<Mode>,
@@ -239,6 +247,11 @@ impl Op {
         Pause::new(self.splittable, mode.pieces)
     }
 
+    /// Whether it has a mode of zero duration.
+    pub(crate) fn may_take_no_time(&self) -> bool {
+        self.modes.iter().any(|mode| mode.duration == 0)
+    }
+
     /// The mode on `machine`, if there is one.
     pub fn mode_on(&self, machine: usize) -> Option<&Mode> {
         self.modes.iter().find(|mode| mode.machine == machine)
@@ -252,7 +265,7 @@ pub struct Job {
     pub id: String,
     /// No operation begins before this tick.
     pub release: Tick,
-    /// Lateness counts from here.
+    /// Lateness counts from here. Negative for a job that is already overdue.
     pub due: Tick,
     /// It must end by this tick, if it is kept.
     pub deadline: Option<Tick>,
@@ -368,7 +381,7 @@ fn check_pieces(place: impl Display, pieces: Pieces, duration: Tick) -> Result<(
 }
 
 /// A machine that has two modes, and where the second stands.
-fn twice(modes: &[Mode]) -> Option<(usize, usize)> {
+pub(crate) fn twice(modes: &[Mode]) -> Option<(usize, usize)> {
     // In order, as they mostly are, none has.
     if modes.is_sorted_by(|a, b| a.machine < b.machine) {
         return None;
@@ -515,8 +528,8 @@ impl Instance {
 
     fn check_job(&self, job: &Job) -> Result<(), Malformed> {
         within(".release", "it", job.release, 0, TICK_MAX)?;
-        within(".due", "it", job.due, 0, TICK_MAX)?;
-        within(".deadline", "it", job.deadline.unwrap_or(0), 0, TICK_MAX)?;
+        within(".due", "it", job.due, -TICK_MAX, TICK_MAX)?;
+        within(".deadline", "it", job.deadline.unwrap_or(0), -TICK_MAX, TICK_MAX)?;
         within(".tardiness_weight", "it", job.tardiness_weight, 0, FEN_MAX)?;
         within(".late_cost", "it", job.late_cost, 0, FEN_MAX)?;
         within(".rejection_cost", "it", job.rejection_cost.unwrap_or(0), 0, FEN_MAX)?;
@@ -545,7 +558,7 @@ impl Instance {
             index(place, "machine", mode.machine, self.shop.machines.len())?;
             let families = self.shop.setups[self.shop.machines[mode.machine].setup].families();
             index(format_args!("{place}: family on its machine"), "family", op.family, families)?;
-            within(place, "duration", mode.duration, 1, TICK_MAX)?;
+            within(place, "duration", mode.duration, 0, TICK_MAX)?;
             within(place, "cost", mode.cost, 0, FEN_MAX)?;
             within(place, "charge", mode.charge, 0, FEN_MAX)?;
             within(place, "carbon", mode.carbon, 0, FEN_MAX)?;
@@ -589,10 +602,10 @@ impl Instance {
         Ok(())
     }
 
-    /// Refuses an operation that fits no window of any of its machines, even without setup. The
+    /// Refuses a promised job's operation that fits no window of any of its machines, even without setup. The
     /// readers ask this of a file; a live plan may hold such an operation after a breakdown.
     pub fn check_fits(&self) -> Result<(), Malformed> {
-        for (j, job) in self.jobs.iter().enumerate() {
+        for (j, job) in self.jobs.iter().enumerate().filter(|(_, job)| job.rejection_cost.is_none()) {
             for (k, op) in job.ops.iter().enumerate() {
                 let fits = |mode: &Mode| {
                     let calendar = &self.shop.machines[mode.machine].calendar;
@@ -600,7 +613,9 @@ impl Instance {
                 };
                 if !op.modes.iter().any(fits) {
                     let place = format!("jobs[{j}].ops[{k}]");
-                    return Err(Malformed::new(place, "it fits no open window of any of its machines"));
+                    let reason = "it fits no open window of any of its machines, and the job is promised; \
+                                  extend a window or give the job a rejection_cost";
+                    return Err(Malformed::new(place, reason));
                 }
             }
         }

@@ -142,6 +142,8 @@ impl Instance {
         };
         let longest = |op: &crate::Op| op.modes.iter().map(|mode| mode.duration).max().unwrap_or(0);
         let work: Tick = self.jobs.iter().flat_map(|job| &job.ops).map(longest).sum();
+        // An operation of zero duration still starts at an open tick.
+        let has_zero = self.jobs.iter().flat_map(|job| &job.ops).any(crate::Op::may_take_no_time);
         let plain = |job: &crate::Job| {
             let free = |op: &crate::Op| {
                 op.fixed.is_none() && op.needs == 0 && op.modes.iter().all(|mode| mode.earliest == 0)
@@ -158,7 +160,7 @@ impl Instance {
             && zero(&self.shop.transport)
             && self.shop.setups.iter().all(families)
             && self.shop.machines.iter().all(|m| m.calendar.windows() == [(0, self.horizon)])
-            && work <= self.horizon
+            && work + Tick::from(has_zero) <= self.horizon
             && self.jobs.iter().all(plain)
     }
 

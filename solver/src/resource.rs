@@ -24,7 +24,7 @@ pub enum During {
 
 /// One unit of a resource that an operation holds.
 ///
-/// It is held without a pause, and must be there whenever the machine is open in the meantime.
+/// A splittable operation pauses while the resource is closed, and keeps its unit. Any other needs it open throughout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Need {
     /// Index of the resource.
@@ -58,13 +58,10 @@ impl Span {
         start: Tick,
         end: Tick,
     ) -> impl Iterator<Item = (usize, Tick, Tick)> + 's {
-        // A changeover comes before any pieces, so it pauses anywhere if at all.
-        let (setup, splittable) = (self.setup, self.pause != Pause::Never);
-        let calendar = &shop.machines[self.machine].calendar;
+        let span = *self;
         let until = move |during| match during {
             During::Occupation => end,
-            During::Setup if setup == 0 => start,
-            During::Setup => calendar.finish(start, setup, splittable).unwrap_or(end),
+            During::Setup => span.setup_end(shop, start).unwrap_or(end),
         };
         let held =
             shop.needs_of(self.needs).iter().map(move |need| (need.resource, start, until(need.during)));
@@ -107,9 +104,8 @@ impl Usage {
         mut from: Tick,
         latest: Tick,
     ) -> Option<(Tick, Tick)> {
-        let calendar = &shop.machines[span.machine].calendar;
         loop {
-            let found = calendar.earliest(from, span.setup + span.work, span.pause, latest)?;
+            let found = span.earliest(shop, from, latest)?;
             if span.needs == 0 {
                 return Some(found);
             }
@@ -122,38 +118,24 @@ impl Usage {
 
     /// The end of an occupation that begins at `start`, if it may.
     pub(crate) fn end_at(&self, shop: &Shop, span: &Span, start: Tick) -> Option<Tick> {
-        let calendar = &shop.machines[span.machine].calendar;
-        let end = calendar.finish(start, span.setup + span.work, span.pause)?;
+        let end = span.finish(shop, start)?;
         (span.needs == 0 || self.obstacle(shop, span, (start, end)).is_none()).then_some(end)
     }
 
     /// Where a resource is away or taken, the next start at which that obstacle may be gone.
     pub(crate) fn obstacle(&self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) -> Option<Tick> {
-        let machine = &shop.machines[span.machine].calendar;
         span.held(shop, start, end).find_map(|(r, from, until)| {
             let resource = &shop.resources[r];
-            let away = back_from(machine, &resource.calendar, from, until);
+            let away = if span.is_attended() { None } else { open_from(&resource.calendar, from, until) };
             away.or_else(|| free_from(&self.levels[r], resource.units, from, until))
         })
     }
 }
 
-/// The resource's next opening behind a tick in `[from, until)` at which the machine is open and the resource is
-/// not; `Tick::MAX / 2` where there is none.
-fn back_from(machine: &Calendar, resource: &Calendar, from: Tick, until: Tick) -> Option<Tick> {
-    let mut at = from;
-    for i in resource.window_from(from)..=resource.windows().len() {
-        let (open, close) = resource.windows().get(i).copied().unwrap_or((Tick::MAX / 2, Tick::MAX / 2));
-        let missed = at.min(until)..open.min(until);
-        if machine.open_until(missed.end) > machine.open_until(missed.start) {
-            return Some(open);
-        }
-        if close >= until {
-            return None;
-        }
-        at = close;
-    }
-    None
+/// Unless the resource is open throughout `[from, until)`: when it next is for that long, or `Tick::MAX / 2` if never.
+fn open_from(resource: &Calendar, from: Tick, until: Tick) -> Option<Tick> {
+    let next = resource.earliest(from, until - from, Pause::Never, Tick::MAX);
+    Some(next.map_or(Tick::MAX / 2, |found| found.0)).filter(|&start| start > from)
 }
 
 /// The end of the first stretch in `[from, until)` in which all units are taken.
@@ -225,18 +207,11 @@ mod tests {
     }
 
     #[test]
-    fn a_resource_must_be_there_while_the_machine_is_open() {
-        let calendar = |windows: &[(Tick, Tick)]| Calendar::new(windows.to_vec()).unwrap();
-        let machine = calendar(&[(0, 10), (20, 40)]);
-        let told =
-            |windows: &[(Tick, Tick)], from, until| back_from(&machine, &calendar(windows), from, until);
-        assert_eq!(told(&[(0, 50)], 5, 30), None);
-        assert_eq!(told(&[(0, 10), (20, 50)], 5, 30), None, "away while the machine is closed");
-        assert_eq!(told(&[(0, 9), (20, 50)], 5, 30), Some(20));
-        assert_eq!(told(&[(0, 10), (22, 50)], 5, 30), Some(22));
-        assert_eq!(told(&[(6, 50)], 5, 30), Some(6));
-        assert_eq!(told(&[(0, 25)], 5, 30), Some(Tick::MAX / 2));
-        assert_eq!(told(&[(0, 25)], 5, 25), None);
-        assert_eq!(told(&[], 5, 25), Some(Tick::MAX / 2));
+    fn uninterrupted_work_waits_for_a_resource_window_that_holds_it() {
+        let resource = Calendar::new(vec![(2, 10), (12, 14), (20, 40)]).unwrap();
+        assert_eq!(open_from(&resource, 2, 10), None);
+        assert_eq!(open_from(&resource, 1, 5), Some(2));
+        assert_eq!(open_from(&resource, 5, 11), Some(20));
+        assert_eq!(open_from(&resource, 30, 41), Some(Tick::MAX / 2));
     }
 }

@@ -38,14 +38,15 @@ impl Standing<'_> {
         let calendar = &shop.machines[machine].calendar;
         let rate = shop.machines[machine].setup_cost_per_tick;
         let (mut family, mut free, mut cost) = (family, end, 0);
-        for (depth, o) in self.lines.on(machine)[at..].iter().enumerate() {
+        let line = &self.lines.on(machine)[at..];
+        for (depth, o) in line.iter().enumerate() {
             let setup = shop.setup_ticks(machine, Some(family), o.family as usize);
             if free <= o.start && setup == o.setup {
                 break;
             }
             let work = setup + o.work;
             let (start, end) = if free <= o.start && o.tolerates(shop, machine, setup) {
-                (o.start, calendar.finish(o.start, work, o.pause())?)
+                (o.start, Occupation { setup, ..*o }.span(machine).finish(shop, o.start)?)
             } else if depth == DEPTH_MAX || o.fixed || o.needs != 0 {
                 return None;
             } else {
@@ -56,8 +57,12 @@ impl Standing<'_> {
             if o.key.op as usize + 1 == job.ops.len() {
                 cost += job.tardiness(end) - job.tardiness(o.end);
             }
-            moved(Occupation { start, end, setup, ..*o });
-            (family, free) = (o.family as usize, end);
+            let o = Occupation { start, end, setup, ..*o };
+            moved(o);
+            family = o.family as usize;
+            free = line
+                .get(depth + 1)
+                .map_or(end, |next| o.free_for(shop, machine, next.family as usize, next.work));
         }
         Some(cost)
     }
@@ -112,9 +117,14 @@ mod tests {
         check_ways(tiny::PIECES_AND_WAITS);
     }
 
+    #[test]
+    fn what_makes_way_is_priced_before_it_moves_in_edge_cases() {
+        check_ways(tiny::EDGE_CASES);
+    }
+
     fn check_ways(first: u64) {
         let (mut ways, mut cheaper, mut exact) = (0, 0, 0);
-        for seed in first..first + 1500 {
+        for seed in first..first + 2200 {
             let mut instance = match seed % 2 {
                 0 => tiny::instance(seed, 10, 3, 60),
                 _ => tiny::rich(seed, 10, 3, 60),

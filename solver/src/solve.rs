@@ -132,6 +132,8 @@ pub struct Solution {
     pub moved: usize,
     /// Time taken.
     pub elapsed: Duration,
+    /// Failures of HiGHS. The plan and the bound are valid all the same.
+    pub solver_errors: Vec<String>,
 }
 
 impl Solution {
@@ -392,7 +394,18 @@ fn told(
     plan.objective = Some(cost);
     let (bound, prices, elapsed) = (proof.bound.min(cost), proof.prices, started.elapsed());
     plan.bound = Some(bound);
-    Ok(Solution { plan, priced, cost, bound, prices, found_by, iterations, moved, elapsed })
+    Ok(Solution {
+        plan,
+        priced,
+        cost,
+        bound,
+        prices,
+        found_by,
+        iterations,
+        moved,
+        elapsed,
+        solver_errors: Vec::new(),
+    })
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod lay;
 
 use crate::completions::Completions;
 use crate::place::{Placer, Query};
+use crate::resource::Span;
 use crate::right_shift::Standing;
 use crate::{Assignment, Cost, Fen, Fixed, Instance, Lines, Occupation, Plan, Step, Tick};
 
@@ -146,9 +147,8 @@ impl<'a> State<'a> {
     pub(crate) fn home(&self, job: usize, op: usize) -> Option<(usize, Tick, Tick)> {
         let stay = self.stays.get(self.base[job] as usize + op).copied().flatten()?;
         let op = &self.instance.jobs[job].ops[op];
-        let calendar = &self.instance.shop.machines[stay.machine].calendar;
         let mode = op.mode_on(stay.machine)?;
-        let end = calendar.finish(stay.start, mode.duration, op.pause(mode))?;
+        let end = Span::of(op, mode, 0).finish(&self.instance.shop, stay.start)?;
         Some((stay.machine, stay.start, end))
     }
 
@@ -329,7 +329,10 @@ impl<'a> State<'a> {
         let op = &self.instance.jobs[job].ops[k];
         let cost = op.mode_on(step.machine).map_or(0, |mode| mode.cost);
         let occupation = Occupation::of(op, crate::Key { job: job as u32, op: k as u32 }, step);
-        let at = self.lines.on(step.machine).partition_point(|o| o.start < step.start);
+        let at = self
+            .lines
+            .on(step.machine)
+            .partition_point(|o| (o.start, o.work > 0) < (step.start, occupation.work > 0));
         self.lines.put(&self.instance.shop, step.machine, at, occupation);
         self.journal.push(Undo::Inserted { machine: step.machine as u32, at: at as u32 });
         self.set_step(job, self.base[job] + k as u32, step);
@@ -408,9 +411,11 @@ impl<'a> State<'a> {
 
     fn position(&self, machine: usize, start: Tick, job: usize, op: usize) -> usize {
         let line = self.lines.on(machine);
-        let at = line.partition_point(|o| o.start < start);
-        assert!(line[at].key == crate::Key { job: job as u32, op: op as u32 }, "steps and lines agree");
-        at
+        let first = line.partition_point(|o| o.start < start);
+        let key = crate::Key { job: job as u32, op: op as u32 };
+        // Operations of zero duration share their start with others.
+        let mut tied = line[first..].iter().take_while(|o| o.start == start);
+        first + tied.position(|o| o.key == key).expect("steps and lines agree")
     }
 
     /// Takes a job out, and with it whatever cannot stand without it. False where frozen work stands
@@ -516,7 +521,8 @@ impl<'a> State<'a> {
             }
             None => job.release + job.origin.map_or(0, |here| shop.transport[here][there]),
         };
-        let free = at.checked_sub(1).map_or(0, |i| line[i].end);
+        let free =
+            at.checked_sub(1).map_or(0, |i| line[i].free_for(shop, machine, o.family as usize, o.work));
         let earliest = job.ops[k].mode_on(machine).map_or(0, |mode| mode.earliest);
         arrival.max(free).max(earliest)
     }

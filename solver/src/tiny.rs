@@ -1,13 +1,16 @@
 //! Small random instances for tests, which use every constraint and can be enumerated.
 
 use crate::random::Random;
+use crate::resource::Span;
 use crate::{
-    Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Pieces, Plan,
-    Resource, SetupMatrix, Shop, Tick, verify,
+    Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Pause, Pieces,
+    Plan, Resource, SetupMatrix, Shop, Tick, verify,
 };
 
 /// Instances of this seed and above also have pieces and minimum waits.
 pub(crate) const PIECES_AND_WAITS: u64 = 1_000_000;
+/// From this seed on they also have zero durations, overdue jobs and operations that fit nowhere.
+pub(crate) const EDGE_CASES: u64 = 2_000_000;
 
 /// A random instance of `jobs` jobs of up to `ops` operations on up to three machines.
 pub(crate) fn instance(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Instance {
@@ -59,8 +62,82 @@ pub(crate) fn instance(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Ins
     if seed >= PIECES_AND_WAITS {
         add_pieces_and_waits(&mut instance, &mut r);
     }
+    if seed >= EDGE_CASES {
+        add_edge_cases(&mut instance, &mut r);
+    }
     instance.check().unwrap();
     instance
+}
+
+fn add_edge_cases(instance: &mut Instance, r: &mut Random) {
+    // Interchangeable families, whose operations of zero duration may share a start.
+    instance.shop.setups[0] = match r.chance(0.5) {
+        true => SetupMatrix::free(3),
+        false => SetupMatrix::new(&[vec![0, 0, 2], vec![0, 0, 2], vec![1, 1, 0]]).unwrap(),
+    };
+    let zero_share = [0.0, 0.0, 0.3, 0.7][r.below(4)];
+    for job in &mut instance.jobs {
+        if r.chance(0.25) {
+            (job.release, job.due) = (0, -(r.below(8) as Tick));
+            job.deadline = job.deadline.map(|deadline| deadline - 6);
+        }
+        for mode in job.ops.iter_mut().flat_map(|op| &mut op.modes) {
+            if r.chance(zero_share) {
+                (mode.duration, mode.pieces) = (0, None);
+            } else if r.chance(0.03) {
+                mode.duration += instance.horizon;
+            }
+        }
+    }
+}
+
+/// When an occupation's changeover and its work end.
+pub(crate) struct Walk {
+    pub(crate) setup_end: Tick,
+    pub(crate) end: Tick,
+}
+
+/// Times an occupation from `start` by collecting, one by one, the ticks in which it can run.
+pub(crate) fn walk(shop: &Shop, span: &Span, start: Tick) -> Option<Walk> {
+    let (machine, work) = (&shop.machines[span.machine].calendar, span.setup + span.work);
+    let end = machine.finish(start, work, span.pause)?;
+    if span.needs == 0 || span.pause == Pause::Never || work == 0 {
+        return Some(Walk { setup_end: machine.finish(start, span.setup, true)?, end });
+    }
+    let (mut windows, mut done) = (Vec::<(Tick, Tick)>::new(), 0);
+    for t in start..machine.windows().last()?.1 {
+        let mut needs = shop
+            .needs_of(span.needs)
+            .iter()
+            .filter(|need| done < span.setup || need.during == During::Occupation);
+        if machine.is_open(t) && needs.all(|need| shop.resources[need.resource].calendar.is_open(t)) {
+            done += 1;
+            match windows.last_mut().filter(|window| window.1 == t) {
+                Some(window) => window.1 += 1,
+                None => windows.push((t, t + 1)),
+            }
+        }
+    }
+    let own = Calendar::new(windows).unwrap();
+    Some(Walk { setup_end: own.finish(start, span.setup, true)?, end: own.finish(start, work, span.pause)? })
+}
+
+/// The resources that an occupation from `start` holds, tick by tick.
+pub(crate) fn held(shop: &Shop, span: &Span, start: Tick) -> Vec<(usize, Tick)> {
+    let of_need = |need: &Need| {
+        let (Walk { setup_end, end }, resource) = (walk(shop, span, start).unwrap(), need.resource);
+        (start..if need.during == During::Setup { setup_end } else { end }).map(move |t| (resource, t))
+    };
+    shop.needs_of(span.needs).iter().flat_map(of_need).collect()
+}
+
+/// Whether an occupation from `start` gets a unit of all that it needs, besides what is `taken`.
+pub(crate) fn has_resources(shop: &Shop, span: &Span, start: Tick, taken: &[(usize, Tick)]) -> bool {
+    held(shop, span, start).into_iter().all(|held| {
+        let resource = &shop.resources[held.0];
+        taken.iter().filter(|other| **other == held).count() < resource.units as usize
+            && (span.pause != Pause::Never || resource.calendar.is_open(held.1))
+    })
 }
 
 /// Pieces go to operations that may not pause as well, and waits to last operations: there they must have no effect.
@@ -220,12 +297,14 @@ pub(crate) fn optimum(instance: &Instance) -> Fen {
 pub(crate) struct Appended<'a> {
     instance: &'a Instance,
     assignments: Vec<Assignment>,
+    /// The resources that they hold, tick by tick.
+    taken: Vec<(usize, Tick)>,
 }
 
 impl Appended<'_> {
     /// Shows every plan that keeps just these jobs, until one is what was looked for.
     pub(crate) fn each(instance: &Instance, jobs: &[usize], found: &mut dyn FnMut(&Plan) -> bool) -> bool {
-        let mut all = Appended { instance, assignments: Vec::new() };
+        let mut all = Appended { instance, assignments: Vec::new(), taken: Vec::new() };
         all.append(jobs, &mut vec![0; instance.jobs.len()], found)
     }
 
@@ -243,18 +322,21 @@ impl Appended<'_> {
         }
         open.into_iter().any(|j| {
             (0..self.instance.jobs[j].ops[next[j]].modes.len()).any(|mode| {
-                let Some(a) = self.earliest(j, next[j], mode) else { return false };
+                let Some((a, span)) = self.earliest(j, next[j], mode) else { return false };
+                let taken = self.taken.len();
+                self.taken.extend(held(&self.instance.shop, &span, a.start));
                 self.assignments.push(a);
                 next[j] += 1;
                 let over = self.append(jobs, next, found);
                 next[j] -= 1;
                 self.assignments.pop();
+                self.taken.truncate(taken);
                 over
             })
         })
     }
 
-    fn earliest(&self, j: usize, k: usize, mode: usize) -> Option<Assignment> {
+    fn earliest(&self, j: usize, k: usize, mode: usize) -> Option<(Assignment, Span)> {
         let (job, shop) = (&self.instance.jobs[j], &self.instance.shop);
         let (op, mode) = (&job.ops[k], &job.ops[k].modes[mode]);
         let last = self.assignments.iter().rfind(|a| a.machine == mode.machine);
@@ -265,50 +347,15 @@ impl Appended<'_> {
             None => job.release + job.origin.map_or(0, |p| shop.transport[p][there]),
         };
         let family = last.map(|a| self.instance.jobs[a.job].ops[a.op].family);
-        let work = shop.setup_ticks(mode.machine, family, op.family) + mode.duration;
+        let span = Span::of(op, mode, shop.setup_ticks(mode.machine, family, op.family));
         let from = ready.max(mode.earliest).max(last.map_or(0, |a| a.end));
-        let calendar = &shop.machines[mode.machine].calendar;
         let latest = job.deadline.unwrap_or(self.instance.horizon).min(self.instance.horizon);
-        let at = |(start, end)| Assignment { job: j, op: k, machine: mode.machine, start, end };
-        if let Some(fixed) = op.fixed {
-            let end = calendar.finish(fixed.start, work, op.pause(mode))?;
-            let goes = fixed.machine == mode.machine && from <= fixed.start && end <= latest;
-            return Some(at((fixed.start, end))).filter(|a| goes && self.has_resources(a));
-        }
-        let span = |from| calendar.earliest(from, work, op.pause(mode), latest);
-        let mut next = at(span(from)?);
-        while !self.has_resources(&next) {
-            next = at(span(next.start + 1)?);
-        }
-        Some(next)
-    }
-
-    /// Whether there is a unit of all that the next assignment needs, besides what the others hold.
-    fn has_resources(&self, next: &Assignment) -> bool {
-        let shop = &self.instance.shop;
-        let others: Vec<(usize, Tick)> =
-            (0..self.assignments.len()).flat_map(|i| self.held(i, &self.assignments[i])).collect();
-        let open = |t: Tick| shop.machines[next.machine].calendar.is_open(t);
-        self.held(self.assignments.len(), next).into_iter().all(|held| {
-            let resource = &shop.resources[held.0];
-            let taken = others.iter().filter(|other| **other == held).count();
-            taken < resource.units as usize && (!open(held.1) || resource.calendar.is_open(held.1))
+        let is_allowed =
+            |start: &Tick| op.fixed.is_none_or(|f| (f.machine, f.start) == (mode.machine, *start));
+        (from..=latest).filter(is_allowed).find_map(|start| {
+            let end = walk(shop, &span, start)?.end;
+            let assignment = Assignment { job: j, op: k, machine: mode.machine, start, end };
+            (end <= latest && has_resources(shop, &span, start, &self.taken)).then_some((assignment, span))
         })
-    }
-
-    /// The resources that an assignment behind the first `count` holds, tick by tick.
-    fn held(&self, count: usize, a: &Assignment) -> Vec<(usize, Tick)> {
-        let (shop, op) = (&self.instance.shop, &self.instance.jobs[a.job].ops[a.op]);
-        let before = self.assignments[..count].iter().rfind(|b| b.machine == a.machine);
-        let family = before.map(|b| self.instance.jobs[b.job].ops[b.op].family);
-        let mut setup = shop.setup_ticks(a.machine, family, op.family);
-        let mut held = Vec::new();
-        for t in a.start..a.end {
-            let needs = shop.needs_of(op.needs).iter();
-            let now = needs.filter(|need| setup > 0 || need.during == During::Occupation);
-            held.extend(now.map(|need| (need.resource, t)));
-            setup -= i64::from(shop.machines[a.machine].calendar.is_open(t));
-        }
-        held
     }
 }

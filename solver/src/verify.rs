@@ -3,6 +3,7 @@
 //! Nothing here is shared with the search, not even the calendar's bisection: a mistake there must
 //! not be able to hide here. Slow and plain on purpose.
 
+use std::borrow::Cow;
 use std::fmt;
 
 use crate::{Assignment, During, Instance, Pieces, Plan, Priced, Tick};
@@ -73,15 +74,37 @@ fn end_of_pieces(windows: &[(Tick, Tick)], start: Tick, work: Tick, pieces: Piec
     None
 }
 
-/// Open ticks in `[from, until)` that both lists of windows have.
-fn open_in_both(one: &[(Tick, Tick)], other: &[(Tick, Tick)], from: Tick, until: Tick) -> Tick {
-    let mut ticks = 0;
-    for a in one.iter().filter(|w| w.1 > from && w.0 < until) {
-        for b in other.iter().filter(|w| w.1 > a.0 && w.0 < a.1) {
-            ticks += (a.1.min(b.1).min(until) - a.0.max(b.0).max(from)).max(0);
-        }
+/// The times that lie in both lists of windows.
+fn intersection(one: &[(Tick, Tick)], other: &[(Tick, Tick)]) -> Vec<(Tick, Tick)> {
+    let mut both = Vec::new();
+    for a in one {
+        let overlapping = other[other.partition_point(|b| b.1 <= a.0)..].iter().take_while(|b| b.0 < a.1);
+        both.extend(overlapping.map(|b| (a.0.max(b.0), a.1.min(b.1))));
     }
-    ticks
+    both
+}
+
+/// The windows in which an assignment makes progress: its machine's, less the times when it pauses for a resource.
+fn working_windows<'a>(instance: &'a Instance, a: &Assignment, setup: Tick) -> Cow<'a, [(Tick, Tick)]> {
+    let (shop, op) = (&instance.shop, &instance.jobs[a.job].ops[a.op]);
+    let (machine, needs) = (shop.machines[a.machine].calendar.windows(), shop.needs_of(op.needs));
+    if !op.splittable || needs.is_empty() || a.start == a.end {
+        return machine.into();
+    }
+    let restricted = |windows: &[(Tick, Tick)], during: During| {
+        needs.iter().filter(|need| need.during == during).fold(windows.to_vec(), |windows, need| {
+            intersection(&windows, shop.resources[need.resource].calendar.windows())
+        })
+    };
+    let for_work = restricted(machine, During::Occupation);
+    if setup == 0 {
+        return for_work.into();
+    }
+    let for_setup = restricted(&for_work, During::Setup);
+    let Some(setup_end) = end_by_walking(&for_setup, a.start, setup, true) else { return for_setup.into() };
+    [intersection(&for_setup, &[(0, setup_end)]), intersection(&for_work, &[(setup_end, Tick::MAX)])]
+        .concat()
+        .into()
 }
 
 struct Checker<'a> {
@@ -197,17 +220,19 @@ impl Checker<'_> {
         }
     }
 
-    /// Every operation that needs a resource has a unit, and it is there while the machine works.
+    /// Every operation that needs a resource has a unit, and it is open throughout unless the operation can pause.
     fn check_resource(&mut self, r: usize) {
         let (instance, resource) = (self.instance, &self.instance.shop.resources[r]);
         let mut held: Vec<(Tick, Tick, usize, usize)> = Vec::new();
         for &(a, setup) in self.placed.iter().flatten().flatten() {
             let op = &instance.jobs[a.job].ops[a.op];
-            let windows = instance.shop.machines[a.machine].calendar.windows();
             for need in instance.shop.needs_of(op.needs).iter().filter(|need| need.resource == r) {
                 let until = match need.during {
                     During::Occupation => a.end,
-                    During::Setup => end_by_walking(windows, a.start, setup, op.splittable).unwrap_or(a.end),
+                    During::Setup => {
+                        let windows = working_windows(instance, &a, setup);
+                        end_by_walking(&windows, a.start, setup, op.splittable).unwrap_or(a.end)
+                    }
                 };
                 if until > a.start {
                     held.push((a.start, until, a.job, a.op));
@@ -221,10 +246,8 @@ impl Checker<'_> {
                 let what = format!("is one of {at_once} that hold {} at {from}", resource.id);
                 self.breach(Some(j), Some(k), what);
             }
-            let Some((a, _)) = self.placed[j][k] else { continue };
-            let windows = instance.shop.machines[a.machine].calendar.windows();
-            let worked = open_in_both(windows, windows, from, until);
-            if open_in_both(windows, resource.calendar.windows(), from, until) < worked {
+            let is_open = resource.calendar.windows().iter().any(|w| w.0 <= from && until <= w.1);
+            if !is_open && !instance.jobs[j].ops[k].splittable {
                 let what = format!("needs {} over [{from}, {until}), which is unavailable", resource.id);
                 self.breach(Some(j), Some(k), what);
             }
@@ -297,7 +320,7 @@ impl Checker<'_> {
             let what = format!("starts at {}, before {} on {}", a.start, mode.earliest, machine.id);
             self.breach(Some(a.job), Some(a.op), what);
         }
-        let (windows, work) = (machine.calendar.windows(), setup + mode.duration);
+        let (windows, work) = (&*working_windows(self.instance, a, setup), setup + mode.duration);
         let want = match mode.pieces {
             Some(pieces) if op.splittable => end_of_pieces(windows, a.start, work, pieces),
             _ => end_by_walking(windows, a.start, work, op.splittable),
@@ -390,6 +413,11 @@ mod tests {
     #[test]
     fn a_recount_in_python_agrees_on_every_verdict_and_every_fen_with_pieces_and_waits() {
         check_recount(tiny::PIECES_AND_WAITS);
+    }
+
+    #[test]
+    fn a_recount_in_python_agrees_on_every_verdict_and_every_fen_in_edge_cases() {
+        check_recount(tiny::EDGE_CASES);
     }
 
     fn check_recount(first: u64) {

@@ -1,6 +1,8 @@
 //! Tests of the file formats: what the readers accept and reject, and the binary end to end.
 
 mod common;
+#[path = "files/published.rs"]
+mod published;
 
 use std::process::Command;
 
@@ -27,13 +29,13 @@ fn each_planted_fault_is_told_with_its_place() {
         ("/format", "alliance-instance/2".into(), "format"),
         ("/jobs/3/ops/0/modes/0/machine", 99.into(), "jobs[3].ops[0].modes[0]: machine 99 does not exist"),
         ("/jobs/3/ops/0/family", 77.into(), "jobs[3].ops[0]"),
-        ("/jobs/3/release", (-1).into(), "jobs[3].release"),
+        ("/jobs/3/release", i64::MAX.into(), "jobs[3].release"),
         ("/jobs/3/due", i64::MAX.into(), "jobs[3].due"),
         ("/jobs/3/tardiness_weight", u64::MAX.into(), "line 1 column"),
         ("/jobs/3/id", value["jobs"][0]["id"].clone(), "jobs[3].id"),
         ("/jobs/3/ops", serde_json::json!([]), "jobs[3].ops"),
         ("/jobs/3/ops/0/modes/0/duration", 999_999.into(), "jobs[3].ops[0]"),
-        ("/jobs/3/ops/0/modes/0/duration", 0.into(), "jobs[3].ops[0].modes[0]: duration is 0"),
+        ("/jobs/3/ops/0/modes/0/duration", (-1).into(), "jobs[3].ops[0].modes[0]: duration is -1"),
         ("/machines/2/plant", 23.into(), "machines[2]: plant 23"),
         ("/machines/2/open", serde_json::json!([[0, 10], [10, 20]]), "machines[2].open: window 1"),
         ("/machines/2/open", serde_json::json!([[20, 10]]), "machines[2].open: window 0"),
@@ -45,6 +47,7 @@ fn each_planted_fault_is_told_with_its_place() {
         if path.ends_with("duration") && want == "jobs[3].ops[0]" {
             let modes = value.pointer_mut("/jobs/3/ops/0/modes").unwrap().as_array_mut().unwrap();
             modes.truncate(1);
+            value["jobs"][3]["rejection_cost"] = serde_json::Value::Null;
         }
         let told = refusal(&value.to_string());
         assert!(told.starts_with(want), "{path}: {told}");
@@ -193,11 +196,11 @@ fn read_edited(mut text: String, edits: Vec<Edit>) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 800, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn readers_survive_anything(alliance: bool, edits in edits()) {
-        read_edited(if alliance { ALLIANCE } else { JOB_SHOP }.to_owned(), edits);
+    fn readers_survive_anything(sample in 0..4usize, edits in edits()) {
+        read_edited([ALLIANCE, JOB_SHOP, published::OR_LIBRARY, published::TAILLARD][sample].to_owned(), edits);
     }
 
     #[test]

@@ -16,6 +16,8 @@ def open_ticks(machine):
 def end_of(open, start, work, splittable):
     """The occupation's end, by counting open ticks one by one."""
     first = bisect.bisect_left(open, start)
+    if work == 0:
+        return start if open[first:first + 1] == [start] else None
     ticks = open[first:first + work]
     if len(ticks) < work or ticks[0] != start:
         return None
@@ -41,6 +43,18 @@ def end_of_pieces(open, start, work, pieces):
     return None
 
 
+def working_ticks(inst, op, open, start, setup):
+    """The machine's open ticks, without those in which a splittable operation pauses for a resource."""
+    if not op["splittable"] or not op.get("needs"):
+        return open
+    needs = [(need["during"], set(open_ticks(inst["resources"][need["resource"]]))) for need in op["needs"]]
+    ticks = []
+    for t in open:
+        if t >= start and all(t in there for during, there in needs if during == "occupation" or len(ticks) < setup):
+            ticks.append(t)
+    return ticks
+
+
 def weights_of(inst):
     """What each measure weighs: the cost in fen where nothing is said."""
     given = inst.get("objective") or {"cost": 1, "tardiness": 1}
@@ -64,7 +78,7 @@ def cost_of(inst, plan):
     if len(set(out)) != len(out):
         return None
     for name, machine in machines.items():
-        mine = sorted(lines[name], key=lambda a: a["start"])
+        mine = sorted(lines[name], key=lambda a: (a["start"], a["end"]))
         family = machine.get("initial_family")
         for i, a in enumerate(mine):
             if i and a["start"] < mine[i - 1]["end"]:
@@ -89,7 +103,7 @@ def cost_of(inst, plan):
             continue
         if not all(mine):
             return None
-        ready, place, charge = job["release"], job.get("origin"), 0
+        ready, place, charge = max(job["release"], 0), job.get("origin"), 0
         for k, (op, a) in enumerate(zip(job["ops"], mine)):
             machine = machines[on(a)]
             modes = [m for m in op["modes"] if m["machine"] == index[a["machine"]]]
@@ -108,10 +122,11 @@ def cost_of(inst, plan):
             if a["start"] < max(ready, mode.get("earliest") or 0) or a["end"] > inst["horizon"]:
                 return None
             work = setups[job["id"], k] + mode["duration"]
+            ticks = working_ticks(inst, op, open[on(a)], a["start"], setups[job["id"], k]) if work else open[on(a)]
             if op["splittable"] and mode.get("pieces"):
-                end = end_of_pieces(open[on(a)], a["start"], work, mode["pieces"])
+                end = end_of_pieces(ticks, a["start"], work, mode["pieces"])
             else:
-                end = end_of(open[on(a)], a["start"], work, op["splittable"])
+                end = end_of(ticks, a["start"], work, op["splittable"])
             if end != a["end"]:
                 return None
             fixed = op.get("fixed")
@@ -140,10 +155,11 @@ def resources_suffice(inst, jobs, plan, setups, open, on):
     for r, resource in enumerate(inst.get("resources", [])):
         there, taken = set(open_ticks(resource)), {}
         for a in plan["assignments"]:
-            for need in jobs[a["job"]]["ops"][a["op"]].get("needs", []):
+            op = jobs[a["job"]]["ops"][a["op"]]
+            for need in op.get("needs", []):
                 if need["resource"] != r:
                     continue
-                works = set(open[on(a)])
+                works = set(working_ticks(inst, op, open[on(a)], a["start"], setups[a["job"], a["op"]]))
                 left = setups[a["job"], a["op"]] if need["during"] == "setup" else None
                 for t in range(a["start"], a["end"]):
                     if left == 0:

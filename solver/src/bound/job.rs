@@ -49,7 +49,7 @@ impl Bound<'_> {
     pub(super) fn cheapest(&mut self, j: usize, out: f64) -> (f64, Choice) {
         let job = &self.instance.jobs[j];
         let last = latest_end(self.instance, job);
-        if last <= job.release {
+        if last < job.release {
             return (out, Choice::new());
         }
         let span = Span { first: job.release / self.grain, cells: 0, last, grain: self.grain };

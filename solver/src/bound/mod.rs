@@ -251,6 +251,10 @@ impl<'a> Bound<'a> {
     /// Gives the families on each machine prices of their own, which begin as the best for all. False where that
     /// tells nothing apart, or takes too much memory.
     fn tell_families_apart(&mut self) -> bool {
+        // The path allows one free changeover in a tick, and operations of zero duration can chain several.
+        if self.instance.jobs.iter().flat_map(|job| &job.ops).any(crate::Op::may_take_no_time) {
+            return false;
+        }
         let families = self.families_in_use();
         if self.table(&families) > TABLE_MAX || families.iter().all(|families| families.len() < 2) {
             return false;

@@ -139,6 +139,11 @@ fn neither_way_of_changing_over_proves_more_than_the_optimum_with_pieces_and_wai
     check_bounds(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn neither_way_of_changing_over_proves_more_than_the_optimum_in_edge_cases() {
+    check_bounds(tiny::EDGE_CASES);
+}
+
 fn check_bounds(first: u64) {
     let (mut applied, mut tight, mut frozen) = ([0; 2], [0; 2], 0);
     for seed in first..first + 300 {

@@ -21,6 +21,9 @@ const HEAD: [&str; 16] = [
     "ticks_late",
 ];
 
+/// The only column whose numbers may be negative.
+const DUE_COLUMN: usize = 14;
+
 /// Writes a plan that keeps the rules.
 pub(crate) fn write(instance: &Instance, plan: &Plan) -> String {
     let mut text = String::new();
@@ -33,7 +36,7 @@ pub(crate) fn write(instance: &Instance, plan: &Plan) -> String {
     for &j in &plan.rejected {
         let job = &instance.jobs[j];
         let mut cells = HEAD.map(|_| String::new());
-        (cells[0], cells[2], cells[14]) = (job.id.clone(), "rejected".into(), job.due.to_string());
+        (cells[0], cells[2], cells[DUE_COLUMN]) = (job.id.clone(), "rejected".into(), job.due.to_string());
         row(&mut text, &cells);
     }
     text
@@ -77,7 +80,7 @@ fn minutes(seconds: i64) -> String {
 /// The setup that each assignment begins with.
 fn setups(instance: &Instance, plan: &Plan) -> Vec<Tick> {
     let mut order: Vec<usize> = (0..plan.assignments.len()).collect();
-    order.sort_by_key(|&i| (plan.assignments[i].machine, plan.assignments[i].start));
+    order.sort_by_key(|&i| (plan.assignments[i].machine, plan.assignments[i].start, plan.assignments[i].end));
     let mut setups = vec![0; order.len()];
     let mut before = None;
     for i in order {
@@ -90,7 +93,7 @@ fn setups(instance: &Instance, plan: &Plan) -> Vec<Tick> {
     setups
 }
 
-/// The cell, with an apostrophe before it if a spreadsheet could take it for a formula. No number in the table is negative.
+/// The cell, with an apostrophe before it if a spreadsheet could take it for a formula.
 fn as_text(cell: &str) -> String {
     // Spreadsheets in Chinese accept the full-width signs too.
     let is_formula = cell.starts_with(['\t', '\r', '\n'])
@@ -99,7 +102,8 @@ fn as_text(cell: &str) -> String {
 }
 
 fn row(text: &mut String, cells: &[String]) {
-    for (i, cell) in cells.iter().map(|cell| as_text(cell)).enumerate() {
+    for (i, cell) in cells.iter().enumerate() {
+        let cell = if i == DUE_COLUMN { cell.clone() } else { as_text(cell) };
         if i > 0 {
             text.push(',');
         }

@@ -121,6 +121,9 @@ impl Log {
     }
 
     pub(crate) fn summary(&self, instance: &Instance, options: &Options, s: &Solution, status: &str) {
+        if !self.on {
+            return;
+        }
         let (plan, priced) = (&s.plan, &s.priced);
         self.line("");
         self.line(&format!("status      {status}"));
@@ -130,6 +133,9 @@ impl Log {
         if !instance.objective.is_makespan() {
             self.parts(instance, s);
             self.line(&format!("jobs        {}", jobs(plan, priced.accepted, priced.late)));
+            for (job, reason) in plan.rejection_reasons(instance) {
+                self.line(&format!("rejected    {job}: {reason}"));
+            }
         }
         if options.incumbent.is_some() {
             self.line(&format!("moved       {} operations relative to the hint", grouped(s.moved as i64)));

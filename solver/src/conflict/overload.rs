@@ -166,7 +166,7 @@ fn crowded(
     demands: &[&Demand],
     limits: &Limits<'_>,
 ) -> Option<Overload> {
-    let rigid: Vec<&Demand> = demands.iter().copied().filter(|d| !d.splittable).collect();
+    let rigid: Vec<&Demand> = demands.iter().copied().filter(|d| !d.splittable && d.work > 0).collect();
     if rigid.len() > PIECES_MAX {
         return None;
     }

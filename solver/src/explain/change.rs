@@ -256,7 +256,7 @@ impl<'a> Finder<'_, 'a> {
             let line = self.base.lines.on(step.machine);
             let from = line.partition_point(|o| o.end <= step.start).saturating_sub(around);
             let to = (line.partition_point(|o| o.start < step.end) + around).min(line.len());
-            others.extend(line[from..to].iter().map(|o| o.key.job));
+            others.extend(line[from.min(to)..to].iter().map(|o| o.key.job));
         }
         others
     }

@@ -194,7 +194,7 @@ impl Judged<'_, '_> {
         // Where an operation of the same job may share the gap, its family counts, not the neighbours'.
         let shared = (0..self.base.job.ops.len())
             .any(|k| k != self.k && self.base.job.ops[k].mode_on(mode.machine).is_some());
-        let first = line.partition_point(|o| o.start <= from);
+        let first = line.partition_point(|o| o.start < from + mode.duration.min(1));
         for at in first..=line.len() {
             let before = at.checked_sub(1).map(|i| &line[i]);
             let open = before.map_or(from, |o| o.end.max(from));
@@ -271,8 +271,7 @@ fn place(base: &Case<'_>, k: usize, stands: &Stands<'_>) -> Place {
     } else {
         wait.too_short += free;
     }
-    let set_up = machine.calendar.finish(step.start, step.setup.max(1), true);
-    wait.changeover = if step.setup > 0 { set_up.map_or(0, |end| end - step.start) } else { 0 };
+    wait.changeover = span.setup_end(shop, step.start).map_or(0, |end| end - step.start);
     Place { machine: machine.id.clone(), start: step.start, end: step.end, wait }
 }
 

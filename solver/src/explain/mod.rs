@@ -275,9 +275,9 @@ fn restored(shop: &Shop, lines: &mut Lines, stood: &Lines, job: usize) -> (Fen, 
                 continue;
             }
             let (work, calendar) = (now.setup + now.work, &machine.calendar);
-            let there = calendar.finish(then.start, work, now.pause()).map(|end| (then.start, end));
-            let there = there.filter(|back| back.1 <= then.end);
             let latest = calendar.latest(work, now.pause(), then.end);
+            let from = |start| Some((start, now.span(m).finish(shop, start).filter(|&end| end <= then.end)?));
+            let (there, latest) = (from(then.start), latest.and_then(|latest| from(latest.0)));
             // A longer changeover may need more of a resource than is free; then it stays where the search put it.
             lines.release(shop, m, at);
             let free = |back: &(Tick, Tick)| lines.usage().obstacle(shop, &now.span(m), *back).is_none();

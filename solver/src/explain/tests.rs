@@ -181,6 +181,11 @@ fn each_change_suffices_and_less_of_it_does_not_with_pieces_and_waits() {
     check_changes(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn each_change_suffices_and_less_of_it_does_not_in_edge_cases() {
+    check_changes(tiny::EDGE_CASES);
+}
+
 fn check_changes(first: u64) {
     let mut seen = std::collections::BTreeMap::new();
     each(first..first + 400, |instance, plan, job, said| {
@@ -283,6 +288,11 @@ fn a_machine_that_is_ruled_out_has_no_place_for_it_with_pieces_and_waits() {
     check_exclusions(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn a_machine_that_is_ruled_out_has_no_place_for_it_in_edge_cases() {
+    check_exclusions(tiny::EDGE_CASES);
+}
+
 fn check_exclusions(first: u64) {
     let mut seen = std::collections::BTreeMap::new();
     each(first..first + 400, |instance, plan, job, said| {
@@ -312,6 +322,11 @@ fn the_wait_before_each_operation_is_accounted_for_to_the_tick() {
 #[test]
 fn the_wait_before_each_operation_is_accounted_for_to_the_tick_with_pieces_and_waits() {
     check_waits(tiny::PIECES_AND_WAITS);
+}
+
+#[test]
+fn the_wait_before_each_operation_is_accounted_for_to_the_tick_in_edge_cases() {
+    check_waits(tiny::EDGE_CASES);
 }
 
 fn check_waits(first: u64) {

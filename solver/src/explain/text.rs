@@ -290,7 +290,8 @@ impl Clock {
     /// A point in time, the first day being day 1.
     pub(crate) fn at(self, tick: Tick) -> String {
         let s = tick * self.tick_seconds;
-        let (day, h, min) = (s / DAY + 1, s % DAY / 3600, s % 3600 / 60);
+        let (day, s) = (s.div_euclid(DAY) + 1, s.rem_euclid(DAY));
+        let (h, min) = (s / 3600, s % 3600 / 60);
         match s % 60 {
             0 => format!("day {day}, {h:02}:{min:02}"),
             s => format!("day {day}, {h:02}:{min:02}:{s:02}"),

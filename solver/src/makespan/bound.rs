@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use highs::{Col, HighsModelStatus, Model, RowProblem, Sense};
 
+use super::failure::{self, Failure};
 use crate::{Instance, Tick};
 
 /// Rounds of cuts on the linear relaxation.
@@ -194,25 +195,25 @@ pub(super) fn assignment(
     incumbent: Tick,
     allowed: Allowance,
     mut report: impl FnMut(Tick) -> bool,
-) -> Tick {
+) -> Result<Tick, Failure> {
     let operations = operations(instance);
     let mut bound = plain(instance);
     let mut cuts = loads(&operations);
     if bound >= incumbent || operations.is_empty() {
-        return bound;
+        return Ok(bound);
     }
     let relaxed = program(&operations, bound, incumbent, false, &cuts);
-    let mut model = Model::new(relaxed.model.clone());
+    let mut model = Model::try_new(relaxed.model.clone())?;
     model.set_sense(Sense::Minimise);
     for _ in 0..ROUNDS_MAX {
         allowed.bind(&mut model);
-        let Ok(solved) = model.try_solve() else { return bound };
+        let solved = failure::solve(model, &[HighsModelStatus::Optimal])?;
         if solved.status() != HighsModelStatus::Optimal {
-            return bound;
+            return Ok(bound);
         }
         bound = bound.max((solved.objective_value() - TOLERANCE).ceil() as Tick);
         if report(bound) || bound >= incumbent || allowed.left().is_zero() {
-            return bound;
+            return Ok(bound);
         }
         let solution = solved.get_solution();
         let value = |c: &Col| solution.columns()[c.index()];
@@ -225,16 +226,16 @@ pub(super) fn assignment(
         model = Model::from(solved);
         for cut in &fresh {
             let (bounds, row) = relaxed.row(&operations, cut);
-            model.add_row(bounds, row);
+            model.try_add_row(bounds, row)?;
         }
         cuts.extend(fresh);
     }
     let mut slice = FIRST_SLICE;
     loop {
-        let (proven, done) = in_integers(&operations, bound, incumbent, allowed.sliced(slice), &cuts);
+        let (proven, done) = in_integers(&operations, bound, incumbent, allowed.sliced(slice), &cuts)?;
         bound = bound.max(proven);
         if done || report(bound) || bound >= incumbent || allowed.left() < FIRST_SLICE / 4 {
-            return bound;
+            return Ok(bound);
         }
         slice *= 2;
     }
@@ -247,19 +248,18 @@ fn in_integers(
     incumbent: Tick,
     allowed: Allowance,
     cuts: &[Cut],
-) -> (Tick, bool) {
+) -> Result<(Tick, bool), Failure> {
     let program = program(operations, bound, incumbent, true, cuts);
-    let mut model = Model::new(program.model);
+    let mut model = Model::try_new(program.model)?;
     model.set_sense(Sense::Minimise);
     allowed.bind(&mut model);
     model.set_option("mip_rel_gap", 0.0);
     model.set_option("mip_abs_gap", 0.999);
-    let Ok(solved) = model.try_solve() else { return (bound, true) };
+    let solved = failure::solve(model, &[HighsModelStatus::Optimal])?;
     let done = solved.status() != HighsModelStatus::ReachedTimeLimit;
-    match solved.double_info_value(c"mip_dual_bound") {
-        Ok(dual) if dual.is_finite() => (bound.max((dual - TOLERANCE).ceil() as Tick).min(incumbent), done),
-        _ => (bound, done),
-    }
+    let dual = solved.double_info_value(c"mip_dual_bound")?;
+    let proven = if dual.is_finite() { (dual - TOLERANCE).ceil() as Tick } else { bound };
+    Ok((bound.max(proven).min(incumbent), done))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use std::time::Duration;
 use highs::{Col, HighsModelStatus, Model, RowProblem, Sense};
 
 use super::bound::{Allowance, Operation};
+use super::failure::{self, Failure};
 use crate::Tick;
 
 /// Programs with more variables, or more places in the machines' rows, than this are not asked.
@@ -37,30 +38,30 @@ pub(super) fn refute(
     incumbent: Tick,
     allowed: Allowance,
     mut stop: impl FnMut(Tick) -> bool,
-) -> Tick {
+) -> Result<Tick, Failure> {
     // The relaxation first, by bisection: what is possible there at one makespan is so at every longer one.
     let mut possible = incumbent;
     while bound < possible {
         let middle = bound + (possible - bound) / 2;
-        match ask(operations, machines, middle, false, allowed) {
+        match ask(operations, machines, middle, false, allowed)? {
             Answer::Impossible => bound = middle + 1,
             Answer::Possible => possible = middle,
-            Answer::Unknown => return bound,
+            Answer::Unknown => return Ok(bound),
         }
         if stop(bound) {
-            return bound;
+            return Ok(bound);
         }
     }
     while bound < incumbent {
-        match ask(operations, machines, bound, true, allowed) {
+        match ask(operations, machines, bound, true, allowed)? {
             Answer::Impossible => bound += 1,
-            Answer::Possible | Answer::Unknown => return bound,
+            Answer::Possible | Answer::Unknown => return Ok(bound),
         }
         if stop(bound) {
-            return bound;
+            return Ok(bound);
         }
     }
-    bound
+    Ok(bound)
 }
 
 /// A start: its tick, the tick that it would be done at, its variable.
@@ -77,7 +78,7 @@ fn ask(
     makespan: Tick,
     integer: bool,
     allowed: Allowance,
-) -> Answer {
+) -> Result<Answer, Failure> {
     let modes = || operations.iter().flat_map(|o| o.modes.iter().map(move |mode| (o, mode)));
     let count = |(o, mode): (&Operation, &(usize, Tick))| (makespan - o.tail - mode.1 - o.head + 1).max(0);
     let columns: i64 = modes().map(count).sum();
@@ -85,16 +86,16 @@ fn ask(
         modes().map(|(o, mode)| count((o, mode)).saturating_mul(mode.1)).fold(0, i64::saturating_add);
     let ticks = makespan.saturating_mul(machines as i64);
     if allowed.left() < LEAST || columns > COLUMNS_MAX || places.max(ticks) > PLACES_MAX {
-        return Answer::Unknown;
+        return Ok(Answer::Unknown);
     }
-    let mut model = Model::new(program(operations, machines, makespan, integer));
+    let mut model = Model::try_new(program(operations, machines, makespan, integer))?;
     model.set_sense(Sense::Minimise);
     allowed.bind(&mut model);
-    match model.try_solve().map(|solved| solved.status()) {
-        Ok(HighsModelStatus::Infeasible) => Answer::Impossible,
-        Ok(HighsModelStatus::Optimal) => Answer::Possible,
+    Ok(match failure::solve(model, &[HighsModelStatus::Optimal, HighsModelStatus::Infeasible])?.status() {
+        HighsModelStatus::Infeasible => Answer::Impossible,
+        HighsModelStatus::Optimal => Answer::Possible,
         _ => Answer::Unknown,
-    }
+    })
 }
 
 fn program(operations: &[Operation], machines: usize, makespan: Tick, integer: bool) -> RowProblem {

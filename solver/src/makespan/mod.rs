@@ -7,12 +7,13 @@
 
 mod bound;
 mod elite;
+mod failure;
 mod indexed;
 mod schedule;
 mod tabu;
 
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
 use crate::random::Random;
@@ -21,6 +22,7 @@ use crate::solve::lower_priority;
 use crate::{Instance, Options, Prices, Progress, Solution, SolveError, Tick, verify};
 use bound::Allowance;
 use elite::Elite;
+use failure::Failure;
 use schedule::{Graph, Schedule};
 use tabu::Tabu;
 
@@ -89,7 +91,18 @@ pub(crate) fn solve(
     let (cost, elapsed, iterations) =
         (priced.makespan, started.elapsed(), hunt.moves.load(Ordering::Relaxed));
     let prices = Prices::default();
-    Ok(Solution { plan, priced, cost, bound, prices, found_by: "tabu", iterations, moved: 0, elapsed })
+    Ok(Solution {
+        plan,
+        priced,
+        cost,
+        bound,
+        prices,
+        found_by: "tabu",
+        iterations,
+        moved: 0,
+        elapsed,
+        solver_errors: hunt.proof.errors(),
+    })
 }
 
 /// One move a call, from a dispatched start.
@@ -200,6 +213,7 @@ struct Proof {
     options: Options,
     bound: Arc<AtomicI64>,
     stop: Arc<AtomicBool>,
+    errors: Arc<Mutex<Vec<String>>>,
 }
 
 /// A proof under way.
@@ -215,11 +229,16 @@ impl Proof {
             options: options.clone(),
             bound: Arc::new(AtomicI64::new(bound::plain(instance))),
             stop: Arc::default(),
+            errors: Arc::default(),
         }
     }
 
     fn bound(&self) -> Tick {
         self.bound.load(Ordering::Relaxed)
+    }
+
+    fn errors(&self) -> Vec<String> {
+        self.errors.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     fn is_cancelled(&self) -> bool {
@@ -233,17 +252,23 @@ impl Proof {
     fn start(&self, incumbent: Tick, until: Instant) -> UnderWay<'_> {
         let allowed = Allowance { until, counted: self.options.iterations.is_some() };
         let (instance, options) = (self.instance.clone(), self.options.clone());
-        let (bound, stop) = (self.bound.clone(), self.stop.clone());
+        let (bound, stop, errors) = (self.bound.clone(), self.stop.clone(), self.errors.clone());
         let thread = std::thread::spawn(move || {
             lower_priority(&options);
             let report = |proven| {
                 bound.fetch_max(proven, Ordering::Relaxed);
                 stop.load(Ordering::Relaxed) || options.cancel.load(Ordering::Relaxed)
             };
+            let record = |model: &str, failure: Failure| {
+                errors.lock().unwrap_or_else(PoisonError::into_inner).push(format!("{model}: {failure}"));
+                bound.load(Ordering::Relaxed)
+            };
             let proven = bound::assignment(&instance, incumbent, allowed, report);
+            let proven = proven.unwrap_or_else(|failure| record("assignment model", failure));
             if !report(proven) && proven < incumbent {
                 let (operations, machines) = (bound::operations(&instance), instance.shop.machines.len());
-                report(indexed::refute(&operations, machines, proven, incumbent, allowed, report));
+                let proven = indexed::refute(&operations, machines, proven, incumbent, allowed, report);
+                report(proven.unwrap_or_else(|failure| record("time-indexed model", failure)));
             }
         });
         UnderWay { proof: self, thread: Some(thread) }
@@ -347,6 +372,53 @@ mod tests {
         assert!(found >= 149 && proven >= 149, "of 150: {found} found, {proven} proven");
     }
 
+    /// The same shop with a share of its durations set to zero.
+    fn with_zeros(mut instance: Instance, seed: u64) -> Instance {
+        let (mut r, share) = (Random::new(!seed), [0.1, 0.3, 0.6, 0.95][seed as usize % 4]);
+        let modes = instance.jobs.iter_mut().flat_map(|job| &mut job.ops).flat_map(|op| &mut op.modes);
+        modes.filter(|_| r.chance(share)).for_each(|mode| mode.duration = 0);
+        instance.horizon += 1;
+        instance
+            .shop
+            .machines
+            .iter_mut()
+            .for_each(|m| m.calendar = crate::Calendar::always(instance.horizon));
+        instance
+    }
+
+    #[test]
+    fn shops_with_zero_durations_are_solved_to_their_optimum() {
+        for seed in 0..150 {
+            let instance = with_zeros(shop(seed, 3, 3, 3), seed);
+            assert!(instance.is_flexible_job_shop());
+            let solution = crate::solve(&instance, &counted(5000), |_| ()).unwrap();
+            assert_eq!((solution.cost, solution.solver_errors), (shortest(&instance), vec![]), "seed {seed}");
+            assert_eq!(Schedule::like(&Graph::new(&instance), &solution.plan).makespan, solution.cost);
+        }
+    }
+
+    #[test]
+    fn moves_among_zero_durations_close_no_cycle() {
+        for seed in 0..60 {
+            let instance = with_zeros(shop(seed, 12, 6, 4), seed);
+            let (graph, mut random) = (Graph::new(&instance), Random::new(seed));
+            let mut tabu = Tabu::new(&graph, Schedule::dispatch(&graph, &mut random, 1.0), random);
+            for _ in 0..400 {
+                tabu.step(&graph);
+                assert_eq!(verify(&instance, &tabu.now.plan(&graph)).unwrap().makespan, tabu.now.makespan);
+            }
+        }
+    }
+
+    #[test]
+    fn an_unexpected_answer_of_highs_is_reported() {
+        // No schedule has the makespan that the proof is told of, so the assignment model is infeasible.
+        let instance = read_instance("shop", "2 2 1\n1 1 1 5\n1 1 1 5\n").unwrap();
+        let proof = Proof::new(&instance, &counted(0));
+        proof.start(7, Instant::now() + Duration::from_secs(60)).wait();
+        assert_eq!(proof.errors(), ["assignment model: HiGHS ended with status Infeasible"]);
+    }
+
     #[test]
     fn refuting_ends_at_the_optimum() {
         for seed in 0..150 {
@@ -357,7 +429,7 @@ mod tests {
             let allowed = Allowance { until: Instant::now() + Duration::from_secs(60), counted: false };
             let proven =
                 indexed::refute(&operations, 3, bound::plain(&instance), optimum + 5, allowed, |_| false);
-            assert_eq!(proven, optimum, "seed {seed}");
+            assert_eq!(proven.unwrap(), optimum, "seed {seed}");
         }
     }
 
@@ -439,6 +511,7 @@ mod tests {
             let options = Options { time_limit: Duration::from_secs(300), ..counted(100) };
             let solution = crate::solve(instance, &options, |_| ()).unwrap();
             assert!(solution.elapsed < options.time_limit, "the clock has ended it");
+            assert!(solution.solver_errors.is_empty(), "{:?}", solution.solver_errors);
             solution.bound
         };
         assert_eq!(bound(), bound());

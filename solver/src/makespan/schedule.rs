@@ -173,17 +173,17 @@ impl Schedule {
     /// In the order of a plan's starts, each operation on its machine there. What the plan has not, or has where it
     /// cannot be done, comes right behind its job's operation before, where it ends first.
     pub(super) fn like(graph: &Graph, plan: &Plan) -> Schedule {
-        let mut places: Vec<Option<(Tick, u32)>> = vec![None; graph.ops()];
+        let mut places: Vec<Option<((Tick, Tick), u32)>> = vec![None; graph.ops()];
         for a in &plan.assignments {
             let Some(&[first, end]) = graph.base.get(a.job..a.job + 2) else { continue };
             let op = first as usize + a.op;
-            if op < end as usize && graph.duration_on(op as u32, a.machine as u32) > 0 {
-                places[op] = Some((a.start, a.machine as u32));
+            if op < end as usize && graph.modes(op as u32).iter().any(|mode| mode.0 as usize == a.machine) {
+                places[op] = Some(((a.start, a.end), a.machine as u32));
             }
         }
-        let mut order: Vec<(Tick, usize)> = Vec::with_capacity(graph.ops());
+        let mut order: Vec<((Tick, Tick), usize)> = Vec::with_capacity(graph.ops());
         for job in 0..graph.base.len() - 1 {
-            let mut at = 0;
+            let mut at = (0, 0);
             for op in graph.base[job]..graph.base[job + 1] {
                 at = places[op as usize].map_or(at, |place| place.0.max(at));
                 order.push((at, job));

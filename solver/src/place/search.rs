@@ -24,7 +24,7 @@ use super::{Aim, Placement, Query, Step};
 use crate::front::Front;
 use crate::random::Random;
 use crate::resource::Span;
-use crate::{Fen, Occupation, Op, Tick};
+use crate::{Fen, Key, Occupation, Op, Tick};
 use std::collections::{BTreeMap, BTreeSet};
 
 const NO_PARENT: u32 = u32::MAX;
@@ -344,7 +344,8 @@ impl Placer {
         if self.hopeless(query, first + mode.duration, least_cost) {
             return;
         }
-        let mut next = first_behind(line, first);
+        // Work of zero duration also fits before what starts at that very tick.
+        let mut next = first_behind(line, first - Tick::from(mode.duration == 0));
         loop {
             let gap = match query.standing {
                 None => query.lines.gap_from(mode.machine, next, mode.duration),
@@ -452,6 +453,7 @@ impl Placer {
         let alone = !revisited && self.histories.is_empty() && op.fixed.is_none();
         let yields = alone && query.standing.is_some() && index < query.lines.on(machine).len();
         let gap = Gap { open, yields, ..self.gap(query, op, machine, index, None) };
+        let last_start = gap.close - op.modes[mode_index].duration.min(1);
         if self.histories.is_empty() {
             if gap.delays && !revisited && !gap.yields {
                 return false;
@@ -462,7 +464,7 @@ impl Placer {
             let ready = self.arrivals.partition_point(|a| a.at <= gap.open);
             let skip = if query.is_plain() { ready.saturating_sub(1) } else { 0 };
             for i in skip..self.arrivals.len() {
-                if self.arrivals[i].at >= gap.close {
+                if self.arrivals[i].at > last_start {
                     return false;
                 }
                 if self.placed[i] {
@@ -476,7 +478,7 @@ impl Placer {
         let compared = self.merged || k + 1 == query.job.ops.len();
         let first_is_best = compared && op.fixed.is_none() && query.pays_by_machine();
         for i in 0..self.arrivals.len() {
-            if self.arrivals[i].at >= gap.close {
+            if self.arrivals[i].at > last_start {
                 return false;
             }
             if self.placed[i] {
@@ -539,7 +541,10 @@ impl Placer {
         if delays && !revisited && !gap.yields {
             return false;
         }
-        let from = arrival.at.max(gap.open).max(mode.earliest);
+        let mut from = arrival.at.max(gap.open).max(mode.earliest);
+        if mode.duration == 0 {
+            from = from.max(self.free_for_zero(query, k, mode.machine, gap.index, arrival.parent));
+        }
         let (shop, usage) = (query.shop, query.lines.usage());
         let work = mode.duration;
         let rate = query.setup_rate(mode.machine);
@@ -603,6 +608,17 @@ impl Placer {
         fits
     }
 
+    /// The earliest start in a gap for operation `k` with zero duration, after the gap's predecessor and the job's own operations.
+    #[cold]
+    fn free_for_zero(&self, query: &Query<'_>, k: usize, machine: usize, gap: usize, parent: u32) -> Tick {
+        let ops = &query.job.ops;
+        let own =
+            self.steps_reversed(parent).zip(ops[..k].iter().rev()).find(|(step, _)| step.machine == machine);
+        let own = own.map(|(step, op)| Occupation::of(op, Key::default(), step));
+        let before = query.lines.on(machine)[..gap].last().into_iter().chain(&own);
+        before.map(|o| o.free_for(query.shop, machine, ops[k].family, 0)).max().unwrap_or(0)
+    }
+
     /// Files a label with its span; where that needs it, the followers make way.
     fn file(
         &mut self,
@@ -614,11 +630,20 @@ impl Placer {
         revisited: bool,
     ) -> bool {
         let Some((start, end)) = span else { return false };
+        let (op, machine) = (&query.job.ops[k], label.machine as usize);
+        if start == gap.close {
+            // A follower of zero duration comes first at a shared start, unless the order makes no difference.
+            let next = &query.lines.on(machine)[gap.index];
+            if next.work == 0
+                && (end > start || !query.shop.interchangeable(machine, op.family, next.family as usize))
+            {
+                return false;
+            }
+        }
         let Some(standing) = query.standing.filter(|_| gap.yields && (label.delays || end > gap.close))
         else {
             return self.push_label(query, k, label, (start, end), gap, revisited);
         };
-        let (op, machine) = (&query.job.ops[k], label.machine as usize);
         let cost = label.cost - gap.follower_change * query.setup_rate(machine);
         if start > gap.close || self.hopeless(query, end, cost) {
             return false;
@@ -714,7 +739,9 @@ impl Placer {
     fn drop_dominated(&mut self, query: &Query<'_>, last: bool) {
         let class = |l: &Label| if last { (0, 0) } else { (l.plant, l.history) };
         let (by_charge, by_carbon) = (query.by_charge() && !last, query.by_carbon);
-        self.fresh.sort_unstable_by_key(|l| (class(l), l.end, l.cost, l.charge, l.carbon));
+        // A label must come before those that it dominates, so a measure that counts sorts first.
+        let rest = |l: &Label| if by_carbon { (l.carbon, l.charge) } else { (l.charge, l.carbon) };
+        self.fresh.sort_unstable_by_key(|l| (class(l), l.end, l.cost, rest(l)));
         let mut here = (u32::MAX, u32::MAX);
         self.fresh.retain(|l| {
             if class(l) != here {

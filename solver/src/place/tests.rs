@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::random::Random;
+use crate::resource::Span;
 use crate::solve::chains_of;
 use crate::state::State;
 use crate::{
@@ -16,6 +17,8 @@ struct Exhaustive<'a> {
     job: &'a Job,
     criterion: Cost,
     horizon: Tick,
+    /// The resources that the lines hold, tick by tick.
+    taken: &'a [(usize, Tick)],
     found: Vec<(Tick, Fen, i64)>,
 }
 
@@ -26,7 +29,7 @@ impl Exhaustive<'_> {
             self.found.extend(self.price(chain));
             return;
         }
-        let from = chain.last().map_or(0, |c| c.1 + 1);
+        let from = chain.last().map_or(0, |c| c.1 + self.job.ops[k - 1].mode_on(c.0).unwrap().duration);
         for mode in &self.job.ops[k].modes {
             for start in from..self.horizon {
                 chain.push((mode.machine, start));
@@ -57,7 +60,12 @@ impl Exhaustive<'_> {
             cost += mode.cost + fare;
             charge += mode.charge + fare;
             carbons += mode.carbon + at.map_or(0, |p| self.shop.trip_carbon(p, there));
-            if !self.is_free(chain, k, ends[k], setups[k]) {
+            if !tiny::has_resources(
+                self.shop,
+                &Span::of(&self.job.ops[k], mode, setups[k]),
+                start,
+                self.taken,
+            ) {
                 return None;
             }
             (at, ready) = (Some(there), ends[k]);
@@ -69,38 +77,6 @@ impl Exhaustive<'_> {
             Cost::Plan => (ready, cost + late, carbons + carbon),
             Cost::Charge => (ready, charge, carbons),
         })
-    }
-
-    /// Whether every resource has a unit for the operation, tick by tick.
-    fn is_free(&self, chain: &[(usize, Tick)], k: usize, end: Tick, setup: Tick) -> bool {
-        let (m, start) = chain[k];
-        let open = |t: Tick| self.shop.machines[m].calendar.is_open(t);
-        let op = &self.job.ops[k];
-        self.shop.needs_of(op.needs).iter().all(|need| {
-            let mut left = setup;
-            let resource = &self.shop.resources[need.resource];
-            (start..end).all(|t| {
-                let held = need.during == crate::During::Occupation || left > 0;
-                left -= i64::from(open(t));
-                !held
-                    || (self.taken(need.resource, t) < resource.units as usize
-                        && (!open(t) || resource.calendar.is_open(t)))
-            })
-        })
-    }
-
-    /// Units of a resource that the lines take at a tick.
-    fn taken(&self, resource: usize, t: Tick) -> usize {
-        let holds = |m: usize, o: &Occupation| {
-            let open = |t: &Tick| self.shop.machines[m].calendar.is_open(*t);
-            let worked = (o.start..=t).filter(open).count() as Tick;
-            let in_setup = worked < o.setup || (worked == o.setup && open(&t));
-            self.shop.needs_of(o.needs as usize).iter().any(|need| {
-                need.resource == resource && (need.during == crate::During::Occupation || in_setup)
-            })
-        };
-        let on = |m: usize| self.lines.on(m).iter().filter(move |o| (o.start..o.end).contains(&t));
-        (0..self.lines.machines()).map(|m| on(m).filter(|o| holds(m, o)).count()).sum()
     }
 
     /// What the machine's setups grow by in ticks, if nothing overlaps and no follower ends later.
@@ -115,20 +91,26 @@ impl Exhaustive<'_> {
         let own = chain.iter().enumerate().filter(|(_, c)| c.0 == m).map(|(k, c)| (c.1, Some(k), None));
         let old = line.iter().map(|o| (o.start, None, Some(*o)));
         let mut all: Vec<(Tick, Option<usize>, Option<Occupation>)> = own.chain(old).collect();
-        all.sort_by_key(|x| x.0);
+        let work = |k: usize| self.job.ops[k].mode_on(m).unwrap().duration;
+        all.sort_by_key(|&(start, own, old)| (start, own.map(work).or(old.map(|o| o.work))));
+        let mut last_start = -1;
         let (mut family, mut free, mut growth) = (None, 0, 0);
         for (start, own, old) in all {
-            let (next, work, pause, was) = match (own, old) {
+            let (next, span) = match (own, old) {
                 (Some(k), _) => {
                     let op = &self.job.ops[k];
                     let mode = op.mode_on(m)?;
-                    (op.family, mode.duration, op.pause(mode), 0)
+                    (op.family, Span::of(op, mode, 0))
                 }
-                (_, Some(o)) => (o.family as usize, o.work, o.pause(), o.setup),
+                (_, Some(o)) => (o.family as usize, o.span(m)),
                 _ => return None,
             };
             let setup = self.shop.setup_ticks(m, family, next);
-            let end = self.shop.machines[m].calendar.finish(start, setup + work, pause)?;
+            let (was, end) = (span.setup, tiny::walk(self.shop, &Span { setup, ..span }, start)?.end);
+            let is_tied = std::mem::replace(&mut last_start, start) == start && span.work == 0;
+            if is_tied && !self.shop.interchangeable(m, family?, next) {
+                return None;
+            }
             if start < free || old.is_some_and(|o| end > o.end) {
                 return None;
             }
@@ -168,6 +150,11 @@ fn placements_are_the_exhaustive_pareto_front_with_pieces_and_waits() {
     check_fronts(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn placements_are_the_exhaustive_pareto_front_in_edge_cases() {
+    check_fronts(tiny::EDGE_CASES);
+}
+
 fn check_fronts(first: u64) {
     let (mut fronts, mut revisits, mut greener) = (0, 0, 0);
     for seed in first..first + 600 {
@@ -180,8 +167,10 @@ fn check_fronts(first: u64) {
         Random::new(seed).shuffle(&mut order);
         greedy::insert_all(&mut state, &mut Placer::default(), &order, &|| false);
         let (shop, lines, job) = (&instance.shop, &state.lines, &instance.jobs[0]);
+        let held = |m| lines.on(m).iter().flat_map(move |o| tiny::held(shop, &o.span(m), o.start));
+        let taken = &(0..lines.machines()).flat_map(held).collect::<Vec<_>>();
         for criterion in [Cost::Plan, Cost::Charge] {
-            let mut all = Exhaustive { shop, lines, job, criterion, horizon: 26, found: Vec::new() };
+            let mut all = Exhaustive { shop, lines, job, criterion, horizon: 26, taken, found: Vec::new() };
             all.extend(&mut Vec::new());
             let want = front(all.found);
             let placements = place(shop, lines, job, criterion);

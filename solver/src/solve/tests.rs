@@ -32,6 +32,11 @@ fn the_optimum_lies_between_bound_and_plan_with_pieces_and_waits() {
     check_optima(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn the_optimum_lies_between_bound_and_plan_in_edge_cases() {
+    check_optima(tiny::EDGE_CASES);
+}
+
 fn check_optima(first: u64) {
     let (mut optimal, mut tight, mut sum) = (0, 0, (0, 0));
     for seed in first..first + 300 {
@@ -59,6 +64,11 @@ fn promised_work_and_a_makespan_are_bounded_from_below_too() {
 #[test]
 fn promised_work_and_a_makespan_are_bounded_from_below_too_with_pieces_and_waits() {
     check_makespans(tiny::PIECES_AND_WAITS);
+}
+
+#[test]
+fn promised_work_and_a_makespan_are_bounded_from_below_too_in_edge_cases() {
+    check_makespans(tiny::EDGE_CASES);
 }
 
 fn check_makespans(first: u64) {
@@ -108,6 +118,11 @@ fn every_try_is_priced_to_the_fen_with_pieces_and_waits() {
     check_tries(tiny::PIECES_AND_WAITS);
 }
 
+#[test]
+fn every_try_is_priced_to_the_fen_in_edge_cases() {
+    check_tries(tiny::EDGE_CASES);
+}
+
 fn check_tries(first: u64) {
     for seed in first..first + 60 {
         let mut instance = match seed % 3 {
@@ -128,7 +143,11 @@ fn check_tries(first: u64) {
             search.attempt(f64::from(i) / 1500.0);
             let after = State::load(&instance, chains_of(&instance, &search.state.plan()));
             assert_eq!(after.cost(), search.state.cost(), "seed {seed}, try {i}");
-            assert_eq!(after.lines, search.state.lines, "seed {seed}, try {i}");
+            assert_eq!(
+                after.lines.with_ties_sorted(),
+                search.state.lines.with_ties_sorted(),
+                "seed {seed}, try {i}"
+            );
             if search.state.weight() == before.0 {
                 continue;
             }

@@ -141,7 +141,7 @@ impl<'a> State<'a> {
             }
         }
         for m in 0..self.lines.machines() {
-            self.lines.unheld_mut(m).sort_by_key(|o| (o.start, !o.fixed, o.key));
+            self.lines.unheld_mut(m).sort_by_key(|o| (o.start, o.work > 0, !o.fixed, o.key));
             for at in 0..self.lines.on(m).len() {
                 let Ok(o) = self.lines.refreshed(&self.instance.shop, m, at) else {
                     let late = Laid::of(&self.lines.on(m)[at]);
@@ -152,7 +152,8 @@ impl<'a> State<'a> {
                 let flat = self.base[o.key.job as usize] + o.key.op;
                 self.steps[flat as usize] = Step { machine: m, start: o.start, end: o.end, setup: o.setup };
                 let before = at.checked_sub(1).map(|i| self.lines.on(m)[i]);
-                if let Some(before) = before.filter(|before| before.end > o.start) {
+                let free = |b: &Occupation| b.free_for(&self.instance.shop, m, o.family as usize, o.work);
+                if let Some(before) = before.filter(|before| free(before) > o.start) {
                     let (late, early) = (Laid::of(&o), Some(Laid::of(&before)));
                     clashes.push(Clash { machine: m, late, early });
                 }

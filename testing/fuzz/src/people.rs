@@ -137,10 +137,15 @@ pub fn instance(input: &[u8]) {
     solved(&read, problem.len(), Options { incumbent: hint, ..Options::default() });
 }
 
-/// A flexible job shop in the format of the literature: a small one is solved.
+/// Job shop text in any layout: a small one is solved.
 pub fn fjs(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
-    let Ok(read) = solver::read_fjs("fuzz", text) else { return };
+    let Ok(file) = solver::JobShopFile::new(text) else { return };
+    let last = file.names().len() - 1;
+    for layout in [solver::Layout::Flexible, solver::Layout::JobShop, solver::Layout::Taillard] {
+        drop(file.read(last, "fuzz", Some(layout)));
+    }
+    let Ok(read) = file.read(0, "fuzz", None) else { return };
     solved(&read, input.len(), Options { time_limit: SHOP_TIME, ..Options::default() });
 }
 
@@ -166,11 +171,17 @@ pub fn instances() -> Vec<Vec<u8>> {
     let read = solver::read_json(small).expect("a problem");
     let plan = solved(&read, small.len(), Options::default()).expect("a small one that has a plan");
     let hinted = format!("{small}\0{}", plan.write_json(&read));
-    [small, &hinted, include_str!("../../../solver/tests/data/six-machines.json")].map(Into::into).into()
+    let decimals = small.replace("0,", "0.0,");
+    [small, &hinted, &decimals, include_str!("../../../solver/tests/data/six-machines.json")]
+        .map(Into::into)
+        .into()
 }
 
-/// A generated job shop, and a tiny one.
+/// A generated job shop, and a tiny one in each layout.
 pub fn shops() -> Vec<Vec<u8>> {
     let tiny = b"2 2 1\n2 1 1 5 2 1 3 2 4\n1 2 1 2 2 3\n".to_vec();
-    vec![include_bytes!("../../../solver/tests/data/ten-jobs.fjs").to_vec(), tiny]
+    let collection =
+        b"# two\ninstance a\n2 2\n0 3 1 0\n1 2.0 0 4\n+++\ninstance b\n1 1\n0 7 -1 -1\n".to_vec();
+    let taillard = b"Nb of jobs\n2 2 1 1 7 7\nTimes\n3 2\n2 4\nMachines\n1 2\n2 1\n".to_vec();
+    vec![include_bytes!("../../../solver/tests/data/ten-jobs.fjs").to_vec(), tiny, collection, taillard]
 }
