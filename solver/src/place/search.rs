@@ -739,9 +739,7 @@ impl Placer {
     fn drop_dominated(&mut self, query: &Query<'_>, last: bool) {
         let class = |l: &Label| if last { (0, 0) } else { (l.plant, l.history) };
         let (by_charge, by_carbon) = (query.by_charge() && !last, query.by_carbon);
-        // A label must come before those that it dominates, so a measure that counts sorts first.
-        let rest = |l: &Label| if by_carbon { (l.carbon, l.charge) } else { (l.charge, l.carbon) };
-        self.fresh.sort_unstable_by_key(|l| (class(l), l.end, l.cost, rest(l)));
+        self.fresh.sort_unstable_by_key(|l| (class(l), l.end, l.cost, l.charge, l.carbon));
         let mut here = (u32::MAX, u32::MAX);
         self.fresh.retain(|l| {
             if class(l) != here {
