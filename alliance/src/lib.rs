@@ -10,6 +10,7 @@
 //! | `orders` | orders, prices, bookings, sub-lots, amendments, retention |
 //! | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
 //! | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
+//! | `ledger` | charges, payments, disputes, month end, the records of the audit log |
 //! | `people` | people who sign in, and buyer companies |
 //! | `replication` | the state, commands, formats, the state hash, idempotency records |
 //!
@@ -29,6 +30,7 @@ mod scenes;
 
 mod base;
 mod capacity;
+pub mod ledger;
 mod orders;
 pub mod people;
 mod replication;

@@ -347,6 +347,7 @@ pub fn finished(booking: &BookingId, operation: u32) -> Happening {
         measured_s: 0,
         energy_wh: 0,
         energy_measured: true,
+        by_hand: false,
     }
 }
 

@@ -32,6 +32,7 @@ fn made(booking: &BookingId, operation: u32, pieces_good: u32, pieces_scrapped: 
         measured_s: 0,
         energy_wh: 0,
         energy_measured: true,
+        by_hand: false,
     }
 }
 

@@ -53,6 +53,7 @@ fn make(alliance: &mut Alliance, lot: BookingId, good: u32, scrapped: u32) {
         measured_s: 0,
         energy_wh: 0,
         energy_measured: false,
+        by_hand: false,
     };
     at(alliance, end.max(alliance.now), &machine, done);
 }

@@ -316,6 +316,7 @@ fn what_is_measured_has_limits() {
         measured_s: i64::MIN,
         energy_wh: u64::MAX,
         energy_measured: true,
+        by_hand: false,
     };
     at(&mut alliance, NINE, "m1", wild);
     let Progress::Finished { measured_s, energy_wh, .. } = alliance.booking(&first).steps[0].progress else {

@@ -387,6 +387,7 @@ fn energy_is_tagged_and_emits_by_the_factor_of_its_time() {
                 measured_s,
                 energy_wh,
                 energy_measured,
+                by_hand: false,
             }
         }
         other => other,
@@ -416,6 +417,7 @@ fn more_pieces_than_can_be_are_not_believed() {
         measured_s: i64::MAX,
         energy_wh: u64::MAX,
         energy_measured: true,
+        by_hand: false,
     };
     at(&mut alliance, NINE, done);
     let tally = whole(&alliance);

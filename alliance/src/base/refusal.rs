@@ -50,6 +50,8 @@ pub enum Reason {
     AgentAlreadyConnected,
     /// An agent's events do not follow on those that were applied.
     EventGap,
+    /// The buyer would owe more than its credit limit.
+    CreditLimit,
 }
 
 impl Reason {
@@ -78,6 +80,7 @@ impl Reason {
             Reason::TooMuchRemembered => "TOO_MUCH_REMEMBERED",
             Reason::AgentAlreadyConnected => "AGENT_ALREADY_CONNECTED",
             Reason::EventGap => "EVENT_GAP",
+            Reason::CreditLimit => "CREDIT_LIMIT",
         }
     }
 }

@@ -369,6 +369,9 @@ impl State {
 
     pub(crate) fn put_policy(&mut self, mut policy: Policy, expected: u64) -> Result<Reply, Refusal> {
         policy.check()?;
+        if policy.commercial != Default::default() {
+            self.require_format(Format::V16, "policy.commercial")?;
+        }
         if self.policy.revision != expected {
             return Err(mismatch("policy", self.policy.revision, expected));
         }
@@ -387,6 +390,7 @@ impl State {
             let words = format!("with this transport tariff, operation {operation} of {id} {how}");
             return Err(Refusal::because(Reason::WouldDisturb, words));
         }
+        self.log(crate::ledger::Body::Policy(self.policy.clone()));
         Ok(Reply::Policy(self.policy.clone()))
     }
 

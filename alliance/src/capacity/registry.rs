@@ -1,6 +1,7 @@
 //! Members, plants, machines, principals and the policy.
 
 use crate::id::{MachineId, MemberId, PlantId, PrincipalId};
+use crate::ledger::CommercialRules;
 use crate::refusal::{Reason, Refusal, text, within};
 use crate::retention::{HISTORY_KEEP_MAX_S, HISTORY_KEEP_MIN_S};
 use crate::totals::{DAY_S, SHIFT_MIN_S};
@@ -390,6 +391,8 @@ pub struct Policy {
     pub day_start_s: i64,
     /// Length of a shift, seconds, the first of which begins with the day; 0: [`crate::totals::SHIFT_S`].
     pub shift_s: i64,
+    /// Fees, VAT, credits and credit limits.
+    pub commercial: CommercialRules,
 }
 
 /// What was added later adds nothing to the hash where it is not set, so that versions agree.
@@ -409,6 +412,7 @@ impl Hash for Policy {
             history_keep_s,
             day_start_s,
             shift_s,
+            commercial,
         } = self;
         (freeze_s, lead_s, promise_slack_s, quote_valid_s, tardiness_fen_per_minute).hash(hasher);
         (transport, grid_factors, request_id_keep_s, holds_max_per_buyer, revision).hash(hasher);
@@ -417,6 +421,9 @@ impl Hash for Policy {
         }
         if (*day_start_s, *shift_s) != (0, 0) {
             (day_start_s, shift_s).hash(hasher);
+        }
+        if *commercial != CommercialRules::default() {
+            commercial.hash(hasher);
         }
     }
 }
@@ -450,6 +457,7 @@ impl Default for Policy {
             history_keep_s: 0,
             day_start_s: 0,
             shift_s: 0,
+            commercial: CommercialRules::default(),
         }
     }
 }
@@ -496,6 +504,7 @@ impl Policy {
             let accepted = format!("0, or {SHIFT_MIN_S} to {DAY_S} of which a day is a multiple");
             return Err(Refusal::invalid(Reason::InvalidField, "policy.shift_s", shift_s, &accepted));
         }
+        self.commercial.check()?;
         within("policy.grid_factors (count)", self.grid_factors.len() as i64, 0, 256)?;
         for f in &self.grid_factors {
             text("policy.grid_factors.region", &f.region, 1, 40)?;

@@ -1,6 +1,7 @@
 //! Bookings: order, promise, steps and disturbances.
 
 use crate::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::ledger::CommercialTerms;
 use crate::order::Order;
 use crate::price::{Carbon, Price};
 #[cfg(doc)]
@@ -231,6 +232,8 @@ pub struct Booking {
     pub accepted_short: bool,
     /// When an amendment last placed it again, seconds since the Unix epoch; 0 if none did.
     pub amended_at: i64,
+    /// Its commercial terms; None if all were off when it was booked.
+    pub terms: Option<Arc<CommercialTerms>>,
 }
 
 /// As that of a [`Step`].
@@ -253,6 +256,7 @@ impl Hash for Booking {
             is_remake,
             accepted_short,
             amended_at,
+            terms,
         } = self;
         (id, buyer, order, status, steps, promise).hash(hasher);
         (hold_expires_at, disturbances, created_at, revision).hash(hasher);
@@ -264,6 +268,9 @@ impl Hash for Booking {
         }
         if *is_split || *is_remake || *accepted_short || *amended_at != 0 {
             (is_split, is_remake, accepted_short, amended_at).hash(hasher);
+        }
+        if let Some(terms) = terms {
+            terms.hash(hasher);
         }
     }
 }
@@ -288,6 +295,7 @@ impl Booking {
             is_remake: false,
             accepted_short: false,
             amended_at: 0,
+            terms: None,
         }
     }
 

@@ -8,6 +8,7 @@ use crate::booking::{Booking, Place, Progress, Status, Step};
 use crate::command::{Caller, Reply};
 use crate::format::Format;
 use crate::id::{BookingId, MachineId};
+use crate::ledger::Source;
 use crate::line::Phase;
 use crate::refusal::{Reason, Refusal, text};
 use crate::registry::Role;
@@ -19,6 +20,9 @@ impl State {
     pub(crate) fn cancel(&mut self, caller: &Caller, id: &BookingId, reason: &str) -> Result<Reply, Refusal> {
         text("reason", reason, 0, 200)?;
         self.owned(caller, id)?;
+        if caller.role == Role::Buyer {
+            self.charge_cancellation(id);
+        }
         let lots = self.lots(id);
         let any_open = lots.iter().any(|lot| lot.is_open());
         for lot in lots.iter().filter(|lot| lot.is_open() || !any_open) {
@@ -115,6 +119,7 @@ impl State {
                 self.count_output(&machine, (*id, operation), 0);
             }
             self.put_down(&machine, (*id, operation), heard);
+            self.meter_end(*id, operation, Source::Interrupted, 0);
         }
     }
 }

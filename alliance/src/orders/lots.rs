@@ -37,13 +37,18 @@ impl<'a> Whole<'a> {
     }
 
     /// The lots that were ordered: all but remakes.
-    fn ordered(&self) -> impl Iterator<Item = &'a Arc<Booking>> {
+    pub(crate) fn ordered(&self) -> impl Iterator<Item = &'a Arc<Booking>> {
         self.lots.iter().filter(|lot| !lot.is_remake)
     }
 
     /// The lots that count. Cancelling a remake leaves the booking as it was before.
     pub fn current(&self) -> impl Iterator<Item = &'a Arc<Booking>> + use<'a> {
         self.lots.iter().filter(|lot| !(lot.is_remake && lot.status == Status::Cancelled))
+    }
+
+    /// Whether any operation is finished.
+    pub(crate) fn has_finished_work(&self) -> bool {
+        self.lots.iter().flat_map(|lot| &lot.steps).any(|step| step.is_finished())
     }
 
     /// Pieces ordered.
@@ -101,7 +106,7 @@ impl<'a> Whole<'a> {
 
 impl Booking {
     /// Good pieces after the last operation. Where its plant counted none, all that were not reported as scrap.
-    fn pieces_delivered(&self) -> i64 {
+    pub(crate) fn pieces_delivered(&self) -> i64 {
         let last = self.steps.len().saturating_sub(1);
         let arrived = self.pieces_for(last as u32);
         match self.steps.get(last).map(|step| (&step.progress, step.pieces_scrapped)) {

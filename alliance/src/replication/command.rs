@@ -5,6 +5,7 @@ use crate::booking::Booking;
 use crate::catalogue::Catalogue;
 use crate::format::Format;
 use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::ledger::{Billing, Segment};
 use crate::line::MachineState;
 use crate::offer::Offer;
 use crate::order::{Order, Terms};
@@ -210,6 +211,8 @@ pub enum Command {
     RemovePerson(String),
     /// Create or rename a buyer company.
     PutBuyer(Buyer),
+    /// Change the ledger.
+    Billing(Box<Billing>),
     /// A person reports what has just happened on a machine.
     ReportManually {
         /// The machine.
@@ -310,6 +313,8 @@ pub enum Happening {
         energy_wh: u64,
         /// Measured, not modelled.
         energy_measured: bool,
+        /// A person reported it.
+        by_hand: bool,
     },
     /// Pieces of an operation are lost, in hand or found to be so after it was done. What was in hand has to be done again;
     /// where none is left, with all that was done to them before.
@@ -427,6 +432,10 @@ pub enum Reply {
     Planned(Arc<Planned>),
     /// The change is stored, and there is nothing else to return.
     Stored,
+    /// The id of a ledger entry.
+    Posted(u64),
+    /// Earlier bookings that were billed, their total in fen, and how many are left.
+    Billed(u32, i64, u32),
 }
 
 impl Reply {
@@ -451,6 +460,8 @@ pub struct Changes {
     pub sessions: BTreeSet<SessionId>,
     /// The plan changed.
     pub plan: bool,
+    /// Records that have left the state, and must be kept on disk.
+    pub sealed: Vec<Arc<Segment>>,
 }
 
 /// What comes of applying an entry.

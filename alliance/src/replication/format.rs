@@ -25,7 +25,8 @@ impl Format {
     pub const V14: Format = Format(14);
     /// Late reports are counted in their own time, cancelled work stays on record, members and callers have limits.
     pub const V15: Format = Format(15);
-    /// Sub-lots, pause rules, waits, amendments, the catalogue, plant calendars, people, order details and manual reports.
+    /// Sub-lots, pause rules, waits, amendments, the catalogue, plant calendars, people, order details, manual reports and
+    /// the ledger.
     pub const V16: Format = Format(16);
     /// Every format that this release reads, oldest first.
     pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16];
@@ -96,10 +97,14 @@ impl State {
             let accepted = format!("a format above {}, which the cluster writes", self.format);
             return Err(Refusal::invalid(Reason::InvalidField, "format", to, &accepted));
         }
+        let from = self.format;
         (self.format, self.format_since) = (to, self.revision);
         self.resolve_materials();
         if to >= Format::V16 {
             self.separate_notices();
+        }
+        if from < Format::V16 && to >= Format::V16 {
+            self.begin_ledger();
         }
         Ok(Reply::Done)
     }

@@ -26,6 +26,7 @@ pub fn violations(state: &State) -> Vec<String> {
         check_session(state, session, &mut found);
     }
     check_time(state, &mut found);
+    crate::ledger::check(state, &mut found);
     for (plant, since) in state.silences().iter() {
         if state.agents().get(plant).is_none() || *since > state.now() {
             found.push(format!("{plant}: is silent since {since}, and has no agent, or that is to come"));
@@ -256,6 +257,8 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         ("open bookings", again.open == state.open),
         ("bookings that are over", again.over == state.over),
         ("bookings by buyer", again.of_buyer == state.of_buyer),
+        ("commitments", again.ledger.committed == state.ledger.committed),
+        ("bills by expiry", again.ledger.finals == state.ledger.finals),
         ("holds", again.holds == state.holds),
         ("operations in work", again.begun == state.begun),
         ("answers by expiry", again.answers_by_expiry == state.answers_by_expiry),

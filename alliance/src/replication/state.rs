@@ -13,6 +13,7 @@ use crate::format::Format;
 use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::idempotency::{ANSWERS_MAX, Answer, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::injected::{Bug, planted};
+use crate::ledger::Ledger;
 use crate::line::Station;
 use crate::offer::Offer;
 use crate::people::{Buyer, Person};
@@ -112,6 +113,7 @@ pub struct State {
     pub(crate) calendars: Table<PlantId, Arc<Calendar>>,
     pub(crate) people: Table<String, Arc<Person>>,
     pub(crate) buyers: Table<PrincipalId, Arc<Buyer>>,
+    pub(crate) ledger: Ledger,
     // Derived from the tables above, for quick answers; not hashed, not in snapshots.
     pub(crate) open: Index<BookingId>,
     pub(crate) over: Index<Over>,
@@ -170,10 +172,13 @@ impl State {
         if let Some(first) = asked.as_ref().and_then(|(asked, request)| self.answer_to(asked, request)) {
             return first;
         }
+        let known = self.bookings_given;
         let reply = self.perform(entry)?;
+        self.settle_changes(known)?;
         if let Some((asked, request)) = asked {
             self.remember(&entry.command, asked, request.fingerprint, reply.clone())?;
         }
+        self.seal_segments();
         Ok((reply, self.revision))
     }
 
@@ -221,6 +226,7 @@ impl State {
             Command::Operate(asked) => self.operate(caller, &asked),
             Command::PutPerson(person) => self.put_person(*person),
             Command::RemovePerson(login) => self.remove_person(&login),
+            Command::Billing(command) => self.bill(caller, *command),
             Command::PutBuyer(buyer) => self.put_buyer(buyer),
             Command::ReportManually { machine, what } => self.report_manually(caller, machine, what),
         }
@@ -332,8 +338,10 @@ impl State {
             }
             self.holds.take(&(expires_at, id));
             self.release(&id, Status::Expired);
+            self.ledger.forget(&id);
         }
         self.expire_sessions();
+        self.expire_bills();
         self.forget_bookings(BOOKINGS_OVER_MAX);
     }
 
@@ -359,6 +367,13 @@ impl State {
         booking.revision = self.revision;
         let id = booking.id;
         let old = self.bookings.get(&id).cloned();
+        // Amendments and remakes keep the terms of the first booking.
+        booking.terms = match old.as_ref().or_else(|| self.bookings.get(&id.whole())) {
+            Some(first) => first.terms.clone(),
+            None => {
+                Some(self.policy.commercial.terms).filter(|terms| *terms != Default::default()).map(Arc::new)
+            }
+        };
         if let Some(old) = &old {
             if old.is_open() && !booking.is_open() {
                 booking.over_at = self.now;

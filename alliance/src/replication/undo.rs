@@ -3,6 +3,7 @@
 use crate::catalogue::Catalogue;
 use crate::command::Changes;
 use crate::format::Format;
+use crate::ledger::Head;
 use crate::registry::Policy;
 use crate::state::{Optimisation, State};
 use crate::table::Undo;
@@ -20,6 +21,7 @@ pub(crate) struct Figures {
     policy: Arc<Policy>,
     catalogue: Option<Arc<Catalogue>>,
     optimisation: Option<Optimisation>,
+    ledger: Head,
 }
 
 impl State {
@@ -46,6 +48,7 @@ impl State {
             plan_revision,
             policy: self.policy.clone(),
             catalogue: self.catalogue.clone(),
+            ledger: self.ledger.head,
             optimisation,
         }
     }
@@ -58,7 +61,9 @@ impl State {
     /// What this entry has changed becomes again what it was.
     pub(crate) fn undo(&mut self, found: Figures) {
         self.undoable().into_iter().for_each(Undo::undo);
-        let Figures { format, now, revision, given, plan_revision, policy, catalogue, optimisation } = found;
+        let Figures { format, now, revision, given, plan_revision, policy, catalogue, optimisation, ledger } =
+            found;
+        self.ledger.head = ledger;
         self.catalogue = catalogue;
         (self.format, self.format_since) = format;
         (self.now, self.revision, self.plan_revision) = (now, revision, plan_revision);
@@ -68,7 +73,7 @@ impl State {
     }
 
     /// Every table and index. Whoever adds a field to the state has to say here, or in [`Figures`], how it is undone.
-    fn undoable(&mut self) -> [&mut dyn Undo; 27] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 28] {
         let State {
             format: _,
             format_since: _,
@@ -108,6 +113,7 @@ impl State {
             tokens,
             people,
             buyers,
+            ledger,
             credentials,
             changes: _,
         } = self;
@@ -138,6 +144,7 @@ impl State {
             tokens,
             people,
             buyers,
+            ledger,
             credentials,
         ]
     }

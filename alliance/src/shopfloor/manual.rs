@@ -13,12 +13,15 @@ impl State {
         &mut self,
         caller: &Caller,
         machine: MachineId,
-        what: Happening,
+        mut what: Happening,
     ) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a manual report")?;
         let plant = self.station(&machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "machine_id", &machine)?;
         self.check_manual(&machine, &what)?;
+        if let Happening::Finished { by_hand, .. } = &mut what {
+            *by_hand = true;
+        }
         let event = Event { seq: 0, at: self.now, machine, what };
         self.happen(&plant, &event, &[])?;
         if let Some((booking, operation)) = event.what.in_hand() {

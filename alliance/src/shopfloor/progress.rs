@@ -111,6 +111,7 @@ impl State {
             return Ok(());
         }
         if is_over(event, later) {
+            self.meter_outage(event);
             return Ok(());
         }
         let before = self.clone();
@@ -123,7 +124,10 @@ impl State {
         }
         let outcome = self.befall(&before, plant, event);
         match &outcome {
-            Ok(()) => self.count(&before, event),
+            Ok(()) => {
+                self.count(&before, event);
+                self.meter(&before, event);
+            }
             Err(_) => *self = before,
         }
         outcome
@@ -171,6 +175,7 @@ impl State {
                 measured_s,
                 energy_wh,
                 energy_measured,
+                by_hand: _,
             } => {
                 let done = Progress::Finished {
                     started_at: at,

@@ -188,6 +188,7 @@ fn any_happening(r: &mut Rng) -> Happening {
             measured_s: any_u32(r).into(),
             energy_wh: r.next(),
             energy_measured: r.chance(50),
+by_hand: false,
         },
         4 => Happening::Scrapped { booking, operation, pieces_scrapped: any_u32(r), reason: any_text(r) },
         5 => Happening::Down { reason: any_text(r), expected_until: any_i64(r), is_over: r.chance(50) },

@@ -136,6 +136,7 @@ impl State {
     ) -> Result<(), Refusal> {
         self.check_replaceable(whole)?;
         self.vacate_lots(whole)?;
+        self.ledger.reprice(&whole.first.id);
         for lot in whole.lots.iter().skip(layout.lots.len().max(1)) {
             self.drop_lot(&lot.id);
         }

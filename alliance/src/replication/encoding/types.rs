@@ -48,7 +48,7 @@ encode! {
             format_since.encode(sink);
         }
     }
-    later { 40: calendars, 50: catalogue, 60: people, 61: buyers }
+    later { 40: calendars, 50: catalogue, 60: people, 61: buyers, 70: ledger }
     // The revision also moves with entries that change nothing; the rest is derived from the tables.
     skip {
         revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
@@ -121,7 +121,7 @@ encode! {
             (day_start_s, shift_s).encode(sink);
         }
     }
-    later {}
+    later { 70: commercial }
 }
 
 // People.
@@ -230,7 +230,7 @@ encode! {
             is_greenest.encode(sink);
         }
     }
-    later { 1: is_split, 2: is_remake, 3: accepted_short, 4: amended_at }
+    later { 1: is_split, 2: is_remake, 3: accepted_short, 4: amended_at, 70: terms }
 }
 encode! { enum Status { Held = 0, Confirmed = 1, Completed = 2, Cancelled = 3, Expired = 4 } }
 encode! { struct Promise { by, price, carbon } }
@@ -289,6 +289,8 @@ encode! {
         Lots(lots) = 30,
         Planned(planned) = 40,
         Stored = 60,
+        Posted(entry) = 70,
+        Billed(bookings, total_fen, remaining) = 71,
     }
 }
 

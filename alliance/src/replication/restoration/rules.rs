@@ -2,8 +2,10 @@
 
 use super::*;
 use crate::format::Format;
+use crate::ledger::{Body, Fork};
 use crate::remote::SESSIONS_SKIPPED;
 use crate::state::State;
+use std::sync::Arc;
 
 impl State {
     /// What the alliance was restored from, the latest last.
@@ -20,7 +22,8 @@ impl State {
             at,
             reason: reason.to_owned(),
         };
-        self.restorations.push(restoration);
+        self.restorations.push(restoration.clone());
+        let had_ledger = self.format >= Format::V16;
         let too_many = self.restorations.len().saturating_sub(RESTORATIONS_MAX);
         self.restorations.drain(..too_many);
         self.revision = revision_restored(self.revision, at);
@@ -30,6 +33,12 @@ impl State {
         (self.format, self.format_since) = (Format::NEWEST, self.revision);
         self.resolve_materials();
         self.fall_silent();
+        let fork = Fork { cluster: cluster.to_owned(), size: self.ledger.head.size };
+        Arc::make_mut(&mut self.ledger.forks).push(fork);
+        self.log(Body::Restoration(Arc::new(restoration)));
+        if !had_ledger {
+            self.begin_ledger();
+        }
         self.keep();
         self
     }

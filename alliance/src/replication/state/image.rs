@@ -7,6 +7,7 @@ use crate::catalogue::Catalogue;
 use crate::format::Format;
 use crate::id::PlantId;
 use crate::idempotency::{Answer, AnswerKey};
+use crate::ledger::{Ledger, LedgerImage};
 use crate::line::Station;
 use crate::offer::Offer;
 use crate::people::{Buyer, Person};
@@ -72,6 +73,8 @@ pub struct Image {
     pub people: Vec<Arc<Person>>,
     /// Buyer companies.
     pub buyers: Vec<Arc<Buyer>>,
+    /// The ledger, without its sealed records.
+    pub ledger: LedgerImage,
 }
 
 impl State {
@@ -104,6 +107,7 @@ impl State {
             calendars: all(&self.calendars),
             people: all(&self.people),
             buyers: all(&self.buyers),
+            ledger: self.ledger.image(),
             accounts: all(&self.accounts),
             tallies: self.tallies.iter().map(|(key, counted)| (key.clone(), counted.clone())).collect(),
             silences: self.silences.iter().map(|(plant, since)| (plant.clone(), *since)).collect(),
@@ -124,6 +128,7 @@ impl State {
             catalogue: image.catalogue,
             optimisation: image.optimisation,
             sessions_given: image.sessions_given,
+            ledger: Ledger::from_image(image.ledger),
             ..State::default()
         };
         image.members.into_iter().for_each(|m| state.members.put(m.id.clone(), m));

@@ -227,6 +227,7 @@ impl State {
             taken_back: None,
         });
         let nonce = session.commands.len() as u32;
+        self.log_command(&session, nonce);
         self.put_session(session);
         Ok(Reply::Remote(*id, nonce))
     }
@@ -250,6 +251,7 @@ impl State {
                 return Err(Refusal::because(Reason::WrongStatus, words));
             }
             command.taken_back = Some(TakenBack { at: outcome.at, words: told(&outcome.words) });
+            self.log_command(&session, nonce);
             self.put_session(session);
             return Ok(());
         }
@@ -269,6 +271,7 @@ impl State {
             interlocks,
             ..outcome.clone()
         });
+        self.log_command(&session, nonce);
         self.put_session(session);
         Ok(())
     }

@@ -620,6 +620,7 @@ impl Run {
                     measured_s: dice.of(&[HOUR, 0, i64::MIN, i64::MAX]),
                     energy_wh: dice.of(&[5, u64::MAX]),
                     energy_measured: true,
+                    by_hand: false,
                 };
                 (machine, what)
             }

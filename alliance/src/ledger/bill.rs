@@ -1,0 +1,177 @@
+//! What the ledger remembers of a booking while its charges can still change.
+
+use super::{Item, Promised, Source, Split, share};
+use crate::id::{MachineId, MemberId};
+use crate::price::div_up;
+use crate::totals::DAY_S;
+use crate::window::Window;
+
+/// How long a closed booking's charges follow reports and corrections, seconds. After that, only a dispute changes them.
+pub const CORRECTABLE_S: i64 = 45 * DAY_S;
+
+/// A machine and its member.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Owner {
+    /// The machine.
+    pub machine: MachineId,
+    /// The member.
+    pub member: MemberId,
+}
+
+/// An operation's rates, fixed when it is placed on a machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rates {
+    /// Where it is placed.
+    pub owner: Owner,
+    /// It is a five-axis machine.
+    pub five_axis: bool,
+    /// The setup rate.
+    pub setup_fen_per_hour: i64,
+    /// The run rate.
+    pub run_fen_per_hour: i64,
+}
+
+impl Rates {
+    pub(super) fn metered_fen(&self, usage: &Usage) -> i64 {
+        div_up(usage.setup_s * self.setup_fen_per_hour, 3600)
+            + div_up(usage.run_s * self.run_fen_per_hour, 3600)
+    }
+}
+
+/// The chargeable time of a finished operation.
+#[derive(Clone, Debug, PartialEq, Eq, Copy)]
+pub struct Usage {
+    /// Where it comes from.
+    pub source: Source,
+    /// Setup time.
+    pub setup_s: i64,
+    /// Run time.
+    pub run_s: i64,
+    /// Time that is not charged.
+    pub excluded_s: i64,
+}
+
+/// What a reversal of an entry would take back.
+#[derive(Clone, Debug, PartialEq, Eq, Copy)]
+pub struct Posted {
+    /// The entry.
+    pub entry: u64,
+    /// Its amounts, less any credit for a dispute.
+    pub split: Split,
+    /// Its time.
+    pub machine_s: i64,
+    /// Its energy.
+    pub energy_wh: i64,
+    /// Its emissions.
+    pub carbon_g: i64,
+}
+
+/// The charge for one operation or trip.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct Charge {
+    /// Its price as placed, which is its weight in the lot's promise.
+    pub quoted_fen: i64,
+    /// Once finished: its amount if the whole lot is delivered.
+    pub full_fen: Option<i64>,
+    /// Credits for disputes, which also reduce a replacement.
+    pub waived_fen: i64,
+    /// Its current entry.
+    pub posted: Option<Posted>,
+}
+
+/// One operation.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct Work {
+    /// None until it has had a place.
+    pub rates: Option<Rates>,
+    /// Start of a breakdown during it, seconds since the Unix epoch; 0 for none.
+    pub down_since: i64,
+    /// Earlier breakdowns during it.
+    pub down_s: i64,
+    /// Its agent reported a gap in telemetry.
+    pub has_gap: bool,
+    /// None until it is finished.
+    pub usage: Option<Usage>,
+    /// The charge for its time.
+    pub machining: Charge,
+    /// The charge for the trip to its plant.
+    pub trip: Charge,
+}
+
+/// One lot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LotBill {
+    /// One per operation.
+    pub works: Vec<Work>,
+}
+
+impl LotBill {
+    fn charges(&self) -> impl Iterator<Item = &Charge> {
+        self.works.iter().flat_map(|work| [&work.machining, &work.trip])
+    }
+
+    /// The most that an unfinished charge may take: its share of what finished ones have left of `budget_fen`. So one member's
+    /// overrun never reduces the pay of the next.
+    pub(super) fn allowance_fen(&self, charge: &Charge, budget_fen: i64) -> i64 {
+        let taken: i64 = self.charges().filter_map(|charge| charge.full_fen).sum();
+        let unfinished = self.charges().filter(|charge| charge.full_fen.is_none());
+        share(
+            (budget_fen - taken).max(0),
+            charge.quoted_fen,
+            unfinished.map(|charge| charge.quoted_fen).sum(),
+        )
+    }
+}
+
+/// The charges of one booking.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Bill {
+    /// Its promise.
+    pub promise: Promised,
+    /// The promise is in the audit log.
+    pub is_logged: bool,
+    /// One per lot.
+    pub lots: Vec<LotBill>,
+    /// Cancellation fees, before refunds.
+    pub cancellation_fen: i64,
+    /// While it is open: the part of the promise that is not charged yet.
+    pub committed_fen: i64,
+    /// Where the disturbance happened that made it late.
+    pub delayed_by: Option<Owner>,
+    /// The credit for that.
+    pub late_credit: Option<Posted>,
+    /// When this bill is dropped, seconds since the Unix epoch; 0 while work may follow.
+    pub final_at: i64,
+}
+
+impl Bill {
+    /// The charges for machining and transport.
+    pub fn charged_fen(&self) -> i64 {
+        self.lots
+            .iter()
+            .flat_map(LotBill::charges)
+            .filter_map(|charge| Some(charge.posted?.split.gross_fen))
+            .sum()
+    }
+
+    pub(super) fn work_mut(&mut self, lot: u32, operation: u32) -> Option<&mut Work> {
+        self.lots.get_mut(lot as usize)?.works.get_mut(operation as usize)
+    }
+}
+
+/// Cancelled time for which a fee was charged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Slot {
+    /// The fee's entry.
+    pub entry: u64,
+    /// What that was for.
+    pub item: Item,
+    /// The end of the time, seconds since the Unix epoch.
+    pub end: i64,
+    /// The parts that are not booked again.
+    pub unsold: Vec<Window>,
+    /// The fee that is not returned.
+    pub left: Split,
+    /// The last booking before the cancellation; only later ones are new sales.
+    pub bookings_given: u64,
+}

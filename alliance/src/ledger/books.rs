@@ -1,0 +1,349 @@
+//! The ledger's tables.
+
+use super::{Account, Bill, Key, LedgerEntry, Month, Record, Slot};
+use crate::id::{BookingId, MachineId, PrincipalId};
+use crate::table::{Index, Table, Undo};
+use std::ops::Range;
+use std::sync::Arc;
+use unicode_normalization::UnicodeNormalization as _;
+
+/// The extent of the audit log.
+#[derive(Clone, Debug, PartialEq, Eq, Copy, Default)]
+pub struct Head {
+    /// Its secret. Nothing is sealed or signed before it is set.
+    pub key: Option<Key>,
+    /// Its records.
+    pub size: u64,
+    /// Its sealed segments.
+    pub segments: u64,
+    /// A checksum of all records, so that the state hash covers sealed ones too.
+    pub digest: u64,
+}
+
+/// A restore from a backup.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fork {
+    /// The cluster that was backed up.
+    pub cluster: String,
+    /// The records in the backup.
+    pub size: u64,
+}
+
+/// A month that has records or was closed. Its records end where the next one's begin.
+#[derive(Clone, Debug, PartialEq, Eq, Copy)]
+pub struct Period {
+    /// The month.
+    pub month: Month,
+    /// Index of its first record.
+    pub first: u64,
+    /// When it was closed, seconds since the Unix epoch.
+    pub closed_at: Option<i64>,
+    /// Index of the first of its seals, which follow in the order of their accounts.
+    pub first_seal: u64,
+}
+
+/// An account's month, with the signs of a statement.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Totals {
+    /// The account.
+    pub account: Account,
+    /// The month.
+    pub month: Month,
+    /// Number of lines.
+    pub lines: u64,
+    /// Balance before the month.
+    pub opening_fen: i64,
+    /// Charges or income.
+    pub total_fen: i64,
+    /// Payments.
+    pub paid_fen: i64,
+    /// Charged time on five-axis machines.
+    pub five_axis_s: i64,
+    /// The part of the total that is for this time.
+    pub five_axis_fen: i64,
+}
+
+impl Totals {
+    /// Balance after the month.
+    pub fn closing_fen(&self) -> i64 {
+        self.opening_fen.saturating_add(self.total_fen).saturating_sub(self.paid_fen)
+    }
+}
+
+/// A payment that stands.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Payment {
+    /// The other side.
+    pub account: Account,
+    /// The bank's reference.
+    pub reference: String,
+    /// Its entry.
+    pub entry: u64,
+    /// What the alliance received; negative if it paid.
+    pub received_fen: i64,
+}
+
+/// A disputed line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Dispute {
+    /// The party.
+    pub account: Account,
+    /// The line's entry.
+    pub entry: Arc<LedgerEntry>,
+    /// The party's reason.
+    pub reason: String,
+    /// Seconds since the Unix epoch.
+    pub opened_at: i64,
+    /// Seconds since the Unix epoch.
+    pub resolved_at: Option<i64>,
+    /// The credit granted.
+    pub credit_fen: i64,
+    /// The operator's explanation.
+    pub resolution: String,
+}
+
+/// The part of the ledger that is in memory.
+#[derive(Clone, Default)]
+pub struct Ledger {
+    pub(crate) head: Head,
+    pub(crate) forks: Arc<Vec<Fork>>,
+    pub(crate) tail: Table<u64, Record>,
+    pub(crate) periods: Table<Month, Period>,
+    /// By account and negated month, so that a search finds the latest month up to a given one.
+    pub(crate) totals: Table<(Account, i32), Arc<Totals>>,
+    pub(crate) bills: Table<BookingId, Arc<Bill>>,
+    pub(crate) slots: Table<(Option<MachineId>, i64, u64), Arc<Slot>>,
+    pub(crate) payments: Table<(Account, String), Arc<Payment>>,
+    pub(crate) disputes: Table<(u64, Account), Arc<Dispute>>,
+    /// Bookings that closed before the ledger began.
+    pub(crate) unbilled: Table<BookingId, BookingId>,
+    // Derived from the bills.
+    pub(crate) committed: Index<PrincipalId, i128>,
+    pub(crate) finals: Index<(i64, BookingId)>,
+}
+
+/// The ledger as plain lists, for snapshots.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct LedgerImage {
+    /// The extent of the log.
+    pub head: Head,
+    /// Restores.
+    pub forks: Vec<Fork>,
+    /// Unsealed records.
+    pub tail: Vec<Record>,
+    /// Months.
+    pub periods: Vec<Period>,
+    /// Monthly totals.
+    pub totals: Vec<Arc<Totals>>,
+    /// Bills.
+    pub bills: Vec<Arc<Bill>>,
+    /// Cancelled time.
+    pub slots: Vec<Arc<Slot>>,
+    /// Payments.
+    pub payments: Vec<Arc<Payment>>,
+    /// Disputes.
+    pub disputes: Vec<Arc<Dispute>>,
+    /// Bookings that closed before the ledger began.
+    pub unbilled: Vec<BookingId>,
+}
+
+/// The key by which a repeated payment is found.
+pub(super) fn payment_key(account: &Account, reference: &str) -> (Account, String) {
+    (account.clone(), reference.trim().nfkc().map(|c| c.to_ascii_lowercase()).collect())
+}
+
+impl Ledger {
+    /// The extent of the audit log.
+    pub fn head(&self) -> Head {
+        self.head
+    }
+
+    /// Restores, oldest first.
+    pub fn forks(&self) -> &[Fork] {
+        &self.forks
+    }
+
+    /// The records after the last sealed segment, by index.
+    pub fn tail(&self) -> &Table<u64, Record> {
+        &self.tail
+    }
+
+    /// Months that have records or were closed.
+    pub fn periods(&self) -> &Table<Month, Period> {
+        &self.periods
+    }
+
+    /// Disputes by entry and party.
+    pub fn disputes(&self) -> &Table<(u64, Account), Arc<Dispute>> {
+        &self.disputes
+    }
+
+    /// Bills by booking.
+    pub fn bills(&self) -> &Table<BookingId, Arc<Bill>> {
+        &self.bills
+    }
+
+    /// Bookings that closed before the ledger began and are not billed.
+    pub fn unbilled(&self) -> &Table<BookingId, BookingId> {
+        &self.unbilled
+    }
+
+    /// The indices of a month's records.
+    pub fn records_in(&self, month: Month) -> Range<u64> {
+        let first =
+            |month| self.periods.from(month).next().map_or(self.head.size, |(_, period)| period.first);
+        first(month)..first(month.plus(1))
+    }
+
+    /// When a month was closed. One without entries is closed with any later one.
+    pub fn closed_at(&self, month: Month) -> Option<i64> {
+        self.periods.from(month).find_map(|(_, period)| period.closed_at)
+    }
+
+    /// An account's totals in any month. O(log n).
+    pub fn totals(&self, account: &Account, month: Month) -> Totals {
+        let latest = self.totals.from((account.clone(), -month.0)).next().map(|(_, totals)| totals);
+        match latest.filter(|totals| totals.account == *account) {
+            Some(totals) if totals.month == month => Totals::clone(totals),
+            earlier => Totals {
+                account: account.clone(),
+                month,
+                lines: 0,
+                opening_fen: earlier.map_or(0, |totals| totals.closing_fen()),
+                total_fen: 0,
+                paid_fen: 0,
+                five_axis_s: 0,
+                five_axis_fen: 0,
+            },
+        }
+    }
+
+    /// The totals of every account with lines or a balance in a month, by account.
+    pub fn all_totals(&self, month: Month) -> impl Iterator<Item = Totals> {
+        let first = self.totals.first().map(|((account, _), _)| account);
+        let accounts = std::iter::successors(first, |account| {
+            self.totals.from((Account::clone(account), i32::MAX)).next().map(|((next, _), _)| next)
+        });
+        accounts.map(move |account| self.totals(account, month)).filter(|t| t.lines > 0 || t.opening_fen != 0)
+    }
+
+    /// The index of the record that seals an account's month.
+    pub fn seal_of(&self, account: &Account, month: Month) -> Option<u64> {
+        let period = self.periods.get(&month).filter(|period| period.closed_at.is_some())?;
+        Some(period.first_seal + self.all_totals(month).position(|totals| totals.account == *account)? as u64)
+    }
+
+    /// What a buyer's open bookings may still cost.
+    pub fn committed_fen(&self, buyer: &PrincipalId) -> i64 {
+        self.committed.get(buyer).map_or(0, |fen| i64::try_from(*fen).unwrap_or(i64::MAX))
+    }
+
+    pub(super) fn put_totals(&mut self, totals: Arc<Totals>) {
+        self.totals.put((totals.account.clone(), -totals.month.0), totals);
+    }
+
+    pub(super) fn put_slot(&mut self, slot: Arc<Slot>) {
+        self.slots.put((slot.item.machine.clone(), slot.end, slot.entry), slot);
+    }
+
+    pub(super) fn put_dispute(&mut self, dispute: Arc<Dispute>) {
+        self.disputes.put((dispute.entry.id, dispute.account.clone()), dispute);
+    }
+
+    pub(super) fn put_bill(&mut self, bill: Arc<Bill>) {
+        let id = bill.promise.booking;
+        let (was_fen, was_final) =
+            self.bills.get(&id).map_or((0, 0), |was| (was.committed_fen, was.final_at));
+        self.commit(&bill.promise.buyer, i128::from(bill.committed_fen) - i128::from(was_fen));
+        if was_final != bill.final_at {
+            self.finals.take(&(was_final, id));
+            if bill.final_at != 0 {
+                self.finals.add((bill.final_at, id));
+            }
+        }
+        self.bills.put(id, bill);
+    }
+
+    /// Drops what is kept of a booking. Its entries stay.
+    pub(crate) fn forget(&mut self, id: &BookingId) {
+        self.unbilled.take(id);
+        if let Some(bill) = self.bills.take(id) {
+            self.commit(&bill.promise.buyer, -i128::from(bill.committed_fen));
+            self.finals.take(&(bill.final_at, *id));
+        }
+    }
+
+    /// Drops a booking's rates, before an amendment prices it again. Nothing of it may be finished.
+    pub(crate) fn reprice(&mut self, id: &BookingId) {
+        if let Some(bill) = self.bills.get_mut(id) {
+            Arc::make_mut(bill).lots.clear();
+        }
+    }
+
+    fn commit(&mut self, buyer: &PrincipalId, more_fen: i128) {
+        match self.committed.get(buyer).unwrap_or(&0) + more_fen {
+            _ if more_fen == 0 => {}
+            0 => self.committed.take(buyer),
+            fen => self.committed.put(buyer.clone(), fen),
+        }
+    }
+
+    pub(crate) fn image(&self) -> LedgerImage {
+        LedgerImage {
+            head: self.head,
+            forks: self.forks.to_vec(),
+            tail: self.tail.values().cloned().collect(),
+            periods: self.periods.values().copied().collect(),
+            totals: self.totals.values().cloned().collect(),
+            bills: self.bills.values().cloned().collect(),
+            slots: self.slots.values().cloned().collect(),
+            payments: self.payments.values().cloned().collect(),
+            disputes: self.disputes.values().cloned().collect(),
+            unbilled: self.unbilled.values().copied().collect(),
+        }
+    }
+
+    pub(crate) fn from_image(image: LedgerImage) -> Ledger {
+        let LedgerImage { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled } =
+            image;
+        let mut ledger = Ledger { head, forks: forks.into(), ..Ledger::default() };
+        tail.into_iter().for_each(|record| ledger.tail.put(record.index, record));
+        periods.into_iter().for_each(|period| ledger.periods.put(period.month, period));
+        totals.into_iter().for_each(|totals| ledger.put_totals(totals));
+        bills.into_iter().for_each(|bill| ledger.put_bill(bill));
+        slots.into_iter().for_each(|slot| ledger.put_slot(slot));
+        payments.into_iter().for_each(|p| ledger.payments.put(payment_key(&p.account, &p.reference), p));
+        disputes.into_iter().for_each(|dispute| ledger.put_dispute(dispute));
+        unbilled.into_iter().for_each(|id| ledger.unbilled.put(id, id));
+        ledger
+    }
+
+    /// The head is undone with the state's other figures, and no entry changes the forks.
+    fn undoable(&mut self) -> [&mut dyn Undo; 10] {
+        let Ledger {
+            head: _,
+            forks: _,
+            tail,
+            periods,
+            totals,
+            bills,
+            slots,
+            payments,
+            disputes,
+            unbilled,
+            committed,
+            finals,
+        } = self;
+        [tail, periods, totals, bills, slots, payments, disputes, unbilled, committed, finals]
+    }
+}
+
+impl Undo for Ledger {
+    fn keep(&mut self) {
+        self.undoable().into_iter().for_each(Undo::keep);
+    }
+
+    fn undo(&mut self) {
+        self.undoable().into_iter().for_each(Undo::undo);
+    }
+}

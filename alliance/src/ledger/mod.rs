@@ -1,0 +1,26 @@
+//! The double-entry ledger, and the records of the audit log.
+//!
+//! After each entry, every booking that changed is compared with its [`Bill`], and the difference is posted. So a charge is posted
+//! once, with its cause, whichever rule changed the booking. Records are only appended. Each full [`Segment`] of them leaves the
+//! state through [`Changes::sealed`](crate::command::Changes::sealed), to be kept on disk; monthly totals stay.
+
+mod bill;
+mod books;
+mod command;
+mod month;
+pub mod ownership;
+mod record;
+mod rules;
+mod terms;
+
+pub use bill::{Bill, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work};
+pub use books::{Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period, Totals};
+pub use command::{Billing, Correction, NewPayment, Resolution};
+pub use month::Month;
+pub use record::{
+    Account, Body, Commanded, Evidence, Item, Key, Kind, LedgerEntry, Posting, Promised, Record,
+    SEGMENT_RECORDS, Segment, Source,
+};
+pub use rules::Auditor;
+pub(crate) use rules::check;
+pub use terms::{AMOUNT_MAX_FEN, CommercialRules, CommercialTerms, CreditLimit, Split, WHOLE_BP, share};

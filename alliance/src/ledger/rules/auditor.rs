@@ -1,0 +1,148 @@
+//! The ledger's invariants, for tests and the simulation. They share no code with the rules that post.
+
+use crate::booking::Status;
+use crate::command::Changes;
+use crate::id::BookingId;
+use crate::ledger::*;
+use crate::lots::Whole;
+use crate::state::State;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What one state shows: the books balance, and exactly the finished operations are charged, within their promises.
+pub(crate) fn check(state: &State, found: &mut Vec<String>) {
+    let ledger = state.ledger();
+    for month in ledger.periods.values().map(|period| period.month) {
+        let signed = |t: Totals| i128::from(t.closing_fen()) * if t.account.is_buyer() { 1 } else { -1 };
+        if ledger.all_totals(month).map(signed).sum::<i128>() != 0 {
+            found.push(format!("{month}: the accounts do not balance"));
+        }
+    }
+    for (id, bill) in ledger.bills.iter() {
+        let lots = state.lots(id);
+        let most = Whole::of(&lots)
+            .map(|w| w.delivery().map_or(w.promise().price.total_fen(), |d| d.amount_due_fen));
+        if Some(bill.charged_fen() + bill.cancellation_fen) > most {
+            found.push(format!("{id}: is charged more than {most:?}"));
+        }
+        let finished = lots.iter().flat_map(|lot| &lot.steps).map(|step| step.is_finished());
+        if !finished.eq(bill
+            .lots
+            .iter()
+            .flat_map(|lot| &lot.works)
+            .map(|work| work.machining.posted.is_some()))
+        {
+            found.push(format!("{id}: its charged operations are not its finished ones"));
+        }
+    }
+}
+
+/// Recomputes the books from the records of a whole log.
+#[derive(Default)]
+pub struct Auditor {
+    next: u64,
+    /// Lines and net debit.
+    sums: BTreeMap<(Account, Month), (u64, i64)>,
+    /// Promised price and charges.
+    bookings: BTreeMap<BookingId, (i64, i64)>,
+    /// The standing entry of each charge.
+    standing: BTreeMap<(BookingId, u32, u32, Kind), u64>,
+    closed: BTreeMap<Month, Vec<Totals>>,
+    /// The kinds of entries seen.
+    pub kinds: BTreeSet<Kind>,
+}
+
+impl Auditor {
+    /// Checks the records that one log entry has added. Call it after every entry.
+    pub fn follow(&mut self, state: &State, changes: &Changes) -> Result<(), String> {
+        let (ledger, first) = (state.ledger(), self.next);
+        let sealed =
+            changes.sealed.iter().flat_map(|segment| &segment.records).filter(|record| record.index >= first);
+        for record in sealed.chain(ledger.tail.from(first).map(|(_, record)| record)) {
+            self.read(record).map_err(|fault| format!("{fault}: {record:?}"))?;
+        }
+        if self.next != ledger.head.size {
+            return Err(format!(
+                "the audit log has {} records, and {} were seen",
+                ledger.head.size, self.next
+            ));
+        }
+        for lot in changes
+            .bookings
+            .values()
+            .filter(|lot| lot.status != Status::Held && self.bookings.contains_key(&lot.id.whole()))
+        {
+            let is_charged =
+                |k| self.standing.contains_key(&(lot.id.whole(), lot.id.lot().into(), k, Kind::Machining));
+            let is_recent = state.now() < lot.created_at + CORRECTABLE_S;
+            if is_recent && lot.steps.iter().zip(0..).any(|(step, k)| step.is_finished() != is_charged(k)) {
+                return Err(format!("{} was not charged in the entry that changed it", lot.id));
+            }
+        }
+        if self.next == first { Ok(()) } else { self.compare(ledger) }
+    }
+
+    fn read(&mut self, record: &Record) -> Result<(), &'static str> {
+        if std::mem::replace(&mut self.next, record.index + 1) != record.index {
+            return Err("out of sequence");
+        }
+        match &record.body {
+            Body::Promise(promise) => self.bookings.entry(promise.booking).or_default().0 = promise.price_fen,
+            Body::Seal(totals) => self.closed.entry(totals.month).or_default().push(Totals::clone(totals)),
+            Body::Entry(entry) => self.read_entry(entry)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn read_entry(&mut self, entry: &LedgerEntry) -> Result<(), &'static str> {
+        let item = &entry.item;
+        self.kinds.insert(item.kind);
+        if entry.postings.iter().map(|posting| posting.amount_fen).sum::<i64>() != 0 {
+            return Err("unbalanced");
+        }
+        if self.closed.range(entry.month..).next().is_some() {
+            return Err("posted in a closed month");
+        }
+        for posting in &entry.postings {
+            let sum = self.sums.entry((posting.account.clone(), entry.month)).or_default();
+            *sum = (sum.0 + 1, sum.1 + posting.amount_fen);
+            if posting.line != sum.0 {
+                return Err("misnumbered");
+            }
+        }
+        let Some(booking) = item.booking else { return Ok(()) };
+        self.bookings.entry(booking).or_default().1 += entry.split().gross_fen;
+        let key = |kind| (booking, item.lot, item.operation, kind);
+        let charges = [Kind::Machining, Kind::Transport, Kind::LateCredit, Kind::CancellationFee];
+        if charges.contains(&item.kind) && self.standing.insert(key(item.kind), entry.id).is_some() {
+            return Err("charged twice");
+        }
+        if item.kind == Kind::Reversal {
+            let reversed =
+                charges.map(key).into_iter().find(|key| self.standing.get(key) == Some(&item.refers_to));
+            self.standing.remove(&reversed.ok_or("reverses nothing that stands")?);
+        }
+        Ok(())
+    }
+
+    fn compare(&self, ledger: &Ledger) -> Result<(), String> {
+        if let Some((id, (promised, charged))) =
+            self.bookings.iter().find(|(_, (promised, charged))| charged > promised)
+        {
+            return Err(format!("{id} is charged {charged} fen, and was promised {promised}"));
+        }
+        for ((account, month), (lines, debit)) in &self.sums {
+            let totals = ledger.totals(account, *month);
+            if (totals.lines, totals.total_fen - totals.paid_fen)
+                != (*lines, if account.is_buyer() { *debit } else { -debit })
+            {
+                return Err(format!("{totals:?} is not the sum of its entries"));
+            }
+        }
+        match self.closed.iter().find(|(month, seals)| !ledger.all_totals(**month).eq(seals.iter().cloned()))
+        {
+            Some((month, _)) => Err(format!("{month} has changed since it was closed")),
+            None => Ok(()),
+        }
+    }
+}

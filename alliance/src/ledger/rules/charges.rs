@@ -1,0 +1,337 @@
+//! Charges: bringing a booking's bill up to date, and posting the difference.
+
+use crate::booking::{Booking, Progress, Status};
+use crate::format::Format;
+use crate::id::{BookingId, MachineId};
+use crate::ledger::*;
+use crate::lots::Whole;
+use crate::price::{self, div_up};
+use crate::refusal::{Reason, Refusal};
+use crate::registry::MachineClass;
+use crate::retention::FORGOTTEN_MAX;
+use crate::state::State;
+use crate::totals::DAY_S;
+use std::sync::Arc;
+
+/// The item for an operation of a lot, without quantities.
+pub(super) fn item_of(kind: Kind, lot: &Booking, operation: usize, owner: Option<&Owner>) -> Item {
+    Item {
+        kind,
+        booking: Some(lot.id.whole()),
+        lot: lot.id.lot().into(),
+        operation: operation as u32,
+        reference: lot.order.reference.clone(),
+        buyer: Some(lot.buyer.clone()),
+        member: owner.map(|owner| owner.member.clone()),
+        machine: owner.map(|owner| owner.machine.clone()),
+        ..Item::default()
+    }
+}
+
+fn machining_item(lot: &Booking, operation: usize, rates: &Rates) -> Item {
+    Item { five_axis: rates.five_axis, ..item_of(Kind::Machining, lot, operation, Some(&rates.owner)) }
+}
+
+fn promised(whole: Whole<'_>) -> Promised {
+    Promised {
+        booking: whole.first.id,
+        buyer: whole.first.buyer.clone(),
+        by: whole.current().map(|lot| lot.promise.by).fold(0, i64::max),
+        price_fen: whole.ordered().map(|lot| lot.promise.price.total_fen()).sum(),
+        quantity: whole.quantity(),
+        terms: whole.first.terms.as_deref().copied().unwrap_or_default(),
+    }
+}
+
+fn gross_fen(posted: Option<Posted>) -> Option<i64> {
+    posted.map(|posted| posted.split.gross_fen)
+}
+
+/// The pieces of a lot that are still good.
+fn pieces_left(lot: &Booking) -> i64 {
+    match lot.status {
+        Status::Completed => lot.pieces_delivered(),
+        _ => lot.pieces_for(lot.steps.len() as u32),
+    }
+}
+
+/// One pass over a booking's lots.
+struct Pass<'a> {
+    promise: &'a Promised,
+    /// What the remaining charges may add up to.
+    room_fen: i64,
+    /// The explanation on what is posted.
+    note: &'a str,
+}
+
+impl Pass<'_> {
+    /// What a finished charge comes to now.
+    fn due_fen(&mut self, charge: &Charge, lot: &Booking) -> Option<i64> {
+        let fen = share(charge.full_fen?, pieces_left(lot), lot.order.quantity).min(self.room_fen);
+        self.room_fen -= fen;
+        Some((fen - charge.waived_fen).max(0))
+    }
+}
+
+impl State {
+    /// Settles the bookings that this entry has changed; those above `known` are new. Refuses a higher price than the buyer has
+    /// credit for.
+    pub(crate) fn settle_changes(&mut self, known: u64) -> Result<(), Refusal> {
+        if self.format < Format::V16 {
+            return Ok(());
+        }
+        let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
+        changed.dedup();
+        for id in changed {
+            let was_fen = self.ledger.bills.get(&id).map(|bill| bill.promise.price_fen);
+            if was_fen.is_some() || id.0 > known {
+                self.settle(&id, "");
+                self.check_credit(&id, was_fen.unwrap_or(0))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn check_credit(&self, id: &BookingId, was_fen: i64) -> Result<(), Refusal> {
+        let Some(bill) = self.ledger.bills.get(id).filter(|bill| bill.promise.price_fen > was_fen) else {
+            return Ok(());
+        };
+        let buyer = &bill.promise.buyer;
+        let Some(limit) = self.policy.commercial.limit_fen(buyer) else { return Ok(()) };
+        let balance = self.ledger.totals(&Account::Buyer(buyer.clone()), self.open_month()).closing_fen();
+        let owed = balance.saturating_add(self.ledger.committed_fen(buyer));
+        if owed <= limit {
+            return Ok(());
+        }
+        let accepted =
+            format!("at most {limit}, the credit limit; make a payment, or ask the operator to raise it");
+        Err(Refusal::invalid(Reason::CreditLimit, "balance and open bookings (fen)", owed, &accepted))
+    }
+
+    /// Drops the bills that can no longer be corrected.
+    pub(crate) fn expire_bills(&mut self) {
+        for _ in 0..FORGOTTEN_MAX {
+            let Some((_, id)) = self.ledger.finals.first().copied().filter(|(at, _)| *at <= self.now) else {
+                break;
+            };
+            self.ledger.forget(&id);
+        }
+    }
+
+    /// Brings a booking's bill up to date, or starts it. A second call posts nothing.
+    pub(super) fn settle(&mut self, id: &BookingId, note: &str) {
+        let lots = self.lots(id);
+        let Some(whole) = Whole::of(&lots) else { return };
+        let (promise, was) = (promised(whole), self.ledger.bills.get(id).cloned());
+        let mut bill = was.as_deref().cloned().unwrap_or_else(|| Bill {
+            promise: promise.clone(),
+            is_logged: false,
+            lots: Vec::with_capacity(lots.len()),
+            cancellation_fen: 0,
+            committed_fen: 0,
+            delayed_by: None,
+            late_credit: None,
+            final_at: 0,
+        });
+        let is_promised = whole.status() == Status::Confirmed || whole.has_finished_work();
+        if is_promised && (!bill.is_logged || bill.promise != promise) {
+            self.log(Body::Promise(Arc::new(promise.clone())));
+            bill.is_logged = true;
+        }
+
+        let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
+        let mut pass = Pass { promise: &promise, room_fen: (due_fen - bill.cancellation_fen).max(0), note };
+        for (index, lot) in lots.iter().enumerate() {
+            if index == bill.lots.len() {
+                // An operation that has no place when the ledger begins keeps an even share until it gets one.
+                let quoted_fen = share(lot.promise.price.total_fen(), 1, lot.steps.len() as i64);
+                let work = Work { machining: Charge { quoted_fen, ..Charge::default() }, ..Work::default() };
+                bill.lots.push(LotBill { works: vec![work; lot.steps.len()] });
+            }
+            self.fix_rates(lot, &mut bill.lots[index]);
+            (0..lot.steps.len()).for_each(|k| self.settle_work(lot, &mut bill.lots[index], k, &mut pass));
+            self.refund_resold(lot);
+        }
+        bill.promise = promise;
+        self.settle_delay(whole, &mut bill);
+
+        let is_open = lots.iter().any(|lot| lot.is_open());
+        bill.committed_fen = if is_open { bill.promise.price_fen - bill.charged_fen() } else { 0 };
+        bill.final_at = match bill.final_at {
+            _ if is_open || whole.shortfall().is_ok() => 0,
+            0 => self.now + CORRECTABLE_S,
+            at => at,
+        };
+        if !is_open && !whole.has_finished_work() {
+            self.ledger.forget(id);
+        } else if was.as_deref() != Some(&bill) {
+            self.ledger.put_bill(Arc::new(bill));
+        }
+    }
+
+    fn owner_of(&self, machine: &MachineId) -> Option<Owner> {
+        let machine = &self.stations.get(machine)?.machine;
+        Some(Owner { machine: machine.id.clone(), member: self.plants.get(&machine.plant)?.member.clone() })
+    }
+
+    /// Takes today's rates for each operation that is on another machine than before, and frees the share of scrapped ones.
+    fn fix_rates(&mut self, lot: &Booking, bill: &mut LotBill) {
+        let mut previous: Option<(&MachineId, bool)> = None;
+        for (k, (step, work)) in lot.steps.iter().zip(&mut bill.works).enumerate() {
+            if !step.is_finished() {
+                (work.usage, work.machining.full_fen, work.trip.full_fen) = (None, None, None);
+            }
+            let placed = step.place.as_ref().map(|place| &place.machine);
+            let moved =
+                placed.filter(|to| work.rates.as_ref().is_none_or(|rates| rates.owner.machine != **to));
+            let moved =
+                moved.and_then(|to| Some((self.owner_of(to)?, self.stations.get(to)?.machine.clone())));
+            let has_moved = moved.is_some();
+            if let Some((owner, machine)) = moved {
+                if let Some(rates) = work.rates.as_ref().filter(|_| work.machining.posted.is_some()) {
+                    self.repost(&mut work.machining.posted, machining_item(lot, k, rates), None);
+                }
+                let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
+                work.machining =
+                    Charge { quoted_fen: quoted.processing_fen + quoted.setup_fen, ..Charge::default() };
+                work.rates = Some(Rates {
+                    owner,
+                    five_axis: machine.class == MachineClass::FiveAxis,
+                    setup_fen_per_hour: machine.setup_rate_fen_per_hour,
+                    run_fen_per_hour: machine.rate_fen_per_hour,
+                });
+            }
+            let here = work.rates.as_ref().map(|rates| &rates.owner.machine);
+            if let (Some((from, from_moved)), Some(to)) = (previous, here)
+                && (from_moved || has_moved)
+            {
+                (work.trip.quoted_fen, work.trip.full_fen) = (self.trip(from, to).fen, None);
+            }
+            previous = here.map(|machine| (machine, has_moved));
+        }
+    }
+
+    /// Posts the trip to an operation and its machining, where they differ from what is posted.
+    fn settle_work(&mut self, lot: &Booking, bill: &mut LotBill, k: usize, pass: &mut Pass<'_>) {
+        let is_finished = lot.steps[k].is_finished();
+        if !is_finished && bill.works[k].machining.posted.is_none() && bill.works[k].trip.posted.is_none() {
+            return;
+        }
+        let mut work = bill.works[k].clone();
+        let Some(rates) = work.rates.clone() else { return };
+        let (quantity, terms) = (lot.order.quantity, pass.promise.terms);
+        // A remake earns what the short delivery left unpaid.
+        let budget_fen = match lot.is_remake {
+            true => share(pass.promise.price_fen, quantity, pass.promise.quantity),
+            false => lot.promise.price.total_fen(),
+        };
+        work.usage = work.usage.or_else(|| self.metered(lot, k, &work, Source::Measured, 0));
+        let is_new = work.usage.is_some() && work.machining.full_fen.is_none();
+        // After scrap, the time was for fewer pieces than the lot has.
+        let uncapped_fen = work.usage.map_or(0, |usage| {
+            let arrived = lot.pieces_for(k as u32).max(1) as u128;
+            i64::try_from((rates.metered_fen(&usage) as u128 * quantity as u128).div_ceil(arrived))
+                .unwrap_or(i64::MAX)
+        });
+        if is_new {
+            work.machining.full_fen = Some(uncapped_fen.min(bill.allowance_fen(&work.machining, budget_fen)));
+        }
+        if is_finished && work.trip.full_fen.is_none() {
+            work.trip.full_fen = Some(work.trip.quoted_fen.min(bill.allowance_fen(&work.trip, budget_fen)));
+        }
+
+        let due = pass.due_fen(&work.trip, lot).unwrap_or(0);
+        if due != gross_fen(work.trip.posted).unwrap_or(0) {
+            let mut item = item_of(Kind::Transport, lot, k, None);
+            let from = k.checked_sub(1).and_then(|before| bill.works[before].rates.as_ref());
+            item.carbon_g = from.map_or(0, |from| self.trip(&from.owner.machine, &rates.owner.machine).grams);
+            self.repost(&mut work.trip.posted, item, (due > 0).then(|| Split::of(due, terms.vat_bp, 0)));
+        }
+        let due = pass.due_fen(&work.machining, lot);
+        if is_new || due != gross_fen(work.machining.posted) {
+            let mut item = machining_item(lot, k, &rates);
+            if let Some(usage) = &work.usage {
+                self.attach_evidence(
+                    &mut item,
+                    lot,
+                    &rates,
+                    usage,
+                    work.machining.full_fen < Some(uncapped_fen),
+                );
+            }
+            if is_new {
+                item.note = pass.note.to_owned();
+            }
+            self.repost(
+                &mut work.machining.posted,
+                item,
+                due.map(|fen| Split::of(fen, terms.vat_bp, terms.fee_bp)),
+            );
+        }
+        bill.works[k] = work;
+    }
+
+    fn attach_evidence(&self, item: &mut Item, lot: &Booking, rates: &Rates, usage: &Usage, capped: bool) {
+        let step = &lot.steps[item.operation as usize];
+        let Progress::Finished { started_at, finished_at, pieces_good, energy_wh, energy_measured, .. } =
+            step.progress
+        else {
+            return;
+        };
+        let Some(machine) = self.stations.get(&rates.owner.machine).map(|station| &station.machine) else {
+            return;
+        };
+        let factor =
+            self.plants.get(&machine.plant).and_then(|plant| self.policy.grid_factor(&plant.grid_region));
+        let Usage { source, setup_s, run_s, excluded_s } = *usage;
+        let modelled_ws =
+            setup_s * i64::from(machine.power.setup_w) + run_s * i64::from(machine.power.cutting_w);
+        item.machine_s = setup_s + run_s;
+        item.energy_wh = if energy_wh > 0 { energy_wh as i64 } else { div_up(modelled_ws, 3600) };
+        item.carbon_g = factor.map_or(0, |factor| price::machine_grams(item.energy_wh, factor.mg_per_kwh));
+        item.evidence = Some(Evidence {
+            source,
+            started_at,
+            finished_at,
+            setup_s,
+            run_s,
+            excluded_s,
+            setup_rate_fen_per_hour: rates.setup_fen_per_hour,
+            rate_fen_per_hour: rates.run_fen_per_hour,
+            metered_fen: rates.metered_fen(usage),
+            capped,
+            pieces_ordered: lot.order.quantity as u32,
+            pieces_good,
+            pieces_scrapped: step.pieces_scrapped,
+            pieces_charged: pieces_left(lot) as u32,
+            energy_measured: energy_measured && energy_wh > 0,
+            grid_factor: factor.cloned(),
+        });
+    }
+
+    /// Notes who made a booking late, and posts the credit once it is complete. Without a known cause the alliance pays.
+    fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
+        let terms = bill.promise.terms;
+        if terms.late_credit_bp_per_day == 0 {
+            return;
+        }
+        if bill.late_credit.is_none() {
+            let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
+            bill.delayed_by = late.and_then(|lot| {
+                bill.delayed_by.take().or_else(|| self.owner_of(&lot.disturbances.last()?.machine))
+            });
+        }
+        let late_s = whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
+        let most_bp = if terms.late_credit_max_bp == 0 { WHOLE_BP } else { terms.late_credit_max_bp.into() };
+        let bp = most_bp.min(div_up(late_s, DAY_S) * i64::from(terms.late_credit_bp_per_day));
+        let fen =
+            if whole.status() == Status::Completed { share(bill.charged_fen(), bp, WHOLE_BP) } else { 0 };
+        if -fen != gross_fen(bill.late_credit).unwrap_or(0) {
+            let item = Item {
+                late_s: late_s.max(1),
+                ..item_of(Kind::LateCredit, whole.first, 0, bill.delayed_by.as_ref())
+            };
+            self.repost(&mut bill.late_credit, item, (fen > 0).then(|| -Split::of(fen, terms.vat_bp, 0)));
+        }
+    }
+}

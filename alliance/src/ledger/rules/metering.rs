@@ -1,0 +1,215 @@
+//! Metering: the chargeable setup and run time of an operation, from its reports and its machine's states.
+
+use super::explained;
+use crate::booking::{Booking, Progress};
+use crate::command::{Caller, Event, Happening};
+use crate::id::{BookingId, MachineId};
+use crate::ledger::*;
+use crate::line::MachineState;
+use crate::price;
+use crate::progress::MEASURED_MAX_S;
+use crate::refusal::{Reason, Refusal, within};
+use crate::registry::Role;
+use crate::state::State;
+use crate::window::{TICK_S, Window};
+use std::sync::Arc;
+
+/// A machine's time during an operation, by its reported states.
+#[derive(Default)]
+struct Observed {
+    known_s: i64,
+    unknown_s: i64,
+    setup_s: i64,
+    down_s: i64,
+    /// Closed hours, and other work.
+    away_s: i64,
+}
+
+fn overlap_s(a: Window, b: Window) -> i64 {
+    (a.end.min(b.end) - a.start.max(b.start)).max(0)
+}
+
+impl State {
+    fn edit_work(&mut self, lot: BookingId, operation: u32, edit: impl FnOnce(&mut Work)) {
+        let bill = self.ledger.bills.get_mut(&lot.whole());
+        if let Some(work) = bill.and_then(|bill| Arc::make_mut(bill).work_mut(lot.lot().into(), operation)) {
+            edit(work);
+        }
+    }
+
+    fn work(&self, lot: BookingId, operation: u32) -> Option<&Work> {
+        self.ledger.bills.get(&lot.whole())?.lots.get(usize::from(lot.lot()))?.works.get(operation as usize)
+    }
+
+    /// Notes what an accepted event means for charges.
+    pub(crate) fn meter(&mut self, before: &State, event: &Event) {
+        match event.what {
+            Happening::Started { booking, operation } | Happening::Scrapped { booking, operation, .. } => {
+                self.edit_work(booking, operation, |work| {
+                    (work.down_since, work.down_s, work.has_gap) = (0, 0, false)
+                });
+            }
+            Happening::Finished {
+                booking,
+                operation,
+                pieces_good,
+                pieces_scrapped,
+                measured_s,
+                by_hand,
+                ..
+            } => {
+                let made =
+                    if pieces_scrapped > 0 { i64::from(pieces_good) + i64::from(pieces_scrapped) } else { 0 };
+                let lacks_start = before
+                    .bookings
+                    .get(&booking)
+                    .is_some_and(|lot| lot.steps[operation as usize].is_planned());
+                let source = match by_hand {
+                    _ if lacks_start && measured_s == 0 => Source::Planned,
+                    true => Source::Manual,
+                    false => Source::Measured,
+                };
+                self.meter_end(booking, operation, source, made);
+            }
+            Happening::Down { .. } | Happening::Up | Happening::Gap { .. } => self.meter_outage(event),
+            _ => {}
+        }
+    }
+
+    /// Notes a breakdown or a gap on the operations that are running.
+    pub(crate) fn meter_outage(&mut self, event: &Event) {
+        let begun = self.begun.range((event.machine.clone(), BookingId::numbered(0), 0)..);
+        let running: Vec<_> =
+            begun.take_while(|(on, ..)| *on == event.machine).map(|(_, id, k)| (*id, *k)).collect();
+        for (id, k) in running {
+            let Some(started_at) = self.bookings.get(&id).and_then(|lot| lot.steps[k as usize].started_at())
+            else {
+                continue;
+            };
+            let at = event.at.min(self.now).max(started_at);
+            self.edit_work(id, k, |work| match event.what {
+                Happening::Gap { seconds } => work.has_gap |= seconds.min(at - started_at) > TICK_S,
+                Happening::Down { .. } if work.down_since == 0 => work.down_since = at,
+                Happening::Up if work.down_since != 0 => {
+                    work.down_s += (at - std::mem::take(&mut work.down_since)).max(0)
+                }
+                _ => {}
+            });
+        }
+    }
+
+    /// Fixes the usage of an operation that has just ended. `made` counts good and scrapped pieces, or is 0.
+    pub(crate) fn meter_end(&mut self, id: BookingId, operation: u32, source: Source, made: i64) {
+        let known = self.bookings.get(&id).zip(self.work(id, operation));
+        let usage = known.and_then(|(lot, work)| self.metered(lot, operation as usize, work, source, made));
+        self.edit_work(id, operation, |work| {
+            (work.usage, work.machining.full_fen) = (usage, None);
+            (work.down_since, work.down_s, work.has_gap) = (0, 0, false);
+        });
+    }
+
+    /// The usage of an operation; None unless it is finished.
+    pub(super) fn metered(
+        &self,
+        lot: &Booking,
+        k: usize,
+        work: &Work,
+        source: Source,
+        made: i64,
+    ) -> Option<Usage> {
+        let Progress::Finished { started_at, finished_at, measured_s, .. } = lot.steps[k].progress else {
+            return None;
+        };
+        let (place, wanted, pieces) =
+            (lot.steps[k].place.as_ref()?, &lot.order.route[k], lot.pieces_for(k as u32));
+        let (span, planned_setup_s) =
+            (Window::new(started_at, finished_at), wanted.setup_s + place.changeover_s);
+        let seen = self.observed(&place.machine, lot, k, span, source);
+        let reported_s = if source == Source::Manual && measured_s == 0 { span.length() } else { measured_s };
+        let lacks_evidence = match source {
+            // An agent that reports no states at all has no gap in them.
+            Source::Measured => {
+                reported_s == 0 || work.has_gap || (seen.known_s > 0 && seen.unknown_s > TICK_S)
+            }
+            // Start and end were entered together, after the work.
+            Source::Manual => reported_s < TICK_S,
+            Source::Planned => true,
+            Source::Corrected | Source::Interrupted => false,
+        };
+        if lacks_evidence {
+            let run_s = price::reckon(wanted, pieces, &self.stations.get(&place.machine)?.machine).run_s;
+            return Some(Usage { source: Source::Planned, setup_s: planned_setup_s, run_s, excluded_s: 0 });
+        }
+        let still_down_s = if work.down_since == 0 { 0 } else { (finished_at - work.down_since).max(0) };
+        let lost_s = seen.down_s.max(work.down_s + still_down_s) + seen.away_s;
+        // A report that is shorter than the elapsed time has left pauses out already.
+        let worked_s = (span.length().max(reported_s) - lost_s).clamp(0, reported_s.min(MEASURED_MAX_S));
+        let setup_s = worked_s.min(if seen.setup_s > 0 { seen.setup_s } else { planned_setup_s });
+        let run_s = share(worked_s - setup_s, pieces, made.max(pieces));
+        Some(Usage { source, setup_s, run_s, excluded_s: reported_s - setup_s - run_s })
+    }
+
+    fn observed(
+        &self,
+        machine: &MachineId,
+        lot: &Booking,
+        k: usize,
+        span: Window,
+        source: Source,
+    ) -> Observed {
+        let mut seen = Observed::default();
+        let Some(account) = self.accounts.get(machine) else { return seen };
+        let closed = account.lent.windows(2).map(|pair| Window::new(pair[0].end, pair[1].start));
+        let is_pause = |closed: &Window| {
+            lot.order.route[k].splittable && span.start <= closed.start && closed.end <= span.end
+        };
+        let pauses: Vec<Window> = closed.filter(is_pause).collect();
+        for (stretch, end) in
+            account.stretches().filter(|(stretch, end)| span.overlaps(&Window::new(stretch.since, *end)))
+        {
+            let time = Window::new(stretch.since.max(span.start), end.min(span.end));
+            let is_working = matches!(stretch.state, MachineState::Setup | MachineState::Producing);
+            let away_s = match stretch.in_hand {
+                Some(other) if other != (lot.id, k as u32) => time.length(),
+                _ if is_working && source == Source::Measured => 0,
+                _ => pauses.iter().map(|pause| overlap_s(*pause, time)).sum(),
+            };
+            let seconds = time.length() - away_s;
+            seen.away_s += away_s;
+            match stretch.state {
+                MachineState::Unknown => seen.unknown_s += seconds,
+                MachineState::Setup => seen.setup_s += seconds,
+                MachineState::Blocked | MachineState::Maintenance | MachineState::Off => {
+                    seen.down_s += seconds
+                }
+                _ => {}
+            }
+            seen.known_s += if stretch.state == MachineState::Unknown { 0 } else { seconds };
+        }
+        seen
+    }
+
+    pub(super) fn correct_usage(&mut self, caller: &Caller, correction: &Correction) -> Result<(), Refusal> {
+        let Correction { booking, operation, setup_s, run_s, ref reason } = *correction;
+        within("setup_s", setup_s, 0, MEASURED_MAX_S)?;
+        within("run_s", run_s, 0, MEASURED_MAX_S)?;
+        explained("reason", reason)?;
+        let is_own = |rates: &Rates| {
+            caller.role == Role::Operator
+                || Account::of(caller) == Some(Account::Member(rates.owner.member.clone()))
+        };
+        let work = self.work(booking, operation).filter(|work| work.rates.as_ref().is_some_and(is_own));
+        let Some(old) = work.and_then(|work| work.usage) else {
+            let accepted = "a booking with this operation finished on your machine, closed at most 45 days ago; otherwise dispute the line";
+            return Err(Refusal::invalid(Reason::UnknownId, "booking_id", booking, accepted));
+        };
+        let usage = Usage { source: Source::Corrected, setup_s, run_s, excluded_s: 0 };
+        if usage != old {
+            self.edit_work(booking, operation, |work| {
+                (work.usage, work.machining.full_fen) = (Some(usage), None)
+            });
+            self.settle(&booking.whole(), reason);
+        }
+        Ok(())
+    }
+}

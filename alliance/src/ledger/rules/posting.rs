@@ -1,0 +1,109 @@
+//! Appending records, and sealing them into segments.
+
+use crate::encoding::checksum;
+use crate::format::Format;
+use crate::ledger::*;
+use crate::remote::Session;
+use crate::state::State;
+use std::sync::Arc;
+
+impl State {
+    /// The month of the alliance's clock.
+    pub fn current_month(&self) -> Month {
+        Month::of(self.now, self.policy.commercial.offset_s())
+    }
+
+    /// The month that takes new records. It never goes back, even if the time zone changes.
+    pub fn open_month(&self) -> Month {
+        let last = self.ledger.periods.values().next_back();
+        let last = last.map(|period| period.month.plus(period.closed_at.is_some().into()));
+        last.into_iter().fold(self.current_month(), Month::max)
+    }
+
+    /// Appends a record to the audit log.
+    pub(crate) fn log(&mut self, body: Body) {
+        if self.format < Format::V16 {
+            return;
+        }
+        let (month, ledger) = (self.open_month(), &mut self.ledger);
+        let record = Record { index: ledger.head.size, at: self.now, body };
+        if ledger.periods.get(&month).is_none() {
+            ledger.periods.put(month, Period { month, first: record.index, closed_at: None, first_seal: 0 });
+        }
+        ledger.head.size += 1;
+        ledger.head.digest = checksum(&(ledger.head.digest, &record));
+        ledger.tail.put(record.index, record);
+    }
+
+    /// Logs a session's command as it is now.
+    pub(crate) fn log_command(&mut self, session: &Session, nonce: u32) {
+        let Some(plant) = self.plants.get(&session.plant) else { return };
+        self.log(Body::Command(Arc::new(Commanded {
+            session: session.id,
+            booking: session.booking,
+            machine: session.machine.clone(),
+            buyer: session.holder.clone(),
+            member: plant.member.clone(),
+            command: (nonce, session.commands[nonce as usize - 1].clone()),
+        })));
+    }
+
+    /// Posts the credits, and debits `payer` with their sum, so that no entry can be unbalanced. Returns the entry's id.
+    pub(super) fn post(&mut self, item: Item, payer: Account, credits: Vec<(Account, i64)>) -> u64 {
+        let (id, month) = (self.ledger.head.size + 1, self.open_month());
+        let debit = (payer, credits.iter().map(|(_, fen)| fen).sum());
+        let mut postings = Vec::with_capacity(credits.len() + 1);
+        for (account, amount_fen) in
+            [debit].into_iter().chain(credits.into_iter().map(|(to, fen)| (to, -fen)))
+        {
+            let mut totals = self.ledger.totals(&account, month);
+            totals.lines += 1;
+            let posting = Posting { account, amount_fen, line: totals.lines };
+            let (fen, paid_fen) = posting.shown_fen(item.kind);
+            totals.total_fen = totals.total_fen.saturating_add(fen);
+            totals.paid_fen = totals.paid_fen.saturating_add(paid_fen);
+            if item.five_axis {
+                totals.five_axis_s += item.machine_s;
+                totals.five_axis_fen = totals.five_axis_fen.saturating_add(fen);
+            }
+            self.ledger.put_totals(Arc::new(totals));
+            postings.push(posting);
+        }
+        self.log(Body::Entry(Arc::new(LedgerEntry { id, month, at: self.now, item, postings })));
+        id
+    }
+
+    /// Charges the item's buyer, or credits it if the amounts are negative.
+    pub(super) fn charge(&mut self, item: Item, payee: Account, split: Split) -> Posted {
+        let Item { machine_s, energy_wh, carbon_g, .. } = item;
+        let mut credits = vec![(payee, split.gross_fen - split.tax_fen - split.fee_fen)];
+        let parts = [(Account::Fee, split.fee_fen), (Account::Tax, split.tax_fen)];
+        credits.extend(parts.into_iter().filter(|(_, fen)| *fen != 0));
+        let buyer = item.buyer.clone().map_or(Account::Bank, Account::Buyer);
+        Posted { entry: self.post(item, buyer, credits), split, machine_s, energy_wh, carbon_g }
+    }
+
+    /// Reverses what is posted for `item`, and posts `split` in its place, if there is one.
+    pub(super) fn repost(&mut self, posted: &mut Option<Posted>, mut item: Item, split: Option<Split>) {
+        let payee = item.payee();
+        if let Some(old) = posted.take() {
+            let (machine_s, energy_wh, carbon_g) = (-old.machine_s, -old.energy_wh, -old.carbon_g);
+            let reversal =
+                Item { machine_s, energy_wh, carbon_g, ..item.follow_up(Kind::Reversal, old.entry) };
+            self.charge(reversal, payee.clone(), -old.split);
+            item.refers_to = old.entry;
+        }
+        *posted = split.map(|split| self.charge(item, payee, split));
+    }
+
+    /// Moves each full segment from the state to the entry's changes.
+    pub(crate) fn seal_segments(&mut self) {
+        let Ledger { head, tail, .. } = &mut self.ledger;
+        while let Some(key) = head.key.filter(|_| tail.len() as u64 >= SEGMENT_RECORDS) {
+            let first = head.segments * SEGMENT_RECORDS;
+            let records = (first..first + SEGMENT_RECORDS).filter_map(|index| tail.take(&index)).collect();
+            self.changes.sealed.push(Arc::new(Segment { number: head.segments, key, records }));
+            head.segments += 1;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! The encoding of the ledger's types. The order of fields and the numbers are part of the storage formats.
+
+use super::{Unset, encode};
+use crate::ledger::*;
+
+encode! {
+    struct Ledger { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled }
+    skip { committed, finals }
+}
+
+/// A ledger begins with a record.
+impl Unset for Ledger {
+    fn is_unset(&self) -> bool {
+        self.head.is_unset()
+    }
+}
+
+encode! { struct Month(number) }
+encode! { struct Key(bytes) }
+encode! { enum Account { Buyer(id) = 0, Member(id) = 1, Transport = 2, Fee = 3, Tax = 4, Bank = 5 } }
+encode! { enum Source { Measured = 0, Manual = 1, Planned = 2, Corrected = 3, Interrupted = 4 } }
+encode! {
+    enum Kind {
+        Machining = 0, Transport = 1, Reversal = 2, CancellationFee = 3, CancellationRefund = 4, LateCredit = 5,
+        DisputeCredit = 6, Payment = 7, PaymentReversal = 8,
+    }
+}
+encode! {
+    enum Body {
+        Entry(entry) = 0, Seal(totals) = 1, Promise(promise) = 2, Policy(policy) = 3, Command(command) = 4,
+        Restoration(restoration) = 5,
+    }
+}
+encode! {
+    struct CommercialTerms {
+        fee_bp, vat_bp, cancellation_fee_bp, cancellation_window_s, late_credit_bp_per_day, late_credit_max_bp,
+    }
+}
+encode! { struct CreditLimit { buyer, limit_fen } }
+encode! { struct CommercialRules { terms, credit_limit_fen, credit_limits, utc_offset_s } }
+encode! { struct Split { gross_fen, tax_fen, fee_fen } }
+encode! {
+    struct Evidence {
+        source, started_at, finished_at, setup_s, run_s, excluded_s, setup_rate_fen_per_hour, rate_fen_per_hour,
+        metered_fen, capped, pieces_ordered, pieces_good, pieces_scrapped, pieces_charged, energy_measured,
+        grid_factor,
+    }
+}
+encode! {
+    struct Item {
+        kind, booking, lot, operation, reference, buyer, member, machine, five_axis, refers_to, note, machine_s,
+        energy_wh, carbon_g, late_s, evidence,
+    }
+}
+encode! { struct Posting { account, amount_fen, line } }
+encode! { struct LedgerEntry { id, month, at, item, postings } }
+encode! { struct Promised { booking, buyer, by, price_fen, quantity, terms } }
+encode! { struct Commanded { session, booking, machine, buyer, member, command } }
+encode! { struct Record { index, at, body } }
+encode! { struct Owner { machine, member } }
+encode! { struct Rates { owner, five_axis, setup_fen_per_hour, run_fen_per_hour } }
+encode! { struct Usage { source, setup_s, run_s, excluded_s } }
+encode! { struct Posted { entry, split, machine_s, energy_wh, carbon_g } }
+encode! { struct Charge { quoted_fen, full_fen, waived_fen, posted } }
+encode! { struct Work { rates, down_since, down_s, has_gap, usage, machining, trip } }
+encode! { struct LotBill { works } }
+encode! {
+    struct Bill {
+        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, final_at,
+    }
+}
+encode! { struct Slot { entry, item, end, unsold, left, bookings_given } }
+encode! { struct Head { key, size, segments, digest } }
+encode! { struct Fork { cluster, size } }
+encode! { struct Period { month, first, closed_at, first_seal } }
+encode! { struct Totals { account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen } }
+encode! { struct Payment { account, reference, entry, received_fen } }
+encode! { struct Dispute { account, entry, reason, opened_at, resolved_at, credit_fen, resolution } }
