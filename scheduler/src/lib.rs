@@ -3,7 +3,7 @@
 //! | Crate | Subject | Modules |
 //! |---|---|---|
 //! | `consensus` | the replicated log | [`consensus`] |
-//! | `store` | the state machine on the log, and its protobuf mapping | [`replica`], [`wire`], [`clock`] |
+//! | `store` | the state machine on the log, and its protobuf mapping | [`replica`], [`wire`], [`records`], [`clock`] |
 //! | `planner` | quotes, bookings, repair and optimisation | [`planner`], [`upgrade`] |
 //! | `service` | the table of operations and its handlers | [`api`], [`drawings`], [`watch`], [`today`] |
 //! | `http` | the web listener | |
@@ -14,7 +14,7 @@ pub use millpool_scheduler_planner as planner;
 pub use millpool_scheduler_planner::upgrade;
 pub use millpool_scheduler_server::{config, metrics, recovery, serve};
 pub use millpool_scheduler_service::{api, drawings, today, watch};
-pub use millpool_scheduler_store::{clock, injected, replica, wire};
+pub use millpool_scheduler_store::{clock, injected, records, replica, wire};
 
 // Names of release 9a0c8af.
 #[doc(hidden)]

@@ -95,6 +95,11 @@ impl BookingId {
         Self(number, 0)
     }
 
+    /// The booking's number.
+    pub fn number(self) -> u64 {
+        self.0
+    }
+
     /// The id of the whole booking, which is also that of its first lot.
     pub fn whole(self) -> Self {
         Self(self.0, 0)

@@ -582,6 +582,7 @@ impl Running {
             measured_s: u32::try_from(spent_ms / 1000).unwrap_or(u32::MAX),
             energy_wh: energy_wh.round().clamp(0.0, 1e15) as u64,
             energy_measured,
+            by_hand: false,
         }
     }
 }

@@ -470,6 +470,7 @@ impl Machine {
             measured_s,
             energy_wh: (setup_ws + cutting_ws + paused_ws + down_ws) / 3600,
             energy_measured: false,
+            by_hand: false,
         }
     }
 

@@ -1,6 +1,6 @@
 //! Backup, salvage and restore: moving a state from one cluster to another.
 //!
-//! - [`Handle::backup`] gives a running cluster's state as a file, which is a snapshot's file, byte for byte;
+//! - [`Handle::backup`] gives a running cluster's state as a file, which is a snapshot's file followed by its segments;
 //! - [`salvage`] reads what is left in the store of a node that has lost its cluster, and changes nothing there;
 //! - [`restore`] makes the store of a new cluster's first node. All others join it as they always do, so that
 //!   nobody begins from another state.
@@ -8,6 +8,7 @@
 //! Invariant: an old store is never made into a new cluster's. Its nodes might come back, and two logs would go by one
 //! name.
 
+use super::archive::{self, Archive};
 use super::disk::{Slot, Storage, Write};
 use super::error::{DecodeError, StartError};
 use super::handle::Handle;
@@ -19,6 +20,7 @@ use super::types::{
 };
 use super::{Options, StateMachine, format, limits, log, start};
 use bytes::Bytes;
+use futures::stream::{BoxStream, StreamExt as _, TryStreamExt as _};
 use millpool_proto::log::v1 as pb;
 use openraft::EntryPayload;
 use openraft::impls::leader_id_std::LeaderId;
@@ -46,19 +48,45 @@ pub struct Salvaged<S> {
     /// How many of these, the last ones, the store does not know to be committed: they may have been acknowledged,
     /// or not.
     pub in_doubt: u64,
+    /// The state's segments, whose files follow it in a backup.
+    pub archive: Archive,
+}
+
+/// A backup's file, read as it is consumed.
+pub struct Backup {
+    /// The last entry in it.
+    pub revision: Revision,
+    /// Its length.
+    pub bytes: u64,
+    /// Its bytes.
+    pub parts: BoxStream<'static, io::Result<Bytes>>,
 }
 
 impl<S: StateMachine> Handle<S> {
+    /// The segments that the state has moved to disk.
+    pub fn archive(&self) -> &Archive {
+        &self.0.snapshots.archive
+    }
+
     /// The applied state as the bytes of a backup's file.
     pub async fn backup(&self) -> io::Result<(Revision, Vec<Bytes>)> {
-        let view = self.state();
-        let cluster_id = self.cluster_id().to_owned();
-        let (revision, term) = (view.revision, view.term);
+        let Backup { revision, parts, .. } = self.stream_backup().await?;
+        Ok((revision, parts.try_collect().await?))
+    }
+
+    /// The same, with one segment in memory at a time.
+    pub async fn stream_backup(&self) -> io::Result<Backup> {
+        let (view, cluster_id, snapshots) =
+            (self.state(), self.cluster_id().to_owned(), self.0.snapshots.clone());
         let written = self.0.offload.run(move || {
-            let state = view.state.clone();
-            backup_file(&Taken { cluster_id, revision, term, state }).to_vec()
+            let (revision, term, segments) = (view.revision, view.term, 0..view.state.segments());
+            let state = backup_file(&Taken { cluster_id, revision, term, state: view.state.clone() });
+            let bytes = state.iter().map(|part| part.len() as u64).sum::<u64>()
+                + snapshots.archive.bytes(segments.clone())?;
+            let parts = futures::stream::iter(state.map(Ok)).chain(snapshots.segment_files(segments)).boxed();
+            Ok(Backup { revision, bytes, parts })
         });
-        Ok((revision, written.await?))
+        written.await?
     }
 }
 
@@ -66,21 +94,49 @@ fn log_id(revision: Revision, term: Term) -> LogId {
     LogId { leader_id: CommittedLeaderId::new(term), index: revision }
 }
 
-/// A backup's file.
+/// A backup's file, up to its segments.
 pub fn backup_file<S: StateMachine>(taken: &Taken<S>) -> [Bytes; 2] {
-    let state: Bytes = taken.state.encode().into();
     // Who belonged to the cluster does not matter to another one.
     let meta = SnapshotMeta {
         last_log_id: Some(log_id(taken.revision, taken.term)),
         last_membership: StoredMembership::default(),
     };
-    let header = snapshot::header(&taken.cluster_id, &meta, &state);
-    snapshot::file(&Body { header, state })
+    snapshot::file(&Body::of(&taken.cluster_id, &meta, &taken.state))
+}
+
+fn split_backup(file: Bytes) -> Result<(Body, Bytes), DecodeError> {
+    let mut body = snapshot::parse(file)?;
+    let length = body.state.len();
+    let segments = body.state.split_off(if body.header.segments == 0 {
+        length
+    } else {
+        length.min(body.header.body_bytes as usize)
+    });
+    Ok((body, segments))
+}
+
+/// The verified segment files of a backup. A snapshot's file has none in it, and `beside` reads them by name.
+pub fn backup_segments(
+    file: Bytes,
+    beside: impl Fn(&str) -> io::Result<Vec<u8>>,
+) -> Result<Vec<Bytes>, DecodeError> {
+    let (Body { header, .. }, mut files) = split_backup(file)?;
+    if files.is_empty() {
+        let mut all = Vec::new();
+        for name in (0..header.segments).map(archive::file_name) {
+            all.extend(
+                beside(&name)
+                    .map_err(|e| format::bad(format!("{name} is neither in it nor beside it: {e}")))?,
+            );
+        }
+        files = all.into();
+    }
+    archive::split(files, header.segments)
 }
 
 /// Reads a backup's file. `reader` is any state of the machine.
 pub fn read_backup<S: StateMachine>(file: Bytes, reader: &S) -> Result<Taken<S>, DecodeError> {
-    let body = snapshot::parse(file)?;
+    let (body, _) = split_backup(file)?;
     let header = &body.header;
     body.verify(&header.cluster_id)?;
     let last = header.last_log_id.ok_or_else(|| format::bad("its state has no applied entry"))?;
@@ -125,7 +181,9 @@ pub async fn salvage<S: StateMachine>(storage: &Storage, initial: S) -> Result<S
         for Entry { log_id, payload } in entries {
             if let EntryPayload::Normal(command) = payload {
                 let done = state.apply(log_id.index, &command.0);
-                done.map_err(|e| start::damaged(format!("{}, entry {}: {e}", disk.place(), log_id.index)))?;
+                let done = done
+                    .map_err(|e| start::damaged(format!("{}, entry {}: {e}", disk.place(), log_id.index)))?;
+                snapshots.archive.add(S::sealed(&done.reply));
             }
             applied = Some(log_id);
         }
@@ -133,7 +191,7 @@ pub async fn salvage<S: StateMachine>(storage: &Storage, initial: S) -> Result<S
     let last = applied.ok_or_else(|| start::damaged(format!("{} has no entry", disk.place())))?;
     let taken =
         Taken { cluster_id: identity.cluster_id, revision: last.index, term: last.leader_id.term, state };
-    Ok(Salvaged { taken, in_doubt: end.saturating_sub(certain) })
+    Ok(Salvaged { taken, in_doubt: end.saturating_sub(certain), archive: snapshots.archive })
 }
 
 /// Makes the store of a new cluster's first and only node, which goes on from `taken` under its own cluster's name.
@@ -142,6 +200,17 @@ pub async fn restore<S: StateMachine>(
     options: &Options,
     addresses: Addresses,
     taken: &Taken<S>,
+) -> Result<(), StartError> {
+    restore_with(storage, options, addresses, taken, Vec::new()).await
+}
+
+/// [`restore`] for a state that has segments, with their files from [`backup_segments`].
+pub async fn restore_with<S: StateMachine>(
+    storage: &Storage,
+    options: &Options,
+    addresses: Addresses,
+    taken: &Taken<S>,
+    segments: Vec<Bytes>,
 ) -> Result<(), StartError> {
     start::check(options)?;
     let disk = storage.log.as_ref();
@@ -159,11 +228,10 @@ pub async fn restore<S: StateMachine>(
             .map_err(|e| StartError::Core(e.to_string()))?;
     let meta =
         SnapshotMeta { last_log_id: Some(at), last_membership: StoredMembership::new(Some(at), membership) };
-    let state: Bytes = taken.state.encode().into();
-    let header = snapshot::header(&options.cluster_id, &meta, &state);
     let snapshots =
         Snapshots::new(storage.snapshots.clone(), storage.offload, &options.cluster_id, Stop::new());
-    snapshots.save(Body { header, state }).await?;
+    (0..).zip(segments).try_for_each(|(number, file)| snapshots.archive.store(number, || file))?;
+    snapshots.save(Body::of(&options.cluster_id, &meta, &taken.state)).await?;
     // The next term is above every one that the state has seen.
     let vote =
         Vote { leader_id: LeaderId { term: taken.term, voted_for: options.node_id }, committed: false };

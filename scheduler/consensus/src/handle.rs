@@ -7,6 +7,7 @@ use super::log::WriterEnd;
 use super::machine::Machine;
 use super::network::Peers;
 use super::service::{Forward, Identity, Inner as ServiceInner, PeerApi};
+use super::snapshot::Snapshots;
 use super::stop::Stop;
 use super::subscription::{Change, Subscription};
 use super::types::{
@@ -96,6 +97,7 @@ pub(super) struct Inner<S: StateMachine> {
     pub(super) options: Options,
     pub(super) store_id: u64,
     pub(super) offload: Offload,
+    pub(super) snapshots: Snapshots,
     pub(super) raft: Raft<Types, Machine<S>>,
     pub(super) peers: Peers,
     pub(super) stop: Stop,
@@ -392,6 +394,7 @@ impl<S: StateMachine> Handle<S> {
             peers: self.0.peers.clone(),
             hashes: self.0.hashes.clone(),
             snapshot_bytes_max: self.0.options.snapshot_bytes_max,
+            snapshots: self.0.snapshots.clone(),
             receiving: Semaphore::new(1),
             forward: self.0.forward.clone(),
         })

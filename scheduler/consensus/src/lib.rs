@@ -8,11 +8,13 @@
 //! - `network`, `service`: followers receive it, do the same and respond. `coalesce` batches commit-index updates.
 //! - `machine`: once a majority has it, each node applies it, publishes the state and notifies subscribers.
 //! - `snapshot`, `backup`: the state is written out, and the log before it is purged.
+//! - [`archive`]: what the state has moved to disk, which travels with snapshots and backups.
 //! - `hash_check`: nodes compare their state hashes periodically. `read_index` serves linearizable reads.
 //!
 //! Invariants: a proposal is acknowledged only after a majority has fsynced it. A node stops when an fsync fails or an entry
 //! cannot be decoded. Nothing of openraft's own encoding reaches a disk or the network (`format`).
 
+pub mod archive;
 mod backup;
 mod coalesce;
 pub mod disk;
@@ -40,7 +42,9 @@ mod suite;
 mod types;
 mod view;
 
-pub use backup::{Salvaged, Taken, backup_file, read_backup, restore, salvage};
+pub use backup::{
+    Backup, Salvaged, Taken, backup_file, backup_segments, read_backup, restore, restore_with, salvage,
+};
 pub use disk::{Offload, Storage};
 pub use error::{
     ApplyError, DecodeError, ForwardFailed, LinearizeError, MembershipError, ProposeError, StartError,
@@ -49,7 +53,7 @@ pub use error::{
 pub use handle::{Committed, Handle, Leadership, PeerLag, Status};
 pub use network::{Dial, Transport};
 pub use options::Options;
-pub use runtime::seed_this_thread;
+pub use runtime::{fresh_secret, seed_this_thread};
 pub use service::{Forward, PeerApi};
 pub use start::start;
 pub use subscription::{Change, Lagged, Subscription};
@@ -94,6 +98,16 @@ pub trait StateMachine: Clone + Send + Sync + 'static {
     /// The format in which its entries and snapshots are written: a node must understand it to take part.
     fn format(&self) -> u32 {
         1
+    }
+
+    /// The numbered segments that an entry has moved from the state to the [`archive`].
+    fn sealed(_reply: &Self::Reply) -> Vec<(u64, archive::Content)> {
+        Vec::new()
+    }
+
+    /// How many segments it has moved there so far.
+    fn segments(&self) -> u64 {
+        0
     }
 
     /// A hash of the whole state, equal on every node at an equal revision.

@@ -30,6 +30,8 @@ pub const SNAPSHOT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 /// Entries between two snapshots, by default. A node that starts applies up to so many, which takes it some seconds with a
 /// year's bookings; and one that serves is busy with each snapshot for a second then.
 pub const SNAPSHOT_EVERY_ENTRIES: u64 = 50_000;
+/// Archive segments that may wait for the disk before applying entries waits too.
+pub const SEGMENTS_WAITING_MAX: usize = 16;
 /// Snapshots kept on disk.
 pub const SNAPSHOTS_KEPT: usize = 2;
 

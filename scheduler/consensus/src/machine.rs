@@ -4,6 +4,7 @@
 //! proposer is answered. So who has an answer, or an event, finds it in the state.
 
 use super::StateMachine;
+use super::archive::Archive;
 use super::error::{ApplyError, StopReason, invalid};
 use super::hash_check::Observer;
 use super::limits;
@@ -118,6 +119,10 @@ impl<S: StateMachine> Machine<S> {
                 EntryPayload::Normal(_) => Some(state.apply(revision, entry)?),
                 EntryPayload::Blank | EntryPayload::Membership(_) => None,
             };
+            // Before anybody can see the state without them.
+            if applied.as_ref().is_some_and(|applied| self.snapshots.archive.add(S::sealed(&applied.reply))) {
+                tokio::spawn(self.snapshots.clone().archiving(Archive::flush));
+            }
             observer.observe(revision, state);
             Ok(applied)
         });
@@ -177,6 +182,9 @@ impl<S: StateMachine> RaftStateMachine<Types> for Machine<S> {
         let mut batches = entries.ready_chunks(limits::APPLY_BATCH_ENTRIES_MAX);
         while let Some(batch) = batches.next().await {
             self.apply_batch(batch)?;
+            if self.snapshots.archive.waiting() > limits::SEGMENTS_WAITING_MAX {
+                self.snapshots.clone().archiving(Archive::flush).await?;
+            }
         }
         Ok(())
     }
@@ -229,13 +237,7 @@ impl<S: StateMachine> RaftSnapshotBuilder<Types> for Builder<S> {
         let begun = Instant::now();
         let (view, meta) = (self.view.clone(), self.meta.clone());
         let cluster_id = self.snapshots.cluster_id().to_owned();
-        let body = self
-            .snapshots
-            .aside(move || {
-                let state: bytes::Bytes = view.state.encode().into();
-                Body { header: snapshot::header(&cluster_id, &meta, &state), state }
-            })
-            .await?;
+        let body = self.snapshots.aside(move || Body::of(&cluster_id, &meta, &view.state)).await?;
         let stored = self.snapshots.save(body).await?;
         metrics::histogram!("millpool_snapshot_build_seconds").record(begun.elapsed().as_secs_f64());
         Ok(Snapshot { meta: self.meta.clone(), snapshot: Passed::Stored(stored) })

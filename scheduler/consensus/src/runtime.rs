@@ -6,8 +6,8 @@
 use openraft::OptionalSend;
 use openraft::async_runtime::AsyncRuntime;
 use openraft_rt_tokio::TokioRuntime;
-use rand::SeedableRng as _;
 use rand::rngs::SmallRng;
+use rand::{RngExt as _, SeedableRng as _};
 use std::cell::Cell;
 use std::future::Future;
 use std::io;
@@ -20,6 +20,16 @@ thread_local! {
 /// Lets every random draw of the consensus room on this thread follow from a seed.
 pub fn seed_this_thread(seed: u64) {
     SEED.set(Some(seed));
+}
+
+/// 32 bytes from the operating system, or from this thread's seed in a simulation.
+pub fn fresh_secret() -> io::Result<[u8; 32]> {
+    if SEED.get().is_some() {
+        return Ok(Runtime::thread_rng().random());
+    }
+    let mut secret = [0; 32];
+    getrandom::fill(&mut secret).map_err(|e| io::Error::other(e.to_string()))?;
+    Ok(secret)
 }
 
 /// Tokio, but for the randomness.

@@ -4,6 +4,7 @@
 //! nothing.
 
 use super::StateMachine;
+use super::archive;
 use super::error::DecodeError;
 use super::format;
 use super::hash_check::Hashes;
@@ -12,7 +13,7 @@ use super::log::next_index;
 use super::machine::Machine;
 use super::network::Peers;
 use super::read_index;
-use super::snapshot::{self, Body, Passed};
+use super::snapshot::{self, Body, Passed, Snapshots};
 use super::types::{Entry, LogId, NodeId, Types};
 use bytes::BytesMut;
 use futures::{Stream, StreamExt as _};
@@ -101,6 +102,7 @@ pub(super) struct Inner<S: StateMachine> {
     pub(super) raft: Raft<Types, Machine<S>>,
     pub(super) peers: Peers,
     pub(super) hashes: Hashes,
+    pub(super) snapshots: Snapshots,
     pub(super) snapshot_bytes_max: u64,
     /// One snapshot at a time is held in memory.
     pub(super) receiving: Semaphore,
@@ -218,6 +220,19 @@ impl<S: StateMachine> Inner<S> {
         })
     }
 
+    /// Stores the complete files among received bytes. Segments hold committed entries only, so any sender's are right.
+    async fn store_segments(&self, received: &mut BytesMut) -> Result<(), Status> {
+        while let Some((number, file)) = archive::take_file(received).map_err(malformed)? {
+            self.snapshots.archive.require(number).map_err(|_| missing("a segment"))?;
+            self.snapshots
+                .clone()
+                .archiving(move |archive| archive.store(number, || file))
+                .await
+                .map_err(stopped)?;
+        }
+        Ok(())
+    }
+
     async fn receive(
         &self,
         mut chunks: Streaming<pb::PeerSnapshotChunk>,
@@ -236,8 +251,17 @@ impl<S: StateMachine> Inner<S> {
             )));
         }
         let mut state = BytesMut::with_capacity(header.body_bytes.min(SNAPSHOT_RESERVE_BYTES_MAX) as usize);
+        let mut segments = BytesMut::new();
         while let Some(part) = next_part(&mut chunks).await? {
-            let Part::Body(bytes) = part else { return Err(Status::invalid_argument("a second start")) };
+            let bytes = match part {
+                Part::Start(_) => return Err(Status::invalid_argument("a second start")),
+                Part::Body(bytes) => bytes,
+                Part::Segments(bytes) => {
+                    segments.extend_from_slice(&bytes);
+                    self.store_segments(&mut segments).await?;
+                    continue;
+                }
+            };
             if (state.len() + bytes.len()) as u64 > header.body_bytes {
                 return Err(Status::invalid_argument("the snapshot is longer than its header says"));
             }
@@ -245,6 +269,7 @@ impl<S: StateMachine> Inner<S> {
         }
         let body = Body { header, state: state.freeze() };
         body.verify(&self.identity.cluster_id).map_err(malformed)?;
+        self.snapshots.archive.require(body.header.segments).map_err(|_| missing("a segment"))?;
         Ok((vote, body))
     }
 }
@@ -279,6 +304,7 @@ impl<S: StateMachine> PeerService for PeerApi<S> {
             format_min: identity.format_min,
             initialized: self.0.raft.is_initialized().await.map_err(stopped)?,
             votes: self.0.votes(),
+            segments: self.0.snapshots.archive.stored(),
         }))
     }
 

@@ -5,6 +5,7 @@
 //! whenever it is read; damage is never repaired by guessing.
 
 use super::StateMachine;
+use super::archive::Archive;
 use super::disk::{CHOWN, Offload, SnapshotDisk};
 use super::error::{DecodeError, StopReason, invalid};
 use super::format::{self, bad};
@@ -12,8 +13,10 @@ use super::limits;
 use super::stop::Stop;
 use super::types::{SnapshotMeta, StoredMembership};
 use bytes::{BufMut as _, Bytes, BytesMut};
+use futures::stream::{BoxStream, StreamExt as _};
 use millpool_proto::log::v1 as pb;
 use std::io;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -52,7 +55,7 @@ impl Passed {
 /// A snapshot on the disk, of which only the header has been read.
 pub(super) struct Stored {
     pub(super) header: pb::SnapshotHeader,
-    snapshots: Snapshots,
+    pub(super) snapshots: Snapshots,
 }
 
 impl Stored {
@@ -74,6 +77,7 @@ pub(super) fn header(cluster_id: &str, meta: &SnapshotMeta, state: &[u8]) -> pb:
         membership_log_id: meta.last_membership.log_id().as_ref().map(format::log_id),
         body_bytes: state.len() as u64,
         body_crc32c: crc32c::crc32c(state),
+        segments: 0,
     }
 }
 
@@ -85,6 +89,15 @@ pub(super) fn meta(header: &pb::SnapshotHeader) -> Result<SnapshotMeta, DecodeEr
 }
 
 impl Body {
+    /// Encodes a state.
+    pub(super) fn of<S: StateMachine>(cluster_id: &str, meta: &SnapshotMeta, machine: &S) -> Body {
+        let state: Bytes = machine.encode().into();
+        Body {
+            header: pb::SnapshotHeader { segments: machine.segments(), ..header(cluster_id, meta, &state) },
+            state,
+        }
+    }
+
     /// Checks that the state is the one that the header describes, and that both are ours.
     pub(super) fn verify(&self, cluster_id: &str) -> Result<(), DecodeError> {
         format::check_format("the snapshot", self.header.format)?;
@@ -114,6 +127,9 @@ impl Body {
         if knows > given {
             return Err(bad(format!("its header has revision {given}, but its state has {knows}")));
         }
+        if state.segments() != self.header.segments {
+            return Err(bad("its header and its state count different segments"));
+        }
         Ok(state)
     }
 }
@@ -121,6 +137,7 @@ impl Body {
 /// The snapshots on a disk.
 #[derive(Clone)]
 pub(super) struct Snapshots {
+    pub(super) archive: Archive,
     disk: Arc<dyn SnapshotDisk>,
     offload: Offload,
     cluster_id: Arc<str>,
@@ -129,7 +146,7 @@ pub(super) struct Snapshots {
 
 impl Snapshots {
     pub(super) fn new(disk: Arc<dyn SnapshotDisk>, offload: Offload, cluster_id: &str, stop: Stop) -> Self {
-        Self { disk, offload, cluster_id: cluster_id.into(), stop }
+        Self { archive: Archive::new(disk.clone()), disk, offload, cluster_id: cluster_id.into(), stop }
     }
 
     pub(super) fn cluster_id(&self) -> &str {
@@ -203,6 +220,26 @@ impl Snapshots {
         io::Error::new(e.kind(), told)
     }
 
+    /// Writes to the archive. The node stops where that fails.
+    pub(super) async fn archiving(
+        self,
+        write: impl FnOnce(&Archive) -> io::Result<()> + Send + 'static,
+    ) -> io::Result<()> {
+        let archive = self.archive.clone();
+        self.offload(move || write(&archive)).await.flatten().inspect_err(|error| {
+            self.stop.set(StopReason::Storage(format!("a segment cannot be written: {error}")));
+        })
+    }
+
+    /// These segments' files, each read when it is asked for.
+    pub(super) fn segment_files(self, numbers: Range<u64>) -> BoxStream<'static, io::Result<Bytes>> {
+        let read = move |number| {
+            let (archive, offload) = (self.archive.clone(), self.offload);
+            async move { offload.run(move || archive.file(number)).await? }
+        };
+        futures::stream::iter(numbers).then(read).boxed()
+    }
+
     /// Writes a snapshot durably, then drops all but the newest few. The node stops where that fails.
     pub(super) async fn save(&self, body: Body) -> io::Result<Stored> {
         let (this, snapshots) = (self.clone(), self.clone());
@@ -216,6 +253,8 @@ impl Snapshots {
     }
 
     fn write(&self, body: &Body) -> io::Result<()> {
+        self.archive.flush()?;
+        self.archive.require(body.header.segments)?;
         let name = name(&body.header);
         let begun = Instant::now();
         if !self.names()?.contains(&name) {

@@ -46,7 +46,7 @@ pub async fn start<S: StateMachine>(
     // Read here too, so that damage is reported as what it is.
     let newest = snapshots.newest().await?;
     meets(newest.as_ref(), log.purged(), &snapshots)?;
-    let machine = Machine::new(outlets, snapshots);
+    let machine = Machine::new(outlets, snapshots.clone());
     let peers = Peers::new(&options.cluster_id, options.node_id, transport, limits::APPEND_STALL);
     let config = Arc::new(config(&options)?);
     let raft = Raft::new(options.node_id, config, peers.clone(), log, machine);
@@ -57,6 +57,7 @@ pub async fn start<S: StateMachine>(
     let hashes = Hashes::default();
     let (readers, waiting) = mpsc::channel(limits::READERS_MAX);
     let handle = Handle(Arc::new(Inner {
+        snapshots,
         store_id,
         offload: storage.offload,
         raft: raft.clone(),
@@ -157,11 +158,13 @@ pub(super) fn identity(options: &Options) -> Bytes {
 }
 
 /// A log that begins after the newest snapshot has lost another one: what lies between is nowhere.
+/// The snapshot's segments must be there too.
 pub(super) fn meets(
     newest: Option<&Body>,
     purged: Option<LogId>,
     snapshots: &Snapshots,
 ) -> Result<(), StartError> {
+    snapshots.archive.recover(newest.map_or(0, |body| body.header.segments))?;
     let has = newest.and_then(|body| body.header.last_log_id).map(|id| id.index);
     let Some(needs) = purged.map(|id| id.index).filter(|needs| has < Some(*needs)) else {
         return Ok(());

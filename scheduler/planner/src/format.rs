@@ -5,13 +5,34 @@
 
 use super::Planner;
 use crate::upgrade::supported_above;
-use millpool_alliance::{Command, Entry};
+use millpool_alliance::ledger::{Billing, Key};
+use millpool_alliance::{Command, Entry, Format, State};
 use std::time::Duration;
 
 /// How long the first request of a term waits for the members' answers.
 const MEMBERS_DEADLINE: Duration = Duration::from_secs(1);
 
 impl Planner {
+    /// Gives the audit log its secret, as soon as the format has one.
+    pub(super) async fn set_ledger_key(&mut self) {
+        let lacks_key = |state: &State| state.format() >= Format::V16 && state.ledger().head().key.is_none();
+        let is_due = match &self.live {
+            Some(live) => lacks_key(&live.state),
+            None => self.consensus.look(|view| lacks_key(&view.state.0)),
+        };
+        if !is_due {
+            return;
+        }
+        let command = match crate::consensus::fresh_secret() {
+            Ok(secret) => Command::Billing(Box::new(Billing::SetKey(Key(secret)))),
+            Err(error) => return tracing::error!(%error, "no randomness for the audit log's key"),
+        };
+        // After a failure the next request or housekeeping tries again.
+        let _ = self
+            .commit(Entry { at: self.clock.now_s(), caller: crate::operator(), request: None, command })
+            .await;
+    }
+
     /// Tries once per term, so that an unreachable or older member delays only one request.
     pub(super) async fn raise_format_first(&mut self) {
         let leadership = self.consensus.leadership();

@@ -207,6 +207,7 @@ impl Planner {
 
     async fn serve(&mut self, ask: Ask) {
         self.raise_format_first().await;
+        self.set_ledger_key().await;
         match ask {
             Ask::Quote(_, order, answer) => {
                 let _ = answer.send(self.quote(&order).await);
@@ -556,6 +557,7 @@ impl Planner {
 
     /// Lets holds expire and what is over be forgotten, and looks for displaced work that found no place before.
     async fn housekeep(&mut self) {
+        self.set_ledger_key().await;
         let at = self.clock.now_s();
         let broken_off = self.repair_broken_off;
         let Ok(live) = self.live().await else { return };

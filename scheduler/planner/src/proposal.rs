@@ -62,7 +62,12 @@ fn search(
     terms: &Terms,
 ) -> Searched {
     let mut pool = Pool::build(planned, state.now());
-    let is_valid = |layout: &Layout| Proposal::arranged(state, caller, change, layout).is_ok();
+    // A lack of credit is reported as such when the layout is committed, not as a lack of capacity.
+    let is_valid = |layout: &Layout| {
+        Proposal::arranged(state, caller, change, layout)
+            .err()
+            .is_none_or(|refusal| refusal.reason == millpool_alliance::Reason::CreditLimit)
+    };
     let fit = arrange::best(planned, &mut pool, order, terms, &is_valid);
     let may_help = fit.as_ref().map_or_else(arrange::may_overcome, |_| true);
     let split =

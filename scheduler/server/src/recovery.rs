@@ -6,7 +6,7 @@
 //! Both say what they did, what may be missing, and what to do next.
 
 use crate::config::Config;
-use crate::consensus::{self, Addresses, DecodeError, StartError, Storage};
+use crate::consensus::{self, Addresses, DecodeError, StartError, StateMachine as _, Storage};
 use crate::replica::Replica;
 use crate::web::drawing_store;
 use futures::future::BoxFuture;
@@ -85,7 +85,8 @@ pub fn salvage<'a>(config: &'a Config, to: &'a Path) -> BoxFuture<'a, Result<Str
                 None => data(source),
             }
         })?;
-        write_new(to, &consensus::backup_file(&found.taken))
+        let segments = (0..found.taken.state.segments()).map(|number| found.archive.file(number));
+        write_parts(to, consensus::backup_file(&found.taken).into_iter().map(Ok).chain(segments))
             .map_err(|source| Failed::File { file: to.display().to_string(), source })?;
         let (taken, state) = (&found.taken, &found.taken.state.0);
         let doubt = match found.in_doubt {
@@ -138,7 +139,10 @@ pub fn restore<'a>(
         }
         let addresses = addresses(config)?;
         let bytes = std::fs::read(from).map_err(|source| Failed::File { file: file(), source })?;
-        let taken = consensus::read_backup(bytes.into(), &Replica::default())
+        let bytes = bytes::Bytes::from(bytes);
+        let taken = consensus::read_backup(bytes.clone(), &Replica::default())
+            .map_err(|source| Failed::Backup { file: file(), source })?;
+        let segments = consensus::backup_segments(bytes, |name| std::fs::read(from.with_file_name(name)))
             .map_err(|source| Failed::Backup { file: file(), source })?;
         if taken.cluster_id == config.cluster_id {
             return Err(Failed::Asked(format!(
@@ -162,7 +166,7 @@ pub fn restore<'a>(
         };
         let Addresses { peers, public } = addresses.clone();
         let drawings = restore_drawings(config, from, &taken.state.0).await?;
-        consensus::restore(&storage, &options, addresses, &taken).await.map_err(data)?;
+        consensus::restore_with(&storage, &options, addresses, &taken, segments).await.map_err(data)?;
         let next = match config.single {
             true => "start this node. It runs as a single node".to_owned(),
             false => format!(
@@ -232,8 +236,12 @@ fn addresses(config: &Config) -> Result<Addresses, Failed> {
 
 /// Writes a file that must not be there yet, durably with its name, for its owner's eyes only.
 pub(crate) fn write_new(path: &Path, parts: &[bytes::Bytes]) -> io::Result<()> {
+    write_parts(path, parts.iter().cloned().map(Ok))
+}
+
+fn write_parts(path: &Path, mut parts: impl Iterator<Item = io::Result<bytes::Bytes>>) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
-    let written = parts.iter().try_for_each(|part| file.write_all(part)).and_then(|()| file.sync_all());
+    let written = parts.try_for_each(|part| file.write_all(&part?)).and_then(|()| file.sync_all());
     let written = written.and_then(|()| sync_name(path));
     if written.is_err() {
         // Half a backup is worse than none.

@@ -7,4 +7,4 @@ pub mod watch;
 
 use millpool_scheduler_consensus as consensus;
 use millpool_scheduler_planner as planner;
-use millpool_scheduler_store::{clock, injected, replica, wire};
+use millpool_scheduler_store::{clock, injected, records, replica, wire};

@@ -2,6 +2,7 @@
 
 pub mod clock;
 pub mod injected;
+pub mod records;
 pub mod replica;
 pub mod wire;
 

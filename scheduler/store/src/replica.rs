@@ -1,8 +1,9 @@
 //! The alliance's state as the consensus crate drives it: bytes in, outcomes out.
 
+use crate::consensus::archive::Content;
 use crate::consensus::{Applied, ApplyError, DecodeError, Revision, StateMachine};
 use crate::injected::{Bug, planted};
-use crate::wire;
+use crate::{records, wire};
 use millpool_alliance::command::Changes;
 use millpool_alliance::{Format, Outcome, State};
 use std::sync::Arc;
@@ -28,7 +29,8 @@ impl StateMachine for Replica {
     ) -> Result<Applied<Self::Reply, Self::Event>, ApplyError> {
         let entry = wire::command::decode(entry, self.1).map_err(|refusal| ApplyError(refusal.message))?;
         let outcome = self.0.apply(revision, &entry);
-        let event = Arc::new(outcome.changes.clone());
+        // Events are kept for watchers, and must not keep sealed records in memory.
+        let event = Arc::new(Changes { sealed: Vec::new(), ..outcome.changes.clone() });
         Ok(Applied { reply: Arc::new(outcome), event: Some(event) })
     }
 
@@ -51,6 +53,17 @@ impl StateMachine for Replica {
 
     fn format(&self) -> u32 {
         self.0.format().number()
+    }
+
+    fn sealed(reply: &Self::Reply) -> Vec<(u64, Content)> {
+        let sealed = reply.changes.sealed.iter().cloned();
+        sealed
+            .map(|segment| (segment.number, Arc::new(move || records::segment::encode(&segment)) as Content))
+            .collect()
+    }
+
+    fn segments(&self) -> u64 {
+        self.0.ledger().head().segments
     }
 
     fn hash(&self) -> u64 {

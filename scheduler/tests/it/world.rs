@@ -415,7 +415,7 @@ impl World {
                     measured_s: 60,
                     energy_wh: 5,
                     energy_measured: true,
-by_hand: false,
+                    by_hand: false,
                 },
                 4 => Happening::Progress {
                     booking,

@@ -169,7 +169,8 @@ impl State {
         }
     }
 
-    fn owner_of(&self, machine: &MachineId) -> Option<Owner> {
+    /// A machine with its member.
+    pub fn owner_of(&self, machine: &MachineId) -> Option<Owner> {
         let machine = &self.stations.get(machine)?.machine;
         Some(Owner { machine: machine.id.clone(), member: self.plants.get(&machine.plant)?.member.clone() })
     }

@@ -344,6 +344,27 @@ impl NetSnapshot<Types> for Link {
 }
 
 impl Link {
+    /// The length and the files of a snapshot's segments that the peer does not have. They end at a damaged one, and the peer then
+    /// refuses the snapshot.
+    async fn lacking_segments(&self, snapshot: &Passed) -> Result<(u64, Files), StreamingError<Types>> {
+        let stored = match snapshot {
+            Passed::Stored(stored) if stored.header.segments > 0 => stored,
+            _ => return Ok((0, Files(futures::stream::empty().boxed()))),
+        };
+        let failed = |why: String| StreamingError::Network(NetworkError::from_string(why));
+        let peer = self
+            .peers
+            .identify(self.target, &self.addresses.peers)
+            .await
+            .map_err(|e| failed(e.to_string()))?;
+        let (from, end, archive) = (peer.segments, stored.header.segments, stored.snapshots.archive.clone());
+        let bytes = stored.snapshots.offload(move || archive.bytes(from..end)).await.flatten();
+        Ok((
+            bytes.map_err(|e| failed(e.to_string()))?,
+            Files(stored.snapshots.clone().segment_files(from..end)),
+        ))
+    }
+
     async fn send_snapshot(
         &self,
         vote: Vote,
@@ -354,22 +375,20 @@ impl Link {
         // A peer that is down for long is tried every second: the state is read only for one that answers, whatever it says.
         let there = self.peers.state_hash(self.target, 0).await;
         there.map_err(|e| self.rpc_error(RPCTypes::InstallSnapshot, e))?;
+        let (segment_bytes, segments) = self.lacking_segments(&snapshot).await?;
         let Body { header, state } = snapshot.whole().await.map_err(unread)?;
-        let (node, bytes) = (self.target, state.len());
+        let (node, bytes) = (self.target, state.len() as u64 + segment_bytes);
         let start = pb::PeerSnapshotStart {
             address: self.address(),
             vote: Some(format::vote(&vote)),
             header: Some(header),
         };
-        let chunks = (0..state.len()).step_by(limits::SNAPSHOT_CHUNK_BYTES).map(move |at| {
-            let end = (at + limits::SNAPSHOT_CHUNK_BYTES).min(state.len());
-            peer_snapshot_chunk::Part::Body(state.slice(at..end))
-        });
-        let parts = std::iter::once(peer_snapshot_chunk::Part::Start(start)).chain(chunks);
-        let messages = futures::stream::iter(parts.map(|part| pb::PeerSnapshotChunk { part: Some(part) }));
+        let parts = futures::stream::iter([peer_snapshot_chunk::Part::Start(start)])
+            .chain(segments.flat_map(chunks).map(peer_snapshot_chunk::Part::Segments))
+            .chain(chunks(state).map(peer_snapshot_chunk::Part::Body));
+        let messages = parts.map(|part| pb::PeerSnapshotChunk { part: Some(part) });
         let target = (self.addresses.peers.as_str(), Lane::Bulk);
-        let deadline =
-            time_min.max(Duration::from_secs(bytes as u64 / limits::SNAPSHOT_BYTES_PER_SECOND_MIN));
+        let deadline = time_min.max(Duration::from_secs(bytes / limits::SNAPSHOT_BYTES_PER_SECOND_MIN));
         let call =
             |mut client: PeerServiceClient<Channel>| async move { client.install_snapshot(messages).await };
         let response = self.peers.call("InstallSnapshot", target, deadline, call).await;
@@ -379,6 +398,29 @@ impl Link {
         tracing::info!(node, bytes, seconds = begun.elapsed().as_secs_f64(), "snapshot sent");
         Ok(SnapshotResponse::new(vote))
     }
+}
+
+/// Segment files, up to the first that cannot be read.
+struct Files(futures::stream::BoxStream<'static, io::Result<bytes::Bytes>>);
+
+impl futures::Stream for Files {
+    type Item = bytes::Bytes;
+
+    fn poll_next(
+        mut self: std::pin::Pin<&mut Self>,
+        context: &mut std::task::Context<'_>,
+    ) -> std::task::Poll<Option<Self::Item>> {
+        self.0
+            .poll_next_unpin(context)
+            .map(|file| file?.inspect_err(|error| tracing::error!(%error, "a snapshot cannot be sent")).ok())
+    }
+}
+
+fn chunks(bytes: bytes::Bytes) -> impl futures::Stream<Item = bytes::Bytes> {
+    let starts = (0..bytes.len()).step_by(limits::SNAPSHOT_CHUNK_BYTES);
+    futures::stream::iter(
+        starts.map(move |at| bytes.slice(at..bytes.len().min(at + limits::SNAPSHOT_CHUNK_BYTES))),
+    )
 }
 
 /// A snapshot that cannot be read stops the node, unless newer ones have taken its place.

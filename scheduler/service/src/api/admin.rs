@@ -7,9 +7,9 @@ use super::{Core, access, key, paged};
 use crate::consensus::{Addresses, MembershipError};
 use crate::planner::Failure;
 use crate::wire::{registry as wire, required, snapshot};
-use bytes::Bytes;
+use futures::StreamExt as _;
 use millpool_alliance::command::Caller;
-use millpool_alliance::registry::Principal;
+use millpool_alliance::registry::{Principal, Role};
 use millpool_alliance::{Command, PrincipalId, Reason, Refusal, Reply};
 use millpool_proto::v1::{self, backup_response::Part};
 use std::time::Duration;
@@ -154,30 +154,28 @@ pub(super) async fn backup(
     core.read(request.consistency).await?;
     let (writer, answers) = stream::channel(core.held.of(&caller));
     tokio::spawn(async move {
-        let (revision, parts) = match core.consensus.backup().await {
+        let mut file = match core.consensus.stream_backup().await {
             Ok(file) => file,
             Err(error) => return writer.end(Status::internal(error.to_string())),
         };
-        for part in pieces(core.header(revision), &parts) {
-            if writer.send(v1::BackupResponse { part: Some(part) }, 0).await.is_err() {
-                return;
+        let send = |part| writer.send(v1::BackupResponse { part: Some(part) }, 0);
+        let start = v1::BackupStart { header: Some(core.header(file.revision)), bytes: file.bytes };
+        let Ok(()) = send(Part::Start(start)).await else { return };
+        let mut crc32c = 0;
+        while let Some(part) = file.parts.next().await {
+            let part = match part {
+                Ok(part) => part,
+                Err(error) => return writer.end(Status::internal(error.to_string())),
+            };
+            for piece in part.chunks(BACKUP_PIECE_BYTES) {
+                crc32c = crc32c::crc32c_append(crc32c, piece);
+                let Ok(()) = send(Part::Body(part.slice_ref(piece))).await else { return };
             }
         }
+        let _ = send(Part::End(v1::BackupEnd { crc32c })).await;
         drop(one);
     });
     Ok(answers)
-}
-
-/// A file's parts as they travel: what it is, its bytes, its checksum.
-fn pieces(header: v1::Header, parts: &[Bytes]) -> impl Iterator<Item = Part> {
-    let start = v1::BackupStart { header: Some(header), bytes: parts.iter().map(|p| p.len() as u64).sum() };
-    let crc32c = parts.iter().fold(0, |crc, part| crc32c::crc32c_append(crc, part));
-    let bodies = parts.iter().flat_map(|part| {
-        let cut = |at: usize| part.slice(at..part.len().min(at + BACKUP_PIECE_BYTES));
-        (0..part.len()).step_by(BACKUP_PIECE_BYTES).map(move |at| Part::Body(cut(at)))
-    });
-    let end = Part::End(v1::BackupEnd { crc32c });
-    std::iter::once(Part::Start(start)).chain(bodies).chain(std::iter::once(end))
 }
 
 pub(super) async fn put_principal(
@@ -264,14 +262,19 @@ pub(super) async fn revoke_principal(
 
 pub(super) async fn get_policy(
     core: Core,
-    _caller: Caller,
+    caller: Caller,
     request: v1::GetPolicyRequest,
 ) -> Result<v1::GetPolicyResponse, Status> {
     let view = core.read(request.consistency).await?;
-    Ok(v1::GetPolicyResponse {
-        header: Some(core.header(view.revision)),
-        policy: Some(wire::policy(view.state.0.policy())),
-    })
+    let mut policy = wire::policy(view.state.0.policy());
+    if let Some(rules) =
+        policy.commercial.as_mut().filter(|_| !matches!(caller.role, Role::Operator | Role::Auditor))
+    {
+        rules
+            .credit_limits
+            .retain(|limit| caller.role == Role::Buyer && limit.buyer_id == caller.id.as_str());
+    }
+    Ok(v1::GetPolicyResponse { header: Some(core.header(view.revision)), policy: Some(policy) })
 }
 
 pub(super) async fn put_policy(
@@ -281,7 +284,13 @@ pub(super) async fn put_policy(
 ) -> Result<v1::PutPolicyResponse, Status> {
     let body = v1::PutPolicyRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::PutPolicy, &request.request_id, &body)?;
-    let policy = required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
+    let keeps_rules = request.policy.as_ref().is_some_and(|policy| policy.commercial.is_none());
+    let mut policy =
+        required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
+    // An older client drops the rules that it does not know.
+    if keeps_rules {
+        policy.commercial = core.read(None).await?.state.0.policy().commercial.clone();
+    }
     let command = Command::PutPolicy { policy, expected_revision: request.expected_revision };
     let outcome = core.execute(caller, key, command).await?;
     let policy = match &outcome.result {

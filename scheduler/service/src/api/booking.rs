@@ -8,7 +8,7 @@ use crate::planner::notes;
 use crate::planner::pool::booked_ahead_s;
 use crate::planner::quote::{Candidate, Quoted, is_long};
 use crate::planner::{BookingRequest, Failure};
-use crate::wire::{booking as wire, required};
+use crate::wire::{Mapped as _, booking as wire, required};
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::Caller;
 use millpool_alliance::lots::Whole;
@@ -147,6 +147,7 @@ fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Qu
             .zip(&c.ends)
             .map(bookable_until)
             .fold(quoted.now + state.policy().quote_valid_s, i64::min),
+        commercial_terms: state.policy().commercial.terms.wire(),
         flexible_promised_by_s: state.promise_by(order, &Terms::default(), c.completes_at),
     };
     v1::QuoteResponse {
@@ -222,6 +223,11 @@ fn read_wish(
     let mut terms = read_terms(request.terms)?;
     let (mut quoted, mut lots) = (None, Vec::new());
     if let Some(option) = request.option {
+        let current = || core.consensus.look(|view| view.state.0.policy().commercial.terms.wire());
+        if option.commercial_terms.is_some_and(|quoted| Some(quoted) != current()) {
+            let message = "the commercial terms have changed since this quote; ask for a new quote";
+            return Err(Refusal::because(Reason::RevisionMismatch, message));
+        }
         for lot in option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).filter(|lot| lot[0].sub_lot > 0)
         {
             lots.push(Lot {
@@ -363,6 +369,6 @@ pub(super) async fn list(
     })
 }
 
-fn bad_token(token: &str) -> Refusal {
+pub(super) fn bad_token(token: &str) -> Refusal {
     Refusal::invalid(Reason::InvalidField, "page.token", token, "the next_page_token of an earlier response")
 }

@@ -9,6 +9,7 @@ mod agent;
 mod agent_connections;
 mod agent_faults;
 mod amendment;
+mod billing;
 mod booking;
 mod booking_watch;
 mod capacity;
@@ -54,6 +55,7 @@ use crate::consensus::{self, View};
 use crate::drawings::DrawingStore;
 use crate::injected::{Bug, planted};
 use crate::planner::{self, Quotes};
+use crate::records::Records;
 use crate::replica::Replica;
 use crate::watch::History;
 use millpool_alliance::command::{Caller, Request as RequestKey};
@@ -116,6 +118,7 @@ pub struct Core {
     pub held: MemoryQuotas,
     /// The content of drawings; set once at start-up.
     pub drawings: Arc<OnceLock<DrawingStore>>,
+    records: Records,
     agent_faults: Arc<agent_faults::AgentFaults>,
     insights: Arc<insights::Insights>,
     /// Serialises the leader's writes of people.
@@ -138,6 +141,7 @@ impl Core {
         let (clocks, programs, quotes) = (Arc::default(), Arc::default(), planner.quotes_here());
         let seats = Arc::new(agent_connections::AgentConnections::new(silent_after));
         let core = Core {
+            records: Records::new(consensus.archive().clone()),
             consensus,
             planner,
             history,

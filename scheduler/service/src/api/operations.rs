@@ -11,6 +11,7 @@
 //!
 //! A handler is an `async fn(Core, Caller, Request) -> Result<Response, Status>`.
 
+use super::billing::{audit, disputes, months, postings, statements, worth};
 use super::dispatch::operations;
 use super::{
     admin, agent, agent_faults, amendment, booking, booking_watch, capacity, catalogue, drawings, indicators,

@@ -66,6 +66,7 @@ fn code(reason: Reason) -> Code {
         | Reason::FrozenMoved
         | Reason::HoldExpired
         | Reason::WrongStatus
+        | Reason::CreditLimit
         | Reason::WouldDisturb => Code::FailedPrecondition,
     }
 }

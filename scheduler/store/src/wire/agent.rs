@@ -31,6 +31,7 @@ pub fn read_event(e: v1::AgentEvent) -> Result<Event, Refusal> {
             measured_s: o.measured_s.into(),
             energy_wh: o.energy_wh,
             energy_measured: o.energy_measured,
+            by_hand: o.by_hand,
         },
         What::OperationScrapped(o) => Happening::Scrapped {
             booking: BookingId::parse(&o.booking_id)?,
@@ -81,6 +82,7 @@ pub fn event(e: &Event) -> v1::AgentEvent {
             measured_s,
             energy_wh,
             energy_measured,
+            by_hand,
         } => What::OperationFinished(v1::OperationFinished {
             booking_id: booking.to_string(),
             operation: *operation,
@@ -89,6 +91,7 @@ pub fn event(e: &Event) -> v1::AgentEvent {
             measured_s: narrow(*measured_s),
             energy_wh: *energy_wh,
             energy_measured: *energy_measured,
+            by_hand: *by_hand,
         }),
         Happening::Scrapped { booking, operation, pieces_scrapped, reason } => {
             What::OperationScrapped(v1::OperationScrapped {

@@ -1,5 +1,6 @@
 //! Orders, terms, bookings, prices and refusals' obstacles.
 
+use super::Mapped as _;
 use super::catalogue::{class_name, read_named_class};
 use super::registry::{class, read_size, size};
 use super::{narrow, nonzero, required, unknown_enum};
@@ -342,6 +343,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
     v1::Booking {
         id: b.id.to_string(),
         buyer: b.buyer.to_string(),
+        commercial_terms: b.terms.wire(),
         order: Some(order(&b.order)),
         status: status(b.status).into(),
         assignments: (0..b.steps.len()).filter_map(|k| lot_assignment(state, b, k)).collect(),

@@ -1,7 +1,8 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
 use super::{
-    agent, arrange, booking, catalogue, narrow, people, planning, read_format, registry, remote, required,
+    agent, arrange, booking, catalogue, ledger, narrow, people, planning, read_format, registry, remote,
+    required,
 };
 use millpool_alliance::command::{Command, Entry, Event, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
@@ -173,6 +174,7 @@ fn command(c: &Command) -> Wire {
         Command::Operate(asked) => Wire::Operate(remote::asked(asked)),
         Command::PutPerson(person) => Wire::PutPerson(people::stored(person)),
         Command::RemovePerson(login) => Wire::RemovePerson(state::RemovePerson { login: login.clone() }),
+        Command::Billing(command) => Wire::Billing(ledger::command(command)),
         Command::PutBuyer(buyer) => Wire::PutBuyer(people::buyer(buyer)),
         Command::ReportManually { machine, what } => Wire::ReportManually(agent::event(&Event {
             seq: 0,
@@ -266,6 +268,7 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
         Wire::Operate(r) => Command::Operate(remote::read_asked(r)?),
         Wire::PutPerson(p) => Command::PutPerson(Box::new(people::read_stored(p)?)),
         Wire::RemovePerson(r) => Command::RemovePerson(r.login),
+        Wire::Billing(b) => Command::Billing(Box::new(ledger::read_command(b)?)),
         Wire::PutBuyer(b) => Command::PutBuyer(people::read_buyer(b)?),
         Wire::ReportManually(e) => {
             let Event { machine, what, .. } = agent::read_event(e)?;

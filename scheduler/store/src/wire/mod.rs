@@ -9,12 +9,16 @@ mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;
+pub mod ledger;
+mod mapped;
 pub mod people;
 pub mod planning;
 pub mod registry;
 pub mod remote;
 pub mod snapshot;
 pub mod tally;
+
+pub use mapped::Mapped;
 
 use millpool_alliance::{Format, Reason, Refusal};
 use std::ops::RangeInclusive;

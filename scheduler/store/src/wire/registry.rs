@@ -1,12 +1,13 @@
 //! Members, plants, machines, offers, principals and the policy.
 
 use super::catalogue::{class_name, read_named_class};
+use super::{Mapped, ledger};
 use super::{narrow, nonzero, required, unknown_enum};
 use millpool_alliance::command::{Caller, Disturbed};
 use millpool_alliance::line::{MachineState, Station};
 use millpool_alliance::offer::{Offer, Shift};
 use millpool_alliance::registry::{
-    Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
+    Changeover, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
     TransportTariff,
 };
 use millpool_alliance::window::LATEST;
@@ -354,23 +355,14 @@ pub fn policy(p: &Policy) -> v1::Policy {
             fen_per_km: p.transport.fen_per_km,
             g_per_km: p.transport.g_per_km,
         }),
-        grid_factors: p
-            .grid_factors
-            .iter()
-            .map(|f| v1::GridFactor {
-                region: f.region.clone(),
-                year: f.year,
-                mg_per_kwh: f.mg_per_kwh,
-                basis: f.basis.clone(),
-                source: f.source.clone(),
-            })
-            .collect(),
+        grid_factors: p.grid_factors.wire(),
         request_id_keep_s: narrow(p.request_id_keep_s),
         holds_max_per_buyer: narrow(p.holds_max_per_buyer),
         revision: p.revision,
         history_keep_s: narrow(p.history_keep_s),
         day_start_s: narrow(p.day_start_s),
         shift_s: narrow(p.shift_s),
+        commercial: (p.commercial != Default::default()).then(|| p.commercial.wire()),
     }
 }
 
@@ -390,22 +382,13 @@ pub fn read_policy(p: v1::Policy) -> Result<Policy, Refusal> {
             fen_per_km: t.fen_per_km,
             g_per_km: t.g_per_km,
         },
-        grid_factors: p
-            .grid_factors
-            .into_iter()
-            .map(|f| GridFactor {
-                region: f.region,
-                year: f.year,
-                mg_per_kwh: f.mg_per_kwh,
-                basis: f.basis,
-                source: f.source,
-            })
-            .collect(),
+        grid_factors: Mapped::read(p.grid_factors)?,
         request_id_keep_s: p.request_id_keep_s.into(),
         holds_max_per_buyer: p.holds_max_per_buyer.into(),
         revision: p.revision,
         history_keep_s: p.history_keep_s.into(),
         day_start_s: p.day_start_s.into(),
         shift_s: p.shift_s.into(),
+        commercial: ledger::read_rules(p.commercial)?,
     })
 }

@@ -151,7 +151,7 @@ pub fn read_session(s: v1::Session) -> Result<Session, Refusal> {
     })
 }
 
-fn read_command(c: v1::RemoteCommand) -> Result<RemoteCommand, Refusal> {
+pub(super) fn read_command(c: v1::RemoteCommand) -> Result<RemoteCommand, Refusal> {
     Ok(RemoteCommand {
         verb: read_verb(c.verb)?,
         by: read_by(&c.by)?,

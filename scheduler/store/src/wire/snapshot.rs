@@ -3,7 +3,7 @@
 use super::catalogue::{catalogue, read_catalogue};
 use super::registry::{read_window, read_windows, window};
 use super::{
-    booking, command, people, planning, read_format, registry, remote, required, tally, unknown_enum,
+    Mapped, booking, command, people, planning, read_format, registry, remote, required, tally, unknown_enum,
 };
 use millpool_alliance::command::{Disturbed, Reply};
 use millpool_alliance::family::Family;
@@ -44,6 +44,7 @@ pub fn encode(image: &Image) -> Vec<u8> {
         calendars: image.calendars.iter().map(|c| planning::calendar(c)).collect(),
         people: image.people.iter().map(|p| people::stored(p)).collect(),
         buyers: image.buyers.iter().map(|b| people::buyer(b)).collect(),
+        ledger: (image.ledger != Default::default()).then(|| image.ledger.wire()),
         sessions_given: image.sessions_given,
         sessions: image.sessions.iter().map(|s| remote::session(s)).collect(),
         accounts: image.accounts.iter().map(|a| tally::account(a)).collect(),
@@ -135,6 +136,7 @@ pub fn decode(bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
         calendars: all(s.calendars, planning::read_calendar)?,
         people: all(s.people, people::read_stored)?,
         buyers: all(s.buyers, people::read_buyer)?,
+        ledger: s.ledger.map(Mapped::read).transpose()?.unwrap_or_default(),
         sessions_given: s.sessions_given,
         sessions: all(s.sessions, remote::read_session)?,
         accounts: all(s.accounts, tally::read_account)?,
@@ -158,7 +160,7 @@ pub fn restoration(r: &Restoration) -> v1::Restoration {
     }
 }
 
-fn read_restoration(r: v1::Restoration) -> Restoration {
+pub(super) fn read_restoration(r: v1::Restoration) -> Restoration {
     Restoration {
         cluster: r.cluster_id,
         revision: r.revision,
@@ -306,6 +308,7 @@ fn stored(b: &Booking) -> pb::Booking {
         is_remake: b.is_remake,
         accepted_short: b.accepted_short,
         amended_at_s: b.amended_at,
+        terms: b.terms.wire(),
         is_greenest: b.is_greenest,
     }
 }
@@ -327,6 +330,7 @@ fn read_stored(b: pb::Booking) -> Result<Booking, Refusal> {
         is_remake: b.is_remake,
         accepted_short: b.accepted_short,
         amended_at: b.amended_at_s,
+        terms: Mapped::read(b.terms)?,
         is_greenest: b.is_greenest,
     })
 }
@@ -406,6 +410,10 @@ fn read_step(s: pb::Step) -> Result<Step, Refusal> {
 fn answer(key: &AnswerKey, a: &Answer) -> pb::Answer {
     use pb::answer::Reply as Wire;
     let reply = match &a.reply {
+        Reply::Posted(entry) => Wire::Posted(*entry),
+        &Reply::Billed(bookings, total_fen, remaining) => {
+            Wire::Billed(v1::BillEarlierBookingsResponse { header: None, bookings, total_fen, remaining })
+        }
         Reply::Stored => Wire::Stored(pb::Tick {}),
         Reply::Done => Wire::Done(pb::Tick {}),
         Reply::Member(m) => Wire::Member(registry::member(m)),
@@ -463,6 +471,8 @@ fn read_answer(a: pb::Answer, known: &Known) -> Result<(Arc<AnswerKey>, Arc<Answ
     use pb::answer::Reply as Wire;
     let request = required("answer.request", a.request)?;
     let reply = match required("answer.reply", a.reply)? {
+        Wire::Posted(entry) => Reply::Posted(entry),
+        Wire::Billed(r) => Reply::Billed(r.bookings, r.total_fen, r.remaining),
         Wire::Stored(_) => Reply::Stored,
         Wire::Done(_) => Reply::Done,
         Wire::Member(m) => Reply::Member(Arc::new(registry::read_member(m)?)),

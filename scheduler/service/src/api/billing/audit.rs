@@ -1,0 +1,112 @@
+//! `AuditService`.
+
+use super::*;
+use crate::api::LEADER_WAIT;
+use crate::records::{Prover, Side};
+use millpool_alliance::Format;
+use millpool_alliance::ledger::Body;
+use std::time::Duration;
+use tokio::time::Instant;
+
+impl Core {
+    /// Reads the books with their tree. A new or just upgraded cluster gets a moment to set the log's key.
+    async fn proving<T: Send + 'static>(
+        &self,
+        caller: Caller,
+        consistency: Option<v1::Consistency>,
+        read: impl FnOnce(&Books, &Prover<'_>) -> Result<T, Fault> + Send + 'static,
+    ) -> Result<T, Status> {
+        let is_starting = |state: &State| {
+            state.ledger().head().key.is_none() && !(Format::OLDEST..Format::V16).contains(&state.format())
+        };
+        let begun = Instant::now();
+        while begun.elapsed() < LEADER_WAIT && self.consensus.look(|view| is_starting(&view.state.0)) {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+        self.books(caller, consistency, |books| {
+            books.state.require_format(Format::V16, "the audit log")?;
+            let ledger = books.state.ledger();
+            let key = ledger.head().key.ok_or_else(|| {
+                Refusal::because(Reason::WrongStatus, "the audit log is starting; try again")
+            })?;
+            read(books, &Prover::new(&books.records, ledger, key)?)
+        })
+        .await
+    }
+}
+
+pub(crate) async fn get_checkpoint(
+    core: Core,
+    caller: Caller,
+    request: v1::GetCheckpointRequest,
+) -> Result<v1::GetCheckpointResponse, Status> {
+    core.proving(caller, request.consistency, move |books, prover| {
+        Ok(v1::GetCheckpointResponse {
+            header: books.header(),
+            checkpoint: prover.checkpoint(&books.header.cluster_id)?,
+            consistency_proof: prover.consistency(request.since_size)?,
+        })
+    })
+    .await
+}
+
+pub(crate) async fn export_statement(
+    core: Core,
+    caller: Caller,
+    request: v1::ExportStatementRequest,
+) -> Result<v1::ExportStatementResponse, Status> {
+    core.proving(caller, request.consistency, move |books, prover| {
+        let (account, month) = (books.account(request.account)?, books.month(&request.month)?);
+        let (side, ledger, origin) = (Side::of(&account), books.state.ledger(), &books.header.cluster_id);
+        if side == Side::Auditor {
+            let kind = format!("{account:?}").to_lowercase();
+            return Err(
+                Refusal::invalid(Reason::InvalidField, "account.kind", kind, "buyer or member").into()
+            );
+        }
+        let (statement, mut records) = (books.statement(&account, month)?, Vec::new());
+        for record in books.records.scan(ledger, ledger.records_in(month), Filter::Account(&account)) {
+            let record = record?;
+            if matches!(record.body, Body::Entry(_)) {
+                records.push(prover.prove(&record, side)?);
+            }
+        }
+        let seal = ledger
+            .seal_of(&account, month)
+            .and_then(|index| books.records.scan(ledger, index..index + 1, Filter::Account(&account)).next());
+        Ok(v1::ExportStatementResponse {
+            header: books.header(),
+            statement: Some(statement),
+            records,
+            seal: seal.map(|record| prover.prove(&record?, side)).transpose()?,
+            totals_note: prover.totals_note(origin, &wire::totals(&ledger.totals(&account, month))),
+            checkpoint: prover.checkpoint(origin)?,
+            since_size: request.since_size,
+            consistency_proof: prover.consistency(request.since_size)?,
+        })
+    })
+    .await
+}
+
+pub(crate) async fn list_audit_records(
+    core: Core,
+    caller: Caller,
+    request: v1::ListAuditRecordsRequest,
+) -> Result<v1::ListAuditRecordsResponse, Status> {
+    core.proving(caller, request.consistency, move |books, prover| {
+        let (filter, side) = books
+            .own
+            .as_ref()
+            .map_or((Filter::All, Side::Auditor), |own| (Filter::Account(own), Side::of(own)));
+        let rest =
+            books.records.scan(books.state.ledger(), books.rest_of(&request.month, &request.page)?, filter);
+        let (records, next_page_token) = page(rest, page_size(&request.page)?, |record| record.index)?;
+        Ok(v1::ListAuditRecordsResponse {
+            header: books.header(),
+            records: records.iter().map(|record| prover.prove(record, side)).collect::<io::Result<_>>()?,
+            checkpoint: prover.checkpoint(&books.header.cluster_id)?,
+            next_page_token,
+        })
+    })
+    .await
+}

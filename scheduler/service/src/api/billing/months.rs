@@ -1,0 +1,128 @@
+//! Month end: the list of months, settlements, closing, and the journal.
+
+use super::*;
+use millpool_alliance::ledger::{Ledger, Totals};
+use std::collections::BTreeSet;
+
+fn buyers_fen(ledger: &Ledger, month: Month) -> i64 {
+    ledger
+        .all_totals(month)
+        .filter(|totals| totals.account.is_buyer())
+        .map(|totals| totals.total_fen)
+        .fold(0, i64::saturating_add)
+}
+
+pub(crate) async fn list_months(
+    core: Core,
+    caller: Caller,
+    request: v1::ListMonthsRequest,
+) -> Result<v1::ListMonthsResponse, Status> {
+    core.books(caller, request.consistency, |books| {
+        let (state, ledger, own) = (&books.state, books.state.ledger(), books.own.as_ref());
+        let open = state.open_month();
+        let months: BTreeSet<Month> =
+            ledger.periods().values().map(|period| period.month).chain([open]).collect();
+        let shown = |month: Month| v1::BillingMonth {
+            month: month.to_string(),
+            closed_at_s: ledger.closed_at(month).unwrap_or(0),
+            ended: month < state.current_month(),
+            total_fen: own
+                .map_or_else(|| buyers_fen(ledger, month), |own| ledger.totals(own, month).total_fen),
+        };
+        let buyer = if let Some(Account::Buyer(id)) = own { Some(id) } else { None };
+        Ok(v1::ListMonthsResponse {
+            header: books.header(),
+            months: months.into_iter().rev().map(shown).collect(),
+            balance_fen: own.map_or(0, |own| ledger.totals(own, open).closing_fen()),
+            committed_fen: buyer.map_or(0, |id| ledger.committed_fen(id)),
+            credit_limit_fen: buyer.and_then(|id| state.policy().commercial.limit_fen(id)),
+            unbilled_bookings: own.map_or(ledger.unbilled().len() as u32, |_| 0),
+        })
+    })
+    .await
+}
+
+/// The payment that clears an account's closing balance.
+fn transfer(state: &State, totals: Totals) -> Option<v1::Transfer> {
+    let (account, balance, ledger) = (&totals.account, totals.closing_fen(), state.ledger());
+    if balance == 0 || matches!(account, Account::Fee | Account::Bank) {
+        return None;
+    }
+    let later = ledger.periods().from(totals.month.plus(1));
+    let paid: i64 = later.map(|(month, _)| ledger.totals(account, *month).paid_fen).sum();
+    let (payer, payee) = if account.is_buyer() == (balance > 0) {
+        (account, &Account::Bank)
+    } else {
+        (&Account::Bank, account)
+    };
+    Some(v1::Transfer {
+        payer: payer.wire(),
+        payee: payee.wire(),
+        name: name(state, account),
+        amount_fen: balance.abs(),
+        outstanding_fen: ((balance - paid) * balance.signum()).clamp(0, balance.abs()),
+    })
+}
+
+fn settlement(state: &State, month: Month) -> v1::Settlement {
+    let (ledger, closed_at) = (state.ledger(), state.ledger().closed_at(month));
+    let open = ledger
+        .disputes()
+        .values()
+        .filter(|dispute| dispute.entry.month == month && dispute.resolved_at.is_none());
+    v1::Settlement {
+        month: month.to_string(),
+        provisional: closed_at.is_none(),
+        closed_at_s: closed_at.unwrap_or(0),
+        accounts: ledger.all_totals(month).map(|totals| wire::totals(&totals)).collect(),
+        transfers: ledger.all_totals(month).filter_map(|totals| transfer(state, totals)).collect(),
+        total_fen: buyers_fen(ledger, month),
+        open_disputes: open.count() as u32,
+    }
+}
+
+pub(crate) async fn get_settlement(
+    core: Core,
+    caller: Caller,
+    request: v1::GetSettlementRequest,
+) -> Result<v1::GetSettlementResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let settlement = Some(settlement(&books.state, books.month(&request.month)?));
+        Ok(v1::GetSettlementResponse { header: books.header(), settlement })
+    })
+    .await
+}
+
+pub(crate) async fn close_month(
+    core: Core,
+    caller: Caller,
+    mut request: v1::CloseMonthRequest,
+) -> Result<v1::CloseMonthResponse, Status> {
+    let key = key(path::CloseMonth, &take(&mut request.request_id), &request)?;
+    let month = Month::parse(&request.month).map_err(|refusal| refused(&refusal))?;
+    let (header, _) = core.bill(caller, key, Ok(Billing::Close { month, early: request.early })).await?;
+    Ok(v1::CloseMonthResponse { header, settlement: Some(settlement(&core.applied(), month)) })
+}
+
+pub(crate) async fn list_journal(
+    core: Core,
+    caller: Caller,
+    request: v1::ListJournalRequest,
+) -> Result<v1::ListJournalResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let rest = books.records.entries(
+            books.state.ledger(),
+            books.rest_of(&request.month, &request.page)?,
+            Filter::All,
+        );
+        let (entries, next_page_token) = page(rest, page_size(&request.page)?, |entry| entry.id - 1)?;
+        let utc_offset_s = books.state.policy().commercial.offset_s();
+        Ok(v1::ListJournalResponse {
+            header: books.header(),
+            entries: entries.wire(),
+            next_page_token,
+            utc_offset_s,
+        })
+    })
+    .await
+}

@@ -1,0 +1,139 @@
+//! Statements, and the charges of one booking.
+
+use super::*;
+use millpool_alliance::refusal::within;
+use millpool_alliance::{BookingId, MemberId, PrincipalId};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+/// Most lines of a statement.
+const LINES_MAX: i64 = 200_000;
+
+pub(crate) async fn get_statement(
+    core: Core,
+    caller: Caller,
+    request: v1::GetStatementRequest,
+) -> Result<v1::GetStatementResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let statement = books.statement(&books.account(request.account)?, books.month(&request.month)?)?;
+        Ok(v1::GetStatementResponse { header: books.header(), statement: Some(statement) })
+    })
+    .await
+}
+
+impl Books {
+    pub(super) fn statement(&self, account: &Account, month: Month) -> Result<v1::Statement, Fault> {
+        let ledger = self.state.ledger();
+        let (totals, closed_at) = (ledger.totals(account, month), ledger.closed_at(month));
+        within("statement lines (count)", totals.lines as i64, 0, LINES_MAX)?;
+        let entries = self.records.entries(ledger, ledger.records_in(month), Filter::Account(account));
+        let lines = entries.filter_map(|entry| entry.map(|entry| wire::line(&entry, account)).transpose());
+        let lines: Vec<_> = lines.take(totals.lines as usize).collect::<io::Result<_>>()?;
+        let (buyer_names, member_names) = self.names(&lines);
+        let mut statement = v1::Statement {
+            account: account.wire(),
+            name: name(&self.state, account),
+            month: month.to_string(),
+            provisional: closed_at.is_none(),
+            closed_at_s: closed_at.unwrap_or(0),
+            utc_offset_s: self.state.policy().commercial.offset_s(),
+            lines,
+            opening_fen: totals.opening_fen,
+            total_fen: totals.total_fen,
+            paid_fen: totals.paid_fen,
+            closing_fen: totals.closing_fen(),
+            buyer_names,
+            member_names,
+            ..Default::default()
+        };
+        add_up(&mut statement);
+        Ok(statement)
+    }
+
+    /// The names of the buyers and of the members in some lines.
+    fn names(&self, lines: &[v1::StatementLine]) -> (HashMap<String, String>, HashMap<String, String>) {
+        let names = |id: fn(&v1::LedgerItem) -> &String, account: fn(&str) -> Account| {
+            let ids: BTreeSet<_> =
+                lines.iter().flat_map(|line| &line.item).map(id).filter(|id| !id.is_empty()).collect();
+            ids.into_iter().map(|id| (id.clone(), name(&self.state, &account(id)))).collect()
+        };
+        (
+            names(|item| &item.buyer_id, |id| Account::Buyer(PrincipalId::trusted(id))),
+            names(|item| &item.member_id, |id| Account::Member(MemberId::trusted(id))),
+        )
+    }
+}
+
+/// Fills in the sums that follow from a statement's lines.
+fn add_up(statement: &mut v1::Statement) {
+    let mut positions = BTreeMap::new();
+    for line in &statement.lines {
+        let Some(item) = line.item.as_ref().filter(|item| !item.booking_id.is_empty()) else { continue };
+        statement.tax_fen += line.tax_fen;
+        statement.fee_fen += line.fee_fen;
+        statement.energy_wh += item.energy_wh;
+        statement.carbon_g += item.carbon_g;
+        let position = *positions.entry(&item.booking_id).or_insert_with(|| {
+            let (booking_id, reference) = (item.booking_id.clone(), item.reference.clone());
+            statement.bookings.push(v1::BookingTotals { booking_id, reference, ..Default::default() });
+            statement.bookings.len() - 1
+        });
+        let booking = &mut statement.bookings[position];
+        booking.amount_fen += line.amount_fen;
+        booking.machine_s += item.machine_s;
+        booking.energy_wh += item.energy_wh;
+        booking.carbon_g += item.carbon_g;
+        let factor = item.evidence.as_ref().and_then(|evidence| evidence.grid_factor.as_ref());
+        if let Some(new) = factor.filter(|factor| !statement.grid_factors.contains(factor)) {
+            statement.grid_factors.push(new.clone());
+        }
+    }
+}
+
+pub(crate) async fn get_charges(
+    core: Core,
+    caller: Caller,
+    request: v1::GetChargesRequest,
+) -> Result<v1::GetChargesResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let (id, state, ledger) =
+            (BookingId::parse(&request.booking_id)?.whole(), &books.state, books.state.ledger());
+        let mut lines = Vec::new();
+        for entry in books.records.entries(ledger, 0..ledger.head().size, Filter::Booking(id)) {
+            let entry = entry?;
+            let account = books.own.clone().or_else(|| entry.item.buyer.clone().map(Account::Buyer));
+            lines.extend(account.and_then(|account| wire::line(&entry, &account)));
+        }
+        if lines.is_empty() && !takes_part(books, &id) {
+            return Err(Refusal::unknown_booking(&id).into());
+        }
+        let (buyer_names, member_names) = books.names(&lines);
+        let is_buyers = books.own.as_ref().is_none_or(Account::is_buyer);
+        Ok(v1::GetChargesResponse {
+            header: books.header(),
+            total_fen: lines.iter().map(|line| line.amount_fen).sum(),
+            lines,
+            unbilled: ledger.unbilled().get(&id).is_some(),
+            correctable: ledger
+                .bills()
+                .get(&id)
+                .is_some_and(|bill| bill.final_at == 0 || bill.final_at > state.now()),
+            cancellation_fee_fen: if is_buyers { state.cancellation_fee_fen(&id) } else { 0 },
+            buyer_names,
+            member_names,
+        })
+    })
+    .await
+}
+
+/// Whether the caller may know that a booking exists.
+fn takes_part(Books { state, own, .. }: &Books, id: &BookingId) -> bool {
+    state.lots(id).iter().any(|lot| match own {
+        Some(Account::Buyer(buyer)) => lot.buyer == *buyer,
+        Some(Account::Member(member)) => lot
+            .steps
+            .iter()
+            .flat_map(|step| &step.place)
+            .any(|place| state.owner_of(&place.machine).is_some_and(|owner| owner.member == *member)),
+        _ => true,
+    })
+}

@@ -1,0 +1,139 @@
+//! What sharing is worth to a member and to a buyer.
+
+use super::*;
+use crate::wire::narrow;
+use millpool_alliance::MachineId;
+use millpool_alliance::ledger::ownership::{Assumptions, YEAR_HOURS};
+use millpool_alliance::ledger::{AMOUNT_MAX_FEN, Totals, WHOLE_BP, share};
+use millpool_alliance::line::MachineState;
+use millpool_alliance::refusal::within;
+use millpool_alliance::registry::MachineClass;
+use millpool_alliance::totals::{Grain, Spent, UsageTotals};
+use std::collections::BTreeMap;
+
+/// The yearly hours of the default curve.
+const HOURS: [u32; 14] = [50, 100, 200, 300, 400, 500, 750, 1000, 1500, 2000, 3000, 4000, 5000, 6000];
+/// Most points of a curve.
+const POINTS_MAX: i64 = 200;
+
+fn named(kind: v1::AccountKind, id: String) -> Option<v1::Account> {
+    (!id.is_empty()).then_some(v1::Account { kind: kind.into(), id })
+}
+
+fn utilisation(state: &State, machine: &MachineId, month: Month) -> v1::MachineIncome {
+    let (time, mut usage) = (month.window(state.policy().commercial.offset_s()), UsageTotals::default());
+    state.tallies_of(machine, Grain::Day, time.start, time.end).values().for_each(|day| usage += &day.tally);
+    let works = |spent: Spent| matches!(spent.state, MachineState::Setup | MachineState::Producing);
+    let available_s = usage
+        .seconds_of(|spent| spent.lent || !matches!(spent.state, MachineState::Off | MachineState::Unknown));
+    let own_s = usage.seconds_of(|spent| !spent.in_hand && works(spent));
+    let shared_s = usage.seconds_of(|spent| {
+        spent.in_hand && (works(spent) || spent.lent && spent.state == MachineState::Unknown)
+    });
+    v1::MachineIncome {
+        machine_id: machine.to_string(),
+        name: state.stations().get(machine).map(|station| station.machine.name.clone()).unwrap_or_default(),
+        available_s,
+        own_s,
+        shared_s,
+        own_utilisation_bp: narrow(share(WHOLE_BP, own_s, available_s)),
+        gained_utilisation_bp: narrow(share(WHOLE_BP, shared_s, available_s)),
+        ..Default::default()
+    }
+}
+
+pub(crate) async fn get_machine_income(
+    core: Core,
+    caller: Caller,
+    request: v1::GetMachineIncomeRequest,
+) -> Result<v1::GetMachineIncomeResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let (state, ledger, month) = (&books.state, books.state.ledger(), books.month(&request.month)?);
+        let account = books.account(named(v1::AccountKind::Member, request.member_id))?;
+        let owners = state.stations().iter().filter_map(|(id, _)| state.owner_of(id));
+        let own = owners.filter(|owner| owner.member.as_str() == account.id()).map(|owner| owner.machine);
+        let mut machines: BTreeMap<_, _> =
+            own.map(|id| (id.clone(), utilisation(state, &id, month))).collect();
+        for entry in books.records.entries(ledger, ledger.records_in(month), Filter::Account(&account)) {
+            let entry = entry?;
+            let machine = entry.item.machine.as_ref().and_then(|id| machines.get_mut(id));
+            if let Some((machine, posting)) = machine.zip(entry.posting(&account)) {
+                machine.income_fen -= posting.amount_fen;
+                machine.charged_s += entry.item.machine_s;
+            }
+        }
+        Ok(v1::GetMachineIncomeResponse {
+            header: books.header(),
+            month: month.to_string(),
+            machines: machines.into_values().collect(),
+            total_fen: ledger.totals(&account, month).total_fen,
+        })
+    })
+    .await
+}
+
+fn list_rate(state: &State) -> (i64, v1::RateSource) {
+    let five_axis =
+        state.stations().values().filter(|station| station.machine.class == MachineClass::FiveAxis);
+    let rates: Vec<i64> = five_axis.map(|station| station.machine.rate_fen_per_hour).collect();
+    let mean = rates.iter().sum::<i64>().checked_div(rates.len() as i64);
+    mean.map_or((0, v1::RateSource::Unspecified), |fen| (fen, v1::RateSource::List))
+}
+
+/// A buyer's last 12 months, from the first with five-axis work on.
+fn months_used(state: &State, buyer: &Account) -> Vec<Totals> {
+    let months = (-11..=0).map(|back| state.ledger().totals(buyer, state.open_month().plus(back)));
+    months.skip_while(|totals| totals.five_axis_s <= 0).collect()
+}
+
+pub(crate) async fn compare_ownership(
+    core: Core,
+    caller: Caller,
+    request: v1::CompareOwnershipRequest,
+) -> Result<v1::CompareOwnershipResponse, Status> {
+    core.books(caller, request.consistency, move |books| {
+        let assumptions = request.assumptions.map(Assumptions::read).transpose()?.unwrap_or_default();
+        assumptions.check()?;
+        within("shared_fen_per_hour", request.shared_fen_per_hour, 0, AMOUNT_MAX_FEN)?;
+        within("hours_per_year (count)", request.hours_per_year.len() as i64, 0, POINTS_MAX)?;
+        let hours = if request.hours_per_year.is_empty() { &HOURS[..] } else { &request.hours_per_year };
+        hours.iter().try_for_each(|hours| within("hours_per_year", (*hours).into(), 1, YEAR_HOURS))?;
+        let months = match named(v1::AccountKind::Buyer, request.buyer_id) {
+            None if books.own.is_none() => Vec::new(),
+            buyer => months_used(&books.state, &books.account(buyer)?),
+        };
+        let used_s = months.iter().map(|totals| totals.five_axis_s).sum::<i64>().max(0);
+        let used_fen = months.iter().map(|totals| totals.five_axis_fen).sum::<i64>().max(0);
+        let (shared_fen_per_hour, source) = match request.shared_fen_per_hour {
+            0 if used_s > 0 => (share(used_fen, 3600, used_s), v1::RateSource::Charges),
+            0 => list_rate(&books.state),
+            given => (given, v1::RateSource::Given),
+        };
+        let point = |hours_per_year: u32| {
+            let owned_fen_per_hour = assumptions.fen_per_hour(hours_per_year);
+            let saved_fen = if source == v1::RateSource::Unspecified {
+                0
+            } else {
+                owned_fen_per_hour - shared_fen_per_hour
+            };
+            v1::OwnershipPoint {
+                hours_per_year,
+                owned_fen_per_hour,
+                saving_bp: share(WHOLE_BP, saved_fen, owned_fen_per_hour),
+            }
+        };
+        let yearly_hours = share(used_s, 12, 3600 * months.len() as i64).clamp(1, YEAR_HOURS);
+        Ok(v1::CompareOwnershipResponse {
+            header: books.header(),
+            assumptions: assumptions.wire(),
+            shared_fen_per_hour,
+            rate_source: source.into(),
+            owned_fen_per_year: assumptions.fen_per_year(),
+            points: hours.iter().copied().map(point).collect(),
+            break_even_hours: assumptions.break_even_hours(shared_fen_per_hour).unwrap_or(0),
+            used_s,
+            actual: (used_s > 0).then(|| point(narrow(yearly_hours))),
+        })
+    })
+    .await
+}

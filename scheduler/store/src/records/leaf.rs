@@ -1,0 +1,95 @@
+//! A record's three salted views, and the leaf that commits to them. These bytes must never change for an existing record.
+
+use crate::wire::{Mapped as _, ledger, registry, snapshot};
+use millpool_alliance::ledger::{Account, Body, Key, Record};
+use millpool_proto::v1::{self, audit_record::Body as Shown};
+use prost::Message as _;
+use sha2::{Digest as _, Sha256};
+
+/// Whose view of a record, in the order of a leaf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Side {
+    /// Operators and auditors.
+    Auditor = 0,
+    /// The buyer.
+    Buyer = 1,
+    /// The member.
+    Member = 2,
+}
+
+impl Side {
+    /// The view that has an account's lines.
+    pub fn of(account: &Account) -> Side {
+        match account {
+            Account::Buyer(_) => Side::Buyer,
+            Account::Member(_) => Side::Member,
+            _ => Side::Auditor,
+        }
+    }
+}
+
+/// A secret for one purpose. All inputs have the same length, so none extends another.
+fn derive(key: &Key, purpose: u8, index: u64) -> [u8; 32] {
+    Sha256::new()
+        .chain_update(key.0)
+        .chain_update([purpose])
+        .chain_update(index.to_be_bytes())
+        .finalize()
+        .into()
+}
+
+pub(super) fn signer(key: &Key) -> millpool_audit::Signer {
+    millpool_audit::Signer::from_seed(&derive(key, u8::MAX, 0))
+}
+
+/// The buyer or member that a record concerns.
+pub(super) fn party(record: &Record, side: Side) -> Option<Account> {
+    let is_meant = |account: &&Account| Side::of(account) == side;
+    match (&record.body, side) {
+        (_, Side::Auditor) => None,
+        (Body::Entry(entry), _) => {
+            entry.postings.iter().map(|posting| &posting.account).find(is_meant).cloned()
+        }
+        (Body::Seal(totals), _) => Some(&totals.account).filter(is_meant).cloned(),
+        (Body::Promise(promise), Side::Buyer) => Some(Account::Buyer(promise.buyer.clone())),
+        (Body::Command(command), Side::Buyer) => Some(Account::Buyer(command.buyer.clone())),
+        (Body::Command(command), Side::Member) => Some(Account::Member(command.member.clone())),
+        _ => None,
+    }
+}
+
+/// Whether every party has a view of a record.
+pub(super) fn is_public(record: &Record) -> bool {
+    matches!(record.body, Body::Policy(_) | Body::Restoration(_))
+}
+
+/// An encoded view. One that is nobody's has only its salt, so that a leaf does not show which views exist.
+pub(super) fn view(key: &Key, record: &Record, side: Side) -> Vec<u8> {
+    let account = party(record, side);
+    let body = match (&record.body, &account) {
+        (_, None) if side != Side::Auditor && !is_public(record) => None,
+        (Body::Entry(entry), Some(account)) => ledger::line(entry, account).map(Shown::Line),
+        (Body::Entry(entry), None) => Some(Shown::Entry(entry.wire())),
+        (Body::Seal(totals), _) => Some(Shown::Seal(ledger::totals(totals))),
+        (Body::Promise(promise), _) => Some(Shown::Promise(promise.wire())),
+        (Body::Command(command), _) => Some(Shown::Command(command.wire())),
+        (Body::Restoration(restoration), _) => Some(Shown::Restoration(snapshot::restoration(restoration))),
+        (Body::Policy(policy), _) => {
+            let mut policy = registry::policy(policy);
+            policy
+                .commercial
+                .iter_mut()
+                .for_each(|rules| rules.credit_limits.retain(|_| side == Side::Auditor));
+            Some(Shown::Policy(policy))
+        }
+    };
+    let salt = derive(key, side as u8, record.index).to_vec().into();
+    v1::AuditRecord { salt, index: record.index, at_s: record.at, account: account.wire(), body }
+        .encode_to_vec()
+}
+
+pub(super) fn leaf(key: &Key, record: &Record) -> Vec<u8> {
+    [Side::Auditor, Side::Buyer, Side::Member]
+        .map(|side| <[u8; 32]>::from(Sha256::digest(view(key, record, side))))
+        .concat()
+}

@@ -1,0 +1,105 @@
+//! Reading the audit log, whose records are in archive segments and in the state's tail. All reads block.
+
+mod leaf;
+mod prover;
+pub mod segment;
+
+pub use leaf::Side;
+pub use prover::Prover;
+
+use crate::consensus::archive::{Archive, file_name};
+use millpool_alliance::BookingId;
+use millpool_alliance::ledger::{Account, Body, Ledger, LedgerEntry, Record, SEGMENT_RECORDS};
+use millpool_proto::state::v1::SegmentRow;
+use segment::{EVERYONE, SUMMARY_BYTES, Summary};
+use std::collections::BTreeMap;
+use std::io;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// Which records to read.
+#[derive(Clone, Copy, Debug)]
+pub enum Filter<'a> {
+    /// All.
+    All,
+    /// Those that a buyer or member has a view of; all for any other account.
+    Account(&'a Account),
+    /// A booking's entries.
+    Booking(BookingId),
+}
+
+impl Filter<'_> {
+    fn admits(self, row: &SegmentRow) -> bool {
+        match self {
+            Filter::Account(Account::Buyer(id)) => row.buyer_id == id.as_str() || row.buyer_id == EVERYONE,
+            Filter::Account(Account::Member(id)) => row.member_id == id.as_str() || row.member_id == EVERYONE,
+            Filter::Booking(id) => row.booking != 0 && row.booking == id.number(),
+            Filter::All | Filter::Account(_) => true,
+        }
+    }
+}
+
+/// A node's audit log. Clones share the cached summaries.
+#[derive(Clone)]
+pub struct Records {
+    archive: Archive,
+    summaries: Arc<Mutex<BTreeMap<u64, Summary>>>,
+}
+
+impl Records {
+    /// The log whose segments are in `archive`.
+    pub fn new(archive: Archive) -> Self {
+        Records { archive, summaries: Arc::default() }
+    }
+
+    fn summary(&self, number: u64) -> io::Result<Summary> {
+        let mut summaries = self.summaries.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(summary) = summaries.get(&number) {
+            return Ok(summary.clone());
+        }
+        let summary = segment::summary(&self.archive.head(number, SUMMARY_BYTES)?.1);
+        let summary = summary.ok_or_else(|| io::Error::other(format!("{} is damaged", file_name(number))))?;
+        Ok(summaries.entry(number).or_insert(summary).clone())
+    }
+
+    fn sealed(&self, number: u64, range: &Range<u64>, filter: Filter<'_>) -> io::Result<Vec<Record>> {
+        if let Filter::Booking(id) = filter
+            && !self.summary(number)?.bookings.contains(&id.number())
+        {
+            return Ok(Vec::new());
+        }
+        let rows = (number * SEGMENT_RECORDS..).zip(segment::rows(&self.archive.content(number)?)?);
+        rows.filter(|(index, row)| range.contains(index) && filter.admits(row))
+            .map(|(_, row)| segment::record(row))
+            .collect()
+    }
+
+    /// The matching records with indices in `range`, in order. One segment is in memory at a time.
+    pub fn scan(
+        &self,
+        ledger: &Ledger,
+        range: Range<u64>,
+        filter: Filter<'_>,
+    ) -> impl Iterator<Item = io::Result<Record>> {
+        let Range { start, end } = range;
+        let numbers = start / SEGMENT_RECORDS..end.div_ceil(SEGMENT_RECORDS).min(ledger.head().segments);
+        let sealed = numbers.flat_map(move |number| match self.sealed(number, &range, filter) {
+            Ok(records) => records.into_iter().map(Ok).collect(),
+            Err(error) => vec![Err(error)],
+        });
+        let tail =
+            ledger.tail().from(start).map(|(_, record)| record).take_while(move |record| record.index < end);
+        sealed.chain(tail.filter(move |record| filter.admits(&segment::keys(record))).cloned().map(Ok))
+    }
+
+    /// The ledger entries among those records.
+    pub fn entries(
+        &self,
+        ledger: &Ledger,
+        range: Range<u64>,
+        filter: Filter<'_>,
+    ) -> impl Iterator<Item = io::Result<Arc<LedgerEntry>>> {
+        let entry = |record: Record| if let Body::Entry(entry) = record.body { Some(entry) } else { None };
+        self.scan(ledger, range, filter).filter_map(move |record| record.map(entry).transpose())
+    }
+}

@@ -1,0 +1,81 @@
+//! A segment's content: a summary of fixed length, then `millpool.state.v1.Segment`.
+//!
+//! The summary is the root of the segment's subtree, the lowest and highest booking number of its entries, and a checksum of
+//! these (u64 each, little endian).
+
+use super::leaf::{self, Side};
+use crate::wire::Mapped;
+use bytes::{Buf as _, Bytes};
+use millpool_alliance::encoding::checksum;
+use millpool_alliance::ledger::{Body, Record, Segment};
+use millpool_audit::{Hash, MemoryTree, leaf_hash};
+use millpool_proto::state::v1 as pb;
+use prost::Message as _;
+use std::io;
+use std::ops::RangeInclusive;
+
+pub(super) const SUMMARY_BYTES: usize = 56;
+/// Stands for every buyer or member.
+pub(super) const EVERYONE: &str = "*";
+
+/// What is kept in memory of a segment.
+#[derive(Clone, Debug)]
+pub struct Summary {
+    pub(super) root: Hash,
+    pub(super) bookings: RangeInclusive<u64>,
+}
+
+/// A record's row, with only the columns by which it is found.
+pub(super) fn keys(record: &Record) -> pb::SegmentRow {
+    let id = |side| match leaf::party(record, side) {
+        Some(account) => account.id().to_owned().into(),
+        None if leaf::is_public(record) => EVERYONE.into(),
+        None => Bytes::new(),
+    };
+    let booking = if let Body::Entry(entry) = &record.body {
+        entry.item.booking.map_or(0, |id| id.number())
+    } else {
+        0
+    };
+    pb::SegmentRow { buyer_id: id(Side::Buyer), member_id: id(Side::Member), booking, ..Default::default() }
+}
+
+/// A segment's content.
+pub fn encode(segment: &Segment) -> Vec<u8> {
+    let mut tree = MemoryTree::default();
+    let row = |record: &Record| {
+        let (hash, stored): (_, pb::Record) = (leaf_hash(&leaf::leaf(&segment.key, record)), record.wire());
+        tree.push(hash);
+        pb::SegmentRow {
+            leaf_hash: hash.to_vec().into(),
+            record: stored.encode_to_vec().into(),
+            ..keys(record)
+        }
+    };
+    let rows: Vec<_> = segment.records.iter().map(row).collect();
+    let bookings = || rows.iter().map(|row| row.booking).filter(|number| *number > 0);
+    let mut content =
+        millpool_audit::root(tree.size(), &tree).expect("a tree in memory is complete").to_vec();
+    content.extend(bookings().min().unwrap_or(0).to_le_bytes());
+    content.extend(bookings().max().unwrap_or(0).to_le_bytes());
+    content.extend(checksum(&content).to_le_bytes());
+    content.extend(pb::Segment { rows }.encode_to_vec());
+    content
+}
+
+/// The summary at the start of a segment's content; None if it is damaged.
+pub fn summary(content: &[u8]) -> Option<Summary> {
+    let (root, mut rest) = content.get(..SUMMARY_BYTES)?.split_first_chunk()?;
+    let summary = Summary { root: *root, bookings: rest.get_u64_le()..=rest.get_u64_le() };
+    (rest.get_u64_le() == checksum(&content[..SUMMARY_BYTES - 8])).then_some(summary)
+}
+
+/// The rows of a segment's content.
+pub fn rows(content: &Bytes) -> io::Result<Vec<pb::SegmentRow>> {
+    Ok(pb::Segment::decode(content.slice(SUMMARY_BYTES.min(content.len())..))?.rows)
+}
+
+/// A row's record.
+pub fn record(row: pb::SegmentRow) -> io::Result<Record> {
+    Record::read(pb::Record::decode(row.record)?).map_err(io::Error::other)
+}

@@ -1,0 +1,240 @@
+//! The ledger's types as messages. Audit leaves hash these encodings, so the mapping of an existing value must never change.
+
+use super::mapped::{Mapped, map, structs, variants};
+use super::{registry, remote, required, snapshot, unknown_enum};
+use millpool_alliance::ledger::ownership::Assumptions;
+use millpool_alliance::ledger::*;
+use millpool_alliance::registry::GridFactor;
+use millpool_alliance::remote::RemoteCommand;
+use millpool_alliance::{Reason, Refusal, Window};
+use millpool_proto::state::v1::{self as pb, billing::Command, record_body::Body as Stored};
+use millpool_proto::v1::{self, AccountKind};
+
+structs! {
+    Window => v1::Window { start: start_s, end: end_s }
+    GridFactor => v1::GridFactor { region, year, mg_per_kwh, basis, source }
+    CommercialTerms => v1::CommercialTerms {
+        fee_bp, vat_bp, cancellation_fee_bp, cancellation_window_s, late_credit_bp_per_day, late_credit_max_bp,
+    }
+    CreditLimit => v1::CreditLimit { buyer: buyer_id, limit_fen }
+    CommercialRules => v1::CommercialRules { terms, credit_limit_fen, credit_limits, utc_offset_s }
+    Split => pb::Split { gross_fen, tax_fen, fee_fen }
+    Evidence => v1::Evidence {
+        source, started_at: started_at_s, finished_at: finished_at_s, setup_s, run_s, excluded_s,
+        setup_rate_fen_per_hour, rate_fen_per_hour, metered_fen, capped, pieces_ordered, pieces_good,
+        pieces_scrapped, pieces_charged, energy_measured, grid_factor,
+    }
+    Item => v1::LedgerItem {
+        kind, booking: booking_id, lot, operation, reference, buyer: buyer_id, member: member_id,
+        machine: machine_id, five_axis, refers_to, note, machine_s, energy_wh, carbon_g, late_s, evidence,
+    }
+    Posting => v1::Posting { account, amount_fen, line }
+    LedgerEntry => v1::LedgerEntry { id, month, at: posted_at_s, item, postings }
+    Promised => v1::PromiseRecord {
+        booking: booking_id, buyer: buyer_id, by: by_s, price_fen, quantity, terms,
+    }
+    Commanded => v1::CommandRecord {
+        session: session_id, booking: booking_id, machine: machine_id, buyer: buyer_id, member: member_id, command,
+    }
+    Record => pb::Record { index, at: at_s, body }
+    Owner => pb::Owner { machine: machine_id, member: member_id }
+    Rates => pb::Rates { owner, five_axis, setup_fen_per_hour, run_fen_per_hour }
+    Usage => pb::Usage { source, setup_s, run_s, excluded_s }
+    Posted => pb::Posted { entry, split, machine_s, energy_wh, carbon_g }
+    Charge => pb::Charge { quoted_fen, full_fen, waived_fen, posted }
+    Work => pb::Work { rates, down_since: down_since_s, down_s, has_gap, usage, machining, trip }
+    LotBill => pb::LotBill { works }
+    Bill => pb::Bill {
+        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, final_at: final_at_s,
+    }
+    Slot => pb::Slot { entry, item, end: end_s, unsold, left, bookings_given }
+    Head => pb::Head { key, size, segments, digest }
+    Fork => pb::Fork { cluster, size }
+    Period => pb::Period { month, first, closed_at: closed_at_s, first_seal }
+    Totals => pb::Totals {
+        account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen,
+    }
+    Payment => pb::Payment { account, reference, entry, received_fen }
+    Dispute => pb::Dispute {
+        account, entry, reason, opened_at: opened_at_s, resolved_at: resolved_at_s, credit_fen, resolution,
+    }
+    LedgerImage => pb::LedgerImage {
+        head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled,
+    }
+    NewPayment => pb::NewPayment { account, amount_fen, is_received, reference, note }
+    Correction => pb::Correction { booking: booking_id, operation, setup_s, run_s, reason }
+    Resolution => pb::Resolution { account, entry, credit_fen, from_alliance, remaining_fen, text }
+    Assumptions => v1::OwnershipAssumptions {
+        purchase_fen, life_years, residual_bp, interest_bp, maintenance_bp, fixed_fen_per_year,
+        running_fen_per_hour,
+    }
+}
+
+variants! { Source => v1::UsageSource { Measured, Manual, Planned, Corrected, Interrupted } }
+variants! {
+    Kind => v1::EntryKind {
+        Machining, Transport, Reversal, CancellationFee, CancellationRefund, LateCredit, DisputeCredit, Payment,
+        PaymentReversal,
+    }
+}
+
+map! { message "account", Account => v1::Account, |own| account(own), |wire| read_account(wire) }
+map! { message "record.body", Body => pb::RecordBody, |own| body(own), |wire| read_body(wire) }
+map! { Key => pb::Key, |own| pb::Key { secret: own.0.to_vec().into() }, |wire| read_key(&wire.secret) }
+map! {
+    message "command", (u32, RemoteCommand) => v1::RemoteCommand,
+    |(nonce, command)| remote::command(command, *nonce),
+    |wire| Ok((wire.nonce, remote::read_command(wire)?))
+}
+
+fn read_key(secret: &[u8]) -> Result<Key, Refusal> {
+    secret
+        .try_into()
+        .map(Key)
+        .map_err(|_| Refusal::invalid(Reason::InvalidField, "key (bytes)", secret.len(), "32"))
+}
+
+fn account(account: &Account) -> v1::Account {
+    let kind = match account {
+        Account::Buyer(_) => AccountKind::Buyer,
+        Account::Member(_) => AccountKind::Member,
+        Account::Transport => AccountKind::Transport,
+        Account::Fee => AccountKind::Fee,
+        Account::Tax => AccountKind::Tax,
+        Account::Bank => AccountKind::Bank,
+    };
+    v1::Account { kind: kind.into(), id: account.id().to_owned() }
+}
+
+fn read_account(account: v1::Account) -> Result<Account, Refusal> {
+    let named =
+        |refusal: Refusal| Refusal::invalid(refusal.reason, "account.id", refusal.value, &refusal.accepted);
+    Ok(match account.kind() {
+        AccountKind::Unspecified => {
+            return Err(unknown_enum(
+                "account.kind",
+                account.kind,
+                "buyer, member, transport, fee, tax or bank",
+            ));
+        }
+        AccountKind::Buyer => Account::Buyer(Mapped::read(account.id).map_err(named)?),
+        AccountKind::Member => Account::Member(Mapped::read(account.id).map_err(named)?),
+        _ if !account.id.is_empty() => {
+            return Err(Refusal::invalid(
+                Reason::InvalidField,
+                "account.id",
+                account.id,
+                "empty for this kind of account",
+            ));
+        }
+        AccountKind::Transport => Account::Transport,
+        AccountKind::Fee => Account::Fee,
+        AccountKind::Tax => Account::Tax,
+        AccountKind::Bank => Account::Bank,
+    })
+}
+
+fn body(body: &Body) -> pb::RecordBody {
+    let body = match body {
+        Body::Entry(entry) => Stored::Entry(entry.wire()),
+        Body::Seal(seal) => Stored::Seal(seal.wire()),
+        Body::Promise(promise) => Stored::Promise(promise.wire()),
+        Body::Command(command) => Stored::Command(command.wire()),
+        Body::Policy(policy) => Stored::Policy(registry::policy(policy)),
+        Body::Restoration(restoration) => Stored::Restoration(snapshot::restoration(restoration)),
+    };
+    pb::RecordBody { body: Some(body) }
+}
+
+fn read_body(body: pb::RecordBody) -> Result<Body, Refusal> {
+    Ok(match required("record.body", body.body)? {
+        Stored::Entry(entry) => Body::Entry(Mapped::read(entry)?),
+        Stored::Seal(seal) => Body::Seal(Mapped::read(seal)?),
+        Stored::Promise(promise) => Body::Promise(Mapped::read(promise)?),
+        Stored::Command(command) => Body::Command(Mapped::read(command)?),
+        Stored::Policy(policy) => Body::Policy(registry::read_policy(policy)?.into()),
+        Stored::Restoration(restoration) => Body::Restoration(snapshot::read_restoration(restoration).into()),
+    })
+}
+
+pub(super) fn read_rules(rules: Option<v1::CommercialRules>) -> Result<CommercialRules, Refusal> {
+    let mut rules = rules.unwrap_or_default();
+    rules.terms.get_or_insert_default();
+    Mapped::read(rules)
+}
+
+pub(super) fn command(command: &Billing) -> pb::Billing {
+    let request_id = String::new();
+    let command = match command.clone() {
+        Billing::SetKey(key) => Command::SetKey(key.wire()),
+        Billing::Close { month, early } => {
+            Command::Close(v1::CloseMonthRequest { request_id, month: month.wire(), early })
+        }
+        Billing::Pay(payment) => Command::Pay(payment.wire()),
+        Billing::ReversePayment { account, reference, reason } => {
+            Command::ReversePayment(v1::ReversePaymentRequest {
+                request_id,
+                account: account.wire(),
+                reference,
+                reason,
+            })
+        }
+        Billing::Correct(correction) => Command::Correct(correction.wire()),
+        Billing::Dispute { account, entry, reason } => Command::Dispute(pb::Dispute {
+            account: account.wire(),
+            entry: entry.wire(),
+            reason,
+            ..Default::default()
+        }),
+        Billing::Resolve(resolution) => Command::Resolve(resolution.wire()),
+        Billing::BillEarlier { since } => Command::BillSinceS(since),
+    };
+    pb::Billing { command: Some(command) }
+}
+
+pub(super) fn read_command(command: pb::Billing) -> Result<Billing, Refusal> {
+    Ok(match required("billing.command", command.command)? {
+        Command::SetKey(key) => Billing::SetKey(Mapped::read(key)?),
+        Command::Close(close) => Billing::Close { month: Mapped::read(close.month)?, early: close.early },
+        Command::Pay(payment) => Billing::Pay(Mapped::read(payment)?),
+        Command::ReversePayment(v1::ReversePaymentRequest { account, reference, reason, .. }) => {
+            Billing::ReversePayment { account: Mapped::read(account)?, reference, reason }
+        }
+        Command::Correct(correction) => Billing::Correct(Mapped::read(correction)?),
+        Command::Dispute(pb::Dispute { account, entry, reason, .. }) => {
+            Billing::Dispute { account: Mapped::read(account)?, entry: Mapped::read(entry)?, reason }
+        }
+        Command::Resolve(resolution) => Billing::Resolve(Mapped::read(resolution)?),
+        Command::BillSinceS(since) => Billing::BillEarlier { since },
+    })
+}
+
+/// An account's month as its owner sees it.
+pub fn totals(totals: &Totals) -> v1::AccountTotals {
+    let Totals { lines, opening_fen, total_fen, paid_fen, .. } = *totals;
+    let (account, month, closing_fen) = (totals.account.wire(), totals.month.wire(), totals.closing_fen());
+    v1::AccountTotals { account, month, lines, opening_fen, total_fen, paid_fen, closing_fen }
+}
+
+/// An entry as an account sees it, if it has a posting to that account.
+pub fn line(entry: &LedgerEntry, account: &Account) -> Option<v1::StatementLine> {
+    let (posting, split) = (entry.posting(account)?, entry.split());
+    let (amount_fen, paid_fen) = posting.shown_fen(entry.item.kind);
+    let is_member = matches!(account, Account::Member(_));
+    let mut item: v1::LedgerItem = entry.item.wire();
+    // The member that caused a delay may have no work of that buyer.
+    if is_member && item.late_s != 0 {
+        (item.buyer_id, item.reference) = Default::default();
+    }
+    Some(v1::StatementLine {
+        number: posting.line,
+        entry_id: entry.id,
+        month: entry.month.wire(),
+        posted_at_s: entry.at,
+        item: Some(item),
+        amount_fen,
+        paid_fen,
+        tax_fen: split.tax_fen,
+        fee_fen: if is_member { split.fee_fen } else { 0 },
+    })
+}
