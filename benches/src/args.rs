@@ -82,6 +82,9 @@ pub(crate) struct Args {
     /// Load this many bookings, mostly closed, then measure snapshots and restarts
     #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) year: Option<u64>,
+    /// Load a year with this many charged bookings, then measure statements, closing a month and memory
+    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1000..=250_000))]
+    pub(crate) ledger: Option<i64>,
     /// Kill the leader this many times under load, and measure failover time
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) kills: Option<u32>,

@@ -7,7 +7,7 @@
 //! - [`agents`]: many plants' agents at once; [`disturbed`]: machines that fail. [`floor`]: the agents of both.
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
-//! - [`rush`]: orders that move other work.
+//! - [`rush`]: orders that move other work. [`ledger`]: statements and month end after a year.
 //! - [`report`]: the table and the JSON. [`labels`]: printed wording. [`targets`]: performance targets.
 
 mod agents;
@@ -21,6 +21,7 @@ mod etcd;
 mod floor;
 mod kills;
 mod labels;
+mod ledger;
 mod overload;
 mod pace;
 mod report;
@@ -98,6 +99,8 @@ async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyho
         overload::run(stage, args, factor, results).await
     } else if let Some(minutes) = args.soak {
         soak::run(stage, args, minutes, results).await
+    } else if let Some(bookings) = args.ledger {
+        ledger::run(stage, args, bookings, results).await
     } else if let Some(bookings) = args.year {
         year::run(stage, args, bookings, results).await
     } else if let Some(orders) = args.rush {

@@ -84,6 +84,22 @@ pub(crate) const ONE_START: Target = Target {
     limit: Most(10.0),
     unit: "s",
 };
+pub(crate) const STATEMENT: Target =
+    Target { label: "slowest statement", json_name: "slowest statement", limit: Most(1.0), unit: "s" };
+pub(crate) const MONTH_CLOSE: Target =
+    Target { label: "closing a month", json_name: "closing a month", limit: Most(5.0), unit: "s" };
+pub(crate) const BESIDE_CLOSE: Target = Target {
+    label: "slowest booking while a month closes",
+    json_name: "slowest booking while a month closes",
+    limit: Most(500.0),
+    unit: "ms",
+};
+pub(crate) const LEDGER_MEMORY: Target = Target {
+    label: "memory that the ledger adds to a node",
+    json_name: "memory that the ledger adds to a node",
+    limit: Most(100.0),
+    unit: "MB",
+};
 pub(crate) const ALL_START: Target = Target {
     label: "time from restarting all three nodes to the first booking",
     json_name: "all three killed and started, until a booking",

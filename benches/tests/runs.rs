@@ -27,6 +27,11 @@ fn more_plants_report_than_one_member_may_have() {
 }
 
 #[test]
+fn a_year_is_settled() {
+    tells("--ledger 1000", "closing a month");
+}
+
+#[test]
 fn a_machine_fails() {
     tells("--failures 1", "machine failure to dispatch lists");
 }

@@ -12,6 +12,8 @@ pub mod ownership;
 mod record;
 mod rules;
 mod terms;
+#[cfg(test)]
+mod tests;
 
 pub use bill::{Bill, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work};
 pub use books::{Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period, Totals};

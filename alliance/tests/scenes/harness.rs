@@ -4,6 +4,7 @@
 //! A sequence is a list of [`Step`]s. A step says what kind of thing is tried and carries the dice for it;
 //! what it comes to depends on the state, so that sequences stay meaningful while they are shrunk.
 
+mod billing;
 mod checks;
 mod planning;
 mod tried;
@@ -69,10 +70,18 @@ pub enum Kind {
     Operate,
     Operated,
     Repeat,
+    SetKey,
+    CloseMonth,
+    Pay,
+    ReversePayment,
+    Correct,
+    Dispute,
+    Resolve,
+    BillEarlier,
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 37] = [
+pub const KINDS: [(u32, Kind); 45] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
@@ -110,6 +119,14 @@ pub const KINDS: [(u32, Kind); 37] = [
     (12, Kind::Operate),
     (4, Kind::Operated),
     (5, Kind::Repeat),
+    (1, Kind::SetKey),
+    (1, Kind::CloseMonth),
+    (2, Kind::Pay),
+    (1, Kind::ReversePayment),
+    (3, Kind::Correct),
+    (4, Kind::Dispute),
+    (4, Kind::Resolve),
+    (1, Kind::BillEarlier),
 ];
 
 /// One step: what is tried, and the dice for it.
@@ -208,6 +225,7 @@ struct Run {
     /// Since when each booking that is over and known is so; none if it was so before anybody took it down.
     over: BTreeMap<BookingId, Option<i64>>,
     given: u32,
+    auditor: ledger::Auditor,
     tally: UsageTotals,
 }
 
@@ -225,6 +243,7 @@ pub fn run(world: u32, steps: &[Step]) -> Result<UsageTotals, String> {
         answered: Vec::new(),
         over: BTreeMap::new(),
         given: 0,
+        auditor: ledger::Auditor::default(),
         tally: UsageTotals::new(),
     };
     let outcome = catch_unwind(AssertUnwindSafe(|| run.all(world, steps)))
@@ -282,6 +301,8 @@ impl Run {
         if dice.of(&[true, true, false]) {
             self.must(Command::RaiseFormat { to: Format::NEWEST })?;
             policy.history_keep_s = dice.of(&[0, 60, HOUR, 2 * DAY]);
+            // Dice of their own, so that recorded sequences keep their worlds.
+            policy.commercial = billing::rules(&mut Dice(!dice.0));
         }
         self.must(Command::PutPolicy { policy, expected_revision: 0 })?;
         for id in ["ya", "bao"] {
@@ -365,6 +386,7 @@ impl Run {
             outcome: &outcome,
         };
         step.check(&expiring)?;
+        self.auditor.follow(&self.state, &outcome.changes)?;
         step.check_preview(preview)?;
         self.check_request(&entry, &outcome)?;
         self.check_forgotten(&before)?;

@@ -60,7 +60,7 @@ pub use watch::{Watch, WatchEvent};
 pub const ENDPOINTS_MAX: usize = 64;
 
 /// Largest answer that a client reads, bytes: a plan of a hundred thousand assignments fits.
-pub const ANSWER_BYTES_MAX: usize = 64 << 20;
+pub const ANSWER_BYTES_MAX: usize = 256 << 20;
 
 /// The longest that a host may take to let a client connect: one that is off never does.
 const CONNECT_MAX: Duration = Duration::from_secs(1);

@@ -7,6 +7,7 @@ use super::{ANSWER_BYTES_MAX, Client, ClientError};
 use futures::future::BoxFuture;
 use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
+    audit_service_client::AuditServiceClient, billing_service_client::BillingServiceClient,
     booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
     catalogue_service_client::CatalogueServiceClient, people_service_client::PeopleServiceClient,
     plan_service_client::PlanServiceClient, plant_service_client::PlantServiceClient,
@@ -52,6 +53,14 @@ write!(
     OperateRequest,
     InvitePersonRequest,
     UpdatePersonRequest,
+    ReportWorkRequest,
+    CloseMonthRequest,
+    RecordPaymentRequest,
+    ReversePaymentRequest,
+    CorrectUsageRequest,
+    OpenDisputeRequest,
+    ResolveDisputeRequest,
+    BillEarlierBookingsRequest,
 );
 
 /// Fills in an empty request id, and answers with the id.
@@ -173,6 +182,53 @@ methods! {
 
     /// One job, as a plant that is assigned to it sees it.
     read ShopFloorServiceClient get_job "GetJob" (GetJobRequest) -> GetJobResponse;
+    /// Reports work by hand. An empty request id is filled in.
+    write ShopFloorServiceClient report_work "ReportWork" (ReportWorkRequest) -> ReportWorkResponse;
+
+    /// One account's statement for a month.
+    read BillingServiceClient get_statement "GetStatement" (GetStatementRequest) -> GetStatementResponse;
+    /// A booking's charges.
+    read BillingServiceClient get_charges "GetCharges" (GetChargesRequest) -> GetChargesResponse;
+    /// The billing months.
+    read BillingServiceClient list_months "ListMonths" (ListMonthsRequest) -> ListMonthsResponse;
+    /// Who pays whom for a month.
+    read BillingServiceClient get_settlement "GetSettlement" (GetSettlementRequest) -> GetSettlementResponse;
+    /// Closes a month. An empty request id is filled in.
+    write BillingServiceClient close_month "CloseMonth" (CloseMonthRequest) -> CloseMonthResponse;
+    /// Records a payment. An empty request id is filled in.
+    write BillingServiceClient record_payment "RecordPayment" (RecordPaymentRequest) -> RecordPaymentResponse;
+    /// Reverses a payment. An empty request id is filled in.
+    write BillingServiceClient reverse_payment "ReversePayment"
+        (ReversePaymentRequest) -> ReversePaymentResponse;
+    /// Corrects an operation's times. An empty request id is filled in.
+    write BillingServiceClient correct_usage "CorrectUsage" (CorrectUsageRequest) -> CorrectUsageResponse;
+    /// Disputes a line. An empty request id is filled in.
+    write BillingServiceClient open_dispute "OpenDispute" (OpenDisputeRequest) -> OpenDisputeResponse;
+    /// Resolves a dispute. An empty request id is filled in.
+    write BillingServiceClient resolve_dispute "ResolveDispute"
+        (ResolveDisputeRequest) -> ResolveDisputeResponse;
+    /// One page of disputes.
+    read BillingServiceClient list_disputes "ListDisputes" (ListDisputesRequest) -> ListDisputesResponse;
+    /// Bills bookings from before the ledger, or previews that. An empty request id is filled in.
+    write BillingServiceClient bill_earlier_bookings "BillEarlierBookings"
+        (BillEarlierBookingsRequest) -> BillEarlierBookingsResponse;
+    /// One page of ledger entries.
+    read BillingServiceClient list_journal "ListJournal" (ListJournalRequest) -> ListJournalResponse;
+    /// A member's income per machine.
+    read BillingServiceClient get_machine_income "GetMachineIncome"
+        (GetMachineIncomeRequest) -> GetMachineIncomeResponse;
+    /// The cost of sharing against owning.
+    read BillingServiceClient compare_ownership "CompareOwnership"
+        (CompareOwnershipRequest) -> CompareOwnershipResponse;
+
+    /// The audit log's signed checkpoint.
+    read AuditServiceClient get_checkpoint "GetCheckpoint" (GetCheckpointRequest) -> GetCheckpointResponse;
+    /// A statement with proofs.
+    read AuditServiceClient export_statement "ExportStatement"
+        (ExportStatementRequest) -> ExportStatementResponse;
+    /// One page of records with proofs.
+    read AuditServiceClient list_audit_records "ListAuditRecords"
+        (ListAuditRecordsRequest) -> ListAuditRecordsResponse;
 
     /// Adds a web app user. An empty request id is filled in.
     write PeopleServiceClient invite_person "InvitePerson" (InvitePersonRequest) -> InvitePersonResponse;

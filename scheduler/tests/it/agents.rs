@@ -121,7 +121,6 @@ pub fn finished(seq: u64, machine: &str, booking: &str, operation: u32) -> v1::A
         measured_s: 60,
         energy_wh: 777,
         energy_measured: true,
-        by_hand: false,
         ..Default::default()
     };
     event(seq, machine, What::OperationFinished(what))

@@ -5,7 +5,9 @@
 mod agents;
 mod agreement;
 mod arbitrary;
+mod audit;
 mod bad_input;
+mod billing;
 mod calendars;
 mod catalogue;
 mod drawings;

@@ -7,7 +7,7 @@ use std::process::{Command, Output};
 use tonic::Code;
 
 /// A backup's bytes, checked as a client does.
-async fn back_up(client: &Client) -> Vec<u8> {
+pub async fn back_up(client: &Client) -> Vec<u8> {
     let mut stream = client.admin().backup(v1::BackupRequest::default()).await.unwrap().into_inner();
     let Some(Part::Start(start)) = stream.message().await.unwrap().unwrap().part else { panic!("no start") };
     let mut file = Vec::new();

@@ -87,6 +87,9 @@ impl World {
         if world.rng.chance(50) {
             world.must(Command::RaiseFormat { to: Format::NEWEST });
             policy = Policy { history_keep_s: 600, day_start_s: 3600, shift_s: 7200, ..policy };
+            let terms = &mut policy.commercial.terms;
+            (terms.fee_bp, terms.vat_bp, terms.cancellation_fee_bp, terms.late_credit_bp_per_day) =
+                (500, 1300, 2000, 300);
         }
         world.must(Command::PutPolicy { policy, expected_revision: 0 });
         let member = MemberId::trusted("ya");

@@ -42,10 +42,11 @@ pub struct Target {
 }
 
 /// All of them.
-pub const TARGETS: [Target; 25] = [
+pub const TARGETS: [Target; 26] = [
     Target { name: "entry", run: store::entry, seeds: store::entries },
     Target { name: "backup", run: store::backup, seeds: store::backups },
     Target { name: "state", run: store::state, seeds: store::states },
+    Target { name: "segment", run: store::segment, seeds: store::segments },
     Target { name: "salvage", run: store::salvage, seeds: store::disks },
     Target { name: "services", run: services::call, seeds: services::calls },
     Target { name: "peers", run: peers::call, seeds: peers::calls },

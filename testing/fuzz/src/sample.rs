@@ -1,6 +1,7 @@
 //! Sample alliance with bookings: the state that inputs are applied to, and the source of seeds.
 
 use millpool_alliance::command::{Caller, Event, Happening, Request};
+use millpool_alliance::ledger::{Account, Billing, Key, NewPayment};
 use millpool_alliance::line::MachineState;
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Command, Entry, Format, PlantId, PrincipalId, State};
@@ -39,6 +40,7 @@ impl Sample {
         let mut sample = Sample { state: State::default(), entries: Vec::new(), requests: Vec::new() };
         sample.found();
         sample.book();
+        sample.bill();
         sample
     }
 
@@ -102,6 +104,24 @@ impl Sample {
         }
         let plant = self.state.plants().values().next().expect("a plant").id.clone();
         self.attach(plant);
+    }
+
+    fn bill(&mut self) {
+        let account = Account::Buyer(PrincipalId::trusted("ada"));
+        let payment = NewPayment {
+            account,
+            amount_fen: 5000,
+            is_received: true,
+            reference: "r1".into(),
+            note: String::new(),
+        };
+        for command in [
+            Billing::SetKey(Key([7; 32])),
+            Billing::Pay(payment),
+            Billing::Close { month: self.state.current_month(), early: true },
+        ] {
+            self.put(Role::Operator, "operator", Command::Billing(Box::new(command)));
+        }
     }
 
     fn attach(&mut self, plant: PlantId) {

@@ -3,11 +3,13 @@
 use crate::sample::{Sample, sample};
 use crate::{Parts, put_bytes, seal};
 use bytes::Bytes;
+use millpool_alliance::ledger::{Key, Segment};
 use millpool_alliance::{Entry, Format, State, invariants};
 use millpool_proto::log::v1 as log;
 use millpool_scheduler::consensus::disk::memory::MemoryDisk;
 use millpool_scheduler::consensus::disk::{LogDisk, Slot, SnapshotDisk, Write};
-use millpool_scheduler::consensus::{self, Offload, StartError, StateMachine as _, Taken};
+use millpool_scheduler::consensus::{self, Offload, StartError, StateMachine as _, Taken, archive};
+use millpool_scheduler::records::segment;
 use millpool_scheduler::replica::Replica;
 use millpool_scheduler::wire;
 use prost::Message as _;
@@ -90,6 +92,25 @@ pub fn backup(input: &[u8]) {
 /// The sample's backup.
 pub fn backups() -> Vec<Vec<u8>> {
     vec![consensus::backup_file(&taken()).concat()]
+}
+
+/// A segment's file, and its content whatever the checksum says: records that can be read are written the same again.
+pub fn segment(input: &[u8]) {
+    let input = Bytes::copy_from_slice(input);
+    let _ = (archive::split(input.clone(), 1), segment::summary(&input));
+    let read = |content: &Bytes| {
+        segment::rows(content).ok()?.into_iter().map(|row| segment::record(row).ok()).collect()
+    };
+    let Some(records) = read(&input) else { return };
+    let sealed = Segment { number: 0, key: Key([7; 32]), records };
+    assert_eq!(read(&segment::encode(&sealed).into()), Some(sealed.records));
+}
+
+/// The sample's records as a segment's content and file.
+pub fn segments() -> Vec<Vec<u8>> {
+    let records = sample().state.ledger().tail().values().cloned().collect();
+    let content = segment::encode(&Segment { number: 0, key: Key([7; 32]), records });
+    vec![archive::file_of(0, &content).to_vec(), content]
 }
 
 /// A store whose every part is taken from the input: it is put together, or it is told what is wrong with it.

@@ -82,6 +82,7 @@ targets! {
     entry "entry"
     backup "backup"
     state "state"
+    segment "segment"
     salvage "salvage"
     services "services"
     peers "peers"

@@ -230,6 +230,7 @@ fn asked(world: &World, replayed: &Replayed, wrong: &mut Vec<String>) {
 #[derive(Default)]
 struct Replayed {
     state: State,
+    auditor: millpool_alliance::ledger::Auditor,
     /// The references of orders booked, or nothing, by the ids of requests that were done; None where only the id was taken.
     done: BTreeMap<String, Option<String>>,
     /// When a caller's request to a method under an id was done.
@@ -259,7 +260,8 @@ impl Replayed {
     fn apply(&mut self, revision: u64, entry: &Entry, wrong: &mut Vec<String>) -> Result<Reply, Refusal> {
         let before = self.state.clone();
         let outcome = self.state.apply(revision, entry);
-        let broken = invariants::violations(&self.state);
+        let mut broken = invariants::violations(&self.state);
+        broken.extend(self.auditor.follow(&self.state, &outcome.changes).err());
         wrong.extend(broken.into_iter().map(|rule| format!("revision {revision}: {rule}")));
         self.note_changes(revision, entry, &outcome, wrong);
         self.note_delays(revision, &before, &outcome, wrong);

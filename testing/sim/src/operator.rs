@@ -6,6 +6,7 @@ use crate::history::{Answer, Call};
 use crate::node::member;
 use crate::plant::PLANTS;
 use crate::world::{Shared, clock};
+use millpool_alliance::ledger::Month;
 use millpool_cli::client::{Client, ClientError};
 use millpool_proto::v1;
 use rand::rngs::StdRng;
@@ -91,8 +92,31 @@ impl Operator {
             5 => self.add().await,
             _ => self.remove().await,
         };
+        if act < 3 {
+            self.keep_books(act == 2).await;
+        }
         let told = what.unwrap_or_else(|error| format!("the operator's action failed: {error}"));
         self.world.borrow_mut().tell(turmoil::elapsed(), told);
+    }
+
+    /// Records a payment whose reference may be a repeated one, or closes the month. The replay audits what came of it.
+    async fn keep_books(&mut self, closes: bool) {
+        let (request_id, began) = (self.client.fresh_request_id(), turmoil::elapsed());
+        let answered = if closes {
+            let month = Month::of(clock::now_s(self.world.borrow().scale), 8 * 3600).to_string();
+            let request = v1::CloseMonthRequest { request_id: request_id.clone(), month, early: true };
+            self.client.close_month(request).await.map(|answer| answer.header)
+        } else {
+            let request = v1::RecordPaymentRequest {
+                request_id: request_id.clone(),
+                account: Some(v1::Account { kind: v1::AccountKind::Member.into(), id: "acme".into() }),
+                amount_fen: 10_000,
+                reference: self.random.random_range(0..4).to_string(),
+                ..Default::default()
+            };
+            self.client.record_payment(request).await.map(|answer| answer.header)
+        };
+        self.note(request_id, began, &answered);
     }
 
     /// A machine more, and its hours.
@@ -179,13 +203,23 @@ impl Operator {
         }
     }
 
-    /// What is over is to be known for another time.
+    /// What is over is to be known for another time, and the commercial rules are turned on.
     async fn forget(&mut self) -> Result<String, ClientError> {
         let known = self.client.get_policy(v1::GetPolicyRequest::default()).await?.policy.unwrap_or_default();
         let expected_revision = known.revision;
         let history_keep_s = HISTORIES_KEPT_S[self.random.random_range(0..HISTORIES_KEPT_S.len())];
         let request_id = self.client.fresh_request_id();
-        let policy = Some(v1::Policy { history_keep_s, ..known });
+        let terms = v1::CommercialTerms {
+            fee_bp: 500,
+            vat_bp: 1300,
+            cancellation_fee_bp: 2000,
+            late_credit_bp_per_day: 300,
+            ..Default::default()
+        };
+        let has_ledger = self.client.get_status(v1::GetStatusRequest {}).await?.format
+            >= millpool_alliance::Format::V16.number();
+        let commercial = has_ledger.then(|| v1::CommercialRules { terms: Some(terms), ..Default::default() });
+        let policy = Some(v1::Policy { history_keep_s, commercial, ..known });
         let request = v1::PutPolicyRequest { request_id: request_id.clone(), policy, expected_revision };
         let began = turmoil::elapsed();
         let answered = self.client.put_policy(request).await.map(|answer| answer.header);

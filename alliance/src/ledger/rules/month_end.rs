@@ -20,11 +20,10 @@ impl State {
         if month >= self.current_month().plus(early.into()) {
             return refuse("a month that has ended, or the current month if you close it early");
         }
-        let mut open =
-            ledger.periods.values().filter(|period| period.month < month && period.closed_at.is_none());
-        if let Some(earlier) =
-            open.find(|period| ledger.all_totals(period.month).any(|totals| totals.lines > 0))
-        {
+        let has_entries = |period: &Period| ledger.all_totals(period.month).any(|totals| totals.lines > 0);
+        let is_due =
+            |period: &&Period| period.month < month && period.closed_at.is_none() && has_entries(period);
+        if let Some(earlier) = ledger.periods.values().find(is_due) {
             return refuse(&format!("the oldest open month; close {} first", earlier.month));
         }
         let first = ledger.records_in(month).start;

@@ -26,6 +26,14 @@ impl Run {
                 let policy = Policy { freeze_s, transport, history_keep_s, day_start_s, shift_s, ..known };
                 Command::PutPolicy { policy, expected_revision }
             }
+            Kind::SetKey
+            | Kind::CloseMonth
+            | Kind::Pay
+            | Kind::ReversePayment
+            | Kind::Correct
+            | Kind::Dispute
+            | Kind::Resolve
+            | Kind::BillEarlier => Command::Billing(Box::new(self.billing(kind, dice)?)),
             Kind::PutCatalogue => self.put_catalogue(dice),
             Kind::RaiseFormat => Command::RaiseFormat { to: Format::NEWEST },
             Kind::PutPrincipal => Command::PutPrincipal(Principal {

@@ -403,7 +403,7 @@ impl Link {
 /// Segment files, up to the first that cannot be read.
 struct Files(futures::stream::BoxStream<'static, io::Result<bytes::Bytes>>);
 
-impl futures::Stream for Files {
+impl Stream for Files {
     type Item = bytes::Bytes;
 
     fn poll_next(
@@ -416,7 +416,7 @@ impl futures::Stream for Files {
     }
 }
 
-fn chunks(bytes: bytes::Bytes) -> impl futures::Stream<Item = bytes::Bytes> {
+fn chunks(bytes: bytes::Bytes) -> impl Stream<Item = bytes::Bytes> {
     let starts = (0..bytes.len()).step_by(limits::SNAPSHOT_CHUNK_BYTES);
     futures::stream::iter(
         starts.map(move |at| bytes.slice(at..bytes.len().min(at + limits::SNAPSHOT_CHUNK_BYTES))),

@@ -169,4 +169,44 @@ operations! {
         ExportInstance export_instance(ExportInstanceRequest) -> ExportInstanceResponse,
             [Operator], stream(instance::export, ExportInstanceStream);
     }
+    BillingService in billing_service_server as BillingServiceServer {
+        GetStatement get_statement(GetStatementRequest) -> GetStatementResponse,
+            [Buyer, Member, Operator, Auditor], local(statements::get_statement);
+        GetCharges get_charges(GetChargesRequest) -> GetChargesResponse,
+            [Buyer, Member, Operator, Auditor], local(statements::get_charges);
+        ListMonths list_months(ListMonthsRequest) -> ListMonthsResponse,
+            [Buyer, Member, Operator, Auditor], local(months::list_months);
+        GetSettlement get_settlement(GetSettlementRequest) -> GetSettlementResponse,
+            [Operator, Auditor], local(months::get_settlement);
+        CloseMonth close_month(CloseMonthRequest) -> CloseMonthResponse,
+            [Operator], leader(months::close_month);
+        RecordPayment record_payment(RecordPaymentRequest) -> RecordPaymentResponse,
+            [Operator], leader(postings::record_payment);
+        ReversePayment reverse_payment(ReversePaymentRequest) -> ReversePaymentResponse,
+            [Operator], leader(postings::reverse_payment);
+        CorrectUsage correct_usage(CorrectUsageRequest) -> CorrectUsageResponse,
+            [Member, Operator], leader(postings::correct_usage);
+        OpenDispute open_dispute(OpenDisputeRequest) -> OpenDisputeResponse,
+            [Buyer, Member, Operator], leader(disputes::open_dispute);
+        ResolveDispute resolve_dispute(ResolveDisputeRequest) -> ResolveDisputeResponse,
+            [Operator], leader(disputes::resolve_dispute);
+        ListDisputes list_disputes(ListDisputesRequest) -> ListDisputesResponse,
+            [Buyer, Member, Operator, Auditor], local(disputes::list_disputes);
+        BillEarlierBookings bill_earlier_bookings(BillEarlierBookingsRequest) -> BillEarlierBookingsResponse,
+            [Operator], leader(postings::bill_earlier_bookings);
+        ListJournal list_journal(ListJournalRequest) -> ListJournalResponse,
+            [Operator, Auditor], local(months::list_journal);
+        GetMachineIncome get_machine_income(GetMachineIncomeRequest) -> GetMachineIncomeResponse,
+            [Member, Operator, Auditor], local(worth::get_machine_income);
+        CompareOwnership compare_ownership(CompareOwnershipRequest) -> CompareOwnershipResponse,
+            [Buyer, Operator, Auditor], local(worth::compare_ownership);
+    }
+    AuditService in audit_service_server as AuditServiceServer {
+        GetCheckpoint get_checkpoint(GetCheckpointRequest) -> GetCheckpointResponse,
+            [Buyer, Member, Agent, Operator, Auditor], local(audit::get_checkpoint);
+        ExportStatement export_statement(ExportStatementRequest) -> ExportStatementResponse,
+            [Buyer, Member, Operator, Auditor], local(audit::export_statement);
+        ListAuditRecords list_audit_records(ListAuditRecordsRequest) -> ListAuditRecordsResponse,
+            [Buyer, Member, Operator, Auditor], local(audit::list_audit_records);
+    }
 }
