@@ -94,8 +94,8 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
     let alliance = Alliance::new(Blueprint::demo(args.seed, start_s));
     let mut options = cluster::Options::new(bin_dir.clone(), data_dir.clone());
     (options.clock, options.web) = (clock, true);
-    (options.optimise_every_ms, options.optimise_for_ms) = (500, 1000);
-    options.log = "info,millpool_scheduler::planner=debug".to_owned();
+    (options.optimise_every_ms, options.optimise_for_ms) = (100, 2000);
+    options.log = "info,millpool_scheduler_planner=debug".to_owned();
     let mut cluster = Cluster::start(options)?;
     let leader = cluster.wait_for_leader(FIRST_LEADER).await?;
     screen.say(&format!(

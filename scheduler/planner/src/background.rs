@@ -1,31 +1,55 @@
-//! Re-optimisation in the background: while this node leads, take the open work, improve it on
-//! idle-priority threads, and hand the result back to be checked and committed.
+//! Continuous optimisation on the leader. Each round takes a snapshot of the open work, searches it on idle-priority threads, and
+//! commits the result group by group.
 
-use super::handle::{Failure, Handle, Improved, WeakHandle};
-use super::optimise::{Improvement, Problem};
+mod pace;
+mod worker;
+
+use super::handle::{Failure, Handle, WeakHandle};
+use super::optimise::{Improvement, Optimiser, Pending, Problem};
 use crate::clock::Clock;
-use crate::consensus::{self, Offload};
+use crate::consensus::{self, Offload, Term};
 use crate::replica::Replica;
 use millpool_alliance::PlanFigures;
 use millpool_solver as solver;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::JoinHandle;
+use pace::Pace;
 use std::time::Duration;
-use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-/// How often and how long the plan is improved.
+/// Time allowed from the end of a search to its commit. Work that freezes until then is not moved.
+const COMMIT_SLACK: Duration = Duration::from_secs(1);
+/// The same from the start of a rebase.
+const REBASE_SLACK: Duration = Duration::from_millis(250);
+/// A round gives up its remaining groups after this many refused entries in a row.
+const REFUSALS_MAX: u32 = 8;
+/// The time limit of a search that is limited by iterations.
+const UNLIMITED: Duration = Duration::from_secs(86_400);
+
+/// How often and how long the plan is optimised.
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
-    /// Pause between two optimisations.
+    /// The shortest pause between two rounds.
     pub every: Duration,
-    /// Time for one; zero switches them off.
+    /// Search time per round; zero turns optimisation off.
     pub time_limit: Duration,
     /// Solver threads.
     pub threads: usize,
-    /// Tries instead of time, for simulations, which are the same on every run.
+    /// An iteration limit in place of the time limit, which makes a simulation deterministic.
     pub tries: Option<u64>,
+}
+
+impl Schedule {
+    fn limits(&self) -> solver::Options {
+        let is_simulated = self.tries.is_some();
+        solver::Options {
+            time_limit: if is_simulated { UNLIMITED } else { self.time_limit },
+            iterations: self.tries,
+            threads: self.threads,
+            idle_priority: !is_simulated,
+            // A simulation does not use the bound, which would take a quarter of its time.
+            without: is_simulated.then_some(solver::Part::Bound),
+            ..solver::Options::default()
+        }
+    }
 }
 
 /// Runs until the planner is gone.
@@ -38,351 +62,128 @@ pub(super) async fn optimise(
     if schedule.time_limit.is_zero() {
         return;
     }
-    // The plan's revision that has been optimised, and whom that left alone: there is no more to be had from it.
-    let mut seen = None;
-    let mut weight = Weight::default();
+    let mut rounds = Rounds { consensus, clock, schedule, optimiser: Box::default(), pace: Pace::default() };
     loop {
         tokio::time::sleep(schedule.every).await;
         let Some(planner) = planner.upgrade() else { return };
-        let plan_revision = consensus.look(|view| view.state.0.plan_revision());
-        let leadership = consensus.leadership();
-        let unheard = planner.unheard.in_term(leadership.term);
-        if !leadership.is_ready || seen == Some((plan_revision, unheard.clone())) {
-            continue;
-        }
-        match round(&planner, &consensus, clock, schedule, &mut weight).await {
-            Ok(Round::Done { plan_revision }) => seen = Some((plan_revision, unheard)),
-            Ok(Round::Nothing) => seen = Some((plan_revision, unheard)),
-            Ok(Round::Overtaken) => {}
-            Err(failure) => tracing::debug!(%failure, "the optimisation failed"),
-        }
+        rounds.run_if_due(&planner).await;
     }
 }
 
-/// What came of an optimisation.
-enum Round {
-    /// Committed; the plan of this revision has been optimised.
-    Done { plan_revision: u64 },
-    /// There is nothing to move, or the solver has nothing to say.
-    Nothing,
-    /// The plan changed faster than it could be improved, or there is more to be had from it.
-    Overtaken,
-}
-
-/// How often a plan that has been overtaken is fitted to what has happened since.
-const FITTED_MAX: u32 = 8;
-/// Time to fit it and to prove a bound again.
-const FIT_LIMIT: Duration = Duration::from_millis(50);
-/// Most operations that one entry moves, so that it fits the log whatever their ids.
-const MOVES_PER_ENTRY: usize = 2000;
-/// Least that a move weighs in a large plan, and most, fen.
-const MOVE_WEIGHT_FEN: std::ops::RangeInclusive<i64> = 1_000..=10_000_000;
-/// What an operation's move saves at least, fen: less is no reason to tell a plant otherwise.
-const MOVE_WORTH_FEN: i64 = 1_000;
-/// Where tries are limited.
-const UNLIMITED: Duration = Duration::from_secs(86_400);
-/// From a solver's result to its place in the log, at most, or it is overtaken.
-const COMMIT_SLACK: Duration = Duration::from_secs(1);
-
-/// What it weighs against an improvement that an operation moves, fen. Of a large plan the solver would move nearly everything,
-/// an entry takes only so much, and a part of such a plan does not hold without the rest. Where many operations save about alike,
-/// a little more or less decides on all of them: so what was too little and what was too much close in on what will do.
-#[derive(Debug)]
-struct Weight {
-    fen: i64,
-    /// With this one more moved than an entry takes, as far as is known.
-    too_little: Option<i64>,
-    /// With this one next to nothing did.
-    too_much: Option<i64>,
-}
-
-/// What is to be had from a large plan, after an optimisation in which moves weighed something.
-#[derive(Debug, PartialEq)]
-enum Rest {
-    /// All: an entry does not take what was found.
-    TooMuch,
-    /// Perhaps more, with another weight or from where that leads.
-    More,
-    /// Nothing, for as long as the plan stays as it is.
-    Nothing,
-}
-
-impl Default for Weight {
-    fn default() -> Self {
-        Weight { fen: *MOVE_WEIGHT_FEN.start(), too_little: None, too_much: None }
-    }
-}
-
-impl Weight {
-    /// Where so many operations can move.
-    fn among(&self, movable: usize) -> i64 {
-        if movable > MOVES_PER_ENTRY { self.fen } else { 0 }
-    }
-
-    /// Learns from how many have moved with it.
-    fn learn(&mut self, moves: usize) -> Rest {
-        let fen = self.fen;
-        let is_too_much = moves < MOVES_PER_ENTRY / 4;
-        let is_no_news = is_too_much && self.too_much == Some(fen);
-        if moves > MOVES_PER_ENTRY {
-            (self.too_little, self.too_much) = (Some(fen), self.too_much.filter(|known| *known > fen));
-        } else if is_too_much {
-            (self.too_little, self.too_much) = (self.too_little.filter(|known| *known < fen), Some(fen));
-        } else {
-            (self.too_little, self.too_much) = (None, None);
-            return Rest::More;
-        }
-        let next = match (self.too_little, self.too_much) {
-            // As near as it gets; but the plan may have changed since the other was tried.
-            (Some(little), Some(much)) if much - little <= much / 1000 => {
-                if is_too_much && !is_no_news {
-                    little
-                } else {
-                    much
-                }
-            }
-            (Some(little), Some(much)) => little.midpoint(much),
-            (Some(little), None) => little * 4,
-            _ => fen / 2,
-        };
-        self.fen = next.clamp(*MOVE_WEIGHT_FEN.start(), *MOVE_WEIGHT_FEN.end());
-        let is_settled = is_too_much && self.fen == fen;
-        if is_settled {
-            (self.too_little, self.too_much) = (None, None);
-        }
-        match moves {
-            0 if is_settled => Rest::Nothing,
-            _ if is_too_much => Rest::More,
-            _ => Rest::TooMuch,
-        }
-    }
-}
-
-/// One optimisation. While the solver worked, the plan went on: a result that no longer holds is fitted to
-/// the plan as it is by then, which takes a moment, so that it is overtaken less the more often it is tried.
-async fn round(
-    planner: &Handle,
-    consensus: &consensus::Handle<Replica>,
+struct Rounds {
+    consensus: consensus::Handle<Replica>,
     clock: Clock,
     schedule: Schedule,
-    weight: &mut Weight,
-) -> Result<Round, Failure> {
-    let mut time_limit = schedule.time_limit;
-    let mut former: Option<Improvement> = None;
-    for _ in 0..=FITTED_MAX {
-        let ready_in_s = clock.stretch_s(time_limit + COMMIT_SLACK);
-        let term = consensus.leadership().term;
-        let Some(problem) = planner.problem(term, ready_in_s).await? else { return Ok(Round::Nothing) };
-        let (is_fitted, movable) = (former.is_some(), problem.movable());
-        let options = solver::Options {
-            // Where tries are counted, time must not: the machine may be busy.
-            time_limit: if schedule.tries.is_some() { UNLIMITED } else { time_limit },
-            threads: schedule.threads,
-            seed: problem.base_revision,
-            // The search gives way to bookings. To fit is a moment's work, and overtaken if it waits.
-            idle_priority: !is_fitted && schedule.tries.is_none(),
-            iterations: is_fitted.then_some(0).or(schedule.tries),
-            stability: if is_fitted { 0 } else { weight.among(movable) },
-            worth: if is_fitted { 0 } else { MOVE_WORTH_FEN },
-            // A simulation asks what becomes of plans, and a quarter of its time would go into how good they are.
-            without: schedule.tries.map(|_| solver::Part::Bound),
-            ..solver::Options::default()
+    optimiser: Box<Optimiser>,
+    pace: Pace,
+}
+
+impl Rounds {
+    async fn run_if_due(&mut self, planner: &Handle) {
+        let leadership = self.consensus.leadership();
+        if !leadership.is_ready {
+            self.pace = Pace::default();
+            return;
+        }
+        let plan_revision = self.consensus.look(|view| view.state.0.plan_revision());
+        if !self.pace.is_due(plan_revision, planner.unheard.in_term(leadership.term)) {
+            return;
+        }
+        match self.round(planner, leadership.term).await {
+            Ok(has_committed) => self.pace.record(has_committed, self.optimiser.is_adapting()),
+            Err(failure) => tracing::debug!(%failure, "the optimisation was interrupted"),
+        }
+    }
+
+    /// One round. Returns whether it committed moves or new figures.
+    async fn round(&mut self, planner: &Handle, term: Term) -> Result<bool, Failure> {
+        let began = Instant::now();
+        // The solver may take a tenth longer than its limit to undo moves that save too little.
+        let ready_in_s = self.clock.stretch_s(self.schedule.time_limit.mul_f64(1.1) + COMMIT_SLACK);
+        let problem = planner.with_state(term, ready_in_s, Problem::of).await?;
+        let Some(problem) = problem else { return Ok(false) };
+        let Some(mut pending) = self.search(problem, planner.offload).await else { return Ok(false) };
+        let (mut has_moved, mut refusals) = (false, 0);
+        let slack_s = self.clock.stretch_s(REBASE_SLACK);
+        while refusals < REFUSALS_MAX {
+            let proposal;
+            (proposal, pending) =
+                planner.with_state(term, 0, move |state| (pending.propose(state, slack_s), pending)).await?;
+            let Some(proposal) = proposal else { break };
+            match self.commit(planner, proposal, began).await {
+                Ok(figures) => {
+                    pending.committed(figures);
+                    (has_moved, refusals) = (true, 0);
+                }
+                Err(Failure::Refused(refusal)) => {
+                    metrics::counter!("millpool_plans_overtaken_total").increment(1);
+                    tracing::debug!(%refusal, "an improvement became stale before its commit");
+                    refusals += 1;
+                }
+                Err(failure) => return Err(failure),
+            }
+        }
+        let unmoved = pending.figures_only();
+        if has_moved || !self.pace.is_news(unmoved.figures) {
+            return Ok(has_moved);
+        }
+        self.commit(planner, unmoved, began).await.map(|_| true)
+    }
+
+    /// Searches until the time is up or this node stops leading. Errors are logged and counted.
+    async fn search(&mut self, problem: Problem, offload: Offload) -> Option<Pending> {
+        let (mut optimiser, limits) = (std::mem::take(&mut self.optimiser), self.schedule.limits());
+        let cancel = limits.cancel.clone();
+        let search = move || (optimiser.search(&problem, limits), optimiser);
+        let consensus = &self.consensus;
+        let ended = match offload {
+            Offload::Threads => worker::run(search, cancel, || consensus.leadership().is_ready).await,
+            Offload::Inline => {
+                // In simulated time a search is instant, but the plan should change under it as it does in production.
+                let ended = search();
+                tokio::time::sleep(self.schedule.time_limit).await;
+                Ok(ended)
+            }
         };
-        let weighs_fen = options.stability;
-        let solved = solve(problem, former.take(), options, consensus, planner.offload, time_limit).await;
-        let Some(improvement) = solved else {
-            // One that was broken off has said nothing of this plan.
-            return Ok(if consensus.leadership().is_ready { Round::Nothing } else { Round::Overtaken });
-        };
-        let moves = improvement.moves.len();
-        let PlanFigures { cost_before_fen, cost_fen, .. } = improvement.figures;
-        let rest = if weighs_fen > 0 { weight.learn(moves) } else { Rest::Nothing };
-        tracing::debug!(
-            movable,
-            moves,
-            weighs_fen,
-            is_fitted,
-            ?rest,
+        match ended {
+            Ok((Ok(pending), optimiser)) => {
+                self.optimiser = optimiser;
+                return Some(pending);
+            }
+            Ok((Err(solver::SolveError::Cancelled { .. }), _)) => return None,
+            Ok((Err(error), _)) => tracing::warn!(%error, "the solver found no plan"),
+            Err(error) => tracing::error!(%error, "the solver's thread failed"),
+        }
+        metrics::counter!("millpool_solver_errors_total").increment(1);
+        None
+    }
+
+    /// Commits one entry of the round that `began` then, and returns its figures.
+    async fn commit(
+        &mut self,
+        planner: &Handle,
+        proposal: Improvement,
+        began: Instant,
+    ) -> Result<PlanFigures, Failure> {
+        let figures = PlanFigures { took_ms: began.elapsed().as_millis() as u64, ..proposal.figures };
+        let plan_revision = self.pace.plan_revision;
+        let improved = planner.improve(Improvement { figures, plan_revision, ..proposal }).await?;
+        self.pace.published = Some(figures);
+        if improved.undisturbed {
+            self.pace.plan_revision = improved.plan_revision;
+        }
+        let PlanFigures { cost_before_fen, cost_fen, bound_fen, took_ms, .. } = figures;
+        metrics::gauge!("millpool_plan_cost_fen").set(cost_fen as f64);
+        metrics::gauge!("millpool_plan_bound_fen").set(bound_fen as f64);
+        metrics::counter!("millpool_plan_moves_total").increment(improved.moved.into());
+        tracing::info!(
+            moved = improved.moved,
             cost_before_fen,
             cost_fen,
-            "plan found"
+            bound_fen,
+            took_ms,
+            "plan improved"
         );
-        if rest == Rest::TooMuch {
-            return Ok(Round::Overtaken);
-        }
-        match planner.improve(improvement.clone()).await {
-            Ok(improved) => {
-                tell(&improved, improvement.figures);
-                // What could not be fitted is lost, and has yet to be found again.
-                if is_fitted || rest == Rest::More {
-                    return Ok(Round::Overtaken);
-                }
-                // What was booked while the solver worked has its turn next time.
-                let posed_at = improvement.plan_revision;
-                let plan_revision = if improved.undisturbed { improved.plan_revision } else { posed_at };
-                return Ok(Round::Done { plan_revision });
-            }
-            Err(Failure::Refused(refusal)) => {
-                metrics::counter!("millpool_plans_overtaken_total").increment(1);
-                tracing::debug!(%refusal, "the improved plan is stale and was discarded");
-                former = Some(improvement);
-                time_limit = FIT_LIMIT.min(schedule.time_limit);
-            }
-            Err(failure) => return Err(failure),
-        }
-    }
-    Ok(Round::Overtaken)
-}
-
-fn tell(improved: &Improved, figures: PlanFigures) {
-    metrics::gauge!("millpool_plan_cost_fen").set(figures.cost_fen as f64);
-    metrics::gauge!("millpool_plan_bound_fen").set(figures.bound_fen as f64);
-    metrics::counter!("millpool_plan_moves_total").increment(improved.moved.into());
-    tracing::info!(
-        moved = improved.moved,
-        cost_before_fen = figures.cost_before_fen,
-        cost_fen = figures.cost_fen,
-        bound_fen = figures.bound_fen,
-        took_ms = figures.took_ms,
-        "plan improved"
-    );
-}
-
-/// Solves on a thread of its own, where there are threads, as its priority never rises again; stops early when this
-/// node no longer leads. Without threads it `lasts` as long as it would with them. None if nothing better was found.
-async fn solve(
-    problem: Problem,
-    former: Option<Improvement>,
-    options: solver::Options,
-    consensus: &consensus::Handle<Replica>,
-    offload: Offload,
-    lasts: Duration,
-) -> Option<Improvement> {
-    let begun = Instant::now();
-    let cancel = options.cancel.clone();
-    let (answer, mut answered) = oneshot::channel();
-    let work = move || {
-        let former = former.map_or(Vec::new(), |former| former.moves);
-        let _ = answer.send(problem.solve_with(&former, &options));
-    };
-    let thread = match offload {
-        Offload::Inline => {
-            // It takes no time by itself, and the plan is to go on meanwhile.
-            work();
-            tokio::time::sleep(lasts).await;
-            None
-        }
-        Offload::Threads => {
-            let thread = std::thread::Builder::new().name("optimiser".into()).spawn(work);
-            let failed = |error: &_| tracing::error!(%error, "the optimiser's thread cannot be started");
-            Some(thread.inspect_err(failed).ok()?)
-        }
-    };
-    let mut search = Search { cancel: cancel.clone(), thread };
-    let mut watch = tokio::time::interval(Duration::from_millis(50));
-    let solved = loop {
-        tokio::select! {
-            solved = &mut answered => break solved,
-            _ = watch.tick() => {
-                if !consensus.leadership().is_ready {
-                    cancel.store(true, Ordering::Relaxed);
-                }
-            }
-        }
-    };
-    // It has only memory left to give back. To wait for that would hold up a thread of the runtime, and the calls that it
-    // serves, until a core has nothing better to do.
-    search.thread = None;
-    let failed = || metrics::counter!("millpool_solver_errors_total").increment(1);
-    match solved {
-        Ok(Ok(improvement)) => {
-            let mut improvement = improvement.filter(|_| !cancel.load(Ordering::Relaxed))?;
-            improvement.figures.took_ms = begun.elapsed().as_millis() as u64;
-            Some(improvement)
-        }
-        Ok(Err(error)) => {
-            failed();
-            tracing::warn!(%error, "the solver found no plan");
-            None
-        }
-        Err(_) => {
-            failed();
-            tracing::error!("the solver's thread failed");
-            None
-        }
-    }
-}
-
-/// A search under way. It notices within some milliseconds that nobody waits for it.
-struct Search {
-    cancel: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
-}
-
-impl Drop for Search {
-    fn drop(&mut self) {
-        self.cancel.store(true, Ordering::Relaxed);
-        // If it panics now, nobody is left to be told.
-        drop(self.thread.take().map(JoinHandle::join));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_move_weighs_as_much_as_it_takes_for_an_entry_to_hold_them_all() {
-        let mut weight = Weight::default();
-        assert_eq!(weight.among(MOVES_PER_ENTRY), 0, "they fit whatever is found");
-        let first = weight.among(MOVES_PER_ENTRY + 1);
-        assert_eq!(weight.learn(MOVES_PER_ENTRY + 1), Rest::TooMuch);
-        let raised = weight.among(usize::MAX);
-        assert!(raised > first && weight.learn(MOVES_PER_ENTRY) == Rest::More);
-        assert_eq!(weight.among(usize::MAX), raised);
-        while weight.learn(0) == Rest::More {}
-        assert_eq!(weight.among(usize::MAX), first, "nothing is left once moves weigh next to nothing");
-        (0..99).for_each(|_| assert_eq!(weight.learn(usize::MAX), Rest::TooMuch));
-        assert_eq!(weight.among(usize::MAX), *MOVE_WEIGHT_FEN.end());
-    }
-
-    #[test]
-    fn what_saves_about_alike_moves_in_parts() {
-        for least_fen in [1_100, 5_000, 70_000, 3_000_000] {
-            // They save from `least_fen` to a tenth more.
-            let mut savings: Vec<i64> =
-                (0..12_000).map(|n| least_fen + least_fen / 10 * n / 12_000).collect();
-            move_all(&mut Weight::default(), &mut savings);
-            assert!(savings.len() <= MOVES_PER_ENTRY, "{} stay that save {least_fen} fen", savings.len());
-        }
-    }
-
-    #[test]
-    fn what_was_too_little_once_is_tried_again() {
-        let mut weight = Weight::default();
-        while weight.among(usize::MAX) < 64_000 {
-            assert_eq!(weight.learn(usize::MAX), Rest::TooMuch);
-        }
-        assert_eq!(weight.learn(usize::MAX), Rest::TooMuch);
-        // What saved so much is gone, and what is left saves less.
-        let mut savings: Vec<i64> = (0..6_000).map(|n| 2_000 + 3 * n).collect();
-        move_all(&mut weight, &mut savings);
-        assert!(savings.len() <= MOVES_PER_ENTRY, "{} stay", savings.len());
-    }
-
-    /// Moves what saves more than a move weighs, in parts that an entry takes, until there is nothing more to be had.
-    fn move_all(weight: &mut Weight, savings: &mut Vec<i64>) {
-        for _ in 0..100 {
-            let fen = weight.among(savings.len());
-            let moves = savings.iter().filter(|saved| **saved > fen).count();
-            let rest = weight.learn(moves);
-            if rest == Rest::More {
-                savings.retain(|saved| *saved <= fen);
-            }
-            if rest == Rest::Nothing || savings.len() <= MOVES_PER_ENTRY {
-                return;
-            }
-        }
-        panic!("it goes on for ever, with {} left", savings.len());
+        Ok(figures)
     }
 }

@@ -4,7 +4,7 @@
 use super::anywhere::Quotes;
 use super::arrange;
 use super::explain::{self, Explanation, Question};
-use super::optimise::{Improvement, Problem};
+use super::optimise::Improvement;
 use super::pool::Pool;
 use super::queue::{self, Asks, Entrance, WeakEntrance};
 use super::quote::Quoted;
@@ -329,10 +329,16 @@ impl Handle {
         Ok(state.as_of(state.now().max(self.clock.now_s()) + ahead_s))
     }
 
-    /// The problem of making the plan cheaper; None if nothing can move.
-    pub(super) async fn problem(&self, term: Term, ready_in_s: i64) -> Result<Option<Problem>, Failure> {
-        let state = self.state(None, ready_in_s).await?.without_word_of(&self.unheard.in_term(term));
-        self.offload.run(move || Problem::of(&state)).await.map_err(|_| Failure::Unknown)
+    /// Runs the optimiser's `work` off the planner's thread, on the live state `ahead_s` seconds from now. Plants that are
+    /// disconnected in this term count as offline.
+    pub(super) async fn with_state<T: Send + 'static>(
+        &self,
+        term: Term,
+        ahead_s: i64,
+        work: impl FnOnce(&State) -> T + Send + 'static,
+    ) -> Result<T, Failure> {
+        let state = self.state(None, ahead_s).await?.without_word_of(&self.unheard.in_term(term));
+        self.offload.run(move || work(&state)).await.map_err(|_| Failure::Unknown)
     }
 
     pub(super) async fn improve(&self, improvement: Improvement) -> Result<Improved, Failure> {

@@ -6,8 +6,7 @@
 //! answer is the one that counts. If it differs, the booking is placed anew within its terms.
 //!
 //! - [`pool`]: the state in the solver's words; [`quote`]: options; [`repair`]: places for displaced work;
-//! - [`optimise`]: the open work as the solver's problem, and its plan as moves; `background`: when, how long and with what
-//!   weights that is solved;
+//! - [`optimise`]: the open work as the solver's problem, and its plan as moves; `background`: the optimiser's rounds;
 //! - [`arrange`]: sub-lots and rush orders; [`proposal`]: their entries, and those of amendments; `slow`: where those searches run;
 //! - [`notes`]: what a buyer should know; [`open_time`]: operations against calendars;
 //! - [`explain`]: why, and what would help; `anywhere`: quotes on what any node has applied; `turns`: where those wait;
@@ -469,7 +468,7 @@ impl Planner {
         let live = self.settled().await?;
         let undisturbed = live.state.plan_revision() == improvement.plan_revision;
         let mut moves = improvement.moves;
-        live.must_leave_alone(&unheard.in_term(live.term), &moves)?;
+        live::must_leave_alone(&live.state, &unheard.in_term(live.term), &moves)?;
         if planted(Bug::PlanSpoilt) {
             moves.iter_mut().for_each(|m| m.start -= 3600);
         }

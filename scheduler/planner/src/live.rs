@@ -61,23 +61,6 @@ impl Live {
         Ok(())
     }
 
-    /// Refuses an optimised plan that takes work from one of these plants, or gives it some.
-    pub(super) fn must_leave_alone(&self, plants: &BTreeSet<PlantId>, moves: &[Move]) -> Result<(), Refusal> {
-        let stands_on = |m: &Move| {
-            let step = self.state.bookings().get(&m.booking)?.steps.get(m.operation as usize)?;
-            Some(&step.place.as_ref()?.machine)
-        };
-        let mut machines = moves.iter().flat_map(|m| stands_on(m).into_iter().chain([&m.machine]));
-        let plant = |machine| self.state.stations().get(machine).map(|station| &station.machine.plant);
-        match machines.find_map(|machine| plant(machine).filter(|plant| plants.contains(*plant))) {
-            None => Ok(()),
-            Some(plant) => {
-                let words = format!("{plant} is offline and keeps working from its last dispatch list");
-                Err(Refusal::because(Reason::PlanOutdated, words))
-            }
-        }
-    }
-
     /// [`Live::apply`] for an optimised plan: it must still cost less than what stands.
     pub(super) fn improve(&mut self, entry: &Entry) -> Result<(), Refusal> {
         let mut improved = self.state.clone();
@@ -162,7 +145,7 @@ impl Live {
         let offline = silent.chain(unheard).cloned().collect();
         let hold_s = if let Change::Book { hold_s, .. } = change { *hold_s } else { 0 };
         let confirmed = self.state.as_of(self.state.now().max(entry.at) + hold_s);
-        let holds = self.must_leave_alone(&offline, &layout.moves).is_ok()
+        let holds = must_leave_alone(&self.state, &offline, &layout.moves).is_ok()
             && layout.lots.iter().all(|lot| takes(&confirmed, &lot.placement));
         match holds || self.state.answered(&entry.caller, entry.request.as_ref()).is_some() {
             true => Ok(()),
@@ -281,6 +264,27 @@ impl Live {
             (self.room_made, self.repaired_at) = (false, now);
         }
         helps
+    }
+}
+
+/// Refuses an optimised plan that takes work from one of these plants, or gives it some.
+pub(super) fn must_leave_alone(
+    state: &State,
+    plants: &BTreeSet<PlantId>,
+    moves: &[Move],
+) -> Result<(), Refusal> {
+    let stands_on = |m: &Move| {
+        let step = state.bookings().get(&m.booking)?.steps.get(m.operation as usize)?;
+        Some(&step.place.as_ref()?.machine)
+    };
+    let mut machines = moves.iter().flat_map(|m| stands_on(m).into_iter().chain([&m.machine]));
+    let plant = |machine| state.stations().get(machine).map(|station| &station.machine.plant);
+    match machines.find_map(|machine| plant(machine).filter(|plant| plants.contains(*plant))) {
+        None => Ok(()),
+        Some(plant) => {
+            let words = format!("{plant} is offline and keeps working from its last dispatch list");
+            Err(Refusal::because(Reason::PlanOutdated, words))
+        }
     }
 }
 

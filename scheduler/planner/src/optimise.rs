@@ -1,28 +1,42 @@
-//! Re-optimisation: the open work as an instance, the solver's plan as moves.
+//! Optimisation: the open work as the solver's [`Problem`], the [`Optimiser`] that searches it, and the [`Pending`] result that is
+//! committed in independent groups of moves. Nothing here waits or reads a clock; `background` runs the rounds.
 
 mod export;
+mod groups;
+mod optimiser;
+mod penalty;
+mod pending;
+#[cfg(test)]
+mod tests;
 
 pub use export::Export;
+pub use optimiser::Optimiser;
+pub use pending::Pending;
 
 use super::pool::{Freedom, Pool};
 use millpool_alliance::{Booking, BookingId, Move, PlanFigures, State, TICK_S};
 use millpool_solver as solver;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The open work of a state as the solver takes it.
+/// The least saving that justifies changing a plant's dispatch list, fen.
+pub const SAVING_MIN_FEN: i64 = 1_000;
+/// Most moves in one entry, so that it fits the log whatever their ids.
+const MOVES_PER_ENTRY: usize = 2000;
+
+/// The open work of a state, as an instance for the solver.
 pub struct Problem {
-    /// Revision of the state that it was made of.
+    /// Revision of the state that it was built from.
     pub base_revision: u64,
     /// Revision of the plan in it.
     pub plan_revision: u64,
     pool: Pool,
     instance: solver::Instance,
-    /// The plan as it stands.
+    /// The current plan.
     incumbent: solver::Plan,
-    /// What it costs, fen.
+    /// Its cost, fen.
     cost_before_fen: i64,
-    /// What lateness costs that lies before the solver's first tick, fen: in every plan the same.
+    /// Tardiness that every plan has and the instance omits, fen.
     overdue_fen: i64,
     /// Booking and first operation of each job.
     jobs: Vec<(BookingId, usize)>,
@@ -31,9 +45,9 @@ pub struct Problem {
 /// An improved plan.
 #[derive(Clone)]
 pub struct Improvement {
-    /// What moves.
+    /// The operations that move.
     pub moves: Vec<Move>,
-    /// What the solver says.
+    /// Cost and bound.
     pub figures: PlanFigures,
     /// Revision of the plan that it improves.
     pub plan_revision: u64,
@@ -53,8 +67,7 @@ impl Problem {
         let mut work = Vec::new();
         let mut incumbent = solver::Plan::default();
         for booking in state.open_bookings() {
-            // Work that has lost its place is the repair's; what has kept its place meanwhile stays there, and
-            // so does what a plant has passed over for a later step.
+            // A displaced booking is left to the repair, so its other steps are fixed. So are steps that a plant has skipped.
             let whole = booking.completes_at().is_some();
             let job = pool.job_of_booking(state, booking, Freedom::Unfrozen).filter(|_| whole);
             let first = job.as_ref().map_or(booking.steps.len(), |(first, _)| *first);
@@ -84,13 +97,16 @@ impl Problem {
             incumbent.assignments.push(solver::Assignment { job: work.len(), ..kept.assignment });
             work.push(kept.job);
         }
-        let horizon = pool.horizon().max(incumbent.assignments.iter().map(|a| a.end).max().unwrap_or(0));
+        // Standing offers reach months beyond the last promise. No plan can use that time, and the bound would have to price it.
+        let ends = incumbent.assignments.iter().map(|a| a.end);
+        let last_deadline = work.iter().filter_map(|job| job.deadline).max().unwrap_or(0);
+        let horizon = ends.fold(last_deadline.min(pool.horizon()), i64::max);
         let instance = solver::Instance {
             name: format!("plan at revision {}", state.revision()),
             tick_seconds: TICK_S,
             horizon,
             objective: solver::Objective::COST,
-            shop: pool.shop.clone(),
+            shop: shop_until(&pool.shop, horizon),
             jobs: work,
         };
         let (base_revision, plan_revision) = (state.revision(), state.plan_revision());
@@ -111,18 +127,18 @@ impl Problem {
         self.instance.jobs.iter().flat_map(|job| &job.ops).filter(|op| op.fixed.is_none()).count()
     }
 
-    /// Solves it, from the plan as it stands; None if nothing better was found.
+    /// Solves it once, starting from the current plan; None if nothing better was found.
     pub fn solve(
         &self,
         options: &solver::Options,
         progress: impl FnMut(solver::Progress),
     ) -> Result<Option<Improvement>, solver::SolveError> {
         let options = solver::Options { incumbent: Some(self.incumbent.clone()), ..options.clone() };
-        let solution = solver::solve(&self.instance, &options, progress).inspect_err(|_| self.accuse())?;
+        let solution = solver::solve(&self.instance, &options, progress).inspect_err(|_| self.log_flaws())?;
         Ok(self.improvement(&solution))
     }
 
-    /// Solves it, with what was found for a former state: as much of that as still goes is taken over.
+    /// Solves it once, with moves that were found for an earlier state as a hint.
     pub fn solve_with(
         &self,
         former: &[Move],
@@ -132,18 +148,22 @@ impl Problem {
         self.solve(&solver::Options { hint, ..options.clone() }, |_| {})
     }
 
-    fn improvement(&self, solution: &solver::Solution) -> Option<Improvement> {
-        let figures = PlanFigures {
+    fn figures(&self, solution: &solver::Solution) -> PlanFigures {
+        PlanFigures {
             base_revision: self.base_revision,
             cost_before_fen: self.cost_before_fen,
             cost_fen: solution.cost + self.overdue_fen,
             bound_fen: solution.bound + self.overdue_fen,
-            // Whoever waits for it measures that.
+            // The caller measures it.
             took_ms: 0,
-        };
-        // At the same cost nobody is moved: only the figures are told.
-        let better = figures.cost_fen < self.cost_before_fen;
-        let moves = if better { self.moves(&solution.plan) } else { Vec::new() };
+        }
+    }
+
+    fn improvement(&self, solution: &solver::Solution) -> Option<Improvement> {
+        let figures = self.figures(solution);
+        let is_better = figures.cost_fen < self.cost_before_fen;
+        let mut moves = if is_better { self.groups(&solution.plan).concat() } else { Vec::new() };
+        moves.sort_by_key(|m| (m.booking, m.operation));
         (figures.cost_fen <= self.cost_before_fen).then_some(Improvement {
             moves,
             figures,
@@ -151,7 +171,7 @@ impl Problem {
         })
     }
 
-    /// The plan as it stands but for `moves`, as far as they are of work that is still to come.
+    /// The current plan with those of `moves` whose operations have not started. It may be infeasible.
     fn with(&self, moves: &[Move]) -> solver::Plan {
         let to: BTreeMap<_, _> = moves.iter().map(|m| ((&m.booking, m.operation as usize), m)).collect();
         let mut plan = self.incumbent.clone();
@@ -165,8 +185,8 @@ impl Problem {
         plan
     }
 
-    /// What the solver holds against the plan as it stands: nothing. The plan keeps every rule of the state
-    /// machine's; where the solver's checker disagrees, one of the two, or the mapping between them, is wrong.
+    /// The solver's objections to the current plan. The state machine has accepted that plan, so any objection is a bug in one of
+    /// them or in this mapping.
     pub fn flaws(&self) -> Vec<String> {
         match solver::verify(&self.instance, &self.incumbent) {
             Ok(priced) => {
@@ -178,33 +198,47 @@ impl Problem {
         }
     }
 
-    fn accuse(&self) {
+    fn log_flaws(&self) {
         for flaw in self.flaws().into_iter().take(5) {
-            tracing::error!(flaw, instance = self.instance.name, "the solver's view of the plan");
+            tracing::error!(flaw, instance = self.instance.name, "the solver rejects the current plan");
         }
     }
 
-    /// What stands elsewhere in `plan` than in the incumbent.
-    fn moves(&self, plan: &solver::Plan) -> Vec<Move> {
-        let key = |a: &solver::Assignment| (a.job, a.op);
-        let before: BTreeMap<_, _> = self.incumbent.assignments.iter().map(|a| (key(a), a)).collect();
-        let stays = |a: &&solver::Assignment| {
-            before.get(&key(a)).is_some_and(|b| (b.machine, b.start) == (a.machine, a.start))
-        };
-        plan.assignments
-            .iter()
-            .filter(|a| !stays(a))
-            .filter_map(|a| {
-                let (booking, first) = self.jobs.get(a.job)?;
-                Some(Move {
-                    booking: *booking,
-                    operation: (first + a.op) as u32,
-                    machine: self.pool.machine(a.machine).clone(),
-                    start: self.pool.second(a.start),
-                })
-            })
-            .collect()
+    /// Carries `moves` that were found for an earlier state over to this one, as independent groups.
+    fn rebase(&self, moves: &[Move]) -> Vec<Vec<Move>> {
+        let plan = solver::rebase(&self.instance, &self.incumbent, &self.with(moves));
+        tracing::debug!(moves = moves.len(), is_feasible = plan.is_some(), "conflicting moves rebased");
+        plan.map_or(Vec::new(), |plan| self.groups(&plan))
     }
+
+    /// The moves from the current plan to `plan`, as independent groups.
+    fn groups(&self, plan: &solver::Plan) -> Vec<Vec<Move>> {
+        let place = |a: &solver::Assignment| (a.job, a.op, a.machine, a.start);
+        let current: BTreeSet<_> = self.incumbent.assignments.iter().map(place).collect();
+        // An operation whose changeover alone changes needs no move.
+        let as_move = |a: &solver::Assignment| {
+            let (booking, first) = self.jobs.get(a.job).filter(|_| !current.contains(&place(a)))?;
+            Some(Move {
+                booking: *booking,
+                operation: (first + a.op) as u32,
+                machine: self.pool.machine(a.machine).clone(),
+                start: self.pool.second(a.start),
+            })
+        };
+        let groups = groups::independent(self.instance.jobs.len(), &self.incumbent, plan);
+        groups.iter().map(|group| group.iter().filter_map(as_move).collect()).collect()
+    }
+}
+
+/// The shop with every machine closed from `horizon` on.
+fn shop_until(shop: &solver::Shop, horizon: solver::Tick) -> solver::Shop {
+    let mut shop = shop.clone();
+    for machine in &mut shop.machines {
+        let windows = machine.calendar.windows().iter().take_while(|(start, _)| *start < horizon);
+        let windows = windows.map(|&(start, end)| (start, end.min(horizon))).collect();
+        machine.calendar = solver::Calendar::new(windows).expect("a prefix of a calendar is a calendar");
+    }
+    shop
 }
 
 fn add_places(

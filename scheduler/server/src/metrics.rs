@@ -52,8 +52,19 @@ pub const METRICS: &[Meter] = &[
     ),
     ("millpool_plan_bound_fen", Gauge, Unit::Count, "Proven lower bound on millpool_plan_cost_fen, fen"),
     ("millpool_plan_moves_total", Counter, Unit::Count, "Operations that optimisations moved"),
-    ("millpool_plans_overtaken_total", Counter, Unit::Count, "Improved plans discarded as stale"),
-    ("millpool_solver_errors_total", Counter, Unit::Count, "Optimisations that failed; should be 0"),
+    (
+        "millpool_plan_conflicts_total",
+        Counter,
+        Unit::Count,
+        "Groups of moves that conflicted with newer changes to the plan",
+    ),
+    ("millpool_plans_overtaken_total", Counter, Unit::Count, "Optimisation entries refused as stale"),
+    (
+        "millpool_solver_errors_total",
+        Counter,
+        Unit::Count,
+        "Searches and integer programs that failed; should be 0",
+    ),
     (
         "millpool_demand_refused_total",
         Counter,

@@ -12,7 +12,7 @@ use millpool_alliance::{
     Command, Entry, Format, MachineId, Move, Objective, Order, PlanFigures, PlanKind, PlantId, PrincipalId,
     Reply, State, Terms, invariants,
 };
-use millpool_scheduler::planner::optimise::{Improvement, Problem};
+use millpool_scheduler::planner::optimise::{Improvement, Optimiser, Problem};
 use millpool_scheduler::planner::pool::Pool;
 use millpool_scheduler::planner::{Wish, arrange, proposal, quote, repair};
 use millpool_solver as solver;
@@ -459,6 +459,42 @@ fn an_optimised_plan_is_accepted_and_costs_what_the_solver_says() {
         assert!(total.optimised > 80 && total.moved > 50 && total.tooling > 0, "{total:?}");
         assert!(2 * total.kept > total.found, "{total:?}");
     }
+}
+
+#[test]
+fn most_of_a_saving_survives_bookings_that_arrive_during_the_search() {
+    let (mut found_fen, mut kept_fen) = (0, 0);
+    for seed in seeds() {
+        let (mut planned, mut optimiser) = (Planned::new(seed), Optimiser::default());
+        for _ in 0..3 {
+            planned.happen();
+            planned.repair();
+            (0..8).for_each(|_| planned.book());
+            planned.apply(Command::Tick).unwrap();
+            let Some(problem) = Problem::of(&planned.world.state) else { continue };
+            let limits = solver::Options { iterations: Some(300), ..Default::default() };
+            let mut pending = optimiser.search(&problem, limits).unwrap();
+            let Some(undisturbed) = pending.propose(&planned.world.state, 0) else { continue };
+            found_fen += undisturbed.figures.cost_before_fen - undisturbed.figures.cost_fen;
+            (0..3).for_each(|_| planned.book());
+            while let Some(Improvement { moves, figures, .. }) = pending.propose(&planned.world.state, 0) {
+                let (before, base_revision) =
+                    (planned.world.state.cost_fen(), planned.world.state.revision());
+                let command =
+                    Command::CommitPlan { kind: PlanKind::Optimisation, base_revision, moves, figures };
+                planned.apply(command).unwrap_or_else(|e| panic!("seed {seed}: {e}"));
+                pending.committed(figures);
+                let (saved, published) =
+                    (before - planned.world.state.cost_fen(), figures.cost_before_fen - figures.cost_fen);
+                assert!(saved > 0 && saved >= published, "seed {seed}: saved {saved}: {figures:?}");
+                assert!(figures.bound_fen <= figures.cost_fen, "seed {seed}: {figures:?}");
+                assert_eq!(figures.bound_fen, undisturbed.figures.bound_fen, "seed {seed}");
+                kept_fen += published;
+            }
+        }
+    }
+    println!("{kept_fen} of {found_fen} fen were kept");
+    assert!(seeds().len() < 50 || 3 * kept_fen > 2 * found_fen);
 }
 
 #[test]

@@ -508,11 +508,13 @@ async fn the_background_makes_the_plan_cheaper_and_says_how_near_to_the_best_it_
         assert!(!after.at_risk && after.completes_at_s <= after.promise.unwrap().by_s);
     }
 
-    // With nothing new to do it rests: the plan's revision stands still.
-    tokio::time::sleep(std::time::Duration::from_millis(2500)).await;
-    let rest = summary().await.revision;
-    tokio::time::sleep(std::time::Duration::from_millis(2500)).await;
-    assert_eq!(summary().await.revision, rest, "an unchanged plan is not optimised for ever");
+    // Once neither plan nor bound improves, the optimiser commits nothing more.
+    eventually("a plan revision that stands still", || async {
+        let before = summary().await.revision;
+        tokio::time::sleep(std::time::Duration::from_millis(2500)).await;
+        (summary().await.revision == before).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

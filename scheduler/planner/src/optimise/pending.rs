@@ -1,0 +1,137 @@
+//! Committing a search result to a plan that has changed in the meantime.
+
+use super::{Improvement, MOVES_PER_ENTRY, Problem, SAVING_MIN_FEN};
+use crate::live::must_leave_alone;
+use millpool_alliance::{Command, Entry, Move, PlanFigures, PlanKind, Refusal, State};
+use std::collections::VecDeque;
+
+/// Small groups share a log entry up to this many moves. The planner answers no quote while it checks an entry.
+const BATCH_MOVES: usize = 256;
+/// How often the conflicting groups of one search are rebased.
+const REBASES_MAX: u32 = 6;
+
+/// The uncommitted part of a search result, as independent groups of moves.
+///
+/// Call [`Pending::propose`] until it returns None, and [`Pending::committed`] after each proposal that was committed.
+pub struct Pending {
+    /// Groups that are still to be tried.
+    queue: VecDeque<Vec<Move>>,
+    /// The groups of the last proposal, until it is committed.
+    proposed: Vec<Vec<Move>>,
+    /// The moves of the groups that conflict with the live plan.
+    conflicting: Vec<Move>,
+    batch_moves: usize,
+    rebases: u32,
+    /// The solver's figures.
+    found: PlanFigures,
+    /// The problem's cost less the committed savings, fen.
+    cost_fen: i64,
+    plan_revision: u64,
+}
+
+impl Pending {
+    pub(super) fn new(groups: Vec<Vec<Move>>, found: PlanFigures, plan_revision: u64) -> Pending {
+        Pending {
+            queue: groups.into(),
+            proposed: Vec::new(),
+            conflicting: Vec::new(),
+            batch_moves: BATCH_MOVES,
+            rebases: 0,
+            found,
+            cost_fen: found.cost_before_fen,
+            plan_revision,
+        }
+    }
+
+    /// The next groups that `state` accepts and that each save at least [`SAVING_MIN_FEN`]; None when there are no more.
+    /// Conflicting groups come last, rebased for a commit within `ready_in_s` seconds.
+    pub fn propose(&mut self, state: &State, ready_in_s: i64) -> Option<Improvement> {
+        if !self.proposed.is_empty() {
+            // The last proposal was refused. A smaller one is less likely to meet the next booking.
+            self.batch_moves /= 2;
+            self.queue.extend(self.proposed.drain(..));
+        }
+        let mut state = state.clone();
+        // Holds expire first, so that their cost is not taken for a saving.
+        state.apply(state.revision() + 1, &entry(&state, Command::Tick));
+        loop {
+            let saved_fen = self.fill_batch(state.clone());
+            if !self.proposed.is_empty() {
+                return Some(self.improvement(self.proposed.concat(), saved_fen));
+            }
+            if self.conflicting.is_empty() || self.rebases == REBASES_MAX {
+                return None;
+            }
+            self.rebases += 1;
+            let problem = Problem::of(&state.as_of(state.now() + ready_in_s))?;
+            self.queue = problem.rebase(&std::mem::take(&mut self.conflicting)).into();
+        }
+    }
+
+    /// Records that the last proposal, which had these figures, was committed.
+    pub fn committed(&mut self, figures: PlanFigures) {
+        self.proposed.clear();
+        self.cost_fen = figures.cost_fen;
+    }
+
+    /// An entry that publishes cost and bound, and moves nothing.
+    pub fn figures_only(&self) -> Improvement {
+        self.improvement(Vec::new(), 0)
+    }
+
+    /// Moves groups from the queue into the proposal, and returns their saving, fen.
+    fn fill_batch(&mut self, mut state: State) -> i64 {
+        let (mut moves, mut total_fen) = (0, 0);
+        while let Some(group) = self.queue.pop_front() {
+            if moves > 0 && moves + group.len() > self.batch_moves {
+                self.queue.push_front(group);
+                break;
+            }
+            if group.len() > MOVES_PER_ENTRY {
+                continue;
+            }
+            match try_group(&state, &group) {
+                Ok((after, saved_fen)) if saved_fen >= SAVING_MIN_FEN => {
+                    (state, moves, total_fen) = (after, moves + group.len(), total_fen + saved_fen);
+                    self.proposed.push(group);
+                }
+                Ok((_, saved_fen)) => {
+                    tracing::debug!(moves = group.len(), saved_fen, "a group saves too little")
+                }
+                Err(refusal) => {
+                    metrics::counter!("millpool_plan_conflicts_total").increment(1);
+                    tracing::debug!(moves = group.len(), %refusal, "a group conflicts with the live plan");
+                    self.conflicting.extend(group);
+                }
+            }
+        }
+        total_fen
+    }
+
+    /// The figures always describe the problem that was searched, so no conflict invalidates the bound. The cost counts committed
+    /// savings only, and never falls below that of the solver's checked plan: savings beyond it may come from newer bookings.
+    fn improvement(&self, moves: Vec<Move>, saved_fen: i64) -> Improvement {
+        let cost_fen = (self.cost_fen - saved_fen).max(self.found.cost_fen);
+        let figures = PlanFigures { cost_before_fen: self.cost_fen, cost_fen, ..self.found };
+        Improvement { moves, figures, plan_revision: self.plan_revision }
+    }
+}
+
+/// The state after a group of moves, and their saving in fen.
+fn try_group(state: &State, moves: &[Move]) -> Result<(State, i64), Refusal> {
+    must_leave_alone(state, &state.silences().iter().map(|(plant, _)| plant.clone()).collect(), moves)?;
+    let command = Command::CommitPlan {
+        kind: PlanKind::Optimisation,
+        base_revision: state.revision(),
+        moves: moves.to_vec(),
+        figures: PlanFigures::default(),
+    };
+    let mut after = state.clone();
+    let outcome = after.attempt(state.revision() + 1, &entry(state, command))?;
+    let saved_fen = after.saved_fen(state, &outcome.changes);
+    Ok((after, saved_fen))
+}
+
+fn entry(state: &State, command: Command) -> Entry {
+    Entry { at: state.now(), caller: crate::operator(), request: None, command }
+}

@@ -1,0 +1,70 @@
+//! Rebasing: carrying an improved plan over to an instance that changed while the plan was searched.
+
+use crate::greedy;
+use crate::place::Placer;
+use crate::solve::chains_of;
+use crate::state::State;
+use crate::{Assignment, Fixed, Instance, Plan, Tick};
+
+/// Most passes of reinserting and restoring.
+const PASSES_MAX: usize = 48;
+
+/// A feasible plan that is close to `target`, or None if none was found. `current` must be feasible and `target` need not be.
+///
+/// Jobs that conflict in `target` are reinserted where they cost least. A promised job that fits nowhere returns to its place in
+/// `current`, and the jobs that it displaces there are reinserted in the next pass. If it fails again, its changeover is the likely
+/// cause, so each further failure restores one more of its predecessors on each machine.
+pub fn rebase(instance: &Instance, current: &Plan, target: &Plan) -> Option<Plan> {
+    let homes = chains_of(instance, current);
+    let mut sequence = current.assignments.clone();
+    sequence.sort_unstable_by_key(|a| (a.machine, a.start));
+    let order = greedy::insertion_order(instance);
+    let promised = &order[..greedy::must_keep(instance, &order)];
+    let mut failures = vec![0; instance.jobs.len()];
+    let mut chains = chains_of(instance, target);
+    let mut placer = Placer::default();
+    for _ in 0..PASSES_MAX {
+        let mut state = State::load(instance, chains);
+        greedy::insert_all(&mut state, &mut placer, &order, &|| false);
+        let plan = state.plan();
+        if promised.iter().all(|&job| state.keeps(job)) {
+            return Some(plan);
+        }
+        promised.iter().filter(|&&job| !state.keeps(job)).for_each(|&job| failures[job] += 1);
+        chains = restore(instance, &plan, &sequence, &homes, &failures);
+    }
+    None
+}
+
+/// The chains of `plan`, with every job that has failed back at home and the jobs in their way removed. `sequence` holds the home
+/// assignments, sorted by machine and start.
+fn restore(
+    instance: &Instance,
+    plan: &Plan,
+    sequence: &[Assignment],
+    homes: &[Option<Vec<Fixed>>],
+    failures: &[usize],
+) -> Vec<Option<Vec<Fixed>>> {
+    let mut is_restored = vec![false; instance.jobs.len()];
+    let mut reserved: Vec<Vec<(Tick, Tick)>> = vec![Vec::new(); instance.shop.machines.len()];
+    for line in sequence.chunk_by(|a, b| a.machine == b.machine) {
+        for (at, a) in line.iter().enumerate().filter(|(_, a)| failures[a.job] > 0) {
+            let first = (at + 1).checked_sub(failures[a.job]);
+            line[first.unwrap_or(0)..=at].iter().for_each(|before| is_restored[before.job] = true);
+            reserved[a.machine].push((first.map_or(0, |first| line[first].start), a.end));
+        }
+    }
+    for a in sequence.iter().filter(|a| is_restored[a.job]) {
+        reserved[a.machine].push((a.start, a.end));
+    }
+    let mut chains = chains_of(instance, plan);
+    for a in &plan.assignments {
+        if reserved[a.machine].iter().any(|&(start, end)| a.start < end && start < a.end) {
+            chains[a.job] = None;
+        }
+    }
+    for job in (0..chains.len()).filter(|&job| is_restored[job]) {
+        chains[job].clone_from(&homes[job]);
+    }
+    chains
+}
