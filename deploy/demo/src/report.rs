@@ -105,12 +105,12 @@ fn kept(report: &Report) -> Vec<(&'static str, String)> {
 
 fn pool(report: &Report) -> Vec<(&'static str, String)> {
     let hours = report.alliance.shifts;
-    let (lent_s, booked_s) = lent_and_booked(&report.evidence);
+    let (lent_s, booked_s) = lent_and_booked(&report.evidence, report.alliance.span());
     vec![
         (
-            "allocation efficiency",
+            "booked utilisation",
             format!(
-                "{} before (own work), {} after, of {} staffed hours in two weeks",
+                "{} own work, {} with booked (not completed) work, of {} staffed hours in two weeks",
                 share(hours.own_s, hours.shift_s),
                 share(hours.own_s + booked_s, hours.shift_s),
                 hours.shift_s / 3600
@@ -123,18 +123,19 @@ fn pool(report: &Report) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Machine time lent, and thereof taken by bookings, seconds.
-fn lent_and_booked(evidence: &Evidence) -> (i64, i64) {
+/// Machine time lent, and the booked part of it, within `span`, seconds. Standing offers and late work reach beyond it.
+fn lent_and_booked(evidence: &Evidence, span: Window) -> (i64, i64) {
     let open: BTreeMap<&str, &[Window]> =
         evidence.plan.rows.iter().map(|row| (row.machine_id.as_str(), row.open.as_slice())).collect();
-    let lent_s = open.values().copied().flatten().map(|window| window.end_s - window.start_s).sum();
     let counts = |booking: &&Booking| {
         matches!(booking.status(), BookingStatus::Held | BookingStatus::Confirmed | BookingStatus::Completed)
     };
     let places = evidence.bookings.iter().filter(counts).flat_map(|booking| &booking.assignments);
     let inside = |start_s: i64, end_s: i64, windows: &[Window]| -> i64 {
+        let (start_s, end_s) = (start_s.max(span.start_s), end_s.min(span.end_s));
         windows.iter().map(|w| (end_s.min(w.end_s) - start_s.max(w.start_s)).max(0)).sum()
     };
+    let lent_s = open.values().map(|windows| inside(span.start_s, span.end_s, windows)).sum();
     let booked_s = places
         .map(|place| {
             inside(
