@@ -22,6 +22,8 @@ Examples:
   millpool-load --beside solver --machines 300   bookings with the solver always running, and without it
   millpool-load --overload 10 --solver off       ten times the peak throughput
   millpool-load --agents 300 --scale 10000       300 plant agents, with a day compressed to nine seconds
+  millpool-load --live 1 --seconds 100           the live plan at one order per second, against an offline search
+  millpool-load --replay 8 --chart replay.svg    eight simulated weeks over a range of demand
 
 Latency is measured at the client and includes retries. Without --rate, each client sends its next request as soon \
 as it gets a response. With --rate, latency counts from when a request was due, so a stall affects every request \
@@ -100,6 +102,27 @@ pub(crate) struct Args {
     /// With --agents: run the alliance's clock this many times faster than real time
     #[arg(long, value_name = "FACTOR", default_value_t = 1, requires = "agents", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=100_000))]
     pub(crate) scale: i64,
+    /// Book this many orders per second, then compare the live plan with an offline search that starts from it
+    #[arg(long, value_name = "RATE", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=1000))]
+    pub(crate) live: Option<u32>,
+    /// With --live: orders to book before the steady arrivals
+    #[arg(long, value_name = "N", default_value_t = 400, requires = "live", help_heading = RUNS, value_parser = count(0..=100_000))]
+    pub(crate) backlog: usize,
+    /// With --live: time limit of the offline search
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, requires = "live", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    pub(crate) offline_seconds: u64,
+    /// Simulate this many weeks of orders and breakdowns, first come, first served and with Millpool
+    #[arg(long, value_name = "WEEKS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=10))]
+    pub(crate) replay: Option<i64>,
+    /// With --replay: ordered work as percentages of the staffed hours; each is one simulation
+    #[arg(long, value_name = "PERCENT,...", value_delimiter = ',', default_value = "20,30,40,50,60", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=200))]
+    pub(crate) demand: Vec<u32>,
+    /// With --replay: search iterations per round; there is a round every four simulated hours
+    #[arg(long, value_name = "ITERATIONS", default_value_t = 2000, requires = "replay", help_heading = RUNS)]
+    pub(crate) effort: u64,
+    /// With --replay: write a chart to this file as SVG
+    #[arg(long, value_name = "FILE", requires = "replay", help_heading = RUNS)]
+    pub(crate) chart: Option<PathBuf>,
 }
 
 fn count(within: impl RangeBounds<u64>) -> RangedU64ValueParser<usize> {

@@ -8,6 +8,7 @@
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
 //! - [`rush`]: orders that move other work. [`ledger`]: statements and month end after a year.
+//! - [`live`]: the live plan against an offline search. [`replay`]: simulated weeks, without a cluster.
 //! - [`report`]: the table and the JSON. [`labels`]: printed wording. [`targets`]: performance targets.
 
 mod agents;
@@ -22,8 +23,10 @@ mod floor;
 mod kills;
 mod labels;
 mod ledger;
+mod live;
 mod overload;
 mod pace;
+mod replay;
 mod report;
 mod rush;
 mod sample;
@@ -74,8 +77,15 @@ async fn run(args: Args) -> anyhow::Result<bool> {
         "--overload needs --solver off or --solver always: an intermittent solver would skew the peak or \
          the overload measurement at random"
     );
+    if let Some(weeks) = args.replay {
+        detached(move || write_json(&args, &replay::run(&args, weeks)?)).await??;
+        return Ok(true);
+    }
     let mut results = Results::new(&args);
-    if args.beside == Some(Beside::Solver) {
+    if let Some(rate) = args.live {
+        live::run(&args, rate, &mut results).await?;
+        tell(&args, &results)?;
+    } else if args.beside == Some(Beside::Solver) {
         beside::solver(&args, &mut results).await?;
         tell(&args, &results)?;
     } else {
@@ -115,8 +125,23 @@ async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyho
     }
 }
 
+/// Runs solver work on a thread that Ctrl-C does not wait for.
+async fn detached<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> anyhow::Result<T> {
+    let (sender, receiver) = tokio::sync::oneshot::channel();
+    std::thread::spawn(move || {
+        let result = work();
+        millpool_solver::await_stragglers();
+        drop(sender.send(result));
+    });
+    receiver.await.context("the solver panicked")
+}
+
 fn tell(args: &Args, results: &Results) -> anyhow::Result<()> {
     println!("{}", report::table(results));
+    write_json(args, results)
+}
+
+fn write_json(args: &Args, results: &impl serde::Serialize) -> anyhow::Result<()> {
     let Some(file) = &args.json else { return Ok(()) };
     let text = serde_json::to_string_pretty(results).context("writing JSON")?;
     std::fs::write(file, text).with_context(|| format!("writing {}", file.display()))

@@ -51,7 +51,11 @@ impl Stage {
         let start_s = (wall_ms() / 1000).div_euclid(60) * 60;
         let blueprint =
             Blueprint { seed: args.seed, machines: args.machines, start_s, days: DAYS, own_permille: 0 };
-        let alliance = Alliance::new(blueprint);
+        Self::with(args, Alliance::new(blueprint), clock).await
+    }
+
+    /// The same with a given alliance and clock.
+    pub(crate) async fn with(args: &Args, alliance: Alliance, clock: AllianceClock) -> anyhow::Result<Self> {
         let mut stage = Self {
             alliance,
             clock,

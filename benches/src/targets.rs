@@ -136,6 +136,12 @@ pub(crate) const RUSH: Target = Target {
     limit: Most(500.0),
     unit: "ms",
 };
+pub(crate) const LIVE_COST: Target = Target {
+    label: "live plan cost above the offline search's",
+    json_name: "live plan cost above the offline search's",
+    limit: Most(3.0),
+    unit: "%",
+};
 pub(crate) const LISTS: Target = Target {
     label: "p99 latency from a machine failure to the dispatch lists",
     json_name: "from a failure to the plants' lists, in 99 of 100",

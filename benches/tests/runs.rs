@@ -40,3 +40,34 @@ fn a_machine_fails() {
 fn a_leader_is_killed() {
     tells("--kills 1", "1 leaders killed");
 }
+
+/// The export of this many orders takes several messages.
+#[test]
+fn the_live_problem_is_exported_and_solved_offline() {
+    tells("--live 5 --backlog 250 --offline-seconds 1", "live plan cost above the offline search's");
+}
+
+#[test]
+fn a_replay_repeats_and_stays_within_its_bounds() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let (json, chart) = (folder.join("replay.json"), folder.join("replay.svg"));
+    let [first, second] = [(); 2].map(|()| {
+        let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
+        load.args("--replay 1 --machines 23 --demand 25 --effort 100".split(' '));
+        let ended = load.arg("--json").arg(&json).arg("--chart").arg(&chart).output().unwrap();
+        assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+        serde_json::from_slice::<serde_json::Value>(&std::fs::read(&json).unwrap()).unwrap()
+    });
+    assert_eq!(first, second);
+    let level = &first[0];
+    let of = |series: &str, measure: &str| level[series][measure].as_f64().unwrap();
+    assert!(level["breakdowns"].as_u64() > Some(0), "{level}");
+    for policy in ["first_come", "millpool"] {
+        assert!(of(policy, "utilisation") > level["own_work"].as_f64().unwrap() + 5.0, "{level}");
+        assert!(of(policy, "utilisation") <= of("bound", "utilisation"), "{level}");
+        assert!(of(policy, "accepted") <= of("bound", "accepted"), "{level}");
+        assert!(of(policy, "promises_kept") > 80.0, "{level}");
+    }
+    assert!(0.0 < of("bound", "cost") && of("bound", "cost") <= of("millpool", "cost"), "{level}");
+    assert!(std::fs::read_to_string(chart).unwrap().contains("Simulation: 1-week replay"));
+}

@@ -1,0 +1,128 @@
+//! Replay: weeks of orders and breakdowns in simulated time, through the planner's searches and the state machine.
+//!
+//! There is no cluster and no wall clock, so a seed and an effort always give the same result. The solver's integer
+//! program runs against the clock, and so takes no part.
+//!
+//! - [`scenario`]: the alliance, its orders and its breakdowns. [`floor`]: machines that follow the plan.
+//! - [`simulation`]: one policy on one scenario. [`bound`]: what no policy can beat.
+//! - [`summary`]: the table. [`chart`]: the SVG.
+
+mod bound;
+mod chart;
+mod floor;
+mod scenario;
+mod simulation;
+mod summary;
+
+use crate::args::Args;
+use anyhow::{Context as _, anyhow};
+use scenario::Scenario;
+use serde::Serialize;
+use simulation::Policy;
+use std::sync::{Mutex, PoisonError};
+use std::time::Instant;
+
+/// The utilisation that the modelled alliance reports, percent.
+const REPORTED_UTILISATION: f64 = 78.0;
+/// The names of a level's series.
+const SERIES: [&str; 3] = ["First come, first served", "Millpool", "Bound"];
+
+/// The results of one series at one demand. Work is counted in standard hours, which is setup and run time at nominal speed, so
+/// that neither changeovers nor slow machines raise the utilisation.
+#[derive(Clone, Copy, Debug, Serialize)]
+struct Measures {
+    /// Own work plus the operations completed within the period, percent of staffed hours.
+    utilisation: f64,
+    /// The same in machine hours, changeovers included. The bound has none.
+    busy: Option<f64>,
+    /// Percent of all orders.
+    accepted: f64,
+    /// Percent of the accepted orders. The bound has none.
+    promises_kept: Option<f64>,
+    /// Processing, changeovers, transport and tardiness of the completed orders, CNY per standard hour.
+    cost: f64,
+}
+
+/// The results at one demand.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Level {
+    /// Ordered work, percent of staffed hours.
+    demand: u32,
+    orders: usize,
+    breakdowns: usize,
+    /// Percent of staffed hours.
+    own_work: f64,
+    first_come: Measures,
+    millpool: Measures,
+    bound: Measures,
+}
+
+impl Level {
+    /// In the order of [`SERIES`].
+    fn series(&self) -> [Measures; 3] {
+        [self.first_come, self.millpool, self.bound]
+    }
+}
+
+/// Simulates every demand, prints the table, and writes the chart if one is asked for.
+pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
+    let levels = all_levels(args, weeks)?;
+    let title = format!(
+        "Simulation: {weeks}-week replay of 23 members with {} machines and {:.0} % own work",
+        args.machines, levels[0].own_work
+    );
+    println!("{title}\n{}", summary::table(&levels));
+    if let Some(file) = &args.chart {
+        std::fs::write(file, chart::svg(&title, &levels))
+            .with_context(|| format!("--chart {}", file.display()))?;
+    }
+    Ok(levels)
+}
+
+/// One level per core at a time. The highest demand takes longest, so it starts first.
+fn all_levels(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
+    let demands = Mutex::new(std::collections::BTreeSet::from_iter(&args.demand));
+    let next = || demands.lock().unwrap_or_else(PoisonError::into_inner).pop_last();
+    let work = || {
+        std::iter::from_fn(next).map(|demand| level(args, weeks, *demand)).collect::<anyhow::Result<Vec<_>>>()
+    };
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    std::thread::scope(|scope| {
+        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        let mut levels = Vec::new();
+        for worker in workers {
+            levels.extend(worker.join().map_err(|_| anyhow!("a simulation panicked"))??);
+        }
+        levels.sort_by_key(|level| level.demand);
+        Ok(levels)
+    })
+}
+
+fn level(args: &Args, weeks: i64, demand: u32) -> anyhow::Result<Level> {
+    let began = Instant::now();
+    let done = |series: &str| eprintln!("demand {demand} %, {:.0?}: {series}", began.elapsed());
+    let scenario = Scenario::new(args.seed, args.machines, weeks, demand)?;
+    let (first_come, _) = simulation::run(&scenario, Policy::FirstCome)?;
+    done(SERIES[0]);
+    let (millpool, end) = simulation::run(&scenario, Policy::Millpool { iterations: args.effort })?;
+    done(SERIES[1]);
+    let bound = bound::of(&scenario, &end)?;
+    done(SERIES[2]);
+    Ok(Level {
+        demand,
+        orders: scenario.orders.len(),
+        breakdowns: scenario.breakdowns.len(),
+        own_work: scenario.utilisation(0),
+        first_come,
+        millpool,
+        bound,
+    })
+}
+
+fn percent(part: i64, whole: i64) -> f64 {
+    100.0 * part as f64 / whole.max(1) as f64
+}
+
+fn cny_per_hour(fen: i64, seconds: i64) -> f64 {
+    (fen as f64 / 100.0) / (seconds.max(1) as f64 / 3600.0)
+}

@@ -1,0 +1,149 @@
+//! The replay's input: the demo's alliance, with random arrivals of its orders and random breakdowns.
+
+use super::percent;
+use millpool_alliance::offer::Offer;
+use millpool_alliance::window::floor_tick;
+use millpool_alliance::{Command, Entry, Format, MachineId, Order, Refusal, State, Window, Windows};
+use millpool_demo::alliance::{Alliance, Blueprint, DAY_S, TIME_ZONE, wishes};
+use millpool_scheduler_store::operator;
+use millpool_scheduler_store::wire::{booking, registry};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+/// A Monday, 06:00 in the alliance's time zone.
+const START_S: i64 = 1_764_540_000;
+/// Machines are lent for this long after the last arrival, so that every accepted order can finish.
+const DRAIN_DAYS: i64 = 21;
+/// A buyer accepts a promise up to this long after the due date, seconds.
+const PATIENCE_S: i64 = 3 * DAY_S;
+/// Mean time between a machine's breakdowns, seconds.
+const BETWEEN_BREAKDOWNS_S: i64 = 21 * DAY_S;
+/// Length of a breakdown, hours.
+const BREAKDOWN_HOURS: RangeInclusive<i64> = 2..=12;
+
+/// What every policy faces at one demand.
+pub(super) struct Scenario {
+    /// The alliance before the first order.
+    pub(super) empty: State,
+    /// When orders arrive and utilisation is measured.
+    pub(super) period: Window,
+    /// Orders with their arrival times.
+    pub(super) orders: Vec<(i64, Arc<Order>)>,
+    pub(super) breakdowns: Vec<(MachineId, Window)>,
+    staffed_s: i64,
+    own_s: i64,
+}
+
+impl Scenario {
+    /// Orders come to `demand` percent of the staffed hours. A higher demand adds orders and changes nothing else.
+    pub(super) fn new(seed: u64, machines: usize, weeks: i64, demand: u32) -> Result<Scenario, Refusal> {
+        let alliance = Alliance::new(Blueprint {
+            machines,
+            days: 7 * weeks + DRAIN_DAYS,
+            ..Blueprint::demo(seed, START_S)
+        });
+        let mut scenario = Scenario {
+            empty: State::default(),
+            period: Window::new(START_S, START_S + 7 * weeks * DAY_S),
+            orders: Vec::new(),
+            breakdowns: Vec::new(),
+            staffed_s: 0,
+            own_s: 0,
+        };
+        let mut random = StdRng::seed_from_u64(!seed);
+        scenario.register(&alliance)?;
+        scenario.draw_breakdowns(&mut random);
+        scenario.draw_orders(&mut random, &alliance, demand)?;
+        Ok(scenario)
+    }
+
+    /// Own work plus `work_s`, as a percentage of the staffed hours.
+    pub(super) fn utilisation(&self, work_s: i64) -> f64 {
+        percent(self.own_s + work_s, self.staffed_s)
+    }
+
+    /// When the last machine closes.
+    pub(super) fn end_s(&self) -> i64 {
+        self.period.end + DRAIN_DAYS * DAY_S
+    }
+
+    fn register(&mut self, alliance: &Alliance) -> Result<(), Refusal> {
+        let Alliance { members, plants, machines, offers, .. } = alliance.clone();
+        let mut put = |command| apply(&mut self.empty, START_S, command);
+        put(Command::RaiseFormat { to: Format::NEWEST })?;
+        for member in members {
+            put(Command::PutMember { member: registry::read_member(member)?, expected_revision: 0 })?;
+        }
+        for plant in plants {
+            put(Command::PutPlant { plant: registry::read_plant(plant)?, expected_revision: 0 })?;
+        }
+        for machine in machines {
+            put(Command::PutMachine { machine: registry::read_machine(machine)?, expected_revision: 0 })?;
+        }
+        for offer in offers {
+            let mut lent = registry::read_offer(offer)?;
+            let mut staffed = Offer { except: Vec::new(), ..lent.clone() };
+            lent.expand(TIME_ZONE)?;
+            staffed.expand(TIME_ZONE)?;
+            let staffed_s = open_s(&staffed.open, self.period);
+            self.staffed_s += staffed_s;
+            self.own_s += staffed_s - open_s(&lent.open, self.period);
+            put(Command::CreateOffer(lent))?;
+        }
+        Ok(())
+    }
+
+    fn draw_breakdowns(&mut self, random: &mut StdRng) {
+        for station in self.empty.stations().values() {
+            let mut up = self.period.start;
+            loop {
+                let exponential = -(1.0 - random.random::<f64>()).ln();
+                let down = floor_tick(up + (exponential * BETWEEN_BREAKDOWNS_S as f64) as i64);
+                if down >= self.period.end {
+                    break;
+                }
+                up = down + 3600 * random.random_range(BREAKDOWN_HOURS);
+                self.breakdowns.push((station.id().clone(), Window::new(down, up)));
+            }
+        }
+    }
+
+    fn draw_orders(&mut self, random: &mut StdRng, alliance: &Alliance, demand: u32) -> Result<(), Refusal> {
+        let mut left_s = self.staffed_s * i64::from(demand) / 100;
+        // One wish per hour is more than enough: the average order takes about five.
+        for wish in wishes(alliance, 1 + left_s as usize / 3600) {
+            let at = floor_tick(random.random_range(self.period.start..self.period.end));
+            // With a start of 0, the order is released on arrival.
+            let mut order = booking::read_order(wish.order(0, at))?;
+            order.deadline.get_or_insert(order.due + PATIENCE_S);
+            left_s -= order_standard_s(&order);
+            self.orders.push((at, Arc::new(order)));
+            if left_s <= 0 {
+                break;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Applies a command as the next log entry.
+pub(super) fn apply(state: &mut State, at: i64, command: Command) -> Result<(), Refusal> {
+    state.attempt(state.revision() + 1, &Entry { at, caller: operator(), request: None, command }).map(drop)
+}
+
+/// Setup and run time of an operation at nominal speed, seconds.
+pub(super) fn standard_s(order: &Order, operation: usize) -> i64 {
+    let operation = &order.route[operation];
+    operation.setup_s + operation.run_s_per_lot + operation.piece_ms() * order.quantity / 1000
+}
+
+/// The same for a whole order.
+pub(super) fn order_standard_s(order: &Order) -> i64 {
+    (0..order.route.len()).map(|operation| standard_s(order, operation)).sum()
+}
+
+/// Open time within `period`, seconds.
+pub(super) fn open_s(open: &Windows, period: Window) -> i64 {
+    open.between(period.start, period.end).map(|window| window.length()).sum()
+}
