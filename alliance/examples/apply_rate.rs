@@ -1,6 +1,6 @@
 //! How many bookings a second one core applies with a full plan, and how much memory the state takes.
 //!
-//! `cargo run --release -p millpool-alliance --example apply_rate`
+//! `cargo run --release -p millpool-alliance --example apply_rate [FORMAT]`; format 15 has no ledger.
 
 #[path = "../tests/scenes/mod.rs"]
 mod scenes;
@@ -55,6 +55,10 @@ fn churn(state: &mut State, count: i64) -> i64 {
 fn main() {
     let ids: Vec<String> = (0..MACHINES).map(|n| format!("m{n}")).collect();
     let mut state = State::default();
+    let format = |number: String| number.parse().ok().and_then(Format::of).expect("a storage format");
+    let to = std::env::args().nth(1).map_or(Format::NEWEST, format);
+    apply(&mut state, operator(), Command::RaiseFormat { to });
+    apply(&mut state, operator(), Command::Billing(Box::new(ledger::Billing::SetKey(ledger::Key([1; 32])))));
     apply(&mut state, operator(), Command::PutPolicy { policy: policy(), expected_revision: 0 });
     apply(&mut state, operator(), Command::PutMember { member: member("ya"), expected_revision: 0 });
     apply(&mut state, operator(), Command::PutPlant { plant: plant("ya-1", "ya"), expected_revision: 0 });

@@ -8,7 +8,9 @@ mod scenes;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
-use scenes::harness::{KINDS, Kind, Step, UsageTotals, quiet_panics, run, sequence};
+use scenes::harness::{
+    KINDS, Kind, Step, UsageTotals, billing_sequence, quiet_panics, run, run_audited, sequence,
+};
 
 fn cases() -> u32 {
     std::env::var("MILLPOOL_PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(3000)
@@ -61,4 +63,13 @@ fn sequences_reach_every_kind_of_entry() {
         println!("{kind:?}: {done} done, {refused} refused");
         assert!(done >= 5, "{kind:?} was accepted {done} times only: {total:?}");
     }
+}
+
+#[test]
+fn the_ledger_holds_through_every_kind_of_posting() {
+    let mut kinds = std::collections::BTreeSet::new();
+    for seed in 0..(cases() / 6).max(500) {
+        kinds.extend(run_audited(seed, &billing_sequence(seed)).unwrap_or_else(|story| panic!("{story}")).1);
+    }
+    assert_eq!(kinds.len(), 9, "{kinds:?}");
 }

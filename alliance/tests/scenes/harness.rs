@@ -122,7 +122,7 @@ pub const KINDS: [(u32, Kind); 45] = [
     (1, Kind::SetKey),
     (1, Kind::CloseMonth),
     (2, Kind::Pay),
-    (1, Kind::ReversePayment),
+    (3, Kind::ReversePayment),
     (3, Kind::Correct),
     (4, Kind::Dispute),
     (4, Kind::Resolve),
@@ -141,6 +141,42 @@ pub fn sequence() -> impl Strategy<Value = Vec<Step>> {
     let kind = Union::new_weighted(KINDS.iter().map(|(weight, kind)| (*weight, Just(*kind))).collect());
     let step = (kind, any::<u32>().no_shrink()).prop_map(|(kind, dice)| Step { kind, dice });
     prop::collection::vec(step, 1..60)
+}
+
+/// A longer sequence, in which most bookings come to a charge.
+pub fn billing_sequence(seed: u32) -> Vec<Step> {
+    use Kind::*;
+    let often = [BookWell, BookWell, BookWell, BookWell, Start, Finish, Finish, Repair];
+    let seldom = [
+        Cancel,
+        Cancel,
+        Confirm,
+        Scrap,
+        Scrap,
+        Down,
+        Up,
+        State,
+        MoveWell,
+        PutMachine,
+        Correct,
+        Correct,
+        Dispute,
+        Dispute,
+        Resolve,
+        Resolve,
+        Pay,
+        ReversePayment,
+        CloseMonth,
+        RaiseFormat,
+        BillEarlier,
+        Repeat,
+    ];
+    let mut dice = Dice::new(seed);
+    let step = |_| Step {
+        kind: if dice.one_in(2) { dice.of(&often) } else { dice.of(&seldom) },
+        dice: dice.next() as u32,
+    };
+    (0..150).map(step).collect()
 }
 
 /// Dice that fall the same way for the same seed.
@@ -231,6 +267,11 @@ struct Run {
 
 /// Runs a sequence on the alliance that `world` stands for. An error tells the whole story.
 pub fn run(world: u32, steps: &[Step]) -> Result<UsageTotals, String> {
+    run_audited(world, steps).map(|(tally, _)| tally)
+}
+
+/// The same, with the kinds of ledger entries that were posted.
+pub fn run_audited(world: u32, steps: &[Step]) -> Result<(UsageTotals, BTreeSet<ledger::Kind>), String> {
     let mut run = Run {
         state: State::default(),
         twin: None,
@@ -249,7 +290,7 @@ pub fn run(world: u32, steps: &[Step]) -> Result<UsageTotals, String> {
     let outcome = catch_unwind(AssertUnwindSafe(|| run.all(world, steps)))
         .unwrap_or_else(|_| Err(PANIC.with_borrow_mut(std::mem::take)));
     outcome.map_err(|fault| format!("{fault}\n{}", run.trace.join("\n")))?;
-    Ok(run.tally)
+    Ok((run.tally, run.auditor.kinds))
 }
 
 impl Run {

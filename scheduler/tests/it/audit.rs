@@ -137,6 +137,6 @@ fn leaves_are_pinned_and_depend_on_the_secret() {
             segment::encode(&ledger::Segment { number: 0, key: ledger::Key([secret; 32]), records });
         u64::from_be_bytes(*content.first_chunk().unwrap())
     };
-    assert_eq!(root(1), 0);
+    assert_eq!(root(1), 4_025_070_669_703_464_055);
     assert_ne!(root(1), root(2));
 }

@@ -49,9 +49,10 @@ async fn a_month_is_charged_closed_disputed_and_paid() {
         ["bo", "acme", "36000"]
     );
     let closed = read(&buyer, "GetStatement", month.clone()).await.ok()["statement"].clone();
+    // A manual report has the quoted energy: an hour at 10 kW, and half an hour of setup at 1 kW.
     assert_eq!(
         [&closed["totalFen"], &closed["energyWh"], &closed["bookings"][0]["carbonG"]],
-        ["36000", "10000", "5227"]
+        ["36000", "10500", "5489"]
     );
 
     let dispute = json!({ "entryId": line["entryId"], "reason": "工时过长" });

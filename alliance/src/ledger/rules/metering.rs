@@ -141,7 +141,9 @@ impl State {
             return Some(Usage { source: Source::Planned, setup_s: planned_setup_s, run_s, excluded_s: 0 });
         }
         let still_down_s = if work.down_since == 0 { 0 } else { (finished_at - work.down_since).max(0) };
-        let lost_s = seen.down_s.max(work.down_s + still_down_s) + seen.away_s;
+        // A person often reports because the agent is away, and its last state is then stale.
+        let seen_down_s = if source == Source::Manual { 0 } else { seen.down_s };
+        let lost_s = seen_down_s.max(work.down_s + still_down_s) + seen.away_s;
         // A report that is shorter than the elapsed time has left pauses out already.
         let worked_s = (span.length().max(reported_s) - lost_s).clamp(0, reported_s.min(MEASURED_MAX_S));
         let setup_s = worked_s.min(if seen.setup_s > 0 { seen.setup_s } else { planned_setup_s });

@@ -82,6 +82,7 @@ fn manual_reports_are_marked_and_a_closed_night_is_not_charged() {
     {
         let mut alliance = Alliance::mills(&[]);
         alliance.lend(machine("m1", "ya-1", Mill), &[(EIGHT, NINE), (EIGHT + DAY, TEN + DAY)]);
+        alliance.happens("m1", Happening::State(MachineState::Off));
         let id = alliance.book(
             order(vec![crate::Operation { splittable: true, ..operation(Mill, "a", 120) }]),
             &[("m1", EIGHT)],

@@ -1,10 +1,10 @@
 //! Random commercial rules and billing commands.
 
 use super::{Dice, Kind, Run};
-use millpool_alliance::PrincipalId;
 use millpool_alliance::ledger::{
     Account, Billing, Body, CommercialRules, CommercialTerms, Correction, Key, NewPayment, Record, Resolution,
 };
+use millpool_alliance::{MemberId, PrincipalId};
 
 pub(super) fn rules(dice: &mut Dice) -> CommercialRules {
     let [fee_bp, vat_bp, cancellation_fee_bp, late_credit_bp_per_day, late_credit_max_bp] =
@@ -32,8 +32,15 @@ impl Run {
         let entries: Vec<_> = ledger.tail().values().filter_map(entry).collect();
         let (entry, number) =
             (dice.pick(&entries).cloned(), dice.of(&[0, 1, 777, 777, 5000, 900_000, -1, i64::MAX]));
-        let (account, reference, reason) =
-            (Account::Buyer(PrincipalId::trusted("bo")), "r1".to_owned(), "why".to_owned());
+        let (account, reference, reason) = (
+            if dice.one_in(4) {
+                Account::Buyer(PrincipalId::trusted("bo"))
+            } else {
+                Account::Member(MemberId::trusted("ya"))
+            },
+            "r1".to_owned(),
+            "why".to_owned(),
+        );
         Some(match kind {
             Kind::SetKey => Billing::SetKey(Key([7; 32])),
             Kind::CloseMonth => Billing::Close {

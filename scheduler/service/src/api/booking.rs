@@ -147,7 +147,9 @@ fn options(core: &Core, state: &State, revision: u64, order: &Order, quoted: &Qu
             .zip(&c.ends)
             .map(bookable_until)
             .fold(quoted.now + state.policy().quote_valid_s, i64::min),
-        commercial_terms: state.policy().commercial.terms.wire(),
+        // An older leader would drop them, and take a retried booking for another request.
+        commercial_terms: (state.format() >= millpool_alliance::Format::V16)
+            .then(|| state.policy().commercial.terms.wire()),
         flexible_promised_by_s: state.promise_by(order, &Terms::default(), c.completes_at),
     };
     v1::QuoteResponse {

@@ -52,8 +52,15 @@ pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
     notes.into_iter().map(|note| v1::Note { code: note.code.to_owned(), text: note.text }).collect()
 }
 
+fn has_commercial_rules(request: &[u8]) -> bool {
+    let policy = v1::PutPolicyRequest::decode(request).ok().and_then(|request| request.policy);
+    policy
+        .and_then(|policy| crate::wire::registry::read_policy(policy).ok())
+        .is_some_and(|policy| policy.commercial != Default::default())
+}
+
 impl Core {
-    /// Refuses to forward an order that the cluster's format cannot store: an older leader would ignore its new fields.
+    /// Refuses to forward an order or policy that the cluster's format cannot store: an older leader would ignore its new fields.
     pub(super) async fn refuse_newer_order(&self, rpc: &str, message: &impl Message) -> Result<(), Status> {
         if self.consensus.look(|view| view.state.0.format()) >= Format::V16 {
             return Ok(());
@@ -62,6 +69,13 @@ impl Core {
         let order = match rpc {
             path::Book => v1::BookRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
             path::Quote => v1::QuoteRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
+            path::PutPolicy if has_commercial_rules(&bytes) => {
+                self.linearize().await?;
+                return self
+                    .applied()
+                    .require_format(Format::V16, "policy.commercial")
+                    .map_err(|refusal| refused(&refusal));
+            }
             _ => return Ok(()),
         };
         // The leader refuses an overdue order itself, after it has looked for the request id.

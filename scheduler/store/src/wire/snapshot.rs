@@ -8,6 +8,7 @@ use super::{
 use millpool_alliance::command::{Disturbed, Reply};
 use millpool_alliance::family::Family;
 use millpool_alliance::idempotency::{Answer, AnswerKey};
+use millpool_alliance::ledger::LedgerImage;
 use millpool_alliance::line::{Down, Occupation, Phase, Station, Use};
 use millpool_alliance::pieces::Pieces;
 use millpool_alliance::state::{Agent, Image, Optimisation, Outbox};
@@ -44,7 +45,8 @@ pub fn encode(image: &Image) -> Vec<u8> {
         calendars: image.calendars.iter().map(|c| planning::calendar(c)).collect(),
         people: image.people.iter().map(|p| people::stored(p)).collect(),
         buyers: image.buyers.iter().map(|b| people::buyer(b)).collect(),
-        ledger: (image.ledger != Default::default()).then(|| image.ledger.wire()),
+        ledger: (image.ledger != Default::default())
+            .then(|| LedgerImage { bills: Vec::new(), ..image.ledger.clone() }.wire()),
         sessions_given: image.sessions_given,
         sessions: image.sessions.iter().map(|s| remote::session(s)).collect(),
         accounts: image.accounts.iter().map(|a| tally::account(a)).collect(),
@@ -64,6 +66,10 @@ pub fn encode(image: &Image) -> Vec<u8> {
     });
     append(&image.bookings, &mut bytes, |rows| pb::State {
         bookings: rows.iter().map(|b| stored(b)).collect(),
+        ..pb::State::default()
+    });
+    append(&image.ledger.bills, &mut bytes, |rows| pb::State {
+        ledger: Some(pb::LedgerImage { bills: rows.to_vec().wire(), ..Default::default() }),
         ..pb::State::default()
     });
     append(&image.answers, &mut bytes, |rows| pb::State {
