@@ -183,6 +183,11 @@ impl Dispatch {
         })
     }
 
+    /// The plant's data folder.
+    pub(crate) fn folder(&self) -> &Path {
+        self.path.parent().unwrap_or(Path::new("."))
+    }
+
     /// Why the stored list was not used at the start.
     pub fn fault(&self) -> Option<Fault> {
         self.fault.clone()
@@ -264,7 +269,8 @@ fn read(path: &Path) -> Result<Found, DispatchError> {
     Ok(if sum == Some(kept.checksum) { Found::Kept(kept) } else { damaged("its checksum does not match") })
 }
 
-fn replace(path: &Path, bytes: &[u8]) -> Result<(), DispatchError> {
+/// Replaces a file atomically and durably.
+pub(crate) fn replace(path: &Path, bytes: &[u8]) -> Result<(), DispatchError> {
     let temporary = path.with_extension("new");
     let mut file = File::create(&temporary).map_err(io("create", &temporary))?;
     file.write_all(bytes).map_err(io("write to", &temporary))?;

@@ -282,6 +282,14 @@ impl Health {
         report.faults.push(fault);
     }
 
+    /// Replaces or clears the plant's fault with this code. An unchanged fault is not logged again.
+    pub(crate) fn set_fault(&self, code: &str, fault: Option<Fault>) {
+        self.lock().faults.retain(|known| known.code != code || Some(known) == fault.as_ref());
+        if let Some(new) = fault.filter(|fault| !self.lock().faults.contains(fault)) {
+            self.add_fault(new);
+        }
+    }
+
     /// The plant's samples are like this now.
     pub fn set_samples(&self, samples: SamplesReport) {
         self.lock().samples = Some(samples);

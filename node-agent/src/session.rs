@@ -12,6 +12,7 @@
 
 mod faults;
 mod link;
+mod witness;
 
 use crate::clock::Clock;
 use crate::dispatch::{self, Dispatch};
@@ -254,7 +255,7 @@ impl Session {
     async fn attach(&self, target: &str, backoff: &mut Backoff) -> Ended {
         self.health.set_line(Line::Connecting { to: target.to_owned() });
         match self.greet(target).await {
-            Ok((link, welcome, reporter)) => {
+            Ok((link, welcome, channel, bearer)) => {
                 backoff.reset();
                 let since_ms = self.clock.now_ms();
                 tracing::info!(
@@ -270,7 +271,8 @@ impl Session {
                 let Err(ended) = tokio::select! {
                     biased;
                     ended = link.converse() => ended,
-                    never = reporter.run(self) => Ok(never),
+                    never = Reporter::new(channel.clone(), bearer.clone()).run(self) => Ok(never),
+                    never = witness::run(self, channel, bearer) => Ok(never),
                 };
                 self.supply.send_replace(None);
                 self.health.set_sessions(&[]);
@@ -281,7 +283,10 @@ impl Session {
     }
 
     /// Dials, says Hello, and waits for the Welcome.
-    async fn greet(&self, target: &str) -> Result<(Link<'_>, wire::Welcome, Reporter), Ended> {
+    async fn greet(
+        &self,
+        target: &str,
+    ) -> Result<(Link<'_>, wire::Welcome, Channel, Option<MetadataValue<Ascii>>), Ended> {
         let patience = self.options.timing.connect;
         let channel = tokio::time::timeout(patience, self.ground.connect(self.dial(target)?)).await;
         let channel = channel
@@ -296,9 +301,9 @@ impl Session {
         let mut request = Request::new(ReceiverStream::new(outgoing));
         let bearer = self.bearer()?;
         carry(&mut request, bearer.as_ref());
-        let reporter = Reporter::new(channel.clone(), bearer.clone());
-        let mut client = AgentServiceClient::new(channel).max_decoding_message_size(dispatch::BYTES_MAX);
-        let programs = Programs { client: client.clone(), bearer };
+        let mut client =
+            AgentServiceClient::new(channel.clone()).max_decoding_message_size(dispatch::BYTES_MAX);
+        let programs = Programs { client: client.clone(), bearer: bearer.clone() };
         let answered = tokio::time::timeout(patience, async {
             let mut incoming = client.attach(request).await.map_err(Box::new)?.into_inner();
             let first = incoming.message().await.map_err(Box::new)?;
@@ -315,7 +320,7 @@ impl Session {
         self.outbox.trim(welcome.applied_seq).await?;
         self.supply.send_replace(Some(Arc::new(programs)));
         let link = Link::new(self, sending, incoming, status, welcome.applied_seq, greeted);
-        Ok((link, welcome, reporter))
+        Ok((link, welcome, channel, bearer))
     }
 
     /// Whether both sides speak of the same outbox.

@@ -190,6 +190,7 @@ mod tests {
             What::OperationStarted(started) => format!("started {}", started.booking_id),
             What::OperationProgress(progress) => format!("progress {}", progress.pieces_good),
             What::OperationFinished(done) => {
+                assert!(done.by_hand);
                 format!(
                     "finished {} good, {} bad, {} s",
                     done.pieces_good, done.pieces_scrapped, done.measured_s

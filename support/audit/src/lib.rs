@@ -3,11 +3,13 @@
 //! The crate does no I/O. The caller stores the tree and provides it through [`Nodes`].
 
 mod checkpoint;
+mod history;
 #[cfg(test)]
 mod tests;
 mod tree;
 
 pub use checkpoint::{Checkpoint, Continuity, Fork, NOTE_BYTES_MAX, Signed, Signer};
+pub use history::{History, KEPT_MAX, Rejected};
 pub use tree::{
     Hash, MemoryTree, Nodes, append, hashes, leaf_hash, node_hash, position, prove_consistency,
     prove_inclusion, root, stored_count, verify_consistency, verify_inclusion,
@@ -22,6 +24,9 @@ pub enum Error {
     /// The input is not of the named kind.
     #[error("not a valid {0}")]
     Malformed(&'static str),
+    /// A later release wrote the checkpoint file.
+    #[error("the checkpoint file has an unknown version; use the release that wrote it")]
+    Version,
     /// A checkpoint was changed after it was signed.
     #[error("the checkpoint's signature does not match its text")]
     Signature,

@@ -92,3 +92,45 @@ fn every_changed_byte_of_a_note_is_refused() {
         assert!(Signed::open(&String::from_utf8_lossy(&changed)).is_err(), "byte {at}");
     }
 }
+
+fn update(
+    history: &mut History,
+    origin: &str,
+    records: &[u8],
+    backups: &[(&str, usize)],
+) -> Result<Continuity, Error> {
+    let fetch = |since| {
+        let proof = prove_consistency(since, records.len() as u64, &tree(records)).unwrap_or_default();
+        futures::future::ok::<_, ()>((signed(origin, records, backups).note(), proof))
+    };
+    futures::executor::block_on(history.update(fetch)).unwrap().map_err(|rejected| rejected.error)
+}
+
+#[test]
+fn a_restore_cannot_hide_a_change_before_its_backup() {
+    let mut history = History::default();
+    update(&mut history, "a", b"12", &[]).unwrap();
+    update(&mut history, "a", b"12345", &[]).unwrap();
+    let before = history.clone();
+    assert_eq!(update(&mut history, "b", b"x23y", &[("a", 3)]), Err(Error::Rewritten(2)));
+    assert_eq!(history, before);
+    assert_eq!(
+        update(&mut history, "b", b"123y", &[("a", 3)]),
+        Ok(Continuity::Forked { shared: 3, lost: 2 })
+    );
+    assert_eq!(update(&mut history, "b", b"123yz", &[("a", 3)]), Ok(Continuity::Extends));
+}
+
+#[test]
+fn the_file_is_bounded_and_versioned() {
+    let mut history = History::default();
+    for size in 1..KEPT_MAX + 10 {
+        update(&mut history, "a", &vec![0; size], &[]).unwrap();
+    }
+    let text = history.text();
+    assert_eq!(text.matches('—').count(), KEPT_MAX);
+    assert!(text.starts_with("a\n265\n") && text.contains(&signed("a", &[0], &[]).note()));
+    assert_eq!(History::parse(&text.replace('\n', " \r\n")), Ok(history));
+    assert_eq!(History::parse(&text.replace("checkpoints 1", "checkpoints 2")), Err(Error::Version));
+    assert_eq!(History::parse(""), Err(Error::Malformed("checkpoint file")));
+}

@@ -12,6 +12,7 @@
 //! `tests/corpus.rs` gives every target its seeds, its corpus and some thousands of changed copies, on every run of the
 //! tests. `make fuzz` searches on with libFuzzer.
 
+pub mod audit;
 pub mod console;
 pub mod files;
 pub mod machine;
@@ -42,7 +43,7 @@ pub struct Target {
 }
 
 /// All of them.
-pub const TARGETS: [Target; 26] = [
+pub const TARGETS: [Target; 27] = [
     Target { name: "entry", run: store::entry, seeds: store::entries },
     Target { name: "backup", run: store::backup, seeds: store::backups },
     Target { name: "state", run: store::state, seeds: store::states },
@@ -64,6 +65,7 @@ pub const TARGETS: [Target; 26] = [
     Target { name: "files", run: files::read, seeds: files::all },
     Target { name: "agent-config", run: plant::config, seeds: plant::configs },
     Target { name: "scheduler-config", run: people::config, seeds: people::configs },
+    Target { name: "checkpoints", run: audit::checkpoints, seeds: audit::files },
     Target { name: "written", run: people::written, seeds: people::words },
     Target { name: "message", run: people::message, seeds: people::messages },
     Target { name: "instance", run: people::instance, seeds: people::instances },

@@ -100,6 +100,7 @@ targets! {
     files "files"
     agent_config "agent-config"
     scheduler_config "scheduler-config"
+    checkpoints "checkpoints"
     written "written"
     message "message"
     instance "instance"

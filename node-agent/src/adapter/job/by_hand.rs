@@ -143,6 +143,7 @@ impl Follower {
             return Err(WordError::field("good", good, "at least 1; if no piece is good, use `scrap`"));
         }
         let mut finished = running.finished(at_ms);
+        finished.by_hand = true;
         (finished.pieces_good, finished.pieces_scrapped) = (good, done.scrapped);
         if let Some(energy_wh) = done.energy_wh {
             (finished.energy_wh, finished.energy_measured) = (energy_wh, true);
