@@ -73,6 +73,7 @@ pub fn router(core: Core, services: Routes, settings: Settings) -> Router {
         .route("/tables/orders", post(tables::import::orders))
         .route("/tables/templates/{file}", get(tables::export::template))
         .route("/tables/export/{file}", get(tables::export::list))
+        .route("/downloads/{file}", get(tables::billing::download))
         .route("/openapi.json", get(openapi::document))
         .route("/", get(assets::file))
         .route("/{*path}", get(assets::file).post(connect::call))

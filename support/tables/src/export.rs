@@ -13,11 +13,11 @@ fn time(seconds: i64, zone: &TimeZone) -> Value {
     at.map_or_else(blank, |at| Value::Time(at.to_zoned_datetime(zone.clone()).datetime()))
 }
 
-fn blank() -> Value {
+pub(crate) fn blank() -> Value {
     Value::Text(String::new())
 }
 
-fn ratio(number: impl TryInto<i64>, unit: u32) -> Value {
+pub(crate) fn ratio(number: impl TryInto<i64>, unit: u32) -> Value {
     number.try_into().map_or_else(|_| blank(), |number: i64| Value::Number(number as f64 / f64::from(unit)))
 }
 

@@ -7,9 +7,11 @@
 //! - [`machines`], [`calendar`] and [`orders`]: one reader for each kind of table.
 //! - [`booked`]: whether an order of a table is booked already.
 //! - [`export`], [`templates`] and [`write`](mod@write): tables for people to open.
+//! - [`billing`]: statements, the settlement list and the journal.
 //!
 //! **Invariant:** a reader returns either every row of a table or every problem in it, never a part of the rows.
 
+pub mod billing;
 pub mod booked;
 pub mod calendar;
 mod catalogue;

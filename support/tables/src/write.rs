@@ -79,6 +79,13 @@ pub(crate) fn looks_like_formula(text: &str) -> bool {
         || text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠'])
 }
 
+/// An xlsx file with one sheet per table. Numbers in a column whose unit is CNY are shown with two decimals.
+pub fn workbook(tables: &[Table]) -> Result<Vec<u8>, String> {
+    let mut book = Workbook::new();
+    let added = tables.iter().try_for_each(|table| table.add_to(&mut book));
+    added.and_then(|()| book.save_to_buffer()).map_err(|error| error.to_string())
+}
+
 impl Table {
     /// A table without rows. The name and each column are given as `English|Chinese`.
     pub fn new(name: &str, columns: &[&str], language: Language) -> Self {
@@ -93,7 +100,7 @@ impl Table {
     pub fn write(&self, format: Format) -> Result<Vec<u8>, String> {
         match format {
             Format::Csv => self.csv().map_err(|error| error.to_string()),
-            Format::Xlsx => self.xlsx().map_err(|error| error.to_string()),
+            Format::Xlsx => workbook(std::slice::from_ref(self)),
         }
     }
 
@@ -111,11 +118,16 @@ impl Table {
         Ok(writer.into_inner().map_err(|error| error.into_error())?)
     }
 
-    fn xlsx(&self) -> Result<Vec<u8>, XlsxError> {
-        let mut book = Workbook::new();
+    fn add_to(&self, book: &mut Workbook) -> Result<(), XlsxError> {
         let sheet = book.add_worksheet().set_name(&self.name)?.set_freeze_panes(1, 0)?;
         let (bold, text_style) = (Style::new().set_bold(), Style::new().set_num_format("@"));
         let time_style = Style::new().set_num_format("yyyy-mm-dd hh:mm");
+        let money_style = Style::new().set_num_format("#,##0.00");
+        let is_money = |column: u16| {
+            self.header
+                .get(usize::from(column))
+                .is_some_and(|title| title.ends_with("(CNY)") || title.ends_with("（元）"))
+        };
         for (column, title) in (0..).zip(&self.header) {
             sheet.write_string_with_format(0, column, title, &bold)?;
             let texts =
@@ -123,7 +135,8 @@ impl Table {
             let width = |text: String| text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum::<u32>();
             sheet.set_column_width(
                 column,
-                texts.chain([title.clone()]).map(width).max().unwrap_or(0).min(50) + 2,
+                texts.chain([title.clone()]).map(width).max().unwrap_or(0).min(50)
+                    + if is_money(column) { 6 } else { 2 },
             )?;
         }
         for (row, values) in (1..).zip(&self.rows) {
@@ -131,6 +144,9 @@ impl Table {
                 match value {
                     Value::Text(text) if text.is_empty() => continue,
                     Value::Text(text) => sheet.write_string_with_format(row, column, text, &text_style)?,
+                    Value::Number(number) if is_money(column) => {
+                        sheet.write_number_with_format(row, column, *number, &money_style)?
+                    }
                     Value::Number(number) => sheet.write_number(row, column, *number)?,
                     Value::Time(time) => {
                         let date = ExcelDateTime::from_ymd(
@@ -144,13 +160,13 @@ impl Table {
                 };
             }
         }
-        book.save_to_buffer()
+        Ok(())
     }
 }
 
 impl Language {
     /// One side of `English|Chinese`.
-    pub(crate) fn choose(self, both: &str) -> &str {
+    pub fn choose(self, both: &str) -> &str {
         both.split_once('|')
             .map_or(both, |(english, chinese)| if self == Self::English { english } else { chinese })
     }

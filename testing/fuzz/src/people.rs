@@ -29,6 +29,8 @@ pub fn written(input: &[u8]) {
     drop(written::size(text));
     drop(written::workpiece(text));
     drop(written::money_fen(text));
+    drop(written::month(text));
+    drop(written::percent_bp(text));
     drop(written::class(text));
     drop(written::role(text));
     drop(written::shift(text));
@@ -45,6 +47,8 @@ pub fn words() -> Vec<Vec<u8>> {
         "20um",
         "200x120x60",
         "1200.50",
+        "2027年1月",
+        "2.5%",
         "five-axis",
         "buyer",
         "mon-fri 06:00-22:00",

@@ -14,6 +14,14 @@ use tonic::Status;
 
 const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 
+pub(super) fn media_type(format: Format) -> &'static str {
+    if format == Format::Xlsx { XLSX } else { "text/csv; charset=utf-8" }
+}
+
+pub(super) fn language(tag: &str) -> Language {
+    if tag.starts_with("zh") { Language::Chinese } else { Language::English }
+}
+
 /// A requested file: `NAME.xlsx` or `NAME.csv`.
 struct File<'a> {
     name: &'a str,
@@ -30,16 +38,17 @@ impl<'a> File<'a> {
             "csv" => Format::Csv,
             _ => return Err(Error::invalid("file", file, "a name that ends in .xlsx or .csv")),
         };
-        let language = if options.lang.starts_with("zh") { Language::Chinese } else { Language::English };
-        Ok(File { name, ending, format, language })
+        Ok(File { name, ending, format, language: language(&options.lang) })
     }
 
     async fn download(self, table: Table) -> Result {
         let (format, name) = (self.format, format!("{}.{}", table.name, self.ending));
         let bytes = in_turn(move || table.write(format)).await?.map_err(Status::internal)?;
-        let media_type = if format == Format::Xlsx { XLSX } else { "text/csv; charset=utf-8" };
         Ok((
-            [("content-type", media_type.to_owned()), ("content-disposition", guard::attachment(&name))],
+            [
+                ("content-type", media_type(format).to_owned()),
+                ("content-disposition", guard::attachment(&name)),
+            ],
             bytes,
         )
             .into_response())

@@ -1,5 +1,6 @@
 //! Spreadsheets in and out. Everything is read through the API with the caller's own credentials.
 
+pub(crate) mod billing;
 pub(crate) mod export;
 pub(crate) mod import;
 

@@ -4,6 +4,7 @@
 //! full-width characters and Chinese units. Only sizes and the `_rounded` parsers round: elsewhere a value that is not a whole
 //! number of the API's unit is refused.
 
+mod billing;
 mod dates;
 mod names;
 mod numbers;
@@ -13,6 +14,7 @@ mod sizes;
 mod tests;
 mod when;
 
+pub use billing::{month, percent_bp};
 pub use dates::{DATE, TIME_OF_DAY, date, minute_of_day, weekday};
 pub use names::{CLASS, PAUSE_RULE, class, list, pause_rule, role};
 pub use numbers::{

@@ -1,0 +1,202 @@
+//! A statement as a self-contained A4 page in Chinese and English. It has no scripts; all data is escaped.
+
+use super::{decimal, labels, local_time};
+use crate::write::Language;
+use millpool_proto::v1::{LedgerItem, Statement};
+use quick_xml::escape::escape;
+
+/// Escaped text that cannot change the direction of its neighbours.
+fn text(text: &str) -> String {
+    format!("<bdi>{}</bdi>", escape(text))
+}
+
+/// A label in both languages.
+fn both(label: &str) -> String {
+    format!(
+        "<span>{}</span> <span lang=en>{}</span>",
+        Language::Chinese.choose(label),
+        Language::English.choose(label)
+    )
+}
+
+fn hours(seconds: i64) -> String {
+    let (sign, seconds) = (if seconds < 0 { "-" } else { "" }, seconds.unsigned_abs());
+    format!("{sign}{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60)
+}
+
+/// A table of HTML cells, each row with optional details below it. Columns from `numbers` on are right-aligned.
+fn table(
+    class: &str,
+    columns: &[&str],
+    numbers: usize,
+    rows: impl IntoIterator<Item = (Vec<String>, String)>,
+) -> String {
+    let row = |tag: &str, cells: Vec<String>| {
+        let cell =
+            |(at, cell)| format!("<{tag}{}>{cell}</{tag}>", if at < numbers { "" } else { " class=number" });
+        format!("<tr>{}</tr>", cells.into_iter().enumerate().map(cell).collect::<String>())
+    };
+    let mut html = format!(
+        "<table class={class}><thead>{}</thead>\n",
+        row("th", columns.iter().copied().map(both).collect())
+    );
+    for (cells, mut details) in rows {
+        if !details.is_empty() {
+            details =
+                format!("<tr><td></td><td class=evidence colspan={}>{details}</td></tr>", columns.len() - 1);
+        }
+        html += &format!("<tbody>{}{details}</tbody>\n", row("td", cells));
+    }
+    html + "</table>\n"
+}
+
+fn details(item: &LedgerItem, utc_offset_s: i32) -> String {
+    let mut html = String::new();
+    let mut add = |is_shown: bool, label: &str, value: &str| {
+        if is_shown {
+            html += &format!("<span>{} {}</span>", both(label), text(value));
+        }
+    };
+    add(item.booking_id.is_empty() && !item.reference.is_empty(), "reference|参考号", &item.reference);
+    add(!item.machine_id.is_empty(), "machine|设备", &item.machine_id);
+    if let Some(evidence) = &item.evidence {
+        let time = |at_s| local_time(at_s, utc_offset_s).strftime("%m-%d %H:%M").to_string();
+        let priced = |seconds, rate| format!("{} × {}/h", hours(seconds), decimal(rate, 2));
+        add(
+            true,
+            labels::source(evidence.source()),
+            &format!("{} – {}", time(evidence.started_at_s), time(evidence.finished_at_s)),
+        );
+        add(true, "setup|调机", &priced(evidence.setup_s, evidence.setup_rate_fen_per_hour));
+        add(true, "run|加工", &priced(evidence.run_s, evidence.rate_fen_per_hour));
+        add(evidence.excluded_s != 0, "not charged|不计费", &hours(evidence.excluded_s));
+        add(
+            true,
+            "pieces charged|计费件数",
+            &format!("{} / {}", evidence.pieces_charged, evidence.pieces_ordered),
+        );
+        add(evidence.pieces_scrapped != 0, "scrapped|报废", &evidence.pieces_scrapped.to_string());
+        add(evidence.capped, "before the promised cap|按承诺价封顶前", &decimal(evidence.metered_fen, 2));
+        add(
+            true,
+            labels::energy_source(evidence.energy_measured),
+            &format!("{} kWh", decimal(item.energy_wh, 3)),
+        );
+        add(evidence.grid_factor.is_none(), "no grid factor|无电网排放因子", "");
+    }
+    add(item.late_s != 0, "late by|延期", &hours(item.late_s));
+    add(item.refers_to != 0, "refers to entry|原凭证号", &item.refers_to.to_string());
+    add(!item.note.is_empty(), "note|备注", &item.note);
+    html
+}
+
+fn lines(statement: &Statement) -> String {
+    let columns = [
+        "Entry|凭证号",
+        "Date|日期",
+        "Kind|类别",
+        "Booking|订单",
+        "Amount|金额",
+        "VAT|增值税",
+        "Fee|服务费",
+        "Payment|收付款",
+    ];
+    let has_fees = statement.lines.iter().any(|line| line.fee_fen != 0);
+    let columns: Vec<_> =
+        columns.into_iter().filter(|column| has_fees || !column.starts_with("Fee")).collect();
+    let rows = statement.lines.iter().map(|line| {
+        let item = line.item.clone().unwrap_or_default();
+        let date = local_time(line.posted_at_s, statement.utc_offset_s).date();
+        let mut cells = vec![
+            line.entry_id.to_string(),
+            date.to_string(),
+            both(labels::kind(item.kind())),
+            text(&labels::job(&item)),
+        ];
+        let amounts = [line.amount_fen, line.tax_fen]
+            .into_iter()
+            .chain(has_fees.then_some(line.fee_fen))
+            .chain([line.paid_fen]);
+        cells.extend(amounts.map(|fen| if fen == 0 { "–".to_owned() } else { decimal(fen, 2) }));
+        (cells, details(&item, statement.utc_offset_s))
+    });
+    table("lines", &columns, 4, rows)
+}
+
+fn bookings(statement: &Statement) -> String {
+    let columns = [
+        "Booking|订单",
+        "Reference|参考号",
+        "Machine time|机时",
+        "kWh|电量",
+        "kg CO2e|碳排放",
+        "Amount|金额",
+    ];
+    let row = |name, reference: &str, [seconds, wh, grams, fen]: [i64; 4]| {
+        (
+            vec![name, text(reference), hours(seconds), decimal(wh, 3), decimal(grams, 3), decimal(fen, 2)],
+            String::new(),
+        )
+    };
+    let (mut rows, mut sums) = (Vec::new(), [0_i64; 4]);
+    for booking in &statement.bookings {
+        let values = [booking.machine_s, booking.energy_wh, booking.carbon_g, booking.amount_fen];
+        sums = std::array::from_fn(|at| sums[at].saturating_add(values[at]));
+        rows.push(row(escape(&booking.booking_id).into_owned(), &booking.reference, values));
+    }
+    rows.push(row(both("Total|合计"), "", sums));
+    table("bookings", &columns, 2, rows)
+}
+
+fn grid_factors(statement: &Statement) -> String {
+    let rows = statement.grid_factors.iter().map(|factor| {
+        let source = text(&format!("{}; {}", factor.basis, factor.source));
+        (
+            vec![
+                escape(&factor.region).into_owned(),
+                source,
+                factor.year.to_string(),
+                (f64::from(factor.mg_per_kwh) / 1e6).to_string(),
+            ],
+            String::new(),
+        )
+    });
+    table("factors", &["Region|地区", "Source|来源", "Year|年份", "kg CO2e/kWh|排放因子"], 2, rows)
+}
+
+/// The page's HTML.
+pub fn page(statement: &Statement) -> String {
+    let (names, amounts): (Vec<_>, Vec<_>) =
+        labels::totals(statement).into_iter().map(|(name, fen)| (name, decimal(fen, 2))).unzip();
+    let mut body = table("totals", &names, 0, [(amounts, String::new())]);
+    for (title, is_empty, table) in [
+        ("Bookings|按订单汇总", statement.bookings.is_empty(), bookings(statement)),
+        ("Lines|明细", statement.lines.is_empty(), lines(statement)),
+        ("Grid factors|电网排放因子", statement.grid_factors.is_empty(), grid_factors(statement)),
+    ] {
+        if !is_empty {
+            body += &format!("<h2>{}</h2>\n{table}", both(title));
+        }
+    }
+    if statement.lines.is_empty() {
+        body += &format!("<p>{}</p>\n", both("No entries this month.|本期无记录。"));
+    }
+    let account = statement.account.as_ref();
+    format!(
+        "<!doctype html>\n<html lang=zh-CN><head><meta charset=utf-8><meta name=viewport content='width=720'>\n\
+         <title>对账单 Statement {month} {id}</title>\n<style>\n{style}</style></head><body>\n\
+         <header><h1>{title} {month}</h1><b class='status {tone}'>{status}</b></header>\n\
+         <p class=party>{name}</p>\n<p>{kind} {id} · {currency} · UTC{zone}</p>\n<p><b>{notice}</b></p>\n{body}</body></html>\n",
+        month = escape(&statement.month),
+        id = escape(account.map_or("", |account| account.id.as_str())),
+        style = include_str!("page.css"),
+        title = both("Statement|对账单"),
+        tone = if statement.provisional { "provisional" } else { "final" },
+        status = both(labels::status(statement.provisional)),
+        name = text(&statement.name),
+        kind = both(labels::account(account)),
+        currency = both("Amounts in CNY|金额单位：元"),
+        zone = jiff::tz::Offset::from_seconds(statement.utc_offset_s).unwrap_or(jiff::tz::Offset::UTC),
+        notice = both(labels::NOTICE),
+    )
+}
