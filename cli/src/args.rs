@@ -1,8 +1,8 @@
 //! Command-line definition: the subcommands and the global options.
 
 use crate::commands::{
-    amend, backup, block, booking, calendar, catalogue, drawings, explain, export, import, kpi, machines,
-    members, offers, operate, people, plan, quote, remote, status, watch,
+    amend, backup, billing, block, booking, calendar, catalogue, drawings, explain, export, import, kpi,
+    machines, members, offers, operate, people, plan, quote, remote, status, watch,
 };
 use crate::connection::ConnectionArgs;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -93,6 +93,28 @@ pub(crate) enum Command {
     Remote(remote::RemoteCommand),
     Plan(plan::PlanArgs),
     Kpi(kpi::KpiArgs),
+    Charges(billing::statement::ChargesArgs),
+    Statement(billing::statement::StatementArgs),
+    /// Keep the books: months, settlement, close, pay, reverse, correct, earlier, journal
+    #[command(subcommand)]
+    Billing(billing::ledger::BillingCommand),
+    /// Dispute a statement's line: list, open, resolve
+    #[command(subcommand)]
+    Disputes(billing::disputes::DisputesCommand),
+    Terms(billing::terms::TermsArgs),
+    /// Check the tamper-evident log: checkpoint, export, verify, records
+    #[command(
+        subcommand,
+        after_help = "\
+Example:
+  millpool audit checkpoint kept.txt
+  millpool audit export january.json --month 2027-01 --checkpoint kept.txt
+  millpool audit verify january.json --checkpoint kept.txt"
+    )]
+    Audit(billing::audit::AuditCommand),
+    /// Show what sharing is worth: income, ownership
+    #[command(subcommand)]
+    Value(billing::value::ValueCommand),
     /// Manage alliance members: list, put
     #[command(subcommand)]
     Members(members::MembersCommand),

@@ -87,6 +87,11 @@ pub fn ratio(ratio: Option<f64>) -> String {
     ratio.map_or_else(|| "–".to_owned(), |ratio| format!("{:.1} %", ratio * 100.0))
 }
 
+/// A rate in basis points: "2.5 %".
+pub fn percent(bp: u32) -> String {
+    format!("{} %", f64::from(bp) / 100.0)
+}
+
 /// A share in per cent with one decimal; a dash where the whole is nothing.
 pub fn share(part: i64, whole: i64) -> String {
     if whole <= 0 {

@@ -47,6 +47,15 @@ pub fn read<M: Message + Default>(name: &str, mut value: Value, clock: &Clock) -
     dynamic.transcode_to().map_err(|error| error.to_string())
 }
 
+/// A message from standard protobuf JSON, without the forms that people type.
+pub fn read_exact<M: Message + Default>(name: &str, text: &str) -> Result<M, String> {
+    let mut source = serde_json::Deserializer::from_str(text);
+    let dynamic =
+        DynamicMessage::deserialize(descriptor(name)?, &mut source).map_err(|error| error.to_string())?;
+    source.end().map_err(|error| error.to_string())?;
+    dynamic.transcode_to().map_err(|error| error.to_string())
+}
+
 /// The content of a JSON or TOML file in UTF-8, UTF-16 or GB18030 ("-" reads standard input).
 pub fn file(path: &Path) -> Result<Value, String> {
     let told = path.display();

@@ -10,6 +10,7 @@
 //! - [`parse`] and [`display`]: parsing and formatting of quantities and times.
 //! - [`json`]: API messages as JSON and TOML.
 //! - [`gantt`]: the plan as SVG; [`spent`]: machine time by state as SVG; [`svg`]: the writer that both use.
+//! - [`verify`]: offline verification of an exported statement.
 //! - [`output`]: tables, sentences, JSON, colour; [`failure`]: errors and exit codes.
 //!
 //! **Invariant:** nothing here knows the solver, the replicated state or any other crate than the
@@ -29,6 +30,7 @@ pub mod parse;
 pub mod route;
 pub mod spent;
 pub mod svg;
+pub mod verify;
 
 #[doc(hidden)]
 pub use self::{display as shown, parse as written, svg as drawing};
@@ -155,6 +157,13 @@ async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Fa
         Command::Watch(args) => commands::watch::run(args, context).await,
         Command::Plan(args) => commands::plan::run(args, context).await,
         Command::Kpi(args) => commands::kpi::run(args, context).await,
+        Command::Charges(args) => commands::billing::statement::charges(args, context).await,
+        Command::Statement(args) => commands::billing::statement::run(args, context).await,
+        Command::Billing(command) => commands::billing::ledger::run(command, context).await,
+        Command::Disputes(command) => commands::billing::disputes::run(command, context).await,
+        Command::Terms(args) => commands::billing::terms::run(args, context).await,
+        Command::Audit(command) => commands::billing::audit::run(command, context).await,
+        Command::Value(command) => commands::billing::value::run(command, context).await,
         Command::Members(command) => commands::members::members(command, context).await,
         Command::Plants(command) => commands::members::plants(command, context).await,
         Command::Machines(command) => commands::machines::run(command, context).await,

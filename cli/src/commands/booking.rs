@@ -201,7 +201,8 @@ pub struct ShowArgs {
 pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = GetBookingRequest { booking_id: args.booking.clone(), consistency: None };
     let answer = context.client()?.get_booking(request).await?;
-    context.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    context.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))?;
+    super::billing::statement::print_charged(answer.booking.as_ref(), context).await
 }
 
 /// Cancel a booking that has not started and release its machine time.
@@ -225,7 +226,10 @@ pub async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), 
     let request =
         CancelBookingRequest { request_id, booking_id: args.booking.clone(), reason: args.reason.clone() };
     let answer = context.client()?.cancel_booking(request).await?;
-    context.output.answer("CancelBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    context
+        .output
+        .answer("CancelBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))?;
+    super::billing::statement::print_charged(answer.booking.as_ref(), context).await
 }
 
 /// Where a booking stands, as a filter.
@@ -318,7 +322,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
         "LATE BY",
         "PROMISED BY",
         ">MAX PRICE",
-        ">AMOUNT DUE",
+        ">DUE AT MOST",
     ]);
     for booking in bookings {
         let order = booking.order.clone().unwrap_or_default();
@@ -344,7 +348,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             ),
         ]);
     }
-    sheet.drop_if_empty(&["LATE BY", "AMOUNT DUE"]);
+    sheet.drop_if_empty(&["LATE BY", "DUE AT MOST"]);
     sheet
 }
 
@@ -378,7 +382,11 @@ pub(super) fn late_by(booking: &Booking) -> String {
 fn delivered(booking: &Booking) -> String {
     let Some(delivery) = booking.delivery else { return String::new() };
     let accepted = if delivery.accepted_short { ", accepted" } else { "" };
-    format!("{} pieces{accepted}; amount due {}", pieces(booking), display::money(delivery.amount_due_fen))
+    format!(
+        "{} pieces{accepted}; amount due at most {}",
+        pieces(booking),
+        display::money(delivery.amount_due_fen)
+    )
 }
 
 /// A booking's status in words, and the tone that it calls for.
@@ -431,6 +439,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
         ("hold expires", or_nothing(booking.hold_expires_at_s)),
         ("booked", or_nothing(booking.created_at_s)),
     ])?;
+    output.particulars(&super::billing::terms::rows(booking.commercial_terms))?;
     if !booking.assignments.is_empty() {
         output.line("")?;
         let sheet = assignments(&order, &booking.assignments, output, true);

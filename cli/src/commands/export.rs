@@ -70,19 +70,21 @@ struct Target {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Lang {
+pub(super) enum Lang {
     En,
     Zh,
 }
 
-impl Target {
-    fn language(&self) -> Language {
-        match self.lang {
+impl From<Lang> for Language {
+    fn from(lang: Lang) -> Self {
+        match lang {
             Lang::En => Language::English,
             Lang::Zh => Language::Chinese,
         }
     }
+}
 
+impl Target {
     /// The format of the file; None for standard output.
     fn format(&self, output: &Output) -> Result<Option<Format>, Failure> {
         let extension = self.file.extension().map(|extension| extension.to_string_lossy().to_lowercase());
@@ -116,7 +118,7 @@ impl Target {
 
 /// Runs `template`.
 pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure> {
-    let language = args.target.language();
+    let language = args.target.lang.into();
     let table = match args.what {
         Template::Machines => templates::machines(language),
         Template::Calendar => {
@@ -134,7 +136,7 @@ pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure>
 pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     args.target.format(&context.output)?;
     let (client, zone, language) =
-        (context.client()?, context.output.clock.zone.clone(), args.target.language());
+        (context.client()?, context.output.clock.zone.clone(), args.target.lang.into());
     let table = match args.what {
         List::Bookings => {
             let mut all = bookings(&client, false).await?;

@@ -2,6 +2,7 @@
 
 pub mod amend;
 pub mod backup;
+pub mod billing;
 pub mod block;
 pub mod booking;
 pub mod calendar;

@@ -346,6 +346,10 @@ fn show_policy(policy: Option<&Policy>, output: &mut Output) -> Result<(), Failu
         ),
         ("shift length", time(if policy.shift_s == 0 { SHIFT_S } else { policy.shift_s })),
     ])?;
+    if let Some(rules) = &policy.commercial {
+        output.line("\nCommercial rules ('millpool terms' changes them)")?;
+        output.particulars(&super::billing::terms::rule_rows(rules))?;
+    }
     if policy.grid_factors.is_empty() {
         return Ok(());
     }

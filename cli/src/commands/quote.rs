@@ -95,6 +95,11 @@ fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Outpu
     output.line(format!("{due}\n"))?;
     let sheet = options(order, &quote.options, output);
     output.sheet(&sheet)?;
+    let terms = super::billing::terms::rows(quote.options[0].commercial_terms);
+    if !terms.is_empty() {
+        output.line("\nTerms")?;
+        output.particulars(&terms)?;
+    }
     if details {
         for (index, option) in quote.options.iter().enumerate() {
             output.line(format!("\nOption {}", index + 1))?;

@@ -58,6 +58,13 @@ async fn help_and_completions() {
           remote       Operate a machine remotely: open, close, list, show, store, start, pause and more
           plan         Show the production plan
           kpi          Show machine utilisation, OEE and the other ISO 22400-2 indicators
+          charges      Show a booking's charges and their evidence
+          statement    Show or save a buyer's or member's monthly statement
+          billing      Keep the books: months, settlement, close, pay, reverse, correct, earlier, journal
+          disputes     Dispute a statement's line: list, open, resolve
+          terms        Show or change the policy's commercial rules: fees, VAT, credits and credit limits
+          audit        Check the tamper-evident log: checkpoint, export, verify, records
+          value        Show what sharing is worth: income, ownership
           members      Manage alliance members: list, put
           plants       Manage plants: list, put
           machines     Manage machines: list, put

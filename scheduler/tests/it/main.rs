@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)] // In a test's helpers an unwrap is an assertion.
 
+mod accounting;
 mod agents;
 mod agreement;
 mod arbitrary;

@@ -10,7 +10,14 @@ pub const BYTES_MAX: u64 = 16 << 20;
 
 /// A file's bytes. Fails as the system does, or with [`ErrorKind::FileTooLarge`]; no error names the file.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    whole(File::open(path)?)
+    read_up_to(path, BYTES_MAX)
+}
+
+/// [`read`] with another limit.
+pub fn read_up_to(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
+    let file = File::open(path)?;
+    check_length(file.metadata()?.len(), bytes_max)?;
+    whole(file, bytes_max)
 }
 
 /// A file's text. Fails as [`read`] does, or with [`ErrorKind::InvalidData`] where it is not UTF-8.
@@ -20,23 +27,29 @@ pub fn text(path: &Path) -> io::Result<String> {
 
 /// The text of what stands for a file, such as standard input. Fails as [`text`] does.
 pub fn text_of(source: impl Read) -> io::Result<String> {
-    String::from_utf8(whole(source)?).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
+    String::from_utf8(whole(source, BYTES_MAX)?)
+        .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
 }
 
 /// The bytes of what stands for a file, such as standard input. Fails as [`read`] does.
 pub fn bytes_of(source: impl Read) -> io::Result<Vec<u8>> {
-    whole(source)
+    whole(source, BYTES_MAX)
 }
 
-fn whole(source: impl Read) -> io::Result<Vec<u8>> {
+fn whole(source: impl Read, bytes_max: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    if source.take(BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > BYTES_MAX {
+    check_length(source.take(bytes_max + 1).read_to_end(&mut bytes)? as u64, bytes_max)?;
+    Ok(bytes)
+}
+
+fn check_length(length: u64, bytes_max: u64) -> io::Result<()> {
+    if length > bytes_max {
         return Err(io::Error::new(
             ErrorKind::FileTooLarge,
-            format!("too long: at most {BYTES_MAX} bytes are read"),
+            format!("too long: at most {bytes_max} bytes are read"),
         ));
     }
-    Ok(bytes)
+    Ok(())
 }
 
 #[cfg(test)]

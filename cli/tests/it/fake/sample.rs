@@ -387,6 +387,7 @@ pub fn counts() -> Counts {
 
 fn policy() -> Policy {
     Policy {
+        commercial: None,
         freeze_s: 7200,
         lead_s: 1800,
         promise_slack_s: 14_400,

@@ -1,0 +1,191 @@
+//! `millpool statement` and `millpool charges`.
+
+use super::{AccountArgs, MonthArgs, account_name, english, has_ending, save, sheet_format};
+use crate::commands::{Context, export::Lang};
+use crate::display::{self, amount, duration, money};
+use crate::failure::Failure;
+use crate::output::{Output, Sheet, Tone};
+use clap::Args;
+use millpool_proto::v1::{
+    Booking, BookingStatus, GetChargesRequest, GetStatementRequest, LedgerItem, Statement, StatementLine,
+    UsageSource,
+};
+use millpool_tables::billing::{self, labels};
+use std::path::PathBuf;
+
+/// Show or save a buyer's or member's monthly statement.
+#[derive(Args, Debug)]
+#[command(after_help = "\
+Buyers and members get their own statement without naming it. An open month is provisional.
+
+Examples:
+  millpool statement --month 2027-01 --buyer tern
+  millpool statement --month 2027-01 --output january.xlsx --lang zh")]
+pub struct StatementArgs {
+    #[command(flatten)]
+    month: MonthArgs,
+    #[command(flatten)]
+    account: AccountArgs,
+    /// Save it as .html (printable, in Chinese and English), .xlsx or .csv
+    #[arg(long, short, value_name = "FILE")]
+    output: Option<PathBuf>,
+    /// Language of a spreadsheet
+    #[arg(long, value_enum, default_value_t = Lang::En)]
+    lang: Lang,
+}
+
+/// Runs `statement`.
+pub async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let sheet = args.output.as_deref().filter(|file| !has_ending(file, "html"));
+    let format = sheet.map(|file| sheet_format(file, ".html, .xlsx or .csv")).transpose()?;
+    let request =
+        GetStatementRequest { month: args.month.get(), account: args.account.get(), consistency: None };
+    let statement = context
+        .client()?
+        .get_statement(request)
+        .await
+        .map_err(|error| args.account.explain(error))?
+        .statement
+        .unwrap_or_default();
+    if let Some(file) = &args.output {
+        let bytes = match format {
+            Some(format) => billing::statement(&statement, args.lang.into(), format)?,
+            None => billing::page(&statement).into_bytes(),
+        };
+        save(file, bytes, &mut context.output)?;
+    }
+    context.output.answer("Statement", &statement, |output| {
+        output.line(output.paint(Tone::Strong, &title(&statement)))?;
+        if args.output.is_none() {
+            print_lines(&statement.lines, output)?;
+        }
+        print_totals(&statement, output)
+    })
+}
+
+pub(super) fn title(statement: &Statement) -> String {
+    let status = english(labels::status(statement.provisional)).to_lowercase();
+    format!("{}, {} ({status})", account_name(statement.account.as_ref()), statement.month)
+}
+
+pub(super) fn print_totals(statement: &Statement, output: &mut Output) -> Result<(), Failure> {
+    let mut rows: Vec<_> = labels::totals(statement)
+        .into_iter()
+        .map(|(name, fen)| (english(name), format!("{:>18}", money(fen))))
+        .collect();
+    rows.push(("Energy", format!("{:>14} kWh", thousandths(statement.energy_wh))));
+    rows.push(("Carbon", format!("{:>14} kg CO2e", thousandths(statement.carbon_g))));
+    rows.extend(statement.grid_factors.iter().map(|factor| {
+        (
+            "Grid factor",
+            format!("{:>14} kg/kWh ({} {})", f64::from(factor.mg_per_kwh) / 1e6, factor.region, factor.year),
+        )
+    }));
+    output.particulars(&rows)?;
+    Ok(output.line(english(labels::NOTICE))?)
+}
+
+fn thousandths(value: i64) -> String {
+    format!("{:.3}", value as f64 / 1000.0)
+}
+
+fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failure> {
+    if lines.is_empty() {
+        return Ok(output.line("No entries.")?);
+    }
+    let mut sheet = Sheet::new(&[">ENTRY", "POSTED", "KIND", "BOOKING", "MACHINE", ">CNY", ">PAID", "BASIS"]);
+    for line in lines {
+        let item = line.item.clone().unwrap_or_default();
+        let is_planned =
+            item.evidence.as_ref().is_some_and(|evidence| evidence.source() == UsageSource::Planned);
+        let cells = [
+            line.entry_id.to_string(),
+            display::time(line.posted_at_s / 60 * 60, &output.clock),
+            english(labels::kind(item.kind())).to_owned(),
+            labels::job(&item),
+            item.machine_id.clone(),
+            if line.paid_fen == 0 { amount(line.amount_fen) } else { String::new() },
+            if line.paid_fen == 0 { String::new() } else { amount(line.paid_fen) },
+            basis(&item),
+        ];
+        sheet.toned(cells.map(|cell| (if is_planned { Tone::Warn } else { Tone::Plain }, cell)).into());
+    }
+    sheet.drop_if_empty(&["BOOKING", "MACHINE", "PAID"]);
+    output.sheet(&sheet)?;
+    Ok(output.line("")?)
+}
+
+/// The evidence and references of a line, one fact per row.
+fn basis(item: &LedgerItem) -> String {
+    let mut facts = Vec::new();
+    if let Some(evidence) = &item.evidence {
+        facts.extend([
+            english(labels::source(evidence.source())).to_owned(),
+            format!("setup {} at {}/h", duration(evidence.setup_s), amount(evidence.setup_rate_fen_per_hour)),
+            format!("run {} at {}/h", duration(evidence.run_s), amount(evidence.rate_fen_per_hour)),
+            format!(
+                "{} of {} pieces, {} kWh",
+                evidence.pieces_charged,
+                evidence.pieces_ordered,
+                thousandths(item.energy_wh)
+            ),
+        ]);
+        facts.extend(
+            (evidence.excluded_s != 0).then(|| format!("{} not charged", duration(evidence.excluded_s))),
+        );
+        facts.extend(
+            evidence.capped.then(|| format!("{} before the promised cap", amount(evidence.metered_fen))),
+        );
+    }
+    facts.extend((item.late_s != 0).then(|| format!("{} late", duration(item.late_s))));
+    facts.extend((item.refers_to != 0).then(|| format!("refers to entry {}", item.refers_to)));
+    for (name, text) in [("reference", &item.reference), ("note", &item.note)] {
+        facts.extend((!text.is_empty()).then(|| format!("{name}: {}", text.replace('\n', " "))));
+    }
+    facts.join("\n")
+}
+
+/// Adds a closed booking's total to the text that shows it. A coordinator without billing is not an error here.
+pub(crate) async fn print_charged(
+    booking: Option<&Booking>,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    if let Some(booking @ Booking { id, .. }) = booking
+        && matches!(booking.status(), BookingStatus::Completed | BookingStatus::Cancelled)
+        && !context.output.json
+        && let Ok(charges) = context
+            .client()?
+            .get_charges(GetChargesRequest { booking_id: id.clone(), consistency: None })
+            .await
+        && !charges.lines.is_empty()
+    {
+        context
+            .output
+            .line(format!("\nCharged {}; see 'millpool charges {id}'.", money(charges.total_fen)))?;
+    }
+    Ok(())
+}
+
+/// Show a booking's charges and their evidence.
+#[derive(Args, Debug)]
+pub struct ChargesArgs {
+    /// The booking, e.g. b000042
+    booking: String,
+}
+
+/// Runs `charges`.
+pub async fn charges(args: &ChargesArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let request = GetChargesRequest { booking_id: args.booking.clone(), consistency: None };
+    let charges = context.client()?.get_charges(request).await?;
+    context.output.answer("GetChargesResponse", &charges, |output| {
+        if charges.unbilled {
+            return Ok(output.line("This booking closed before billing began, and has not been billed.")?);
+        }
+        print_lines(&charges.lines, output)?;
+        output.line(format!("Total {}", money(charges.total_fen)))?;
+        if charges.cancellation_fee_fen > 0 {
+            output.line(format!("Cancelling now would cost {}.", money(charges.cancellation_fee_fen)))?;
+        }
+        Ok(())
+    })
+}

@@ -1,0 +1,134 @@
+//! `millpool terms`, and commercial terms in words for quotes, bookings and the policy.
+
+use crate::commands::{Context, put::set, repeat::RepeatArgs};
+use crate::display::{duration, money, percent};
+use crate::failure::Failure;
+use crate::parse::{self, flag};
+use clap::Args;
+use millpool_proto::v1::{CommercialRules, CommercialTerms, CreditLimit, GetPolicyRequest, PutPolicyRequest};
+
+/// Show or change the policy's commercial rules: fees, VAT, credits and credit limits.
+#[derive(Args, Debug)]
+#[command(after_help = "\
+Rules that you do not name stay as they are, and 0 turns one off. Existing bookings keep their terms.
+
+Examples:
+  millpool terms --fee 3% --vat 13% --cancellation-fee 20% --cancellation-window 2d
+  millpool terms --credit-limit 50,000 --buyer-limit tern=200,000")]
+pub struct TermsArgs {
+    /// The alliance's share of a member's income before VAT
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    fee: Option<u32>,
+    /// The VAT that all prices include
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    vat: Option<u32>,
+    /// The share of a cancelled operation's price that the buyer pays
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    cancellation_fee: Option<u32>,
+    /// Charge that fee only for work that starts within this time
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    cancellation_window: Option<u32>,
+    /// The buyer's credit for each started day after the promised time
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    late_credit: Option<u32>,
+    /// The most that this credit can reach
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    late_credit_max: Option<u32>,
+    /// The most that a buyer may owe, open bookings included
+    #[arg(long, value_name = "CNY", allow_hyphen_values = true, value_parser = flag(parse::money_fen))]
+    credit_limit: Option<i64>,
+    /// One buyer's own limit; ID=0 requires payment in advance, and ID=default removes it
+    #[arg(long, value_name = "ID=CNY", value_parser = flag(buyer_limit))]
+    buyer_limit: Vec<(String, Option<i64>)>,
+    #[command(flatten)]
+    repeat: RepeatArgs,
+}
+
+fn buyer_limit(text: &str) -> Result<(String, Option<i64>), String> {
+    let (buyer, limit) = text.split_once('=').ok_or("a buyer and a limit, e.g. tern=50,000")?;
+    Ok((buyer.to_owned(), if limit == "default" { None } else { Some(parse::money_fen(limit)?) }))
+}
+
+impl TermsArgs {
+    fn applied_to(&self, mut rules: CommercialRules) -> CommercialRules {
+        let terms = rules.terms.get_or_insert_default();
+        set(&mut terms.fee_bp, &self.fee);
+        set(&mut terms.vat_bp, &self.vat);
+        set(&mut terms.cancellation_fee_bp, &self.cancellation_fee);
+        set(&mut terms.cancellation_window_s, &self.cancellation_window);
+        set(&mut terms.late_credit_bp_per_day, &self.late_credit);
+        set(&mut terms.late_credit_max_bp, &self.late_credit_max);
+        set(&mut rules.credit_limit_fen, &self.credit_limit);
+        for (buyer, limit) in &self.buyer_limit {
+            rules.credit_limits.retain(|limit| limit.buyer_id != *buyer);
+            rules
+                .credit_limits
+                .extend(limit.map(|limit_fen| CreditLimit { buyer_id: buyer.clone(), limit_fen }));
+            rules.credit_limits.sort_by(|a, b| a.buyer_id.cmp(&b.buyer_id));
+        }
+        rules
+    }
+}
+
+/// Runs `terms`.
+pub async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
+    let mut policy = client.get_policy(GetPolicyRequest::default()).await?.policy.unwrap_or_default();
+    let mut current = policy.commercial.take().unwrap_or_default();
+    current.terms.get_or_insert_default();
+    let rules = args.applied_to(current.clone());
+    if rules != current {
+        policy.commercial = Some(rules.clone());
+        let request_id = context.request(&args.repeat).0;
+        client
+            .put_policy(PutPolicyRequest {
+                request_id,
+                expected_revision: policy.revision,
+                policy: Some(policy),
+            })
+            .await?;
+    }
+    context.output.answer("CommercialRules", &rules, |output| match rule_rows(&rules).as_slice() {
+        [] => Ok(output.line("All commercial rules are off.")?),
+        rows => Ok(output.particulars(rows)?),
+    })
+}
+
+/// The terms that are on, as names and texts.
+pub fn rows(terms: Option<CommercialTerms>) -> Vec<(&'static str, String)> {
+    let terms = terms.unwrap_or_default();
+    let window = match terms.cancellation_window_s {
+        0 => "the cancelled work".to_owned(),
+        seconds => format!("work that starts within {}", duration(seconds.into())),
+    };
+    let most = percent(if terms.late_credit_max_bp == 0 { 10_000 } else { terms.late_credit_max_bp });
+    let all = [
+        ("VAT", terms.vat_bp, "included in the price".to_owned()),
+        ("alliance fee", terms.fee_bp, "paid by the member".to_owned()),
+        (
+            "cancellation",
+            terms.cancellation_fee_bp,
+            format!("of {window}, returned as far as the time is resold"),
+        ),
+        (
+            "late credit",
+            terms.late_credit_bp_per_day,
+            format!("for each started day after the promise, up to {most}"),
+        ),
+    ];
+    all.into_iter()
+        .filter(|(_, bp, _)| *bp > 0)
+        .map(|(name, bp, text)| (name, format!("{} {text}", percent(bp))))
+        .collect()
+}
+
+/// The same with the credit limits.
+pub fn rule_rows(rules: &CommercialRules) -> Vec<(&'static str, String)> {
+    let general = (rules.credit_limit_fen > 0).then(|| money(rules.credit_limit_fen));
+    let own =
+        rules.credit_limits.iter().map(|limit| format!("{} for {}", money(limit.limit_fen), limit.buyer_id));
+    rows(rules.terms)
+        .into_iter()
+        .chain(general.into_iter().chain(own).map(|text| ("credit limit", text)))
+        .collect()
+}
