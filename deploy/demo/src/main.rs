@@ -2,10 +2,11 @@
 //!
 //! - [`args`]: the command line. [`run`]: the run from start to verdict.
 //! - [`market`]: the buyers. [`outage`]: the leader's death. [`observe`]: what optimisation does meanwhile.
-//! - [`screen`]: progress. [`report`]: the closing table.
+//! - [`screen`]: progress. [`report`]: the closing table. [`month_end`]: the settlement.
 
 mod args;
 mod market;
+mod month_end;
 mod observe;
 mod outage;
 mod report;

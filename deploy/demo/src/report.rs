@@ -10,7 +10,7 @@ use millpool_demo::alliance::{Alliance, DAY_S, TIME_ZONE};
 use millpool_demo::checks::Fault;
 use millpool_demo::checks::evidence::Evidence;
 use millpool_demo::checks::promises::Promises;
-use millpool_proto::v1::{Booking, BookingStatus, PlanSummary, Window};
+use millpool_proto::v1::{Booking, BookingStatus, PlanSummary, Settlement, Window};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -30,6 +30,7 @@ pub(crate) struct Report {
     pub(crate) repeated: usize,
     /// The revision at which all nodes had one hash.
     pub(crate) agreed_at: Option<u64>,
+    pub(crate) settlement: Settlement,
     pub(crate) drawing: PathBuf,
 }
 

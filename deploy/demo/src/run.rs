@@ -2,6 +2,7 @@
 
 use crate::args::Args;
 use crate::market::{Appointment, Market};
+use crate::month_end;
 use crate::observe::Observer;
 use crate::outage::{self, Outage};
 use crate::report::{self, Report};
@@ -71,6 +72,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<usize> {
     };
     let report = close(stage, &mut screen, outage).await?;
     println!("\n{}", report::table(&report));
+    println!("\n{}", month_end::table(&report.settlement));
     Ok(report::verdict(&report))
 }
 
@@ -120,13 +122,14 @@ async fn set_up(args: Args, screen: &Screen) -> anyhow::Result<Stage> {
         report::time(start_s),
         report::share(alliance.shifts.own_s, alliance.shifts.shift_s),
     ));
+    month_end::set_terms(&operator).await.context("setting the commercial terms")?;
+    visitor::prepare(&cluster, &alliance, clock.now_s()).await.context("preparing the sign-ins")?;
     let fate = Fate::ordinary(args.seed);
     let agents = Agents::start(&bin_dir, &data_dir, &alliance, clock, &cluster.endpoints(), fate)?;
     screen.say(&format!(
         "the plants' agents are running simulated machines; the alliance's clock runs {} times as fast",
         clock.scale
     ));
-    visitor::prepare(&cluster, &alliance, clock.now_s()).await.context("preparing the sign-ins")?;
     screen.say(&visitor::sign_ins(&cluster));
     let market = Market::open(&cluster, clock, start_s, wall_ms() as u64)?;
     let observer = Observer::start(cluster.client("operator:demo", 1)?);
@@ -282,6 +285,10 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     faults.extend(plan::judge(registry, &evidence.policy, &evidence.plan, &evidence.bookings));
     let (promises, broken) = promises::judge(&evidence.bookings);
     faults.extend(broken);
+    let settlement =
+        month_end::close(&operator, &evidence.bookings, &mut faults).await.context("closing the month")?;
+    let witness = args.data.join("agents").join(&alliance.plants[0].id);
+    faults.extend(month_end::audit(&operator, &settlement, &witness).await?);
     let agreed = agreement::compare(&cluster, Duration::from_secs(15)).await;
     let agreed_at = agreed.map_err(|fault| faults.push(fault)).ok();
     let drawing = draw(&bin_dir, &cluster, &alliance, &args.data).await?;
@@ -296,7 +303,19 @@ async fn close(stage: Stage, screen: &mut Screen, outage: Option<Outage>) -> any
     if !args.keep {
         tidy(&args.data)?;
     }
-    Ok(Report { alliance, tally, seen, evidence, promises, outage, faults, repeated, agreed_at, drawing })
+    Ok(Report {
+        alliance,
+        tally,
+        seen,
+        evidence,
+        promises,
+        outage,
+        faults,
+        repeated,
+        agreed_at,
+        settlement,
+        drawing,
+    })
 }
 
 /// Draws the plan through the command that everybody has.

@@ -3,7 +3,7 @@
 use millpool_cli::client::Client;
 use millpool_demo::alliance::{Alliance, DAY_S};
 use millpool_demo::cluster::Cluster;
-use millpool_proto::v1::{self, Role};
+use millpool_proto::v1::{self, Role, report_work_request::Report};
 
 /// The buyer company of whoever visits the demo.
 pub(crate) const BUYER: &str = "visitor";
@@ -25,7 +25,7 @@ pub(crate) async fn prepare(cluster: &Cluster, alliance: &Alliance, now_s: i64) 
         delivery_address: "重庆市两江新区 示例路 1 号".into(),
         ..Default::default()
     };
-    let mut plants = Vec::new();
+    let (mut plants, mut first_order) = (Vec::new(), None);
     for (reference, quantity, classes) in
         [("FLANGE-120", 24, ["mill", "cmm"]), ("FLANGE-120B", 60, ["lathe", "mill"])]
     {
@@ -47,9 +47,19 @@ pub(crate) async fn prepare(cluster: &Cluster, alliance: &Alliance, now_s: i64) 
             details: Some(details.clone()),
             ..Default::default()
         };
-        let booked = buyer.book(v1::BookRequest { order: Some(order), ..Default::default() }).await?;
+        let booked = buyer.book(v1::BookRequest { order: Some(order.clone()), ..Default::default() }).await?;
         plants.extend(booked.booking.unwrap_or_default().assignments.into_iter().map(|at| at.plant_id));
+        first_order.get_or_insert(order);
     }
+    let others = alliance.plants.iter().map(|plant| plant.id.clone()).filter(|id| plants.first() != Some(id));
+    let mut sample = v1::Order {
+        reference: "FLANGE-120 sample".into(),
+        quantity: 6,
+        excluded_plants: others.collect(),
+        ..first_order.unwrap_or_default()
+    };
+    sample.route.truncate(1);
+    deliver(&buyer, &operator, sample).await?;
     let member =
         alliance.plants.iter().find(|plant| plants.first() == Some(&plant.id)).map(|plant| &plant.member_id);
     for (login, name, role) in LOGINS {
@@ -73,6 +83,35 @@ pub(crate) async fn prepare(cluster: &Cluster, alliance: &Alliance, now_s: i64) 
                 ..Default::default()
             })
             .await?;
+    }
+    Ok(())
+}
+
+/// Books an order and reports it finished, so that the buyer and the plant have a statement from the start.
+async fn deliver(buyer: &Client, operator: &Client, order: v1::Order) -> anyhow::Result<()> {
+    let pieces_good = order.quantity;
+    let booking = buyer
+        .book(v1::BookRequest { order: Some(order), ..Default::default() })
+        .await?
+        .booking
+        .unwrap_or_default();
+    for v1::Assignment { machine_id, operation, .. } in booking.assignments {
+        let started = v1::OperationStarted { booking_id: booking.id.clone(), operation };
+        let finished = v1::OperationFinished {
+            booking_id: booking.id.clone(),
+            operation,
+            pieces_good,
+            ..Default::default()
+        };
+        for report in [Report::Started(started), Report::Finished(finished)] {
+            operator
+                .report_work(v1::ReportWorkRequest {
+                    machine_id: machine_id.clone(),
+                    report: Some(report),
+                    ..Default::default()
+                })
+                .await?;
+        }
     }
     Ok(())
 }
