@@ -15,8 +15,8 @@ async fn a_month_is_corrected_closed_paid_and_disputed() {
         &books.ok(BUYER, "statement").await,
         &["(provisional)", "-450.00", "Charges 605.00 CNY", "not a tax invoice"],
     );
-    // 270.00 less 31.06 of VAT and 7.17 of fee.
-    let transfers = ["Buyer bo Alliance bo 605.00", "Alliance Member beta", "231.77"];
+    // 270.00 less 31.06 of VAT and 7.16 of fee, which is rounded down.
+    let transfers = ["Buyer bo Alliance bo 605.00", "Alliance Member beta", "231.78"];
     shows(&books.ok(OPERATOR, "billing preview").await, &transfers);
     shows(&books.close().await, &transfers);
     let january = books.json(OPERATOR, "statement --month 2027-01 --buyer bo").await;
@@ -90,7 +90,7 @@ async fn a_quote_shows_the_terms_that_then_apply() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_value_of_sharing_follows_from_the_charges_and_assumptions() {
     let books = Books::open().await;
-    shows(&books.ok(MEMBER, "value income").await, &["386.28 CNY 1.5"]);
+    shows(&books.ok(MEMBER, "value income").await, &["386.29 CNY 1.5"]);
     let line = "value ownership --purchase 100万 --years 10 --residual 0 --interest 0 --maintenance 0 --fixed 0 --running 100 --hours 200 1,000";
     shows(
         &books.ok(BUYER, line).await,
