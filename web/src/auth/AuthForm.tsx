@@ -2,8 +2,7 @@ import { Button, Form } from 'antd';
 import { type ReactNode, useId, useState } from 'react';
 import type { Problem } from '../api/problem';
 import { useWrite } from '../api/useWrite';
-import { useServerText } from '../i18n/server';
-import { showAtField } from '../ui/fieldProblem';
+import { useFieldProblems } from '../ui/fieldProblem';
 import { ProblemAlert } from '../ui/ProblemAlert';
 
 interface Props<V> {
@@ -17,10 +16,11 @@ interface Props<V> {
 
 /** A form that is sent once, and shows a refusal at its field. */
 export function AuthForm<V extends object>({ submit, send, fields, initialValues, children }: Props<V>): ReactNode {
-  const [server, name, [form]] = [useServerText(), useId(), Form.useForm<V>()];
+  const [name, [form]] = [useId(), Form.useForm<V>()];
   const [general, setGeneral] = useState<Problem>();
+  const showAtField = useFieldProblems(form);
   const write = useWrite(send, (problem) => {
-    if (!showAtField(form, problem, (field) => fields[field], server)) setGeneral(problem);
+    if (!showAtField(problem, fields[problem.field])) setGeneral(problem);
   });
 
   function finish(values: V): void {

@@ -60,10 +60,3 @@ export function namer(named: { id: string; name: string }[] = []): (id: string) 
   const names = new Map(named.map(({ id, name }) => [id, name]));
   return (id) => names.get(id) || id;
 }
-
-/** Whether any of the texts contains what was typed, whatever its case and character width. */
-export function matches(typed: string, ...texts: (string | undefined)[]): boolean {
-  const plain = (text = ''): string => text.normalize('NFKC').toLowerCase();
-  const wanted = plain(typed).trim();
-  return texts.some((text) => plain(text).includes(wanted));
-}

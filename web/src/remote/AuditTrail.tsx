@@ -1,16 +1,16 @@
 import type { ReactNode } from 'react';
-import type { RemoteCommand } from '../gen/millpool/v1/remote_pb';
+import type { Session } from '../gen/millpool/v1/remote_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { Pill } from '../ui/Pill';
+import { SenderName } from './CompanyName';
 import { OutcomeDetails, verdictOf } from './Outcome';
 import { verbName } from './verbs';
 
 /** Every command of a session with its outcome, newest first. */
-export function AuditTrail({ commands }: { commands: RemoteCommand[] }): ReactNode {
+export function AuditTrail({ session }: { session: Session }): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const sender = (by: string): string =>
-    by.replace(/^buyer:/, t('Buyer ', '需求方 ')).replace(/^member:/, t('Member ', '成员企业 '));
+  const { commands } = session;
   return (
     <section className="panel" aria-label={t('Audit trail', '操作记录')}>
       <h2>{t('Audit trail', '操作记录')}</h2>
@@ -34,7 +34,7 @@ export function AuditTrail({ commands }: { commands: RemoteCommand[] }): ReactNo
                 <Pill tone={tone}>{verdict}</Pill>
               </div>
               <div className="muted">
-                {format.dateTime(command.askedAtS)}:{seconds} · {sender(command.by)}
+                {format.dateTime(command.askedAtS)}:{seconds} · <SenderName session={session} by={command.by} />
               </div>
               {command.programSha256 && <div className="program-hash">SHA-256 {command.programSha256}</div>}
               <OutcomeDetails command={command} />

@@ -8,6 +8,7 @@ import { useMachineName } from '../orders/api';
 import { Loaded } from '../ui/Loaded';
 import { Pill } from '../ui/Pill';
 import { useSessions } from './api';
+import { HolderName } from './CompanyName';
 
 interface Props {
   bookingId?: string;
@@ -32,7 +33,7 @@ export default function SessionList({ bookingId = '', subLots = 1 }: Props): Rea
         </>
       ),
     },
-    { title: t('Buyer', '需求方'), dataIndex: 'holder', responsive: ['md'], hidden: bookingId !== '' },
+    { title: t('Buyer', '需求方'), render: (_, session) => <HolderName session={session} />, responsive: ['md'], hidden: bookingId !== '' },
     { title: t('Opened', '开始时间'), responsive: ['md'], render: (_, { openedAtS }) => format.dateTime(openedAtS) },
     {
       title: t('Status', '状态'),

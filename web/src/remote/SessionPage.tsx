@@ -18,6 +18,7 @@ import { Page } from '../ui/Page';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { remoteService, useSession } from './api';
 import { AuditTrail } from './AuditTrail';
+import { HolderName } from './CompanyName';
 import { SessionControls } from './SessionControls';
 import './remote.css';
 
@@ -92,7 +93,7 @@ function Subject({ session }: { session: Session }): ReactNode {
       {role === Role.BUYER ? (
         <Link to={`/orders/${bookingId.split('-')[0]}`}>{bookingId}</Link>
       ) : (
-        `${session.holder} · ${bookingId}`
+        <><HolderName session={session} /> · {bookingId}</>
       )}{' '}
       · {t(`operation ${operation + 1}`, `工序 ${operation + 1}`)}
     </>
@@ -130,7 +131,7 @@ export default function SessionPage(): ReactNode {
               {view && <MachinePanel session={session} view={view} />}
               <div className={hasControls ? 'session-columns' : undefined}>
                 {hasControls && <SessionControls session={session} isHolder={role === Role.BUYER} />}
-                <AuditTrail commands={session.commands} />
+                <AuditTrail session={session} />
               </div>
             </div>
           )

@@ -2,8 +2,8 @@ import type { ReactNode } from 'react';
 import type { GetStatusResponse, Restoration } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { Section } from '../../ui/Section';
 import { DataTable } from '../parts/DataTable';
-import { Section } from '../parts/Section';
 
 export function NodeFacts({ status }: { status: GetStatusResponse }): ReactNode {
   const [t, format] = [useT(), useFormat()];

@@ -2,9 +2,9 @@ import type { ReactNode } from 'react';
 import type { GetStatusResponse, Node } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { DataTable, TwoLines } from '../parts/DataTable';
 import { Pill } from '../../ui/Pill';
-import { Section } from '../parts/Section';
+import { Section } from '../../ui/Section';
+import { DataTable, TwoLines } from '../parts/DataTable';
 import { isLeading, LAG_WARNING, lagOf } from './health';
 
 export function Nodes({ status }: { status: GetStatusResponse }): ReactNode {

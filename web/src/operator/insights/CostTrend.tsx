@@ -4,8 +4,8 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { SERIES_COLORS } from '../../shell/theme';
 import { Chart } from '../../ui/Chart';
-import { Figures } from '../parts/Figures';
-import { Section } from '../parts/Section';
+import { Figures } from '../../ui/Figures';
+import { Section } from '../../ui/Section';
 import { gapOf } from '../plan/model';
 
 export function CostTrend({ points, since }: { points: Optimisation[]; since: string }): ReactNode {
@@ -47,7 +47,7 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
   if (!last) {
     return (
       <Section title={costTitle}>
-        <div className="op-empty">
+        <div className="empty-note">
           {t(
             `The optimiser has reported no result since ${since}. Each result will add a point here.`,
             `自 ${since} 起尚无优化记录。每次优化后，这里会增加一个数据点。`,

@@ -8,7 +8,7 @@ import { useFormat } from '../../lib/format';
 import IndicatorsView from '../../plant/reports/IndicatorsView';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
-import { PageTabs } from '../parts/PageTabs';
+import { PageTabs } from '../../ui/PageTabs';
 import { CostTrend } from './CostTrend';
 import { Refused } from './Refused';
 

@@ -4,8 +4,8 @@ import type { RefusedDemand } from '../../gen/millpool/v1/insight_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Chart } from '../../ui/Chart';
+import { Section } from '../../ui/Section';
 import { DataTable, TwoLines } from '../parts/DataTable';
-import { Section } from '../parts/Section';
 
 const CHARTED_CLASSES = 12;
 

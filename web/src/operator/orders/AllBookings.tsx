@@ -5,12 +5,13 @@ import { useCatalogue } from '../../api/catalogue';
 import { type Booking, BookingStatus } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { matches } from '../../lib/search';
 import { OrderStatus } from '../../orders/status';
 import { Loaded } from '../../ui/Loaded';
-import { listBookings, matches, namer, useBuyers } from '../data';
+import { SearchBox } from '../../ui/SearchBox';
+import { Section } from '../../ui/Section';
+import { listBookings, namer, useBuyers } from '../data';
 import { DataTable } from '../parts/DataTable';
-import { SearchBox } from '../parts/SearchBox';
-import { Section } from '../parts/Section';
 import { useColumns } from './columns';
 
 export function AllBookings(): ReactNode {

@@ -7,9 +7,9 @@ import { useServerText } from '../../i18n/server';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { Loaded } from '../../ui/Loaded';
+import { Section } from '../../ui/Section';
 import { listBookings, namer, useMachines } from '../data';
 import { DataTable } from '../parts/DataTable';
-import { Section } from '../parts/Section';
 import { useColumns } from './columns';
 import { disturbanceName, symptomsOf } from './risk';
 
@@ -24,7 +24,7 @@ function Causes({ booking }: { booking: Booking }): ReactNode {
         </li>
       ))}
       {booking.disturbances.slice(-2).map(({ kind, machineId, atS, reason }, index) => (
-        <li key={index} className="op-small">
+        <li key={index} className="small-print">
           {[disturbanceName(kind, t), machineName(machineId), format.dateTime(atS), server.text(reason)]
             .filter(Boolean)
             .join(' · ')}

@@ -13,7 +13,7 @@ interface Props<T> {
 /** A paged table. Where it is too wide it scrolls by itself, also by keyboard. */
 export function DataTable<T extends object>(props: Props<T>): ReactNode {
   const { label, rows, rowKey, columns, empty, pageSize = 20 } = props;
-  if (rows.length === 0) return <div className="op-empty">{empty}</div>;
+  if (rows.length === 0) return <div className="empty-note">{empty}</div>;
   return (
     <div className="op-table" role="group" aria-label={label} tabIndex={0}>
       <Table<T>
@@ -33,7 +33,7 @@ export function TwoLines({ first, second }: { first: ReactNode; second: ReactNod
   return (
     <>
       <div>{first}</div>
-      <div className="op-small">{second}</div>
+      <div className="small-print">{second}</div>
     </>
   );
 }

@@ -7,12 +7,13 @@ import { type Person, type PersonAction, PersonStatus } from '../../gen/millpool
 import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
-import { matches, useCanWrite } from '../data';
-import { DataTable, TwoLines } from '../parts/DataTable';
+import { matches } from '../../lib/search';
+import { useParam } from '../../lib/useParam';
 import { Pill } from '../../ui/Pill';
-import { SearchBox } from '../parts/SearchBox';
-import { Section } from '../parts/Section';
-import { useParam } from '../parts/useParam';
+import { SearchBox } from '../../ui/SearchBox';
+import { Section } from '../../ui/Section';
+import { useCanWrite } from '../data';
+import { DataTable, TwoLines } from '../parts/DataTable';
 import { ActionDialog, actionsFor } from './ActionDialog';
 import { InviteDialog } from './InviteDialog';
 import { PersonCell } from './PersonCell';

@@ -1,8 +1,8 @@
 import { type ReactNode, useState } from 'react';
 import { type Person, PersonAction, PersonStatus, type UpdatePersonResponse } from '../../gen/millpool/v1/people_pb';
 import { type Translate, useT } from '../../i18n';
+import { FormDialog } from '../../ui/FormDialog';
 import { peopleService } from '../data';
-import { FormDialog } from '../parts/FormDialog';
 import { InvitationDialog } from './SecretDialog';
 
 export interface Action {

@@ -27,7 +27,7 @@ export function AgentStatus({ plantId }: { plantId: string }): ReactNode {
   return (
     <>
       <Pill tone="bad">{t('Agent offline', '代理离线')}</Pill>
-      {data.offlineSinceS > 0 && <span className="op-small">{t(`since ${since}`, `${since} 起`)}</span>}
+      {data.offlineSinceS > 0 && <span className="small-print">{t(`since ${since}`, `${since} 起`)}</span>}
     </>
   );
 }

@@ -3,9 +3,9 @@ import { type ReactNode, useState } from 'react';
 import { type Person, PersonAction } from '../../gen/millpool/v1/people_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { Section } from '../../ui/Section';
 import { useBuyers, useCanWrite } from '../data';
 import { DataTable, TwoLines } from '../parts/DataTable';
-import { Section } from '../parts/Section';
 import { ActionDialog } from './ActionDialog';
 import { ApproveDialog } from './ApproveDialog';
 import { PersonCell } from './PersonCell';
@@ -38,7 +38,7 @@ export function Applications({ applicants }: { applicants: Person[] }): ReactNod
             align: 'right',
             hidden: !canWrite,
             render: (_, person) => (
-              <div className="row op-end">
+              <div className="row row-end">
                 <Button size="small" type="primary" onClick={() => setOpen({ person, isApproval: true })}>
                   {t('Approve', '批准')}
                 </Button>

@@ -2,8 +2,8 @@ import { Form } from 'antd';
 import type { ReactNode } from 'react';
 import { type Buyer, type Person, PersonAction } from '../../gen/millpool/v1/people_pb';
 import { useT } from '../../i18n';
+import { FormDialog } from '../../ui/FormDialog';
 import { peopleService } from '../data';
-import { FormDialog } from '../parts/FormDialog';
 import { ChoiceField, NewIdField, NewOrExistingField } from './fields';
 import { suggestId } from './ids';
 

@@ -4,11 +4,11 @@ import { Button, type TableColumnsType } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { Role } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
+import { useParam } from '../../lib/useParam';
 import { Loaded } from '../../ui/Loaded';
+import { Section } from '../../ui/Section';
 import { useBuyers, useCanWrite, useMachines, useMembers, usePeople, usePlants } from '../data';
 import { DataTable, TwoLines } from '../parts/DataTable';
-import { Section } from '../parts/Section';
-import { useParam } from '../parts/useParam';
 import { AgentStatus } from './AgentStatus';
 import { CompanyDialog } from './CompanyDialog';
 
@@ -28,7 +28,7 @@ function Plants({ memberId }: { memberId: string }): ReactNode {
         return (
           <li key={id} className="row">
             {name}
-            <span className="op-small">{t(count === 1 ? '1 machine' : `${count} machines`, `${count} 台设备`)}</span>
+            <span className="small-print">{t(count === 1 ? '1 machine' : `${count} machines`, `${count} 台设备`)}</span>
             <AgentStatus plantId={id} />
           </li>
         );

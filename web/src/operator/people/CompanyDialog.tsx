@@ -1,8 +1,8 @@
 import { Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
+import { FormDialog } from '../../ui/FormDialog';
 import { capacityService, peopleService } from '../data';
-import { FormDialog } from '../parts/FormDialog';
 import { NewIdField } from './fields';
 import { nameRules, suggestId } from './ids';
 

@@ -8,12 +8,12 @@ import { type Principal, Role } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
+import { FormDialog } from '../../ui/FormDialog';
 import { Loaded } from '../../ui/Loaded';
+import { Pill } from '../../ui/Pill';
+import { Section } from '../../ui/Section';
 import { adminService, namer, useBuyers, useCanWrite, useMembers, usePeople, usePlants } from '../data';
 import { DataTable, TwoLines } from '../parts/DataTable';
-import { FormDialog } from '../parts/FormDialog';
-import { Pill } from '../../ui/Pill';
-import { Section } from '../parts/Section';
 import { roleName } from './roles';
 import { TokenDialog } from './TokenDialog';
 

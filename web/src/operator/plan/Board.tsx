@@ -2,9 +2,9 @@ import { Segmented, Select } from 'antd';
 import { lazy, type ReactNode, Suspense, useEffect, useMemo } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
+import { useParam } from '../../lib/useParam';
 import { Loading } from '../../ui/Loaded';
 import { namer, useMachines, usePlants } from '../data';
-import { useParam } from '../parts/useParam';
 import { Gantt } from './Gantt';
 import { buildModel, type PlanData } from './model';
 

@@ -4,8 +4,8 @@ import { Link } from 'react-router';
 import { Role } from '../../gen/millpool/v1/admin_pb';
 import { PersonStatus } from '../../gen/millpool/v1/people_pb';
 import { useT } from '../../i18n';
+import { Section } from '../../ui/Section';
 import { useCanWrite, useMembers, usePeople } from '../data';
-import { Section } from '../parts/Section';
 
 /** Takes the place of the chart while the pool has no machines. */
 export function FirstSteps(): ReactNode {

@@ -86,7 +86,7 @@ export function Gantt({ model, booking, toolbar }: Props): ReactNode {
       </div>
       <div className="gantt-foot">
         <Legend />
-        <details className="op-small">
+        <details className="small-print">
           <summary>{t('Mouse and keys', '操作说明')}</summary>
           <span id={helpId}>
             {t(

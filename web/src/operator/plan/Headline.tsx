@@ -3,7 +3,7 @@ import { Link } from 'react-router';
 import type { PlanSummary } from '../../gen/millpool/v1/plan_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { Figures } from '../parts/Figures';
+import { Figures } from '../../ui/Figures';
 import { gapOf } from './model';
 
 export function Headline({ summary }: { summary: PlanSummary }): ReactNode {

@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
+import { useParam } from '../../lib/useParam';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { useMachines, usePlants } from '../data';
 import { ExportButton } from '../parts/ExportButton';
-import { useParam } from '../parts/useParam';
 import { Board } from './Board';
 import { FirstSteps } from './FirstSteps';
 import { Headline } from './Headline';

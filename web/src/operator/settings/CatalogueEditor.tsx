@@ -5,11 +5,12 @@ import { type ReactNode, useState } from 'react';
 import { catalogueService, entryName, useCatalogue } from '../../api/catalogue';
 import type { CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
 import { type Translate, useT } from '../../i18n';
+import { matches } from '../../lib/search';
 import { Loaded } from '../../ui/Loaded';
-import { matches, useCanWrite } from '../data';
+import { SearchBox } from '../../ui/SearchBox';
+import { Section } from '../../ui/Section';
+import { useCanWrite } from '../data';
 import { DataTable, TwoLines } from '../parts/DataTable';
-import { SearchBox } from '../parts/SearchBox';
-import { Section } from '../parts/Section';
 import type { SectionName } from './catalogueEdit';
 import { EntryDialog, RemoveEntryDialog } from './EntryDialog';
 
@@ -45,7 +46,7 @@ export function CatalogueEditor(): ReactNode {
     </>
   );
   const buttonsOf = (entry: CatalogueEntry): ReactNode => (
-    <div className="row op-end">
+    <div className="row row-end">
       {!(section === 'classes' && BUILT_IN_CLASSES.includes(entry.id)) && (
         <Button size="small" type="text" danger onClick={() => setRemoving(entry.id)}>
           {t('Remove', '删除')}
@@ -95,7 +96,7 @@ export function CatalogueEditor(): ReactNode {
               },
               {
                 title: t('Aliases', '别名'),
-                render: (_, { aliases }) => <span className="op-small op-aliases">{aliasList(aliases, t)}</span>,
+                render: (_, { aliases }) => <span className="small-print op-aliases">{aliasList(aliases, t)}</span>,
               },
               {
                 title: t('Actions', '操作'),

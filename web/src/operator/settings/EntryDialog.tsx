@@ -4,7 +4,7 @@ import { catalogueService, entryName } from '../../api/catalogue';
 import type { Problem } from '../../api/problem';
 import type { Catalogue, CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
 import { useT } from '../../i18n';
-import { FormDialog } from '../parts/FormDialog';
+import { FormDialog } from '../../ui/FormDialog';
 import { entryOf, type EntryValues, merged, type SectionName, withEntry } from './catalogueEdit';
 
 interface Props {

@@ -2,8 +2,8 @@ import { DeleteOutlined, PlusOutlined } from '@ant-design/icons';
 import { Button, Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
+import { Section } from '../../ui/Section';
 import { useCanWrite } from '../data';
-import { Section } from '../parts/Section';
 import { NumberField } from './NumberField';
 import { type FactorTexts, KG_PER_KWH, YEAR } from './policyForm';
 

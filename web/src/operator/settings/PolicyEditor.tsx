@@ -5,12 +5,11 @@ import { type Problem, problemOf } from '../../api/problem';
 import { useWrite } from '../../api/useWrite';
 import type { Policy } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
-import { useServerText } from '../../i18n/server';
-import { showAtField } from '../../ui/fieldProblem';
+import { useFieldProblems } from '../../ui/fieldProblem';
 import { Loaded } from '../../ui/Loaded';
 import { ProblemAlert } from '../../ui/ProblemAlert';
+import { Section } from '../../ui/Section';
 import { adminService, useCanWrite } from '../data';
-import { Section } from '../parts/Section';
 import { GridFactors } from './GridFactors';
 import { NumberField } from './NumberField';
 import { policyGroups } from './policyFields';
@@ -21,11 +20,12 @@ async function fetchPolicy(): Promise<Policy> {
 }
 
 function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
-  const [t, server, canWrite, [form]] = [useT(), useServerText(), useCanWrite(), Form.useForm<PolicyTexts>()];
+  const [t, canWrite, [form]] = [useT(), useCanWrite(), Form.useForm<PolicyTexts>()];
   // The policy that the edits started from; a background refresh must not replace them.
   const [base, setBase] = useState(loaded);
   const [state, setState] = useState<'unchanged' | 'edited' | 'saved' | 'conflict'>('unchanged');
   const [problem, setProblem] = useState<Problem>();
+  const showAtField = useFieldProblems(form);
   const groups = policyGroups(t);
   const fields = groups.flatMap((group) => group.fields);
 
@@ -46,7 +46,7 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
       return;
     }
     const field = fields.find(({ path }) => `policy.${path}` === refusal.field);
-    if (!showAtField(form, refusal, () => field && ['numbers', field.path], server)) setProblem(refusal);
+    if (!showAtField(refusal, field && ['numbers', field.path])) setProblem(refusal);
   }
 
   const write = useWrite(
@@ -91,7 +91,7 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
         <div className={state === 'unchanged' ? 'panel' : 'panel op-save'}>
           <ProblemAlert problem={problem} />
           {state === 'conflict' && <Alert type="warning" showIcon title={conflict} style={{ marginBottom: 12 }} />}
-          <div className="row op-end">
+          <div className="row row-end">
             <span role="status" className="muted">
               {state === 'saved' && t('Saved.', '已保存。')}
               {isEdited && t('Unsaved changes', '有未保存的修改')}

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
 import { Page } from '../../ui/Page';
-import { PageTabs } from '../parts/PageTabs';
+import { PageTabs } from '../../ui/PageTabs';
 import { CatalogueEditor } from './CatalogueEditor';
 import { PolicyEditor } from './PolicyEditor';
 

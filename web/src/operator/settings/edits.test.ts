@@ -2,10 +2,10 @@ import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { PolicySchema } from '../../gen/millpool/v1/admin_pb';
 import { translators } from '../../i18n';
+import { chinaTime, scaled } from '../../lib/units';
 import { entryOf, merged } from './catalogueEdit';
 import { policyGroups } from './policyFields';
 import { policyOf, rebased, textsOf } from './policyForm';
-import { chinaTime, scaled } from './units';
 
 const fields = policyGroups(translators.en).flatMap((group) => group.fields);
 const policy = create(PolicySchema, {

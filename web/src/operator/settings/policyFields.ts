@@ -1,7 +1,7 @@
 /** The policy's numeric fields, their units, limits and explanations. */
 
 import type { Translate } from '../../i18n';
-import { chinaTime, scaled, type Unit } from './units';
+import { chinaTime, scaled, type Unit } from '../../lib/units';
 
 export interface PolicyField {
   /** The API's path below `policy.`, which is also the form's name for it. */

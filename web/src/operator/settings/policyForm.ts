@@ -2,8 +2,8 @@
 
 import { fromJson, type JsonObject, toJson } from '@bufbuild/protobuf';
 import { type Policy, PolicySchema } from '../../gen/millpool/v1/admin_pb';
+import { scaled, type Unit } from '../../lib/units';
 import type { PolicyField } from './policyFields';
-import { scaled, type Unit } from './units';
 
 export const YEAR: Unit = scaled('', 1);
 export const KG_PER_KWH: Unit = scaled('kg CO₂e/kWh', 1_000_000);

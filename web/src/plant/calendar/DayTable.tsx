@@ -2,8 +2,8 @@ import { Button } from 'antd';
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { type Column, DataTable } from '../common/DataTable';
 import { Pill } from '../../ui/Pill';
+import { type Column, PlainTable } from '../../ui/PlainTable';
 import type { DayRange } from './days';
 import { weekdayName } from './shifts';
 
@@ -23,7 +23,7 @@ export function DayTable({ ranges, onRemove }: { ranges: DayRange[]; onRemove?(r
     cell: (range) => <Button onClick={() => onRemove?.(range)}>{t('Remove', '删除')}</Button>,
   };
   return (
-    <DataTable
+    <PlainTable
       label={t('Holidays and make-up workdays', '节假日与调休')}
       rows={ranges}
       columns={[

@@ -6,8 +6,8 @@ import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { Loaded } from '../../ui/Loaded';
+import { PlainTable } from '../../ui/PlainTable';
 import { useMachineName, useOffers } from '../common/data';
-import { DataTable } from '../common/DataTable';
 import { period } from '../common/period';
 import { useZone } from '../plants/chosen';
 import { WeeklyOfferDialog, WithdrawDialog } from './OfferDialogs';
@@ -43,7 +43,7 @@ export function OffersTab({ calendar }: { calendar: Calendar }): ReactNode {
       );
     }
     return (
-      <DataTable
+      <PlainTable
         label={t('Offers', '共享时段')}
         rows={current}
         columns={[

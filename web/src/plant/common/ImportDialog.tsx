@@ -8,9 +8,9 @@ import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
 import { FileDrop } from '../../ui/FileDrop';
 import { Loading } from '../../ui/Loaded';
+import { PlainTable } from '../../ui/PlainTable';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { usePlant } from '../plants/chosen';
-import { DataTable } from './DataTable';
 import { Dialog } from './Dialog';
 
 const FILE_BYTES_MAX = 20 << 20;
@@ -29,7 +29,7 @@ function Problems({ table }: { table: TablePreview }): ReactNode {
           `发现 ${count} 处问题，未导入任何数据。请修改表格后重新选择文件。`,
         )}
       />
-      <DataTable
+      <PlainTable
         label={t('Problems', '问题列表')}
         rows={table.problems}
         columns={[

@@ -4,8 +4,7 @@ import { type ReactNode, useState } from 'react';
 import type { Problem } from '../../api/problem';
 import { useWrite } from '../../api/useWrite';
 import { useT } from '../../i18n';
-import { useServerText } from '../../i18n/server';
-import { showAtField } from '../../ui/fieldProblem';
+import { useFieldProblems } from '../../ui/fieldProblem';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { useZone } from '../plants/chosen';
 import { Impact, type Preview } from './Impact';
@@ -38,9 +37,10 @@ function unfold(fieldId: string): void {
 /** A form that makes one change. A refusal appears at its field, or else above the buttons. */
 export function WriteForm<V extends object>(props: Props<V>): ReactNode {
   const { fields = {}, preview, action, onClose } = props;
-  const [t, server, zone] = [useT(), useServerText(), useZone()];
+  const [t, zone] = [useT(), useZone()];
   const [form] = Form.useForm(props.form);
   const [problem, setProblem] = useState<Problem>();
+  const showAtField = useFieldProblems(form);
   const displaced = preview?.data?.length ?? 0;
   const write = useWrite(
     async ({ values, accept }: { values: V; accept: boolean }, requestId) => {
@@ -49,7 +49,7 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
     },
     (refusal) => {
       if (refusal.reason === 'WOULD_DISTURB') void preview?.refetch();
-      if (!showAtField(form, refusal, (field) => fields[field.replace(/ \(.*|\[.*/, '')], server)) setProblem(refusal);
+      if (!showAtField(refusal, fields[refusal.field.replace(/ \(.*|\[.*/, '')])) setProblem(refusal);
     },
   );
 

@@ -3,7 +3,7 @@ import { classId, useCatalogue } from '../../api/catalogue';
 import { type Assignment, type Operation, OperationState, type Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { type Column, DataTable } from '../common/DataTable';
+import { type Column, PlainTable } from '../../ui/PlainTable';
 import { period } from '../common/period';
 
 interface Step {
@@ -53,7 +53,7 @@ export function RouteTable({ order, own }: { order: Order; own: Assignment[] }):
     ...order.route.flatMap((step, index) => [machining(step, index), ...wait(step.outsideStep, step.waitS)]),
   ];
   return (
-    <DataTable
+    <PlainTable
       label={t('Route', '工艺路线')}
       rows={steps}
       columns={[
@@ -86,7 +86,7 @@ export function RecordTable({ own, zone, machineName }: RecordProps): ReactNode 
     cell: () => <div className="job-box" />,
   });
   return (
-    <DataTable
+    <PlainTable
       label={t('Work record', '加工记录')}
       rows={own}
       columns={[

@@ -6,12 +6,12 @@ import { ImportOutcome, type ImportMachinesResponse } from '../../gen/millpool/v
 import type { MachineRow, TablePreview } from '../../gen/millpool/web/v1/web_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { Pill, type Tone } from '../../ui/Pill';
+import { PlainTable } from '../../ui/PlainTable';
 import { shiftsText } from '../calendar/shifts';
 import { plantService, useCalendar } from '../common/data';
-import { DataTable } from '../common/DataTable';
 import { usePreview } from '../common/Impact';
 import { ImportDialog } from '../common/ImportDialog';
-import { Pill, type Tone } from '../../ui/Pill';
 import { WriteForm } from '../common/WriteForm';
 import { usePlant } from '../plants/chosen';
 
@@ -54,7 +54,7 @@ function Confirm({ table, notes, onClose }: { table: TablePreview; notes: ReactN
           mark(outcome, table.machines.filter((row) => row.outcome === outcome).length),
         )}
       </div>
-      <DataTable
+      <PlainTable
         label={t('Machines in the file', '文件中的设备')}
         rows={table.machines}
         columns={[

@@ -7,8 +7,8 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
+import { PlainTable } from '../../ui/PlainTable';
 import { useMachines } from '../common/data';
-import { DataTable } from '../common/DataTable';
 import { usePlant } from '../plants/chosen';
 import { AgentPanel } from './AgentPanel';
 import { MachineDialog } from './MachineDialog';
@@ -31,7 +31,7 @@ function MachineTable({ machines, onEdit }: { machines: Machine[]; onEdit(machin
     </>
   );
   return (
-    <DataTable
+    <PlainTable
       label={t('Machines', '设备')}
       rows={machines}
       columns={[

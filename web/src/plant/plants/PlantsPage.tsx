@@ -5,7 +5,7 @@ import type { Plant } from '../../gen/millpool/v1/capacity_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Page } from '../../ui/Page';
-import { DataTable } from '../common/DataTable';
+import { PlainTable } from '../../ui/PlainTable';
 import { Dialog } from '../common/Dialog';
 import { usePlants } from './chosen';
 import PlantForm from './PlantForm';
@@ -26,7 +26,7 @@ export default function PlantsPage(): ReactNode {
       }
     >
       <div className="panel">
-        <DataTable
+        <PlainTable
           label={t('Plants', '工厂')}
           rows={plants}
           columns={[

@@ -6,8 +6,8 @@ import { IndicatorGrain, IndicatorGroup, type Indicators } from '../../gen/millp
 import { useT } from '../../i18n';
 import { browserZone, useFormat } from '../../lib/format';
 import { Loaded } from '../../ui/Loaded';
+import { type Column, PlainTable } from '../../ui/PlainTable';
 import { capacityService, listMachines, planService } from '../common/data';
-import { type Column, DataTable } from '../common/DataTable';
 import { HoursChart, type Row, SharesChart } from './IndicatorCharts';
 import { measures } from './measures';
 import { type Period, PeriodPicker, rangeOf } from './PeriodPicker';
@@ -111,7 +111,7 @@ function Figures({ days, groups, groupName }: { days: Row[]; groups: Row[]; grou
           ]}
         />
       </div>
-      <DataTable
+      <PlainTable
         label={t('Figures', '明细数据')}
         rows={isByDay ? days : groups}
         columns={[

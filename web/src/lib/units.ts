@@ -1,6 +1,6 @@
 /** Conversions between what people type and the API's integers. */
 
-import type { Translate } from '../../i18n';
+import type { Translate } from '../i18n';
 
 export interface Unit {
   name: string;

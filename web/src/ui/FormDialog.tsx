@@ -1,11 +1,10 @@
 import { Button, Form, type FormInstance, Modal } from 'antd';
 import { type ReactNode, useId, useState } from 'react';
-import type { Problem } from '../../api/problem';
-import { useWrite } from '../../api/useWrite';
-import { useT } from '../../i18n';
-import { useServerText } from '../../i18n/server';
-import { showAtField } from '../../ui/fieldProblem';
-import { ProblemAlert } from '../../ui/ProblemAlert';
+import type { Problem } from '../api/problem';
+import { useWrite } from '../api/useWrite';
+import { useT } from '../i18n';
+import { useFieldProblems } from './fieldProblem';
+import { ProblemAlert } from './ProblemAlert';
 
 interface Props<V, R> {
   title: string;
@@ -26,12 +25,13 @@ interface Props<V, R> {
 /** A dialog that makes one write. Without fields it is a confirmation. */
 export function FormDialog<V extends object, R extends object>(props: Props<V, R>): ReactNode {
   const { title, action, danger, initialValues, onValuesChange, send, fieldOf, onClose, onDone = onClose } = props;
-  const [t, server, name] = [useT(), useServerText(), useId()];
+  const [t, name] = [useT(), useId()];
   const [form] = Form.useForm<V>(props.form);
   const [problem, setProblem] = useState<Problem>();
+  const showAtField = useFieldProblems(form);
   const write = useWrite(send, (refusal) => {
     const field = fieldOf?.(refusal, form.getFieldsValue());
-    if (!showAtField(form, refusal, () => field, server)) setProblem(refusal);
+    if (!showAtField(refusal, field)) setProblem(refusal);
   });
   async function submit(values: V): Promise<void> {
     setProblem(undefined);
@@ -45,7 +45,7 @@ export function FormDialog<V extends object, R extends object>(props: Props<V, R
         form={form}
         layout="vertical"
         requiredMark={false}
-        className="op-dialog"
+        className="form-dialog"
         initialValues={initialValues}
         onValuesChange={onValuesChange}
         onFinish={(values) => void submit(values)}
@@ -53,7 +53,7 @@ export function FormDialog<V extends object, R extends object>(props: Props<V, R
       >
         {props.children}
         <ProblemAlert problem={problem} />
-        <div className="row op-end">
+        <div className="row row-end">
           <Button onClick={onClose}>{t('Cancel', '取消')}</Button>
           <Button type="primary" htmlType="submit" danger={danger} loading={write.pending}>
             {action}

@@ -1,6 +1,6 @@
 import { Button } from 'antd';
 import { type ReactNode, useState } from 'react';
-import { useT } from '../../i18n';
+import { useT } from '../i18n';
 import './table.css';
 
 export interface Column<R> {
@@ -21,12 +21,12 @@ interface Props<R> {
 const ROWS_AT_FIRST = 100;
 
 /** A plain table that scrolls sideways by touch or keyboard when it must. */
-export function DataTable<R>({ label, columns, rows }: Props<R>): ReactNode {
+export function PlainTable<R>({ label, columns, rows }: Props<R>): ReactNode {
   const t = useT();
   const [limit, setLimit] = useState(ROWS_AT_FIRST);
   const classOf = (column: Column<R>): string => `${column.isFigure ? 'number' : ''} ${column.isExtra ? 'extra' : ''}`;
   return (
-    <div className="plant-table" role="group" aria-label={label} tabIndex={0}>
+    <div className="plain-table" role="group" aria-label={label} tabIndex={0}>
       <table aria-label={label}>
         <thead>
           <tr>

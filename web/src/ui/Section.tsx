@@ -10,7 +10,7 @@ interface Props {
 export function Section({ title, hint, actions, children }: Props): ReactNode {
   return (
     <section className="panel" aria-label={title}>
-      <div className="op-section-head">
+      <div className="section-head">
         <div>
           <h2>{title}</h2>
           {hint && <div className="muted">{hint}</div>}

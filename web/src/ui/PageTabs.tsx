@@ -1,6 +1,6 @@
 import { Tabs } from 'antd';
 import type { ReactNode } from 'react';
-import { useParam } from './useParam';
+import { useParam } from '../lib/useParam';
 
 interface Tab {
   key: string;

@@ -12,7 +12,7 @@ export function SearchBox({ label, value, onChange }: Props): ReactNode {
   return (
     <Input
       type="search"
-      className="op-search"
+      className="search-box"
       aria-label={label}
       placeholder={label}
       prefix={<SearchOutlined aria-hidden />}
