@@ -16,5 +16,5 @@ export default defineConfig({
       },
     },
   },
-  server: { proxy: { '^/(auth/|drawings|tables/|millpool\\.|openapi)': coordinator } },
+  server: { proxy: { '^/(auth/|downloads/|drawings|tables/|millpool\\.|openapi)': coordinator } },
 });

@@ -315,6 +315,8 @@ test('a remote session records each command once, and each side has its own comm
   await expect(commands).toHaveText(['Pause', 'Revoke start', 'Stop', 'Abort', 'Give consent', 'Withdraw consent']);
   await button(page, 'Withdraw consent').click();
   await expect(trail).toHaveCount(4);
+  await expect(trail.first()).toContainText('Plant 江津机械');
+  await expect(trail.last()).toContainText('Buyer 渝北机器人');
   await audit(page, 'session-member');
   await button(page, 'Close session').click();
   await page.getByRole('dialog').getByRole('button', { name: 'Close session' }).click();

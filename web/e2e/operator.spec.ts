@@ -7,7 +7,7 @@ import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { AXIS_HEIGHT, ROW_HEIGHT } from '../src/operator/plan/viewport';
 import { Cluster } from './support/cluster';
 import { addPerson, addPlant, book, id, inDays, openAs, order, PASSWORD, seedAlliance, tokenOf } from './support/seed';
-import { audit, expect, test } from './support/test';
+import { audit, expect, switchLanguage, test } from './support/test';
 
 const OPERATOR = 'operator@alliance.example';
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -323,6 +323,9 @@ test('policy errors appear at the field, and a conflict keeps both edits', async
   await price.fill('-2');
   await button(page, 'Save policy').click();
   await expect(price).toHaveAccessibleDescription(/Enter a number from 0 to 10000\./);
+  await switchLanguage(page);
+  await expect(page.getByLabel('里程单价')).toHaveAccessibleDescription(/请输入 0 至 10000/);
+  await switchLanguage(page);
   await audit(page, 'policy');
   await price.fill('４．２');
   // Under a minute, which only the server refuses.

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -70,15 +70,32 @@ export class Cluster {
       ],
     }));
     indices.forEach((node) => cluster.startNode(node));
+    await cluster.ready();
+    return cluster;
+  }
+
+  /** Waits until every node knows a leader and writes the newest format. */
+  private async ready(): Promise<void> {
     await expect(async () => {
-      if (!insecureDev)
-        cluster.operatorToken = readFileSync(join(cluster.folder, 'node-1/operator.token'), 'utf8').trim();
-      for (const node of indices) {
-        const status = await cluster.client(AdminService, cluster.operatorToken, node).getStatus({});
+      if (!this.nodes[0].args.includes('--insecure-dev'))
+        this.operatorToken = readFileSync(join(this.folder, 'node-1/operator.token'), 'utf8').trim();
+      for (const node of this.nodes.keys()) {
+        const status = await this.client(AdminService, this.operatorToken, node).getStatus({});
         expect([status.leaderId > 0, status.format]).toEqual([true, status.formatMax]);
       }
     }).toPass({ timeout: 60_000, intervals: [100] });
-    return cluster;
+  }
+
+  /** Replaces a single --insecure-dev node with a new cluster from a backup. */
+  async restore(backup: string, clusterId: string): Promise<void> {
+    const { args } = this.nodes[0];
+    await this.kill(0);
+    rmSync(join(this.folder, 'node-1'), { recursive: true });
+    if (args.at(-2) === '--cluster-id') args.splice(-2);
+    args.push('--cluster-id', clusterId);
+    execFileSync(join(BIN, 'millpool-scheduler'), ['restore', backup, '--reason', 'drill', ...args], { stdio: 'pipe' });
+    this.startNode(0);
+    await this.ready();
   }
 
   /** The first node's web listener. */

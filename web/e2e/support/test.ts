@@ -26,7 +26,7 @@ export const test = base.extend({
 
 const VIEWS = { desktop: { width: 1360, height: 860 }, phone: { width: 390, height: 800 } };
 
-async function switchLanguage(page: Page) {
+export async function switchLanguage(page: Page) {
   // Dispatched, because a dialog may cover the button.
   await page.locator('.bar-end button').dispatchEvent('click');
 }

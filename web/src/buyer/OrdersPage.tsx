@@ -67,7 +67,7 @@ function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
       render: (_, booking) => <span className="figure">{format.dateTime(promised(booking))}</span>,
     },
     {
-      title: t('Price', '金额'),
+      title: t('Price at most', '价格上限'),
       align: 'right',
       responsive: ['md'],
       sorter: (a, b) => price(a) - price(b),

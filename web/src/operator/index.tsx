@@ -1,4 +1,5 @@
 import {
+  AccountBookOutlined,
   ClusterOutlined,
   LineChartOutlined,
   ProfileOutlined,
@@ -19,6 +20,8 @@ import PlanPage from './plan/PlanPage';
 const OrdersPage = lazy(() => import('./orders/OrdersPage'));
 const OrderPage = lazy(() => import('../orders/OrderPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
+const SettlementPage = lazy(() => import('./settlement/SettlementPage'));
+const AccountPage = lazy(() => import('./settlement/AccountPage'));
 const InsightsPage = lazy(() => import('./insights/InsightsPage'));
 const PeoplePage = lazy(() => import('./people/PeoplePage'));
 const SettingsPage = lazy(() => import('./settings/SettingsPage'));
@@ -27,6 +30,7 @@ const ClusterPage = lazy(() => import('./cluster/ClusterPage'));
 const NAV: NavItem[] = [
   { to: '/plan', label: (t) => t('Plan', '排产'), icon: <ScheduleOutlined /> },
   { to: '/orders', label: (t) => t('Bookings', '订单'), icon: <ProfileOutlined /> },
+  { to: '/billing', label: (t) => t('Billing', '结算'), icon: <AccountBookOutlined /> },
   { to: '/insights', label: (t) => t('Insights', '分析'), icon: <LineChartOutlined /> },
   { to: '/people', label: (t) => t('People', '人员'), icon: <TeamOutlined /> },
   { to: '/settings', label: (t) => t('Settings', '设置'), icon: <SettingOutlined /> },
@@ -42,6 +46,8 @@ export default function Area(): ReactNode {
         <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />
+        <Route path="/billing" element={<SettlementPage />} />
+        <Route path="/billing/:account" element={<AccountPage />} />
         <Route path="/insights" element={<InsightsPage />} />
         <Route path="/people" element={<PeoplePage />} />
         <Route path="/settings" element={<SettingsPage />} />

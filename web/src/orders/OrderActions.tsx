@@ -1,10 +1,14 @@
-import { Button, Modal } from 'antd';
+import { useQuery } from '@tanstack/react-query';
+import { Alert, Button, Modal } from 'antd';
 import { lazy, type ReactNode, Suspense, useState } from 'react';
 import { useNavigate } from 'react-router';
 import { useWrite } from '../api/useWrite';
 import { usePerson } from '../auth/session';
+import { billingService } from '../billing/api';
 import type { Booking } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
 import { reorderOf } from './form/draft';
@@ -14,22 +18,51 @@ import { hasBegun, isOpen } from './status';
 
 const AmendDialog = lazy(() => import('./AmendDialog'));
 
+function CancellationFee({ fen }: { fen: bigint }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  if (fen === 0n) return <p>{t('There is no cancellation fee.', '本次取消免费。')}</p>;
+  return (
+    <Alert
+      type="warning"
+      showIcon
+      style={{ marginBottom: 16 }}
+      title={t(`Cancelling now costs ${format.money(fen)}.`, `现在取消需支付取消费 ${format.money(fen)}。`)}
+      description={t(
+        'The fee is returned as far as the machine time is booked again.',
+        '释放的时段再次售出后，相应部分将予以退还。',
+      )}
+    />
+  );
+}
+
 function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
   const [t, { isBuyer }] = [useT(), usePermissions()];
   const cancel = useWrite((bookingId: string, requestId) => bookingService.cancelBooking({ bookingId, requestId }));
+  const mayCost = isBuyer && Boolean(booking.commercialTerms?.cancellationFeeBp);
+  // The fee grows as the start comes closer, so it is never taken from the cache.
+  const fee = useQuery({
+    queryKey: ['cancellation-fee', booking.id],
+    queryFn: () => billingService.getCharges({ bookingId: booking.id }),
+    enabled: mayCost,
+    gcTime: 0,
+    refetchInterval: 5000,
+  });
   const begun = isBuyer
     ? t(
         'Work has begun, so you may need the alliance’s operator to cancel it.',
         '订单已开工，可能需要联系联盟运营方才能取消。',
       )
-    : t('Work has begun. Tell the plant to stop.', '订单已开工，请通知工厂停止加工。');
+    : t(
+        'Work has begun. Tell the plant to stop. The work done so far is charged.',
+        '订单已开工，请通知工厂停止加工。已发生的工时照常计费。',
+      );
   return (
     <Modal
       open
       title={t('Cancel this order?', '确定取消订单？')}
       okText={t('Cancel order', '取消订单')}
       cancelText={t('Keep order', '保留订单')}
-      okButtonProps={{ danger: true, loading: cancel.pending }}
+      okButtonProps={{ danger: true, loading: cancel.pending, disabled: mayCost && !fee.data }}
       onOk={async () => (await cancel.run(booking.id)) && onClose()}
       onCancel={onClose}
     >
@@ -40,6 +73,7 @@ function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => v
         )}{' '}
         {hasBegun(booking) && begun}
       </p>
+      {mayCost && <Loaded query={fee}>{(charges) => <CancellationFee fen={charges.cancellationFeeFen} />}</Loaded>}
       <ProblemAlert problem={cancel.problem} />
     </Modal>
   );

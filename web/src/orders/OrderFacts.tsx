@@ -10,6 +10,7 @@ import { type Fact, Facts } from '../ui/Facts';
 import { useBuyerName, usePlants } from './api';
 import { usePermissions } from './permissions';
 import { PriceFacts } from './PriceFacts';
+import { Terms } from './Terms';
 
 /** The order page's side column: part, price, drawings and delivery. */
 export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
@@ -43,8 +44,9 @@ export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
         />
       </section>
       <section className="panel">
-        <h2>{t('Price breakdown', '费用明细')}</h2>
+        <h2>{t('Promised price and terms', '承诺价与条款')}</h2>
         <PriceFacts price={booking.promise?.price} carbon={booking.promise?.carbon} />
+        <Terms terms={booking.commercialTerms} />
       </section>
       <section className="panel">
         <h2>{t('Drawings', '图纸')}</h2>

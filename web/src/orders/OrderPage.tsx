@@ -1,6 +1,8 @@
 import { Alert, Button } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { useLocation, useParams } from 'react-router';
+import { useCharges } from '../billing/api';
+import { BookingCharges } from '../billing/BookingCharges';
 import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -51,6 +53,7 @@ function Notices({ booking }: { booking: Booking }): ReactNode {
 function Summary({ booking }: { booking: Booking }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const { promise, delivery, completesAtS } = booking;
+  const charges = useCharges(booking.id).data;
   const isCompleted = booking.status === BookingStatus.COMPLETED;
   const planned = completesAtS ? format.dateTime(completesAtS) : t('To be replanned', '待重新排产');
   return (
@@ -64,8 +67,12 @@ function Summary({ booking }: { booking: Booking }): ReactNode {
           [t('Due date', '期望交期'), format.date(booking.order!.dueS)],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
           [
-            t('Price', '总价'),
+            t('Price at most', '价格上限'),
             format.money((isCompleted && delivery ? delivery.amountDueFen : promise?.price?.totalFen) ?? 0),
+          ],
+          [
+            isOpen(booking) ? t('Charged so far', '已计费') : t('Charged', '结算金额'),
+            charges?.lines[0] && format.money(charges.totalFen),
           ],
         ]}
       />
@@ -112,6 +119,7 @@ function Details({ booking }: { booking: Booking }): ReactNode {
             <h2>{t('Progress', '生产进度')}</h2>
             <RouteProgress booking={booking} />
           </section>
+          <BookingCharges booking={booking} />
           {!booking.atRisk && <Why booking={booking} />}
           <Disturbances disturbances={booking.disturbances} />
           {sessions.length > 0 && (

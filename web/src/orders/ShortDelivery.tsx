@@ -38,8 +38,8 @@ export function ShortDelivery({ booking }: { booking: Booking }): ReactNode {
           <div className="notice-body">
             <span>
               {t(
-                `Accept them for ${amount}, or have the rest remade at the promised price.`,
-                `可按 ${amount} 接收合格件，或按原价补做不足的数量。`,
+                `Accept them for at most ${amount}, or have the rest remade at the promised price.`,
+                `可接收合格件（费用不超过 ${amount}），或按原价补做不足的数量。`,
               )}{' '}
               {remadeBy && t(`A remake would be done by ${remadeBy}.`, `补做可于 ${remadeBy} 前完成。`)}
             </span>

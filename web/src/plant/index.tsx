@@ -1,4 +1,11 @@
-import { BarChartOutlined, CalendarOutlined, DesktopOutlined, ProfileOutlined, ToolOutlined } from '@ant-design/icons';
+import {
+  AccountBookOutlined,
+  BarChartOutlined,
+  CalendarOutlined,
+  DesktopOutlined,
+  ProfileOutlined,
+  ToolOutlined,
+} from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
 import { Route } from 'react-router';
 import { DefaultZone } from '../lib/format';
@@ -12,6 +19,7 @@ import { PlantBar } from './plants/PlantBar';
 import { SessionAlert } from './SessionAlert';
 import './plant.css';
 
+const BillingPage = lazy(() => import('../billing/BillingPage'));
 const CalendarPage = lazy(() => import('./calendar/CalendarPage'));
 const JobPage = lazy(() => import('./job/JobPage'));
 const MachinesPage = lazy(() => import('./machines/MachinesPage'));
@@ -26,6 +34,7 @@ const NAV: NavItem[] = [
   { to: '/calendar', label: (t) => t('Calendar', '日历'), icon: <CalendarOutlined /> },
   { to: '/machines', label: (t) => t('Machines', '设备'), icon: <ToolOutlined /> },
   { to: '/reports', label: (t) => t('Reports', '报表'), icon: <BarChartOutlined /> },
+  { to: '/billing', label: (t) => t('Billing', '对账'), icon: <AccountBookOutlined /> },
   { to: '/sessions', label: (t) => t('Remote', '远程操作'), icon: <DesktopOutlined /> },
 ];
 
@@ -49,6 +58,7 @@ export default function Area(): ReactNode {
             <Route path="/reports" element={<ReportsPage />} />
             <Route path="/plants" element={<PlantsPage />} />
           </Route>
+          <Route path="/billing" element={<BillingPage />} />
           <Route path="/sessions" element={<SessionsPage />} />
           <Route path="/sessions/:id" element={<SessionPage />} />
         </AreaRoutes>

@@ -33,7 +33,12 @@ export default function SessionList({ bookingId = '', subLots = 1 }: Props): Rea
         </>
       ),
     },
-    { title: t('Buyer', '需求方'), render: (_, session) => <HolderName session={session} />, responsive: ['md'], hidden: bookingId !== '' },
+    {
+      title: t('Buyer', '需求方'),
+      render: (_, session) => <HolderName session={session} />,
+      responsive: ['md'],
+      hidden: bookingId !== '',
+    },
     { title: t('Opened', '开始时间'), responsive: ['md'], render: (_, { openedAtS }) => format.dateTime(openedAtS) },
     {
       title: t('Status', '状态'),

@@ -93,7 +93,9 @@ function Subject({ session }: { session: Session }): ReactNode {
       {role === Role.BUYER ? (
         <Link to={`/orders/${bookingId.split('-')[0]}`}>{bookingId}</Link>
       ) : (
-        <><HolderName session={session} /> · {bookingId}</>
+        <>
+          <HolderName session={session} /> · {bookingId}
+        </>
       )}{' '}
       · {t(`operation ${operation + 1}`, `工序 ${operation + 1}`)}
     </>

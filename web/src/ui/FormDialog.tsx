@@ -10,6 +10,7 @@ interface Props<V, R> {
   title: string;
   action: string;
   danger?: boolean;
+  disabled?: boolean;
   form?: FormInstance<V>;
   initialValues?: Partial<V>;
   onValuesChange?: (changed: Partial<V>) => void;
@@ -55,7 +56,7 @@ export function FormDialog<V extends object, R extends object>(props: Props<V, R
         <ProblemAlert problem={problem} />
         <div className="row row-end">
           <Button onClick={onClose}>{t('Cancel', '取消')}</Button>
-          <Button type="primary" htmlType="submit" danger={danger} loading={write.pending}>
+          <Button type="primary" htmlType="submit" danger={danger} disabled={props.disabled} loading={write.pending}>
             {action}
           </Button>
         </div>

@@ -2,7 +2,7 @@ import { Tabs } from 'antd';
 import type { ReactNode } from 'react';
 import { useParam } from '../lib/useParam';
 
-interface Tab {
+export interface Tab {
   key: string;
   label: string;
   children: ReactNode;
@@ -11,5 +11,12 @@ interface Tab {
 /** A page's tabs; `?tab=` names the open one. */
 export function PageTabs({ tabs }: { tabs: [Tab, ...Tab[]] }): ReactNode {
   const [key, setKey] = useParam('tab', tabs[0].key);
-  return <Tabs items={tabs} activeKey={tabs.some((tab) => tab.key === key) ? key : tabs[0].key} onChange={setKey} />;
+  return (
+    <Tabs
+      items={tabs}
+      tabBarGutter={20}
+      activeKey={tabs.some((tab) => tab.key === key) ? key : tabs[0].key}
+      onChange={setKey}
+    />
+  );
 }

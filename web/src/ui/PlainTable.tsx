@@ -6,6 +6,8 @@ import './table.css';
 export interface Column<R> {
   title: string;
   cell(row: R): ReactNode;
+  /** Its cell in the footer, from all rows, shown or not. */
+  total?(rows: R[]): ReactNode;
   /** Right-aligned. */
   isFigure?: boolean;
   /** Left out on a phone. */
@@ -19,6 +21,7 @@ interface Props<R> {
 }
 
 const ROWS_AT_FIRST = 100;
+const ROWS_PER_STEP = 1000;
 
 /** A plain table that scrolls sideways by touch or keyboard when it must. */
 export function PlainTable<R>({ label, columns, rows }: Props<R>): ReactNode {
@@ -48,10 +51,23 @@ export function PlainTable<R>({ label, columns, rows }: Props<R>): ReactNode {
             </tr>
           ))}
         </tbody>
+        {columns.some((column) => column.total) && (
+          <tfoot>
+            <tr>
+              {columns.map((column) => (
+                <td key={column.title} className={classOf(column)}>
+                  {column.total?.(rows)}
+                </td>
+              ))}
+            </tr>
+          </tfoot>
+        )}
       </table>
       {rows.length > limit && (
-        <Button type="link" onClick={() => setLimit(Infinity)}>
-          {t(`Show all ${rows.length} rows`, `显示全部 ${rows.length} 行`)}
+        <Button type="link" onClick={() => setLimit(limit + ROWS_PER_STEP)}>
+          {rows.length > limit + ROWS_PER_STEP
+            ? t(`Show more of ${rows.length} rows`, `显示更多（共 ${rows.length} 行）`)
+            : t(`Show all ${rows.length} rows`, `显示全部 ${rows.length} 行`)}
         </Button>
       )}
     </div>

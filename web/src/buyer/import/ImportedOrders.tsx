@@ -8,6 +8,7 @@ import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
 import { useFormat } from '../../lib/format';
 import { obstacleText } from '../../orders/advice';
+import { Terms } from '../../orders/Terms';
 import { Pill } from '../../ui/Pill';
 import { bestOption, objectiveName, OBJECTIVES } from '../objectives';
 import { type RowState, useRows } from './useRows';
@@ -168,6 +169,7 @@ export function ImportedOrders({ orders }: { orders: OrderRow[] }): ReactNode {
           '各订单为单独报价。多个订单争用同一设备时，实际交期或价格可能变化；可在表格中增加“预算”或“最迟交期”列加以限制。',
         )}
       </div>
+      {selected[0] && <Terms terms={optionOf(selected[0])?.commercialTerms} />}
     </section>
   );
 }

@@ -1,5 +1,5 @@
 import { Alert, Button, Modal, Select, Space } from 'antd';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { isTransient, type Problem } from '../../api/problem';
@@ -14,13 +14,14 @@ import { DraftContext, useDraftForm } from '../../orders/form/Field';
 import { fieldOf } from '../../orders/form/read';
 import { freshDraft, rememberContact, savedDraft } from '../../orders/form/savedDraft';
 import type { JustBooked } from '../../orders/OrderPage';
+import { Terms } from '../../orders/Terms';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { book, objectiveOf, type Purchase } from './book';
 import { OptionCard } from './OptionCard';
 import type { Quote } from './useQuote';
 
-/** Refusals which mean that the option's date or price can no longer be had. */
-const STALE = ['PLACEMENT_CONFLICT', 'LATER_THAN_TERMS', 'PRICE_ABOVE_TERMS', 'NO_CAPACITY'];
+/** Refusals which mean that the option's date, price or terms can no longer be had. */
+const STALE = ['PLACEMENT_CONFLICT', 'LATER_THAN_TERMS', 'PRICE_ABOVE_TERMS', 'NO_CAPACITY', 'REVISION_MISMATCH'];
 
 function Failure({ problem }: { problem: Problem }): ReactNode {
   const t = useT();
@@ -34,6 +35,13 @@ function Failure({ problem }: { problem: Problem }): ReactNode {
         description={<Link to="/orders">{t('See your orders', '查看我的订单')}</Link>}
       />
     );
+  }
+  if (problem.reason === 'REVISION_MISMATCH') {
+    const title = t(
+      'The terms have changed, and nothing was booked. Check them above, then book again.',
+      '商务条款已变更，尚未下单。请核对上方的最新条款后再下单。',
+    );
+    return <Alert type="warning" showIcon title={title} />;
   }
   if (!isTransient(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
   const title = t(
@@ -91,6 +99,12 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
   const field = problem && fieldOf(problem.field, form.draft);
   const errors =
     field && CONTACT_FIELDS.includes(field) ? { [field]: server.problem(problem, { atField: true }) } : undefined;
+  // A refusal is the last thing in the dialog, which may be taller than the screen.
+  const body = useRef<HTMLDivElement>(null);
+  const general = errors ? undefined : problem;
+  useEffect(() => {
+    if (general) body.current?.lastElementChild?.scrollIntoView({ block: 'nearest' });
+  }, [general, option, server]);
   const drawings = form.draft.drawings.length;
   const before = replaced && `${format.money(replaced.price?.totalFen ?? 0)}, ${format.dateTime(replaced.promisedByS)}`;
   const footer = (
@@ -126,7 +140,7 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
       footer={footer}
       onCancel={() => pending || onClose()}
     >
-      <div className="stack">
+      <div className="stack" ref={body}>
         <div className="muted">
           {names.materialName(order.material)} · {format.number(order.quantity)} {t('pcs', '件')} ·{' '}
           {order.route.map(({ className }) => names.className(className)).join(' → ')} ·{' '}
@@ -136,14 +150,15 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
         <DraftContext value={{ ...form, errors: errors ?? {} }}>
           <ContactFields />
         </DraftContext>
+        <Terms terms={option.commercialTerms} />
         {isStale && before && !isHoldTooLong ? (
           <Alert
             type="warning"
             showIcon
             title={t('That option is no longer available, and nothing was booked.', '所选方案已失效，尚未下单。')}
             description={t(
-              `It was ${before}. Check the new price and date above, then book again.`,
-              `原方案为 ${before}。请核对上方的最新价格和交期后再下单。`,
+              `It was ${before}. Check the new price, date and terms above, then book again.`,
+              `原方案为 ${before}。请核对上方的最新价格、交期和条款后再下单。`,
             )}
           />
         ) : (

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
+import { Terms } from '../../orders/Terms';
 import { objectiveName, OBJECTIVES } from '../objectives';
 import { OptionCard } from './OptionCard';
 
@@ -49,6 +50,7 @@ export function Options({ options, order, disabled, onChoose }: Props): ReactNod
           {cards(others)}
         </details>
       )}
+      <Terms terms={options[0]?.commercialTerms} />
     </>
   );
 }

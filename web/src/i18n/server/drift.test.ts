@@ -11,7 +11,9 @@ import { CONVERSIONS } from './values';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const CRATES = ['consensus', 'http', 'planner', 'service', 'store'].map((name) => `scheduler/${name}`);
-const FOLDERS = ['alliance', 'node-agent', 'support/tables', ...CRATES].map((crate) => join(ROOT, crate, 'src'));
+const FOLDERS = ['alliance', 'node-agent', 'support/audit', 'support/tables', ...CRATES].map((crate) =>
+  join(ROOT, crate, 'src'),
+);
 
 /** Comments, raw strings and character literals are matched only to be skipped. */
 const TOKEN = /\/\/[^\n]*|\br(#*)".*?"\1|"((?:[^"\\]|\\.)*)"|'(?:[^'\\]|\\.[^']*)'/gs;

@@ -200,6 +200,19 @@ const FIELDS: Record<string, Row> = {
   source: ['the source', '数据来源'],
   year: ['the year', '年份', 'digits'],
   mg_per_kwh: ['the emission factor', '排放因子', 'mgPerKwh'],
+
+  'balance and open bookings (fen)': ['the balance with open orders', '欠款与未完工订单合计', 'fen'],
+  'credit_limits (count)': ['the number of credit limits', '信用额度条数', 'n'],
+  'open disputes (count)': ['the number of open disputes', '待处理异议数', 'n'],
+  'statement lines (count)': ['the number of statement lines', '对账单明细行数', 'n'],
+  'account.id': ['the account', '往来单位'],
+  month: ['the month', '账期'],
+  entry_id: ['the entry', '凭证'],
+  amount_fen: ['the amount', '金额', 'fen'],
+  credit_fen: ['the credit', '调整金额', 'fen'],
+  resolution: ['the explanation', '处理意见'],
+  run_s: ['the run time', '加工工时', 'seconds'],
+  since_s: ['the start', '开始时间', 'time'],
 };
 
 const ENDINGS = Object.keys(FIELDS).sort((a, b) => b.length - a.length);

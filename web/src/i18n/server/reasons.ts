@@ -100,6 +100,10 @@ export const GENERAL: Record<string, Sentence> = {
     'You have too many holds. Confirm or cancel one first.',
     '预留数量已达上限，请先确认或取消已有预留。',
   ],
+  CREDIT_LIMIT: [
+    'This order would exceed your credit limit. Pay your balance, or ask the operator to raise the limit.',
+    '该订单将超出信用额度，请先付款，或联系运营方提高额度。',
+  ],
   SIGN_IN_FAILED: ['Sign-in failed. Check your login and password.', '登录失败，请检查账号和密码。'],
   THROTTLED: ['Too many attempts. Try again later.', '尝试次数过多，请稍后再试。'],
   STORAGE_UNAVAILABLE: [

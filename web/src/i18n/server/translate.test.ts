@@ -43,6 +43,18 @@ describe('problem', () => {
       'The file is larger than 100 MB; split the drawing, or export it with less detail.',
     ],
     [
+      'CREDIT_LIMIT',
+      'balance and open bookings (fen) is "123450"; accepted: at most 100000, the credit limit; make a payment, or ask the operator to raise it',
+      '欠款与未完工订单合计将达 ¥1,234.50，超出信用额度 ¥1,000.00。请先付款，或联系运营方提高额度。',
+      'The balance and open orders would come to ¥1,234.50, above the credit limit of ¥1,000.00. Make a payment, or ask the operator to raise the limit.',
+    ],
+    [
+      'WRONG_STATUS',
+      'month is "2027-02"; accepted: the oldest open month; close 2027-01 first',
+      '请按顺序结账，先结 2027-01。',
+      'Months are closed in order; close 2027-01 first.',
+    ],
+    [
       'PRICE_ABOVE_TERMS',
       'order.budget_fen is "10000"; accepted: at least 123450, the lowest price on the live plan',
       '当前最低价为 ¥1,234.50，超出 ¥100.00 的上限，请提高预算。',

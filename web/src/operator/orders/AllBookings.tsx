@@ -73,7 +73,7 @@ export function AllBookings(): ReactNode {
               { title: t('Status', '状态'), render: (_, booking) => <OrderStatus booking={booking} /> },
               columns.promise,
               {
-                title: t('Price', '价格'),
+                title: t('Price at most', '价格上限'),
                 align: 'right',
                 responsive: ['md'],
                 className: 'figure',

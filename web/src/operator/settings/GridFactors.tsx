@@ -2,9 +2,9 @@ import { DeleteOutlined, PlusOutlined } from '@ant-design/icons';
 import { Button, Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
+import { NumberField } from '../../ui/NumberField';
 import { Section } from '../../ui/Section';
 import { useCanWrite } from '../data';
-import { NumberField } from './NumberField';
 import { type FactorTexts, KG_PER_KWH, YEAR } from './policyForm';
 
 const EMPTY: FactorTexts = { region: '', year: '', factor: '', basis: '', source: '' };
@@ -34,10 +34,12 @@ export function GridFactors(): ReactNode {
               <div key={key} className="op-factor">
                 {text([name, 'region'], t('Region', '区域'), 1, 40)}
                 <NumberField
+                  readOnly={!canWrite}
                   name={[name, 'year']}
                   field={{ label: t('Year', '年份'), unit: YEAR, min: 1990, max: 2200 }}
                 />
                 <NumberField
+                  readOnly={!canWrite}
                   name={[name, 'factor']}
                   field={{ label: t('Factor', '因子'), unit: KG_PER_KWH, max: 5e6 }}
                 />

@@ -7,16 +7,31 @@ import type { Policy } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
 import { useFieldProblems } from '../../ui/fieldProblem';
 import { Loaded } from '../../ui/Loaded';
+import { NumberField } from '../../ui/NumberField';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { Section } from '../../ui/Section';
 import { adminService, useCanWrite } from '../data';
+import { commercialGroup } from './commercialFields';
+import { CreditLimits } from './CreditLimits';
 import { GridFactors } from './GridFactors';
-import { NumberField } from './NumberField';
-import { policyGroups } from './policyFields';
+import { type PolicyGroup, policyGroups } from './policyFields';
 import { policyOf, type PolicyTexts, rebased, textsOf } from './policyForm';
 
 async function fetchPolicy(): Promise<Policy> {
   return (await adminService.getPolicy({})).policy!;
+}
+
+function Group({ group }: { group: PolicyGroup }): ReactNode {
+  const canWrite = useCanWrite();
+  return (
+    <Section title={group.title} hint={group.hint}>
+      <div className="op-fields">
+        {group.fields.map((field) => (
+          <NumberField key={field.path} name={['numbers', field.path]} field={field} readOnly={!canWrite} />
+        ))}
+      </div>
+    </Section>
+  );
 }
 
 function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
@@ -26,8 +41,8 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
   const [state, setState] = useState<'unchanged' | 'edited' | 'saved' | 'conflict'>('unchanged');
   const [problem, setProblem] = useState<Problem>();
   const showAtField = useFieldProblems(form);
-  const groups = policyGroups(t);
-  const fields = groups.flatMap((group) => group.fields);
+  const [commercial, groups] = [commercialGroup(t), policyGroups(t)];
+  const fields = [commercial, ...groups].flatMap((group) => group.fields);
 
   function show(policy: Policy, next: typeof state, texts = textsOf(policy, fields)): void {
     setBase(policy);
@@ -77,14 +92,10 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
       onFinish={(texts) => canWrite && void save(texts)}
       scrollToFirstError={{ block: 'center', scrollMode: 'always', focus: true }}
     >
+      <Group group={commercial} />
+      <CreditLimits />
       {groups.map((group, index) => (
-        <Section key={index} title={group.title}>
-          <div className="op-fields">
-            {group.fields.map((field) => (
-              <NumberField key={field.path} name={['numbers', field.path]} field={field} />
-            ))}
-          </div>
-        </Section>
+        <Group key={index} group={group} />
       ))}
       <GridFactors />
       {canWrite && (

@@ -4,10 +4,11 @@ import { PolicySchema } from '../../gen/millpool/v1/admin_pb';
 import { translators } from '../../i18n';
 import { chinaTime, scaled } from '../../lib/units';
 import { entryOf, merged } from './catalogueEdit';
+import { commercialGroup } from './commercialFields';
 import { policyGroups } from './policyFields';
 import { policyOf, rebased, textsOf } from './policyForm';
 
-const fields = policyGroups(translators.en).flatMap((group) => group.fields);
+const fields = [commercialGroup(translators.en), ...policyGroups(translators.en)].flatMap((group) => group.fields);
 const policy = create(PolicySchema, {
   freezeS: 7201,
   leadS: 1800,
@@ -43,7 +44,7 @@ test('the start of the day is in China time', () => {
 });
 
 test("a conflict keeps both people's policy edits", () => {
-  const texts = (lead: string, freeze: string) => ({ numbers: { lead, freeze }, factors: [] });
+  const texts = (lead: string, freeze: string) => ({ numbers: { lead, freeze }, factors: [], limits: [] });
   expect(rebased(texts('1', '1'), texts('2', '1'), texts('3', '3'))).toEqual(texts('2', '3'));
 });
 
@@ -51,5 +52,33 @@ test("a conflict keeps both people's alias edits", () => {
   const entry = (aliases: string, group = '') => entryOf({ id: 'x', aliases, group });
   expect(merged(entry('a, b, c'), entry('b，c、mine'), entry('a\nb\ntheirs', 'g'))).toEqual(
     entry('b, mine, theirs', 'g'),
+  );
+});
+
+test('commercial rules are set, and turned off by sending them empty', () => {
+  const off = textsOf(policy, fields);
+  const numbers = { ...off.numbers, 'commercial.terms.vat_bp': '13', 'commercial.utc_offset_s': '0' };
+  const on = policyOf(policy, { ...off, numbers, limits: [{ buyer: 'acme', limit: '5万' }] }, fields);
+  expect(on.commercial).toMatchObject({
+    terms: { vatBp: 1300 },
+    utcOffsetS: 0,
+    creditLimits: [{ buyerId: 'acme', limitFen: 5_000_000n }],
+  });
+  expect(policyOf(on, textsOf(on, fields), fields)).toEqual(on);
+  expect(policyOf(on, off, fields).commercial).toMatchObject({
+    terms: { vatBp: 0 },
+    utcOffsetS: 28_800,
+    creditLimits: [],
+  });
+});
+
+test("a conflict keeps both people's credit limits", () => {
+  const texts = (limits: Record<string, string>) => ({
+    numbers: {},
+    factors: [],
+    limits: Object.entries(limits).map(([buyer, limit]) => ({ buyer, limit })),
+  });
+  expect(rebased(texts({ a: '1', b: '1' }), texts({ a: '1', c: '2' }), texts({ a: '3', b: '1', d: '3' }))).toEqual(
+    texts({ a: '3', d: '3', c: '2' }),
   );
 });

@@ -1,23 +1,18 @@
 /** The policy's numeric fields, their units, limits and explanations. */
 
 import type { Translate } from '../../i18n';
-import { chinaTime, scaled, type Unit } from '../../lib/units';
+import { chinaTime, scaled, type Quantity } from '../../lib/units';
 
-export interface PolicyField {
+export interface PolicyField extends Quantity {
   /** The API's path below `policy.`, which is also the form's name for it. */
   path: string;
-  label: string;
-  help: string;
-  unit: Unit;
-  /** In the API's unit. */
-  min?: number;
-  max: number;
-  /** A rule that replaces the range. */
-  rule?: { holds: (value: number) => boolean; message: string };
+  /** What the API assumes if the field is absent, unless that is 0. */
+  ifAbsent?: number;
 }
 
 export interface PolicyGroup {
   title: string;
+  hint?: string;
   fields: PolicyField[];
 }
 
@@ -163,18 +158,4 @@ export function policyGroups(t: Translate): PolicyGroup[] {
     { title: t('Transport between plants', '厂际运输'), fields: transport },
     { title: t('Reports and records', '统计与记录'), fields: records },
   ];
-}
-
-/** What is wrong with the text of a field, in its own unit; undefined if nothing is. */
-export function faultOf(
-  field: Pick<PolicyField, 'unit' | 'min' | 'max' | 'rule'>,
-  text: string,
-  t: Translate,
-): string | undefined {
-  const { unit, min = 0, max, rule } = field;
-  const value = unit.read(text);
-  if (rule) return rule.holds(value) ? undefined : rule.message;
-  if (value >= min && value <= max) return undefined;
-  const [least, most] = [unit.show(min), unit.show(max)];
-  return t(`Enter a number from ${least} to ${most}.`, `请输入 ${least} 至 ${most} 之间的数字。`);
 }

@@ -1,8 +1,8 @@
 /** Maps the policy to the form's texts and back. */
 
-import { fromJson, type JsonObject, toJson } from '@bufbuild/protobuf';
+import { fromJson, type JsonObject, type JsonValue, toJson } from '@bufbuild/protobuf';
 import { type Policy, PolicySchema } from '../../gen/millpool/v1/admin_pb';
-import { scaled, type Unit } from '../../lib/units';
+import { MONEY, scaled, type Unit } from '../../lib/units';
 import type { PolicyField } from './policyFields';
 
 export const YEAR: Unit = scaled('', 1);
@@ -16,10 +16,16 @@ export interface FactorTexts {
   source: string;
 }
 
+export interface LimitTexts {
+  buyer: string;
+  limit: string;
+}
+
 export interface PolicyTexts {
   /** By the field's path. */
   numbers: Record<string, string>;
   factors: FactorTexts[];
+  limits: LimitTexts[];
 }
 
 /** The policy under the API's field names. */
@@ -27,20 +33,27 @@ function jsonOf(policy: Policy): JsonObject {
   return toJson(PolicySchema, policy, { useProtoFieldName: true }) as JsonObject;
 }
 
-/** The object that holds a path's value, and its key there. */
-function locate(json: JsonObject, path: string): [JsonObject, string] {
-  const [outer, inner] = path.split('.') as [string, string?];
-  return inner ? [(json[outer] ??= {}) as JsonObject, inner] : [json, outer];
+function numberAt(json: JsonObject, { path, ifAbsent = 0 }: PolicyField): number {
+  return Number(
+    path.split('.').reduce<unknown>((holder, key) => (holder as JsonObject | undefined)?.[key], json) ?? ifAbsent,
+  );
+}
+
+function put(json: JsonObject, path: string, value: JsonValue): void {
+  const keys = path.split('.');
+  const holder = keys.slice(0, -1).reduce((outer, key) => (outer[key] ??= {}) as JsonObject, json);
+  holder[keys.at(-1)!] = value;
 }
 
 export function textsOf(policy: Policy, fields: PolicyField[]): PolicyTexts {
   const json = jsonOf(policy);
-  const numbers = fields.map(({ path, unit }) => {
-    const [holder, key] = locate(json, path);
-    return [path, unit.show(Number(holder[key] ?? 0))] as const;
-  });
+  const numbers = fields.map((field) => [field.path, field.unit.show(numberAt(json, field))] as const);
   return {
     numbers: Object.fromEntries(numbers),
+    limits: (policy.commercial?.creditLimits ?? []).map(({ buyerId, limitFen }) => ({
+      buyer: buyerId,
+      limit: MONEY.show(Number(limitFen)),
+    })),
     factors: policy.gridFactors.map(({ region, year, mgPerKwh, basis, source }) => ({
       region,
       year: YEAR.show(year),
@@ -54,10 +67,12 @@ export function textsOf(policy: Policy, fields: PolicyField[]): PolicyTexts {
 /** The policy with the typed values. Fields that the form does not show stay as they are. */
 export function policyOf(base: Policy, texts: PolicyTexts, fields: PolicyField[]): Policy {
   const json = jsonOf(base);
-  for (const { path, unit } of fields) {
-    const [holder, key] = locate(json, path);
-    holder[key] = unit.read(texts.numbers[path] ?? '');
+  for (const field of fields) {
+    const value = field.unit.read(texts.numbers[field.path] ?? '');
+    if (value !== numberAt(json, field)) put(json, field.path, value);
   }
+  const limits = texts.limits.map(({ buyer, limit }) => ({ buyer_id: buyer, limit_fen: MONEY.read(limit) }));
+  if (json.commercial || limits.length > 0) put(json, 'commercial.credit_limits', limits);
   json.grid_factors = texts.factors.map(({ region, year, factor, basis, source }) => ({
     region: region.trim(),
     year: YEAR.read(year),
@@ -68,6 +83,14 @@ export function policyOf(base: Policy, texts: PolicyTexts, fields: PolicyField[]
   return fromJson(PolicySchema, json);
 }
 
+/** Limits are merged buyer by buyer. */
+function rebasedLimits(base: LimitTexts[], mine: LimitTexts[], theirs: LimitTexts[]): LimitTexts[] {
+  const limitOf = (limits: LimitTexts[], id: string): string | undefined =>
+    limits.find(({ buyer }) => buyer === id)?.limit;
+  const isEdited = ({ buyer }: LimitTexts): boolean => limitOf(mine, buyer) !== limitOf(base, buyer);
+  return [...theirs.filter((row) => !isEdited(row)), ...mine.filter(isEdited)];
+}
+
 /** Someone else's newer texts, with the edits from `base` to `mine` on top. */
 export function rebased(base: PolicyTexts, mine: PolicyTexts, theirs: PolicyTexts): PolicyTexts {
   const edited = Object.entries(mine.numbers).filter(([path, text]) => text !== base.numbers[path]);
@@ -75,5 +98,6 @@ export function rebased(base: PolicyTexts, mine: PolicyTexts, theirs: PolicyText
   return {
     numbers: { ...theirs.numbers, ...Object.fromEntries(edited) },
     factors: hasEditedFactors ? mine.factors : theirs.factors,
+    limits: rebasedLimits(base.limits, mine.limits, theirs.limits),
   };
 }

@@ -4,6 +4,7 @@ import type { Entry } from '../pattern';
 import { ACCEPTED_ORDERS } from './accepted';
 import { ACCEPTED_ADMIN } from './acceptedAdmin';
 import { ACCEPTED_PLANTS } from './acceptedPlants';
+import { ACCEPTED_BILLING, BILLING } from './billing';
 import { FAULTS } from './faults';
 import { ORDERS } from './orders';
 import { PLANTS } from './plants';
@@ -12,12 +13,18 @@ import { REMOTE } from './remote';
 import { SERVICE } from './service';
 import { SPREADSHEETS } from './spreadsheets';
 
-export const ACCEPTED: readonly Entry[] = [...ACCEPTED_ORDERS, ...ACCEPTED_PLANTS, ...ACCEPTED_ADMIN];
+export const ACCEPTED: readonly Entry[] = [
+  ...ACCEPTED_ORDERS,
+  ...ACCEPTED_PLANTS,
+  ...ACCEPTED_ADMIN,
+  ...ACCEPTED_BILLING,
+];
 
 export const TEXTS: readonly Entry[] = [
   ...ORDERS,
   ...PLANTS,
   ...SERVICE,
+  ...BILLING,
   ...SPREADSHEETS,
   ...REMOTE,
   ...FAULTS,

@@ -1,17 +1,17 @@
 import { Form, Input } from 'antd';
 import type { ReactNode } from 'react';
-import { useT } from '../../i18n';
-import { useCanWrite } from '../data';
-import { faultOf, type PolicyField } from './policyFields';
+import { useT } from '../i18n';
+import { faultOf, type Quantity } from '../lib/units';
 
 interface Props {
-  name: (string | number)[];
-  field: Omit<PolicyField, 'path' | 'help'> & { help?: string };
+  name: string | (string | number)[];
+  field: Quantity;
+  readOnly?: boolean;
 }
 
 /** A number in a human unit. It is a text field, so that a value out of range is explained instead of replaced. */
-export function NumberField({ name, field }: Props): ReactNode {
-  const [t, canWrite] = [useT(), useCanWrite()];
+export function NumberField({ name, field, readOnly }: Props): ReactNode {
+  const t = useT();
   function validator(_: unknown, text = ''): Promise<void> {
     const fault = faultOf(field, text, t);
     return fault ? Promise.reject(new Error(fault)) : Promise.resolve();
@@ -24,7 +24,7 @@ export function NumberField({ name, field }: Props): ReactNode {
   );
   return (
     <Form.Item name={name} label={label} extra={field.help} rules={[{ validator }]}>
-      <Input readOnly={!canWrite} autoComplete="off" suffix={<span className="muted">{field.unit.name}</span>} />
+      <Input readOnly={readOnly} autoComplete="off" suffix={<span className="muted">{field.unit.name}</span>} />
     </Form.Item>
   );
 }

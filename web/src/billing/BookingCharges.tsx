@@ -1,0 +1,72 @@
+import { type ReactNode, useEffect } from 'react';
+import { AccountKind, type StatementLine } from '../gen/millpool/v1/billing_pb';
+import type { Booking } from '../gen/millpool/v1/booking_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { isOpen } from '../orders/status';
+import { type Fact, Facts } from '../ui/Facts';
+import { Loaded } from '../ui/Loaded';
+import { Section } from '../ui/Section';
+import { CompanyNames, useAccountName } from './accounts';
+import { useCharges } from './api';
+import { Lines } from './lines/Lines';
+import { splitOf } from './lines/totals';
+
+function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
+  const [t, format, accountName] = [useT(), useFormat(), useAccountName()];
+  const { members, transportFen, otherFen } = splitOf(lines);
+  const title = t('Split across members', '按承制企业汇总');
+  return (
+    <section className="billing-box" aria-label={title}>
+      <h3>{title}</h3>
+      <Facts
+        items={[
+          ...[...members].map(([id, fen]): Fact => [accountName({ kind: AccountKind.MEMBER, id }), format.money(fen)]),
+          [t('Transport', '厂间运费'), transportFen !== 0n && format.money(transportFen)],
+          [t('Credits from the alliance', '联盟承担的减免'), otherFen !== 0n && format.money(otherFen)],
+        ]}
+      />
+    </section>
+  );
+}
+
+/** What a booking has been charged so far, as its buyer sees it. */
+export function BookingCharges({ booking }: { booking: Booking }): ReactNode {
+  const [t, format, query] = [useT(), useFormat(), useCharges(booking.id)];
+  const { refetch } = query;
+  useEffect(() => void refetch(), [refetch, booking.revision]);
+  const [title, promised] = [t('Charges', '实际费用'), format.money(booking.promise?.price?.totalFen ?? 0)];
+  const none = isOpen(booking)
+    ? t('Each operation is charged when it is finished.', '每道工序完工后计费。')
+    : t('Nothing was charged.', '未产生费用。');
+  const unbilled = t(
+    'It closed before billing began, and has not been billed.',
+    '该订单在启用计费前已结束，尚未计费。',
+  );
+  return (
+    <Section
+      title={title}
+      hint={t(`By the time used, and at most the promised ${promised}.`, `按实际工时计费，不超过承诺价 ${promised}。`)}
+    >
+      <Loaded query={query}>
+        {(charges) =>
+          charges.lines.length === 0 ? (
+            <div>{charges.unbilled ? unbilled : none}</div>
+          ) : (
+            <CompanyNames value={charges}>
+              <div className="stack">
+                <Lines
+                  isNarrow
+                  label={title}
+                  account={{ kind: AccountKind.BUYER, id: booking.buyer }}
+                  lines={charges.lines}
+                />
+                <MemberSplit lines={charges.lines} />
+              </div>
+            </CompanyNames>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}

@@ -1,0 +1,107 @@
+import { Button } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'react-router';
+import type { Dispute } from '../gen/millpool/v1/billing_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { Loaded } from '../ui/Loaded';
+import { Pill } from '../ui/Pill';
+import { Section } from '../ui/Section';
+import { accountKey, useAccountName } from './accounts';
+import { Amount } from './Amount';
+import { useDisputes, useOwnAccount } from './api';
+import { monthName, useStamp } from './dates';
+import { joined } from './lines/describe';
+import { ItemSummary } from './lines/ItemSummary';
+
+const PAGE_SIZE = 50;
+
+export function DisputeStatus({ dispute }: { dispute: Dispute | undefined }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  if (!dispute) return null;
+  if (!dispute.resolvedAtS) return <Pill tone="warning">{t('In dispute', '异议待处理')}</Pill>;
+  if (!dispute.creditFen) return <Pill>{t('Dispute rejected', '异议已驳回')}</Pill>;
+  return (
+    <Pill tone="good">
+      {t('Credited', '已调整')} {format.money(dispute.creditFen)}
+    </Pill>
+  );
+}
+
+interface Props {
+  onResolve?: (dispute: Dispute) => void;
+}
+
+function DisputeItem({ dispute, onResolve }: Props & { dispute: Dispute }): ReactNode {
+  const [t, stamp, accountName, own] = [useT(), useStamp(), useAccountName(), useOwnAccount()];
+  const [account, line] = [dispute.account!, dispute.line!];
+  return (
+    <li>
+      <div>
+        <Link to={`/billing${own ? '' : `/${accountKey(account)}`}?month=${line.month}`}>
+          {joined(
+            !own && accountName(account),
+            monthName(line.month, t),
+            t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`),
+          )}
+        </Link>
+        <ItemSummary item={line.item!}>
+          <Amount fen={line.amountFen || line.paidFen} />
+        </ItemSummary>
+      </div>
+      <div className="billing-text">
+        <div className="small-print">
+          {t('Disputed', '提出异议')} {stamp(dispute.openedAtS)}
+        </div>
+        {dispute.reason}
+      </div>
+      <div className="billing-text">
+        <div className="row">
+          <DisputeStatus dispute={dispute} />
+          <span className="small-print">{stamp(dispute.resolvedAtS)}</span>
+          {onResolve && !dispute.resolvedAtS && (
+            <Button size="small" onClick={() => onResolve(dispute)}>
+              {t('Resolve', '处理')}
+            </Button>
+          )}
+        </div>
+        {dispute.resolution}
+      </div>
+    </li>
+  );
+}
+
+function openFirst(a: Dispute, b: Dispute): number {
+  return Number(a.resolvedAtS > 0) - Number(b.resolvedAtS > 0) || Number(b.openedAtS - a.openedAtS);
+}
+
+/** The disputes that the caller may see. */
+export function Disputes({ onResolve }: Props): ReactNode {
+  const [t, query] = [useT(), useDisputes()];
+  const [limit, setLimit] = useState(PAGE_SIZE);
+  return (
+    <Section
+      title={t('Disputes of all months', '全部账期的异议')}
+      hint={t('A dispute starts from a line’s details in a statement.', '可在对账单明细的“详情”中提出异议。')}
+    >
+      <Loaded query={query}>
+        {(disputes) => (
+          <>
+            {disputes.length === 0 && <div className="empty-note">{t('No disputes.', '暂无异议。')}</div>}
+            <ul className="billing-list">
+              {disputes
+                .toSorted(openFirst)
+                .slice(0, limit)
+                .map((dispute, index) => (
+                  <DisputeItem key={index} dispute={dispute} onResolve={onResolve} />
+                ))}
+            </ul>
+            {disputes.length > limit && (
+              <Button onClick={() => setLimit(limit + PAGE_SIZE)}>{t('Show more', '显示更多')}</Button>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Section>
+  );
+}

@@ -1,0 +1,58 @@
+/** The clients, queries and addresses that the billing pages share. */
+
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { clientOf, listAll } from '../api/client';
+import { usePerson } from '../auth/session';
+import { AdminService, Role } from '../gen/millpool/v1/admin_pb';
+import {
+  AccountKind,
+  BillingService,
+  type Dispute,
+  type GetChargesResponse,
+  type ListMonthsResponse,
+} from '../gen/millpool/v1/billing_pb';
+import type { CommercialRules } from '../gen/millpool/v1/terms_pb';
+import type { AccountRef } from './accounts';
+
+export const billingService = clientOf(BillingService, 'binary');
+const adminService = clientOf(AdminService);
+
+/** The caller's account. Operators and auditors have none. */
+export function useOwnAccount(): AccountRef | undefined {
+  const { role, companyId: id } = usePerson();
+  if (role === Role.BUYER) return { kind: AccountKind.BUYER, id };
+  return role === Role.MEMBER ? { kind: AccountKind.MEMBER, id } : undefined;
+}
+
+export function useMonths(): UseQueryResult<ListMonthsResponse> {
+  return useQuery({ queryKey: ['billing', 'months'], queryFn: () => billingService.listMonths({}) });
+}
+
+export function useCharges(bookingId: string): UseQueryResult<GetChargesResponse> {
+  return useQuery({
+    queryKey: ['billing', 'charges', bookingId],
+    queryFn: () => billingService.getCharges({ bookingId }),
+    enabled: bookingId !== '',
+  });
+}
+
+export function useDisputes(): UseQueryResult<Dispute[]> {
+  return useQuery({
+    queryKey: ['billing', 'disputes'],
+    queryFn: () =>
+      listAll(
+        (page) => billingService.listDisputes({ page }),
+        (response) => response.disputes,
+      ),
+  });
+}
+
+/** Today's rules; undefined while they load or are all off. */
+export function useCommercialRules(): CommercialRules | undefined {
+  const query = useQuery({
+    queryKey: ['billing', 'policy'],
+    queryFn: () => adminService.getPolicy({}),
+    staleTime: 60_000,
+  });
+  return query.data?.policy?.commercial;
+}

@@ -1,0 +1,95 @@
+import { fromBinary } from '@bufbuild/protobuf';
+import { useQuery } from '@tanstack/react-query';
+import { Alert } from 'antd';
+import type { ReactNode } from 'react';
+import { clientOf } from '../../api/client';
+import { type AuditRecord, AuditRecordSchema, AuditService } from '../../gen/millpool/v1/audit_pb';
+import { useT } from '../../i18n';
+import { Facts } from '../../ui/Facts';
+import { Loaded } from '../../ui/Loaded';
+import { type Column, PlainTable } from '../../ui/PlainTable';
+import { Section } from '../../ui/Section';
+import { monthName, useStamp } from '../dates';
+import { Download } from '../Download';
+import { Paged } from '../Paged';
+import { readCheckpoint } from './checkpoint';
+import { RecordSummary } from './RecordSummary';
+
+const auditService = clientOf(AuditService, 'binary');
+
+function CheckpointFacts({ note }: { note: string }): ReactNode {
+  const [t, checkpoint] = [useT(), readCheckpoint(note)];
+  const code = (text: string): ReactNode => <code className="billing-code billing-text">{text}</code>;
+  if (!checkpoint) return code(note);
+  return (
+    <div className="stack">
+      <Facts
+        items={[
+          [t('Log', '日志名称'), checkpoint.origin],
+          [t('Records', '记录总数'), `${checkpoint.size}`],
+          [t('Root hash', '根哈希'), code(checkpoint.root)],
+          [t('Public key', '签名公钥'), code(checkpoint.key)],
+          [t('Declared forks', '已声明的分叉'), checkpoint.forks.length || t('None', '无')],
+        ]}
+      />
+      {checkpoint.forks.map(({ origin, size, root }, index) => (
+        <Alert
+          key={index}
+          type="warning"
+          showIcon
+          title={t(`Fork after record ${size}`, `第 ${size} 条记录之后发生分叉`)}
+          description={
+            <>
+              {t(
+                `The log ${origin} was restored from a backup. Anything that it recorded after the backup is missing here, so compare the statements that you kept. Root hash of the backup: `,
+                `日志 ${origin} 曾从备份恢复，备份之后的记录不在本日志中，请与留存的对账单核对。备份时的根哈希：`,
+              )}
+              {code(root)}
+            </>
+          }
+        />
+      ))}
+    </div>
+  );
+}
+
+/** The log's signed head, and the month's records that the caller may see. */
+export function AuditLog({ month }: { month: string }): ReactNode {
+  const [t, stamp] = [useT(), useStamp()];
+  const head = useQuery({ queryKey: ['billing', 'checkpoint'], queryFn: () => auditService.getCheckpoint({}) });
+  const title = t(`Records of ${monthName(month, t)}`, `${monthName(month, t)}的记录`);
+  const columns: Column<AuditRecord>[] = [
+    { title: t('No.', '序号'), isExtra: true, cell: ({ index }) => `${index + 1n}` },
+    { title: t('Time', '时间'), cell: ({ atS }) => <span className="figure">{stamp(atS)}</span> },
+    { title: t('Event', '事项'), cell: (record) => <RecordSummary record={record} /> },
+  ];
+  return (
+    <div className="stack">
+      <Section
+        title={t('Current checkpoint', '当前检查点')}
+        hint={t(
+          'A signed fingerprint of all promises, charges, policy changes and remote commands so far. Keep one each month: verifying a statement against it reveals any later change to those records.',
+          '检查点是迄今全部承诺、费用、规则变更和远程指令的签名指纹。建议每月保存一份；日后用它验证对账单，即可发现记录是否被改动。',
+        )}
+        actions={<Download file="checkpoint.txt">{t('Save checkpoint', '保存检查点')}</Download>}
+      >
+        <Loaded query={head}>{({ checkpoint }) => <CheckpointFacts note={checkpoint} />}</Loaded>
+      </Section>
+      <Section title={title}>
+        <Paged name={`records ${month}`} list={(page) => auditService.listAuditRecords({ month, page })}>
+          {({ records }) =>
+            records.length === 0 ? (
+              <div className="empty-note">{t('No records.', '暂无记录。')}</div>
+            ) : (
+              <PlainTable
+                label={title}
+                columns={columns}
+                rows={records.map(({ record }) => fromBinary(AuditRecordSchema, record))}
+              />
+            )
+          }
+        </Paged>
+      </Section>
+    </div>
+  );
+}

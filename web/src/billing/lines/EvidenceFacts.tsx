@@ -1,0 +1,55 @@
+import type { ReactNode } from 'react';
+import { type Evidence, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { Facts } from '../../ui/Facts';
+import { useStamp } from '../dates';
+import { exactDuration, gridFactorText, sourceName } from './describe';
+
+/** The times, rates and pieces from which a machining charge can be recalculated. */
+export function EvidenceFacts({ item, evidence }: { item: LedgerItem; evidence: Evidence }): ReactNode {
+  const [t, format, stamp] = [useT(), useFormat(), useStamp()];
+  const { piecesGood, piecesScrapped, piecesCharged, piecesOrdered, gridFactor } = evidence;
+  const priced = (seconds: bigint, rate: bigint): string =>
+    `${exactDuration(seconds, t)} × ${format.money(rate)}${t('/h', '/小时')}`;
+  const energySource = evidence.energyMeasured ? t(' (measured)', '（实测）') : t(' (modelled)', '（估算）');
+  const notes = [
+    evidence.source === UsageSource.PLANNED &&
+      t(
+        'Planned times were used, because telemetry had a gap or no duration was reported.',
+        '因采集数据中断或未报告用时，按计划工时计费。',
+      ),
+    evidence.capped && t('The charge is limited by the promised price.', '超出承诺价的部分不收取。'),
+    piecesCharged < piecesOrdered && t('Only the good pieces are paid for.', '仅按合格件数计费。'),
+    evidence.excludedS > 0 &&
+      t('Breakdowns, closed hours and remade scrap are not charged.', '故障停机、非工作时间和报废重做不计费。'),
+  ].filter(Boolean);
+  return (
+    <section className="billing-box">
+      <h3>{t('Evidence', '计费依据')}</h3>
+      <Facts
+        items={[
+          [t('Source of the times', '工时来源'), sourceName(evidence.source, t)],
+          [t('Started', '开工时间'), stamp(evidence.startedAtS)],
+          [t('Finished', '完工时间'), stamp(evidence.finishedAtS)],
+          [t('Setup', '调机'), priced(evidence.setupS, evidence.setupRateFenPerHour)],
+          [t('Run', '加工'), priced(evidence.runS, evidence.rateFenPerHour)],
+          [t('Time × rate', '工时 × 单价'), format.money(evidence.meteredFen)],
+          [t('Time not charged', '不计费时长'), evidence.excludedS > 0 && exactDuration(evidence.excludedS, t)],
+          [
+            t('Pieces', '报工数量'),
+            t(`${piecesGood} good, ${piecesScrapped} scrapped`, `合格 ${piecesGood} 件，报废 ${piecesScrapped} 件`),
+          ],
+          [
+            t('Pieces charged', '计费数量'),
+            t(`${piecesCharged} of ${piecesOrdered}`, `${piecesCharged} 件（订购 ${piecesOrdered} 件）`),
+          ],
+          [t('Energy', '用电量'), `${format.number(Number(item.energyWh) / 1000, 3)} kWh${energySource}`],
+          [t('Carbon', '碳排放'), gridFactor ? format.carbon(item.carbonG) : t('No data', '暂无数据')],
+          [t('Grid factor', '电网排放因子'), gridFactor && gridFactorText(gridFactor)],
+        ]}
+      />
+      {notes.length > 0 && <p className="billing-note">{notes.join(t(' ', ''))}</p>}
+    </section>
+  );
+}

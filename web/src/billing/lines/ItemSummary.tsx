@@ -1,0 +1,37 @@
+import type { ReactNode } from 'react';
+import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
+import { useT } from '../../i18n';
+import { Pill } from '../../ui/Pill';
+import { joined, kindName, operationName, sourceName } from './describe';
+
+/** What an entry is for, with flags for anything that deserves a second look. `children` are further flags. */
+export function ItemSummary({
+  item,
+  company,
+  children,
+}: {
+  item: LedgerItem;
+  company?: string;
+  children?: ReactNode;
+}): ReactNode {
+  const t = useT();
+  const evidence = item.kind === EntryKind.MACHINING ? item.evidence : undefined;
+  const refersTo = item.refersTo > 0 && t(`see entry ${item.refersTo}`, `原凭证 ${item.refersTo}`);
+  return (
+    <div className="billing-text">
+      <div className="row" style={{ rowGap: 2 }}>
+        <span>{kindName(item.kind, t)}</span>
+        {evidence && (
+          <Pill tone={evidence.source === UsageSource.PLANNED ? 'warning' : 'neutral'}>
+            {sourceName(evidence.source, t)}
+          </Pill>
+        )}
+        {evidence?.capped && <Pill tone="info">{t('Capped', '按承诺价封顶')}</Pill>}
+        {children}
+      </div>
+      <div className="small-print">
+        {joined(item.reference, item.bookingId, operationName(item, t), company, refersTo)}
+      </div>
+    </div>
+  );
+}

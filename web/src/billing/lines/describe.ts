@@ -1,0 +1,57 @@
+/** Ledger items in words. */
+
+import type { GridFactor } from '../../gen/millpool/v1/admin_pb';
+import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
+import type { Translate } from '../../i18n';
+
+export function kindName(kind: EntryKind, t: Translate): string {
+  return {
+    [EntryKind.UNSPECIFIED]: '',
+    [EntryKind.MACHINING]: t('Machining', '加工费'),
+    [EntryKind.TRANSPORT]: t('Transport', '厂间运费'),
+    [EntryKind.REVERSAL]: t('Reversal', '红字冲销'),
+    [EntryKind.CANCELLATION_FEE]: t('Cancellation fee', '取消费'),
+    [EntryKind.CANCELLATION_REFUND]: t('Cancellation fee returned', '取消费退还'),
+    [EntryKind.LATE_CREDIT]: t('Credit for late delivery', '延期赔偿'),
+    [EntryKind.DISPUTE_CREDIT]: t('Dispute credit', '异议调整'),
+    [EntryKind.PAYMENT]: t('Payment', '收付款'),
+    [EntryKind.PAYMENT_REVERSAL]: t('Payment reversed', '收付款冲销'),
+  }[kind];
+}
+
+export function sourceName(source: UsageSource, t: Translate): string {
+  return {
+    [UsageSource.UNSPECIFIED]: '',
+    [UsageSource.MEASURED]: t('Measured', '设备实测'),
+    [UsageSource.MANUAL]: t('Entered by hand', '人工报工'),
+    [UsageSource.PLANNED]: t('Planned time', '按计划工时'),
+    [UsageSource.CORRECTED]: t('Corrected', '人工更正'),
+    [UsageSource.INTERRUPTED]: t('Until cancelled', '计至取消时'),
+  }[source];
+}
+
+/** The operation and sub-lot; empty for an item that concerns no machine's work. */
+export function operationName({ kind, machineId, operation, lot }: LedgerItem, t: Translate): string {
+  if (!machineId || kind === EntryKind.LATE_CREDIT) return '';
+  const subLot = lot > 0 ? t(`, sub-lot ${lot + 1}`, `，子批次 ${lot + 1}`) : '';
+  return t(`Operation ${operation + 1}`, `工序 ${operation + 1}`) + subLot;
+}
+
+/** A time to the second, so that multiplying it by the rate gives the charge. */
+export function exactDuration(seconds: bigint, t: Translate): string {
+  const [hours, minutes, rest] = [seconds / 3600n, (seconds / 60n) % 60n, seconds % 60n];
+  const parts = [
+    hours && `${hours} ${t('h', '小时')}`,
+    minutes && `${minutes} ${t('min', '分')}`,
+    rest && `${rest} ${t('s', '秒')}`,
+  ];
+  return parts.filter(Boolean).join(' ') || '0';
+}
+
+export function gridFactorText({ region, year, mgPerKwh, source }: GridFactor): string {
+  return `${mgPerKwh / 1e6} kg CO₂e/kWh (${region}, ${year}, ${source})`;
+}
+
+export function joined(...parts: (string | false | undefined)[]): string {
+  return parts.filter(Boolean).join(' · ');
+}

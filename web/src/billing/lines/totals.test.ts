@@ -1,0 +1,32 @@
+import { create } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import { EntryKind, StatementLineSchema } from '../../gen/millpool/v1/billing_pb';
+import { reversedEntries, splitOf } from './totals';
+
+const line = (entryId: bigint, kind: EntryKind, memberId: string, amountFen: bigint, refersTo = 0n) =>
+  create(StatementLineSchema, { entryId, amountFen, item: { kind, memberId, refersTo } });
+
+const lines = [
+  line(1n, EntryKind.MACHINING, 'a', 1000n),
+  line(2n, EntryKind.TRANSPORT, 'b', 300n),
+  line(3n, EntryKind.MACHINING, 'b', 2000n),
+  line(4n, EntryKind.REVERSAL, 'a', -1000n, 1n),
+  line(5n, EntryKind.MACHINING, 'a', 800n, 1n),
+  line(6n, EntryKind.DISPUTE_CREDIT, 'b', -100n, 2n),
+  line(7n, EntryKind.LATE_CREDIT, '', -50n),
+];
+
+test('adjustments count towards the work or trip that they adjust', () => {
+  expect(splitOf(lines)).toEqual({
+    members: new Map([
+      ['a', 800n],
+      ['b', 2000n],
+    ]),
+    transportFen: 200n,
+    otherFen: -50n,
+  });
+});
+
+test('a credit does not mark its line as reversed', () => {
+  expect([...reversedEntries(lines)]).toEqual([1n]);
+});

@@ -1,0 +1,29 @@
+import { EntryKind, type StatementLine } from '../../gen/millpool/v1/billing_pb';
+
+/** The entries that a later one of these lines takes back. */
+export function reversedEntries(lines: StatementLine[]): Set<bigint> {
+  const kinds = [EntryKind.REVERSAL, EntryKind.PAYMENT_REVERSAL];
+  return new Set(lines.filter(({ item }) => kinds.includes(item!.kind)).map(({ item }) => item!.refersTo));
+}
+
+export interface Split {
+  members: Map<string, bigint>;
+  transportFen: bigint;
+  /** Credits that name no member. */
+  otherFen: bigint;
+}
+
+/** A booking's charges by whose work they are for. An adjustment of a trip counts as transport. */
+export function splitOf(lines: StatementLine[]): Split {
+  const split: Split = { members: new Map(), transportFen: 0n, otherFen: 0n };
+  const trips = new Set<bigint>();
+  for (const { entryId, amountFen, item } of lines) {
+    const { kind, refersTo, memberId } = item!;
+    if (kind === EntryKind.TRANSPORT || trips.has(refersTo)) {
+      trips.add(entryId);
+      split.transportFen += amountFen;
+    } else if (memberId) split.members.set(memberId, (split.members.get(memberId) ?? 0n) + amountFen);
+    else split.otherFen += amountFen;
+  }
+  return split;
+}

@@ -1,0 +1,55 @@
+import { Checkbox, Form } from 'antd';
+import type { ReactNode } from 'react';
+import { billingService } from '../../billing/api';
+import { monthName } from '../../billing/dates';
+import type { Settlement } from '../../gen/millpool/v1/billing_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { Facts } from '../../ui/Facts';
+import { FormDialog } from '../../ui/FormDialog';
+
+interface Props {
+  settlement: Settlement;
+  hasEnded: boolean;
+  onClose: () => void;
+}
+
+export function CloseDialog({ settlement: { month, totalFen, openDisputes }, hasEnded, onClose }: Props): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const message = t('The month has not ended. Tick this to close it early.', '本月尚未结束，如需提前结账请勾选。');
+  return (
+    <FormDialog
+      danger
+      title={t(`Close ${monthName(month, t)}?`, `确定对 ${monthName(month, t)}结账？`)}
+      action={t('Close month', '结账')}
+      send={({ early }: { early?: boolean }, requestId) => billingService.closeMonth({ requestId, month, early })}
+      onClose={onClose}
+    >
+      <div className="billing-box">
+        <Facts
+          items={[
+            [t('Charged to buyers', '本期应收需求方'), format.money(totalFen)],
+            [t('Open disputes', '待处理异议'), openDisputes],
+          ]}
+        />
+      </div>
+      <p>
+        {t(
+          'Its statements become final, and it cannot be reopened. Later corrections and dispute credits are posted in the open month.',
+          '结账后对账单即为定稿，不能反结账。此后的更正和异议调整计入未结账的当期。',
+        )}
+      </p>
+      {!hasEnded && (
+        <Form.Item
+          name="early"
+          valuePropName="checked"
+          rules={[{ required: true, type: 'enum', enum: [true], message }]}
+        >
+          <Checkbox>
+            {t('Close early, and post the remaining days in the next month', '提前结账，本月剩余日期的业务计入下月')}
+          </Checkbox>
+        </Form.Item>
+      )}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,25 @@
+import type { ReactNode } from 'react';
+import type { CommercialTerms } from '../gen/millpool/v1/terms_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { termFacts } from './termFacts';
+
+/** The terms that bind a booking, or will. */
+export function Terms({ terms }: { terms: CommercialTerms | undefined }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const byUse = [
+    t('Pay by use', '按用量计费'),
+    t('The time used is charged, up to the promised price.', '按实际工时结算，不超过承诺价。'),
+  ];
+  return (
+    <ul className="term-list" aria-label={t('Terms', '商务条款')}>
+      {[byUse, ...termFacts(terms, t, format)].map(([label, text]) => (
+        <li key={label}>
+          <strong>{label}</strong>
+          {t(': ', '：')}
+          {text}
+        </li>
+      ))}
+    </ul>
+  );
+}
