@@ -115,10 +115,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "WEEKS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=10))]
     pub(crate) replay: Option<i64>,
     /// With --replay: ordered work as percentages of the staffed hours; each is one simulation
-    #[arg(long, value_name = "PERCENT,...", value_delimiter = ',', default_value = "20,30,40,50,60", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=200))]
+    #[arg(long, value_name = "PERCENT,...", value_delimiter = ',', default_value = "20,30,40,50", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=200))]
     pub(crate) demand: Vec<u32>,
     /// With --replay: search iterations per round; there is a round every four simulated hours
-    #[arg(long, value_name = "ITERATIONS", default_value_t = 2000, requires = "replay", help_heading = RUNS)]
+    #[arg(long, value_name = "ITERATIONS", default_value_t = 1000, requires = "replay", help_heading = RUNS)]
     pub(crate) effort: u64,
     /// With --replay: write a chart to this file as SVG
     #[arg(long, value_name = "FILE", requires = "replay", help_heading = RUNS)]

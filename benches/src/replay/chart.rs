@@ -88,7 +88,9 @@ impl Panel {
             let points: Vec<_> = levels.iter().filter_map(point).collect();
             polyline(canvas, &points, stroke);
             for (x, y) in points {
-                canvas.put(format_args!(r#"<circle cx="{x:.1}" cy="{y:.1}" r="1.5" fill="none" {stroke}/>"#));
+                canvas.put(format_args!(
+                    r#"<circle cx="{x:.1}" cy="{y:.1}" r="1.5" pathLength="1" fill="none" {stroke}/>"#
+                ));
             }
         }
     }
@@ -110,10 +112,12 @@ impl Axis {
     fn over(values: impl Iterator<Item = f64>) -> Axis {
         let (low, high) =
             values.fold((f64::MAX, f64::MIN), |(low, high), value| (low.min(value), high.max(value)));
+        // A narrower range would make a small difference look large.
+        let low = low.min(high - 10.0);
         let mut steps = (0..9).flat_map(|power| [1.0, 2.0, 5.0].map(|digit| digit * 10_f64.powi(power)));
         let step = steps.find(|step| high - low <= 6.0 * step).unwrap_or(high);
         let last = (high / step).ceil() as i32;
-        Axis { step, first: ((low / step).floor() as i32).min(last - 1), last }
+        Axis { step, first: (low / step).floor() as i32, last }
     }
 
     fn ticks(&self) -> impl Iterator<Item = f64> {
