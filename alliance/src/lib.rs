@@ -11,7 +11,8 @@
 //! | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
 //! | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
 //! | `ledger` | charges, payments, disputes, month end, the records of the audit log |
-//! | `people` | people who sign in, and buyer companies |
+//! | `people` | people who sign in, buyer companies, join tokens |
+//! | `notifications` | the outbox for webhooks |
 //! | `replication` | the state, commands, formats, the state hash, idempotency records |
 //!
 //! A file that defines stored types does not know [`State`]; the rules that use those types are in `NAME/rules.rs`, or in a
@@ -31,6 +32,7 @@ mod scenes;
 mod base;
 mod capacity;
 pub mod ledger;
+pub mod notifications;
 mod orders;
 pub mod people;
 mod replication;

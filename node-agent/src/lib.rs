@@ -43,6 +43,7 @@ pub mod environment;
 pub mod fault;
 pub mod health;
 pub mod http;
+pub mod join;
 pub mod metrics;
 pub mod outbox;
 pub mod probe;

@@ -1,7 +1,7 @@
 //! `millpool-node-agent`: the command line, startup and shutdown.
 
 use anyhow::Context;
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory as _, Parser, Subcommand};
 use millpool_metrics::Showing;
 use millpool_metrics::otlp::Collector;
 use millpool_node_agent::agent::Agent;
@@ -10,9 +10,9 @@ use millpool_node_agent::config::{self, Config, Overrides};
 use millpool_node_agent::console;
 use millpool_node_agent::environment::Environment;
 use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::{http, metrics, probe, publish, samples};
+use millpool_node_agent::{http, join, metrics, probe, publish, samples};
 use std::collections::BTreeMap;
-use std::io::IsTerminal as _;
+use std::io::{IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -105,6 +105,13 @@ enum Command {
     Samples(console::samples::Flags),
     /// Read one endpoint, show its live values, and print a configuration block for it.
     Probe(probe::Flags),
+    /// Join an alliance with the operator's token, and write the configuration.
+    Join(join::Flags),
+    /// Print a shell completion script.
+    Completions {
+        /// The shell.
+        shell: clap_complete::Shell,
+    },
 }
 
 /// How long what is left may take once the agents have stopped.
@@ -121,7 +128,7 @@ SIGHUP stops the agent only in a terminal. The configuration is read only at sta
 
 Exit codes:
   0   stopped on request, or --check-config found no error
-  1   an agent failed while running, e.g. the disk is full or not writable
+  1   join failed, or an agent failed while running, e.g. the disk is full or not writable
   2   invalid command line
   69  the HTTP address cannot be bound, or probe cannot read its endpoint
   74  at startup, stored data was damaged, not writable, or in use by another process
@@ -135,6 +142,23 @@ Examples:
 fn main() -> ExitCode {
     let mut flags = Flags::parse();
     match flags.command.take() {
+        Some(Command::Join(join)) => {
+            return match join::run(join, &flags.config) {
+                Ok(report) => {
+                    println!("{report}");
+                    ExitCode::SUCCESS
+                }
+                Err(error) => {
+                    eprintln!("millpool-node-agent join: {error:#}");
+                    ExitCode::from(EXIT_FAILED)
+                }
+            };
+        }
+        Some(Command::Completions { shell }) => {
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Flags::command(), "millpool-node-agent", &mut script);
+            return std::io::stdout().write_all(&script).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS);
+        }
         Some(Command::Console(console)) => return ExitCode::from(open_console(console, &flags)),
         Some(Command::Samples(samples)) => return ExitCode::from(ask_samples(samples, &flags)),
         Some(Command::Probe(probe)) => {

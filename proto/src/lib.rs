@@ -38,3 +38,6 @@ pub mod web {
 
 /// The encoded `FileDescriptorSet` of every file, for gRPC reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
+
+/// What the text form of a [`v1::JoinToken`] begins with.
+pub const JOIN_TOKEN_PREFIX: &str = "millpool-join-";

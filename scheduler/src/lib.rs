@@ -12,7 +12,7 @@
 pub use millpool_scheduler_consensus as consensus;
 pub use millpool_scheduler_planner as planner;
 pub use millpool_scheduler_planner::upgrade;
-pub use millpool_scheduler_server::{config, metrics, recovery, serve};
+pub use millpool_scheduler_server::{backups, config, init, metrics, recovery, serve};
 pub use millpool_scheduler_service::{api, drawings, today, watch};
 pub use millpool_scheduler_store::{clock, injected, records, replica, wire};
 

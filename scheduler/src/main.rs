@@ -1,11 +1,11 @@
 //! `millpool-scheduler`: the coordinator's binary.
 
-use clap::Parser as _;
+use clap::{CommandFactory as _, Parser as _};
 use millpool_scheduler::clock::Clock;
 use millpool_scheduler::config::{Act, Config, Flags, exit};
 use millpool_scheduler::consensus::{StartError, StopReason};
-use millpool_scheduler::recovery;
 use millpool_scheduler::serve::{self, Failed};
+use millpool_scheduler::{backups, recovery};
 use std::io::{self, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 use tracing_subscriber::EnvFilter;
@@ -22,6 +22,15 @@ const _: () =
 fn main() -> ExitCode {
     let flags = Flags::parse();
     let (check_only, act) = (flags.check_config, flags.act.clone());
+    match &act {
+        Some(Act::Setup(setup)) => return report(setup.run(flags)),
+        Some(Act::Completions { shell }) => {
+            let mut script = Vec::new();
+            clap_complete::generate(*shell, &mut Flags::command(), "millpool-scheduler", &mut script);
+            return report(String::from_utf8(script).map_err(Into::into));
+        }
+        _ => {}
+    }
     let config = match Config::load(flags) {
         Ok(config) => config,
         Err(e) => {
@@ -70,6 +79,19 @@ fn main() -> ExitCode {
     }
 }
 
+fn report(outcome: anyhow::Result<String>) -> ExitCode {
+    match outcome {
+        Ok(text) => {
+            let _ = writeln!(io::stdout(), "{text}");
+            ExitCode::from(exit::OK)
+        }
+        Err(error) => {
+            eprintln!("millpool-scheduler: {error:#}");
+            ExitCode::from(exit::CONFIG)
+        }
+    }
+}
+
 fn code(failed: &Failed) -> u8 {
     match failed {
         Failed::Listen { .. } => exit::LISTEN,
@@ -97,6 +119,10 @@ async fn perform(act: &Act, config: &Config) -> ExitCode {
             recovery::restore(config, backup, reason, Clock::wall().now_s()).await
         }
         Act::Salvage { backup } => recovery::salvage(config, backup).await,
+        Act::FetchBackup { backup, name } => {
+            return report(backups::fetch(config, name.as_deref(), backup).await);
+        }
+        Act::Setup(_) | Act::Completions { .. } => unreachable!("these run before the settings are loaded"),
     };
     match done {
         Ok(told) => {

@@ -422,6 +422,9 @@ impl State {
         let revoked = Arc::new(Principal { revoked: true, ..Principal::clone(old) });
         self.principals.put(key, revoked.clone());
         self.sign_out_company(role, id);
+        if role == Role::Agent {
+            self.join_tickets.take(&PlantId::trusted(id.as_str()));
+        }
         if role == Role::Buyer {
             self.close_sessions_held_by(id, "its holder's access was taken away");
         }

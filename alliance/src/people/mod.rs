@@ -1,5 +1,6 @@
 //! People who sign in, and buyer companies. Of passwords, invitations and sessions only hashes are stored.
 
+pub mod join;
 mod rules;
 
 use crate::id::PrincipalId;

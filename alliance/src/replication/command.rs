@@ -7,8 +7,10 @@ use crate::format::Format;
 use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
 use crate::ledger::{Billing, Segment};
 use crate::line::MachineState;
+use crate::notifications::Cursor;
 use crate::offer::Offer;
 use crate::order::{Order, Terms};
+use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
 use crate::planning::{Planned, Planning};
 use crate::refusal::Refusal;
@@ -213,6 +215,21 @@ pub enum Command {
     PutBuyer(Buyer),
     /// Change the ledger.
     Billing(Box<Billing>),
+    /// Replace a plant's join token.
+    PutJoinTicket(JoinTicket),
+    /// Exchange a join token for an agent's token.
+    Join {
+        /// SHA-256 of the join token's secret.
+        ticket: [u8; 32],
+        /// SHA-256 of the agent's token.
+        token: [u8; 32],
+    },
+    /// Replace the set of webhooks. A new one gets the events from now on.
+    SetWebhooks(Vec<String>),
+    /// Record a webhook's progress.
+    AdvanceCursor(Cursor),
+    /// Report those of these bookings that are at risk.
+    Warn(Vec<BookingId>),
     /// A person reports what has just happened on a machine.
     ReportManually {
         /// The machine.

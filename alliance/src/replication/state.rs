@@ -15,7 +15,9 @@ use crate::idempotency::{ANSWERS_MAX, Answer, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::injected::{Bug, planted};
 use crate::ledger::Ledger;
 use crate::line::Station;
+use crate::notifications::{Cursor, Notification, Warning};
 use crate::offer::Offer;
+use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
 use crate::price::{self, Carbon, Price, Trip};
 use crate::refusal::{Refusal, text};
@@ -114,6 +116,10 @@ pub struct State {
     pub(crate) people: Table<String, Arc<Person>>,
     pub(crate) buyers: Table<PrincipalId, Arc<Buyer>>,
     pub(crate) ledger: Ledger,
+    pub(crate) join_tickets: Table<PlantId, JoinTicket>,
+    pub(crate) notifications: Table<u64, Arc<Notification>>,
+    pub(crate) cursors: Table<String, Cursor>,
+    pub(crate) warnings: Table<BookingId, Warning>,
     // Derived from the tables above, for quick answers; not hashed, not in snapshots.
     pub(crate) open: Index<BookingId>,
     pub(crate) over: Index<Over>,
@@ -175,6 +181,7 @@ impl State {
         let known = self.bookings_given;
         let reply = self.perform(entry)?;
         self.settle_changes(known)?;
+        self.notify_changes(&entry.command);
         if let Some((asked, request)) = asked {
             self.remember(&entry.command, asked, request.fingerprint, reply.clone())?;
         }
@@ -228,6 +235,11 @@ impl State {
             Command::RemovePerson(login) => self.remove_person(&login),
             Command::Billing(command) => self.bill(caller, *command),
             Command::PutBuyer(buyer) => self.put_buyer(buyer),
+            Command::PutJoinTicket(ticket) => self.put_join_ticket(ticket),
+            Command::Join { ticket, token } => self.join(&ticket, token),
+            Command::SetWebhooks(names) => self.set_webhooks(&names),
+            Command::AdvanceCursor(cursor) => self.advance_cursor(&cursor),
+            Command::Warn(bookings) => self.warn(&bookings),
             Command::ReportManually { machine, what } => self.report_manually(caller, machine, what),
         }
     }

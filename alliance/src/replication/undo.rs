@@ -73,7 +73,7 @@ impl State {
     }
 
     /// Every table and index. Whoever adds a field to the state has to say here, or in [`Figures`], how it is undone.
-    fn undoable(&mut self) -> [&mut dyn Undo; 28] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 32] {
         let State {
             format: _,
             format_since: _,
@@ -115,6 +115,10 @@ impl State {
             buyers,
             ledger,
             credentials,
+            join_tickets,
+            notifications,
+            cursors,
+            warnings,
             changes: _,
         } = self;
         [
@@ -146,6 +150,10 @@ impl State {
             buyers,
             ledger,
             credentials,
+            join_tickets,
+            notifications,
+            cursors,
+            warnings,
         ]
     }
 }

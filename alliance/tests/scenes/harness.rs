@@ -39,6 +39,7 @@ pub enum Kind {
     PutMachine,
     PutPolicy,
     PutCatalogue,
+    Notify,
     RaiseFormat,
     PutPrincipal,
     RevokePrincipal,
@@ -81,13 +82,14 @@ pub enum Kind {
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 45] = [
+pub const KINDS: [(u32, Kind); 46] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
     (3, Kind::PutMachine),
     (2, Kind::PutPolicy),
     (1, Kind::PutCatalogue),
+    (2, Kind::Notify),
     (3, Kind::RaiseFormat),
     (2, Kind::PutPrincipal),
     (1, Kind::RevokePrincipal),

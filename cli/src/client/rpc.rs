@@ -9,9 +9,10 @@ use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
     audit_service_client::AuditServiceClient, billing_service_client::BillingServiceClient,
     booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
-    catalogue_service_client::CatalogueServiceClient, people_service_client::PeopleServiceClient,
-    plan_service_client::PlanServiceClient, plant_service_client::PlantServiceClient,
-    remote_service_client::RemoteServiceClient, shop_floor_service_client::ShopFloorServiceClient, *,
+    catalogue_service_client::CatalogueServiceClient, join_service_client::JoinServiceClient,
+    people_service_client::PeopleServiceClient, plan_service_client::PlanServiceClient,
+    plant_service_client::PlantServiceClient, remote_service_client::RemoteServiceClient,
+    shop_floor_service_client::ShopFloorServiceClient, *,
 };
 
 /// A request with a request id.
@@ -131,6 +132,8 @@ methods! {
     read CapacityServiceClient list_members "ListMembers" (ListMembersRequest) -> ListMembersResponse;
     /// Creates or replaces a plant. An empty request id is filled in.
     write CapacityServiceClient put_plant "PutPlant" (PutPlantRequest) -> PutPlantResponse;
+    /// Replaces a plant's join token. It is retried like a read, because only the last token counts.
+    read JoinServiceClient create_join_token "CreateJoinToken" (CreateJoinTokenRequest) -> CreateJoinTokenResponse;
     /// One page of plants.
     read CapacityServiceClient list_plants "ListPlants" (ListPlantsRequest) -> ListPlantsResponse;
     /// Creates or replaces a machine. An empty request id is filled in.

@@ -1,6 +1,7 @@
 //! `millpool members` and `millpool plants`: listing, creating and updating members and their plants.
 
 use super::Context;
+use super::invite_plant::{InvitePlantArgs, invite};
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_file, lacks, set};
 use crate::client::Client;
@@ -123,6 +124,9 @@ Example:
   millpool plants put yubei-2 --member liangjiang-precision --name 'Yubei, hall 2' \\
       --time-zone Asia/Shanghai --east 3200 --north -1500 --grid-region CN-CQ")]
     Put(PutPlantArgs),
+    /// Create a single-use token with which the plant's agent joins
+    #[command(after_help = "Example:\n  millpool plants invite yubei-2 --valid 3d")]
+    Invite(InvitePlantArgs),
 }
 
 /// Which plants.
@@ -172,6 +176,7 @@ pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Resul
             context.output.answer("ListPlantsResponse", &all, |output| show_plants(&all.plants, output))?;
             notice_rest(all.plants.len(), &all.next_page_token, &mut context.output)
         }
+        PlantsCommand::Invite(args) => invite(args, context).await,
         PlantsCommand::Put(args) => {
             let (request_id, clock) = context.request(&args.put.repeat);
             let (plant, there) = plant(args, &client, &clock).await?;

@@ -12,6 +12,7 @@ pub mod drawings;
 pub mod explain;
 pub mod export;
 pub mod import;
+pub mod invite_plant;
 pub mod kpi;
 pub mod machines;
 pub mod members;

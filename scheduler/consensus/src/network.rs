@@ -35,6 +35,8 @@ pub type Dial =
 pub struct Transport {
     scheme: &'static str,
     dial: Dial,
+    /// Changes when the certificate is renewed.
+    renewed: Option<Arc<Mutex<watch::Receiver<ClientTlsConfig>>>>,
 }
 
 impl Transport {
@@ -46,14 +48,27 @@ impl Transport {
 
     /// HTTP/2 on TLS.
     pub fn tls(config: ClientTlsConfig) -> Self {
-        let names = Names::default();
-        let dial = move |endpoint: Endpoint| Ok(names.connect(&endpoint.tls_config(config.clone())?));
-        Self::new("https", Arc::new(dial))
+        Self::renewable_tls(watch::channel(config).1)
+    }
+
+    /// The same with a certificate that can change. Calls then use new connections, and open ones finish on the old.
+    pub fn renewable_tls(config: watch::Receiver<ClientTlsConfig>) -> Self {
+        let (names, renewed) = (Names::default(), Some(Arc::new(Mutex::new(config.clone()))));
+        let dial =
+            move |endpoint: Endpoint| Ok(names.connect(&endpoint.tls_config(config.borrow().clone())?));
+        Self { renewed, ..Self::new("https", Arc::new(dial)) }
+    }
+
+    /// Whether the certificate has changed since the last call.
+    fn was_renewed(&self) -> bool {
+        self.renewed.as_ref().is_some_and(|config| {
+            config.lock().unwrap_or_else(PoisonError::into_inner).borrow_and_update().has_changed()
+        })
     }
 
     /// Any other way, through a connector of the closure's own.
     pub fn new(scheme: &'static str, dial: Dial) -> Self {
-        Self { scheme, dial }
+        Self { scheme, dial, renewed: None }
     }
 
     fn connect(&self, address: &str) -> Result<Channel, Box<dyn StdError + Send + Sync>> {
@@ -184,6 +199,9 @@ impl Peers {
     /// The connection that a lane's calls share.
     fn channel(&self, address: &str, lane: Lane) -> Result<Arc<Channel>, CallError> {
         let mut channels = self.channels();
+        if self.0.transport.was_renewed() {
+            channels.clear();
+        }
         let key = (address.to_owned(), lane);
         if let Some(channel) = channels.get(&key) {
             return Ok(channel.clone());

@@ -18,7 +18,7 @@ mod tables;
 mod throttle;
 
 pub use assets::Assets;
-pub use listener::{Io, serve, tls};
+pub use listener::{Io, serve};
 pub use oidc::OidcSettings;
 
 use axum::Router;

@@ -9,8 +9,6 @@ use hyper::body::Incoming;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use rustls::ServerConfig;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,16 +28,6 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Io for T {}
 /// The address by which a request is throttled.
 #[derive(Clone, Copy)]
 pub(crate) struct Client(pub(crate) IpAddr);
-
-/// TLS with this certificate chain and key, both PEM.
-pub fn tls(chain: &[u8], key: &[u8]) -> Result<Arc<ServerConfig>, Box<dyn std::error::Error + Send + Sync>> {
-    let chain = CertificateDer::pem_slice_iter(chain).collect::<Result<_, _>>()?;
-    let builder = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let builder = builder.with_safe_default_protocol_versions()?.with_no_client_auth();
-    let mut config = builder.with_single_cert(chain, PrivateKeyDer::from_pem_slice(key)?)?;
-    config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-    Ok(Arc::new(config))
-}
 
 /// Serves `router` until `stop` is true, and then lets open requests end.
 pub async fn serve(

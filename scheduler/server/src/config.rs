@@ -1,14 +1,17 @@
 //! Settings: a TOML file, then the environment, then flags; the later wins. Every setting has the same name
 //! in all three (`public_listen`, `MILLPOOL_PUBLIC_LISTEN`, `--public-listen`).
 
+mod backups;
 mod flags;
 mod web;
 
-use flags::Settings;
+pub use backups::Backups;
+pub(crate) use flags::Settings;
 pub use flags::{Act, Flags};
 pub use web::{Drawings, Oidc, Web};
 
 use crate::consensus::{self, Addresses, StartError};
+use crate::init::Invitation;
 use millpool_alliance::Format;
 use millpool_metrics::otlp;
 use std::net::SocketAddr;
@@ -84,6 +87,14 @@ pub struct Config {
     pub web: Option<Web>,
     /// Where drawings are kept.
     pub drawings: Drawings,
+    /// Scheduled backups, if they are on.
+    pub backups: Option<Backups>,
+    /// The file of webhooks.
+    pub webhooks_file: Option<PathBuf>,
+    /// The hosts that they may reach, separated by commas.
+    pub webhook_hosts: String,
+    /// The first operator's invitation.
+    pub operator_invitation: Option<Invitation>,
     /// Where clients reach this node.
     pub public_address: String,
     /// Where other coordinators reach this node.
@@ -177,8 +188,12 @@ impl Config {
         Ok(options)
     }
 
-    fn of(s: Settings) -> Result<Config, BadSetting> {
-        let (web, drawings) = (Web::of(&s)?, Drawings::of(&s)?);
+    pub(crate) fn of(s: Settings) -> Result<Config, BadSetting> {
+        let (web, drawings, backups) = (Web::of(&s)?, Drawings::of(&s)?, Backups::of(&s)?);
+        let invitation = |text: String| {
+            Invitation::parse(&text)
+                .ok_or_else(|| bad("operator_invitation", text, "the value that init wrote, or none"))
+        };
         let listen = |given: Option<SocketAddr>, port: u16| {
             given.unwrap_or_else(|| SocketAddr::from(([127, 0, 0, 1], port)))
         };
@@ -217,6 +232,10 @@ impl Config {
             metrics_listen: listen(s.metrics_listen, 7402),
             web,
             drawings,
+            backups,
+            webhooks_file: s.webhooks_file,
+            webhook_hosts: s.webhook_hosts.unwrap_or_default(),
+            operator_invitation: s.operator_invitation.map(invitation).transpose()?,
             public_address,
             peer_address,
             insecure_dev,
@@ -418,6 +437,8 @@ mod tests {
                 "s3_credentials_file",
             ),
             (&["--single", "--drawings", "ftp://pool"], "drawings"),
+            (&["--single", "--backup-keep", "3"], "backups"),
+            (&["--single", "--backups", "b", "--backup-keep", "0"], "backup_keep"),
             (&["--tls-cert", "x"], "tls_key"),
             (
                 &["--single", "true", "--tls-cert", "x", "--tls-key", "y", "--clock-scale", "60"],

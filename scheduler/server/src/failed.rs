@@ -10,7 +10,7 @@ use std::path::Path;
 #[derive(Debug, thiserror::Error)]
 pub enum Failed {
     /// A listener's address cannot be had.
-    #[error("cannot listen on {address} ({what}): {source}")]
+    #[error("cannot listen on {address} ({what}): {source}; {}", listen_remedy(.what, .address, .source))]
     Listen {
         /// Which listener.
         what: &'static str,
@@ -53,4 +53,15 @@ pub enum Failed {
 
 pub(crate) fn unread(setting: &'static str, file: &Path, source: io::Error) -> Failed {
     Failed::File { setting, file: file.display().to_string(), source }
+}
+
+fn listen_remedy(listener: &str, address: &SocketAddr, error: &io::Error) -> String {
+    let (name, port) = (if listener == "peers" { "peer" } else { listener }, address.port());
+    match error.kind() {
+        io::ErrorKind::AddrInUse => {
+            format!("stop the program that has the port (ss -ltnp 'sport = {port}'), or change {name}_listen")
+        }
+        io::ErrorKind::PermissionDenied => format!("set {name}_listen to a port above 1023"),
+        _ => format!("set {name}_listen to an address of this host, or to 0.0.0.0:{port}"),
+    }
 }

@@ -1,15 +1,19 @@
 //! A coordinator process: its settings ([`config`]), start-up and listeners ([`serve`]), [`metrics`], and [`recovery`] from a
 //! backup.
 
+pub mod backups;
 mod certificate;
 pub mod config;
 mod connections;
 mod failed;
+pub mod init;
 pub mod metrics;
 pub mod recovery;
 pub mod serve;
+mod tls;
 mod tokens;
 mod web;
+mod webhooks;
 
 use millpool_scheduler_consensus as consensus;
 use millpool_scheduler_planner::{self as planner, upgrade};

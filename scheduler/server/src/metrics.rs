@@ -192,6 +192,35 @@ pub const METRICS: &[Meter] = &[
         Unit::Count,
         "Emissions of operations that ended today, g CO2e, by plant",
     ),
+    (
+        "millpool_certificate_expiry_timestamp_seconds",
+        Gauge,
+        Unit::Seconds,
+        "When a certificate in use expires, Unix time, by setting",
+    ),
+    (
+        "millpool_backup_timestamp_seconds",
+        Gauge,
+        Unit::Seconds,
+        "The newest scheduled backup that this node saw as leader, Unix time",
+    ),
+    ("millpool_backup_interval_seconds", Gauge, Unit::Seconds, "Interval between scheduled backups"),
+    (
+        "millpool_backup_failures_total",
+        Counter,
+        Unit::Count,
+        "Scheduled backups that failed or lack a drawing",
+    ),
+    (
+        "millpool_webhook_events_total",
+        Counter,
+        Unit::Count,
+        "Events by webhook and outcome: delivered, failed (to be retried) or dropped",
+    ),
+    ("millpool_webhook_backlog", Gauge, Unit::Count, "Events that the slowest webhook has not passed"),
+    ("millpool_webhooks", Gauge, Unit::Count, "Webhooks for which events are stored"),
+    ("millpool_healthy", Gauge, Unit::Count, "1 while this node reaches a leader with a majority, else 0"),
+    ("millpool_disk_free_ratio", Gauge, Unit::Count, "Free share of the data folder's disk, 0 to 1"),
     ("millpool_consensus_term", Gauge, Unit::Count, "Raft term"),
     ("millpool_consensus_is_leader", Gauge, Unit::Count, "1 on the leader, else 0"),
     ("millpool_consensus_applied_index", Gauge, Unit::Count, "Last log index applied"),
@@ -233,6 +262,8 @@ pub fn gauges(core: &Core) {
     let operator_s = operators_until(state).saturating_sub(now).max(0);
     for (name, value) in [
         ("millpool_format", state.format().number() as usize),
+        ("millpool_webhooks", state.cursors().len()),
+        ("millpool_webhook_backlog", state.notifications().len()),
         ("millpool_machines", state.stations().len()),
         ("millpool_bookings", state.bookings().len()),
         ("millpool_bookings_open", state.open_bookings().count()),
@@ -265,6 +296,7 @@ pub fn gauges(core: &Core) {
         ("millpool_caller_bytes", api::HELD_MAX as u64),
         ("millpool_caller_turns", planner::TURNS_MAX as u64),
         ("millpool_log_cache_bytes", limits::LOG_CACHE_BYTES_MAX as u64),
+        ("millpool_webhook_backlog", millpool_alliance::notifications::NOTIFICATIONS_MAX as u64),
         ("millpool_bookings_open", BOOKINGS_OPEN_MAX as u64),
         ("millpool_bookings_over", BOOKINGS_OVER_MAX as u64),
         ("millpool_request_ids", ANSWERS_MAX as u64),
@@ -275,6 +307,17 @@ pub fn gauges(core: &Core) {
         metrics::gauge!("millpool_limit", "of" => of).set(limit as f64);
     }
     today::meter(&state.as_of(core.clock.now_s()));
+}
+
+/// Keeps the gauge of free disk space up to date.
+pub(crate) async fn watch_disk(folder: std::path::PathBuf) {
+    loop {
+        if let Ok(disk) = rustix::fs::statvfs(&folder) {
+            metrics::gauge!("millpool_disk_free_ratio")
+                .set(disk.f_bavail as f64 / disk.f_blocks.max(1) as f64);
+        }
+        tokio::time::sleep(std::time::Duration::from_secs(15)).await;
+    }
 }
 
 /// Memory that this process has in use, bytes; 0 where the system does not tell it as Linux does.
@@ -301,5 +344,14 @@ pub fn install(config: &Config) -> Result<Option<Shown>, BadSetting> {
     };
     let collector = collector(config)?.map(|collector| (collector, source()));
     let shown = millpool_metrics::install(METRICS, collector);
+    // An alert on a counter's increase misses the first one unless the counter starts at zero.
+    for name in [
+        "millpool_log_reversions_total",
+        "millpool_planner_overdue_total",
+        "millpool_planner_panics_total",
+        "millpool_solver_errors_total",
+    ] {
+        metrics::counter!(name).increment(0);
+    }
     Ok(shown.inspect_err(|e| tracing::warn!("this node has no metrics of its own: {e}")).ok())
 }

@@ -1,14 +1,17 @@
 //! Starting and stopping a coordinator: listeners, consensus, the planner and the services.
 
 use crate::api::{self, Access, Core, Forwarded};
+use crate::backups::BackupStore;
 use crate::clock::Clock;
-use crate::config::{Config, Drawings, FirstMember, Tls};
-use crate::consensus::{self, Addresses, MembershipError, StartError, Storage, Transport, limits};
+use crate::config::{Config, Drawings, FirstMember};
+use crate::consensus::{self, Addresses, MembershipError, StartError, Storage, Transport};
 pub use crate::failed::Failed;
 use crate::failed::unread;
 use crate::planner::{self, Schedule};
 use crate::replica::Replica;
+use crate::tls::{self, NodeTls};
 pub use crate::web::Files;
+use crate::webhooks::Webhooks;
 use crate::{certificate, connections, tokens, upgrade, web};
 use axum::extract::State as Shared;
 use axum::http::StatusCode;
@@ -22,7 +25,6 @@ use millpool_metrics::PrometheusHandle;
 use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
-use std::path::Path;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -30,8 +32,8 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tonic::Status;
 use tonic::service::Routes;
+use tonic::transport::Server;
 use tonic::transport::server::{Connected, TcpIncoming};
-use tonic::transport::{Certificate, ClientTlsConfig, Identity, Server, ServerTlsConfig};
 
 /// Streams of one client connection at once.
 const STREAMS_PER_CONNECTION_MAX: u32 = 1024;
@@ -39,8 +41,6 @@ const STREAMS_PER_CONNECTION_MAX: u32 = 1024;
 const REQUESTS_PER_CONNECTION_MAX: usize = 256;
 /// Largest question of health, which everybody may ask, and of what there is, bytes.
 const QUESTION_BYTES_MAX: usize = 1024;
-/// How long a client may take to make a connection secure.
-const HANDSHAKE: Duration = Duration::from_secs(10);
 /// How long a healthy node may take to hear from a majority.
 const HEALTH_WAIT: Duration = Duration::from_secs(2);
 /// How often a node sees to its health for those who watch it.
@@ -125,7 +125,8 @@ pub fn run_with(
         if config.insecure_dev {
             tracing::warn!("INSECURE DEVELOPMENT MODE: no certificates, and callers are not authenticated");
         }
-        let (public_server, peers_server) = (server(&config, false)?, server(&config, true)?);
+        let (secure, backups, webhooks) =
+            (NodeTls::of(&config)?, BackupStore::of(&config)?, Webhooks::of(&config)?);
         // It may be the others' that are wrong, and clients are served all the same.
         if let Err(wrong) = certificate::check(&config) {
             tracing::error!("{wrong}");
@@ -135,7 +136,7 @@ pub fn run_with(
         let ground = Environment {
             options: options(&config).map_err(data)?,
             storage,
-            transport: config.tls.as_ref().map_or_else(|| Ok(Transport::plain()), peer_transport)?,
+            transport: secure.as_ref().map_or_else(Transport::plain, |secure| secure.start(config.clone())),
             clock,
             schedule: Schedule {
                 every: Duration::from_millis(config.optimise_every_ms),
@@ -156,12 +157,22 @@ pub fn run_with(
 
         let (stopping, stop) = watch::channel(false);
         let public = connections::limited(incoming(public), connections::CLIENTS);
-        let public = serve_public(core.clone(), public, public_server, stop.clone());
-        let mut tasks = vec![tokio::spawn(public)];
+        let mut tasks = vec![match &secure {
+            Some(secure) => {
+                let public = tls::accept(public, secure.public.clone());
+                tokio::spawn(serve_public(core.clone(), public, plain_server(), stop.clone()))
+            }
+            None => tokio::spawn(serve_public(core.clone(), public, plain_server(), stop.clone())),
+        }];
         if let Some(listener) = peers {
             let listener = connections::limited(incoming(listener), connections::PEERS);
-            let peers = serve_peers(node.clone(), listener, peers_server, stop.clone());
-            tasks.push(tokio::spawn(peers));
+            tasks.push(match &secure {
+                Some(secure) => {
+                    let listener = tls::accept(listener, secure.peers.clone());
+                    tokio::spawn(serve_peers(node.clone(), listener, plain_server(), stop.clone()))
+                }
+                None => tokio::spawn(serve_peers(node.clone(), listener, plain_server(), stop.clone())),
+            });
         }
         if let Some((web, listener)) = web {
             tasks.push(tokio::spawn(web.serve(
@@ -176,6 +187,12 @@ pub fn run_with(
         let looked_at = core.clone();
         let showing = shown.map(|shown| shown.begin(Box::new(move || crate::metrics::gauges(&looked_at))));
         tokio::spawn(form_cluster(node.clone(), config.initial_cluster.clone()));
+        let jobs = [
+            Some(tokio::spawn(crate::metrics::watch_disk(config.data_dir.clone()))),
+            backups.map(|backups| tokio::spawn(backups.run(core.clone()))),
+            webhooks.map(|webhooks| tokio::spawn(webhooks.run(core.clone()))),
+            config.operator_invitation.clone().map(|invitation| tokio::spawn(invitation.store(core.clone()))),
+        ];
         tokio::spawn(tokens::first_operator(core, config.clone()));
         tracing::info!(
             node = config.node_id,
@@ -190,6 +207,7 @@ pub fn run_with(
             reason = node.stop_reason() => Err(Failed::Stopped(reason)),
         };
         tracing::info!("stopping");
+        jobs.iter().flatten().for_each(|job| job.abort());
         // Leadership goes first, so that clients find the next leader before their requests end here.
         node.shutdown().await;
         stopping.send_replace(true);
@@ -217,36 +235,11 @@ pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
     config.consensus_options()
 }
 
-fn read(setting: &'static str, file: &Path) -> Result<Vec<u8>, Failed> {
-    millpool_files::read(file).map_err(|source| unread(setting, file, source))
-}
-
-fn identity(tls: &Tls) -> Result<Identity, Failed> {
-    Ok(Identity::from_pem(read("tls_cert", &tls.cert)?, read("tls_key", &tls.key)?))
-}
-
-fn server_tls(tls: &Tls, peers: bool) -> Result<ServerTlsConfig, Failed> {
-    let config = ServerTlsConfig::new().identity(identity(tls)?).timeout(HANDSHAKE);
-    Ok(match (&tls.peer_ca, peers) {
-        // Only holders of the peers' authority's certificates may speak as coordinators.
-        (Some(ca), true) => config.client_ca_root(Certificate::from_pem(read("peer_ca", ca)?)),
-        _ => config,
-    })
-}
-
-fn peer_transport(tls: &Tls) -> Result<Transport, Failed> {
-    // A host that is frozen takes the connection, and answers nothing.
-    let mut config = ClientTlsConfig::new().identity(identity(tls)?).timeout(limits::CONNECT_DEADLINE);
-    if let Some(ca) = &tls.peer_ca {
-        config = config.ca_certificate(Certificate::from_pem(read("peer_ca", ca)?));
-    }
-    Ok(Transport::tls(config))
-}
-
 /// Reads every file that the settings name, as a start does.
 pub fn check_files(config: &Config) -> Result<(), Failed> {
-    server(config, false)?;
-    server(config, true)?;
+    NodeTls::of(config)?;
+    BackupStore::of(config)?;
+    Webhooks::of(config)?;
     crate::metrics::collector(config)?;
     config.web.as_ref().map(|web| web::Prepared::of(web, &[])).transpose()?;
     web::drawing_store(config)?;
@@ -268,22 +261,6 @@ pub fn plain_server() -> Server {
         .tcp_nodelay(true)
         .http2_keepalive_interval(Some(Duration::from_secs(10)))
         .http2_keepalive_timeout(Some(Duration::from_secs(10)))
-}
-
-/// The same, with TLS where the configuration has certificates.
-fn server(config: &Config, peers: bool) -> Result<Server, Failed> {
-    let Some(tls) = &config.tls else { return Ok(plain_server()) };
-    plain_server().tls_config(server_tls(tls, peers)?).map_err(|e| Failed::Tls(told(&e)))
-}
-
-/// An error with its causes: the first alone says next to nothing.
-fn told(mut error: &dyn std::error::Error) -> String {
-    let mut told = error.to_string();
-    while let Some(cause) = error.source() {
-        told = format!("{told}: {cause}");
-        error = cause;
-    }
-    told
 }
 
 fn report(what: &str, served: Result<(), tonic::transport::Error>) {
@@ -343,6 +320,7 @@ async fn report_health(core: Core, health: tonic_health::server::HealthReporter)
             true => tonic_health::ServingStatus::Serving,
             false => tonic_health::ServingStatus::NotServing,
         };
+        metrics::gauge!("millpool_healthy").set(u8::from(serving));
         health.set_service_status("", status).await;
         health.set_service_status("millpool.v1.BookingService", status).await;
         while is_healthy(&core).await == serving {

@@ -95,11 +95,16 @@ pub fn operator_token(file: &Path) -> io::Result<String> {
     }
 }
 
-/// A new token of 256 random bits, in a file that only this user reads. It is there whole, or not at all.
-fn make_token(file: &Path) -> io::Result<String> {
+/// 256 random bits, as text.
+pub fn random_token() -> io::Result<String> {
     let mut random = [0_u8; 32];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
-    let token: String = random.iter().map(|byte| format!("{byte:02x}")).collect();
+    Ok(random.iter().map(|byte| format!("{byte:02x}")).collect())
+}
+
+/// A new token, in a file that only this user reads. It is there whole, or not at all.
+fn make_token(file: &Path) -> io::Result<String> {
+    let token = random_token()?;
     let unfinished = file.with_extension("unfinished");
     if unfinished.try_exists()? {
         std::fs::remove_file(&unfinished)?;

@@ -4,6 +4,7 @@ use crate::api::Core;
 use crate::config::{Config, Drawings, Web};
 use crate::connections;
 use crate::failed::{Failed, unread};
+use crate::tls::Renewable;
 use futures::StreamExt as _;
 use millpool_scheduler_http::{self as http, Assets, Io, OidcSettings, Settings};
 use millpool_scheduler_service::drawings::{Bucket, DrawingStore, Location};
@@ -24,18 +25,14 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// A web listener whose files have been read.
 pub(crate) struct Prepared {
     settings: Settings,
-    tls: Option<Arc<rustls::ServerConfig>>,
+    tls: Option<(Arc<rustls::ServerConfig>, Arc<Renewable>)>,
 }
 
 impl Prepared {
     pub(crate) fn of(web: &Web, files: Files) -> Result<Self, Failed> {
-        let read =
-            |setting, file: &Path| millpool_files::read(file).map_err(|source| unread(setting, file, source));
-        let tls = web.tls.as_ref().map(|(cert, key)| {
-            let tls = http::tls(&read("web_tls_cert", cert)?, &read("web_tls_key", key)?);
-            tls.map_err(|e| {
-                Failed::Tls(format!("{} and {}, for the web listener: {e}", cert.display(), key.display()))
-            })
+        let tls = web.tls.clone().map(|(cert, key)| {
+            let (own, _) = Renewable::open([("web_tls_cert", cert), ("web_tls_key", key)])?;
+            Ok::<_, Failed>((own.server(&["h2", "http/1.1"], None)?, own))
         });
         let oidc = web.oidc.as_ref().map(|oidc| {
             let client_secret =
@@ -73,13 +70,24 @@ impl Prepared {
             Some((Box::new(connection.kept_alive_by_writes()) as Box<dyn Io>, peer))
         });
         let router = http::router(core, services, self.settings);
-        http::serve(router, incoming.boxed(), self.tls, stop).await;
+        let (tls, own) = self.tls.unzip();
+        if let Some(own) = own {
+            tokio::spawn(own.follow(|_| Ok(())));
+        }
+        http::serve(router, incoming.boxed(), tls, stop).await;
     }
 }
 
 /// The configured store for drawings.
 pub(crate) fn drawing_store(config: &Config) -> Result<DrawingStore, Failed> {
-    let (location, place) = match &config.drawings {
+    let (location, place) = location(&config.drawings, config)?;
+    DrawingStore::open(&location, config.data_dir.clone())
+        .map_err(|cause| unread("drawings", place, io::Error::other(cause)))
+}
+
+/// An object store with its credentials, and its name for messages.
+pub(crate) fn location<'a>(place: &'a Drawings, config: &'a Config) -> Result<(Location, &'a Path), Failed> {
+    Ok(match place {
         Drawings::Own => (Location::Folder(config.data_dir.join("drawings")), config.data_dir.as_path()),
         Drawings::Folder(folder) => (Location::Folder(folder.clone()), folder.as_path()),
         Drawings::S3 { bucket, prefix, endpoint, region, credentials_file } => {
@@ -101,9 +109,7 @@ pub(crate) fn drawing_store(config: &Config) -> Result<DrawingStore, Failed> {
             };
             (Location::S3(bucket), Path::new(endpoint))
         }
-    };
-    DrawingStore::open(&location, config.data_dir.clone())
-        .map_err(|cause| unread("drawings", place, io::Error::other(cause)))
+    })
 }
 
 fn secret(setting: &'static str, file: &Path) -> Result<String, Failed> {

@@ -4,7 +4,9 @@ use crate::world::*;
 use millpool_alliance::command::{Event, Happening, Left};
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::line::MachineState;
+use millpool_alliance::notifications::Cursor;
 use millpool_alliance::offer::{Offer, Shift};
+use millpool_alliance::people::join::JoinTicket;
 use millpool_alliance::people::{Buyer, Credential, Person};
 use millpool_alliance::program::Sha256;
 use millpool_alliance::registry::{
@@ -262,7 +264,17 @@ pub fn any_command(r: &mut Rng) -> Command {
     let plant = PlantId::trusted(&any_id(r));
     let booking = BookingId::numbered(r.next());
     let expected_revision = r.next();
-    match r.within(0, 23) {
+    match r.within(0, 28) {
+        24 => Command::PutJoinTicket(JoinTicket {
+            plant,
+            sha256: [r.next() as u8; 32],
+            expires_at: r.next() as i64,
+            is_used: r.within(0, 1) == 1,
+        }),
+        25 => Command::Join { ticket: [r.next() as u8; 32], token: [r.next() as u8; 32] },
+        26 => Command::SetWebhooks(vec![any_text(r)]),
+        27 => Command::AdvanceCursor(Cursor { webhook: any_text(r), seq: r.next() }),
+        28 => Command::Warn(vec![booking]),
         0 => Command::Tick,
         20 => Command::PutPerson(Box::new(any_person(r))),
         21 => Command::RemovePerson(any_text(r)),

@@ -201,6 +201,7 @@ pub fn runs() -> Vec<Vec<u8>> {
 /// A configuration: all that is wrong is told.
 pub fn config(input: &[u8]) {
     let text = String::from_utf8_lossy(input);
+    drop(millpool_node_agent::join::read_token(&format!("{}{text}", millpool_proto::JOIN_TOKEN_PREFIX)));
     if let Ok(file) = toml::from_str::<File>(&text) {
         drop(resolve(file, &Overrides::default()));
     }

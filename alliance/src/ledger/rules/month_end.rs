@@ -30,6 +30,7 @@ impl State {
         let period = Period { month, first, closed_at: Some(self.now), first_seal: ledger.head.size };
         let seals: Vec<Totals> = ledger.all_totals(month).collect();
         self.ledger.periods.put(month, period);
+        seals.iter().for_each(|totals| self.notify_statement(totals));
         seals.into_iter().for_each(|totals| self.log(Body::Seal(Arc::new(totals))));
         self.forget_slots();
         Ok(())

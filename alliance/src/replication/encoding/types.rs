@@ -15,8 +15,10 @@ use crate::idempotency::{Answer, AnswerKey, Asked};
 use crate::import::Imported;
 use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::notice::Notice;
+use crate::notifications::{Cursor, Notification, Topic, Warning};
 use crate::offer::{Offer, Shift};
 use crate::order::{Operation, Order};
+use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Credential, Person};
 use crate::pieces::Pieces;
 use crate::planning::Planned;
@@ -48,7 +50,10 @@ encode! {
             format_since.encode(sink);
         }
     }
-    later { 40: calendars, 50: catalogue, 60: people, 61: buyers, 70: ledger }
+    later {
+        40: calendars, 50: catalogue, 60: people, 61: buyers, 70: ledger,
+        80: join_tickets, 81: notifications, 82: cursors, 83: warnings,
+    }
     // The revision also moves with entries that change nothing; the rest is derived from the tables.
     skip {
         revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
@@ -338,3 +343,15 @@ encode! { struct TakenBack { at, words } }
 encode! { struct Outcome { verdict, at, words, consent, interlocks, return_status } }
 encode! { enum Verdict { Refused = 0, Done = 1, Rejected = 2, Unknown = 3 } }
 encode! { struct Interlock { name, holds, seen } }
+
+// Join tokens and webhooks.
+
+encode! { struct JoinTicket { plant, sha256, expires_at, is_used } }
+encode! {
+    struct Notification {
+        seq, revision, at, topic, account, subject, reference, quantity, pieces_good, promised_by, amount_fen,
+    }
+}
+encode! { enum Topic { Booked = 0, AtRisk = 1, Completed = 2, StatementReady = 3 } }
+encode! { struct Cursor { webhook, seq } }
+encode! { struct Warning { booking, promised_by } }

@@ -9,7 +9,9 @@ use crate::id::PlantId;
 use crate::idempotency::{Answer, AnswerKey};
 use crate::ledger::{Ledger, LedgerImage};
 use crate::line::Station;
+use crate::notifications::{Cursor, Notification, Warning};
 use crate::offer::Offer;
+use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
 use crate::registry::{Member, Plant, Policy, Principal};
 use crate::remote::Session;
@@ -75,6 +77,14 @@ pub struct Image {
     pub buyers: Vec<Arc<Buyer>>,
     /// The ledger, without its sealed records.
     pub ledger: LedgerImage,
+    /// Join tokens.
+    pub join_tickets: Vec<JoinTicket>,
+    /// Events that wait for webhooks.
+    pub notifications: Vec<Arc<Notification>>,
+    /// How far each webhook has come.
+    pub cursors: Vec<Cursor>,
+    /// Promises that were reported as at risk.
+    pub warnings: Vec<Warning>,
 }
 
 impl State {
@@ -108,6 +118,10 @@ impl State {
             people: all(&self.people),
             buyers: all(&self.buyers),
             ledger: self.ledger.image(),
+            join_tickets: all(&self.join_tickets),
+            notifications: all(&self.notifications),
+            cursors: all(&self.cursors),
+            warnings: all(&self.warnings),
             accounts: all(&self.accounts),
             tallies: self.tallies.iter().map(|(key, counted)| (key.clone(), counted.clone())).collect(),
             silences: self.silences.iter().map(|(plant, since)| (plant.clone(), *since)).collect(),
@@ -139,6 +153,10 @@ impl State {
         image.agents.into_iter().for_each(|a| state.agents.put(a.plant.clone(), a));
         image.people.into_iter().for_each(|person| state.keep_person(person));
         image.buyers.into_iter().for_each(|b| state.buyers.put(b.id.clone(), b));
+        image.join_tickets.into_iter().for_each(|row| state.join_tickets.put(row.plant.clone(), row));
+        image.notifications.into_iter().for_each(|row| state.notifications.put(row.seq, row));
+        image.cursors.into_iter().for_each(|row| state.cursors.put(row.webhook.clone(), row));
+        image.warnings.into_iter().for_each(|row| state.warnings.put(row.booking, row));
         for principal in image.principals {
             let key = (principal.role, principal.id.clone());
             state.tokens.put(principal.token_sha256, key.clone());

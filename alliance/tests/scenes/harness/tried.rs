@@ -35,6 +35,15 @@ impl Run {
             | Kind::Resolve
             | Kind::BillEarlier => Command::Billing(Box::new(self.billing(kind, dice)?)),
             Kind::PutCatalogue => self.put_catalogue(dice),
+            Kind::Notify => match self.state.cursors().first() {
+                Some((_, cursor)) if dice.one_in(2) => {
+                    Command::AdvanceCursor(notifications::Cursor { seq: cursor.seq + 2, ..cursor.clone() })
+                }
+                Some(_) if !dice.one_in(4) => {
+                    Command::Warn(self.state.open_bookings().map(|lot| lot.id).collect())
+                }
+                _ => Command::SetWebhooks(vec![dice.of(&["erp", "chat", ""]).to_owned()]),
+            },
             Kind::RaiseFormat => Command::RaiseFormat { to: Format::NEWEST },
             Kind::PutPrincipal => Command::PutPrincipal(Principal {
                 id: PrincipalId::trusted(dice.of(&["bo", "bi", "ya"])),

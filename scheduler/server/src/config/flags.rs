@@ -1,7 +1,7 @@
 //! The command line, and the list of settings.
 
 use clap::{Parser, Subcommand};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -9,6 +9,8 @@ const AFTER_HELP: &str = "\
 Settings come from the file given by --config, then the environment, then flags; later ones take precedence.
 
 Examples:
+  millpool-scheduler init pool node1.example.org node2.example.org node3.example.org
+      certificates and settings for a cluster of three
   millpool-scheduler --single
       one node on loopback; the operator's token is in ./millpool-data/operator.token
   millpool-scheduler --single --insecure-dev --data-dir ./data
@@ -54,12 +56,28 @@ pub struct Flags {
     #[command(subcommand)]
     pub act: Option<Act>,
     #[command(flatten)]
-    pub(super) settings: Settings,
+    pub(crate) settings: Settings,
 }
 
-/// Commands for a data folder that no coordinator is using.
+/// Commands that run instead of a coordinator.
 #[derive(Subcommand, Clone, Debug)]
 pub enum Act {
+    /// Certificates and settings.
+    #[command(flatten)]
+    Setup(crate::init::Setup),
+    /// Print a shell completion script
+    Completions {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
+    /// Copy a scheduled backup and its drawings from the `backups` store, for `restore`
+    FetchBackup {
+        /// The file to write; it must not exist yet
+        backup: PathBuf,
+        /// The backup's name in the store [default: the newest]
+        #[arg(long)]
+        name: Option<String>,
+    },
     /// Make this node the first of a new cluster, from a backup. Its data folder must be empty
     #[command(after_help = RESTORE_HELP)]
     Restore {
@@ -101,15 +119,15 @@ macro_rules! settings {
     (@args $other:ident) => { 1 };
     ($($(#[$doc:meta])* $name:ident: $type:ident = $env:literal, $value:literal;)*) => {
         /// Settings that may be given anywhere; what is not given has a default.
-        #[derive(clap::Args, Deserialize, Clone, Debug, Default)]
+        #[derive(clap::Args, Deserialize, Serialize, Clone, Debug, Default)]
         #[serde(deny_unknown_fields)]
-        pub(super) struct Settings {
-            $($(#[$doc])* #[arg(long, global = true, env = $env, value_name = $value, num_args = settings!(@args $type), default_missing_value = "true")] pub(super) $name: Option<$type>,)*
+        pub(crate) struct Settings {
+            $($(#[$doc])* #[arg(long, global = true, env = $env, value_name = $value, num_args = settings!(@args $type), default_missing_value = "true")] pub(crate) $name: Option<$type>,)*
         }
 
         impl Settings {
             /// `self`, and where it says nothing, `other`.
-            pub(super) fn or(self, other: Settings) -> Settings {
+            pub(crate) fn or(self, other: Settings) -> Settings {
                 Settings { $($name: self.$name.or(other.$name),)* }
             }
         }
@@ -156,6 +174,14 @@ settings! {
     /// Where drawings are kept: a folder or s3://BUCKET/PREFIX. All nodes of a cluster need the same store [default:
     /// DATA_DIR/drawings]
     drawings: String = "MILLPOOL_DRAWINGS", "PLACE";
+    /// Where the leader writes scheduled backups: a shared folder or s3://BUCKET/PREFIX [default: off]
+    backups: String = "MILLPOOL_BACKUPS", "PLACE";
+    /// Interval between backups, s [default: 3600]
+    backup_every_s: u32 = "MILLPOOL_BACKUP_EVERY_S", "S";
+    /// How many of the newest backups are kept [default: 24]
+    backup_keep: usize = "MILLPOOL_BACKUP_KEEP", "N";
+    /// For how many days the last backup of the day is kept too [default: 30]
+    backup_keep_days: usize = "MILLPOOL_BACKUP_KEEP_DAYS", "N";
     /// URL of the S3-compatible server
     s3_endpoint: String = "MILLPOOL_S3_ENDPOINT", "URL";
     /// Its region [default: us-east-1]
@@ -177,6 +203,12 @@ settings! {
     /// File that holds the first operator's token; read while no operator has access [default: with single,
     /// DATA_DIR/operator.token, created if missing]
     operator_token_file: PathBuf = "MILLPOOL_OPERATOR_TOKEN_FILE", "FILE";
+    /// The first operator's invitation, as `init` writes it; ignored once an operator has an account
+    operator_invitation: String = "MILLPOOL_OPERATOR_INVITATION", "TEXT";
+    /// File that lists the webhooks, TOML; the same on every node [default: none]
+    webhooks_file: PathBuf = "MILLPOOL_WEBHOOKS_FILE", "FILE";
+    /// The only hosts that webhooks may reach, HOST[:PORT],... [default: none]
+    webhook_hosts: String = "MILLPOOL_WEBHOOK_HOSTS", "LIST";
     /// Pause between two optimisations of the plan, ms [default: 5000]
     optimise_every_ms: u64 = "MILLPOOL_OPTIMISE_EVERY_MS", "MS";
     /// Time limit of one optimisation, ms; 0 disables optimisation [default: 5000]

@@ -133,11 +133,14 @@ impl Oidc {
 
 impl Drawings {
     pub(super) fn of(s: &Settings) -> Result<Drawings, BadSetting> {
-        let Some(place) = &s.drawings else { return Ok(Drawings::Own) };
+        s.drawings.as_ref().map_or(Ok(Drawings::Own), |place| Drawings::at("drawings", place, s))
+    }
+
+    pub(super) fn at(setting: &str, place: &str, s: &Settings) -> Result<Drawings, BadSetting> {
         let rest = match place.split_once("://") {
             None if !place.is_empty() => return Ok(Drawings::Folder(place.into())),
             Some(("s3", rest)) if !rest.is_empty() && !rest.starts_with('/') => rest,
-            _ => return Err(bad("drawings", place, "a folder, or s3://BUCKET/PREFIX")),
+            _ => return Err(bad(setting, place, "a folder, or s3://BUCKET/PREFIX")),
         };
         let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
         let endpoint = s.s3_endpoint.clone().unwrap_or_default();

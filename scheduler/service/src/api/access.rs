@@ -53,7 +53,7 @@ impl Access {
                 .try_into()
                 .is_ok_and(|token| replica.0.caller_of_session(token, now).as_ref() == Some(caller))
         };
-        match is_good || self.insecure_dev || has_session() {
+        match is_good || self.insecure_dev || has_session() || replica.0.join_ticket(token).is_some() {
             true => Ok(()),
             false => Err(unauthenticated("the token has expired, or was revoked or replaced")),
         }
@@ -117,7 +117,7 @@ pub fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
 }
 
 /// The token that a call carries.
-fn bearer(metadata: &MetadataMap) -> Option<&str> {
+pub(super) fn bearer(metadata: &MetadataMap) -> Option<&str> {
     let header = metadata.get("authorization").map(|v| v.to_str().unwrap_or_default())?;
     header.strip_prefix("Bearer ").or_else(|| header.strip_prefix("bearer "))
 }

@@ -21,6 +21,7 @@ mod forward;
 mod indicators;
 mod insights;
 mod instance;
+mod join;
 mod offline;
 mod operations;
 mod order;
@@ -44,6 +45,7 @@ pub use forward::Forwarded;
 pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
 pub use operations::{OPERATIONS, add_services, path};
+pub use people::ALLIANCE;
 #[doc(hidden)]
 pub use quota::MemoryQuotas as Held;
 pub use quota::{HELD_MAX, MemoryQuotas};
@@ -181,7 +183,7 @@ impl Core {
 
     /// The caller, if it may call `path`.
     pub async fn admit(&self, path: &str, metadata: &MetadataMap) -> Result<Caller, Status> {
-        let caller = self.caller(metadata).await?;
+        let caller = self.caller_of(path, metadata).await?;
         access::allow(path, &caller).map(|()| caller)
     }
 

@@ -15,7 +15,7 @@ use super::billing::{audit, disputes, months, postings, statements, worth};
 use super::dispatch::operations;
 use super::{
     admin, agent, agent_faults, amendment, booking, booking_watch, capacity, catalogue, drawings, indicators,
-    insights, instance, people, plan, plant, programs, remote, shop_floor,
+    insights, instance, join, people, plan, plant, programs, remote, shop_floor,
 };
 
 operations! {
@@ -130,6 +130,12 @@ operations! {
             [Buyer, Member, Agent, Operator, Auditor], local(admin::get_policy);
         PutPolicy put_policy(PutPolicyRequest) -> PutPolicyResponse,
             [Operator], leader(admin::put_policy);
+    }
+    JoinService in join_service_server as JoinServiceServer {
+        CreateJoinToken create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse,
+            [Operator], leader(join::create_token);
+        Join join(JoinRequest) -> JoinResponse,
+            [Agent], leader(join::join);
     }
     PeopleService in people_service_server as PeopleServiceServer {
         InvitePerson invite_person(InvitePersonRequest) -> InvitePersonResponse,

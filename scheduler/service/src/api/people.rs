@@ -15,7 +15,7 @@ use tonic::Status;
 
 const INVITATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
 /// The company of operators and auditors, unless the invitation names another.
-const ALLIANCE: &str = "alliance";
+pub const ALLIANCE: &str = "alliance";
 
 /// A new invitation and its secret.
 fn invitation(core: &Core) -> Result<(Credential, String), Status> {

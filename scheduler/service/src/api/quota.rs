@@ -159,8 +159,8 @@ impl Core {
     /// not.
     pub async fn receive(&self, request: Request, next: Next) -> Result<Response, Status> {
         let metadata = MetadataMap::from_headers(request.headers().clone());
-        let caller = self.caller(&metadata).await?;
         let path = request.uri().path();
+        let caller = self.caller_of(path, &metadata).await?;
         let operation = Operation::of(path);
         if operation.is_some() {
             access::allow(path, &caller)?;

@@ -36,7 +36,8 @@ pub struct Bucket {
 }
 
 impl Location {
-    pub(super) fn open(&self) -> Result<Arc<dyn ObjectStore>, Box<dyn std::error::Error + Send + Sync>> {
+    /// Opens the object store without contacting it.
+    pub fn open(&self) -> Result<Arc<dyn ObjectStore>, Box<dyn std::error::Error + Send + Sync>> {
         match self {
             Location::Folder(folder) => {
                 let mut root = PathBuf::new();

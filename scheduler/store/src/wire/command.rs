@@ -1,8 +1,8 @@
 //! Log entries as bytes: `millpool.state.v1.Entry`.
 
 use super::{
-    agent, arrange, booking, catalogue, ledger, narrow, people, planning, read_format, registry, remote,
-    required,
+    Mapped, agent, arrange, booking, catalogue, ledger, narrow, people, planning, read_format, registry,
+    remote, required,
 };
 use millpool_alliance::command::{Command, Entry, Event, Move, PlanFigures, PlanKind, Request};
 use millpool_alliance::{
@@ -176,6 +176,13 @@ fn command(c: &Command) -> Wire {
         Command::RemovePerson(login) => Wire::RemovePerson(state::RemovePerson { login: login.clone() }),
         Command::Billing(command) => Wire::Billing(ledger::command(command)),
         Command::PutBuyer(buyer) => Wire::PutBuyer(people::buyer(buyer)),
+        Command::PutJoinTicket(ticket) => Wire::PutJoinTicket(ticket.wire()),
+        Command::Join { ticket, token } => {
+            Wire::Join(state::Join { ticket_sha256: ticket.wire(), token_sha256: token.wire() })
+        }
+        Command::SetWebhooks(names) => Wire::SetWebhooks(state::SetWebhooks { names: names.clone() }),
+        Command::AdvanceCursor(cursor) => Wire::AdvanceCursor(cursor.wire()),
+        Command::Warn(bookings) => Wire::Warn(state::Warn { booking_ids: bookings.wire() }),
         Command::ReportManually { machine, what } => Wire::ReportManually(agent::event(&Event {
             seq: 0,
             at: 0,
@@ -270,6 +277,13 @@ fn read_command(c: Wire) -> Result<Command, Refusal> {
         Wire::RemovePerson(r) => Command::RemovePerson(r.login),
         Wire::Billing(b) => Command::Billing(Box::new(ledger::read_command(b)?)),
         Wire::PutBuyer(b) => Command::PutBuyer(people::read_buyer(b)?),
+        Wire::PutJoinTicket(ticket) => Command::PutJoinTicket(Mapped::read(ticket)?),
+        Wire::Join(j) => {
+            Command::Join { ticket: Mapped::read(j.ticket_sha256)?, token: Mapped::read(j.token_sha256)? }
+        }
+        Wire::SetWebhooks(set) => Command::SetWebhooks(set.names),
+        Wire::AdvanceCursor(cursor) => Command::AdvanceCursor(Mapped::read(cursor)?),
+        Wire::Warn(warn) => Command::Warn(Mapped::read(warn.booking_ids)?),
         Wire::ReportManually(e) => {
             let Event { machine, what, .. } = agent::read_event(e)?;
             Command::ReportManually { machine, what }

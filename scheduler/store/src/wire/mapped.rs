@@ -1,7 +1,7 @@
 //! Field-by-field mapping, for types whose messages have the same shape.
 
 use millpool_alliance::ledger::Month;
-use millpool_alliance::{BookingId, MachineId, MemberId, PrincipalId, Refusal, SessionId};
+use millpool_alliance::{BookingId, MachineId, MemberId, PlantId, PrincipalId, Refusal, SessionId};
 use std::sync::Arc;
 
 /// A value that is written as `W`.
@@ -75,7 +75,7 @@ macro_rules! texts {
         );
     )*};
 }
-texts!(BookingId, MachineId, MemberId, PrincipalId, SessionId, Month);
+texts!(BookingId, MachineId, MemberId, PlantId, PrincipalId, SessionId, Month);
 
 impl<W, T: Mapped<W>> Mapped<W> for Arc<T> {
     fn wire(&self) -> W {

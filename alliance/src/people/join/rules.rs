@@ -1,0 +1,88 @@
+//! Creating and using join tokens.
+
+use super::{AGENT_TOKEN_S, JoinTicket};
+use crate::registry::{Principal, Role};
+use crate::{Format, PrincipalId, Reason, Refusal, Reply, State};
+
+impl State {
+    /// The join token with this hash, even if it is used or has expired. O(plants).
+    pub fn join_ticket(&self, sha256: &[u8]) -> Option<&JoinTicket> {
+        self.join_tickets.values().find(|ticket| ticket.sha256 == sha256)
+    }
+
+    pub(crate) fn put_join_ticket(&mut self, ticket: JoinTicket) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "a join token")?;
+        self.plant(&ticket.plant)?;
+        self.join_tickets.put(ticket.plant.clone(), ticket);
+        Ok(Reply::Stored)
+    }
+
+    pub(crate) fn join(&mut self, ticket: &[u8; 32], token_sha256: [u8; 32]) -> Result<Reply, Refusal> {
+        self.require_format(Format::V16, "a join token")?;
+        let refuse = |why: &str| {
+            let message =
+                format!("the join token {why}; ask the operator for a new one (millpool plants invite)");
+            Err(Refusal::because(Reason::WrongStatus, message))
+        };
+        let Some(ticket) = self.join_ticket(ticket).cloned() else { return refuse("is unknown") };
+        let (id, role) = (PrincipalId::trusted(ticket.plant.as_str()), Role::Agent);
+        if ticket.is_used {
+            return match self.principal_of_token(&token_sha256, self.now) {
+                Some(agent) if (agent.role, &agent.id) == (role, &id) => Ok(Reply::Principal(agent.clone())),
+                _ => refuse("was already used"),
+            };
+        }
+        if ticket.expires_at <= self.now {
+            return refuse("has expired");
+        }
+        self.join_tickets.put(ticket.plant.clone(), JoinTicket { is_used: true, ..ticket });
+        self.put_principal(Principal {
+            id,
+            role,
+            token_sha256,
+            expires_at: self.now + AGENT_TOKEN_S,
+            revoked: false,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample::{Alliance, operator};
+    use crate::{Command, PlantId};
+
+    #[test]
+    fn a_join_token_works_once_until_it_expires_or_is_replaced_or_revoked() {
+        let a = &mut Alliance::mills(&["m1"]);
+        let invite = |a: &mut Alliance, secret| {
+            let (plant, expires_at) = (PlantId::trusted("ya-1"), a.now + 60);
+            a.ok(
+                operator(),
+                Command::PutJoinTicket(JoinTicket {
+                    plant,
+                    sha256: [secret; 32],
+                    expires_at,
+                    is_used: false,
+                }),
+            );
+        };
+        let join = |secret, token| Command::Join { ticket: [secret; 32], token: [token; 32] };
+        let refused = |a: &mut Alliance, secret, why| {
+            let refusal = a.refused(operator(), join(secret, 99)).to_string();
+            assert!(refusal.contains(why), "{refusal}");
+        };
+        invite(a, 1);
+        assert_eq!(a.ok(operator(), join(1, 10)), a.ok(operator(), join(1, 10)), "a retry succeeds");
+        refused(a, 1, "already used");
+        invite(a, 2);
+        invite(a, 3);
+        refused(a, 2, "unknown");
+        a.now += 60;
+        refused(a, 3, "expired");
+        assert!(a.state.principal_of_token(&[10; 32], a.now).is_some(), "the agent keeps its access");
+        invite(a, 4);
+        a.ok(operator(), Command::RevokePrincipal { role: Role::Agent, id: PrincipalId::trusted("ya-1") });
+        refused(a, 4, "unknown");
+    }
+}

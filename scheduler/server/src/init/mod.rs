@@ -1,0 +1,335 @@
+//! `init`, `init-node` and `renew`: the folder with an alliance's CA and each node's files.
+
+mod authority;
+mod host;
+mod invitation;
+
+pub use invitation::Invitation;
+
+use crate::clock::Clock;
+use crate::config::{Config, Flags, Settings};
+use crate::recovery::{sync_name, write_new};
+use crate::tokens::random_token;
+use anyhow::{Context as _, Result, ensure};
+use host::{Host, METRICS, PEER, PUBLIC, WEB, certificate_name};
+use rcgen::KeyPair;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::Write as _;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+
+const MANIFEST: &str = "alliance.toml";
+const DAYS_DEFAULT: u32 = 365;
+
+/// Commands for the folder with the alliance's CA.
+#[derive(clap::Subcommand, Clone, Debug)]
+pub enum Setup {
+    /// Create the CA, and the certificates and settings of a new cluster. Settings given as flags go to every node
+    #[command(after_help = "Examples:
+  millpool-scheduler init pool node1.example.org node2.example.org node3.example.org --operator it@example.org
+  millpool-scheduler init trial localhost --in-place")]
+    Init {
+        /// The folder to create
+        folder: PathBuf,
+        /// One, three or five nodes. Each uses PORT (7400) for clients, +1 for peers, +2 for metrics and +80 for the web
+        #[arg(required = true, value_name = "HOST[:PORT]", value_delimiter = ',')]
+        hosts: Vec<String>,
+        /// The first operator's login
+        #[arg(long, value_name = "LOGIN", default_value = "operator")]
+        operator: String,
+        /// A further name or address for every certificate, such as a load balancer's; repeatable
+        #[arg(long, value_name = "HOST")]
+        name: Vec<String>,
+        /// Run the nodes from the new folder, instead of /etc/millpool and /var/lib/millpool
+        #[arg(long)]
+        in_place: bool,
+    },
+    /// Create the certificate and settings of a further node, or of a replacement
+    InitNode {
+        /// The folder that init created
+        folder: PathBuf,
+        /// The new node
+        #[arg(value_name = "HOST[:PORT]")]
+        host: String,
+    },
+    /// Issue new certificates for the nodes' existing keys. Running nodes load them without a restart
+    Renew {
+        /// The folder that init created
+        folder: PathBuf,
+        /// How long they are valid
+        #[arg(long, default_value_t = DAYS_DEFAULT, value_parser = clap::value_parser!(u32).range(1..=3650))]
+        days: u32,
+        /// A name or address to add to every certificate; repeatable
+        #[arg(long, value_name = "HOST")]
+        name: Vec<String>,
+    },
+}
+
+/// What later commands need to know of `init`.
+#[derive(Serialize, Deserialize)]
+struct Manifest {
+    ca_name: String,
+    /// By node id, from 1.
+    hosts: Vec<String>,
+    names: BTreeSet<String>,
+    in_place: bool,
+    settings: Settings,
+}
+
+impl Setup {
+    /// Runs the command, and returns what to print.
+    pub fn run(&self, flags: Flags) -> Result<String> {
+        match self {
+            Setup::Init { folder, hosts, operator, name, in_place } => {
+                let ca_name = format!("Millpool CA {}", &random_token()?[..8]);
+                let (hosts, settings) = (hosts.clone(), flags.settings);
+                let mut manifest =
+                    Manifest { ca_name, hosts, names: BTreeSet::new(), in_place: *in_place, settings };
+                manifest.add_names(name)?;
+                init(&std::path::absolute(folder)?, manifest, operator)
+            }
+            Setup::InitNode { folder, host } => {
+                init_node(&std::path::absolute(folder)?, host, flags.settings)
+            }
+            Setup::Renew { folder, days, name } => renew(folder, *days, name),
+        }
+    }
+}
+
+fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String> {
+    let hosts = manifest.first_hosts()?;
+    let login = millpool_alliance::people::login("--operator", operator)?;
+    let web_url = manifest.settings.web_url.clone();
+    if let Some(host) =
+        web_url.as_ref().and_then(|url| Some(reqwest::Url::parse(url).ok()?.host_str()?.to_owned()))
+    {
+        manifest.add_names(&[host])?;
+    }
+    let (secret, ca_key) = (random_token()?, KeyPair::generate()?);
+    let members: Vec<_> = hosts
+        .iter()
+        .zip(1..)
+        .map(|(host, id)| format!("{id}={}/{}", host.address(PEER), host.address(PUBLIC)))
+        .collect();
+    let first = Settings {
+        initial_cluster: Some(members.join(",")),
+        operator_invitation: Some(Invitation::setting(&login, &secret, Clock::wall().now_s())),
+        ..Settings::default()
+    };
+    let endpoints: Vec<_> = hosts.iter().map(|host| host.address(PUBLIC)).collect();
+    let [ca, token_file] = ["ca.pem", "operator-token"].map(|name| folder.join(name).display().to_string());
+    let cli = toml::toml! { endpoints = endpoints ca = ca token_file = token_file };
+    create_folder(folder, |new| {
+        write(new, "ca.key", ca_key.serialize_pem())?;
+        write(new, "ca.pem", authority::root(&manifest.ca_name, &ca_key)?)?;
+        write(new, "operator-token", random_token()? + "\n")?;
+        write(new, "cli.toml", cli.to_string())?;
+        write(new, MANIFEST, toml::to_string(&manifest)?)?;
+        (1..=hosts.len()).try_for_each(|id| manifest.write_node(new, folder, id, first.clone()))
+    })?;
+
+    let at = folder.display();
+    let mut report = format!(
+        "Created {at}. Keep it safe and off the nodes: it holds the CA's key and the operator's token.\n\nStart the nodes:\n"
+    );
+    report.extend(hosts.iter().zip(1..).map(|(host, id)| manifest.start_command(folder, id, host)));
+    if hosts.len() > 1 && !manifest.in_place && manifest.settings.drawings.is_none() {
+        report += "Before buyers upload drawings, give all nodes one store with the `drawings` setting.\n";
+    }
+    let url = web_url.unwrap_or_else(|| format!("https://{}", hosts[0].address(WEB)));
+    Ok(format!(
+        "{report}\nFor the command line:\n  export MILLPOOL_CLI_CONFIG={}\n\n\
+         Invitation for {login}, valid once and for 7 days:\n  {}/invitation#{secret}",
+        quoted(&folder.join("cli.toml")),
+        url.trim_end_matches('/')
+    ))
+}
+
+fn init_node(folder: &Path, host: &str, settings: Settings) -> Result<String> {
+    let mut manifest = Manifest::read(folder)?;
+    manifest.hosts.push(host.to_owned());
+    manifest.settings = settings.or(manifest.settings);
+    let (id, host) = (manifest.hosts.len(), Host::parse(host)?);
+    manifest.write_node(folder, folder, id, Settings::default())?;
+    replace(folder, MANIFEST, &toml::to_string(&manifest)?)?;
+    Ok(format!(
+        "Start node {id}, and add it:\n{}  millpool nodes add {id} --peer {} --public {}",
+        manifest.start_command(folder, id, &host),
+        host.address(PEER),
+        host.address(PUBLIC)
+    ))
+}
+
+fn renew(folder: &Path, days: u32, names: &[String]) -> Result<String> {
+    let mut manifest = Manifest::read(folder)?;
+    manifest.add_names(names)?;
+    let mut report = format!("Renewed for {days} days:\n");
+    for (host, id) in manifest.hosts.iter().zip(1..).filter(|(_, id)| node_folder(folder, *id).exists()) {
+        let node = node_folder(folder, id);
+        let certificate = manifest.issue(folder, &Host::parse(host)?, &read_key(&node, "node.key")?, days)?;
+        replace(&node, "node.pem", &certificate)?;
+        report += &format!("  {} for {host}\n", node.join("node.pem").display());
+    }
+    replace(folder, MANIFEST, &toml::to_string(&manifest)?)?;
+    Ok(report + "A node loads its certificate within seconds once it replaces the file that tls_cert names.")
+}
+
+impl Manifest {
+    fn read(folder: &Path) -> Result<Self> {
+        toml::from_str(&read(folder, MANIFEST)?).context(MANIFEST)
+    }
+
+    fn add_names(&mut self, names: &[String]) -> Result<()> {
+        for name in names {
+            self.names.insert(certificate_name(name)?);
+        }
+        Ok(())
+    }
+
+    fn first_hosts(&self) -> Result<Vec<Host>> {
+        let hosts = self.hosts.iter().map(|host| Host::parse(host)).collect::<Result<Vec<_>>>()?;
+        let count = hosts.len();
+        ensure!(
+            [1, 3, 5].contains(&count),
+            "{count} hosts are given; accepted: 1, 3 to survive the loss of one, or 5 of two"
+        );
+        let mut used = BTreeSet::new();
+        for address in
+            hosts.iter().flat_map(|host| [PUBLIC, PEER, METRICS, WEB].map(|listener| host.address(listener)))
+        {
+            ensure!(
+                used.insert(address.clone()),
+                "two nodes would use {address}; give them different hosts, or ports 100 apart"
+            );
+        }
+        Ok(hosts)
+    }
+
+    fn issue(&self, folder: &Path, host: &Host, key: &KeyPair, days: u32) -> Result<String> {
+        let mut names = self.names.clone();
+        names.insert(host.name.clone());
+        Ok(authority::issue((&self.ca_name, &read_key(folder, "ca.key")?), key, Vec::from_iter(names), days)?)
+    }
+
+    /// Writes a node's files under `folder`, whose final name is `home`.
+    fn write_node(&self, folder: &Path, home: &Path, id: usize, extra: Settings) -> Result<()> {
+        let given = toml::Table::try_from(&self.settings)?;
+        for name in [
+            "node_id",
+            "initial_cluster",
+            "single",
+            "insecure_dev",
+            "tls_cert",
+            "tls_key",
+            "peer_ca",
+            "operator_token_file",
+        ] {
+            ensure!(
+                !given.contains_key(name),
+                "{name} is chosen by this command; omit it, and edit the node's file if you must"
+            );
+        }
+        let host = Host::parse(&self.hosts[id - 1])?;
+        let (etc, data_dir) = match self.in_place {
+            true => (node_folder(home, id), node_folder(home, id).join("data")),
+            false => ("/etc/millpool".into(), "/var/lib/millpool".into()),
+        };
+        let settings = self.settings.clone().or(Settings {
+            node_id: Some(id as u64),
+            cluster_id: Some("millpool".into()),
+            data_dir: Some(data_dir),
+            public_listen: Some(host.listen(PUBLIC)),
+            peer_listen: Some(host.listen(PEER)),
+            metrics_listen: Some(host.listen(METRICS)),
+            web_listen: Some(host.listen(WEB)),
+            public_address: Some(host.address(PUBLIC)),
+            peer_address: Some(host.address(PEER)),
+            drawings: self.in_place.then(|| home.join("drawings").display().to_string()),
+            tls_cert: Some(etc.join("node.pem")),
+            tls_key: Some(etc.join("node.key")),
+            peer_ca: Some(etc.join("ca.pem")),
+            operator_token_file: Some(etc.join("operator-token")),
+            ..extra
+        });
+        Config::of(settings.clone())?;
+        let key = KeyPair::generate()?;
+        create_folder(&node_folder(folder, id), |new| {
+            write(
+                new,
+                "scheduler.toml",
+                format!(
+                    "# millpool-scheduler --help describes every setting.\n{}",
+                    toml::to_string(&settings)?
+                ),
+            )?;
+            write(new, "node.key", key.serialize_pem())?;
+            write(new, "node.pem", self.issue(folder, &host, &key, DAYS_DEFAULT)?)?;
+            ["ca.pem", "operator-token"]
+                .into_iter()
+                .try_for_each(|name| write(new, name, read(folder, name)?))
+        })
+    }
+
+    fn start_command(&self, folder: &Path, id: usize, host: &Host) -> String {
+        let node = node_folder(folder, id);
+        match self.in_place {
+            true => format!("  millpool-scheduler --config {}\n", quoted(&node.join("scheduler.toml"))),
+            false => format!(
+                "  tar -cC {} --owner=millpool --group=millpool . | ssh root@{} 'tar -xkC /etc/millpool && systemctl enable --now millpool-scheduler'\n",
+                quoted(&node),
+                host.name
+            ),
+        }
+    }
+}
+
+fn node_folder(folder: &Path, id: usize) -> PathBuf {
+    folder.join(format!("node-{id}"))
+}
+
+/// A path as one word of a shell command.
+fn quoted(path: &Path) -> String {
+    format!("'{}'", path.display().to_string().replace('\'', r"'\''"))
+}
+
+/// Creates a private folder with all of its files, or nothing.
+fn create_folder(folder: &Path, fill: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+    let at = folder.display();
+    ensure!(
+        !folder.exists(),
+        "{at} exists, and keys and data are never overwritten; choose a new folder, or use renew or init-node"
+    );
+    let parent = folder.parent().unwrap_or(folder);
+    let new = fs::create_dir_all(parent)
+        .and_then(|()| tempfile::tempdir_in(parent))
+        .with_context(|| format!("cannot create {at}"))?;
+    fs::set_permissions(&new, fs::Permissions::from_mode(0o700))?;
+    fill(new.path())?;
+    fs::rename(&new, folder).and_then(|()| sync_name(folder)).with_context(|| format!("cannot create {at}"))
+}
+
+fn read(folder: &Path, name: &str) -> Result<String> {
+    millpool_files::text(&folder.join(name)).with_context(|| {
+        format!("cannot read {name} in {}, which must be a folder that init created", folder.display())
+    })
+}
+
+fn read_key(folder: &Path, name: &str) -> Result<KeyPair> {
+    KeyPair::from_pem(&read(folder, name)?).with_context(|| format!("{name} in {}", folder.display()))
+}
+
+fn write(folder: &Path, name: &str, text: String) -> Result<()> {
+    write_new(&folder.join(name), &[text.into()]).with_context(|| format!("cannot write {name}"))
+}
+
+/// Atomically replaces a file that holds no secret.
+fn replace(folder: &Path, name: &str, text: &str) -> Result<()> {
+    let mut file = tempfile::NamedTempFile::new_in(folder)?;
+    file.write_all(text.as_bytes())?;
+    file.as_file().set_permissions(fs::Permissions::from_mode(0o644))?;
+    file.as_file().sync_all()?;
+    file.persist(folder.join(name))?;
+    Ok(())
+}

@@ -1,0 +1,180 @@
+//! From `init` to a cluster with a plant, and through a renewal of its certificates.
+
+use crate::harness::*;
+use crate::http::{self, PASSWORD, Reply};
+use serde_json::{Value, json};
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use tokio::process::{Child, Command};
+
+/// A folder in which command lines are run.
+struct Shell(tempfile::TempDir);
+
+impl Shell {
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let mut words = line.split_whitespace();
+        let mut command = Command::new(
+            Path::new(env!("CARGO_BIN_EXE_millpool-scheduler")).with_file_name(words.next().unwrap()),
+        );
+        command.args(words).current_dir(&self.0).env("MILLPOOL_CLI_CONFIG", "a/cli.toml").kill_on_drop(true);
+        command
+    }
+
+    async fn ok(&self, line: &str) -> String {
+        let output = self.command(line).output().await.unwrap();
+        assert!(output.status.success(), "{line}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    async fn fails(&self, line: &str, remedy: &str) {
+        let output = self.command(line).output().await.unwrap();
+        assert!(
+            !output.status.success() && String::from_utf8_lossy(&output.stderr).contains(remedy),
+            "{line}: {output:?}"
+        );
+    }
+
+    async fn until(&self, line: &str) {
+        eventually(line, async || self.command(line).output().await.unwrap().status.success().then_some(()))
+            .await;
+    }
+
+    fn node(&self, id: usize) -> Child {
+        let log = fs::File::create(self.path(&format!("{id}.log"))).unwrap();
+        self.command(&format!("millpool-scheduler --config a/node-{id}/scheduler.toml"))
+            .stderr(log)
+            .spawn()
+            .unwrap()
+    }
+
+    async fn logs(&self, id: usize, text: &str) {
+        eventually(text, async || {
+            fs::read_to_string(self.path(&format!("{id}.log"))).unwrap().contains(text).then_some(())
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn init_names_the_remedy_and_overwrites_nothing() {
+    let shell = Shell(tempfile::tempdir().unwrap());
+    for (words, remedy) in [
+        ("init a n1 n2", "accepted: 1, 3"),
+        ("init a n1 N1 n2", "different hosts"),
+        ("init a https://n1", "HOST:PORT"),
+        ("init a 0.0.0.0", "DNS name"),
+        ("init a n1 --node-id 2", "omit it"),
+        ("init a n1 --backups ftp://n1", "s3://"),
+        ("renew a", "init created"),
+    ] {
+        shell.fails(&format!("millpool-scheduler {words}"), remedy).await;
+        assert_eq!(fs::read_dir(&shell.0).unwrap().count(), 0);
+    }
+    shell.ok("millpool-scheduler init a [::1]:9000 --in-place").await;
+    let keys = || ["a/ca.key", "a/node-1/node.key"].map(|name| fs::read(shell.path(name)).unwrap());
+    let before = keys();
+    shell.fails("millpool-scheduler init a localhost", "never overwritten").await;
+    shell.ok("millpool-scheduler renew a").await;
+    shell.ok("millpool-scheduler --config a/node-1/scheduler.toml --check-config").await;
+    assert_eq!(keys(), before);
+    assert_eq!(shell.path("a/ca.key").metadata().unwrap().permissions().mode() & 0o077, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificates() {
+    let shell = Shell(tempfile::tempdir().unwrap());
+    // Loopback addresses that no other test has, so that the ports can be fixed.
+    let [high, low] = free_ports(1).unwrap()[0].to_be_bytes();
+    let hosts = [1, 2, 3, 4].map(|node| format!("127.{high}.{low}.{node}"));
+    let report = shell
+        .ok(&format!("millpool-scheduler init a {} --in-place --optimise-for-ms 0", hosts[..3].join(",")))
+        .await;
+    let _nodes = [1, 2, 3].map(|id| shell.node(id));
+    shell.until("millpool members put acme --name Acme").await;
+    shell.fails("millpool-scheduler --config a/node-1/scheduler.toml", "change public_listen").await;
+
+    let ca = reqwest::Certificate::from_pem(&fs::read(shell.path("a/ca.pem")).unwrap()).unwrap();
+    let address = format!("{}:7480", hosts[0]).parse().unwrap();
+    let web = http::client().tls_certs_only([ca]).resolve("pool.invalid", address).build().unwrap();
+    let post = |path: &str, body: Value| {
+        let request = web.post(format!("https://{address}/{path}")).header("x-requested-with", "test");
+        request.header("content-type", "application/json").body(body.to_string())
+    };
+    eventually("the invitation", async || {
+        shell.ok("millpool people list").await.contains("operator").then_some(())
+    })
+    .await;
+    let accept = json!({ "invitation": report.trim().rsplit('#').next(), "password": PASSWORD });
+    Reply::of(post("auth/accept", accept.clone())).await.ok();
+    assert_eq!(Reply::of(post("auth/accept", accept)).await.status, 401);
+
+    shell.ok("millpool plants put hall --member acme --name Hall --time-zone UTC --grid-region CN-CQ").await;
+    shell.fails("millpool plants invite hall", "import its machines").await;
+    shell.ok("millpool template machines m.csv").await;
+    shell.ok("millpool import machines m.csv --plant hall").await;
+    let operator = fs::read_to_string(shell.path("a/operator-token")).unwrap();
+    let rpc = |name: &str, token: &str, body| {
+        Reply::of(post(&format!("millpool.v1.{name}"), body).bearer_auth(token.trim()))
+    };
+    let created =
+        rpc("JoinService/CreateJoinToken", &operator, json!({ "plantId": "hall", "validS": 600 })).await.ok();
+    assert_eq!(
+        rpc("AdminService/GetStatus", created["token"]["secret"].as_str().unwrap(), json!({})).await.status,
+        401
+    );
+    let invite = async |flags: &str| {
+        let report = shell.ok(&format!("millpool plants invite hall {flags}")).await;
+        report.trim().rsplit("sudo ").next().unwrap().to_owned()
+    };
+    let (replaced, join) = (invite("").await, invite("").await);
+    let into = |line: &str, name: &str| format!("{line} --config {name}.toml --data-dir {name}");
+    shell.fails(&into(&replaced, "x"), "was replaced").await;
+    shell.fails(&into(&join[..join.len() - 9], "x"), "copy all of it").await;
+    // An interrupted join can be repeated, at a follower too.
+    for host in &hosts[..3] {
+        let _ = fs::remove_file(shell.path("plant.toml"));
+        shell.ok(&into(&format!("{join} --coordinators {host}:7400"), "plant")).await;
+    }
+    shell.fails(&into(&join, "plant"), "never overwritten").await;
+    shell.fails(&into(&join, "x"), "already used").await;
+    let _agent = shell
+        .command(&format!(
+            "millpool-node-agent -c plant.toml --log error --coordinators {}:7400",
+            hosts[..3].join(":7400,")
+        ))
+        .spawn()
+        .unwrap();
+    eventually("the agent", async || {
+        let status = rpc("ShopFloorService/GetAgentStatus", &operator, json!({ "plantId": "hall" })).await;
+        (status.json()["agentId"] == "agent").then_some(())
+    })
+    .await;
+
+    fs::copy(shell.path("a/node-2/node.pem"), shell.path("a/node-1/node.pem")).unwrap();
+    shell.logs(1, "the previous certificate stays in use").await;
+    let status = format!("millpool status --endpoints {}:7400", hosts[0]);
+    shell.ok(&status).await;
+    let by_new_name = async || web.get("https://pool.invalid:7480/auth/session").send().await.ok();
+    assert!(by_new_name().await.is_none());
+    shell.ok("millpool-scheduler renew a --days 10 --name pool.invalid").await;
+    eventually("the new certificate", by_new_name).await;
+    for id in 1..=3 {
+        shell.logs(id, "reloaded tls_cert").await;
+    }
+    shell.ok(&format!("{status} --tls-server-name pool.invalid")).await;
+    let metrics =
+        web.get(format!("http://{}:7402/metrics", hosts[0])).send().await.unwrap().text().await.unwrap();
+    let expiry = metrics.lines().find_map(|line| {
+        line.strip_prefix("millpool_certificate_expiry_timestamp_seconds{setting=\"tls_cert\"} ")
+    });
+    assert_eq!((expiry.unwrap().parse::<i64>().unwrap() - now_s() + 3600) / 86_400, 10);
+
+    let report = shell.ok(&format!("millpool-scheduler init-node a {}", hosts[3])).await;
+    let _fourth = shell.node(4);
+    shell.until(report.lines().last().unwrap()).await;
+}
