@@ -46,6 +46,9 @@ pub(crate) struct Args {
     /// The previous release's millpool, for rolling-upgrade: it books and lists at every stage of the upgrade
     #[arg(long, value_name = "FILE")]
     pub(crate) former_cli: Option<PathBuf>,
+    /// The previous release's millpool-node-agent, for rolling-upgrade: it reports throughout, and then completes a booking
+    #[arg(long, value_name = "FILE")]
+    pub(crate) former_agent: Option<PathBuf>,
     /// Folder for storage and logs [default: a new one under the system's temporary folder]
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,

@@ -82,7 +82,8 @@ pub(crate) async fn book_and_list(
 async fn book(program: &Path, stage: &Stage, request_id: &str, reference: &str) -> anyhow::Result<Booking> {
     let what = "book --quantity 1 --material steel --size 120x80x40 --mass 2kg --due +30d --op";
     let mut words: Vec<&str> = what.split(' ').collect();
-    words.push("cmm family=F2 setup=5m run=3m");
+    // The checks retry with the order as booked. That equals the order as sent only if the server chooses no pause rule.
+    words.push("cmm family=F2 setup=5m run=3m splittable");
     words.extend(["--request-id", request_id, "--reference", reference]);
     let answer = done(program, stage, &words).await?;
     let clock = Clock { now: Timestamp::now(), zone: TimeZone::UTC };

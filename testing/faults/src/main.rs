@@ -16,6 +16,7 @@ mod command;
 mod cuts;
 mod damage;
 mod disks;
+mod former_agent;
 mod freeze;
 mod kills;
 mod load;

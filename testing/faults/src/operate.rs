@@ -2,6 +2,7 @@
 
 use crate::check::broken;
 use crate::command;
+use crate::former_agent::FormerAgent;
 use crate::stage::{Account, Run, Stage};
 use anyhow::Context as _;
 use millpool_demo::cluster::{NODES, Version};
@@ -40,6 +41,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     options.begins = run.args.former.clone().map_or(Version::HeldBack, Version::Binary);
     let mut stage = Stage::set_up(run, options).await?;
     let former = raised(&stage).await?;
+    let agent = FormerAgent::start(run, &mut stage).await?;
     stage.go_to_work().await?;
     stage.acquaint(command::BUYER).await?;
     // The upgraded nodes start from snapshots that the previous release wrote.
@@ -63,6 +65,9 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         })?;
         stage.operator.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
         use_former_cli(run, &mut stage, index).await?;
+        if let Some(agent) = &agent {
+            agent.reports(&stage).await?;
+        }
     }
     let began = Instant::now();
     let (present, took) = (raised(&stage).await?, began.elapsed());
@@ -74,6 +79,10 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         restart(&mut stage, index).await?;
     }
     use_former_cli(run, &mut stage, NODES).await?;
+    if let Some(agent) = &agent {
+        agent.reports(&stage).await?;
+        agent.completes_a_booking(&mut stage).await?;
+    }
     stage.finish().await
 }
 
