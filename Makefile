@@ -12,13 +12,15 @@ say = @printf '\n== %s\n'
 ignored = if $(CARGO) nextest --version >/dev/null 2>&1; then $(2) $(CARGO) nextest run $(TESTS) --cargo-quiet --run-ignored only $(1); \
 	else $(2) $(CARGO) test $(TESTS) --quiet -- --ignored $(1); fi
 
+include deploy/deploy.mk
+
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' $(MAKEFILE_LIST))
 
 help: ## Show this list
 	@echo "Millpool: make TARGET"
-	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "  %-20s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "  %-20s %s\n", $$1, $$2 }'
 
 # ---- Building and the demo ----
 
@@ -142,9 +144,10 @@ faults-bugs: build faults-setup ## The same with injected faults, each of which 
 
 upgrade-test: build ## Rolling upgrade of three nodes under load: make upgrade-test OLD=folder/with/the/previous/binaries
 	$(say) "Rolling upgrade"
-	@[ -x "$(OLD)/millpool-scheduler" ] && [ -x "$(OLD)/millpool" ] || \
-		{ echo "OLD is '$(OLD)'; set it to a folder with the previous release's millpool-scheduler and millpool"; exit 1; }
-	@target/release/millpool-faults --only rolling-upgrade --former "$(OLD)/millpool-scheduler" --former-cli "$(OLD)/millpool"
+	@[ -x "$(OLD)/millpool-scheduler" ] && [ -x "$(OLD)/millpool" ] && [ -x "$(OLD)/millpool-node-agent" ] || \
+		{ echo "OLD is '$(OLD)'; set it to a folder with the previous release's millpool-scheduler, millpool and millpool-node-agent"; exit 1; }
+	@target/release/millpool-faults --only rolling-upgrade --former "$(OLD)/millpool-scheduler" --former-cli "$(OLD)/millpool" \
+		--former-agent "$(OLD)/millpool-node-agent"
 
 second-stack: build ## The agent against a second OPC UA stack, node-opcua (2 minutes)
 	$(say) "A machine on node-opcua"

@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# Shared by the deployment tests.
+set -euo pipefail
+root=$(realpath "$(dirname "$0")/../..")
+target=${CARGO_TARGET_DIR:-$root/target}
+
+# Runs this script again as root, with a network, mounts and processes of its own, in an empty folder. Nothing outlives it.
+# $1 is the folder of programs.
+isolate() {
+    if [ $$ != 1 ]; then
+        "$root/deploy/install-packages" curl jq iproute2=ip
+        local sudo=()
+        [ "$(id -u)" = 0 ] || sudo=(sudo)
+        exec "${sudo[@]}" env -i PATH="$PATH:/usr/sbin:/sbin" CARGO_TARGET_DIR="$target" LANG=C.UTF-8 \
+            unshare --net --pid --mount-proc --kill-child "$(realpath "$0")" "$(realpath "$1")"
+    fi
+    ip link set lo up
+    mount -t tmpfs -o mode=755 tmpfs /run
+    mkdir /run/test
+    cd /run/test
+    export HOME=$PWD
+    trap '[ $? = 0 ] || tail -n 8 /run/test/*.log' EXIT
+}
+
+fail() {
+    echo "FAILED: $*" >&2
+    exit 1
+}
+
+eventually() {
+    local end=$((SECONDS + 90))
+    until "$@" >attempt.log 2>&1; do
+        [ $SECONDS -lt $end ] || fail "$*"
+        sleep 0.5
+    done
+}
+
+register_plant() {
+    eventually millpool members put acme --name Acme
+    millpool plants put hall --member acme --name Hall --time-zone Asia/Shanghai --grid-region CN-CQ
+    millpool machines put vmc --plant hall --name VMC --class mill --axes 3 --envelope 800x500x500 --mass-max 300kg \
+        --tolerance 10 --changeover-default 10m --materials steel --rate 120 --setup-rate 80 --power 900/1500/9000
+    eventually millpool offers create week --machine vmc --window '+1h..+7d'
+} >/dev/null
+
+book() {
+    millpool book --quantity 2 --material steel --size 100x80x40 --mass 2kg --due +5d --op 'mill run=6m' >/dev/null
+}
+
+has_bookings() {
+    [ "$(millpool list --json | jq '.bookings | length')" = "$1" ]
+}
+
+# The web listener of the alliance in ./alliance.
+web() {
+    curl --silent --show-error --fail --compressed --cacert alliance/ca.pem "https://localhost:7480$1" "${@:2}"
+}
+
+rpc() {
+    web "/millpool.v1.$1" -H "authorization: Bearer $(cat alliance/operator-token)" -H 'content-type: application/json' -d "$2"
+}
+
+# Books with the CLI and through the web listener, and loads the embedded web app.
+use_alliance() {
+    export MILLPOOL_CLI_CONFIG=$PWD/alliance/cli.toml
+    register_plant
+    book
+    rpc BookingService/Book '{"requestId": "web", "order": {"quantity": 2, "material": "steel", "massG": 2000,
+        "size": {"xMm": 100, "yMm": 80, "zMm": 40}, "dueS": '"$(date -d '+5 days' +%s)"',
+        "route": [{"className": "mill", "runSPerPiece": 360}]}}' >/dev/null
+    has_bookings 2 || fail "two orders were booked"
+    local script
+    script=$(web / | grep -o -m 1 '/assets/[^"]*\.js') || fail "the web app is not embedded"
+    [[ $(web "$script" -o /dev/null -w '%{content_type}') = *javascript* ]] || fail "$script is not served"
+    echo "ok: the web app loads, and orders are booked with the CLI and over HTTPS"
+}
+
+# The same on a new node, with the programs in $1.
+try_programs() {
+    PATH=$1:$PATH
+    "$1/millpool-node-agent" --version
+    "$1/millpool-scheduler" init alliance localhost --in-place >/dev/null
+    "$1/millpool-scheduler" --config alliance/node-1/scheduler.toml 2>node.log &
+    use_alliance
+}
