@@ -9,8 +9,8 @@ use crate::{Fen, Instance};
 
 /// How far from hot to cold the iterations are made.
 const HALF_WAY: f64 = 0.5;
-/// Jobs of a bound's pass at a time.
-const JOBS: usize = 16;
+/// Cell length of the bound's network.
+const CELL: crate::Tick = 15;
 
 /// One iteration of the search, from a plan that was inserted job by job.
 pub fn iterations(instance: &Instance) -> impl FnMut() + '_ {
@@ -31,8 +31,8 @@ pub fn moves(instance: &Instance) -> impl FnMut() + use<> {
     crate::makespan::moves(instance)
 }
 
-/// One pass of the bound over all machines and jobs, towards the cost of a plan.
+/// One cycle of the bound, given the cost of a plan.
 pub fn passes(instance: &Instance, incumbent: Fen) -> impl FnMut() + '_ {
-    let mut bound = Bound::new(instance);
-    move || while !bound.work(JOBS, incumbent, HALF_WAY, &mut |_, _| ()) {}
+    let mut bound = Bound::new(instance, CELL, incumbent, &|| false);
+    move || _ = bound.as_mut().and_then(|bound| bound.cycle(&|_| Some(HALF_WAY), &|| false))
 }

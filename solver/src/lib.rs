@@ -8,8 +8,8 @@
 //!   [`Lines`]: what stands on each machine;
 //! - [`place`]: Pareto-optimal placements of one job while the rest stands still. Quotes,
 //!   construction, repair and search all go through it, and except in quotes it may right-shift other work (`right_shift`);
-//! - [`solve`]: starting plans (`greedy`), search (`state`, `search`), the integer master (`master`), a lower
-//!   bound by pricing machine time (`bound`), and how they take turns (`run`);
+//! - [`solve`]: starting plans (`greedy`), search (`state`, `search`, `resequence`), the exact model (`milp`), the lower
+//!   bound (`bound`) and its advice to the search (`guide`), and how they share the time (`run`, `prover`, `warm`);
 //! - the makespan's own search and proofs, for flexible job shops (`makespan`);
 //! - what machine time is worth by that (`prices`);
 //! - where promises cannot be kept: a smallest set of them that clashes (`conflict`);
@@ -35,10 +35,11 @@ mod front;
 mod gantt;
 pub mod generate;
 mod greedy;
+mod guide;
 mod job_shop;
 mod lines;
 mod makespan;
-mod master;
+mod milp;
 mod model;
 mod number;
 mod objective;
@@ -47,9 +48,11 @@ mod place;
 mod plan;
 mod prices;
 mod printable;
+mod prover;
 mod random;
 mod rebase;
 mod rejection;
+mod resequence;
 mod resource;
 mod right_shift;
 mod run;
@@ -60,6 +63,7 @@ mod stragglers;
 #[cfg(test)]
 mod tiny;
 mod verify;
+mod warm;
 mod windows;
 
 pub use calendar::Calendar;
@@ -72,6 +76,7 @@ pub use format::{INSTANCE_FORMAT, is_json, read_instance, read_json, write_json}
 pub use gantt::gantt;
 pub use job_shop::{JobShopFile, Layout, read_fjs};
 pub use lines::{Key, Lines, Occupation, Refusal};
+pub use milp::{MilpReport, write_mps};
 pub use model::{FEN_MAX, Fixed, Instance, Job, Machine, Malformed, Mode, Op, SetupMatrix, Shop, TICK_MAX};
 pub use objective::Objective;
 pub use pause::{Pause, Pieces};
@@ -81,9 +86,10 @@ pub use prices::{ClassPrices, Prices};
 pub use printable::printable;
 pub use rebase::rebase;
 pub use resource::{During, Need, Resource};
-pub use solve::{Options, Part, Progress, Solution, SolveError, solve};
+pub use solve::{Options, Part, Progress, Solution, SolveError, solve, solve_warm};
 pub use stragglers::await_stragglers;
 pub use verify::{Violation, verify};
+pub use warm::WarmStart;
 
 /// First come, first served: what a plain planner would do. A yardstick, and never the plan.
 pub fn first_come(instance: &Instance) -> Plan {

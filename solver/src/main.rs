@@ -74,6 +74,9 @@ struct Arguments {
     /// Write the plan to this file as CSV, one row per operation.
     #[arg(long)]
     csv: Option<PathBuf>,
+    /// Write the exact mixed-integer program to this file in MPS format, before solving.
+    #[arg(long, value_name = "FILE.mps")]
+    write_model: Option<PathBuf>,
     /// Override the instance's objective with weighted measures, e.g. `makespan=10,late=500`. Measures: cost, tardiness
     /// and rejection in fen, makespan and setup in ticks, late in jobs, carbon in grams. Omitted measures have weight
     /// 0, except rejection, which has weight 1.
@@ -92,7 +95,7 @@ struct Arguments {
     /// Run at the lowest scheduling priority.
     #[arg(long)]
     idle: bool,
-    /// Disable one component, for ablation: search, master or bound.
+    /// Disable one component, for ablation: search, milp (also called master) or bound.
     #[arg(long, value_name = "PART", value_parser = part)]
     without: Option<Part>,
     /// Log each improvement of the plan or bound, and a summary, to standard error.
@@ -108,9 +111,9 @@ fn seconds(text: &str) -> Result<f64, String> {
 fn part(text: &str) -> Result<Part, String> {
     match text {
         "search" => Ok(Part::Search),
-        "master" => Ok(Part::Master),
+        "milp" | "master" => Ok(Part::Master),
         "bound" => Ok(Part::Bound),
-        _ => Err("expected search, master or bound".to_owned()),
+        _ => Err("expected search, milp or bound".to_owned()),
     }
 }
 
@@ -165,6 +168,10 @@ fn run(arguments: &Arguments, cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
     let mut instance = input::load(&arguments.instance, arguments.layout, arguments.pick.as_deref())
         .map_err(Failure::File)?;
     instance.objective = arguments.objective.unwrap_or(instance.objective);
+    if let Some(path) = &arguments.write_model {
+        let write = || anyhow::Ok(std::fs::write(path, millpool_solver::write_mps(&instance)?)?);
+        write().with_context(|| format!("cannot write {}", path.display())).map_err(Failure::File)?;
+    }
     let options = Options { cancel: cancel.clone(), ..options(arguments, &instance).map_err(Failure::File)? };
     let asked = arguments.explain.as_ref().map(|id| explain::job_named(&instance, id)).transpose();
     let asked = asked.map_err(Failure::Arguments)?;

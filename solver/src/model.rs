@@ -91,6 +91,11 @@ impl SetupMatrix {
         before.map_or(0, |f| self.ticks[f * self.families + after])
     }
 
+    /// The longest changeover into a family.
+    pub(crate) fn longest_into(&self, family: usize) -> Tick {
+        (0..self.families).map(|before| self.ticks(Some(before), family)).max().unwrap_or(0)
+    }
+
     pub(crate) fn least_increment(&self, family: usize) -> Tick {
         self.least_increment[family]
     }
@@ -414,6 +419,11 @@ impl Instance {
             return Err(Malformed::new("jobs", "their total cost overflows a 64-bit integer"));
         }
         Ok(())
+    }
+
+    /// The tick by which a scheduled job must end.
+    pub(crate) fn latest_end(&self, job: &Job) -> Tick {
+        job.deadline.map_or(self.horizon, |deadline| deadline.min(self.horizon))
     }
 
     /// The most any one job could cost, kept or rejected, with room for a follower's setups.

@@ -1,19 +1,21 @@
-//! Run control: how search, bound and master share threads and time.
+//! Run control: how search, bound and MILP share threads and time.
+//!
+//! The bound goes first on one thread, or runs beside the search on two, and hands the search a guide. A small instance is
+//! then solved whole by the MILP. The last part of the time goes to MILP neighbourhoods of the best plan.
 
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
-use std::sync::mpsc::RecvTimeoutError;
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
+use std::sync::mpsc::{self, Receiver};
 use std::time::{Duration, Instant};
 
-use crate::bound::{Choice, Proof};
-use crate::master::{Decision, Master, Pool};
+use crate::bound::{self, Proof};
+use crate::milp::{Outcome, POLL, Program};
+use crate::prover::{Effort, Finding, Prover};
 use crate::random::Random;
 use crate::search::Search;
-use crate::solve::{Checked, lower_priority};
-use crate::state::{State, Weight};
-use crate::{Fen, Fixed, Instance, Options, Progress};
+use crate::solve::lower_priority;
+use crate::{Fen, Instance, Options, Progress, WarmStart};
 
-/// Whether to go on.
+/// The time limit and the cancellation flag.
 #[derive(Clone, Copy)]
 pub(crate) struct Watch<'a> {
     pub(crate) started: Instant,
@@ -23,12 +25,19 @@ pub(crate) struct Watch<'a> {
 
 impl Watch<'_> {
     /// The share of the time that is used up.
-    fn share(&self) -> f64 {
+    pub(crate) fn share(&self) -> f64 {
         self.started.elapsed().as_secs_f64() / self.limit.as_secs_f64().max(1e-9)
     }
 
+    /// The time left until a share is used up.
+    pub(crate) fn until(&self, share: f64) -> Duration {
+        Duration::try_from_secs_f64(self.limit.as_secs_f64() * share)
+            .unwrap_or(self.limit)
+            .saturating_sub(self.started.elapsed())
+    }
+
     pub(crate) fn is_cancelled(&self) -> bool {
-        self.cancel.load(Ordering::Relaxed)
+        self.cancel.load(Relaxed)
     }
 
     pub(crate) fn is_over(&self) -> bool {
@@ -36,336 +45,226 @@ impl Watch<'_> {
     }
 }
 
-/// Tries between two looks at the clock.
-const ITERATIONS_PER_LOOK: u64 = 32;
-/// Jobs of a bound pass between two looks at the clock.
-const JOBS_PER_LOOK: usize = 16;
-/// Search and bound take turns on one thread: this long each.
-const SEARCH_SLICE: Duration = Duration::from_millis(40);
-const BOUND_SLICE: Duration = Duration::from_millis(10);
-/// When, as shares of the time, a pass is made exact.
-const EXACT_AT: [f64; 3] = [0.4, 0.7, 0.9];
-/// When, as shares of the time, one thread turns to the master, and for what share of it.
-const MASTER_AT: [f64; 3] = [0.5, 0.75, 0.92];
-const MASTER_SHARE: f64 = 0.04;
-/// With a thread for it, a master may take this long; then the bound has its turn for as long as the master took.
-const MASTER_LIMIT: Duration = Duration::from_millis(500);
-/// Tries for each job that a round takes at least, and how many rounds there are at most.
-const ITERATIONS_PER_ROUND: f64 = 2000.0;
-const ROUNDS_MAX: f64 = 24.0;
-/// How far from hot to cold plans are worth the master's attention.
-const COLD_FROM: f64 = 0.85;
-/// The share of the time after which the number of rounds is settled.
-const SETTLED_AT: f64 = 0.02;
-/// After an exchange between threads, which takes as long as the instance is large, this many times as long
-/// passes until the next.
-const EXCHANGE_APART: u32 = 20;
-/// How long to wait for HiGHS between two looks at whether to go on at all.
-pub(crate) const MASTER_POLL: Duration = Duration::from_millis(10);
+/// Search iterations between two looks at the clock.
+const BATCH: u64 = 32;
+/// Time between two progress reports.
+const REPORT_EVERY: Duration = Duration::from_millis(40);
+/// Time limit of one MILP neighbourhood. Their size is adapted so that most take less than the second.
+const NEIGHBOURHOOD_LIMIT: Duration = Duration::from_millis(300);
+const NEIGHBOURHOOD_TIME: Duration = Duration::from_millis(40);
+const NEIGHBOURHOOD_SIZES: std::ops::RangeInclusive<usize> = 6..=200;
+/// Iterations per job of the short search that gives the whole MILP its cutoff, and of a round in a counted run.
+const SHORT_ROUND: u64 = 2000;
+/// Iterations per job after which a round ends, and where in the cooling schedule the next one starts.
+const LONG_ROUND: u64 = 3000;
+const REHEAT: f64 = 0.3;
+/// Iterations per job from which a round starts at the highest temperature.
+const AMPLE: f64 = 100.0;
+/// Shares of the time limit: for the bound on a single thread, and for MILP neighbourhoods.
+const BOUND_SHARE: f64 = 0.35;
+const NEIGHBOURHOOD_SHARE: f64 = 0.04;
+/// HiGHS is not called again while this many errors are unreported.
+const ERRORS_MAX: usize = 20;
 
-/// The annealing in rounds, each from hot to cold, and each later one from the best plan so far. A small instance
-/// is cold long before the time is up, and finds another valley in each round.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Rounds {
-    count: f64,
+/// What the searching and the proving thread share.
+pub(crate) struct Shared {
+    /// The cost of the best plan.
+    pub(crate) incumbent: AtomicI64,
+    /// Whether that plan keeps every promised job.
+    pub(crate) is_feasible: AtomicBool,
+    pub(crate) bound: AtomicI64,
+    pub(crate) is_finished: AtomicBool,
 }
 
-impl Rounds {
-    /// As many as the iterations that are expected allow.
-    pub(crate) fn expecting(iterations: f64, jobs: usize) -> Rounds {
-        Rounds {
-            count: (iterations / jobs.max(1) as f64 / ITERATIONS_PER_ROUND).floor().clamp(1.0, ROUNDS_MAX),
+struct Run<'a, 'r> {
+    instance: &'a Instance,
+    options: &'r Options,
+    watch: Watch<'r>,
+    search: &'r mut Search<'a>,
+    warm: &'r mut WarmStart,
+    shared: &'r Shared,
+    findings: Receiver<Finding>,
+    progress: &'r mut dyn FnMut(Progress),
+    reported: Instant,
+}
+
+/// Improves the search's plan and proves a bound. `is_continued` says whether another solve will use `warm`.
+pub(crate) fn run(
+    search: &mut Search<'_>,
+    options: &Options,
+    watch: Watch<'_>,
+    (warm, is_continued): (&mut WarmStart, bool),
+    progress: &mut dyn FnMut(Progress),
+) -> Proof {
+    let instance = search.state.instance;
+    let shared = &Shared {
+        incumbent: search.best_cost().into(),
+        is_feasible: (search.best_missing() == 0).into(),
+        bound: bound::trivial(instance).into(),
+        is_finished: false.into(),
+    };
+    let (sender, findings) = mpsc::channel();
+    let mut multipliers = std::mem::take(&mut warm.multipliers);
+    let saved = is_continued.then_some((&mut multipliers, warm.origin));
+    let prover = Prover { instance, options, watch, shared, findings: sender, saved };
+    let before = search.best_weight();
+    let mut run =
+        Run { instance, options, watch, search, warm, shared, findings, progress, reported: watch.started };
+    let prices = match (options.iterations, options.threads) {
+        (Some(iterations), _) => {
+            run.search_counted(iterations);
+            prover.run(Effort::Iterations(iterations))
         }
-    }
-
-    /// Which round it is after a share of the whole, and how far from hot to cold.
-    fn at(&self, share: f64) -> (usize, f64) {
-        let at = (share * self.count).min(self.count - 1e-9);
-        (at as usize, at.fract())
-    }
-
-    fn is_cold(&self, share: f64) -> bool {
-        self.at(share).1 > COLD_FROM
-    }
-}
-
-/// What the ways of running share.
-pub(crate) struct Run<'a, 'p> {
-    pub(crate) rounds: Rounds,
-    pub(crate) round: usize,
-    /// As it was given.
-    pub(crate) asked: &'a Instance,
-    /// With its weights worked in.
-    pub(crate) instance: &'a Instance,
-    pub(crate) options: &'a Options,
-    pub(crate) watch: Watch<'a>,
-    pub(crate) best: Weight,
-    pub(crate) found_by: &'static str,
-    pub(crate) checked: Option<Checked>,
-    pub(crate) progress: &'p mut dyn FnMut(Progress),
-}
-
-impl<'a> Run<'a, '_> {
-    fn share(&self) -> f64 {
-        self.watch.share()
-    }
-
-    fn over(&self) -> bool {
-        self.watch.is_over()
-    }
-
-    /// Whether no plan can be better than the best.
-    fn is_proven(&self, search: &Search<'_>, bound: Fen) -> bool {
-        search.best_weight() <= bound.into()
-    }
-
-    fn report(&mut self, search: &Search<'_>, bound: Fen) {
-        let cost = search.best_cost();
-        if search.best_weight() < self.best {
-            self.best = search.best_weight();
-            self.found_by = search.found_by();
+        (None, 0 | 1) => {
+            run.find_cutoff();
+            let prices = prover.run(Effort::Time { bound_until: BOUND_SHARE, milp_until: 0.7 });
+            run.improve();
+            prices
         }
-        let (elapsed, found_by) = (self.watch.started.elapsed(), self.found_by);
+        (None, _) => std::thread::scope(|scope| {
+            let proving = scope.spawn(|| {
+                lower_priority(options);
+                prover.run(Effort::Time { bound_until: 0.98, milp_until: 0.97 })
+            });
+            run.find_cutoff();
+            run.improve();
+            shared.is_finished.store(true, Relaxed);
+            proving.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        }),
+    };
+    run.exchange();
+    run.report();
+    warm.multipliers = multipliers;
+    if is_continued && search.iterations > 0 {
+        warm.record_search(instance, search.best_weight() < before);
+    }
+    Proof { bound: shared.bound.load(Relaxed), prices }
+}
+
+impl Run<'_, '_> {
+    fn is_done(&self) -> bool {
+        self.watch.is_over() || self.search.best_weight() <= self.shared.bound.load(Relaxed).into()
+    }
+
+    fn report(&mut self) {
+        self.reported = Instant::now();
         (self.progress)(Progress {
-            elapsed,
-            cost,
-            missing: search.best_missing(),
-            bound: bound.min(cost),
-            iterations: search.iterations,
-            found_by,
+            elapsed: self.watch.started.elapsed(),
+            cost: self.search.best_cost(),
+            missing: self.search.best_missing(),
+            bound: self.shared.bound.load(Relaxed).min(self.search.best_cost()),
+            iterations: self.search.iterations,
+            found_by: self.search.found_by(),
         });
     }
 
-    /// A fixed number of iterations, then a fixed number of passes: the same result on every run.
-    pub(crate) fn counted(&mut self, search: &mut Search<'a>, iterations: u64) -> Proof {
-        let incumbent = search.best_cost();
-        self.rounds = Rounds::expecting(iterations as f64, self.instance.jobs.len());
-        while self.options.searches()
-            && search.iterations < iterations
-            && !(search.iterations.is_multiple_of(ITERATIONS_PER_LOOK) && self.over())
-        {
-            let progress = self.progress(search, search.iterations as f64 / iterations as f64);
-            search.attempt(progress);
-        }
-        let mut bound = self.options.bound(self.instance, self.watch);
-        let passes = 20 + iterations / (10 * self.instance.jobs.len().max(1) as u64);
-        while bound.passes < passes && !self.over() {
-            if bound.passes + 1 == passes {
-                bound.sharpen();
+    /// Takes over the prover's findings, and publishes the best plan's cost.
+    fn exchange(&mut self) {
+        while let Ok(finding) = self.findings.try_recv() {
+            match finding {
+                Finding::Guide(_) if self.is_done() => {}
+                Finding::Guide(guide) => self.search.follow(guide, &|| self.watch.is_over()),
+                Finding::Milp(result) => _ = self.apply(result),
             }
-            let share = bound.passes as f64 / passes as f64;
-            while !bound.work(JOBS_PER_LOOK, incumbent, share, &mut |_, _| ()) && !self.over() {}
-            if bound.is_plain() {
+        }
+        self.shared.incumbent.store(self.search.best_cost(), Relaxed);
+        self.shared.is_feasible.store(self.search.best_missing() == 0, Relaxed);
+        if self.reported.elapsed() >= REPORT_EVERY {
+            self.report();
+        }
+    }
+
+    /// Counts a MILP result and takes its plan if that is better. Returns whether the model was closed.
+    fn apply(&mut self, result: Result<Outcome, String>) -> bool {
+        let report = &mut self.warm.report;
+        report.solves += 1;
+        let outcome = result.map_err(|error| report.errors.push(error)).unwrap_or_default();
+        let before = self.search.best_cost();
+        if !outcome.chains.is_empty() && self.search.merge(outcome.chains) {
+            report.improvements += 1;
+            report.saved += Fen::max(before - self.search.best_cost(), 0);
+        }
+        outcome.is_closed
+    }
+
+    /// A fixed number of iterations, with the same result on every run.
+    fn search_counted(&mut self, iterations: u64) {
+        let rounds = (iterations / (SHORT_ROUND * self.instance.jobs.len().max(1) as u64)).clamp(1, 24);
+        let start = self.warm.search_start(self.instance);
+        for left in (1..=rounds).rev().filter(|_| self.options.searches()) {
+            let (first, length) = (self.search.iterations, (iterations - self.search.iterations) / left);
+            while self.search.iterations < first + length && !self.watch.is_over() {
+                let done = self.search.iterations - first;
+                let progress = start + (1.0 - start) * done as f64 / length as f64;
+                self.search.advance(BATCH.min(length - done), progress, &|| self.watch.is_over());
+            }
+            if left > 1 {
+                self.search.return_to_best();
+            }
+        }
+        self.exchange();
+    }
+
+    /// A short search, if the instance is small enough for the whole MILP or the first plan breaks a promise.
+    fn find_cutoff(&mut self) {
+        if self.options.searches()
+            && (crate::prover::is_small(self.instance) || self.search.best_missing() > 0)
+        {
+            self.anneal(0.0, SHORT_ROUND, 0.1);
+        }
+    }
+
+    fn improve(&mut self) {
+        let until = if self.options.uses_milp() { 1.0 - NEIGHBOURHOOD_SHARE } else { 1.0 };
+        let mut start = self.warm.search_start(self.instance);
+        while self.options.searches() && !self.is_done() && self.watch.share() < until {
+            self.anneal(start, LONG_ROUND, until);
+            start = REHEAT;
+        }
+        let mut random = Random::new(self.options.seed);
+        while !self.is_done() {
+            self.fix_and_optimise(&mut random);
+            self.exchange();
+        }
+    }
+
+    /// One round of cooling from `start`. It ends after a number of iterations per job, or at a share of the time.
+    fn anneal(&mut self, start: f64, per_job: u64, until: f64) {
+        let (first, began) = (self.search.work(), self.watch.share());
+        let length = (per_job * self.instance.jobs.len().max(1) as u64) as f64;
+        loop {
+            self.exchange();
+            let by_time = (self.watch.share() - began) / (until - began).max(1e-9);
+            let done = by_time.max((self.search.work() - first) as f64 / length);
+            if done >= 1.0 || self.is_done() {
                 break;
             }
+            // With few iterations per job there is no time to recover from a high temperature.
+            let expected =
+                (self.search.work() - first + 1) as f64 / done.max(1e-9) / self.instance.jobs.len() as f64;
+            let start = start.max(((AMPLE / expected).ln() / 6.0).min(0.7));
+            self.search.advance(BATCH, start + (1.0 - start) * done, &|| self.watch.is_over());
         }
-        self.report(search, bound.best());
-        bound.into_proof()
-    }
-
-    /// Search and bound by turns, until the time is up.
-    pub(crate) fn sliced(&mut self, search: &mut Search<'a>) -> Proof {
-        let mut bound = self.options.bound(self.instance, self.watch);
-        let mut sharpened = 0;
-        let mut masters = 0;
-        let (mut pool, mut priced) = (Pool::new(self.instance), Pool::new(self.instance));
-        let mut random = Random::new(self.options.seed);
-        while !self.over() && !self.is_proven(search, bound.best()) {
-            self.search_for(search, SEARCH_SLICE);
-            if self.rounds.is_cold(self.share()) {
-                pool.collect(&search.state);
-            }
-            if self.options.assembles() && MASTER_AT.get(masters).is_some_and(|&at| self.share() > at) {
-                masters += 1;
-                pool.collect(&search.best_state());
-                let until = Instant::now() + self.options.time_limit.mul_f64(MASTER_SHARE);
-                while !self.over() && Instant::now() < until {
-                    let limit = MASTER_LIMIT.min(until - Instant::now());
-                    let (best, pools) = (search.best_state(), [&pool, &priced]);
-                    let master = Master::around(pools, &best, &mut random, &|| self.over());
-                    if let Some(chains) = master.and_then(|m| await_chains(m, limit, || self.over())) {
-                        search.merge(chains, &|| self.over());
-                    }
-                }
-            }
-            let until = Instant::now() + BOUND_SLICE;
-            let incumbent = search.best_cost();
-            while Instant::now() < until && !bound.is_plain() && !self.over() {
-                let mut chosen = |j, choice: &Choice| priced.price(self.instance, j, choice);
-                if bound.work(JOBS_PER_LOOK, incumbent, self.share(), &mut chosen)
-                    && EXACT_AT.get(sharpened).is_some_and(|&at| self.share() > at)
-                {
-                    bound.sharpen();
-                    sharpened += 1;
-                }
-            }
-            self.report(search, bound.best());
-        }
-        bound.into_proof()
-    }
-
-    /// Tries for a while.
-    fn search_for(&mut self, search: &mut Search<'a>, span: Duration) {
-        let until = Instant::now() + span;
-        if !self.options.searches() {
-            std::thread::sleep(MASTER_POLL);
-            return;
-        }
-        loop {
-            let share = self.share();
-            if share >= 1.0 || Instant::now() >= until || self.watch.is_cancelled() {
-                return;
-            }
-            if share < SETTLED_AT {
-                self.rounds =
-                    Rounds::expecting(search.iterations as f64 / share.max(1e-9), self.instance.jobs.len());
-            }
-            let progress = self.progress(search, share);
-            for _ in 0..ITERATIONS_PER_LOOK {
-                search.attempt(progress);
-            }
+        if !self.is_done() {
+            self.search.return_to_best();
         }
     }
 
-    /// How far from hot to cold the search is; where a round begins, it goes back to its best plan.
-    fn progress(&mut self, search: &mut Search<'a>, share: f64) -> f64 {
-        let (round, progress) = self.rounds.at(share);
-        if round > self.round {
-            self.round = round;
-            search.return_to_best();
+    fn fix_and_optimise(&mut self, random: &mut Random) {
+        let limit = NEIGHBOURHOOD_LIMIT.min(self.watch.until(1.0));
+        if limit < POLL || self.warm.report.errors.len() >= ERRORS_MAX {
+            return std::thread::sleep(limit.min(POLL));
         }
-        progress
-    }
-
-    /// Search here, the bound on a thread of its own.
-    pub(crate) fn parallel(&mut self, search: &mut Search<'a>) -> Proof {
-        let shared = Shared {
-            incumbent: AtomicI64::new(search.best_cost()),
-            bound: AtomicI64::new(0),
-            stop: AtomicBool::new(false),
-            pool: Mutex::new((Pool::new(self.instance), Vec::new())),
-            answer: Mutex::new(Vec::new()),
+        let size = if self.warm.neighbourhood == 0 { 20 } else { self.warm.neighbourhood };
+        let began = Instant::now();
+        let result = Program::neighbourhood(&self.search.state, size, random)
+            .map(|program| program.solve(limit, &|| self.watch.is_over()));
+        let is_quick = began.elapsed() < NEIGHBOURHOOD_TIME;
+        let next = if result.is_some_and(|result| self.apply(result)) && is_quick {
+            size + 1
+        } else {
+            size * 9 / 10
         };
-        let (instance, options, watch) = (self.instance, self.options, self.watch);
-        std::thread::scope(|scope| {
-            let proving = (!watch.is_over()).then(|| scope.spawn(|| shared.prove(instance, options, watch)));
-            let mut next_exchange = Instant::now();
-            while !self.over() && !self.is_proven(search, shared.bound.load(Ordering::Relaxed)) {
-                self.search_for(search, SEARCH_SLICE);
-                let began = Instant::now();
-                shared.incumbent.store(search.best_cost(), Ordering::Relaxed);
-                let cold = self.rounds.is_cold(self.share()) || !self.options.searches();
-                if cold && began >= next_exchange {
-                    shared.exchange(search, watch);
-                    next_exchange = Instant::now() + began.elapsed() * EXCHANGE_APART;
-                }
-                self.report(search, shared.bound.load(Ordering::Relaxed));
-            }
-            shared.stop.store(true, Ordering::Relaxed);
-            // A large plan takes the checker some time, in which the proving thread comes to its end.
-            self.checked = Some(Checked::new(self.asked, search));
-            proving.map_or_else(Proof::default, |proving| {
-                proving.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-            })
-        })
-    }
-}
-
-/// What the searching and the proving thread tell each other.
-struct Shared {
-    incumbent: AtomicI64,
-    bound: AtomicI64,
-    stop: AtomicBool,
-    /// Columns met, and the best plan's chains.
-    pool: Mutex<(Pool, Chains)>,
-    /// What the master has found.
-    answer: Mutex<Vec<Decision>>,
-}
-
-type Chains = Vec<Option<Vec<Fixed>>>;
-
-/// The master's answer, if it comes in time and before `over`.
-fn await_chains(master: Master, limit: Duration, over: impl Fn() -> bool) -> Option<Vec<Decision>> {
-    let answer = master.start(limit);
-    // HiGHS looks at its clock now and then only.
-    let patience = Instant::now() + 2 * limit;
-    while !over() && Instant::now() < patience {
-        match answer.recv_timeout(MASTER_POLL) {
-            Ok(chains) => return Some(chains),
-            Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => return None,
-        }
-    }
-    None
-}
-
-impl Shared {
-    /// The searching thread's part: leaves what it has met, takes what the master has found.
-    fn exchange(&self, search: &mut Search<'_>, watch: Watch<'_>) {
-        let decided = self.answer.lock().map(|mut answer| std::mem::take(&mut *answer)).unwrap_or_default();
-        if !decided.is_empty() {
-            search.merge(decided, &|| watch.is_over());
-        }
-        if let Ok(mut pool) = self.pool.lock() {
-            pool.0.collect(&search.state);
-            pool.1 = search.best_chains();
-        }
-    }
-
-    /// Assembles one plan from the columns met.
-    fn assemble(&self, instance: &Instance, priced: &Pool, watch: Watch<'_>, random: &mut Random) {
-        let Ok((mut pool, chains)) = self.pool.lock().map(|pool| pool.clone()) else { return };
-        let over = || self.stop.load(Ordering::Relaxed) || watch.is_over();
-        if chains.is_empty() || over() {
-            return;
-        }
-        let best = State::load(instance, chains);
-        pool.collect(&best);
-        if over() {
-            return;
-        }
-        let master = Master::around([&pool, priced], &best, random, &over);
-        let found = master.and_then(|m| await_chains(m, MASTER_LIMIT, over));
-        let Some(decided) = found else { return };
-        if let Ok(mut pool) = self.pool.lock() {
-            // The next goes on from here.
-            decided.iter().for_each(|(j, chain)| pool.1[*j].clone_from(chain));
-        }
-        if let Ok(mut answer) = self.answer.lock() {
-            answer.extend(decided);
-        }
-    }
-
-    fn prove(&self, instance: &Instance, options: &Options, watch: Watch<'_>) -> Proof {
-        let mut bound = options.bound(instance, watch);
-        let mut sharpened = 0;
-        let mut random = Random::new(options.seed);
-        let (mut turn, mut took) = (Instant::now(), MASTER_LIMIT.min(options.time_limit / 20));
-        let mut priced = Pool::new(instance);
-        let assembles = options.assembles();
-        lower_priority(options);
-        while !self.stop.load(Ordering::Relaxed) && !watch.is_over() {
-            let incumbent = self.incumbent.load(Ordering::Relaxed);
-            let ended = bound.work(JOBS_PER_LOOK, incumbent, watch.share(), &mut |j, choice| {
-                if assembles {
-                    priced.price(instance, j, choice);
-                }
-            });
-            self.bound.store(bound.best(), Ordering::Relaxed);
-            if bound.is_plain() {
-                std::thread::sleep(MASTER_POLL);
-            }
-            if assembles && turn.elapsed() > took {
-                let began = Instant::now();
-                self.assemble(instance, &priced, watch, &mut random);
-                took = began.elapsed().max(MASTER_POLL);
-                turn = Instant::now();
-            }
-            if ended && EXACT_AT.get(sharpened).is_some_and(|&at| watch.share() > at) {
-                bound.sharpen();
-                sharpened += 1;
-            }
-        }
-        bound.into_proof()
+        self.warm.neighbourhood = next.clamp(*NEIGHBOURHOOD_SIZES.start(), *NEIGHBOURHOOD_SIZES.end());
     }
 }

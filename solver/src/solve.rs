@@ -4,15 +4,15 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use crate::bound::{Bound, Proof};
+use crate::bound::Proof;
 use crate::conflict::{self, Conflict, Found, Limits};
 use crate::greedy;
 use crate::makespan;
 use crate::place::Placer;
-use crate::run::{Rounds, Run, Watch};
+use crate::run::{self, Watch};
 use crate::search::Search;
 use crate::state::State;
-use crate::{Fen, Fixed, Instance, Malformed, Plan, Priced, Prices, verify};
+use crate::{Fen, Fixed, Instance, Malformed, Plan, Priced, Prices, WarmStart, verify};
 
 /// Tries to send a moved operation home, or to make it worth its move.
 const ITERATIONS_PER_MOVE: usize = 100;
@@ -51,9 +51,9 @@ pub struct Options {
 pub enum Part {
     /// Removing and reinserting, under annealing.
     Search,
-    /// Assembling a plan from the chains that search and bound have met, by integer programming.
+    /// The mixed-integer program in HiGHS, both whole and by neighbourhoods.
     Master,
-    /// Pricing machine time for a better bound than what each job costs by itself.
+    /// The Lagrangian relaxation, which gives the bound and guides the search.
     Bound,
 }
 
@@ -62,17 +62,8 @@ impl Options {
         self.without != Some(Part::Search)
     }
 
-    /// The bound of an instance, to be worked at until the watch is over.
-    pub(crate) fn bound<'a>(&self, instance: &'a Instance, watch: Watch<'a>) -> Bound<'a> {
-        match self.without {
-            Some(Part::Bound) => Bound::plain(instance),
-            _ => Bound::new(instance).watched(watch),
-        }
-    }
-
-    /// Whether the master takes part. What it assembles moves much, so that where moves weigh it gains nothing.
-    pub(crate) fn assembles(&self) -> bool {
-        self.without != Some(Part::Master) && self.stability == 0
+    pub(crate) fn uses_milp(&self) -> bool {
+        self.without != Some(Part::Master)
     }
 }
 
@@ -174,6 +165,29 @@ pub enum SolveError {
 pub fn solve(
     instance: &Instance,
     options: &Options,
+    progress: impl FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    let mut warm = WarmStart::default();
+    let mut solution = solve_from(instance, options, (&mut warm, false), progress)?;
+    solution.solver_errors.append(&mut warm.report.errors);
+    Ok(solution)
+}
+
+/// [`solve`] for one of a series of similar instances: it continues from `warm`, and updates it for the next.
+/// The MILP's errors are in [`WarmStart::take_milp_report`].
+pub fn solve_warm(
+    instance: &Instance,
+    options: &Options,
+    warm: &mut WarmStart,
+    progress: impl FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    solve_from(instance, options, (warm, true), progress)
+}
+
+fn solve_from(
+    instance: &Instance,
+    options: &Options,
+    (warm, is_continued): (&mut WarmStart, bool),
     mut progress: impl FnMut(Progress),
 ) -> Result<Solution, SolveError> {
     let started = Instant::now();
@@ -191,27 +205,9 @@ pub fn solve(
         return Err(SolveError::Cancelled { missing });
     }
     progress(Progress { elapsed: started.elapsed(), cost, missing, bound: 0, iterations: 0, found_by });
-    let rounds = Rounds::expecting(0.0, instance.jobs.len());
-    let mut run = Run {
-        rounds,
-        round: 0,
-        asked,
-        instance,
-        options,
-        watch,
-        best: state.weight(),
-        found_by,
-        checked: None,
-        progress: &mut progress,
-    };
-    let mut search = Search::new(state, options.seed);
-    let proof = match (options.iterations, options.threads) {
-        (Some(iterations), _) => run.counted(&mut search, iterations),
-        (None, 0 | 1) => run.sliced(&mut search),
-        (None, _) => run.parallel(&mut search),
-    };
-    let (found_by, checked) = (run.found_by, run.checked);
-    let checked = checked.unwrap_or_else(|| Checked::new(asked, &search));
+    let mut search = Search::new(state, options.seed).started_by(found_by);
+    let proof = run::run(&mut search, options, watch, (warm, is_continued), &mut progress);
+    let (found_by, checked) = (search.found_by(), Checked::new(asked, &search));
     let solution = finish(asked, options, &search, checked, (proof, found_by), started)?;
     match &options.incumbent {
         // What the search has overlooked, and was found after it, is not in its state.
@@ -236,7 +232,9 @@ fn send_home<'a>(mut found: State<'a>, incumbent: &Plan, options: &Options, move
     [&mut found, &mut stood].into_iter().for_each(|state| state.anchor(incumbent, options.worth));
     let watch = Watch { started: Instant::now(), limit: options.time_limit / 10, cancel: &options.cancel };
     let mut search = Search::new(found, options.seed);
-    for _ in 0..ITERATIONS_PER_MOVE * moved {
+    for _ in 0..(ITERATIONS_PER_MOVE * moved)
+        .min(options.iterations.map_or(usize::MAX, |count| count as usize / 2))
+    {
         if options.iterations.is_none() && watch.is_over() {
             break;
         }

@@ -152,6 +152,12 @@ impl<'a> State<'a> {
         Some((stay.machine, stay.start, end))
     }
 
+    /// Where a job's operations were in the incumbent; empty unless moves have a cost.
+    pub(crate) fn homes(&self, job: usize) -> &[Option<Fixed>] {
+        let (from, to) = self.flat_range(job);
+        if self.is_anchored() { &self.stays[from..to] } else { &[] }
+    }
+
     /// What a moved operation weighs.
     pub(crate) fn stay_weight(&self) -> Fen {
         self.stay_weight
@@ -275,15 +281,22 @@ impl<'a> State<'a> {
 
     /// Runs the placer for a job, for placements that weigh less than `limit`.
     pub(crate) fn find(&self, placer: &mut Placer, job: usize, limit: Weight) {
+        self.find_as(placer, job, &self.instance.jobs[job], limit);
+    }
+
+    /// The same for a copy of the job with fewer, later or more expensive modes.
+    pub(crate) fn find_as(&self, placer: &mut Placer, job: usize, copy: &crate::Job, limit: Weight) {
         let (from, to) = (self.base[job] as usize, self.base[job + 1] as usize);
         let stay = self.is_anchored().then(|| (&self.stays[from..to], self.stay_weight));
         let instance = &self.instance;
+        let aim = placer.is_blinking().then_some(crate::Aim::Cheapest);
         placer.search(&Query {
             limit: limit.min(Fen::MAX.into()) as Fen,
             stay,
+            aim,
             makespan: (instance.objective.makespan, self.ends.latest()),
             standing: (instance.objective.makespan == 0).then(|| self.standing()),
-            ..Query::new(&instance.shop, &self.lines, &instance.jobs[job], Cost::Plan)
+            ..Query::new(&instance.shop, &self.lines, copy, Cost::Plan)
         });
     }
 

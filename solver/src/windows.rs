@@ -26,7 +26,7 @@ pub(crate) struct Window {
     /// It ends no later.
     pub(crate) latest_end: Tick,
     /// What is charged at least, up to its end.
-    charge: Fen,
+    pub(crate) charge: Fen,
 }
 
 /// Backwards over the operations, by operation and mode; the job has to end by `latest`.

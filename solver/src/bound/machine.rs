@@ -1,222 +1,181 @@
-//! Machine subproblem of the Lagrangian bound: a longest path over setup families.
+//! The machine subproblem: a longest path through time that earns the multipliers of its slots and pays for changeovers.
 //!
-//! In every open tick the machine is set up for one family, and earns that family's price, or changes over, and
-//! earns nothing and pays. Any plan's line is such a path: it is set up for an operation's family while it works
-//! on it, and changes over in between: in one open window with the work that follows, unless that may pause. The
-//! dearest path over all ticks is found exactly, O(open ticks x families squared).
+//! A path may hold an operation more than once, but not twice in a row. Without that rule the relaxation would avoid most
+//! changeovers by running half of an operation twice.
 
-use super::{BUCKET, Line};
-use crate::{Shop, Tick};
+use super::changeovers::{GROUPS_MAX, members};
+use super::job::Subproblem;
+use super::network::{Edge, Track};
+use super::semiring::{INFEASIBLE, Score, Semiring, is_feasible};
 
-/// Nothing was entered here: the family stayed as it was.
-const STAYED: u8 = u8::MAX;
+/// The paths that have one group at their open end, from which those with a given operation there can be left out.
+#[derive(Clone, Copy)]
+struct Frontier {
+    all: Score,
+    /// The operation whose paths score most, and the score of all other paths.
+    leader: usize,
+    others: Score,
+}
 
-/// Buffers of one machine's dynamic program.
+impl Frontier {
+    #[inline]
+    fn add<S: Semiring>(&mut self, semiring: S, by_op: &mut [Score], op: usize, score: Score) {
+        let joined = semiring.join(by_op[op], score);
+        if op != self.leader {
+            if joined > by_op[self.leader] {
+                (self.leader, self.others) = (op, semiring.without(self.all, by_op[op]));
+            } else {
+                self.others = semiring.join(self.others, score);
+            }
+        }
+        by_op[op] = joined;
+        self.all = semiring.join(self.all, score);
+    }
+
+    #[inline]
+    fn without<S: Semiring>(&self, semiring: S, by_op: &[Score], op: usize) -> Score {
+        if op == self.leader { self.others } else { semiring.without(self.all, by_op[op]) }
+    }
+}
+
+/// Buffers of the dynamic program.
 #[derive(Default)]
-pub(super) struct Path {
-    /// By family: the most earned so far by being set up for it.
-    most: Vec<f64>,
-    before: Vec<f64>,
-    /// Changeovers under way, by the open tick that they end at, in a ring: value and family left.
-    coming: Vec<(f64, u8)>,
-    /// By open tick and family: which family was left for it to be entered here.
-    entered: Vec<u8>,
-    /// Buckets of the open ticks.
-    bucket: Vec<u32>,
+pub(super) struct MachinePaths {
+    /// By operation, and one more for none.
+    by_op: Vec<Score>,
+    /// By cell and group: the score of the paths up to there, and of those that start a changeover there.
+    until: Vec<Score>,
+    onward: Vec<Score>,
+    /// By edge: the score of the paths up to and including it, and of those after it.
+    through: Vec<Score>,
+    after: Vec<Score>,
+    /// By group after and group before: cells and score of the changeover.
+    changes: [[(usize, Score); GROUPS_MAX]; GROUPS_MAX],
 }
 
-impl Path {
-    /// The most that the machine can earn, and what it then offers, added to `offered`: both tables by family,
-    /// then by bucket.
-    pub(super) fn dearest(
+fn cells(track: &Track) -> usize {
+    track.by_end.last().map_or(0, |&edge| usize::from(track.edges[edge as usize].to)) + 1
+}
+
+/// Edges that share their changeovers.
+fn alike(a: &Edge, b: &Edge) -> bool {
+    (a.group, a.follows) == (b.group, b.follows)
+}
+
+impl MachinePaths {
+    fn reset(&mut self, track: &Track) -> [Frontier; GROUPS_MAX] {
+        self.by_op.clear();
+        self.by_op.resize(track.ops as usize + 1, INFEASIBLE);
+        [Frontier { all: INFEASIBLE, leader: track.ops as usize, others: INFEASIBLE }; GROUPS_MAX]
+    }
+
+    /// The score of all paths of machine `m`.
+    pub(super) fn forward<S: Semiring>(&mut self, problem: Subproblem<'_, S>, m: usize) -> Score {
+        let Subproblem { semiring, network, multipliers, .. } = problem;
+        let track @ Track { changeovers, edges, by_end, .. } = &network.tracks[m];
+        let groups = changeovers.groups;
+        for (g, f) in (0..groups).flat_map(|g| (0..groups).map(move |f| (g, f))) {
+            let ticks = changeovers.ticks(f, g);
+            self.changes[g][f] =
+                ((ticks / network.cell) as usize, -semiring.score(ticks as f64 * changeovers.rate as f64));
+        }
+        let mut frontiers = self.reset(track);
+        frontiers[changeovers.initial].all = 0;
+        self.until.clear();
+        self.through.clear();
+        let mut ending = by_end.iter().map(|&i| i as usize).peekable();
+        for cell in 0..cells(track) {
+            while let Some(i) = ending.next_if(|&i| usize::from(edges[i].to) == cell) {
+                let edge = &edges[i];
+                frontiers[usize::from(edge.group)].add(
+                    semiring,
+                    &mut self.by_op,
+                    edge.op as usize,
+                    self.through[i],
+                );
+            }
+            self.until.extend(frontiers[..groups].iter().map(|frontier| frontier.all));
+            let rest = &edges[self.through.len()..];
+            let starting = rest.iter().take_while(|edge| usize::from(edge.from) == cell).count();
+            for batch in rest[..starting].chunk_by(alike) {
+                let (g, follows) = (usize::from(batch[0].group), batch[0].follows);
+                let mut changed = INFEASIBLE;
+                for f in members(follows & !(1 << g)) {
+                    let (length, score) = self.changes[g][f];
+                    if let Some(begin) = cell.checked_sub(length) {
+                        changed = semiring.join(changed, self.until[begin * groups + f] + score);
+                    }
+                }
+                let stay = if follows & 1 << g == 0 { INFEASIBLE } else { self.changes[g][g].1 };
+                for edge in batch {
+                    let stayed = frontiers[g].without(semiring, &self.by_op, edge.op as usize) + stay;
+                    let earned = semiring.score(multipliers[edge.slot as usize].into());
+                    self.through.push(semiring.join(changed, stayed) + earned);
+                }
+            }
+        }
+        frontiers[..groups].iter().fold(INFEASIBLE, |total, frontier| semiring.join(total, frontier.all))
+    }
+
+    /// After [`MachinePaths::forward`]: writes by how many fen the paths through each slot score below `total`.
+    pub(super) fn backward<S: Semiring>(
         &mut self,
-        shop: &Shop,
-        machine: usize,
-        line: &Line,
-        prices: &[f64],
-        offered: &mut [f64],
-    ) -> f64 {
-        let families = &line.families;
-        let (count, buckets) = (families.len(), prices.len() / families.len());
-        let spec = &shop.machines[machine];
-        if count == 1 {
-            let mut earned = 0.0;
-            for b in 0..buckets {
-                let (from, to) = (b as Tick * BUCKET, (b as Tick + 1) * BUCKET);
-                let open = (spec.calendar.open_until(to) - spec.calendar.open_until(from)) as f64;
-                offered[b] += open;
-                earned += open * prices[b];
-            }
-            return earned;
-        }
-        let ticks = |f: usize, g: usize| shop.setups[spec.setup].ticks(Some(families[f]), families[g]);
-        let setup: Vec<Tick> = (0..count * count).map(|i| ticks(i / count, i % count)).collect();
-        let rate = spec.setup_cost_per_tick as f64;
-        // Longer than the machine is open is never.
-        let longest = spec.calendar.open_total();
-        let ring = setup.iter().copied().filter(|&t| t <= longest).max().unwrap_or(0) as usize + 1;
-        self.most.clear();
-        let initial = spec.initial_family.and_then(|family| families.iter().position(|&f| f == family));
-        let start = |f: usize| if initial.is_none_or(|i| i == f) { 0.0 } else { f64::NEG_INFINITY };
-        self.most.extend((0..count).map(start));
-        self.coming.clear();
-        self.coming.resize(ring * count, (f64::NEG_INFINITY, STAYED));
-        self.entered.clear();
-        self.entered.resize(spec.calendar.open_total() as usize * count, STAYED);
-        self.bucket.clear();
-        for &(open, close) in spec.calendar.windows() {
-            for t in open..close {
-                let i = self.bucket.len();
-                self.bucket.push((t / BUCKET) as u32);
-                self.enter(i, count, ring, &setup);
-                for f in 0..count {
-                    for g in (0..count).filter(|&g| g != f) {
-                        let takes = setup[f * count + g];
-                        let fits = line.shortest[g].is_none_or(|work| t + takes + work <= close);
-                        if takes == 0 || takes > longest || !fits {
-                            continue;
-                        }
-                        let value = self.most[f] - takes as f64 * rate;
-                        let slot = &mut self.coming[((i + takes as usize) % ring) * count + g];
-                        if value > slot.0 {
-                            *slot = (value, f as u8);
-                        }
+        problem: Subproblem<'_, S>,
+        m: usize,
+        total: Score,
+        regrets: &mut [f32],
+    ) {
+        let Subproblem { semiring, network, multipliers, .. } = problem;
+        let track @ Track { changeovers, edges, by_end, .. } = &network.tracks[m];
+        let (groups, fen) = (changeovers.groups, semiring.scale().recip() as f32);
+        let mut frontiers = self.reset(track);
+        // By group: the paths that stop, or go on with a changeover.
+        let mut leaving = [0; GROUPS_MAX];
+        self.onward.clear();
+        self.onward.resize(self.until.len(), INFEASIBLE);
+        self.after.resize(edges.len(), 0);
+        let mut ending = by_end.iter().rev().map(|&i| i as usize).peekable();
+        let mut left = edges.len();
+        for cell in (0..cells(track)).rev() {
+            let starting =
+                edges[..left].iter().rev().take_while(|edge| usize::from(edge.from) == cell).count();
+            left -= starting;
+            let mut i = left;
+            for batch in edges[left..left + starting].chunk_by(alike) {
+                let (g, follows) = (usize::from(batch[0].group), batch[0].follows);
+                let mut any = INFEASIBLE;
+                for edge in batch {
+                    let score = semiring.score(multipliers[edge.slot as usize].into()) + self.after[i];
+                    any = semiring.join(any, score);
+                    if follows & 1 << g != 0 {
+                        frontiers[g].add(
+                            semiring,
+                            &mut self.by_op,
+                            edge.op as usize,
+                            score + self.changes[g][g].1,
+                        );
                     }
-                    self.most[f] += prices[f * buckets + (t / BUCKET) as usize];
+                    let through = self.through[i] + self.after[i];
+                    regrets[edge.slot as usize] =
+                        if is_feasible(through) { (total - through) as f32 * fen } else { f32::INFINITY };
+                    i += 1;
                 }
-            }
-        }
-        self.read_off(count, buckets, &setup, offered)
-    }
-
-    /// Changeovers that end before open tick `i`, and those that take no time.
-    fn enter(&mut self, i: usize, count: usize, ring: usize, setup: &[Tick]) {
-        for g in 0..count {
-            let slot = &mut self.coming[(i % ring) * count + g];
-            let (value, from) = std::mem::replace(slot, (f64::NEG_INFINITY, STAYED));
-            if value > self.most[g] {
-                self.most[g] = value;
-                self.entered[i * count + g] = from;
-            }
-        }
-        self.before.clone_from(&self.most);
-        for f in 0..count {
-            for g in (0..count).filter(|&g| g != f && setup[f * count + g] == 0) {
-                if self.before[f] > self.most[g] {
-                    self.most[g] = self.before[f];
-                    self.entered[i * count + g] = f as u8;
-                }
-            }
-        }
-    }
-
-    /// The best end, and what the path to it offers.
-    fn read_off(&self, count: usize, buckets: usize, setup: &[Tick], offered: &mut [f64]) -> f64 {
-        let best = (0..count).max_by(|&f, &g| self.most[f].total_cmp(&self.most[g]));
-        let Some(mut family) = best else { return 0.0 };
-        let mut end = self.bucket.len();
-        while end > 0 {
-            let i = end - 1;
-            offered[family * buckets + self.bucket[i] as usize] += 1.0;
-            end = i;
-            // Steps back through what was entered here, whole changeovers at once.
-            for _ in 0..count {
-                let from = self.entered.get(end * count + family).copied().unwrap_or(STAYED);
-                if from == STAYED {
-                    break;
-                }
-                end -= (setup[usize::from(from) * count + family] as usize).min(end);
-                family = usize::from(from);
-            }
-        }
-        best.map_or(0.0, |best| self.most[best])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::bound::Bound;
-    use crate::place::Placer;
-    use crate::random::Random;
-    use crate::state::State;
-    use crate::{Calendar, Instance, SetupMatrix, greedy, tiny};
-
-    /// The same instance with every tick a bucket long.
-    fn stretched(mut instance: Instance) -> Instance {
-        let by = super::BUCKET;
-        instance.horizon *= by;
-        instance.shop.transport.iter_mut().flatten().for_each(|t| *t *= by);
-        for setup in &mut instance.shop.setups {
-            let row = |f| (0..setup.families()).map(|g| setup.ticks(Some(f), g) * by).collect();
-            *setup = SetupMatrix::new(&(0..setup.families()).map(row).collect::<Vec<_>>()).unwrap();
-        }
-        for machine in &mut instance.shop.machines {
-            let windows = machine.calendar.windows().iter().map(|w| (w.0 * by, w.1 * by)).collect();
-            machine.calendar = Calendar::new(windows).unwrap();
-        }
-        for job in &mut instance.jobs {
-            (job.release, job.due) = (job.release * by, job.due * by);
-            job.deadline = job.deadline.map(|t| t * by);
-            for mode in job.ops.iter_mut().flat_map(|op| &mut op.modes) {
-                (mode.duration, mode.earliest) = (mode.duration * by, mode.earliest * by);
-            }
-        }
-        instance
-    }
-
-    /// No line of any plan earns more than the dearest path, and the path earns what it offers.
-    #[test]
-    fn no_plan_earns_more_than_the_dearest_path() {
-        let (mut tight, mut lines) = (0, 0);
-        for seed in 0..500 {
-            let instance = stretched(tiny::instance(seed, 12, 3, 60));
-            let mut random = Random::new(seed);
-            let mut state = State::empty(&instance);
-            let mut order: Vec<usize> = (0..instance.jobs.len()).collect();
-            random.shuffle(&mut order);
-            greedy::insert_all(&mut state, &mut Placer::default(), &order, &|| false);
-            let mut bound = Bound::new(&instance);
-            assert!(bound.tell_families_apart() || instance.shop.machines.is_empty());
-            // Prices that reward this very plan.
-            for m in 0..instance.shop.machines.len() {
-                for o in state.lines.on(m) {
-                    let line = &bound.lines[m];
-                    let class = usize::from(line.class[o.family as usize]);
-                    let from = line.first + class * bound.buckets;
-                    for b in o.start / super::BUCKET..o.end / super::BUCKET {
-                        bound.prices[from + b as usize] =
-                            [0.0, 5.0, 1000.0][random.below(3).max(seed as usize % 3)];
+                for f in members(follows & !(1 << g)) {
+                    let (length, score) = self.changes[g][f];
+                    if let Some(begin) = cell.checked_sub(length) {
+                        let entry = &mut self.onward[begin * groups + f];
+                        *entry = semiring.join(*entry, any + score);
                     }
                 }
             }
-            while !bound.begin() {}
-            for m in 0..instance.shop.machines.len() {
-                let (line, calendar) = (&bound.lines[m], &instance.shop.machines[m].calendar);
-                let rate = instance.shop.machines[m].setup_cost_per_tick as f64;
-                let mut earned = 0.0;
-                for o in state.lines.on(m) {
-                    let class = usize::from(line.class[o.family as usize]);
-                    let open: Vec<i64> = (o.start..o.end)
-                        .filter(|&t| calendar.open_until(t + 1) > calendar.open_until(t))
-                        .collect();
-                    for t in &open[o.setup as usize..] {
-                        let at = line.first + class * bound.buckets + (t / super::BUCKET) as usize;
-                        earned += bound.prices[at];
-                    }
-                    earned -= o.setup as f64 * rate;
-                }
-                let size = line.families.len() * bound.buckets;
-                let prices = bound.prices[line.first..line.first + size].to_vec();
-                let mut offered = vec![0.0; size];
-                let mut path = super::Path::default();
-                let most = path.dearest(&instance.shop, m, line, &prices, &mut offered);
-                assert!(earned <= most, "seed {seed}, machine {m}: a plan earns {earned}, the path {most}");
-                let gross: f64 = prices.iter().zip(&offered).map(|(p, o)| p * o).sum();
-                assert!(gross >= most, "seed {seed}, machine {m}: {most} out of {gross}");
-                tight += usize::from(earned == most);
-                lines += usize::from(earned > 0.0);
+            for (leaving, &onward) in leaving.iter_mut().zip(&self.onward[cell * groups..][..groups]) {
+                *leaving = semiring.join(*leaving, onward);
+            }
+            while let Some(i) = ending.next_if(|&i| usize::from(edges[i].to) == cell) {
+                let g = usize::from(edges[i].group);
+                self.after[i] = semiring
+                    .join(leaving[g], frontiers[g].without(semiring, &self.by_op, edges[i].op as usize));
             }
         }
-        assert!(lines > 300 && tight > 100, "{tight} of {lines} lines are dearest paths themselves");
     }
 }

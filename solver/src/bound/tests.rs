@@ -1,29 +1,28 @@
 //! Tests that no lower bound exceeds the cost of a plan.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use super::{Bound, Watch};
+use super::{Bound, Capacity};
 use crate::place::Placer;
 use crate::state::State;
 use crate::{Fen, Fixed, Instance, Options, Tick, greedy, read_instance, solve, tiny};
 
-type Way = fn(&mut Bound<'_>) -> bool;
-/// How machines are made to change over.
-const WAYS: [Way; 2] = [|bound| bound.pack_whole(), |bound| bound.tell_families_apart()];
+/// The decomposition's cell length; 0 for the capacity relaxation.
+const WAYS: [Tick; 4] = [1, 2, 3, 0];
 
-/// What a way of refining proves from the first pass on; `None` where it does not apply.
-fn proven(instance: &Instance, way: Way, incumbent: Fen) -> Option<Fen> {
-    let mut bound = Bound::new(instance);
-    if bound.is_plain() || !way(&mut bound) {
-        return None;
+fn cool(bound: &mut Bound<'_>, passes: usize) {
+    while bound.passes < passes {
+        bound.cycle(&|done| (done < passes).then(|| done as f64 / passes as f64), &|| false).unwrap();
     }
-    bound.refined = true;
-    for pass in 0..200 {
-        while !bound.work(16, incumbent, f64::from(pass) / 200.0, &mut |_, _| ()) {}
+}
+
+fn proven(instance: &Instance, cell: Tick, incumbent: Fen) -> Option<Fen> {
+    if cell == 0 {
+        let mut capacity = Capacity::new(instance, incumbent, &|| false)?;
+        return (0..80).filter_map(|pass| capacity.pass(f64::from(pass) / 80.0, &|| false)).max();
     }
-    bound.sharpen();
-    while !bound.work(16, incumbent, 1.0, &mut |_, _| ()) {}
+    let mut bound = Bound::new(instance, cell, incumbent, &|| false)?;
+    cool(&mut bound, 200);
     Some(bound.best())
 }
 
@@ -53,7 +52,7 @@ fn a_family_without_packed_work_may_save_others_a_changeover() {
     for text in [pausing, initial] {
         let instance = read_instance("between", &text).unwrap();
         assert_eq!(tiny::optimum(&instance), 20);
-        for way in WAYS {
+        for way in [1, 2, 3] {
             let best = proven(&instance, way, 1000);
             assert!(best.is_some_and(|best| (1..=20).contains(&best)), "{best:?}, and a plan costs 20");
         }
@@ -95,9 +94,9 @@ fn a_window_of_ten_years_takes_no_memory_to_speak_of() {
     let far = |f: usize| (0..6).map(|g| if f == g { "0" } else { "30" }).collect::<Vec<_>>().join(", ");
     let setup = format!("[{}]", (0..6).map(|f| format!("[{}]", far(f))).collect::<Vec<_>>().join(", "));
     let instance = on_one_machine(5_256_000, &setup, (0..6).map(|family| (family, 20_000)));
-    assert!(super::Packing::new(&instance).cells_max() < 1 << 20);
+    assert!(super::build::network(&instance, 1, &|| false).unwrap().slots.len() < 1 << 20);
     let few = on_one_machine(5_256, &setup, (0..6).map(|family| (family, 5_000)));
-    let best = proven(&few, WAYS[0], 10_000);
+    let best = proven(&few, 15, 10_000);
     assert!(best.is_some_and(|best| (1..=1500).contains(&best)), "{best:?}, and five changeovers cost 1500");
 }
 
@@ -130,22 +129,22 @@ fn work_that_pays_nothing_may_have_changed_the_machine_over() {
 
 /// In every other instance some operations are frozen where a plan has them, and promised.
 #[test]
-fn neither_way_of_changing_over_proves_more_than_the_optimum() {
+fn no_relaxation_proves_more_than_the_optimum() {
     check_bounds(0);
 }
 
 #[test]
-fn neither_way_of_changing_over_proves_more_than_the_optimum_with_pieces_and_waits() {
+fn no_relaxation_proves_more_than_the_optimum_with_pieces_and_waits() {
     check_bounds(tiny::PIECES_AND_WAITS);
 }
 
 #[test]
-fn neither_way_of_changing_over_proves_more_than_the_optimum_in_edge_cases() {
+fn no_relaxation_proves_more_than_the_optimum_in_edge_cases() {
     check_bounds(tiny::EDGE_CASES);
 }
 
 fn check_bounds(first: u64) {
-    let (mut applied, mut tight, mut frozen) = ([0; 2], [0; 2], 0);
+    let (mut applied, mut tight, mut frozen) = ([0; 4], [0; 4], 0);
     for seed in first..first + 300 {
         let mut instance = match seed % 4 {
             0 | 1 => tiny::instance(seed, 3, 2, 24),
@@ -172,24 +171,43 @@ fn check_bounds(first: u64) {
             tight[w] += usize::from(best == optimum);
         }
     }
-    assert!(applied[0] > 150 && applied[1] > 100 && frozen > 100, "{applied:?} {frozen}");
+    assert!(applied == [300; 4] && tight[0] > 120 && frozen > 100, "{applied:?} {tight:?} {frozen}");
     assert!(tight.iter().all(|&n| n > 20), "{tight:?} of {applied:?} are tight");
 }
 
 #[test]
-fn a_pass_that_packs_ends_with_the_time() {
-    let instance = tiny::instance(5, 40, 3, 400);
-    let cancel = AtomicBool::new(true);
-    let watch = Watch { started: Instant::now(), limit: Duration::from_secs(60), cancel: &cancel };
-    let mut bound = Bound::new(&instance).watched(watch);
-    assert!(bound.pack_whole());
-    // Something has to pay.
-    bound.prices.fill(1.0);
-    assert!(!bound.work(16, 1000, 0.5, &mut |_, _| ()));
-    assert_eq!(bound.next_machine, 0, "no machine was packed");
-    cancel.store(false, Ordering::Relaxed);
-    while !bound.work(16, 1000, 0.5, &mut |_, _| ()) {}
-    assert_eq!(bound.passes, 1);
+fn a_stopped_cycle_proves_nothing() {
+    let instance = tiny::instance(5, 40, 3, 100);
+    let mut bound = Bound::new(&instance, 1, 4000, &|| false).unwrap();
+    let first = bound.best();
+    assert_eq!(bound.cycle(&|_| Some(0.5), &|| true), None);
+    assert_eq!(bound.best(), first);
+    cool(&mut bound, 100);
+    assert!(bound.best() > first);
+}
+
+#[test]
+fn saved_multipliers_carry_over_to_a_shifted_clock() {
+    let instance = tiny::instance(5, 40, 3, 100);
+    let mut first = Bound::new(&instance, 1, 4000, &|| false).unwrap();
+    cool(&mut first, 100);
+    let mut shifted = instance.clone();
+    shifted.horizon += 7;
+    shifted.jobs.reverse();
+    for machine in &mut shifted.shop.machines {
+        machine.calendar =
+            crate::Calendar::new(machine.calendar.windows().iter().map(|w| (w.0 + 7, w.1 + 7)).collect())
+                .unwrap();
+    }
+    for job in &mut shifted.jobs {
+        (job.release, job.due, job.deadline) = (job.release + 7, job.due + 7, job.deadline.map(|t| t + 7));
+        job.ops.iter_mut().flat_map(|op| &mut op.modes).for_each(|mode| mode.earliest += 7);
+    }
+    let mut second = Bound::new(&shifted, 1, 4000, &|| false).unwrap();
+    second.resume(&first.save(1000), 993);
+    let resumed = second.dual.prove(&shifted, false, &|| false);
+    assert_eq!(resumed, first.dual.prove(&instance, false, &|| false));
+    assert!(resumed > Some(second.best()));
 }
 
 /// A report may freeze work where its job is too late already.

@@ -16,8 +16,8 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
+use crate::milp::POLL;
 use crate::random::Random;
-use crate::run::MASTER_POLL;
 use crate::solve::lower_priority;
 use crate::{Instance, Options, Prices, Progress, Solution, SolveError, Tick, verify};
 use bound::Allowance;
@@ -281,7 +281,7 @@ impl UnderWay<'_> {
         let running = || self.thread.as_ref().is_some_and(|thread| !thread.is_finished());
         let wanted = || !self.proof.is_cancelled() && !self.proof.stop.load(Ordering::Relaxed);
         while running() && wanted() {
-            std::thread::sleep(MASTER_POLL);
+            std::thread::sleep(POLL);
         }
     }
 }

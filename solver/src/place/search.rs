@@ -154,6 +154,10 @@ impl Placer {
         Placer { blinks: Some(Random::new(!seed)), ..Placer::default() }
     }
 
+    pub(crate) fn is_blinking(&self) -> bool {
+        self.blinks.is_some()
+    }
+
     /// Fills `finals` with the Pareto front of placements cheaper than `limit`, earliest first.
     pub(crate) fn search(&mut self, query: &Query<'_>) {
         self.prepare(query);

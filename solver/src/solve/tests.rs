@@ -264,7 +264,7 @@ fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
             instance.jobs[j].rejection_cost = None;
         }
         let calendar = &mut instance.shop.machines[0].calendar;
-        let (from, until) = (100, 180);
+        let (from, until) = (100, 186);
         let left = calendar.windows().iter().flat_map(|w| [(w.0, w.1.min(from)), (w.0.max(until), w.1)]);
         *calendar = Calendar::new(left.filter(|w| w.0 < w.1).collect()).unwrap();
         let mut state = State::load(&instance, chains_of(&instance, &plan));
@@ -359,20 +359,78 @@ fn nothing_moves_for_less_than_it_is_worth() {
 }
 
 #[test]
-fn the_master_improves_plans_without_a_search() {
-    let mut improved = 0;
-    for seed in 0..6 {
-        let instance = tiny::instance(seed, 40, 3, 400);
-        let first = solve(&instance, &counted(0, 1), |_| ()).unwrap();
-        let time_limit = Duration::from_secs(2);
-        let alone = Options { threads: 2, time_limit, without: Some(Part::Search), ..Options::default() };
-        let enough = alone.cancel.clone();
-        let is_better = |now: Progress| enough.store(now.cost < first.cost, Ordering::Relaxed);
-        let alone = solve(&instance, &alone, is_better).unwrap();
-        assert!(alone.cost <= first.cost && alone.iterations == 0, "seed {seed}");
-        improved += usize::from(alone.cost < first.cost && alone.found_by == "master");
+fn a_small_instance_is_proven_optimal_and_the_solve_stops() {
+    for (seed, threads) in (0..10).flat_map(|seed| [(seed, 1), (seed, 2)]) {
+        let instance = tiny::instance(seed, 4, 2, 24);
+        let options = Options { threads, time_limit: Duration::from_secs(120), ..Options::default() };
+        let solution = solve(&instance, &options, |_| ()).unwrap();
+        let optimum = tiny::optimum(&instance);
+        assert_eq!((solution.cost, solution.bound), (optimum, optimum), "seed {seed}");
+        assert!(solution.elapsed < options.time_limit && solution.solver_errors.is_empty());
     }
-    assert!(improved >= 3, "{improved} of 6 improved");
+}
+
+#[test]
+fn a_constant_added_to_every_cost_does_not_change_the_search() {
+    for seed in 0..10 {
+        let instance = tiny::instance(seed, 20, 3, 150);
+        let mut raised = instance.clone();
+        for job in &mut raised.jobs {
+            job.rejection_cost = job.rejection_cost.map(|cost| cost + 1_000_000 * job.ops.len() as Fen);
+            job.ops.iter_mut().flat_map(|op| &mut op.modes).for_each(|mode| mode.cost += 1_000_000);
+        }
+        let options =
+            Options { incumbent: Some(Plan::default()), without: Some(Part::Bound), ..counted(1000, 1) };
+        let [plain, raised] =
+            [instance, raised].map(|instance| solve(&instance, &options, |_| ()).unwrap().plan);
+        assert_eq!(plain.assignments, raised.assignments, "seed {seed}");
+    }
+}
+
+#[test]
+fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
+    let mut improved = 0;
+    for seed in (0..60).chain(tiny::PIECES_AND_WAITS..tiny::PIECES_AND_WAITS + 60) {
+        let instance =
+            if seed % 2 == 0 { tiny::instance(seed, 12, 3, 80) } else { tiny::rich(seed, 12, 3, 80) };
+        let instance = instance.weighed().unwrap();
+        let mut state = State::empty(&instance);
+        greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| {
+            false
+        });
+        let (mut sequences, mut random) =
+            (crate::resequence::Sequences::new(&state, 1000), crate::random::Random::new(seed));
+        for i in 0..400 {
+            sequences.attempt(&mut random, None, if i < 100 { 10 } else { 0 });
+            let plan = State::load(&instance, sequences.chains()).plan();
+            assert_eq!(plan.rejected, state.plan().rejected, "seed {seed}, move {i}");
+            assert_eq!(
+                verify(&instance, &plan).unwrap().objective(instance.objective),
+                sequences.cost(),
+                "seed {seed}"
+            );
+        }
+        improved += usize::from(sequences.cost() < state.cost());
+    }
+    assert!(improved >= 40, "{improved} of 120");
+}
+
+#[test]
+fn a_guided_search_keeps_plans_valid() {
+    for seed in [0, tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 30)
+    {
+        let instance = tiny::rich(seed, 12, 3, 80).weighed().unwrap().into_owned();
+        let mut search = Search::new(State::empty(&instance), seed);
+        let mut bound = crate::bound::Bound::new(&instance, 1, search.best_cost(), &|| false).unwrap();
+        bound.cycle(&|_| Some(0.5), &|| false).unwrap();
+        search.follow(bound.guide(), &|| false);
+        for i in 0..20 {
+            search.advance(20, f64::from(i) / 20.0, &|| false);
+            let priced = verify(&instance, &search.state.plan()).unwrap();
+            assert_eq!(priced.objective(instance.objective), search.state.cost(), "seed {seed}");
+        }
+        assert!(bound.best() <= search.best_cost(), "seed {seed}");
+    }
 }
 
 #[test]

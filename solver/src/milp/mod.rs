@@ -1,0 +1,174 @@
+//! The exact mixed-integer program, solved by HiGHS: whole for small instances, and by neighbourhoods for any size.
+//!
+//! The model (`model`) relaxes shared resources and lets pieces pause anywhere. Its bound is therefore always valid, and its
+//! plans are checked before they are used.
+
+mod model;
+mod mps;
+mod neighbourhood;
+mod scope;
+
+use std::collections::BTreeMap;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+
+use good_lp::SolverModel;
+use highs::{HighsModelStatus, HighsSolutionStatus};
+
+use crate::random::Random;
+use crate::state::{Chain, State};
+use crate::{Fen, Fixed, Instance, Malformed, Tick};
+use model::Model;
+use scope::Scope;
+pub(crate) use scope::{Candidate, Candidates};
+
+/// Most arcs in a model that is solved, and in one that is written to a file.
+const ARCS_MAX: usize = 30_000;
+const WRITTEN_ARCS_MAX: usize = 3_000_000;
+/// Beyond these times and costs, HiGHS's floating-point tolerances are too coarse for a proof.
+const PROVEN_TICKS_MAX: Tick = 1_000_000;
+const PROVEN_FEN_MAX: Fen = 10_000_000_000;
+/// How often a thread that waits for HiGHS checks whether to stop.
+pub(crate) const POLL: Duration = Duration::from_millis(10);
+
+/// What the integer program has contributed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MilpReport {
+    /// Models solved.
+    pub solves: u64,
+    /// Those that improved the plan.
+    pub improvements: u64,
+    /// What they saved.
+    pub saved: Fen,
+    /// HiGHS's errors.
+    pub errors: Vec<String>,
+}
+
+/// The whole instance as a mixed-integer program, in free MPS format.
+pub fn write_mps(instance: &Instance) -> Result<String, Malformed> {
+    instance.check()?;
+    let instance = instance.weighed()?;
+    let scope =
+        Scope::whole(&instance, None, WRITTEN_ARCS_MAX / 10).filter(|scope| scope.arcs() <= WRITTEN_ARCS_MAX);
+    let scope = scope.ok_or_else(|| {
+        let jobs = instance.jobs.len();
+        Malformed::new("jobs", format!("the model of {jobs} jobs exceeds the limit of {WRITTEN_ARCS_MAX} arcs; use fewer jobs or a shorter horizon"))
+    })?;
+    Ok(mps::Mps(&Model::new(&instance, &scope)).to_string())
+}
+
+/// A search for a solution that costs less than a cutoff.
+pub(crate) struct Program {
+    model: Model,
+    jobs: Vec<usize>,
+    cutoff: Fen,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Outcome {
+    /// By job: its chain in the solution. Empty if none was found.
+    pub(crate) chains: BTreeMap<usize, Chain>,
+    /// A lower bound on the model's objective, at most the cutoff.
+    pub(crate) bound: Fen,
+    /// Whether the search was complete.
+    pub(crate) is_closed: bool,
+}
+
+impl Program {
+    /// The whole instance; `None` if it is too large.
+    pub(crate) fn whole(
+        instance: &Instance,
+        candidates: Option<&Candidates>,
+        cutoff: Fen,
+    ) -> Option<Program> {
+        (instance.horizon <= PROVEN_TICKS_MAX && cutoff <= PROVEN_FEN_MAX).then_some(())?;
+        Program::new(instance, &Scope::whole(instance, candidates, ARCS_MAX)?, cutoff)
+    }
+
+    /// A random neighbourhood of about `size` operations; `None` if it is too large.
+    pub(crate) fn neighbourhood(state: &State<'_>, size: usize, random: &mut Random) -> Option<Program> {
+        let (scope, cutoff) = neighbourhood::around(state, size, random);
+        Program::new(state.instance, &scope, cutoff)
+    }
+
+    fn new(instance: &Instance, scope: &Scope, cutoff: Fen) -> Option<Program> {
+        let jobs = scope.routes.iter().map(|route| route.job).collect();
+        (scope.arcs() <= ARCS_MAX).then(|| Program { model: Model::new(instance, scope), jobs, cutoff })
+    }
+
+    /// HiGHS cannot be interrupted, so it runs on its own thread. On `stop` that is left to its time limit.
+    pub(crate) fn solve(self, limit: Duration, stop: &dyn Fn() -> bool) -> Result<Outcome, String> {
+        let (sender, receiver) = mpsc::channel();
+        let thread = std::thread::Builder::new()
+            .name("highs".into())
+            .spawn(move || drop(sender.send(self.run(limit))));
+        let thread = thread.map_err(|error| format!("cannot start a thread for HiGHS: {error}"))?;
+        while !stop() {
+            let result = match receiver.recv_timeout(POLL) {
+                Err(RecvTimeoutError::Timeout) => continue,
+                result => result,
+            };
+            return thread
+                .join()
+                .ok()
+                .and(result.ok())
+                .unwrap_or_else(|| Err("the HiGHS thread panicked".into()));
+        }
+        crate::stragglers::leave(thread);
+        Ok(Outcome::default())
+    }
+
+    fn run(self, limit: Duration) -> Result<Outcome, String> {
+        let Model { variables, objective, constraints, choices } = self.model;
+        let columns: Vec<_> = variables.iter_variables_with_def().map(|(variable, _)| variable).collect();
+        let problem = variables.minimise(objective).using(good_lp::highs).with_all(constraints);
+        // good_lp's own `solve` does not return the dual bound.
+        let mut highs = problem.try_into_inner().map_err(|error| error.to_string())?;
+        // Costs are whole fen.
+        let below_cutoff = self.cutoff as f64 - 0.5;
+        highs.set_option("threads", 1);
+        highs.set_option("time_limit", limit.as_secs_f64());
+        highs.set_option("objective_bound", below_cutoff);
+        highs.set_option("mip_rel_gap", 0.0);
+        highs.set_option("mip_abs_gap", 0.1);
+        // The search has already supplied a good plan.
+        highs.set_option("mip_heuristic_effort", 0.0);
+        for heuristic in ["feasibility_jump", "rins", "rens", "root_reduced_cost"] {
+            highs.set_option(format!("mip_heuristic_run_{heuristic}"), false);
+        }
+        // These models close sooner with cheap nodes.
+        highs.set_option("mip_pscost_minreliable", 2);
+        highs.set_option("mip_allow_restart", false);
+        highs.set_option("mip_allow_cut_separation_at_nodes", false);
+        let solved = highs.try_solve().map_err(|status| format!("HiGHS failed with {status:?}"))?;
+        let is_closed = match solved.status() {
+            HighsModelStatus::Infeasible | HighsModelStatus::ObjectiveBound => {
+                return Ok(Outcome { chains: BTreeMap::new(), bound: self.cutoff, is_closed: true });
+            }
+            HighsModelStatus::Optimal => true,
+            HighsModelStatus::ReachedTimeLimit => false,
+            status => return Err(format!("HiGHS ended with the status {status:?}")),
+        };
+        let dual = solved
+            .double_info_value(c"mip_dual_bound")
+            .map_err(|status| format!("HiGHS gave no bound: {status:?}"))?;
+        let bound = if dual.is_finite() { ((dual - 0.25).ceil() as Fen).min(self.cutoff) } else { 0 };
+        let mut chains: BTreeMap<usize, Chain> = BTreeMap::new();
+        if solved.primal_solution_status() == HighsSolutionStatus::Feasible
+            && solved.objective_value() < below_cutoff
+        {
+            let values: std::collections::HashMap<_, _> =
+                columns.into_iter().zip(solved.get_solution().columns().to_vec()).collect();
+            chains.extend(self.jobs.iter().map(|&job| (job, None)));
+            for choice in choices.iter().filter(|choice| values[&choice.chosen] > 0.5) {
+                let place =
+                    Fixed { machine: choice.node.machine, start: (values[&choice.start] + 0.1) as Tick };
+                chains.entry(choice.job).or_default().get_or_insert_default().push(place);
+            }
+        }
+        Ok(Outcome { chains, bound, is_closed })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,116 @@
+//! The model against enumeration and the verifier.
+
+use good_lp::constraint;
+
+use super::*;
+use crate::bound::Bound;
+use crate::place::Placer;
+use crate::search::Search;
+use crate::{greedy, tiny, verify};
+
+fn solved(program: Program) -> Outcome {
+    let outcome = program.solve(Duration::from_secs(600), &|| false).unwrap();
+    assert!(outcome.is_closed);
+    outcome
+}
+
+fn first_plan(instance: &Instance) -> State<'_> {
+    let mut state = State::empty(instance);
+    greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(instance), &|| false);
+    state
+}
+
+/// An instance with everything that the model is exact for. In every third, an operation is frozen.
+fn exact_instance(seed: u64, jobs: usize, horizon: Tick) -> Instance {
+    let mut instance = tiny::rich(seed, jobs, 2, horizon).weighed().unwrap().into_owned();
+    for (i, op) in instance.jobs.iter_mut().flat_map(|job| &mut job.ops).enumerate() {
+        (op.needs, op.wait) = (0, i as Tick % 3);
+    }
+    if let Some(a) = first_plan(&instance).plan().assignments.last().filter(|_| seed.is_multiple_of(3)) {
+        instance.jobs[a.job].ops[a.op].fixed = Some(Fixed { machine: a.machine, start: a.start });
+    }
+    instance
+}
+
+/// The whole model's outcome, without and with reduced-cost fixing.
+fn outcomes(instance: &Instance, cutoff: Fen, cell: Tick) -> [Outcome; 2] {
+    let mut bound = Bound::new(instance, cell, cutoff, &|| false).unwrap();
+    (0..5).for_each(|i| bound.cycle(&|_| Some(f64::from(i) / 5.0), &|| false).unwrap());
+    let candidates = bound.candidates(cutoff, &|| false).unwrap();
+    [None, Some(&candidates)].map(|candidates| solved(Program::whole(instance, candidates, cutoff).unwrap()))
+}
+
+#[test]
+fn the_whole_model_finds_and_proves_the_optimum() {
+    for seed in 0..150 {
+        let instance = exact_instance(seed, 3, 24);
+        let optimum = tiny::optimum(&instance);
+        for outcome in outcomes(&instance, optimum + 1 + seed as Fen % 5 * 10, 1 + seed as Tick % 2) {
+            let plan = State::load(&instance, outcome.chains.into_values().collect()).plan();
+            let cost = verify(&instance, &plan).unwrap().objective(instance.objective);
+            assert_eq!((cost, outcome.bound), (optimum, optimum), "seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn pieces_resources_and_zero_durations_are_validly_relaxed() {
+    let mut tight = 0;
+    for seed in [tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 100) {
+        let instance = tiny::rich(seed, 3, 2, 24).weighed().unwrap().into_owned();
+        let optimum = tiny::optimum(&instance);
+        for outcome in outcomes(&instance, optimum + 1, 1 + seed as Tick % 2) {
+            assert!(outcome.bound <= optimum, "seed {seed}: {} above {optimum}", outcome.bound);
+            tight += usize::from(outcome.bound == optimum);
+        }
+    }
+    assert!(tight > 150, "{tight} of 400");
+}
+
+#[test]
+fn neighbourhoods_save_what_the_model_says_with_and_without_move_costs() {
+    let mut improved = [0; 2];
+    for seed in 0..40 {
+        let instance = exact_instance(seed, 16, 80);
+        let mut state = first_plan(&instance);
+        state.anchor(&state.plan(), seed as Fen % 2 * 3);
+        let (mut search, mut random) = (Search::new(state, seed), Random::new(seed));
+        for _ in 0..3 {
+            let program = Program::neighbourhood(&search.state, 4, &mut random).unwrap();
+            // With this cutoff the current plan is a solution too.
+            let (current, before) = (program.cutoff, search.best_weight());
+            let outcome = solved(Program { cutoff: current + 1, ..program });
+            let saving = current - outcome.bound;
+            assert!(saving >= 0, "seed {seed}: the model excludes the current plan");
+            search.merge(outcome.chains);
+            assert!(before - search.best_weight() >= saving.into(), "seed {seed}");
+            verify(&instance, &search.best_plan()).unwrap();
+            improved[seed as usize % 2] += usize::from(saving > 0);
+        }
+    }
+    assert!(improved.iter().all(|&count| count >= 8), "{improved:?}");
+}
+
+#[test]
+fn a_model_that_highs_refuses_is_an_error() {
+    let mut program = Program::whole(&exact_instance(1, 3, 24), None, 1000).unwrap();
+    let variable = program.model.choices[0].start;
+    program.model.constraints.push(constraint!(1e30 * variable <= 1));
+    let error = program.solve(Duration::from_secs(600), &|| false).unwrap_err();
+    assert!(error.contains("HiGHS"), "{error}");
+}
+
+#[test]
+fn the_mps_file_has_rows_columns_and_bounds() {
+    let mut model = Model::default();
+    let x = model.variables.add(good_lp::variable().binary().name("x"));
+    let t = model.variables.add(good_lp::variable().min(2).name("t"));
+    model.objective = 7 * x + t;
+    model.constraints = vec![constraint!(t + 3 * x >= 5), constraint!(x == 1)];
+    assert_eq!(
+        mps::Mps(&model).to_string(),
+        "NAME millpool\nROWS\n N cost\n L r0\n E r1\nCOLUMNS\n MARKER 'MARKER' 'INTORG'\n x_0 cost 7\n x_0 r0 -3\n x_0 r1 1\n \
+         MARKER 'MARKER' 'INTEND'\n t_1 cost 1\n t_1 r0 -1\nRHS\n rhs r0 -5\n rhs r1 1\nBOUNDS\n UP bound x_0 1\n \
+         LO bound t_1 2\nENDATA\n"
+    );
+}

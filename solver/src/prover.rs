@@ -1,0 +1,196 @@
+//! The proving side of a solve: the Lagrangian bound, and then the whole MILP if the instance is small.
+
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::mpsc::Sender;
+use std::time::Duration;
+
+use crate::bound::{self, Bound, Capacity, Multipliers};
+use crate::guide::Guide;
+use crate::milp::{Outcome, Program};
+use crate::run::{Shared, Watch};
+use crate::{Fen, Instance, Options, Part, Prices, Tick};
+
+/// Most operations of an instance that is solved whole.
+const SMALL_OPS_MAX: usize = 120;
+/// Longest call of HiGHS in a background solve, because the process waits for it at shutdown.
+const BACKGROUND_LIMIT: Duration = Duration::from_secs(1);
+/// The size budget of the decomposition's network, which allows some hundred passes.
+const SLOTS_PER_SECOND: f64 = 45_000.0;
+const SLOTS_PER_ITERATION: usize = 2;
+const SLOTS_MIN: usize = 5_000;
+/// In a series of solves, the decomposition is sized to cool over this many of them, and in this many passes.
+const SERIES: (f64, usize) = (7.0, 80);
+/// Passes of the capacity relaxation, and its greatest share of the bound's time.
+const CAPACITY: (usize, f64) = (80, 0.4);
+/// The greatest share of the time limit for the bound of a small instance.
+const SMALL_BOUND_SHARE: f64 = 0.25;
+/// The share of the time limit between two guides for a search on another thread.
+const GUIDE_EVERY: f64 = 0.15;
+
+fn operations(instance: &Instance) -> usize {
+    instance.jobs.iter().map(|job| job.ops.len()).sum()
+}
+
+pub(crate) fn is_small(instance: &Instance) -> bool {
+    operations(instance) <= SMALL_OPS_MAX
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Effort {
+    /// In proportion to a search of so many iterations, and repeatable. The MILP is left out.
+    Iterations(u64),
+    /// Until these shares of the time limit.
+    Time { bound_until: f64, milp_until: f64 },
+}
+
+/// What the prover hands to the search.
+pub(crate) enum Finding {
+    Guide(Guide),
+    Milp(Result<Outcome, String>),
+}
+
+pub(crate) struct Prover<'a> {
+    pub(crate) instance: &'a Instance,
+    pub(crate) options: &'a Options,
+    pub(crate) watch: Watch<'a>,
+    pub(crate) shared: &'a Shared,
+    pub(crate) findings: Sender<Finding>,
+    /// Multipliers to start from and to replace, and the absolute time of tick 0.
+    pub(crate) saved: Option<(&'a mut Multipliers, Tick)>,
+}
+
+impl<'a> Prover<'a> {
+    pub(crate) fn run(mut self, effort: Effort) -> Prices {
+        let until = match effort {
+            Effort::Iterations(_) => f64::INFINITY,
+            Effort::Time { bound_until, .. } if is_small(self.instance) => bound_until.min(SMALL_BOUND_SHARE),
+            Effort::Time { bound_until, .. } => bound_until,
+        };
+        let incumbent = self.shared.incumbent.load(Relaxed);
+        let capacity = self.price_capacity(incumbent, until);
+        let bound = capacity.as_ref().and_then(|capacity| self.decompose(capacity, incumbent, effort, until));
+        if let (Some(bound), Some((multipliers, origin)), false) =
+            (&bound, &mut self.saved, self.watch.is_cancelled())
+        {
+            **multipliers = bound.save(*origin);
+        }
+        if let Effort::Time { milp_until, .. } = effort {
+            self.solve_whole(bound, milp_until);
+        }
+        capacity.map(|capacity| capacity.prices()).unwrap_or_default()
+    }
+
+    fn must_stop(&self) -> bool {
+        self.watch.is_over() || self.shared.is_finished.load(Relaxed)
+    }
+
+    fn is_proven(&self) -> bool {
+        self.shared.is_feasible.load(Relaxed)
+            && self.shared.bound.load(Relaxed) >= self.shared.incumbent.load(Relaxed)
+    }
+
+    fn send(&self, finding: Finding) {
+        self.findings.send(finding).expect("the run outlives the prover");
+    }
+
+    /// The share that has passed of the time between two shares of the limit.
+    fn elapsed(&self, from: f64, until: f64) -> f64 {
+        (self.watch.share() - from) / (until - from).max(1e-12)
+    }
+
+    fn advise(&self, guide: impl FnOnce() -> Guide) {
+        if self.options.iterations.is_none()
+            && self.options.searches()
+            && self.watch.share() < 1.0 - GUIDE_EVERY
+        {
+            self.send(Finding::Guide(guide()));
+        }
+    }
+
+    fn price_capacity(&self, incumbent: Fen, until: f64) -> Option<Capacity<'a>> {
+        (self.options.without != Some(Part::Bound)).then_some(())?;
+        // The prices are wanted even if the search ends early.
+        let stop = || self.watch.is_over();
+        let mut capacity = Capacity::new(self.instance, incumbent, &stop)?;
+        let began = self.watch.share();
+        for pass in 1..=CAPACITY.0 {
+            let progress = (self.elapsed(began, until) / CAPACITY.1).max(pass as f64 / CAPACITY.0 as f64);
+            self.shared.bound.fetch_max(capacity.pass(progress, &stop)?, Relaxed);
+            if progress >= 1.0 {
+                break;
+            }
+        }
+        let gap = (incumbent - self.shared.bound.load(Relaxed)).max(0);
+        self.advise(|| capacity.guide(gap as f64 / operations(self.instance).max(1) as f64));
+        Some(capacity)
+    }
+
+    fn decompose(
+        &self,
+        capacity: &Capacity<'_>,
+        incumbent: Fen,
+        effort: Effort,
+        until: f64,
+    ) -> Option<Bound<'a>> {
+        let ops = operations(self.instance).max(1);
+        let (slots, passes) = match effort {
+            Effort::Iterations(count) => {
+                (SLOTS_PER_ITERATION.saturating_mul(count as usize), (20 + count as usize / ops).min(200))
+            }
+            Effort::Time { .. } => {
+                let (solves, passes) = if self.saved.is_some() { SERIES } else { (1.0, 100 + 5 * ops) };
+                ((solves * self.watch.until(until).as_secs_f64() * SLOTS_PER_SECOND) as usize, passes)
+            }
+        };
+        let is_late = || self.must_stop() || self.is_proven() || self.watch.share() > until;
+        let cell = bound::cell_length(self.instance, slots.max(SLOTS_MIN), &is_late)?;
+        let before = self.watch.share();
+        let mut bound = Bound::new(self.instance, cell, incumbent, &is_late)?;
+        self.shared.bound.fetch_max(bound.best(), Relaxed);
+        bound.start_from(capacity);
+        if let Some((multipliers, origin)) = &self.saved {
+            bound.resume(multipliers, *origin);
+        }
+        // The last evaluation takes less time than building the network did.
+        let began = self.watch.share();
+        let until = until.min(if until.is_finite() { 1.0 - 1.5 * (began - before) } else { until });
+        let schedule = |done: usize| {
+            let (by_time, by_passes) = (self.elapsed(began, until), done as f64 / passes as f64);
+            (by_time < 1.0 && done < passes)
+                .then(|| if self.saved.is_some() { by_passes } else { by_passes.max(by_time) })
+        };
+        let mut advised_at = began;
+        while !self.is_proven() && bound.cycle(&schedule, &|| self.must_stop()).is_some() {
+            self.shared.bound.fetch_max(bound.best(), Relaxed);
+            let is_last = schedule(bound.passes).is_none();
+            if is_last || self.options.threads > 1 && self.watch.share() > advised_at + GUIDE_EVERY {
+                advised_at = self.watch.share();
+                self.advise(|| bound.guide());
+            }
+            if is_last {
+                break;
+            }
+        }
+        Some(bound)
+    }
+
+    fn solve_whole(&self, bound: Option<Bound<'_>>, until: f64) {
+        let stop = || self.must_stop();
+        let is_wanted =
+            self.options.uses_milp() && is_small(self.instance) && self.shared.is_feasible.load(Relaxed);
+        if !is_wanted || self.is_proven() || stop() {
+            return;
+        }
+        let cutoff = self.shared.incumbent.load(Relaxed);
+        let candidates = bound.and_then(|mut bound| bound.candidates(cutoff, &stop));
+        let Some(program) = Program::whole(self.instance, candidates.as_ref(), cutoff) else { return };
+        let limit = self.watch.until(until).min(if self.options.idle_priority {
+            BACKGROUND_LIMIT
+        } else {
+            Duration::MAX
+        });
+        let result = program.solve(limit, &stop);
+        self.shared.bound.fetch_max(result.as_ref().map_or(0, |outcome| outcome.bound), Relaxed);
+        self.send(Finding::Milp(result));
+    }
+}
