@@ -65,6 +65,15 @@ pub const METRICS: &[Meter] = &[
         Unit::Count,
         "Searches and integer programs that failed; should be 0",
     ),
+    ("millpool_milp_solves_total", Counter, Unit::Count, "Integer programs solved"),
+    (
+        "millpool_milp_improvements_total",
+        Counter,
+        Unit::Count,
+        "Integer programs that improved a search's plan",
+    ),
+    ("millpool_milp_saved_fen_total", Counter, Unit::Count, "What they saved within the searches, fen"),
+    ("millpool_milp_errors_total", Counter, Unit::Count, "Integer programs that failed; should be 0"),
     (
         "millpool_demand_refused_total",
         Counter,

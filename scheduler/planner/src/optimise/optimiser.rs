@@ -2,11 +2,13 @@
 
 use super::penalty::MovePenalty;
 use super::{Pending, Problem, SAVING_MIN_FEN};
+use millpool_alliance::TICK_S;
 use millpool_solver as solver;
 
 /// Searches successive problems of one alliance. It keeps the solver's multipliers and search state between them.
 #[derive(Default)]
 pub struct Optimiser {
+    warm: solver::WarmStart,
     penalty: MovePenalty,
     rounds: u64,
 }
@@ -27,7 +29,9 @@ impl Optimiser {
             worth: SAVING_MIN_FEN,
             ..limits
         };
-        let solved = solver::solve(&problem.instance, &options, |_| {});
+        self.warm.set_origin(problem.pool.second(0) / TICK_S);
+        let solved = solver::solve_warm(&problem.instance, &options, &mut self.warm, |_| {});
+        record(&self.warm.take_milp_report());
         let solution = solved.inspect_err(|_| problem.log_flaws())?;
         let mut found = problem.figures(&solution);
         found.cost_fen = found.cost_fen.min(found.cost_before_fen);
@@ -52,5 +56,17 @@ impl Optimiser {
     /// Whether the next round has another move penalty, and so may succeed where the last one did not.
     pub(crate) fn is_adapting(&self) -> bool {
         self.penalty.is_adapting()
+    }
+}
+
+fn record(report: &solver::MilpReport) {
+    metrics::counter!("millpool_milp_solves_total").increment(report.solves);
+    metrics::counter!("millpool_milp_improvements_total").increment(report.improvements);
+    metrics::counter!("millpool_milp_saved_fen_total").increment(report.saved.max(0) as u64);
+    metrics::counter!("millpool_milp_errors_total").increment(report.errors.len() as u64);
+    metrics::counter!("millpool_solver_errors_total").increment(report.errors.len() as u64);
+    tracing::debug!(report.solves, report.improvements, report.saved, "integer programs solved");
+    for error in &report.errors {
+        tracing::warn!(%error, "an integer program failed");
     }
 }
