@@ -6,7 +6,7 @@ use anyhow::Context as _;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::json;
 use millpool_cli::written::Clock;
-use millpool_proto::v1::{BookRequest, BookResponse, Booking, Objective, Terms};
+use millpool_proto::v1::{BookRequest, BookResponse, Booking, Objective, Order, Terms};
 use rand::RngExt as _;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -68,7 +68,9 @@ pub(crate) async fn book_and_list(
     let booked_at = Instant::now();
     let id = booking.id.clone();
     let terms = Some(Terms { objective: Objective::Cheapest.into(), ..Terms::default() });
-    let request = BookRequest { request_id, order: booking.order.clone(), terms, ..BookRequest::default() };
+    // The server has added the material ids.
+    let order = booking.order.clone().map(|order| Order { material_ids: Vec::new(), ..order });
+    let request = BookRequest { request_id, order, terms, ..BookRequest::default() };
     stage.book().ledger.booked(BUYER, request, &booking);
     let listed = done(program, stage, &["list"]).await?;
     let bookings = listed["bookings"].as_array().map_or(&[][..], Vec::as_slice);
