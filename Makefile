@@ -47,7 +47,7 @@ test: setup test-setup fmt features breaking web-lint clippy unit doctest sim-sh
 test-full: test sim sim-bugs ## The same, with 200 simulation seeds and the injected-bug suite
 
 test-setup:
-	@$(INSTALL) mosquitto python3-venv
+	@$(INSTALL) mosquitto python3-venv hledger
 
 web-setup: setup
 	@$(INSTALL) chromium fonts-noto-cjk
@@ -245,6 +245,18 @@ bench-overload: build ## Throughput at ten times the capacity
 bench-year: build ## Snapshots, start-up and memory with a year's 200,000 bookings (10 minutes)
 	$(say) "A year"
 	@target/release/millpool-load --year 200000 --machines 300 $(LOAD)
+
+bench-ledger: build ## Statements, month close and memory with a year's 200,000 bookings
+	$(say) "Ledger"
+	@target/release/millpool-load --ledger 200000 --solver off $(LOAD)
+
+bench-live: build ## The live plan under steady arrivals against 60 s offline on its export
+	$(say) "Live plan"
+	@target/release/millpool-load --live 1 --seconds 100 $(LOAD)
+
+bench-replay: build ## Eight simulated weeks over a range of demand; writes docs/images/replay.svg
+	$(say) "Replay"
+	@target/release/millpool-load --replay 8 --chart docs/images/replay.svg $(LOAD)
 
 MINUTES ?= 30
 
