@@ -7,13 +7,13 @@ use super::semiring::{Exact, PER_FEN, Semiring, is_feasible};
 use crate::{Fen, Instance};
 
 /// The range of step lengths. Longer ones oscillate, because the slots of a path move together.
-const STEP: (f32, f32) = (0.01, 0.1);
+const STEP: (f32, f32) = (0.01, 0.08);
 /// A step length grows by the first while its gradient keeps its sign, and is multiplied by the second otherwise.
 const STEP_CHANGE: (f32, f32) = (0.003, 0.85);
 /// The share of the velocity that is kept when it goes with the gradient, and against it.
 const MOMENTUM: (f32, f32) = (0.93, 0.85);
 /// The largest gradient, in temperatures.
-const GRADIENT_MAX: f32 = 2.0;
+const GRADIENT_MAX: f32 = 1.0;
 /// A slot with a regret of this many temperatures has a negligible probability.
 pub(super) const NEGLIGIBLE: f32 = 10.0;
 

@@ -30,7 +30,7 @@ use semiring::Smooth;
 /// The first and the last temperature, in units.
 const TEMPERATURES: (f64, f64) = (0.1, 0.004);
 /// A slot is likely up to a negligible probability and this many units beyond.
-const MARGIN: f64 = 0.2;
+const MARGIN: f64 = 0.4;
 /// A cycle's passes over the likely slots take as long as this many over all slots, and are at most the second.
 const CYCLE: (usize, usize) = (10, 40);
 /// Passes without momentum that adjust the starting multipliers, and their step length.
