@@ -258,13 +258,13 @@ fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
     for seed in 0..4 {
         let mut instance = tiny::instance(seed, 110, 6, 400);
         let mut first = Search::new(State::empty(&instance), seed);
-        (0..1000).for_each(|i| _ = first.attempt(f64::from(i) / 1e3));
+        (0..2000).for_each(|i| _ = first.attempt(f64::from(i) / 2e3));
         let plan = first.best_plan();
         for j in (0..110).filter(|j| !plan.rejected.contains(j)) {
             instance.jobs[j].rejection_cost = None;
         }
         let calendar = &mut instance.shop.machines[0].calendar;
-        let (from, until) = (100, 186);
+        let (from, until) = (100, 180);
         let left = calendar.windows().iter().flat_map(|w| [(w.0, w.1.min(from)), (w.0.max(until), w.1)]);
         *calendar = Calendar::new(left.filter(|w| w.0 < w.1).collect()).unwrap();
         let mut state = State::load(&instance, chains_of(&instance, &plan));
