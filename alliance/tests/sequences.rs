@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
 use scenes::harness::{
-    KINDS, Kind, Step, UsageTotals, billing_sequence, quiet_panics, run, run_audited, sequence,
+    KINDS, Kind, NEAR_MISSES, Step, UsageTotals, billing_sequence, quiet_panics, run, run_audited, sequence,
 };
 
 fn cases() -> u32 {
@@ -61,7 +61,8 @@ fn sequences_reach_every_kind_of_entry() {
     for (_, kind) in KINDS {
         let (done, refused) = total.get(&kind).copied().unwrap_or_default();
         println!("{kind:?}: {done} done, {refused} refused");
-        assert!(done >= 5, "{kind:?} was accepted {done} times only: {total:?}");
+        let reached = if NEAR_MISSES.contains(&kind) { refused } else { done };
+        assert!(reached >= 5, "{kind:?} reached its rule {reached} times only: {total:?}");
     }
 }
 

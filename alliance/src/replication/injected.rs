@@ -77,16 +77,20 @@ mod tests {
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;
 
-    /// How many sequences the harness needs to find a bug, and what it says; None after `most`.
-    fn hunt(bug: Option<Bug>, most: usize) -> Option<(usize, String)> {
+    /// Sequences that must expose each bug. One alone could be luck, which the next change to the generator ends.
+    const FINDS: usize = 10;
+
+    /// How many sequences the harness needs to find a bug `times` times, and what it says; None after `most`.
+    fn hunt(bug: Option<Bug>, times: usize, most: usize) -> Option<(usize, String)> {
         quiet_panics();
         plant(bug.as_slice());
         let mut runner = TestRunner::deterministic();
-        let found = (1..=most).find_map(|n| {
+        let mut finds = (1..=most).filter_map(|n| {
             let steps = sequence().new_tree(&mut runner).expect("steps can be drawn").current();
             let story = run(n as u32, &steps).err()?;
             Some((n, story.lines().take(3).collect::<Vec<_>>().join(" ")))
         });
+        let found = finds.nth(times - 1);
         plant(&[]);
         found
     }
@@ -110,14 +114,14 @@ mod tests {
             Bug::TimeCountedTwice,
             Bug::GreenestUnchecked,
         ] {
-            let found = hunt(Some(bug), 2000);
+            let found = hunt(Some(bug), FINDS, 2000);
             println!("{bug:?}: {found:?}");
-            assert!(found.is_some(), "2000 sequences did not find {bug:?}");
+            assert!(found.is_some(), "2000 sequences did not find {bug:?} {FINDS} times");
         }
     }
 
     #[test]
     fn the_harness_finds_nothing_where_nothing_is_planted() {
-        assert_eq!(hunt(None, 300), None);
+        assert_eq!(hunt(None, 1, 300), None);
     }
 }

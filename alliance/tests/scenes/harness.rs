@@ -5,9 +5,15 @@
 //! what it comes to depends on the state, so that sequences stay meaningful while they are shrunk.
 
 mod billing;
+mod capacity;
 mod checks;
+mod commands;
+mod near_misses;
+mod orders;
 mod planning;
-mod tried;
+mod plans;
+mod reports;
+mod sessions;
 
 use super::build::*;
 use checks::Checked;
@@ -56,6 +62,10 @@ pub enum Kind {
     Cancel,
     MoveWell,
     MoveBlindly,
+    MoveFrozen,
+    MoveToDirtier,
+    MoveToUnfit,
+    MovePastPromise,
     Repair,
     Attach,
     Silence,
@@ -82,7 +92,7 @@ pub enum Kind {
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 46] = [
+pub const KINDS: [(u32, Kind); 50] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
@@ -106,6 +116,10 @@ pub const KINDS: [(u32, Kind); 46] = [
     (5, Kind::Cancel),
     (18, Kind::MoveWell),
     (8, Kind::MoveBlindly),
+    (2, Kind::MoveFrozen),
+    (4, Kind::MoveToDirtier),
+    (2, Kind::MoveToUnfit),
+    (2, Kind::MovePastPromise),
     (8, Kind::Repair),
     (2, Kind::Attach),
     (2, Kind::Silence),
@@ -130,6 +144,10 @@ pub const KINDS: [(u32, Kind); 46] = [
     (4, Kind::Resolve),
     (1, Kind::BillEarlier),
 ];
+
+/// The kinds that are built to be refused.
+pub const NEAR_MISSES: [Kind; 4] =
+    [Kind::MoveFrozen, Kind::MoveToDirtier, Kind::MoveToUnfit, Kind::MovePastPromise];
 
 /// One step: what is tried, and the dice for it.
 #[derive(Clone, Copy, Debug)]
@@ -306,7 +324,11 @@ impl Run {
             }
             let mut dice = Dice::new(step.dice);
             self.wait(&mut dice);
-            let Some((caller, command)) = self.command(step.kind, &mut dice) else { continue };
+            let tried = match NEAR_MISSES.contains(&step.kind) {
+                true => self.near_miss(step.kind, &mut dice)?,
+                false => self.command(step.kind, &mut dice),
+            };
+            let Some((caller, command)) = tried else { continue };
             let accepted = match step.kind {
                 Kind::Repeat => self.repeat(&mut dice)?,
                 _ => {
