@@ -38,7 +38,7 @@ fn new(order: Order) -> Change {
 }
 
 fn amend(booking: BookingId, order: Order, keeps_lots: bool) -> Change {
-    Change::Amend { booking, order: Arc::new(order), terms: Terms::default(), keeps_lots }
+    Change::Amend { booking, order: Arc::new(order), terms: Terms::default(), keeps_lots, fee_max_fen: 0 }
 }
 
 fn make(alliance: &mut Alliance, lot: BookingId, good: u32, scrapped: u32) {

@@ -4,7 +4,7 @@ use super::{Item, Promised, Source, Split, share};
 use crate::id::{MachineId, MemberId};
 use crate::price::div_up;
 use crate::totals::DAY_S;
-use crate::window::Window;
+use crate::window::{Window, Windows};
 
 /// How long a closed booking's charges follow reports and corrections, seconds. After that, only a dispute changes them.
 pub const CORRECTABLE_S: i64 = 45 * DAY_S;
@@ -73,10 +73,19 @@ pub struct Charge {
     pub quoted_fen: i64,
     /// Once finished: its amount if the whole lot is delivered.
     pub full_fen: Option<i64>,
+    /// Once finished: its share of the promise at that time, which also caps a correction.
+    pub allowance_fen: i64,
     /// Credits for disputes, which also reduce a replacement.
     pub waived_fen: i64,
     /// Its current entry.
     pub posted: Option<Posted>,
+}
+
+impl Charge {
+    /// Its amount for some of a lot's pieces, before credits for disputes.
+    pub(super) fn fen_for(&self, pieces: i64, quantity: i64) -> i64 {
+        share(self.full_fen.unwrap_or(0), pieces, quantity)
+    }
 }
 
 /// One operation.
@@ -96,6 +105,8 @@ pub struct Work {
     pub machining: Charge,
     /// The charge for the trip to its plant.
     pub trip: Charge,
+    /// What its member pays for the earlier work on the pieces that it scrapped.
+    pub scrap_credit: Option<Posted>,
 }
 
 /// One lot.
@@ -106,7 +117,7 @@ pub struct LotBill {
 }
 
 impl LotBill {
-    fn charges(&self) -> impl Iterator<Item = &Charge> {
+    pub(super) fn charges(&self) -> impl Iterator<Item = &Charge> {
         self.works.iter().flat_map(|work| [&work.machining, &work.trip])
     }
 
@@ -121,6 +132,26 @@ impl LotBill {
             unfinished.map(|charge| charge.quoted_fen).sum(),
         )
     }
+
+    /// The part of `budget_fen` that is neither charged nor the share of an unfinished charge.
+    pub(super) fn spare_fen(&self, budget_fen: i64) -> i64 {
+        let quoted_fen = self.charges().map(|charge| charge.quoted_fen).sum();
+        let claim = |charge: &Charge| {
+            charge.full_fen.unwrap_or_else(|| share(budget_fen, charge.quoted_fen, quoted_fen))
+        };
+        (budget_fen - self.charges().map(claim).sum::<i64>()).max(0)
+    }
+}
+
+/// A promise that was already broken when an amendment replaced it.
+#[derive(Clone, Debug, PartialEq, Eq, Copy)]
+pub struct BrokenPromise {
+    /// Its time, seconds since the Unix epoch.
+    pub by: i64,
+    /// Its price.
+    pub price_fen: i64,
+    /// The delay that was expected without the amendment.
+    pub late_s: i64,
 }
 
 /// The charges of one booking.
@@ -140,17 +171,20 @@ pub struct Bill {
     pub delayed_by: Option<Owner>,
     /// The credit for that.
     pub late_credit: Option<Posted>,
+    /// An earlier promise that still earns that credit.
+    pub broken: Option<BrokenPromise>,
     /// When this bill is dropped, seconds since the Unix epoch; 0 while work may follow.
     pub final_at: i64,
 }
 
 impl Bill {
-    /// The charges for machining and transport.
+    /// The charges for machining and transport, less credits for scrap.
     pub fn charged_fen(&self) -> i64 {
         self.lots
             .iter()
-            .flat_map(LotBill::charges)
-            .filter_map(|charge| Some(charge.posted?.split.gross_fen))
+            .flat_map(|lot| &lot.works)
+            .flat_map(|work| [work.machining.posted, work.trip.posted, work.scrap_credit])
+            .filter_map(|posted| Some(posted?.split.gross_fen))
             .sum()
     }
 
@@ -159,7 +193,7 @@ impl Bill {
     }
 }
 
-/// Cancelled time for which a fee was charged.
+/// Freed time for which a fee was charged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slot {
     /// The fee's entry.
@@ -174,4 +208,14 @@ pub struct Slot {
     pub left: Split,
     /// The last booking before the cancellation; only later ones are new sales.
     pub bookings_given: u64,
+}
+
+impl Slot {
+    /// Takes `time` out of the unsold parts. Returns the seconds taken, and those that were unsold before.
+    pub(super) fn sell(&mut self, time: Window) -> (i64, i64) {
+        let before = Windows::union(self.unsold.drain(..));
+        let after = before.without([time]);
+        self.unsold.extend(after.iter());
+        (before.total() - after.total(), before.total())
+    }
 }

@@ -61,6 +61,8 @@ pub struct Totals {
     pub five_axis_s: i64,
     /// The part of the total that is for this time.
     pub five_axis_fen: i64,
+    /// The part of the total that is credits, refunds and corrections.
+    pub adjusted_fen: i64,
 }
 
 impl Totals {
@@ -68,6 +70,15 @@ impl Totals {
     pub fn closing_fen(&self) -> i64 {
         self.opening_fen.saturating_add(self.total_fen).saturating_sub(self.paid_fen)
     }
+}
+
+/// The sum of a buyer's lines for one booking. Unlike the bill, it is kept until the booking is purged.
+#[derive(Clone, Debug, PartialEq, Eq, Copy)]
+pub struct BookingTotal {
+    /// The whole booking.
+    pub booking: BookingId,
+    /// Charges and fees, less credits.
+    pub total_fen: i64,
 }
 
 /// A payment that stands.
@@ -117,6 +128,7 @@ pub struct Ledger {
     pub(crate) disputes: Table<(u64, Account), Arc<Dispute>>,
     /// Bookings that closed before the ledger began.
     pub(crate) unbilled: Table<BookingId, BookingId>,
+    pub(crate) charged: Table<BookingId, BookingTotal>,
     // Derived from the bills.
     pub(crate) committed: Index<PrincipalId, i128>,
     pub(crate) finals: Index<(i64, BookingId)>,
@@ -145,6 +157,8 @@ pub struct LedgerImage {
     pub disputes: Vec<Arc<Dispute>>,
     /// Bookings that closed before the ledger began.
     pub unbilled: Vec<BookingId>,
+    /// Totals by booking.
+    pub charged: Vec<BookingTotal>,
 }
 
 /// The key by which a repeated payment is found.
@@ -214,6 +228,7 @@ impl Ledger {
                 paid_fen: 0,
                 five_axis_s: 0,
                 five_axis_fen: 0,
+                adjusted_fen: 0,
             },
         }
     }
@@ -225,6 +240,25 @@ impl Ledger {
             self.totals.from((Account::clone(account), i32::MAX)).next().map(|((next, _), _)| next)
         });
         accounts.map(move |account| self.totals(account, month)).filter(|t| t.lines > 0 || t.opening_fen != 0)
+    }
+
+    /// What is left to pay of a month's closing balance, in either direction. Later payments and credits go to the oldest debt
+    /// first, and nobody is asked for more than today's balance.
+    pub fn outstanding_fen(&self, account: &Account, month: Month) -> i64 {
+        let balance = self.totals(account, month).closing_fen();
+        let (mut unpaid, mut adjusted, mut today) = (balance, 0, balance);
+        for later in self.periods.from(month.plus(1)).map(|(month, _)| self.totals(account, *month)) {
+            unpaid -= later.paid_fen;
+            adjusted += later.adjusted_fen;
+            today = later.closing_fen();
+        }
+        let sign = balance.signum();
+        (unpaid * sign + (adjusted * sign).min(0)).min(today * sign).clamp(0, balance.abs())
+    }
+
+    /// The sum of the buyer's lines for a booking; None if it has none, or was purged.
+    pub fn charged_fen(&self, id: &BookingId) -> Option<i64> {
+        self.charged.get(id).map(|charged| charged.total_fen)
     }
 
     /// The index of the record that seals an account's month.
@@ -264,7 +298,13 @@ impl Ledger {
         self.bills.put(id, bill);
     }
 
-    /// Drops what is kept of a booking. Its entries stay.
+    /// Drops all that is kept of a purged booking. Its entries stay.
+    pub(crate) fn purge(&mut self, id: &BookingId) {
+        self.charged.take(id);
+        self.forget(id);
+    }
+
+    /// Drops a booking's bill.
     pub(crate) fn forget(&mut self, id: &BookingId) {
         self.unbilled.take(id);
         if let Some(bill) = self.bills.take(id) {
@@ -299,13 +339,25 @@ impl Ledger {
             slots: self.slots.values().cloned().collect(),
             payments: self.payments.values().cloned().collect(),
             disputes: self.disputes.values().cloned().collect(),
+            charged: self.charged.values().copied().collect(),
             unbilled: self.unbilled.values().copied().collect(),
         }
     }
 
     pub(crate) fn from_image(image: LedgerImage) -> Ledger {
-        let LedgerImage { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled } =
-            image;
+        let LedgerImage {
+            head,
+            forks,
+            tail,
+            periods,
+            totals,
+            bills,
+            slots,
+            payments,
+            disputes,
+            unbilled,
+            charged,
+        } = image;
         let mut ledger = Ledger { head, forks: forks.into(), ..Ledger::default() };
         tail.into_iter().for_each(|record| ledger.tail.put(record.index, record));
         periods.into_iter().for_each(|period| ledger.periods.put(period.month, period));
@@ -315,11 +367,12 @@ impl Ledger {
         payments.into_iter().for_each(|p| ledger.payments.put(payment_key(&p.account, &p.reference), p));
         disputes.into_iter().for_each(|dispute| ledger.put_dispute(dispute));
         unbilled.into_iter().for_each(|id| ledger.unbilled.put(id, id));
+        charged.into_iter().for_each(|total| ledger.charged.put(total.booking, total));
         ledger
     }
 
     /// The head is undone with the state's other figures, and no entry changes the forks.
-    fn undoable(&mut self) -> [&mut dyn Undo; 10] {
+    fn undoable(&mut self) -> [&mut dyn Undo; 11] {
         let Ledger {
             head: _,
             forks: _,
@@ -331,10 +384,11 @@ impl Ledger {
             payments,
             disputes,
             unbilled,
+            charged,
             committed,
             finals,
         } = self;
-        [tail, periods, totals, bills, slots, payments, disputes, unbilled, committed, finals]
+        [tail, periods, totals, bills, slots, payments, disputes, unbilled, charged, committed, finals]
     }
 }
 

@@ -15,8 +15,10 @@ mod terms;
 #[cfg(test)]
 mod tests;
 
-pub use bill::{Bill, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work};
-pub use books::{Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period, Totals};
+pub use bill::{
+    Bill, BrokenPromise, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work,
+};
+pub use books::{BookingTotal, Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period, Totals};
 pub use command::{Billing, Correction, NewPayment, Resolution};
 pub use month::Month;
 pub use record::{

@@ -75,6 +75,24 @@ pub enum Kind {
     Payment,
     /// Takes back a payment.
     PaymentReversal,
+    /// Earlier work on pieces that an operation scrapped.
+    ScrapCredit,
+    /// Earlier work on a lot that was scrapped whole. That work is charged again when it is repeated.
+    LostLotCredit,
+    /// Time that an amendment freed.
+    AmendmentFee,
+}
+
+impl Kind {
+    /// Whether it is a fee for freed time.
+    pub(super) fn is_fee(self) -> bool {
+        matches!(self, Kind::CancellationFee | Kind::AmendmentFee)
+    }
+
+    /// Whether it charges a buyer.
+    pub(super) fn is_charge(self) -> bool {
+        self.is_fee() || matches!(self, Kind::Machining | Kind::Transport)
+    }
 }
 
 /// Where charged times come from.
@@ -121,7 +139,7 @@ pub struct Evidence {
     pub pieces_good: u32,
     /// Pieces scrapped in it.
     pub pieces_scrapped: u32,
-    /// Pieces of the lot that are still good.
+    /// Pieces of the lot that were good after the operation.
     pub pieces_charged: u32,
     /// The energy was measured.
     pub energy_measured: bool,

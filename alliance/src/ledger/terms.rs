@@ -120,6 +120,18 @@ impl Split {
     }
 }
 
+impl std::ops::Add for Split {
+    type Output = Split;
+
+    fn add(self, other: Split) -> Split {
+        Split {
+            gross_fen: self.gross_fen + other.gross_fen,
+            tax_fen: self.tax_fen + other.tax_fen,
+            fee_fen: self.fee_fen + other.fee_fen,
+        }
+    }
+}
+
 impl std::ops::Neg for Split {
     type Output = Split;
 

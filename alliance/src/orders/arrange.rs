@@ -39,6 +39,8 @@ pub enum Change {
         terms: Terms,
         /// Its lots stay where they are and the layout's are added; else the layout's replace them.
         keeps_lots: bool,
+        /// The highest fee for freed time that the buyer accepts.
+        fee_max_fen: i64,
     },
     /// The pieces missing from a short delivery.
     Remake {

@@ -39,7 +39,7 @@ impl Booking {
     }
 
     /// Pieces that an operation in work or done has.
-    fn pieces_at(&self, operation: u32) -> i64 {
+    pub(crate) fn pieces_at(&self, operation: u32) -> i64 {
         let good = self.steps.get(operation as usize).and_then(Step::pieces_good);
         self.pieces_for(operation).min(good.unwrap_or(i64::MAX))
     }

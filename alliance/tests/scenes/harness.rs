@@ -60,6 +60,7 @@ pub enum Kind {
     BookBlindly,
     Confirm,
     Cancel,
+    Amend,
     MoveWell,
     MoveBlindly,
     MoveFrozen,
@@ -92,7 +93,7 @@ pub enum Kind {
 }
 
 /// Every kind, with how often it is tried.
-pub const KINDS: [(u32, Kind); 50] = [
+pub const KINDS: [(u32, Kind); 51] = [
     (2, Kind::Tick),
     (1, Kind::PutMember),
     (2, Kind::PutPlant),
@@ -114,6 +115,7 @@ pub const KINDS: [(u32, Kind); 50] = [
     (3, Kind::BookBlindly),
     (5, Kind::Confirm),
     (5, Kind::Cancel),
+    (2, Kind::Amend),
     (18, Kind::MoveWell),
     (8, Kind::MoveBlindly),
     (2, Kind::MoveFrozen),
@@ -156,11 +158,13 @@ pub struct Step {
     pub dice: u32,
 }
 
-/// Steps of any kind, shrunk by leaving some out.
+/// A few bookings, which most kinds need, and then steps of any kind. It is shrunk by leaving some out.
 pub fn sequence() -> impl Strategy<Value = Vec<Step>> {
     let kind = Union::new_weighted(KINDS.iter().map(|(weight, kind)| (*weight, Just(*kind))).collect());
     let step = (kind, any::<u32>().no_shrink()).prop_map(|(kind, dice)| Step { kind, dice });
-    prop::collection::vec(step, 1..60)
+    let booking = any::<u32>().no_shrink().prop_map(|dice| Step { kind: Kind::BookWell, dice });
+    (prop::collection::vec(booking, 0..12), prop::collection::vec(step, 1..60))
+        .prop_map(|(bookings, rest)| [bookings, rest].concat())
 }
 
 /// A longer sequence, in which most bookings come to a charge.
@@ -170,6 +174,7 @@ pub fn billing_sequence(seed: u32) -> Vec<Step> {
     let seldom = [
         Cancel,
         Cancel,
+        Amend,
         Confirm,
         Scrap,
         Scrap,

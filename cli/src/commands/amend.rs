@@ -54,6 +54,9 @@ pub struct AmendArgs {
     /// Amend only if the new total price is at most this, in CNY
     #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen), help_heading = "Terms")]
     at_most: Option<i64>,
+    /// Accept a fee of up to this for machine time that the change frees, in CNY; --dry-run shows it
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen), help_heading = "Terms")]
+    fee_at_most: Option<i64>,
     #[command(flatten)]
     repeat: RepeatArgs,
     #[command(flatten)]
@@ -97,8 +100,15 @@ pub async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Fa
         order: Some(order.clone()),
         terms: Some(terms),
         preview: args.dry_run,
+        fee_max_fen: args.fee_at_most.unwrap_or(0),
     };
-    let answer = client.amend_booking(request).await?;
+    let answer = client.amend_booking(request).await;
+    if answer.as_ref().is_err_and(|error| error.metadata("field") == Some("fee_max_fen")) {
+        context
+            .output
+            .notice("This change has a fee. See it with --dry-run, and accept it with --fee-at-most.")?;
+    }
+    let answer = answer?;
     details::warn_if_dropped(&order, answer.booking.as_ref(), &mut context.output)?;
     context.output.answer("AmendBookingResponse", &answer, |output| {
         let after = answer.booking.clone().unwrap_or_default();
@@ -113,7 +123,7 @@ pub async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Fa
             true,
         ))?;
         notes(&answer.notes, output)?;
-        if args.dry_run { how_to_apply(&after, output) } else { Ok(()) }
+        if args.dry_run { how_to_apply(&after, answer.fee_fen, output) } else { Ok(()) }
     })
 }
 
@@ -154,13 +164,18 @@ fn comparison(before: &Booking, after: &Booking, clock: &Clock) -> Sheet {
     sheet
 }
 
-fn how_to_apply(after: &Booking, output: &mut Output) -> Result<(), Failure> {
+fn how_to_apply(after: &Booking, fee_fen: i64, output: &mut Output) -> Result<(), Failure> {
     let promise = after.promise.clone().unwrap_or_default();
     let by = display::time(promise.by_s, &output.clock);
     let price = display::amount(promise.price.unwrap_or_default().total_fen.max(1));
+    let mut fee = String::new();
+    if fee_fen > 0 {
+        output.line(format!("\nFreeing booked time costs {} on top of the price, returned as far as the time is booked again.", display::money(fee_fen)))?;
+        fee = format!(" --fee-at-most {}", display::amount(fee_fen));
+    }
     Ok(output.line(format!(
         "\nNothing has changed. To amend it on terms no worse than these, replace --dry-run with:\n  \
-         --by '{by}' --at-most {price}"
+         --by '{by}' --at-most {price}{fee}"
     ))?)
 }
 

@@ -94,6 +94,7 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
         terms: Some(terms),
         option,
         hold_s: args.hold.unwrap_or(0),
+        commercial_terms: None,
     };
     let booked = client.book(request).await?;
     details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
@@ -305,6 +306,7 @@ async fn fetch(args: &ListArgs, client: &Client, page: Page) -> Result<Part<Book
         status: status.into(),
         at_risk_only: args.at_risk,
         page: Some(page),
+        with_charges: true,
         ..ListBookingsRequest::default()
     };
     let answer = client.list_bookings(request).await?;
@@ -323,6 +325,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
         "PROMISED BY",
         ">MAX PRICE",
         ">DUE AT MOST",
+        ">CHARGED",
     ]);
     for booking in bookings {
         let order = booking.order.clone().unwrap_or_default();
@@ -346,9 +349,10 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
                 Tone::Plain,
                 booking.delivery.map_or_else(String::new, |delivery| display::money(delivery.amount_due_fen)),
             ),
+            (Tone::Plain, booking.charged_fen.map_or_else(String::new, display::money)),
         ]);
     }
-    sheet.drop_if_empty(&["LATE BY", "DUE AT MOST"]);
+    sheet.drop_if_empty(&["LATE BY", "DUE AT MOST", "CHARGED"]);
     sheet
 }
 

@@ -176,7 +176,12 @@ fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
 pub(super) async fn bookings(client: &Client, own_only: bool) -> Result<Vec<Booking>, Failure> {
     let all = gather(ALL, async |page| {
         let answer = client
-            .list_bookings(ListBookingsRequest { own_only, page: Some(page), ..Default::default() })
+            .list_bookings(ListBookingsRequest {
+                own_only,
+                with_charges: true,
+                page: Some(page),
+                ..Default::default()
+            })
             .await?;
         Ok((answer.header, answer.bookings, answer.next_page_token))
     });

@@ -5,7 +5,7 @@ use super::handle::BookingRequest;
 use super::notes::{self, Note};
 use super::pool::Pool;
 use super::quote::{self, Candidate, Quoted};
-use millpool_alliance::arrange::{Change, Layout};
+use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::Caller;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{
@@ -20,6 +20,8 @@ pub struct Proposal {
     pub command: Command,
     /// The booking's lots afterwards.
     pub lots: Vec<Arc<Booking>>,
+    /// The fee for the time that an amendment frees.
+    pub fee_fen: i64,
 }
 
 impl Proposal {
@@ -27,7 +29,25 @@ impl Proposal {
     pub fn of(state: &State, caller: &Caller, command: Command) -> Result<Proposal, Refusal> {
         let entry = Entry { at: state.now(), caller: caller.clone(), request: None, command };
         let reply = state.clone().attempt(state.revision() + 1, &entry)?.result?;
-        Ok(Proposal { lots: reply.lots().to_vec(), command: entry.command })
+        let fee_fen = match entry.command {
+            Command::Arrange { change: Change::Amend { keeps_lots: false, .. }, .. } => {
+                state.amendment_fee_fen(caller, reply.lots())
+            }
+            _ => 0,
+        };
+        Ok(Proposal { lots: reply.lots().to_vec(), command: entry.command, fee_fen })
+    }
+
+    /// Has an amendment refused if its fee is above `fen` when it is committed.
+    pub fn with_fee_limit(mut self, fen: i64) -> Proposal {
+        if let Command::Arrange { change: Change::Amend { fee_max_fen, .. }, .. } = &mut self.command {
+            *fee_max_fen = fen;
+        }
+        self
+    }
+
+    fn price_with_fee_fen(&self) -> i64 {
+        self.fee_fen + self.lots.iter().map(|lot| lot.promise.price.total_fen()).sum::<i64>()
     }
 
     fn arranged(
@@ -143,8 +163,13 @@ pub fn amendment(
         }
         _ => order,
     };
-    let change =
-        |keeps_lots| Change::Amend { booking, order: order.clone(), terms: terms.clone(), keeps_lots };
+    let change = |keeps_lots| Change::Amend {
+        booking,
+        order: order.clone(),
+        terms: terms.clone(),
+        keeps_lots,
+        fee_max_fen: i64::MAX,
+    };
     let confirmed_at = whole.first.hold_expires_at;
     let propose = |planned: &State, change: &Change, order: &Order| {
         let fit = search(state, &planned.as_of(confirmed_at), caller, change, order, terms).fit()?;
@@ -166,12 +191,39 @@ pub fn amendment(
     if let Some(kept) = kept.as_ref().filter(|kept| kept.completes_at().is_some_and(|end| end <= order.due)) {
         return Ok(kept.clone());
     }
-    let replaced = propose(&state.without_work_of(whole)?, &change(false), &order);
+    let replaced = propose(&state.without_work_of(whole)?, &change(false), &order).map(|found| {
+        // The search knows no fees, so the booked machines and starts may cost less in all.
+        let may_save = found.fee_fen > 0 && terms.objective == Objective::Cheapest;
+        let layout = in_place(whole, order.quantity).filter(|_| may_save);
+        let stayed =
+            layout.and_then(|layout| Proposal::arranged(state, caller, &change(false), &layout).ok());
+        let is_better = |stayed: &Proposal| {
+            stayed.price_with_fee_fen() < found.price_with_fee_fen()
+                && stayed.completes_at() <= found.completes_at().max(Some(order.due))
+        };
+        stayed.filter(is_better).unwrap_or(found)
+    });
     match (kept, replaced) {
         (Some(kept), Ok(replaced)) if replaced.completes_at() < kept.completes_at() => Ok(replaced),
         (Some(kept), _) => Ok(kept),
         (None, replaced) => replaced,
     }
+}
+
+/// A booking's lots on their machines and at their starts, scaled to `quantity` pieces in all.
+fn in_place(whole: Whole<'_>, quantity: i64) -> Option<Layout> {
+    let (mut left, mut booked, mut lots) = (quantity, whole.quantity(), Vec::new());
+    for lot in whole.lots {
+        let quantity = left * lot.order.quantity / booked;
+        (left, booked) = (left - quantity, booked - lot.order.quantity);
+        let seats = lot
+            .steps
+            .iter()
+            .map(|step| step.place.as_ref().map(|place| (place.machine.clone(), place.start)));
+        lots.push(Lot { quantity, placement: seats.collect::<Option<_>>()? });
+    }
+    lots.retain(|lot| lot.quantity > 0);
+    Some(Layout { lots, ..Layout::default() })
 }
 
 /// The remake of the pieces missing from a short delivery.

@@ -49,10 +49,10 @@ async fn a_month_is_charged_closed_disputed_and_paid() {
         ["bo", "acme", "36000"]
     );
     let closed = read(&buyer, "GetStatement", month.clone()).await.ok()["statement"].clone();
-    // A manual report has the quoted energy: an hour at 10 kW, and half an hour of setup at 1 kW.
+    // A manual report has the planned energy: an hour at 10 kW, and no changeover.
     assert_eq!(
         [&closed["totalFen"], &closed["energyWh"], &closed["bookings"][0]["carbonG"]],
-        ["36000", "10500", "5489"]
+        ["36000", "10000", "5227"]
     );
 
     let dispute = json!({ "entryId": line["entryId"], "reason": "工时过长" });
@@ -90,8 +90,10 @@ async fn a_month_is_charged_closed_disputed_and_paid() {
     assert_eq!(read(&buyer, "ListMonths", json!({})).await.ok()["balanceFen"], "2000");
     assert_eq!(
         read(&operator, "GetSettlement", month.clone()).await.ok()["settlement"]["transfers"][0]["outstandingFen"],
-        "6000"
+        "2000"
     );
+    let listed = buyer.rpc("BookingService/ListBookings", json!({ "withCharges": true })).await.ok();
+    assert_eq!(listed["bookings"][0]["chargedFen"], "32000");
     write(
         &operator,
         "ReversePayment",
@@ -142,6 +144,13 @@ async fn a_quote_binds_its_terms_and_credit_limits_are_private() {
     change_policy(&cluster.operator(0), |policy| policy.commercial = Some(rules)).await;
     // As an older client would.
     change_policy(&cluster.operator(0), |policy| policy.commercial = None).await;
+    let book_on = async |option: &Value| {
+        let request = json!({ "requestId": "row-1", "order": order_json(), "commercialTerms": option["commercialTerms"] });
+        buyer.rpc("BookingService/Book", request).await
+    };
+    assert!(book_on(&stale).await.refusal().contains("REVISION_MISMATCH"));
+    assert_eq!(book_on(&quote().await).await.ok()["booking"]["id"], "b000001");
+    assert_eq!(book_on(&stale).await.ok()["booking"]["id"], "b000001", "a retry");
     assert!(book(&buyer, stale).await.refusal().contains("REVISION_MISMATCH"));
     assert_eq!(book(&buyer, quote().await).await.ok()["booking"]["commercialTerms"]["vatBp"], 1300);
     for due_s in [minutes(1), minutes(10_000)] {

@@ -49,7 +49,7 @@ async fn a_plant_reports_by_hand_until_the_booking_is_complete() {
         (&booking["status"], &booking["delivery"]["piecesGood"]),
         (&json!("BOOKING_STATUS_COMPLETED"), &json!(9))
     );
-    assert_eq!(booking["assignments"][0]["energyWh"], "10500", "an hour at 10 kW and half an hour at 1 kW");
+    assert_eq!(booking["assignments"][0]["energyWh"], "10000", "an hour at 10 kW, and no changeover");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -112,7 +112,8 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
         "at risk|有风险",
         "price (CNY)|价格（元）",
         "good pieces|合格数",
-        "amount due (CNY)|应付（元）",
+        "due at most (CNY)|应付上限（元）",
+        "charged (CNY)|已计费（元）",
     ];
     let mut table = Table::new("Bookings|预订", &columns, language);
     for booking in bookings {
@@ -145,6 +146,7 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
             promise.price.map_or_else(blank, |price| ratio(price.total_fen, 100)),
             booking.delivery.map_or_else(blank, |delivery| delivery.pieces_good.into()),
             booking.delivery.map_or_else(blank, |delivery| ratio(delivery.amount_due_fen, 100)),
+            booking.charged_fen.map_or_else(blank, |fen| ratio(fen, 100)),
         ]);
     }
     table

@@ -117,8 +117,13 @@ impl Buyer {
         let call = Call::Amend { request_id: request_id.clone(), booking: booking.clone() };
         let answered = if self.random.random_bool(0.8) {
             let order = Some(self.order());
-            let request =
-                v1::AmendBookingRequest { request_id, booking_id: booking, order, ..Default::default() };
+            let request = v1::AmendBookingRequest {
+                request_id,
+                booking_id: booking,
+                order,
+                fee_max_fen: i64::MAX,
+                ..Default::default()
+            };
             self.client.amend_booking(request).await.map(|a| (a.header, a.booking))
         } else {
             let choice = self.random.random_range(1..=2);

@@ -17,6 +17,9 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
             found.push(format!("{month}: the accounts do not balance"));
         }
     }
+    for (id, _) in ledger.charged.iter().filter(|(id, _)| state.bookings().get(id).is_none()) {
+        found.push(format!("{id}: is purged, and its total is kept"));
+    }
     for (id, bill) in ledger.bills.iter() {
         let lots = state.lots(id);
         let most = Whole::of(&lots)
@@ -46,6 +49,10 @@ pub struct Auditor {
     bookings: BTreeMap<BookingId, (i64, i64)>,
     /// The standing entry of each charge.
     standing: BTreeMap<(BookingId, u32, u32, Kind), u64>,
+    /// Charges for lots that were lost since, which may be charged again.
+    lost: BTreeSet<u64>,
+    /// Amendment fees, which are outside the promise.
+    fees: BTreeSet<u64>,
     closed: BTreeMap<Month, Vec<Totals>>,
     /// The kinds of entries seen.
     pub kinds: BTreeSet<Kind>,
@@ -71,10 +78,17 @@ impl Auditor {
             .values()
             .filter(|lot| lot.status != Status::Held && self.bookings.contains_key(&lot.id.whole()))
         {
-            let is_charged =
-                |k| self.standing.contains_key(&(lot.id.whole(), lot.id.lot().into(), k, Kind::Machining));
+            let agrees = |k, is_finished: bool| match self.standing.get(&(
+                lot.id.whole(),
+                lot.id.lot().into(),
+                k,
+                Kind::Machining,
+            )) {
+                Some(entry) => is_finished || self.lost.contains(entry),
+                None => !is_finished,
+            };
             let is_recent = state.now() < lot.created_at + CORRECTABLE_S;
-            if is_recent && lot.steps.iter().zip(0..).any(|(step, k)| step.is_finished() != is_charged(k)) {
+            if is_recent && lot.steps.iter().zip(0..).any(|(step, k)| !agrees(k, step.is_finished())) {
                 return Err(format!("{} was not charged in the entry that changed it", lot.id));
             }
         }
@@ -111,10 +125,21 @@ impl Auditor {
             }
         }
         let Some(booking) = item.booking else { return Ok(()) };
+        if item.kind == Kind::AmendmentFee || self.fees.contains(&item.refers_to) {
+            self.fees.insert(entry.id);
+            return Ok(());
+        }
+        if item.kind == Kind::LostLotCredit {
+            let first = |lot| (booking, lot, 0, Kind::Machining);
+            self.lost.extend(self.standing.range(first(item.lot)..first(item.lot + 1)).map(|(_, id)| id));
+        }
         self.bookings.entry(booking).or_default().1 += entry.split().gross_fen;
         let key = |kind| (booking, item.lot, item.operation, kind);
-        let charges = [Kind::Machining, Kind::Transport, Kind::LateCredit, Kind::CancellationFee];
-        if charges.contains(&item.kind) && self.standing.insert(key(item.kind), entry.id).is_some() {
+        let charges =
+            [Kind::Machining, Kind::Transport, Kind::LateCredit, Kind::CancellationFee, Kind::ScrapCredit];
+        if charges.contains(&item.kind)
+            && self.standing.insert(key(item.kind), entry.id).is_some_and(|old| !self.lost.contains(&old))
+        {
             return Err("charged twice");
         }
         if item.kind == Kind::Reversal {

@@ -1,12 +1,18 @@
-//! Cancellation fees, and their refund when the time is booked again.
+//! Fees for the time that a cancellation or an amendment frees, and their refund when the time is booked again.
 
 use super::charges::item_of;
 use crate::booking::{Booking, Status};
+use crate::command::Caller;
 use crate::id::BookingId;
 use crate::ledger::*;
+use crate::refusal::{Reason, Refusal};
+use crate::registry::Role;
 use crate::state::State;
 use crate::window::{Window, Windows};
 use std::sync::Arc;
+
+/// How far amended work may shift for free if it still overlaps its old time, seconds. Notice periods can rule out the old start.
+const FREE_SHIFT_S: i64 = 3600;
 
 impl State {
     /// What a buyer would pay for cancelling a booking now.
@@ -54,16 +60,78 @@ impl State {
 
     /// Charges the fees for a booking that its buyer is about to cancel.
     pub(crate) fn charge_cancellation(&mut self, id: &BookingId) {
-        for mut slot in self.cancelled_slots(id) {
-            slot.entry = self.charge(slot.item.clone(), slot.item.payee(), slot.left).entry;
+        for slot in self.cancelled_slots(id) {
             if let Some(bill) = self.ledger.bills.get_mut(&id.whole()) {
                 Arc::make_mut(bill).cancellation_fen += slot.left.gross_fen;
             }
-            self.ledger.put_slot(Arc::new(slot));
+            self.charge_slot(slot);
         }
     }
 
-    /// Returns the fees for the cancelled time that a later booking takes.
+    /// What the caller would pay for an amendment that replaces a booking's lots with `amended`.
+    pub fn amendment_fee_fen(&self, caller: &Caller, amended: &[Arc<Booking>]) -> i64 {
+        self.freed_slots(caller, amended).iter().map(|slot| slot.left.gross_fen).sum()
+    }
+
+    /// The slots of a cancellation, less the time that the amended lots use again.
+    fn freed_slots(&self, caller: &Caller, amended: &[Arc<Booking>]) -> Vec<Slot> {
+        let Some(first) = amended.first().filter(|_| caller.role == Role::Buyer) else { return Vec::new() };
+        let mut slots = self.cancelled_slots(&first.id);
+        let booked: Vec<Windows> = slots.iter().map(|slot| Windows::union(slot.unsold.clone())).collect();
+        let mut freed_s: Vec<i64> = booked.iter().map(Windows::total).collect();
+        let is_postponed = booked.iter().flat_map(Windows::iter).any(|time| time.start < first.ready_at());
+        let places = amended.iter().flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
+        for place in places {
+            let Some(station) = self.stations.get(&place.machine) else { continue };
+            let used_s =
+                |time: &Windows| time.between(place.start, place.end).map(|w| w.length()).sum::<i64>();
+            let reused: Vec<usize> = (0..slots.len())
+                .filter(|n| {
+                    slots[*n].item.machine.as_ref() == Some(&place.machine) && used_s(&booked[*n]) > 0
+                })
+                .collect();
+            let added_s = used_s(&station.open) - reused.iter().map(|n| used_s(&booked[*n])).sum::<i64>();
+            let mut shift_s = if is_postponed { 0 } else { added_s.clamp(0, FREE_SHIFT_S) };
+            for n in reused {
+                let left_s = (freed_s[n] - used_s(&booked[n])).max(0);
+                (freed_s[n], shift_s) = ((left_s - shift_s).max(0), (shift_s - left_s).max(0));
+                slots[n].sell(Window::new(place.start, place.end));
+            }
+        }
+        for ((slot, booked), freed_s) in slots.iter_mut().zip(booked).zip(freed_s) {
+            slot.item.kind = Kind::AmendmentFee;
+            slot.left = slot.left.take(share(slot.left.gross_fen, freed_s, booked.total()));
+        }
+        slots.retain(|slot| slot.left.gross_fen > 0);
+        slots
+    }
+
+    /// Charges for the time that an amendment has just freed, in addition to the new promise. Refuses more than `fee_max_fen`.
+    pub(crate) fn charge_amendment(
+        &mut self,
+        before: &State,
+        caller: &Caller,
+        id: &BookingId,
+        fee_max_fen: i64,
+    ) -> Result<(), Refusal> {
+        let slots = before.freed_slots(caller, &self.lots(id));
+        let fee: i64 = slots.iter().map(|slot| slot.left.gross_fen).sum();
+        if fee > fee_max_fen {
+            let accepted = format!(
+                "at least {fee}, the fee for the time that this amendment frees; preview it and accept the fee"
+            );
+            return Err(Refusal::invalid(Reason::PriceAboveTerms, "fee_max_fen", fee_max_fen, &accepted));
+        }
+        slots.into_iter().for_each(|slot| self.charge_slot(slot));
+        Ok(())
+    }
+
+    fn charge_slot(&mut self, mut slot: Slot) {
+        slot.entry = self.charge(slot.item.clone(), slot.item.payee(), slot.left).entry;
+        self.ledger.put_slot(Arc::new(slot));
+    }
+
+    /// Returns the fees for the freed time that a later booking, an amended one or the same one takes.
     pub(super) fn refund_resold(&mut self, lot: &Booking) {
         if self.ledger.slots.is_empty() || !matches!(lot.status, Status::Confirmed | Status::Completed) {
             return;
@@ -74,19 +142,16 @@ impl State {
             let resold: Vec<Slot> = slots
                 .take_while(|slot| slot.item.machine == machine)
                 .filter(|slot| {
-                    lot.id.0 > slot.bookings_given && slot.unsold.iter().any(|time| time.overlaps(&sold))
+                    let is_back =
+                        slot.item.kind == Kind::AmendmentFee && slot.item.booking == Some(lot.id.whole());
+                    let is_sale = lot.id.0 > slot.bookings_given || lot.amended_at == self.now;
+                    (is_sale || is_back) && slot.unsold.iter().any(|time| time.overlaps(&sold))
                 })
                 .map(|slot| Slot::clone(slot))
                 .collect();
             for mut slot in resold {
-                let before = Windows::union(slot.unsold);
-                let after = before.without([sold]);
-                let refund = slot.left.take(share(
-                    slot.left.gross_fen,
-                    before.total() - after.total(),
-                    before.total(),
-                ));
-                slot.unsold = after.iter().copied().collect();
+                let (sold_s, offered_s) = slot.sell(sold);
+                let refund = slot.left.take(share(slot.left.gross_fen, sold_s, offered_s));
                 if refund.gross_fen > 0 {
                     self.charge(
                         slot.item.follow_up(Kind::CancellationRefund, slot.entry),

@@ -1,5 +1,6 @@
 //! Charges: bringing a booking's bill up to date, and posting the difference.
 
+use super::scrap::{last_loss, pieces_after};
 use crate::booking::{Booking, Progress, Status};
 use crate::format::Format;
 use crate::id::{BookingId, MachineId};
@@ -10,7 +11,6 @@ use crate::refusal::{Reason, Refusal};
 use crate::registry::MachineClass;
 use crate::retention::FORGOTTEN_MAX;
 use crate::state::State;
-use crate::totals::DAY_S;
 use std::sync::Arc;
 
 /// The item for an operation of a lot, without quantities.
@@ -43,16 +43,8 @@ fn promised(whole: Whole<'_>) -> Promised {
     }
 }
 
-fn gross_fen(posted: Option<Posted>) -> Option<i64> {
+pub(super) fn gross_fen(posted: Option<Posted>) -> Option<i64> {
     posted.map(|posted| posted.split.gross_fen)
-}
-
-/// The pieces of a lot that are still good.
-fn pieces_left(lot: &Booking) -> i64 {
-    match lot.status {
-        Status::Completed => lot.pieces_delivered(),
-        _ => lot.pieces_for(lot.steps.len() as u32),
-    }
 }
 
 /// One pass over a booking's lots.
@@ -60,14 +52,14 @@ struct Pass<'a> {
     promise: &'a Promised,
     /// What the remaining charges may add up to.
     room_fen: i64,
-    /// The explanation on what is posted.
-    note: &'a str,
+    /// The correction that caused it.
+    correction: Option<&'a Correction>,
 }
 
 impl Pass<'_> {
-    /// What a finished charge comes to now.
-    fn due_fen(&mut self, charge: &Charge, lot: &Booking) -> Option<i64> {
-        let fen = share(charge.full_fen?, pieces_left(lot), lot.order.quantity).min(self.room_fen);
+    /// What a finished charge comes to for these pieces.
+    fn due_fen(&mut self, charge: &Charge, pieces: i64, quantity: i64) -> Option<i64> {
+        let fen = share(charge.full_fen?, pieces, quantity).min(self.room_fen);
         self.room_fen -= fen;
         Some((fen - charge.waived_fen).max(0))
     }
@@ -85,7 +77,7 @@ impl State {
         for id in changed {
             let was_fen = self.ledger.bills.get(&id).map(|bill| bill.promise.price_fen);
             if was_fen.is_some() || id.0 > known {
-                self.settle(&id, "");
+                self.settle(&id, None);
                 self.check_credit(&id, was_fen.unwrap_or(0))?;
             }
         }
@@ -119,7 +111,7 @@ impl State {
     }
 
     /// Brings a booking's bill up to date, or starts it. A second call posts nothing.
-    pub(super) fn settle(&mut self, id: &BookingId, note: &str) {
+    pub(super) fn settle(&mut self, id: &BookingId, correction: Option<&Correction>) {
         let lots = self.lots(id);
         let Some(whole) = Whole::of(&lots) else { return };
         let (promise, was) = (promised(whole), self.ledger.bills.get(id).cloned());
@@ -131,6 +123,7 @@ impl State {
             committed_fen: 0,
             delayed_by: None,
             late_credit: None,
+            broken: None,
             final_at: 0,
         });
         let is_promised = whole.status() == Status::Confirmed || whole.has_finished_work();
@@ -140,7 +133,10 @@ impl State {
         }
 
         let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
-        let mut pass = Pass { promise: &promise, room_fen: (due_fen - bill.cancellation_fen).max(0), note };
+        let most_fen = (due_fen - bill.cancellation_fen).max(0);
+        // After scrap, the credit for it keeps the total within the limit, so that other members are paid in full.
+        let room_fen = if last_loss(&lots).is_some() { i64::MAX } else { most_fen };
+        let mut pass = Pass { promise: &promise, room_fen, correction };
         for (index, lot) in lots.iter().enumerate() {
             if index == bill.lots.len() {
                 // An operation that has no place when the ledger begins keeps an even share until it gets one.
@@ -153,6 +149,7 @@ impl State {
             self.refund_resold(lot);
         }
         bill.promise = promise;
+        self.settle_scrap(&lots, &mut bill, most_fen);
         self.settle_delay(whole, &mut bill);
 
         let is_open = lots.iter().any(|lot| lot.is_open());
@@ -189,7 +186,12 @@ impl State {
                 moved.and_then(|to| Some((self.owner_of(to)?, self.stations.get(to)?.machine.clone())));
             let has_moved = moved.is_some();
             if let Some((owner, machine)) = moved {
-                if let Some(rates) = work.rates.as_ref().filter(|_| work.machining.posted.is_some()) {
+                if let Some(rates) = work.rates.as_ref() {
+                    self.repost(
+                        &mut work.scrap_credit,
+                        item_of(Kind::ScrapCredit, lot, k, Some(&rates.owner)),
+                        None,
+                    );
                     self.repost(&mut work.machining.posted, machining_item(lot, k, rates), None);
                 }
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
@@ -228,6 +230,7 @@ impl State {
         };
         work.usage = work.usage.or_else(|| self.metered(lot, k, &work, Source::Measured, 0));
         let is_new = work.usage.is_some() && work.machining.full_fen.is_none();
+        let correction = pass.correction.filter(|c| (c.booking, c.operation as usize) == (lot.id, k));
         // After scrap, the time was for fewer pieces than the lot has.
         let uncapped_fen = work.usage.map_or(0, |usage| {
             let arrived = lot.pieces_for(k as u32).max(1) as u128;
@@ -235,21 +238,24 @@ impl State {
                 .unwrap_or(i64::MAX)
         });
         if is_new {
-            work.machining.full_fen = Some(uncapped_fen.min(bill.allowance_fen(&work.machining, budget_fen)));
+            work.machining.allowance_fen = bill.allowance_fen(&work.machining, budget_fen);
+            work.machining.full_fen = Some(uncapped_fen.min(work.machining.allowance_fen));
+        } else if correction.is_some() {
+            // Later operations may have used what this one left of its allowance.
+            let available_fen = work.machining.full_fen.unwrap_or(0) + bill.spare_fen(budget_fen);
+            work.machining.full_fen = Some(uncapped_fen.min(work.machining.allowance_fen).min(available_fen));
         }
         if is_finished && work.trip.full_fen.is_none() {
             work.trip.full_fen = Some(work.trip.quoted_fen.min(bill.allowance_fen(&work.trip, budget_fen)));
         }
 
-        let due = pass.due_fen(&work.trip, lot).unwrap_or(0);
+        let due = pass.due_fen(&work.trip, quantity, quantity).unwrap_or(0);
         if due != gross_fen(work.trip.posted).unwrap_or(0) {
-            let mut item = item_of(Kind::Transport, lot, k, None);
-            let from = k.checked_sub(1).and_then(|before| bill.works[before].rates.as_ref());
-            item.carbon_g = from.map_or(0, |from| self.trip(&from.owner.machine, &rates.owner.machine).grams);
+            let item = self.trip_item(lot, bill, k);
             self.repost(&mut work.trip.posted, item, (due > 0).then(|| Split::of(due, terms.vat_bp, 0)));
         }
-        let due = pass.due_fen(&work.machining, lot);
-        if is_new || due != gross_fen(work.machining.posted) {
+        let due = pass.due_fen(&work.machining, pieces_after(lot, k), quantity);
+        if is_new || correction.is_some() || due != gross_fen(work.machining.posted) {
             let mut item = machining_item(lot, k, &rates);
             if let Some(usage) = &work.usage {
                 self.attach_evidence(
@@ -260,8 +266,8 @@ impl State {
                     work.machining.full_fen < Some(uncapped_fen),
                 );
             }
-            if is_new {
-                item.note = pass.note.to_owned();
+            if let Some(correction) = correction {
+                item.note.clone_from(&correction.reason);
             }
             self.repost(
                 &mut work.machining.posted,
@@ -270,6 +276,16 @@ impl State {
             );
         }
         bill.works[k] = work;
+    }
+
+    /// The item for the trip to an operation.
+    pub(super) fn trip_item(&self, lot: &Booking, bill: &LotBill, k: usize) -> Item {
+        let machine = |k: usize| Some(&bill.works[k].rates.as_ref()?.owner.machine);
+        let ends = k.checked_sub(1).and_then(machine).zip(machine(k));
+        Item {
+            carbon_g: ends.map_or(0, |(from, to)| self.trip(from, to).grams),
+            ..item_of(Kind::Transport, lot, k, None)
+        }
     }
 
     fn attach_evidence(&self, item: &mut Item, lot: &Booking, rates: &Rates, usage: &Usage, capped: bool) {
@@ -288,7 +304,8 @@ impl State {
         let modelled_ws =
             setup_s * i64::from(machine.power.setup_w) + run_s * i64::from(machine.power.cutting_w);
         item.machine_s = setup_s + run_s;
-        item.energy_wh = if energy_wh > 0 { energy_wh as i64 } else { div_up(modelled_ws, 3600) };
+        let is_reported = energy_wh > 0 && (energy_measured || source != Source::Corrected);
+        item.energy_wh = if is_reported { energy_wh as i64 } else { div_up(modelled_ws, 3600) };
         item.carbon_g = factor.map_or(0, |factor| price::machine_grams(item.energy_wh, factor.mg_per_kwh));
         item.evidence = Some(Evidence {
             source,
@@ -304,35 +321,9 @@ impl State {
             pieces_ordered: lot.order.quantity as u32,
             pieces_good,
             pieces_scrapped: step.pieces_scrapped,
-            pieces_charged: pieces_left(lot) as u32,
+            pieces_charged: pieces_after(lot, item.operation as usize) as u32,
             energy_measured: energy_measured && energy_wh > 0,
             grid_factor: factor.cloned(),
         });
-    }
-
-    /// Notes who made a booking late, and posts the credit once it is complete. Without a known cause the alliance pays.
-    fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
-        let terms = bill.promise.terms;
-        if terms.late_credit_bp_per_day == 0 {
-            return;
-        }
-        if bill.late_credit.is_none() {
-            let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
-            bill.delayed_by = late.and_then(|lot| {
-                bill.delayed_by.take().or_else(|| self.owner_of(&lot.disturbances.last()?.machine))
-            });
-        }
-        let late_s = whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
-        let most_bp = if terms.late_credit_max_bp == 0 { WHOLE_BP } else { terms.late_credit_max_bp.into() };
-        let bp = most_bp.min(div_up(late_s, DAY_S) * i64::from(terms.late_credit_bp_per_day));
-        let fen =
-            if whole.status() == Status::Completed { share(bill.charged_fen(), bp, WHOLE_BP) } else { 0 };
-        if -fen != gross_fen(bill.late_credit).unwrap_or(0) {
-            let item = Item {
-                late_s: late_s.max(1),
-                ..item_of(Kind::LateCredit, whole.first, 0, bill.delayed_by.as_ref())
-            };
-            self.repost(&mut bill.late_credit, item, (fen > 0).then(|| -Split::of(fen, terms.vat_bp, 0)));
-        }
     }
 }

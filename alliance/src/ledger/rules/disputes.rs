@@ -74,15 +74,14 @@ impl State {
             return Ok(());
         }
         let item = Item { note: text, ..entry.item.follow_up(Kind::DisputeCredit, id) };
-        let is_charge = matches!(entry.item.kind, Kind::Machining | Kind::Transport | Kind::CancellationFee);
-        if from_alliance || !is_charge || !account.is_buyer() {
+        if from_alliance || !entry.item.kind.is_charge() || !account.is_buyer() {
             self.post(item, Account::Fee, vec![(account, credit_fen)]);
             return Ok(());
         }
         let credit = self.waive(&entry, credit_fen, remaining_fen)?;
         self.charge(item, entry.item.payee(), -credit);
         if let Some(booking) = entry.item.booking.filter(|booking| self.ledger.bills.get(booking).is_some()) {
-            self.settle(&booking, "");
+            self.settle(&booking, None);
         }
         Ok(())
     }
@@ -104,10 +103,7 @@ impl State {
         if let Some(slot) = slot.and_then(|key| ledger.slots.get_mut(&key)) {
             return take(&mut Arc::make_mut(slot).left);
         }
-        let bill = item
-            .booking
-            .filter(|_| item.kind != Kind::CancellationFee)
-            .and_then(|id| ledger.bills.get_mut(&id));
+        let bill = item.booking.filter(|_| !item.kind.is_fee()).and_then(|id| ledger.bills.get_mut(&id));
         let Some(work) = bill.and_then(|bill| Arc::make_mut(bill).work_mut(item.lot, item.operation)) else {
             return take(&mut entry.split());
         };

@@ -43,6 +43,12 @@ impl State {
 
     /// Notes what an accepted event means for charges.
     pub(crate) fn meter(&mut self, before: &State, event: &Event) {
+        if let Happening::Scrapped { booking, operation, pieces_scrapped, .. } = event.what
+            && let Some(was) = before.bookings.get(&booking)
+            && i64::from(pieces_scrapped) >= was.pieces_at(operation)
+        {
+            self.write_off_lot(was, operation as usize, &event.machine);
+        }
         match event.what {
             Happening::Started { booking, operation } | Happening::Scrapped { booking, operation, .. } => {
                 self.edit_work(booking, operation, |work| {
@@ -207,10 +213,8 @@ impl State {
         };
         let usage = Usage { source: Source::Corrected, setup_s, run_s, excluded_s: 0 };
         if usage != old {
-            self.edit_work(booking, operation, |work| {
-                (work.usage, work.machining.full_fen) = (Some(usage), None)
-            });
-            self.settle(&booking.whole(), reason);
+            self.edit_work(booking, operation, |work| work.usage = Some(usage));
+            self.settle(&booking.whole(), Some(correction));
         }
         Ok(())
     }

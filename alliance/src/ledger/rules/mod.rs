@@ -3,10 +3,12 @@
 mod auditor;
 mod cancellation;
 mod charges;
+mod delays;
 mod disputes;
 mod metering;
 mod month_end;
 mod posting;
+mod scrap;
 mod upgrade;
 
 pub use auditor::Auditor;

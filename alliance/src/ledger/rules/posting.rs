@@ -66,6 +66,15 @@ impl State {
                 totals.five_axis_s += item.machine_s;
                 totals.five_axis_fen = totals.five_axis_fen.saturating_add(fen);
             }
+            if !item.kind.is_charge() || item.refers_to != 0 {
+                totals.adjusted_fen = totals.adjusted_fen.saturating_add(fen);
+            }
+            if let Some(booking) =
+                item.booking.filter(|id| posting.account.is_buyer() && self.bookings.get(id).is_some())
+            {
+                let total_fen = self.ledger.charged_fen(&booking).unwrap_or(0).saturating_add(fen);
+                self.ledger.charged.put(booking, BookingTotal { booking, total_fen });
+            }
             self.ledger.put_totals(Arc::new(totals));
             postings.push(posting);
         }

@@ -16,7 +16,7 @@ impl State {
         // Older formats have one lot per booking.
         for lot in self.bookings.clone().values() {
             if lot.is_open() {
-                self.settle(&lot.id, "");
+                self.settle(&lot.id, None);
             } else if Whole::of(std::slice::from_ref(lot)).is_some_and(|whole| whole.has_finished_work()) {
                 self.ledger.unbilled.put(lot.id, lot.id);
             }
@@ -32,7 +32,7 @@ impl State {
     fn bill_all(&mut self, ids: &[BookingId]) -> i64 {
         let charged = ids.iter().map(|id| {
             self.ledger.unbilled.take(id);
-            self.settle(id, "");
+            self.settle(id, None);
             self.ledger.bills.get(id).map_or(0, |bill| bill.charged_fen())
         });
         charged.fold(0, i64::saturating_add)

@@ -174,3 +174,31 @@ fn bookings_finished_before_the_upgrade_are_billed_on_request() {
     }
     assert_eq!(lines(&alliance, &bo()), [36_000, 18_000]);
 }
+
+#[test]
+fn a_correction_stays_within_the_share_and_takes_nothing_from_others() {
+    for (later_minutes, expected) in [(10, [45_000, 6000]), (90, [36_000, 54_000])] {
+        let mut alliance = two_members(Default::default());
+        let id = across(&mut alliance);
+        make(&mut alliance, id, 0, 30, (1, 0));
+        make(&mut alliance, id, 1, later_minutes, (1, 0));
+        for minutes in [600, 1, 700] {
+            bill(&mut alliance, correction(id, minutes)).expect("in time");
+        }
+        assert_eq!([of("ya"), of("bao")].map(|account| total(&alliance, &account)), expected);
+    }
+}
+
+#[test]
+fn a_correction_changes_modelled_energy_only() {
+    for (is_measured, expected_wh) in [(true, 9000), (false, 5000)] {
+        let (mut alliance, id) = one_hour(Default::default());
+        let mut report = done(id, 0, 60, (1, 0));
+        if let Happening::Finished { energy_wh, energy_measured, .. } = &mut report {
+            (*energy_wh, *energy_measured) = (9000, is_measured);
+        }
+        at(&mut alliance, NINE, "m1", report);
+        bill(&mut alliance, correction(id, 30)).expect("in time");
+        assert_eq!(entries(&alliance).iter().map(|entry| entry.item.energy_wh).sum::<i64>(), expected_wh);
+    }
+}

@@ -1,7 +1,9 @@
 //! Worked examples. A sample mill costs 360 CNY an hour and 180 for setup, so an hour's work is promised at 450 CNY.
 
+mod amendments;
 mod charges;
 mod month_end;
+mod scrap;
 mod terms;
 
 use super::*;
@@ -84,6 +86,10 @@ fn lines(alliance: &Alliance, account: &Account) -> Vec<i64> {
         .iter()
         .filter_map(|entry| Some(entry.posting(account)?.shown_fen(entry.item.kind).0))
         .collect()
+}
+
+fn total(alliance: &Alliance, account: &Account) -> i64 {
+    lines(alliance, account).iter().sum()
 }
 
 fn bill(alliance: &mut Alliance, command: Billing) -> Result<Reply, Refusal> {

@@ -100,3 +100,32 @@ fn a_credit_for_a_dispute_is_given_once_whatever_follows() {
         [700, -700, 0]
     );
 }
+
+#[test]
+fn later_payments_and_credits_reduce_what_is_outstanding() {
+    let (mut alliance, id) = one_hour(Default::default());
+    let january = month("2026-01");
+    let outstanding = |alliance: &Alliance| {
+        [bo(), of("ya")].map(|account| alliance.state.ledger.outstanding_fen(&account, january))
+    };
+    make(&mut alliance, id, 0, 60, (1, 0));
+    bill(&mut alliance, Billing::Close { month: january, early: true }).expect("open");
+    let later = alliance.book_mill("a", 60, "m1", TEN);
+    make(&mut alliance, later, 0, 60, (1, 0));
+    assert_eq!(outstanding(&alliance), [36_000, 36_000]);
+    dispute(&mut alliance, bo(), 1000).expect("its line");
+    bill(&mut alliance, correction(id, 50)).expect("in time");
+    bill(&mut alliance, payment(20_000, "r")).expect("new");
+    assert_eq!(outstanding(&alliance), [9000, 29_000]);
+    bill(&mut alliance, correction(id, 70)).expect("in time");
+    assert_eq!(outstanding(&alliance), [16_000, 36_000], "an increase is due with its own month");
+}
+
+#[test]
+fn later_charges_use_up_an_advance_that_was_to_be_refunded() {
+    let (mut alliance, id) = one_hour(Default::default());
+    bill(&mut alliance, payment(50_000, "r")).expect("new");
+    bill(&mut alliance, Billing::Close { month: month("2026-01"), early: true }).expect("open");
+    make(&mut alliance, id, 0, 60, (1, 0));
+    assert_eq!(alliance.state.ledger.outstanding_fen(&bo(), month("2026-01")), 14_000);
+}

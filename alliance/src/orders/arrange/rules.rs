@@ -33,14 +33,18 @@ impl State {
                 self.promise_lots(&id, order, terms, None)?;
                 id
             }
-            Change::Amend { booking, order, terms, keeps_lots } => {
+            Change::Amend { booking, order, terms, keeps_lots, fee_max_fen } => {
                 let lots = self.lots_to_amend(caller, booking)?;
                 let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(booking))?;
                 self.check_order(order)?;
-                match keeps_lots {
-                    true => self.extend(&before, whole, order, terms, layout)?,
-                    false => self.replace(&before, whole, order, terms, layout)?,
+                within("fee_max_fen", *fee_max_fen, 0, i64::MAX)?;
+                if *keeps_lots {
+                    self.extend(&before, whole, order, terms, layout)?;
+                } else {
+                    self.replace(&before, whole, order, terms, layout)?;
+                    self.charge_amendment(&before, caller, &whole.first.id, *fee_max_fen)?;
                 }
+                self.keep_broken_promise(whole);
                 booking.whole()
             }
             Change::Remake { booking } => {

@@ -4,7 +4,7 @@ use super::{Unset, encode};
 use crate::ledger::*;
 
 encode! {
-    struct Ledger { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled }
+    struct Ledger { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled, charged }
     skip { committed, finals }
 }
 
@@ -22,7 +22,7 @@ encode! { enum Source { Measured = 0, Manual = 1, Planned = 2, Corrected = 3, In
 encode! {
     enum Kind {
         Machining = 0, Transport = 1, Reversal = 2, CancellationFee = 3, CancellationRefund = 4, LateCredit = 5,
-        DisputeCredit = 6, Payment = 7, PaymentReversal = 8,
+        DisputeCredit = 6, Payment = 7, PaymentReversal = 8, ScrapCredit = 9, LostLotCredit = 10, AmendmentFee = 11,
     }
 }
 encode! {
@@ -61,18 +61,20 @@ encode! { struct Owner { machine, member } }
 encode! { struct Rates { owner, five_axis, setup_fen_per_hour, run_fen_per_hour } }
 encode! { struct Usage { source, setup_s, run_s, excluded_s } }
 encode! { struct Posted { entry, split, machine_s, energy_wh, carbon_g } }
-encode! { struct Charge { quoted_fen, full_fen, waived_fen, posted } }
-encode! { struct Work { rates, down_since, down_s, has_gap, usage, machining, trip } }
+encode! { struct Charge { quoted_fen, full_fen, allowance_fen, waived_fen, posted } }
+encode! { struct Work { rates, down_since, down_s, has_gap, usage, machining, trip, scrap_credit } }
 encode! { struct LotBill { works } }
 encode! {
     struct Bill {
-        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, final_at,
+        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, broken, final_at,
     }
 }
+encode! { struct BrokenPromise { by, price_fen, late_s } }
+encode! { struct BookingTotal { booking, total_fen } }
 encode! { struct Slot { entry, item, end, unsold, left, bookings_given } }
 encode! { struct Head { key, size, segments, digest } }
 encode! { struct Fork { cluster, size } }
 encode! { struct Period { month, first, closed_at, first_seal } }
-encode! { struct Totals { account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen } }
+encode! { struct Totals { account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen, adjusted_fen } }
 encode! { struct Payment { account, reference, entry, received_fen } }
 encode! { struct Dispute { account, entry, reason, opened_at, resolved_at, credit_fen, resolution } }

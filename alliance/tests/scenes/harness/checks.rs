@@ -83,6 +83,18 @@ impl Checked<'_> {
         for was in self.passed.bookings().values() {
             let id = &was.id;
             let is = self.after.bookings().get(id).ok_or(format!("{id} is lost"))?;
+            if let Command::Arrange { change: arrange::Change::Amend { booking, order, .. }, .. } =
+                &self.entry.command
+                && booking == id
+                && is != was
+            {
+                equal(
+                    "the amended booking",
+                    &(&is.order, is.status, is.at_risk()),
+                    &(order, was.status, false),
+                )?;
+                continue;
+            }
             if (is.buyer.clone(), is.order.clone(), is.created_at)
                 != (was.buyer.clone(), was.order.clone(), was.created_at)
             {

@@ -86,6 +86,11 @@ impl Run {
                 caller = self.owner(&booking, dice);
                 Command::Cancel { booking, reason: "no longer wanted".into() }
             }
+            Kind::Amend => {
+                let booking = self.some_booking(dice, Booking::is_open)?;
+                caller = self.owner(&booking, dice);
+                self.amend(booking, dice)?
+            }
             Kind::OpenSession => {
                 let planned = |_: &Booking, s: &booking::Step| !s.is_finished();
                 let (booking, operation, _, start, _) = self.some_step(dice, planned)?;

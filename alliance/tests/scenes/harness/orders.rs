@@ -1,6 +1,8 @@
 //! Random orders and bookings.
 
+use super::plans::lift;
 use super::*;
+use millpool_alliance::arrange::{Change, Layout, Lot};
 
 impl Run {
     /// An order that some machine could make, mostly.
@@ -42,6 +44,20 @@ impl Run {
             order.excluded_plants = [self.some_plant(dice)].into();
         }
         Some(order)
+    }
+
+    /// Places a booking again, with any quantity.
+    pub(super) fn amend(&self, booking: BookingId, dice: &mut Dice) -> Option<Command> {
+        let (quantity, mut board) = (dice.of(&[1, 2, 3]), self.board());
+        let order = Arc::new(Order { quantity, ..Order::clone(&self.state.bookings().get(&booking)?.order) });
+        let steps: Vec<usize> = (0..order.route.len()).collect();
+        lift(&mut board, &booking, &steps);
+        let placement = self.place(&mut board, &booking, &order, &steps, None, dice)?;
+        let fee_max_fen = dice.of(&[0, i64::MAX, i64::MAX]);
+        Some(Command::Arrange {
+            change: Change::Amend { booking, order, terms: Terms::default(), keeps_lots: false, fee_max_fen },
+            layout: Layout { lots: vec![Lot { quantity, placement }], ..Layout::default() },
+        })
     }
 
     pub(super) fn book(&mut self, kind: Kind, buyer: PrincipalId, dice: &mut Dice) -> Option<Command> {

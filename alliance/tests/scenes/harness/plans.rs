@@ -2,6 +2,16 @@
 
 use super::*;
 
+/// Takes operations of a booking off the board.
+pub(super) fn lift(board: &mut BTreeMap<MachineId, Station>, id: &BookingId, steps: &[usize]) {
+    for &k in steps {
+        for station in board.values_mut() {
+            station.take(id, k as u32);
+            station.recompute();
+        }
+    }
+}
+
 impl Run {
     /// Every machine as the greedy placer's scratch paper.
     pub(super) fn board(&self) -> BTreeMap<MachineId, Station> {
@@ -99,12 +109,7 @@ impl Run {
             let first = (0..booking.steps.len()).find(|&k| which(&booking, k))?;
             let steps: Vec<usize> =
                 (first..booking.steps.len()).filter(|&k| booking.steps[k].is_planned()).collect();
-            for &k in &steps {
-                for station in board.values_mut() {
-                    station.take(&booking.id, k as u32);
-                    station.recompute();
-                }
-            }
+            lift(&mut board, &booking.id, &steps);
             let earlier = first.checked_sub(1).and_then(|p| booking.steps[p].place.as_ref());
             let earlier = earlier.map(|p| (p.machine.clone(), p.end));
             let Some(placed) = self.place(&mut board, &booking.id, &booking.order, &steps, earlier, dice)

@@ -88,8 +88,8 @@ pub(super) async fn run(args: &OrdersArgs, context: &mut Context<'_>) -> Result<
     let mut interruption = None;
     if args.book && !args.table.dry_run && !is_blocked {
         for (order, state) in orders.iter().zip(&mut states) {
-            let State::Quoted { request_id, .. } = state else { continue };
-            match importer.book(order, request_id).await {
+            let State::Quoted { request_id, option, .. } = state else { continue };
+            match importer.book(order, request_id, option).await {
                 Ok(booked) => *state = booked,
                 Err(failure) => {
                     interruption = Some(failure);
@@ -178,11 +178,14 @@ impl Importer<'_> {
         })
     }
 
-    async fn book(&self, order: &TableOrder, request_id: &str) -> Result<State, Failure> {
+    async fn book(&self, order: &TableOrder, request_id: &str, quoted: &Choice) -> Result<State, Failure> {
         let mut attempt = 0;
         loop {
             let id = if attempt == 0 { request_id.to_owned() } else { format!("{request_id}-{attempt}") };
-            let request = book_request(&order.order, id, self.objective);
+            let request = BookRequest {
+                commercial_terms: quoted.commercial_terms,
+                ..book_request(&order.order, id, self.objective)
+            };
             let error = match self.client.book(request).await {
                 Ok(answer) => return Ok(State::Booked(answer.booking.unwrap_or_default(), answer.notes)),
                 Err(error) if error.kind == ErrorKind::Refused => error,
@@ -368,6 +371,12 @@ fn print(orders: &[TableOrder], states: &[State], output: &mut Output) -> Result
                 .line(format!("{reference}: not booked again; give it a new reference to order it again"))?;
         }
     }
+    let terms = states.iter().find_map(|state| match state {
+        State::Quoted { option, .. } => option.commercial_terms,
+        State::Booked(booking, _) => booking.commercial_terms,
+        _ => None,
+    });
+    output.particulars(&crate::commands::billing::terms::rows(terms))?;
     let outcomes = tally(states.iter().map(|state| state.outcome().1));
     Ok(output.line(format!("{}: {outcomes}.", counted(orders.len(), "order")))?)
 }

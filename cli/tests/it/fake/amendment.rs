@@ -21,7 +21,12 @@ impl AmendmentService for Service {
             if !request.preview && !state.was_done(&request.request_id, &request)? {
                 state.change(booking.clone());
             }
-            Ok(AmendBookingResponse { header, booking: Some(booking), notes: state.notes.clone() })
+            Ok(AmendBookingResponse {
+                header,
+                booking: Some(booking),
+                notes: state.notes.clone(),
+                fee_fen: 0,
+            })
         })
         .await
     }

@@ -92,7 +92,8 @@ impl<'a> Api<'a> {
     }
 
     async fn bookings(&self, own_only: bool) -> Result<Vec<v1::Booking>> {
-        let request = |page| v1::ListBookingsRequest { own_only, page, ..Default::default() };
+        let request =
+            |page| v1::ListBookingsRequest { own_only, page, with_charges: true, ..Default::default() };
         let split = |response: v1::ListBookingsResponse| (response.bookings, response.next_page_token);
         Ok(self.app.backend.all(path::ListBookings, &self.metadata, request, split).await?)
     }

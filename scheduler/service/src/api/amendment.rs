@@ -32,14 +32,17 @@ pub(super) async fn amend(
             order = Err(missing);
         }
     }
-    let propose =
-        move |state: &State, caller: &Caller| proposal::amendment(state, caller, id, order?, &wanted);
-    let (revision, lots) = change(&core, caller, key, propose).await?;
+    let fee_max_fen = request.fee_max_fen;
+    let propose = move |state: &State, caller: &Caller| {
+        proposal::amendment(state, caller, id, order?, &wanted).map(|found| found.with_fee_limit(fee_max_fen))
+    };
+    let (revision, lots, fee_fen) = change(&core, caller, key, propose).await?;
     let notes =
         Whole::of(&lots).map(|whole| [notes::of_booking(whole, &terms), automatic.notes(&whole.first.order)]);
     Ok(v1::AmendBookingResponse {
         header: Some(core.header(revision)),
         booking: Some(shown_lots(&core, &lots)?),
+        fee_fen,
         notes: order::shown(notes.into_iter().flatten().flatten()),
     })
 }
@@ -59,26 +62,26 @@ pub(super) async fn resolve(
         Ok(v1::ShortDeliveryChoice::Remake) => proposal::remake(state, caller, booking),
         _ => Err(unknown_enum("choice", choice, "accept or remake")),
     };
-    let (revision, lots) = change(&core, caller, key, propose).await?;
+    let (revision, lots, _) = change(&core, caller, key, propose).await?;
     Ok(v1::ResolveShortDeliveryResponse {
         header: Some(core.header(revision)),
         booking: Some(shown_lots(&core, &lots)?),
     })
 }
 
-/// Commits a proposal, or without a `key` previews it. Returns the revision and the booking's lots.
+/// Commits a proposal, or without a `key` previews it. Returns the revision, the booking's lots and a preview's fee.
 async fn change(
     core: &Core,
     caller: Caller,
     key: Option<RequestKey>,
     propose: impl FnOnce(&State, &Caller) -> Result<Proposal, Refusal> + Clone + Send + 'static,
-) -> Result<(u64, Vec<Arc<Booking>>), Status> {
+) -> Result<(u64, Vec<Arc<Booking>>, i64), Status> {
     // Previews and most refusals do not pass through the log, and must not come from a leader that was deposed.
     core.linearize().await?;
     let Some(key) = key else {
         let proposal = core.planner.preview(caller, propose).await.map_err(status::failure)?;
-        return Ok((core.consensus.revision(), proposal.lots));
+        return Ok((core.consensus.revision(), proposal.lots, proposal.fee_fen));
     };
     let outcome = core.planner.commit(caller, key, propose).await.map_err(status::failure)?;
-    Ok((outcome.revision, outcome.result.iter().flat_map(|reply| reply.lots()).cloned().collect()))
+    Ok((outcome.revision, outcome.result.iter().flat_map(|reply| reply.lots()).cloned().collect(), 0))
 }

@@ -165,7 +165,8 @@ pub(super) async fn book(
     caller: Caller,
     request: v1::BookRequest,
 ) -> Result<v1::BookResponse, Status> {
-    let body = v1::BookRequest { request_id: String::new(), ..request.clone() };
+    // A spreadsheet row keeps its request id when it is quoted again under other terms.
+    let body = v1::BookRequest { request_id: String::new(), commercial_terms: None, ..request.clone() };
     let key = key(path::Book, &request.request_id, &body)?;
     let automatic = Automatic::of(request.order.as_ref());
     let mut read = read_wish(&core, &caller, request);
@@ -224,12 +225,14 @@ fn read_wish(
     let order = order::read(core, request.order)?;
     let mut terms = read_terms(request.terms)?;
     let (mut quoted, mut lots) = (None, Vec::new());
+    let current = || core.consensus.look(|view| view.state.0.policy().commercial.terms.wire());
+    let shown =
+        [request.commercial_terms, request.option.as_ref().and_then(|option| option.commercial_terms)];
+    if shown.into_iter().flatten().any(|shown| Some(shown) != current()) {
+        let message = "the commercial terms have changed since this quote; ask for a new quote";
+        return Err(Refusal::because(Reason::RevisionMismatch, message));
+    }
     if let Some(option) = request.option {
-        let current = || core.consensus.look(|view| view.state.0.policy().commercial.terms.wire());
-        if option.commercial_terms.is_some_and(|quoted| Some(quoted) != current()) {
-            let message = "the commercial terms have changed since this quote; ask for a new quote";
-            return Err(Refusal::because(Reason::RevisionMismatch, message));
-        }
         for lot in option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).filter(|lot| lot[0].sub_lot > 0)
         {
             lots.push(Lot {
@@ -358,7 +361,10 @@ pub(super) async fn list(
         true => b.id.lot() == 0 && matches(&state.lots(&b.id)),
         false => matches(std::slice::from_ref(*b)),
     };
-    let whole = |b: &Arc<Booking>| Some(wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now));
+    let whole = |b: &Arc<Booking>| {
+        let charged_fen = request.with_charges.then(|| state.ledger().charged_fen(&b.id)).flatten();
+        Some(v1::Booking { charged_fen, ..wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now) })
+    };
     let id = |b: &&Arc<Booking>| b.id.to_string();
     let (shown, next_page_token) = match caller.role == Role::Buyer || request.own_only {
         true => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,

@@ -111,6 +111,7 @@ fn read_report(request: v1::ReportWorkRequest) -> Result<Event, Refusal> {
     })
 }
 
+/// Gives a manual finish the energy of its planned setup and run.
 fn model_energy(state: &State, event: &mut Event) {
     let Happening::Finished { booking, operation, energy_wh, .. } = &mut event.what else { return };
     let (Some(lot), Some(station)) = (state.bookings().get(&*booking), state.stations().get(&event.machine))
@@ -118,7 +119,11 @@ fn model_energy(state: &State, event: &mut Event) {
         return;
     };
     if let Some(wanted) = lot.order.route.get(*operation as usize) {
-        *energy_wh =
-            price::reckon(wanted, lot.pieces_for(*operation), &station.machine).energy_wh.unsigned_abs();
+        let place =
+            lot.steps[*operation as usize].place.as_ref().filter(|place| place.machine == event.machine);
+        let changeover_s = place.map_or(0, |place| place.changeover_s);
+        *energy_wh = price::reckon_given(wanted, lot.pieces_for(*operation), &station.machine, changeover_s)
+            .energy_wh
+            .unsigned_abs();
     }
 }

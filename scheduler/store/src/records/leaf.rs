@@ -93,3 +93,57 @@ pub(super) fn leaf(key: &Key, record: &Record) -> Vec<u8> {
         .map(|side| <[u8; 32]>::from(Sha256::digest(view(key, record, side))))
         .concat()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::command::Happening;
+    use millpool_alliance::remote::{Asked, Outcome, Verb, Verdict};
+    use millpool_alliance::sample::*;
+    use millpool_alliance::{Command, Reply};
+
+    #[test]
+    fn a_remote_command_and_its_outcome_are_leaves_for_both_parties() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let booking = alliance.book_mill("a", 60, "m1", EIGHT);
+        alliance.tick(EIGHT);
+        let Reply::Remote(session, _) =
+            alliance.ok(buyer("bo"), Command::OpenSession { booking, operation: 0 })
+        else {
+            panic!("no session")
+        };
+        let first = alliance.state.ledger().head().size;
+        let stop = Command::Operate(Asked::plain(session, Verb::Stop, 5));
+        alliance.refused(buyer("bi"), stop.clone());
+        alliance.ok(buyer("bo"), stop);
+        let outcome = Outcome {
+            verdict: Verdict::Refused,
+            at: EIGHT,
+            words: "door open".into(),
+            consent: String::new(),
+            interlocks: Vec::new(),
+            return_status: 1,
+        };
+        at(&mut alliance, EIGHT, "m1", Happening::Operated { session, nonce: 1, outcome, taken_back: false });
+
+        let key = Key([7; 32]);
+        let records: Vec<_> = alliance.state.ledger().tail().from(first).map(|(_, record)| record).collect();
+        assert_eq!(records.len(), 2);
+        for (record, words) in records.into_iter().zip(["", "door open"]) {
+            for (side, party) in [(Side::Auditor, ""), (Side::Buyer, "bo"), (Side::Member, "ya")] {
+                let bytes = view(&key, record, side);
+                assert_eq!(leaf(&key, record)[32 * side as usize..][..32], Sha256::digest(&bytes)[..]);
+                let shown = v1::AuditRecord::decode(&bytes[..]).expect("a view");
+                assert_eq!(shown.account.unwrap_or_default().id, party);
+                let Some(Shown::Command(logged)) = shown.body else { panic!("no command") };
+                assert_eq!(
+                    [logged.session_id, logged.booking_id, logged.machine_id],
+                    ["s000001", "b000001", "m1"]
+                );
+                let command = logged.command.expect("the command");
+                assert_eq!((command.nonce, command.verb()), (1, v1::RemoteVerb::Stop));
+                assert_eq!(command.outcome.unwrap_or_default().words, words);
+            }
+        }
+    }
+}

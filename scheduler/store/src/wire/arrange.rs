@@ -15,11 +15,12 @@ pub(super) fn arrange(change: &Change, layout: &Layout) -> state::Arrange {
             placement: Vec::new(),
             hold_s: narrow(*hold_s),
         }),
-        Change::Amend { booking, order, terms, keeps_lots } => Wire::Amend(state::Amend {
+        Change::Amend { booking, order, terms, keeps_lots, fee_max_fen } => Wire::Amend(state::Amend {
             booking_id: booking.to_string(),
             order: Some(booking::order(order)),
             terms: Some(booking::terms(terms)),
             keeps_lots: *keeps_lots,
+            fee_max_fen: *fee_max_fen,
         }),
         Change::Remake { booking } => Wire::Remake(state::BookingRef { booking_id: booking.to_string() }),
     };
@@ -48,6 +49,7 @@ pub(super) fn read_arrange(a: state::Arrange) -> Result<Command, Refusal> {
             order: booking::read_order(required("order", a.order)?)?.into(),
             terms: booking::read_terms(a.terms)?,
             keeps_lots: a.keeps_lots,
+            fee_max_fen: a.fee_max_fen,
         },
         Wire::Remake(r) => Change::Remake { booking: BookingId::parse(&r.booking_id)? },
     };

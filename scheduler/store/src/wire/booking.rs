@@ -355,6 +355,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         created_at_s: b.created_at,
         revision: b.revision,
         delivery: None,
+        charged_fen: None,
     }
 }
 

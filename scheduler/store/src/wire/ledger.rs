@@ -41,25 +41,27 @@ structs! {
     Rates => pb::Rates { owner, five_axis, setup_fen_per_hour, run_fen_per_hour }
     Usage => pb::Usage { source, setup_s, run_s, excluded_s }
     Posted => pb::Posted { entry, split, machine_s, energy_wh, carbon_g }
-    Charge => pb::Charge { quoted_fen, full_fen, waived_fen, posted }
-    Work => pb::Work { rates, down_since: down_since_s, down_s, has_gap, usage, machining, trip }
+    Charge => pb::Charge { quoted_fen, full_fen, allowance_fen, waived_fen, posted }
+    Work => pb::Work { rates, down_since: down_since_s, down_s, has_gap, usage, machining, trip, scrap_credit }
     LotBill => pb::LotBill { works }
     Bill => pb::Bill {
-        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, final_at: final_at_s,
+        promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, broken, final_at: final_at_s,
     }
+    BrokenPromise => pb::BrokenPromise { by: by_s, price_fen, late_s }
+    BookingTotal => pb::BookingTotal { booking: booking_id, total_fen }
     Slot => pb::Slot { entry, item, end: end_s, unsold, left, bookings_given }
     Head => pb::Head { key, size, segments, digest }
     Fork => pb::Fork { cluster, size }
     Period => pb::Period { month, first, closed_at: closed_at_s, first_seal }
     Totals => pb::Totals {
-        account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen,
+        account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen, adjusted_fen,
     }
     Payment => pb::Payment { account, reference, entry, received_fen }
     Dispute => pb::Dispute {
         account, entry, reason, opened_at: opened_at_s, resolved_at: resolved_at_s, credit_fen, resolution,
     }
     LedgerImage => pb::LedgerImage {
-        head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled,
+        head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled, charged,
     }
     NewPayment => pb::NewPayment { account, amount_fen, is_received, reference, note }
     Correction => pb::Correction { booking: booking_id, operation, setup_s, run_s, reason }
@@ -74,7 +76,7 @@ variants! { Source => v1::UsageSource { Measured, Manual, Planned, Corrected, In
 variants! {
     Kind => v1::EntryKind {
         Machining, Transport, Reversal, CancellationFee, CancellationRefund, LateCredit, DisputeCredit, Payment,
-        PaymentReversal,
+        PaymentReversal, ScrapCredit, LostLotCredit, AmendmentFee,
     }
 }
 

@@ -102,3 +102,38 @@ async fn the_value_of_sharing_follows_from_the_charges_and_assumptions() {
         ],
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_amendment_shows_its_fee_and_needs_it_accepted() {
+    let books = Books::open().await;
+    books.ok(OPERATOR, "terms --cancellation-fee 10% --cancellation-window 0").await;
+    let mut order: Value = serde_json::from_str(&books.read("order.json")).unwrap();
+    (order["releaseS"], order["route"]) = ((START_S + 86_400).into(), json!([order["route"][0]]));
+    books.write("order.json", order.to_string());
+    books.ok(BUYER, "book --order @order.json").await;
+    // Moving to this machine would save 5 CNY, and cost the whole fee of 45.
+    let cheaper = v1::Machine {
+        class: v1::MachineClass::FiveAxis.into(),
+        axes: 5,
+        changeover_default_s: 0,
+        rate_fen_per_hour: 35_000,
+        ..mill("cheaper", "beta")
+    };
+    let mut capacity = books.cluster.operator(0).capacity();
+    capacity.put_machine(put_machine(cheaper)).await.unwrap();
+    capacity
+        .create_offer(create_offer(offer("cheaper", "cheaper", START_S, START_S + WEEK_S)))
+        .await
+        .unwrap();
+
+    let amend = "amend b000002 --quantity 5";
+    shows(&books.ok(BUYER, &format!("{amend} --dry-run")).await, &["costs 15.00 CNY", "--fee-at-most 15.00"]);
+    shows(&books.run(BUYER, amend, 1).await, &["at least 15.00 CNY", "--fee-at-most"]);
+    for _ in 0..2 {
+        books.ok(BUYER, &format!("{amend} --fee-at-most 15 --request-id once")).await;
+    }
+    shows(&books.ok(BUYER, "charges b000002").await, &["Amendment fee", "Total 15.00 CNY"]);
+    shows(&books.ok(BUYER, "list").await, &["CHARGED", "15.00 CNY"]);
+    books.ok(BUYER, "export bookings @bookings.csv").await;
+    shows(&books.read("bookings.csv"), &["charged (CNY)", ",270,,,15"]);
+}

@@ -21,6 +21,9 @@ pub fn kind(kind: EntryKind) -> &'static str {
         EntryKind::CancellationRefund => "Cancellation refund|取消费退还",
         EntryKind::LateCredit => "Late credit|延期赔偿",
         EntryKind::DisputeCredit => "Dispute credit|异议调整",
+        EntryKind::ScrapCredit => "Scrap credit|报废赔偿",
+        EntryKind::LostLotCredit => "Lost lot credit|整批报废赔偿",
+        EntryKind::AmendmentFee => "Amendment fee|改单费",
         EntryKind::Payment => "Payment|收付款",
         EntryKind::PaymentReversal => "Payment reversal|收付款冲销",
     }

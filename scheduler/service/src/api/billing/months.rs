@@ -48,8 +48,6 @@ fn transfer(state: &State, totals: Totals) -> Option<v1::Transfer> {
     if balance == 0 || matches!(account, Account::Fee | Account::Bank) {
         return None;
     }
-    let later = ledger.periods().from(totals.month.plus(1));
-    let paid: i64 = later.map(|(month, _)| ledger.totals(account, *month).paid_fen).sum();
     let (payer, payee) = if account.is_buyer() == (balance > 0) {
         (account, &Account::Bank)
     } else {
@@ -60,7 +58,7 @@ fn transfer(state: &State, totals: Totals) -> Option<v1::Transfer> {
         payee: payee.wire(),
         name: name(state, account),
         amount_fen: balance.abs(),
-        outstanding_fen: ((balance - paid) * balance.signum()).clamp(0, balance.abs()),
+        outstanding_fen: ledger.outstanding_fen(account, totals.month),
     })
 }
 

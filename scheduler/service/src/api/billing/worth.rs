@@ -86,6 +86,19 @@ fn months_used(state: &State, buyer: &Account) -> Vec<Totals> {
     months.skip_while(|totals| totals.five_axis_s <= 0).collect()
 }
 
+fn used_s(months: &[Totals]) -> i64 {
+    months.iter().map(|totals| totals.five_axis_s).sum::<i64>().max(0)
+}
+
+/// What a five-axis hour cost in these months; the list rate if they have none.
+fn paid_rate(state: &State, months: &[Totals]) -> (i64, v1::RateSource) {
+    let fen = months.iter().map(|totals| totals.five_axis_fen).sum::<i64>().max(0);
+    match used_s(months) {
+        0 => list_rate(state),
+        seconds => (share(fen, 3600, seconds), v1::RateSource::Charges),
+    }
+}
+
 pub(crate) async fn compare_ownership(
     core: Core,
     caller: Caller,
@@ -102,11 +115,9 @@ pub(crate) async fn compare_ownership(
             None if books.own.is_none() => Vec::new(),
             buyer => months_used(&books.state, &books.account(buyer)?),
         };
-        let used_s = months.iter().map(|totals| totals.five_axis_s).sum::<i64>().max(0);
-        let used_fen = months.iter().map(|totals| totals.five_axis_fen).sum::<i64>().max(0);
+        let used_s = used_s(&months);
         let (shared_fen_per_hour, source) = match request.shared_fen_per_hour {
-            0 if used_s > 0 => (share(used_fen, 3600, used_s), v1::RateSource::Charges),
-            0 => list_rate(&books.state),
+            0 => paid_rate(&books.state, &months),
             given => (given, v1::RateSource::Given),
         };
         let point = |hours_per_year: u32| {
@@ -136,4 +147,48 @@ pub(crate) async fn compare_ownership(
         })
     })
     .await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::command::Happening;
+    use millpool_alliance::sample::*;
+
+    #[test]
+    fn utilisation_gained_is_the_alliances_share_of_the_available_time() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let id = alliance.book_mill("a", 120, "m1", EIGHT);
+        for (hours, what) in [
+            (0, started(&id, 0)),
+            (0, Happening::State(MachineState::Producing)),
+            (2, finished(&id, 0)),
+            (3, Happening::State(MachineState::Idle)),
+            (8, Happening::State(MachineState::Off)),
+        ] {
+            at(&mut alliance, EIGHT + hours * HOUR, "m1", what);
+        }
+        let shown = utilisation(&alliance.state, &machine_id("m1"), alliance.state.open_month());
+        assert_eq!([shown.available_s, shown.own_s, shown.shared_s], [8 * HOUR, HOUR, 2 * HOUR]);
+        assert_eq!([shown.own_utilisation_bp, shown.gained_utilisation_bp], [1250, 2500]);
+    }
+
+    #[test]
+    fn a_buyers_own_rate_counts_five_axis_work_with_its_setup() {
+        use MachineClass::{FiveAxis, Mill};
+        let five_axis = millpool_alliance::registry::Machine { axes: 5, ..machine("m5", "ya-1", FiveAxis) };
+        let mut alliance = Alliance::with(vec![machine("m1", "ya-1", Mill), five_axis]);
+        let contour = millpool_alliance::Operation { setup_s: 30 * MINUTE, ..operation(FiveAxis, "a", 90) };
+        let id =
+            alliance.book(order(vec![operation(Mill, "a", 60), contour]), &[("m1", EIGHT), ("m5", NINE)]);
+        at(&mut alliance, NINE, "m1", finished(&id, 0));
+        at(&mut alliance, TEN + HOUR, "m5", finished(&id, 1));
+        let rate = |name, days: i64| {
+            let state = alliance.state.as_of(MONDAY + days * DAY);
+            paid_rate(&state, &months_used(&state, &Account::Buyer(buyer(name).id)))
+        };
+        // 90 CNY of setup and 540 of run time in two hours.
+        assert_eq!([rate("bo", 1), rate("bo", 350)], [(31_500, v1::RateSource::Charges); 2]);
+        assert_eq!([rate("bi", 1), rate("bo", 370)], [(36_000, v1::RateSource::List); 2]);
+    }
 }
