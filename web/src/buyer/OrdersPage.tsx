@@ -6,6 +6,7 @@ import { useCatalogue } from '../api/catalogue';
 import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { browserZone, useFormat } from '../lib/format';
+import { useAmountColumn } from '../orders/amountColumn';
 import { useBookings, useBookingsAtRisk } from '../orders/live';
 import { isOpen, isShort, OrderStatus, shareDone } from '../orders/status';
 import { Loaded } from '../ui/Loaded';
@@ -19,7 +20,7 @@ function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
   const [t, format, names] = [useT(), useFormat(), useCatalogue()];
   const promised = (booking: Booking): bigint =>
     (isOpen(booking) || booking.status === BookingStatus.COMPLETED ? booking.promise?.byS : 0n) ?? 0n;
-  const price = ({ delivery, promise }: Booking): number => Number(delivery?.amountDueFen ?? promise?.price?.totalFen);
+  const amount = useAmountColumn();
   return [
     {
       title: t('Order', '订单'),
@@ -66,13 +67,7 @@ function useColumns(atRisk: Set<string>): TableColumnsType<Booking> {
       sorter: (a, b) => Number(promised(a) - promised(b)),
       render: (_, booking) => <span className="figure">{format.dateTime(promised(booking))}</span>,
     },
-    {
-      title: t('Price at most', '价格上限'),
-      align: 'right',
-      responsive: ['md'],
-      sorter: (a, b) => price(a) - price(b),
-      render: (_, booking) => <span className="figure">{format.money(price(booking))}</span>,
-    },
+    amount,
   ];
 }
 

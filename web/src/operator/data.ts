@@ -48,7 +48,11 @@ export function usePeople(): UseQueryResult<Person[]> {
   return useList('people', peopleService.listPeople, (response) => response.people, 15_000);
 }
 
-export function listBookings(filter: { status?: BookingStatus; atRiskOnly?: boolean }): Promise<Booking[]> {
+export function listBookings(filter: {
+  status?: BookingStatus;
+  atRiskOnly?: boolean;
+  withCharges?: boolean;
+}): Promise<Booking[]> {
   return listAll(
     (page) => bookingService.listBookings({ ...filter, page }),
     (response) => response.bookings,

@@ -1,4 +1,4 @@
-import { Button, Modal } from 'antd';
+import { Alert, Button, Modal } from 'antd';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useCatalogue } from '../api/catalogue';
 import { clientOf } from '../api/client';
@@ -53,6 +53,21 @@ function Comparison({ before, after }: { before: Booking; after: Booking }): Rea
   );
 }
 
+function AmendmentFee({ fen }: { fen: bigint }): ReactNode {
+  const [t, fee] = [useT(), useFormat().money(fen)];
+  return (
+    <Alert
+      type="warning"
+      showIcon
+      title={t(`This change costs ${fee} on top of the price.`, `本次修改需另付改单费 ${fee}。`)}
+      description={t(
+        'It frees booked machine time. The fee is returned as far as that time is booked again.',
+        '修改将释放已预订的设备时段；该时段再次售出后，相应部分将予以退还。',
+      )}
+    />
+  );
+}
+
 /** Edits an order, previews the new promise, and commits no worse than the preview showed. */
 export default function AmendDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
   const [t, server, { materials }] = [useT(), useServerText(), useCatalogue()];
@@ -64,7 +79,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
   const previewing = useWrite((order: Order) => amendmentService.amendBooking({ bookingId, order, preview: true }));
   const promise = preview?.booking?.promise;
   const terms = { promisedByS: promise?.byS, priceMaxFen: promise?.price?.totalFen };
-  const amending = useWrite((request: { order: Order; terms: typeof terms }, requestId) =>
+  const amending = useWrite((request: { order: Order; terms: typeof terms; feeMaxFen: bigint }, requestId) =>
     amendmentService.amendBooking({ ...request, bookingId, requestId }),
   );
   const { problem } = previewing;
@@ -94,7 +109,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
         key="confirm"
         type="primary"
         loading={amending.pending}
-        onClick={async () => order && (await amending.run({ order, terms })) && onClose()}
+        onClick={async () => order && (await amending.run({ order, terms, feeMaxFen: preview.feeFen })) && onClose()}
       >
         {t('Confirm change', '确认修改')}
       </Button>
@@ -122,6 +137,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
       {preview?.booking ? (
         <div className="stack">
           <Comparison before={booking} after={preview.booking} />
+          {preview.feeFen > 0 && <AmendmentFee fen={preview.feeFen} />}
           <Notes notes={preview.notes} />
           <ProblemAlert problem={amending.problem} />
         </div>

@@ -6,6 +6,7 @@ import { listAll } from '../api/client';
 import { watch } from '../api/watch';
 import type { Booking, WatchBookingsResponse } from '../gen/millpool/v1/booking_pb';
 import { bookingService } from './api';
+import { isOpen } from './status';
 
 const ROOT = 'live-bookings';
 const ALL = [ROOT, 'all'];
@@ -15,7 +16,7 @@ const REFRESH_MS = 30_000;
 
 function list(atRiskOnly: boolean): Promise<Booking[]> {
   return listAll(
-    (page) => bookingService.listBookings({ page, atRiskOnly }),
+    (page) => bookingService.listBookings({ page, atRiskOnly, withCharges: true }),
     (response) => response.bookings,
   );
 }
@@ -47,7 +48,8 @@ function apply(queries: QueryClient, changed: Booking[]): void {
   void refresh(queries, AT_RISK);
   changed.forEach(({ id }) => void refresh(queries, [ROOT, 'one', id]));
   const known = queries.getQueryData<Booking[]>(ALL);
-  if (!known || queries.isFetching({ queryKey: ALL })) return void refresh(queries, ALL);
+  // A watch does not carry the charge that the list shows for a closed booking.
+  if (!known || !changed.every(isOpen) || queries.isFetching({ queryKey: ALL })) return void refresh(queries, ALL);
   queries.setQueryData(ALL, [...new Map([...known, ...changed].map((booking) => [booking.id, booking])).values()]);
 }
 

@@ -22,8 +22,8 @@ export function termFacts(
       terms.cancellationFeeBp,
       t('Cancellation fee', '取消费'),
       t(
-        `${cancellation} of the price of ${operations}, returned as far as the time is booked again. Holds and orders at risk are free to cancel.`,
-        `${operations}按其价格的 ${cancellation} 收取；时段再次售出的部分予以退还。预留订单和交期有风险的订单可免费取消。`,
+        `${cancellation} of the price of ${operations}, returned as far as the time is booked again. It also applies to time that an amendment frees. Holds and orders at risk are free to cancel.`,
+        `${operations}按其价格的 ${cancellation} 收取；时段再次售出的部分予以退还。修改订单所释放的时段同样适用。预留订单和交期有风险的订单可免费取消。`,
       ),
     ],
     [

@@ -93,6 +93,14 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
             [t('Decision', '处理意见'), dispute?.resolution],
           ]}
         />
+        {[EntryKind.SCRAP_CREDIT, EntryKind.LOST_LOT_CREDIT].includes(item.kind) && (
+          <p className="billing-note">
+            {t(
+              'The member that scrapped the pieces refunds their earlier operations and transport to the buyer.',
+              '报废件的前道工序加工费和运费，由造成报废的企业退还需求方。',
+            )}
+          </p>
+        )}
         {isMachining && item.evidence && <EvidenceFacts item={item} evidence={item.evidence} />}
       </div>
     </Modal>

@@ -14,6 +14,9 @@ export function kindName(kind: EntryKind, t: Translate): string {
     [EntryKind.CANCELLATION_REFUND]: t('Cancellation fee returned', '取消费退还'),
     [EntryKind.LATE_CREDIT]: t('Credit for late delivery', '延期赔偿'),
     [EntryKind.DISPUTE_CREDIT]: t('Dispute credit', '异议调整'),
+    [EntryKind.SCRAP_CREDIT]: t('Credit for scrap', '报废赔偿'),
+    [EntryKind.LOST_LOT_CREDIT]: t('Credit for a lost lot', '整批报废赔偿'),
+    [EntryKind.AMENDMENT_FEE]: t('Amendment fee', '改单费'),
     [EntryKind.PAYMENT]: t('Payment', '收付款'),
     [EntryKind.PAYMENT_REVERSAL]: t('Payment reversed', '收付款冲销'),
   }[kind];

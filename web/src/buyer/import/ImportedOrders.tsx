@@ -83,13 +83,15 @@ function RowResult({ row, state: { quote, booking, problem }, option, objective 
 
 /** The orders of a spreadsheet, each with its quote, to be selected and booked. */
 export function ImportedOrders({ orders }: { orders: OrderRow[] }): ReactNode {
-  const [t, format, names, { states, isBooking, book }] = [useT(), useFormat(), useCatalogue(), useRows(orders)];
+  const [t, format, names] = [useT(), useFormat(), useCatalogue()];
+  const { states, isBooking, termsChanged, book } = useRows(orders);
   const [objective, setObjective] = useState(Objective.CHEAPEST);
   const [skipped, setSkipped] = useState<ReadonlySet<OrderRow>>(new Set());
   const optionOf = (row: OrderRow): Option | undefined =>
     bestOption(states.get(row)?.quote?.options ?? [], objective, row.order!.dueS);
   const isBookable = (row: OrderRow): boolean => optionOf(row) !== undefined && !states.get(row)?.booking;
   const selected = orders.filter((row) => isBookable(row) && !skipped.has(row));
+  const terms = selected[0] && optionOf(selected[0])?.commercialTerms;
   const total = format.money(selected.reduce((sum, row) => sum + Number(optionOf(row)?.price?.totalFen), 0));
   const booked = orders.filter((row) => states.get(row)?.booking).length;
   const waiting = orders.filter((row) => row.requestId && !states.has(row)).length;
@@ -126,6 +128,16 @@ export function ImportedOrders({ orders }: { orders: OrderRow[] }): ReactNode {
       {booked > 0 && !isBooking && (
         <Alert type="success" showIcon title={t(`Orders booked: ${booked}`, `已成功下单 ${booked} 个`)} />
       )}
+      {termsChanged && (
+        <Alert
+          type="warning"
+          showIcon
+          title={t(
+            'The terms have changed. Check them below, then book the remaining orders.',
+            '商务条款已变更。请核对下方的最新条款，再提交其余订单。',
+          )}
+        />
+      )}
       <div className="list-tools">
         <Radio.Group
           aria-label={t('Prefer', '优先方案')}
@@ -145,7 +157,7 @@ export function ImportedOrders({ orders }: { orders: OrderRow[] }): ReactNode {
             type="primary"
             disabled={selected.length === 0 || waiting > 0}
             loading={isBooking}
-            onClick={() => book(selected, objective)}
+            onClick={() => book(selected, objective, terms)}
           >
             {t(`Book selected (${selected.length})`, `下单（已选 ${selected.length} 个）`)}
           </Button>
@@ -169,7 +181,7 @@ export function ImportedOrders({ orders }: { orders: OrderRow[] }): ReactNode {
           '各订单为单独报价。多个订单争用同一设备时，实际交期或价格可能变化；可在表格中增加“预算”或“最迟交期”列加以限制。',
         )}
       </div>
-      {selected[0] && <Terms terms={optionOf(selected[0])?.commercialTerms} />}
+      <Terms terms={terms} />
     </section>
   );
 }

@@ -7,7 +7,7 @@ export interface Purchase {
   order: Order;
   option: Option;
   holdS: number;
-  /** Keeps the option's price as a limit, but not its date. */
+  /** Keeps the option's terms and its price as a limit, but not its date. */
   anyDate?: boolean;
 }
 
@@ -30,7 +30,13 @@ export async function book(
   save('sessionStorage', key, requestId);
   const terms = { objective: objectiveOf(option), priceMaxFen: option.price?.totalFen };
   try {
-    const request = { requestId, order, terms, holdS, option: anyDate ? undefined : option };
+    const request = {
+      requestId,
+      order,
+      terms,
+      holdS,
+      ...(anyDate ? { commercialTerms: option.commercialTerms } : { option }),
+    };
     const response = await bookingService.book(request, { headers: unsettled ? { 'millpool-in-doubt': '1' } : {} });
     save('sessionStorage', key, undefined);
     return response;

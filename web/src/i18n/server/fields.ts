@@ -49,6 +49,7 @@ const FIELDS: Record<string, Row> = {
   wait_before_s: ['the duration of the first outside step', '首道外协工序的周期', 'seconds'],
   outside_step_before: ['the name of the first outside step', '首道外协工序的名称'],
   budget_fen: ['the budget', '预算', 'fen'],
+  fee_max_fen: ['the accepted fee', '已确认的改单费', 'fen'],
   price_max_fen: ['the price limit', '价格上限', 'fen'],
   release_s: ['the earliest start', '最早开工时间', 'time'],
   due_s: ['the due date', '期望交期', 'time'],

@@ -6,6 +6,7 @@ import { type Booking, BookingStatus } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { matches } from '../../lib/search';
+import { useAmountColumn } from '../../orders/amountColumn';
 import { OrderStatus } from '../../orders/status';
 import { Loaded } from '../../ui/Loaded';
 import { SearchBox } from '../../ui/SearchBox';
@@ -18,10 +19,11 @@ export function AllBookings(): ReactNode {
   const [t, format, columns, catalogue] = [useT(), useFormat(), useColumns(), useCatalogue()];
   const buyerName = namer(useBuyers().data);
   const [search, setSearch] = useState('');
+  const amount = useAmountColumn();
   const [status, setStatus] = useState<BookingStatus>();
   const query = useQuery({
     queryKey: ['operator', 'bookings', status],
-    queryFn: () => listBookings({ status }),
+    queryFn: () => listBookings({ status, withCharges: true }),
     refetchInterval: 30_000,
     structuralSharing: false,
   });
@@ -72,14 +74,7 @@ export function AllBookings(): ReactNode {
               },
               { title: t('Status', '状态'), render: (_, booking) => <OrderStatus booking={booking} /> },
               columns.promise,
-              {
-                title: t('Price at most', '价格上限'),
-                align: 'right',
-                responsive: ['md'],
-                className: 'figure',
-                sorter: (a, b) => Number((a.promise?.price?.totalFen ?? 0n) - (b.promise?.price?.totalFen ?? 0n)),
-                render: (_, { promise }) => format.money(promise?.price?.totalFen ?? 0),
-              },
+              amount,
             ]}
           />
         )}

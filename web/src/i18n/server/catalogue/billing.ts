@@ -8,6 +8,11 @@ export const ACCEPTED_BILLING: readonly Entry[] = [
     '欠款与未完工订单合计将达 {value}，超出信用额度 {limit:fen}。请先付款，或联系运营方提高额度',
     'the balance and open orders would come to {value}, above the credit limit of {limit}. Make a payment, or ask the operator to raise the limit',
   ],
+  [
+    'at least {fee}, the fee for the time that this amendment frees; preview it and accept the fee',
+    '改单费已变为 {fee:fen}，订单未修改。请返回并重新预览',
+    'the fee is now {fee}, and nothing was changed. Go back and preview the change again',
+  ],
   ['each buyer once', '需求方{value}的信用额度重复，请只保留一条', 'the buyer {value} has two credit limits; keep one'],
   ['your own account', '只能查看本企业的账目', 'you may see only your own company’s account'],
   [
