@@ -141,6 +141,11 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
         (ErrorKind::OutcomeUnknown, None) => {
             writeln!(output.notices, "See 'millpool status' before you repeat it.")
         }
+        (ErrorKind::Unavailable, _) if error.to_string().contains("not valid for name") => writeln!(
+            output.notices,
+            "Use a name that the certificate has, in --endpoints or --tls-server-name, or ask the operator to \
+             add this one (millpool-scheduler renew --name)."
+        ),
         (ErrorKind::Unavailable, _) if error.details.code != Code::DataLoss => writeln!(
             output.notices,
             "Set the coordinators with --endpoints, MILLPOOL_ENDPOINTS or the configuration file. If they \

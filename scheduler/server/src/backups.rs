@@ -7,7 +7,7 @@ use crate::config::{Backups, Config};
 use crate::failed::{Failed, unread};
 use crate::replica::Replica;
 use crate::{consensus, recovery, web};
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -33,6 +33,8 @@ const TIMEOUT: Duration = Duration::from_secs(3600);
 /// One cluster's backups.
 pub(crate) struct BackupStore {
     store: Arc<dyn ObjectStore>,
+    /// The store without this cluster's prefix.
+    all_clusters: Arc<dyn ObjectStore>,
     settings: Backups,
 }
 
@@ -63,7 +65,8 @@ impl BackupStore {
         let store =
             location.open().map_err(|cause| unread("backups", place, std::io::Error::other(cause)))?;
         Ok(Some(BackupStore {
-            store: Arc::new(PrefixStore::new(store, config.cluster_id.as_str())),
+            store: Arc::new(PrefixStore::new(store.clone(), config.cluster_id.as_str())),
+            all_clusters: store,
             settings,
         }))
     }
@@ -155,12 +158,14 @@ pub fn fetch<'a>(config: &'a Config, name: Option<&'a str>, to: &'a Path) -> Box
             BackupStore::of(config)?.context("backups is not set; give the node's --config, or --backups")?;
         ensure!(!to.exists(), "{} exists; choose a new file", to.display());
         let names: Vec<String> = backups.list().await?.into_iter().map(|at| key(at).into()).collect();
-        let newest = names.last().with_context(|| {
-            format!(
-                "the store has no backup of cluster {:?}; set --cluster-id to the cluster that wrote them",
-                config.cluster_id
-            )
-        })?;
+        let Some(newest) = names.last() else {
+            let others = backups.all_clusters.list_with_delimiter(None).await?.common_prefixes;
+            bail!(
+                "the store has no backup of cluster {:?}; check --backups, or set --cluster-id to one of {:?}",
+                config.cluster_id,
+                Vec::from_iter(others.iter().map(Key::to_string))
+            );
+        };
         let name = name.unwrap_or(newest);
         ensure!(
             names.iter().any(|known| known == name),

@@ -163,10 +163,10 @@ impl BadSetting {
     }
 }
 
-impl Config {
-    /// Puts file, environment and flags together, and checks the whole.
-    pub fn load(flags: Flags) -> Result<Config, BadSetting> {
-        let file = match &flags.config {
+impl Flags {
+    /// The settings of the flags and the environment, over those of the file.
+    pub(crate) fn merged(self) -> Result<Settings, BadSetting> {
+        let file = match &self.config {
             None => Settings::default(),
             Some(path) => {
                 let text = millpool_files::text(path)
@@ -175,7 +175,20 @@ impl Config {
                     .map_err(|e| bad("config", path.display(), format!("known settings in TOML; {e}")))?
             }
         };
-        Config::of(flags.settings.or(file))
+        Ok(self.settings.or(file))
+    }
+}
+
+impl Config {
+    /// Puts file, environment and flags together, and checks the whole.
+    pub fn load(flags: Flags) -> Result<Config, BadSetting> {
+        let only_fetches = matches!(flags.act, Some(Act::FetchBackup { .. }));
+        let mut settings = flags.merged()?;
+        if only_fetches && settings.initial_cluster.is_none() && settings.tls_cert.is_none() {
+            // It opens no listener, and must work when the nodes' certificates are lost.
+            settings.single = Some(true);
+        }
+        Config::of(settings)
     }
 
     /// How this node takes part in its cluster.

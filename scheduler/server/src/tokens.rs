@@ -34,6 +34,9 @@ pub fn tokens_ending(state: &State, role: Role, now: i64) -> usize {
 /// whoever puts it right need not restart the node.
 pub async fn first_operator(core: Core, config: Config) {
     let Some(file) = config.operator_token_file else { return };
+    if let Ok(token) = operator_token(&file) {
+        core.first_token.get_or_init(|| api::token_hash(&token));
+    }
     let mut told = String::new();
     loop {
         tokio::time::sleep(LOOK_AGAIN).await;

@@ -114,5 +114,5 @@ pub(crate) fn location<'a>(place: &'a Drawings, config: &'a Config) -> Result<(L
 
 fn secret(setting: &'static str, file: &Path) -> Result<String, Failed> {
     let text = millpool_files::text(file).map_err(|source| unread(setting, file, source))?;
-    Ok(text.trim_start_matches('\u{feff}').trim().to_owned())
+    Ok(text.trim().to_owned())
 }

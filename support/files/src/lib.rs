@@ -8,12 +8,13 @@ use std::path::Path;
 /// The longest such file, bytes.
 pub const BYTES_MAX: u64 = 16 << 20;
 
-/// A file's bytes. Fails as the system does, or with [`ErrorKind::FileTooLarge`]; no error names the file.
+/// A file's bytes, without a UTF-8 byte order mark. Fails as the system does, or with [`ErrorKind::FileTooLarge`]; no error names
+/// the file.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
-    read_up_to(path, BYTES_MAX)
+    read_up_to(path, BYTES_MAX).map(without_bom)
 }
 
-/// [`read`] with another limit.
+/// A file's exact bytes, with another limit than [`read`]'s.
 pub fn read_up_to(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
     let file = File::open(path)?;
     check_length(file.metadata()?.len(), bytes_max)?;
@@ -27,13 +28,20 @@ pub fn text(path: &Path) -> io::Result<String> {
 
 /// The text of what stands for a file, such as standard input. Fails as [`text`] does.
 pub fn text_of(source: impl Read) -> io::Result<String> {
-    String::from_utf8(whole(source, BYTES_MAX)?)
-        .map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
+    String::from_utf8(without_bom(whole(source, BYTES_MAX)?)).map_err(|error| {
+        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|byte| *byte == b'\n').count();
+        io::Error::new(ErrorKind::InvalidData, format!("line {line} is not UTF-8; save the file as UTF-8"))
+    })
 }
 
 /// The bytes of what stands for a file, such as standard input. Fails as [`read`] does.
 pub fn bytes_of(source: impl Read) -> io::Result<Vec<u8>> {
     whole(source, BYTES_MAX)
+}
+
+/// Windows editors add the mark, which would spoil a token or a PEM header.
+fn without_bom(bytes: Vec<u8>) -> Vec<u8> {
+    bytes.strip_prefix("\u{feff}".as_bytes()).map(<[u8]>::to_vec).unwrap_or(bytes)
 }
 
 fn whole(source: impl Read, bytes_max: u64) -> io::Result<Vec<u8>> {

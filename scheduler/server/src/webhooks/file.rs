@@ -4,7 +4,7 @@ use super::message::{TOPICS, topic_name};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use millpool_alliance::ledger::Account;
-use millpool_alliance::notifications::{Notification, WEBHOOKS_MAX};
+use millpool_alliance::notifications::{Notification, Topic, WEBHOOKS_MAX};
 use millpool_alliance::refusal::{text, within};
 use millpool_alliance::{MemberId, PrincipalId};
 use reqwest::Url;
@@ -125,6 +125,10 @@ impl Webhook {
         within("attempts", attempts.into(), 1, 1000)?;
         let buyer = entry.buyer.as_deref().map(PrincipalId::parse).transpose().context("buyer")?;
         let member = entry.member.as_deref().map(MemberId::parse).transpose().context("member")?;
+        ensure!(
+            member.is_none() || events.iter().any(|event| event == topic_name(Topic::StatementReady)),
+            "a member receives only statement.ready; add it to events, or remove member"
+        );
         let accounts = buyer.map(Account::Buyer).into_iter().chain(member.map(Account::Member)).collect();
         Ok(Webhook {
             name: entry.name,
@@ -157,6 +161,10 @@ mod tests {
             ("url = 'http://a.invalid/HIDDEN'", "https://"),
             ("url = “https://a.invalid/HIDDEN”", "line 3"),
             ("url = 'https://a.invalid'\nsecret = 'HIDDEN'", "24 random bytes"),
+            (
+                "url = 'https://a.invalid'\nformat = 'wecom'\nmember = 'a'\nevents = ['booking.booked']",
+                "only statement.ready",
+            ),
             ("url = 'https://a.invalid'\nformat = 'dingtalk'", "SEC"),
             ("url = 'https://a.invalid'\nformat = 'wecom'\nevents = ['late']", "booking.at_risk"),
             ("url = 'https://a.invalid'\nformat = 'wecom'\nattempts = 0", "attempts"),

@@ -120,6 +120,8 @@ pub struct Core {
     pub held: MemoryQuotas,
     /// The content of drawings; set once at start-up.
     pub drawings: Arc<OnceLock<DrawingStore>>,
+    /// The hash of the first operator's token; set once at start-up.
+    pub first_token: Arc<OnceLock<[u8; 32]>>,
     records: Records,
     agent_faults: Arc<agent_faults::AgentFaults>,
     insights: Arc<insights::Insights>,
@@ -158,6 +160,7 @@ impl Core {
             drawings: Arc::default(),
             agent_faults: Arc::default(),
             insights: Arc::new(insights::Insights::new(clock.now_s())),
+            first_token: Arc::default(),
             people_writes: Arc::default(),
             session: None,
         };
@@ -189,9 +192,18 @@ impl Core {
 
     /// The caller. A token that is not known here may be newer than what this node has applied.
     pub async fn caller(&self, metadata: &MetadataMap) -> Result<Caller, Status> {
+        let is_first = || {
+            access::bearer(metadata).is_some_and(|token| self.first_token.get() == Some(&access::hash(token)))
+        };
         let look = || {
             let now = self.clock.now_s();
-            self.consensus.look(|view| self.access.caller(metadata, &view.state, now))
+            self.consensus.look(|view| match self.access.caller(metadata, &view.state, now) {
+                Err(_) if view.state.0.principals().is_empty() && is_first() => {
+                    let message = "the cluster is still forming; if this lasts, read the nodes' logs";
+                    Err(failed(Code::Unavailable, reasons::NO_LEADER, message, &[]))
+                }
+                caller => caller,
+            })
         };
         let known = look();
         let is_unknown = known.as_ref().is_err_and(|status| status.code() == Code::Unauthenticated);
