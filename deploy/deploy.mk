@@ -12,6 +12,7 @@ test-install: test-packages test-cargo-install ## Install the packages, and with
 test-packages: dist
 	$(say) "Installing the packages"
 	@deploy/tests/packages
+	@deploy/tests/install-guide
 
 test-cargo-install: setup
 	$(say) "Installing the last commit with cargo"
@@ -28,4 +29,5 @@ test-monitoring: $(BUILT) ## Test the alert rules, and the dashboard's queries o
 shellcheck:
 	$(say) "Shell scripts"
 	@$(INSTALL) shellcheck
-	@shellcheck --external-sources --source-path=SCRIPTDIR deploy/dist deploy/debian/maintainer-script deploy/tests/*
+	@shellcheck --external-sources --source-path=SCRIPTDIR deploy/dist deploy/debian/maintainer-script deploy/tests/* \
+		scheduler/server/src/init/deploy.sh

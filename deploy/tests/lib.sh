@@ -27,6 +27,23 @@ fail() {
     exit 1
 }
 
+# Makes /etc, /usr and /var throwaway copies, whose changes go to the folder $1.
+overlay() {
+    local folder
+    for folder in etc usr var; do
+        mkdir -p "$1"/$folder/{upper,work}
+        mount -t overlay overlay -o "lowerdir=/$folder,upperdir=$1/$folder/upper,workdir=$1/$folder/work" /$folder
+    done
+}
+
+# Runs a service's command as its user, in the background.
+start_unit() {
+    local unit=/usr/lib/systemd/system/$1.service user command
+    user=$(sed -n 's/^User=//p' "$unit")
+    read -ra command < <(sed -n 's/^ExecStart=//p' "$unit")
+    setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs "${command[@]}" &>>"/run/test/${HOST:-$1}.log" &
+}
+
 eventually() {
     local end=$((SECONDS + 90))
     until "$@" >attempt.log 2>&1; do

@@ -19,6 +19,9 @@ use tonic::{Code, Status};
 /// How long one coordinator may take, an election included.
 const TIMEOUT: Duration = Duration::from_secs(15);
 
+/// The configuration that the packaged service reads.
+const SERVICE_CONFIG: &str = "/etc/millpool/agent.toml";
+
 /// The flags of `join`.
 #[derive(Debug, clap::Args)]
 pub struct Flags {
@@ -30,6 +33,9 @@ pub struct Flags {
     /// Coordinator addresses (host:port, comma-separated), if not those in the token.
     #[arg(long, value_name = "ADDRESSES", value_delimiter = ',')]
     coordinators: Vec<String>,
+    /// Then enable and start the systemd service.
+    #[arg(long)]
+    start: bool,
 }
 
 /// Reads a token's text form. Line breaks that a mail program has added are ignored.
@@ -54,6 +60,8 @@ pub fn run(flags: Flags, config: &Path) -> anyhow::Result<String> {
         config.display()
     );
     let (config, folder) = (std::path::absolute(config)?, std::path::absolute(flags.data_dir)?);
+    let is_for_service = config == Path::new(SERVICE_CONFIG);
+    ensure!(is_for_service || !flags.start, "the service reads {SERVICE_CONFIG}; omit --config or --start");
     // The token is on disk before it is registered, so an interrupted join can be repeated. Names differ for each join token,
     // so earlier credentials stay.
     let name = &hex(&Sha256::digest(&ticket.secret))[..8];
@@ -85,13 +93,34 @@ pub fn run(flags: Flags, config: &Path) -> anyhow::Result<String> {
         text += &format!("\n[[agent.machine]]\nid = {}\nadapter = \"manual\"\n", Value::from(id.as_str()));
     }
     write(&config, &text, &folder)?;
+    let next = if flags.start {
+        start_service().context(
+            "the plant has joined, but its service did not start; see 'systemctl status millpool-node-agent'",
+        )?;
+        "The service is started.".to_owned()
+    } else if is_for_service {
+        "Next: sudo systemctl enable --now millpool-node-agent".to_owned()
+    } else {
+        format!("Next: millpool-node-agent --config {config:?}")
+    };
     Ok(format!(
-        "Plant {:?} has joined. {} lists its machines ({}) for manual reports; 'millpool-node-agent probe' helps to connect them.\n\
-         Next: sudo systemctl enable --now millpool-node-agent",
+        "Plant {:?} has joined. {} lists its machines ({}) for manual reports; 'millpool-node-agent probe' helps to connect them.\n{next}",
         ticket.plant_id,
         config.display(),
         machines.len()
     ))
+}
+
+/// Restarts it, because a running agent still has the previous token.
+fn start_service() -> anyhow::Result<()> {
+    for verb in ["enable", "restart"] {
+        let status = std::process::Command::new("systemctl")
+            .args([verb, "millpool-node-agent"])
+            .status()
+            .context("cannot run systemctl")?;
+        ensure!(status.success(), "systemctl {verb} ended with {status}");
+    }
+    Ok(())
 }
 
 async fn register(ticket: &JoinToken, token: &str) -> anyhow::Result<JoinResponse> {
@@ -114,7 +143,7 @@ async fn register(ticket: &JoinToken, token: &str) -> anyhow::Result<JoinRespons
         } else if cause.contains("certificate") {
             "Check this computer's clock, and that the address belongs to the alliance that made the token"
         } else {
-            "Check the host name, the firewall and that the coordinator runs, or give other addresses with --coordinators"
+            "Check the host name, the port (7400 by default), the firewall and that the coordinator runs, or give other addresses with --coordinators"
         };
         failures += &format!("\n  {}: {cause}. {remedy}.", address.escape_debug());
     }

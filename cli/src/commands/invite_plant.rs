@@ -54,6 +54,6 @@ pub async fn invite(args: &InvitePlantArgs, context: &mut Context<'_>) -> Result
         );
     }
     let until = display::time(response.expires_at_s, &output.clock);
-    output.line(format!("Run this on the plant's computer. It works once, until {until}.\n"))?;
+    output.line(format!("Run this on the plant's computer. It works once, until {until}. Add --start to start the service too.\n"))?;
     Ok(output.line(format!("sudo millpool-node-agent join {token}"))?)
 }

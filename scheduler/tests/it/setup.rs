@@ -70,6 +70,11 @@ async fn init_names_the_remedy_and_overwrites_nothing() {
         ("init a 0.0.0.0", "DNS name"),
         ("init a n1 --node-id 2", "omit it"),
         ("init a n1 --backups ftp://n1", "s3://"),
+        ("init a localhost n2 n3", "name on the network"),
+        ("init a n1:7400 n1:7500 n1:7600", "--in-place"),
+        ("init a n1 --public-listen 0.0.0.0:9000", "HOST:PORT"),
+        ("init a n1 --backups backups", "absolute path"),
+        ("deploy a", "init created"),
         ("renew a", "init created"),
     ] {
         shell.fails(&format!("millpool-scheduler {words}"), remedy).await;
@@ -83,6 +88,32 @@ async fn init_names_the_remedy_and_overwrites_nothing() {
     shell.ok("millpool-scheduler --config a/node-1/scheduler.toml --check-config").await;
     assert_eq!(keys(), before);
     assert_eq!(shell.path("a/ca.key").metadata().unwrap().permissions().mode() & 0o077, 0);
+
+    shell.fails("millpool-scheduler deploy a", "run in place").await;
+    shell.ok("millpool-scheduler init b localhost").await;
+    shell.fails("millpool-scheduler deploy b --node 0", "no node 0").await;
+    shell.fails("millpool-scheduler deploy b --package b.deb", "existing .deb").await;
+    assert!(shell.ok("millpool-scheduler init-node b localhost").await.contains("--node 2"));
+    shell.fails("millpool-scheduler deploy b --package b.deb", "--node").await;
+    fs::copy(shell.path("a/ca.pem"), shell.path("b/ca.pem")).unwrap();
+    shell.fails("millpool-scheduler renew b", "your own CA").await;
+}
+
+#[tokio::test]
+async fn init_takes_settings_from_a_file_and_names_each_cluster_differently() {
+    let shell = Shell(tempfile::tempdir().unwrap());
+    let init = |name| format!("millpool-scheduler init {name} localhost --in-place --config s.toml");
+    fs::write(shell.path("s.toml"), b"\n# \xb1\xb8\xb7\xdd").unwrap();
+    shell.fails(&init("a"), "line 2 is not UTF-8; save").await;
+    fs::write(shell.path("s.toml"), "backups = 'kept'\nweb_listen = '127.0.0.1:8443'").unwrap();
+    let mut names = Vec::new();
+    for name in ["a", "b"] {
+        assert!(shell.ok(&init(name)).await.contains("https://localhost:8443/invitation"));
+        let settings = fs::read_to_string(shell.path(name).join("node-1/scheduler.toml")).unwrap();
+        assert!(settings.contains("backups = \"/"), "{settings}");
+        names.extend(settings.lines().find(|line| line.starts_with("cluster_id")).map(str::to_owned));
+    }
+    assert_ne!(names[0], names[1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -92,10 +123,21 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
     let [high, low] = free_ports(1).unwrap()[0].to_be_bytes();
     let hosts = [1, 2, 3, 4].map(|node| format!("127.{high}.{low}.{node}"));
     let report = shell
-        .ok(&format!("millpool-scheduler init a {} --in-place --optimise-for-ms 0", hosts[..3].join(",")))
+        .ok(&format!(
+            "millpool-scheduler init a {} --in-place --optimise-for-ms 0 --backups kept --cluster-id east",
+            hosts[..3].join(",")
+        ))
         .await;
+    // As a Windows editor saves them.
+    for node in 1..=3 {
+        for name in ["ca.pem", "node.key", "operator-token"] {
+            let path = shell.path(&format!("a/node-{node}/{name}"));
+            fs::write(&path, format!("\u{feff}{}", fs::read_to_string(&path).unwrap().replace('\n', "\r\n")))
+                .unwrap();
+        }
+    }
     let _nodes = [1, 2, 3].map(|id| shell.node(id));
-    shell.until("millpool members put acme --name Acme").await;
+    shell.ok("millpool members put acme --name Acme --timeout 60s").await;
     shell.fails("millpool-scheduler --config a/node-1/scheduler.toml", "change public_listen").await;
 
     let ca = reqwest::Certificate::from_pem(&fs::read(shell.path("a/ca.pem")).unwrap()).unwrap();
@@ -135,6 +177,7 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
     let into = |line: &str, name: &str| format!("{line} --config {name}.toml --data-dir {name}");
     shell.fails(&into(&replaced, "x"), "was replaced").await;
     shell.fails(&into(&join[..join.len() - 9], "x"), "copy all of it").await;
+    shell.fails(&into(&format!("{join} --start"), "x"), "omit --config").await;
     // An interrupted join can be repeated, at a follower too.
     for host in &hosts[..3] {
         let _ = fs::remove_file(shell.path("plant.toml"));
@@ -159,6 +202,7 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
     shell.logs(1, "the previous certificate stays in use").await;
     let status = format!("millpool status --endpoints {}:7400", hosts[0]);
     shell.ok(&status).await;
+    shell.fails(&format!("{status} --tls-server-name pool.invalid --timeout 3s"), "renew --name").await;
     let by_new_name = async || web.get("https://pool.invalid:7480/auth/session").send().await.ok();
     assert!(by_new_name().await.is_none());
     shell.ok("millpool-scheduler renew a --days 10 --name pool.invalid").await;
@@ -173,6 +217,9 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
         line.strip_prefix("millpool_certificate_expiry_timestamp_seconds{setting=\"tls_cert\"} ")
     });
     assert_eq!((expiry.unwrap().parse::<i64>().unwrap() - now_s() + 3600) / 86_400, 10);
+
+    shell.until("millpool-scheduler fetch-backup 1.backup --backups kept --cluster-id east").await;
+    shell.fails("millpool-scheduler fetch-backup 2.backup --backups kept", r#"one of ["east"]"#).await;
 
     let report = shell.ok(&format!("millpool-scheduler init-node a {}", hosts[3])).await;
     let _fourth = shell.node(4);

@@ -4,7 +4,9 @@ use rcgen::{
     BasicConstraints, CertificateParams, DnType, Error, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose,
 };
+use rustls::pki_types::{CertificateDer, pem::PemObject as _};
 use std::time::{Duration, SystemTime};
+use x509_cert::der::Decode as _;
 
 const CA_DAYS: u32 = 7300;
 const DAY: Duration = Duration::from_secs(86_400);
@@ -31,6 +33,16 @@ fn ca_params(name: &str) -> Result<CertificateParams, Error> {
 /// The CA's own certificate, PEM.
 pub(super) fn root(name: &str, key: &KeyPair) -> Result<String, Error> {
     Ok(ca_params(name)?.self_signed(key)?.pem())
+}
+
+/// Whether one of the certificates in `ca_pem` is that of `key`.
+pub(super) fn trusts(ca_pem: &str, key: &KeyPair) -> bool {
+    CertificateDer::pem_slice_iter(ca_pem.as_bytes())
+        .flatten()
+        .flat_map(|der| x509_cert::Certificate::from_der(&der))
+        .any(|ca| {
+            ca.tbs_certificate.subject_public_key_info.subject_public_key.raw_bytes() == key.public_key_raw()
+        })
 }
 
 /// A node's certificate, PEM.

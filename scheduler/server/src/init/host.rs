@@ -40,8 +40,16 @@ impl Host {
     }
 
     pub(super) fn address(&self, listener: u16) -> String {
-        let (name, port) = (&self.name, self.port + listener);
+        self.with_port(self.port + listener)
+    }
+
+    pub(super) fn with_port(&self, port: u16) -> String {
+        let name = &self.name;
         if name.contains(':') { format!("[{name}]:{port}") } else { format!("{name}:{port}") }
+    }
+
+    pub(super) fn is_loopback(&self) -> bool {
+        self.listen(PEER).ip().is_loopback()
     }
 
     /// A loopback host stays on loopback, and so do metrics. Otherwise a node listens on all interfaces.

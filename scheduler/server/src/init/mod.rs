@@ -1,8 +1,10 @@
-//! `init`, `init-node` and `renew`: the folder with an alliance's CA and each node's files.
+//! `init`, `init-node`, `deploy` and `renew`: the folder with an alliance's CA and each node's files.
 
 mod authority;
+mod deploy;
 mod host;
 mod invitation;
+mod shared;
 
 pub use invitation::Invitation;
 
@@ -46,6 +48,9 @@ pub enum Setup {
         #[arg(long)]
         in_place: bool,
     },
+    /// Install and start the nodes over SSH. It overwrites no keys, settings or data, so you can repeat it
+    #[command(after_help = "Example:\n  millpool-scheduler deploy pool --package millpool-scheduler_*.deb")]
+    Deploy(deploy::Deploy),
     /// Create the certificate and settings of a further node, or of a replacement
     InitNode {
         /// The folder that init created
@@ -75,6 +80,9 @@ struct Manifest {
     hosts: Vec<String>,
     names: BTreeSet<String>,
     in_place: bool,
+    /// `init-node` was used.
+    #[serde(default)]
+    has_later_nodes: bool,
     settings: Settings,
 }
 
@@ -83,16 +91,23 @@ impl Setup {
     pub fn run(&self, flags: Flags) -> Result<String> {
         match self {
             Setup::Init { folder, hosts, operator, name, in_place } => {
-                let ca_name = format!("Millpool CA {}", &random_token()?[..8]);
-                let (hosts, settings) = (hosts.clone(), flags.settings);
-                let mut manifest =
-                    Manifest { ca_name, hosts, names: BTreeSet::new(), in_place: *in_place, settings };
+                let tag = &random_token()?[..8];
+                let mut settings = shared::settings(flags, *in_place)?;
+                // Backups are stored under this name, so a second cluster with the same one would prune the first one's.
+                settings.cluster_id.get_or_insert(format!("millpool-{tag}"));
+                let mut manifest = Manifest {
+                    ca_name: format!("Millpool CA {tag}"),
+                    hosts: hosts.clone(),
+                    names: BTreeSet::new(),
+                    in_place: *in_place,
+                    has_later_nodes: false,
+                    settings,
+                };
                 manifest.add_names(name)?;
                 init(&std::path::absolute(folder)?, manifest, operator)
             }
-            Setup::InitNode { folder, host } => {
-                init_node(&std::path::absolute(folder)?, host, flags.settings)
-            }
+            Setup::Deploy(deploy) => deploy.run(),
+            Setup::InitNode { folder, host } => init_node(&std::path::absolute(folder)?, host, flags),
             Setup::Renew { folder, days, name } => renew(folder, *days, name),
         }
     }
@@ -134,29 +149,31 @@ fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String>
     let mut report = format!(
         "Created {at}. Keep it safe and off the nodes: it holds the CA's key and the operator's token.\n\nStart the nodes:\n"
     );
-    report.extend(hosts.iter().zip(1..).map(|(host, id)| manifest.start_command(folder, id, host)));
+    report += &manifest.start_commands(folder, None);
     if hosts.len() > 1 && !manifest.in_place && manifest.settings.drawings.is_none() {
         report += "Before buyers upload drawings, give all nodes one store with the `drawings` setting.\n";
     }
-    let url = web_url.unwrap_or_else(|| format!("https://{}", hosts[0].address(WEB)));
+    let web_port = manifest.settings.web_listen.unwrap_or(hosts[0].listen(WEB)).port();
+    let url = web_url.unwrap_or_else(|| format!("https://{}", hosts[0].with_port(web_port)));
     Ok(format!(
         "{report}\nFor the command line:\n  export MILLPOOL_CLI_CONFIG={}\n\n\
          Invitation for {login}, valid once and for 7 days:\n  {}/invitation#{secret}",
-        quoted(&folder.join("cli.toml")),
+        quoted(folder.join("cli.toml").display()),
         url.trim_end_matches('/')
     ))
 }
 
-fn init_node(folder: &Path, host: &str, settings: Settings) -> Result<String> {
+fn init_node(folder: &Path, host: &str, flags: Flags) -> Result<String> {
     let mut manifest = Manifest::read(folder)?;
     manifest.hosts.push(host.to_owned());
-    manifest.settings = settings.or(manifest.settings);
+    manifest.has_later_nodes = true;
+    manifest.settings = shared::settings(flags, manifest.in_place)?.or(manifest.settings);
     let (id, host) = (manifest.hosts.len(), Host::parse(host)?);
     manifest.write_node(folder, folder, id, Settings::default())?;
     replace(folder, MANIFEST, &toml::to_string(&manifest)?)?;
     Ok(format!(
         "Start node {id}, and add it:\n{}  millpool nodes add {id} --peer {} --public {}",
-        manifest.start_command(folder, id, &host),
+        manifest.start_commands(folder, Some(id)),
         host.address(PEER),
         host.address(PUBLIC)
     ))
@@ -193,7 +210,7 @@ impl Manifest {
         let count = hosts.len();
         ensure!(
             [1, 3, 5].contains(&count),
-            "{count} hosts are given; accepted: 1, 3 to survive the loss of one, or 5 of two"
+            "{count} hosts follow the folder's name; accepted: 1, 3 to survive the loss of one, or 5 of two"
         );
         let mut used = BTreeSet::new();
         for address in
@@ -204,33 +221,30 @@ impl Manifest {
                 "two nodes would use {address}; give them different hosts, or ports 100 apart"
             );
         }
+        ensure!(
+            hosts.iter().all(Host::is_loopback) || !hosts.iter().any(Host::is_loopback),
+            "other hosts cannot reach a node on loopback; give each node its name on the network"
+        );
+        ensure!(
+            self.in_place || BTreeSet::from_iter(hosts.iter().map(|host| &host.name)).len() == count,
+            "two nodes on one host would share /var/lib/millpool; give them different hosts, or add --in-place"
+        );
         Ok(hosts)
     }
 
     fn issue(&self, folder: &Path, host: &Host, key: &KeyPair, days: u32) -> Result<String> {
         let mut names = self.names.clone();
         names.insert(host.name.clone());
-        Ok(authority::issue((&self.ca_name, &read_key(folder, "ca.key")?), key, Vec::from_iter(names), days)?)
+        let ca_key = read_key(folder, "ca.key")?;
+        ensure!(
+            authority::trusts(&read(folder, "ca.pem")?, &ca_key),
+            "ca.pem does not belong to ca.key; if you use your own CA, get the certificate from it"
+        );
+        Ok(authority::issue((&self.ca_name, &ca_key), key, Vec::from_iter(names), days)?)
     }
 
     /// Writes a node's files under `folder`, whose final name is `home`.
     fn write_node(&self, folder: &Path, home: &Path, id: usize, extra: Settings) -> Result<()> {
-        let given = toml::Table::try_from(&self.settings)?;
-        for name in [
-            "node_id",
-            "initial_cluster",
-            "single",
-            "insecure_dev",
-            "tls_cert",
-            "tls_key",
-            "peer_ca",
-            "operator_token_file",
-        ] {
-            ensure!(
-                !given.contains_key(name),
-                "{name} is chosen by this command; omit it, and edit the node's file if you must"
-            );
-        }
         let host = Host::parse(&self.hosts[id - 1])?;
         let (etc, data_dir) = match self.in_place {
             true => (node_folder(home, id), node_folder(home, id).join("data")),
@@ -238,7 +252,6 @@ impl Manifest {
         };
         let settings = self.settings.clone().or(Settings {
             node_id: Some(id as u64),
-            cluster_id: Some("millpool".into()),
             data_dir: Some(data_dir),
             public_listen: Some(host.listen(PUBLIC)),
             peer_listen: Some(host.listen(PEER)),
@@ -272,16 +285,20 @@ impl Manifest {
         })
     }
 
-    fn start_command(&self, folder: &Path, id: usize, host: &Host) -> String {
-        let node = node_folder(folder, id);
-        match self.in_place {
-            true => format!("  millpool-scheduler --config {}\n", quoted(&node.join("scheduler.toml"))),
-            false => format!(
-                "  tar -cC {} --owner=millpool --group=millpool . | ssh root@{} 'tar -xkC /etc/millpool && systemctl enable --now millpool-scheduler'\n",
-                quoted(&node),
-                host.name
-            ),
+    /// The lines that start one node, or all.
+    fn start_commands(&self, folder: &Path, only: Option<usize>) -> String {
+        if !self.in_place {
+            let (folder, node) =
+                (quoted(folder.display()), only.map(|id| format!(" --node {id}")).unwrap_or_default());
+            return format!(
+                "  millpool-scheduler deploy {folder}{node} --package millpool-scheduler_*.deb\n"
+            );
         }
+        let start = |id| {
+            let config = node_folder(folder, id).join("scheduler.toml");
+            format!("  millpool-scheduler --config {}\n", quoted(config.display()))
+        };
+        only.map_or(1..=self.hosts.len(), |id| id..=id).map(start).collect()
     }
 }
 
@@ -289,9 +306,9 @@ fn node_folder(folder: &Path, id: usize) -> PathBuf {
     folder.join(format!("node-{id}"))
 }
 
-/// A path as one word of a shell command.
-fn quoted(path: &Path) -> String {
-    format!("'{}'", path.display().to_string().replace('\'', r"'\''"))
+/// A text as one word of a shell command.
+fn quoted(text: impl ToString) -> String {
+    format!("'{}'", text.to_string().replace('\'', r"'\''"))
 }
 
 /// Creates a private folder with all of its files, or nothing.
