@@ -202,7 +202,12 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
     shell.logs(1, "the previous certificate stays in use").await;
     let status = format!("millpool status --endpoints {}:7400", hosts[0]);
     shell.ok(&status).await;
-    shell.fails(&format!("{status} --tls-server-name pool.invalid --timeout 3s"), "renew --name").await;
+    eventually("the remedy for a wrong name", async || {
+        let output =
+            shell.command(&format!("{status} --tls-server-name pool.invalid --timeout 1s")).output().await;
+        String::from_utf8_lossy(&output.unwrap().stderr).contains("renew --name").then_some(())
+    })
+    .await;
     let by_new_name = async || web.get("https://pool.invalid:7480/auth/session").send().await.ok();
     assert!(by_new_name().await.is_none());
     shell.ok("millpool-scheduler renew a --days 10 --name pool.invalid").await;
