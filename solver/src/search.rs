@@ -16,9 +16,7 @@ use crate::state::{State, Weight};
 use crate::{Fen, Fixed, Instance, Plan, Step};
 
 /// Share of the iterations that reinsert by the guide.
-const GUIDED: f64 = 0.7;
-/// Share of the iterations that reinsert promised jobs by deadline, the order that most often fits them all.
-const BY_DEADLINE: f64 = 0.6;
+const GUIDED: f64 = 0.4;
 /// Broken promises have the iterations to themselves for so many rounds, if they stay broken; each begins at the best plan.
 const RESCUE_ROUNDS: u64 = 5;
 /// Tries of a round.
@@ -27,7 +25,7 @@ const RESCUE_ITERATIONS: u64 = 20_000;
 /// once it would move much that need not move.
 const RESCUE_MOVES: f64 = 6.0;
 const RESCUE_WARMS: u64 = 4_000;
-/// Fewest iterations between two left shifts of the whole plan.
+/// Tries between two pulls of the whole plan to the left.
 const ITERATIONS_PER_SHIFT: u64 = 4096;
 
 /// The best plan met: chains, cost and weight.
@@ -66,8 +64,6 @@ pub(crate) struct Search<'a> {
     is_dirty: Vec<bool>,
     /// Promised jobs that `state` leaves out.
     broken: Vec<u32>,
-    /// The jobs that iterations start from; all if it is empty.
-    centres: Vec<usize>,
     /// By machine: the jobs that could use it.
     users: Vec<Vec<u32>>,
     /// By job: the least that it could cost in any plan.
@@ -110,7 +106,6 @@ impl<'a> Search<'a> {
             dirty: Vec::new(),
             is_dirty: vec![false; jobs],
             broken: Vec::new(),
-            centres: Vec::new(),
             users,
             least,
             unit: None,
@@ -148,8 +143,7 @@ impl<'a> Search<'a> {
         }
         let heat = self.temperature(progress);
         self.state.mark();
-        let between_shifts = ITERATIONS_PER_SHIFT.max(self.instance.jobs.len() as u64 / 2);
-        if self.iterations.is_multiple_of(between_shifts) && !self.state.is_anchored() {
+        if self.iterations.is_multiple_of(ITERATIONS_PER_SHIFT) && !self.state.is_anchored() {
             self.state.shift_left();
             return self.accept();
         }
@@ -262,11 +256,6 @@ impl<'a> Search<'a> {
     /// under the threshold any more.
     fn recreate(&mut self, threshold: Weight, heat: f64) -> bool {
         let order = self.random.below(5);
-        let is_bound = |&job: &u32| {
-            let spec = &self.instance.jobs[job as usize];
-            spec.rejection_cost.is_none() && spec.deadline.is_some()
-        };
-        let by_deadline = self.removed.iter().all(is_bound) && self.random.chance(BY_DEADLINE);
         let is_guided = self.guide.is_some() && self.random.chance(GUIDED);
         let promises_first = self.rescue().is_some();
         for i in 0..self.removed.len() {
@@ -275,7 +264,6 @@ impl<'a> Search<'a> {
             let rank = match order {
                 _ if promises_first && self.broken.contains(&job) => Weight::MIN,
                 _ if self.favoured == Some(job) => Weight::MIN,
-                _ if by_deadline => self.instance.latest_end(spec).into(),
                 0 => spec.due.into(),
                 1 => spec.release.into(),
                 2 => Weight::from(-spec.tardiness_weight),
