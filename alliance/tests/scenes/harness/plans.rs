@@ -88,7 +88,7 @@ impl Run {
         best
     }
 
-    /// Places operations of one or two bookings anew, greedily.
+    /// Reschedules operations of one or two bookings greedily.
     pub(super) fn moves(
         &self,
         dice: &mut Dice,
