@@ -41,13 +41,13 @@ demo: setup ## An alliance of 23 members with the web app; runs until Ctrl-C, or
 
 # ---- Tests ----
 
-test: setup test-setup fmt features breaking web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
+test: setup test-setup fmt shellcheck features breaking web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
 	$(say) "All tests passed"
 
 test-full: test sim sim-bugs ## The same, with 200 simulation seeds and the injected-bug suite
 
 test-setup:
-	@$(INSTALL) mosquitto python3-venv hledger
+	@$(INSTALL) mosquitto python3-venv hledger glpk-utils=glpsol
 
 web-setup: setup
 	@$(INSTALL) chromium fonts-noto-cjk

@@ -137,6 +137,10 @@ impl Failure {
     }
 }
 
+/// It uses huge pages, which speed up the search of large instances.
+#[global_allocator]
+static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let cancel = Arc::default();

@@ -1,6 +1,6 @@
 //! The proving side of a solve: the Lagrangian bound, and then the whole MILP if the instance is small.
 
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::Ordering::{Acquire, Relaxed};
 use std::sync::mpsc::Sender;
 use std::time::Duration;
 
@@ -60,7 +60,15 @@ pub(crate) struct Prover<'a> {
 }
 
 impl<'a> Prover<'a> {
-    pub(crate) fn run(mut self, effort: Effort) -> Prices {
+    pub(crate) fn run(self, effort: Effort) -> Prices {
+        if !is_small(self.instance) || !self.shared.is_feasible.load(Acquire) {
+            return self.prove(effort);
+        }
+        let instance = &bound::with_implied_deadlines(self.instance, self.shared.incumbent.load(Relaxed));
+        Prover { instance, ..self }.prove(effort)
+    }
+
+    fn prove(mut self, effort: Effort) -> Prices {
         let until = match effort {
             Effort::Iterations(_) => f64::INFINITY,
             Effort::Time { bound_until, .. } if is_small(self.instance) => bound_until.min(SMALL_BOUND_SHARE),
@@ -85,7 +93,7 @@ impl<'a> Prover<'a> {
     }
 
     fn is_proven(&self) -> bool {
-        self.shared.is_feasible.load(Relaxed)
+        self.shared.is_feasible.load(Acquire)
             && self.shared.bound.load(Relaxed) >= self.shared.incumbent.load(Relaxed)
     }
 
@@ -112,16 +120,23 @@ impl<'a> Prover<'a> {
         // The prices are wanted even if the search ends early.
         let stop = || self.watch.is_over();
         let mut capacity = Capacity::new(self.instance, incumbent, &stop)?;
-        let began = self.watch.share();
+        let advise = |capacity: &Capacity<'_>| {
+            let gap = (incumbent - self.shared.bound.load(Relaxed)).max(0);
+            self.advise(|| capacity.guide(gap as f64 / operations(self.instance).max(1) as f64));
+        };
+        let (began, mut is_awaited) = (self.watch.share(), self.options.threads > 1);
         for pass in 1..=CAPACITY.0 {
             let progress = (self.elapsed(began, until) / CAPACITY.1).max(pass as f64 / CAPACITY.0 as f64);
             self.shared.bound.fetch_max(capacity.pass(progress, &stop)?, Relaxed);
             if progress >= 1.0 {
                 break;
             }
+            // The search starts again from the first guide's plan, so that should not come late.
+            if self.watch.share() > GUIDE_EVERY && std::mem::take(&mut is_awaited) {
+                advise(&capacity);
+            }
         }
-        let gap = (incumbent - self.shared.bound.load(Relaxed)).max(0);
-        self.advise(|| capacity.guide(gap as f64 / operations(self.instance).max(1) as f64));
+        advise(&capacity);
         Some(capacity)
     }
 
@@ -177,7 +192,7 @@ impl<'a> Prover<'a> {
     fn solve_whole(&self, bound: Option<Bound<'_>>, until: f64) {
         let stop = || self.must_stop();
         let is_wanted =
-            self.options.uses_milp() && is_small(self.instance) && self.shared.is_feasible.load(Relaxed);
+            self.options.uses_milp() && is_small(self.instance) && self.shared.is_feasible.load(Acquire);
         if !is_wanted || self.is_proven() || stop() {
             return;
         }

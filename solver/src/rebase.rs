@@ -2,18 +2,23 @@
 
 use crate::greedy;
 use crate::place::Placer;
+use crate::search::Search;
 use crate::solve::chains_of;
 use crate::state::State;
 use crate::{Assignment, Fixed, Instance, Plan, Tick};
 
 /// Most passes of reinserting and restoring.
 const PASSES_MAX: usize = 48;
+/// Iterations of local search for each reinserted job in a pass.
+const ITERATIONS_PER_JOB: usize = 40;
+/// Limit on all iterations times the modes of an average job: some tens of milliseconds.
+const EFFORT_MAX: usize = 25_000;
 
 /// A feasible plan that is close to `target`, or None if none was found. `current` must be feasible and `target` need not be.
 ///
-/// Jobs that conflict in `target` are reinserted where they cost least. A promised job that fits nowhere returns to its place in
-/// `current`, and the jobs that it displaces there are reinserted in the next pass. If it fails again, its changeover is the likely
-/// cause, so each further failure restores one more of its predecessors on each machine.
+/// Jobs that conflict in `target` are reinserted, with a short local search around them. A promised job that fits nowhere returns to
+/// its place in `current`, and the jobs that it displaces there are reinserted in the next pass. If it fails again, its changeover is
+/// the likely cause, so each further failure restores one more of its predecessors on each machine.
 pub fn rebase(instance: &Instance, current: &Plan, target: &Plan) -> Option<Plan> {
     let homes = chains_of(instance, current);
     let mut sequence = current.assignments.clone();
@@ -23,9 +28,19 @@ pub fn rebase(instance: &Instance, current: &Plan, target: &Plan) -> Option<Plan
     let mut failures = vec![0; instance.jobs.len()];
     let mut chains = chains_of(instance, target);
     let mut placer = Placer::default();
-    for _ in 0..PASSES_MAX {
+    let modes: usize = instance.jobs.iter().flat_map(|job| &job.ops).map(|op| op.modes.len()).sum();
+    let mut iterations_left = EFFORT_MAX * instance.jobs.len() / modes.max(1);
+    for pass in 0..PASSES_MAX {
         let mut state = State::load(instance, chains);
+        let displaced: Vec<usize> = promised.iter().copied().filter(|&job| !state.keeps(job)).collect();
         greedy::insert_all(&mut state, &mut placer, &order, &|| false);
+        let iterations = (ITERATIONS_PER_JOB * displaced.len()).min(iterations_left / 3);
+        if iterations > 0 {
+            iterations_left -= iterations;
+            let mut search = Search::new(state, pass as u64);
+            search.repair_around(displaced, iterations);
+            state = search.state;
+        }
         let plan = state.plan();
         if promised.iter().all(|&job| state.keeps(job)) {
             return Some(plan);

@@ -3,7 +3,8 @@
 //! The bound goes first on one thread, or runs beside the search on two, and hands the search a guide. A small instance is
 //! then solved whole by the MILP. The last part of the time goes to MILP neighbourhoods of the best plan.
 
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
+use std::sync::atomic::Ordering::{Relaxed, Release};
+use std::sync::atomic::{AtomicBool, AtomicI64};
 use std::sync::mpsc::{self, Receiver};
 use std::time::{Duration, Instant};
 
@@ -63,6 +64,8 @@ const AMPLE: f64 = 100.0;
 /// Shares of the time limit: for the bound on a single thread, and for MILP neighbourhoods.
 const BOUND_SHARE: f64 = 0.35;
 const NEIGHBOURHOOD_SHARE: f64 = 0.04;
+/// Beyond this time, the search saves more than further neighbourhoods.
+const NEIGHBOURHOODS_TIME_MAX: Duration = Duration::from_millis(600);
 /// HiGHS is not called again while this many errors are unreported.
 const ERRORS_MAX: usize = 20;
 
@@ -116,17 +119,18 @@ pub(crate) fn run(
             prover.run(Effort::Iterations(iterations))
         }
         (None, 0 | 1) => {
-            run.find_cutoff();
+            run.find_cutoff(SHORT_ROUND, 0.1);
             let prices = prover.run(Effort::Time { bound_until: BOUND_SHARE, milp_until: 0.7 });
             run.improve();
             prices
         }
         (None, _) => std::thread::scope(|scope| {
+            run.find_cutoff(SHORT_ROUND / 10, 0.01);
             let proving = scope.spawn(|| {
                 lower_priority(options);
                 prover.run(Effort::Time { bound_until: 0.98, milp_until: 0.97 })
             });
-            run.find_cutoff();
+            run.find_cutoff(SHORT_ROUND, 0.1);
             run.improve();
             shared.is_finished.store(true, Relaxed);
             proving.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
@@ -168,7 +172,7 @@ impl Run<'_, '_> {
             }
         }
         self.shared.incumbent.store(self.search.best_cost(), Relaxed);
-        self.shared.is_feasible.store(self.search.best_missing() == 0, Relaxed);
+        self.shared.is_feasible.store(self.search.best_missing() == 0, Release);
         if self.reported.elapsed() >= REPORT_EVERY {
             self.report();
         }
@@ -206,16 +210,17 @@ impl Run<'_, '_> {
     }
 
     /// A short search, if the instance is small enough for the whole MILP or the first plan breaks a promise.
-    fn find_cutoff(&mut self) {
+    fn find_cutoff(&mut self, per_job: u64, until: f64) {
         if self.options.searches()
             && (crate::prover::is_small(self.instance) || self.search.best_missing() > 0)
         {
-            self.anneal(0.0, SHORT_ROUND, 0.1);
+            self.anneal(0.0, per_job, until);
         }
     }
 
     fn improve(&mut self) {
-        let until = if self.options.uses_milp() { 1.0 - NEIGHBOURHOOD_SHARE } else { 1.0 };
+        let share = NEIGHBOURHOOD_SHARE.min(NEIGHBOURHOODS_TIME_MAX.div_duration_f64(self.watch.limit));
+        let until = if self.options.uses_milp() { 1.0 - share } else { 1.0 };
         let mut start = self.warm.search_start(self.instance);
         while self.options.searches() && !self.is_done() && self.watch.share() < until {
             self.anneal(start, LONG_ROUND, until);

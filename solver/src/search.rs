@@ -16,7 +16,9 @@ use crate::state::{State, Weight};
 use crate::{Fen, Fixed, Instance, Plan, Step};
 
 /// Share of the iterations that reinsert by the guide.
-const GUIDED: f64 = 0.4;
+const GUIDED: f64 = 0.7;
+/// Share of the iterations that reinsert promised jobs by deadline, the order that most often fits them all.
+const BY_DEADLINE: f64 = 0.6;
 /// Broken promises have the iterations to themselves for so many rounds, if they stay broken; each begins at the best plan.
 const RESCUE_ROUNDS: u64 = 5;
 /// Tries of a round.
@@ -25,7 +27,7 @@ const RESCUE_ITERATIONS: u64 = 20_000;
 /// once it would move much that need not move.
 const RESCUE_MOVES: f64 = 6.0;
 const RESCUE_WARMS: u64 = 4_000;
-/// Tries between two pulls of the whole plan to the left.
+/// Fewest iterations between two left shifts of the whole plan.
 const ITERATIONS_PER_SHIFT: u64 = 4096;
 
 /// The best plan met: chains, cost and weight.
@@ -64,6 +66,8 @@ pub(crate) struct Search<'a> {
     is_dirty: Vec<bool>,
     /// Promised jobs that `state` leaves out.
     broken: Vec<u32>,
+    /// The jobs that iterations start from; all if it is empty.
+    centres: Vec<usize>,
     /// By machine: the jobs that could use it.
     users: Vec<Vec<u32>>,
     /// By job: the least that it could cost in any plan.
@@ -106,6 +110,7 @@ impl<'a> Search<'a> {
             dirty: Vec::new(),
             is_dirty: vec![false; jobs],
             broken: Vec::new(),
+            centres: Vec::new(),
             users,
             least,
             unit: None,
@@ -143,7 +148,8 @@ impl<'a> Search<'a> {
         }
         let heat = self.temperature(progress);
         self.state.mark();
-        if self.iterations.is_multiple_of(ITERATIONS_PER_SHIFT) && !self.state.is_anchored() {
+        let between_shifts = ITERATIONS_PER_SHIFT.max(self.instance.jobs.len() as u64 / 2);
+        if self.iterations.is_multiple_of(between_shifts) && !self.state.is_anchored() {
             self.state.shift_left();
             return self.accept();
         }
@@ -256,6 +262,11 @@ impl<'a> Search<'a> {
     /// under the threshold any more.
     fn recreate(&mut self, threshold: Weight, heat: f64) -> bool {
         let order = self.random.below(5);
+        let is_bound = |&job: &u32| {
+            let spec = &self.instance.jobs[job as usize];
+            spec.rejection_cost.is_none() && spec.deadline.is_some()
+        };
+        let by_deadline = self.removed.iter().all(is_bound) && self.random.chance(BY_DEADLINE);
         let is_guided = self.guide.is_some() && self.random.chance(GUIDED);
         let promises_first = self.rescue().is_some();
         for i in 0..self.removed.len() {
@@ -264,6 +275,7 @@ impl<'a> Search<'a> {
             let rank = match order {
                 _ if promises_first && self.broken.contains(&job) => Weight::MIN,
                 _ if self.favoured == Some(job) => Weight::MIN,
+                _ if by_deadline => self.instance.latest_end(spec).into(),
                 0 => spec.due.into(),
                 1 => spec.release.into(),
                 2 => Weight::from(-spec.tardiness_weight),

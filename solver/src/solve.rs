@@ -232,6 +232,7 @@ fn send_home<'a>(mut found: State<'a>, incumbent: &Plan, options: &Options, move
     [&mut found, &mut stood].into_iter().for_each(|state| state.anchor(incumbent, options.worth));
     let watch = Watch { started: Instant::now(), limit: options.time_limit / 10, cancel: &options.cancel };
     let mut search = Search::new(found, options.seed);
+    search.calibrate(&|| watch.is_cancelled());
     for _ in 0..(ITERATIONS_PER_MOVE * moved)
         .min(options.iterations.map_or(usize::MAX, |count| count as usize / 2))
     {

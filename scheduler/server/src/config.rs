@@ -256,7 +256,7 @@ impl Config {
             operator_token_file: s.operator_token_file.or(own_token),
             optimise_every_ms: s.optimise_every_ms.unwrap_or(5000),
             optimise_for_ms: s.optimise_for_ms.unwrap_or(5000),
-            solver_threads: s.solver_threads.unwrap_or(cores.saturating_sub(1).max(1)),
+            solver_threads: s.solver_threads.unwrap_or(cores.saturating_sub(1).max(cores.min(2))),
             silent_after_s: s.silent_after_s.unwrap_or(60),
             snapshot_every: s.snapshot_every.unwrap_or(consensus::limits::SNAPSHOT_EVERY_ENTRIES),
             format_max: s.format_max.map_or(Ok(Format::NEWEST), format)?,

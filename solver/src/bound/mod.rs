@@ -39,7 +39,7 @@ const PLAIN_STEP: f32 = 0.15;
 /// Smoothing makes machines fill their time, so multipliers start this many units below the price of that time.
 const DISCOUNT: f64 = 0.15;
 /// The coldest point at which a warm start resumes, so that the multipliers can follow the instance.
-const RESUME_MAX: f64 = 0.7;
+const RESUME_MAX: f64 = 0.5;
 
 /// A lower bound, and the value of machine time that goes with it.
 #[derive(Clone, Debug, Default)]
@@ -62,15 +62,28 @@ pub(crate) struct Bound<'a> {
     pub(crate) passes: usize,
 }
 
-/// The sum of what the jobs cost with every machine to themselves and always open.
+/// What a job costs with every machine to itself and always open.
+fn alone(instance: &Instance, job: &Job) -> Fen {
+    let shortest = job.ops.iter().map(|op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0));
+    let end = (job.release + shortest.sum::<Tick>()).min(instance.horizon);
+    let kept = crate::search::least_cost(job) + job.tardiness(end);
+    job.out_cost().map_or(kept, |out| out.min(kept))
+}
+
+/// The bound without any competition for machines.
 pub(crate) fn trivial(instance: &Instance) -> Fen {
-    let alone = |job: &Job| {
-        let shortest = job.ops.iter().map(|op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0));
-        let end = (job.release + shortest.sum::<Tick>()).min(instance.horizon);
-        let kept = crate::search::least_cost(job) + job.tardiness(end);
-        job.out_cost().map_or(kept, |out| out.min(kept))
-    };
-    instance.jobs.iter().map(alone).sum::<Fen>() + instance.makespan_floor()
+    instance.jobs.iter().map(|job| alone(instance, job)).sum::<Fen>() + instance.makespan_floor()
+}
+
+/// The instance with the deadlines that every plan keeps if it costs at most `incumbent`. It has the same optimum, and fewer slots.
+pub(crate) fn with_implied_deadlines(instance: &Instance, incumbent: Fen) -> Instance {
+    let (mut tight, slack) = (instance.clone(), incumbent - trivial(instance));
+    for job in tight.jobs.iter_mut().filter(|job| job.tardiness_weight > 0) {
+        let late =
+            (slack + alone(instance, job) - crate::search::least_cost(job)).max(0) / job.tardiness_weight;
+        job.deadline = Some(instance.latest_end(job).min(job.due.saturating_add(late)));
+    }
+    tight
 }
 
 impl<'a> Bound<'a> {
@@ -89,7 +102,9 @@ impl<'a> Bound<'a> {
         let usable: Vec<u32> = (0..dual.network.slots.len() as u32).filter(is_usable).collect();
         let network = dual.network.subset(&usable);
         drop(dual);
-        let unit = ((incumbent - best) as f64 / network.ops.len().max(1) as f64).max(1.0);
+        // Along a long route, one operation can decide the cost of the whole job.
+        let parts = network.ops.len().min(2 * instance.jobs.len());
+        let unit = ((incumbent - best) as f64 / parts.max(1) as f64).max(1.0);
         Some(Bound {
             instance,
             dual: Dual::new(network),

@@ -9,6 +9,9 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use millpool_solver::{Instance, Objective, Options, Plan, Progress, Solution};
 
+/// Most rejection reasons in the log.
+const REASONS_MAX: usize = 10;
+
 /// The least time between two lines.
 const PAUSE: Duration = Duration::from_millis(200);
 /// How often the bar is drawn.
@@ -133,8 +136,14 @@ impl Log {
         if !instance.objective.is_makespan() {
             self.parts(instance, s);
             self.line(&format!("jobs        {}", jobs(plan, priced.accepted, priced.late)));
-            for (job, reason) in plan.rejection_reasons(instance) {
+            let reasons = plan.rejection_reasons(instance);
+            for (job, reason) in reasons.iter().take(REASONS_MAX) {
                 self.line(&format!("rejected    {job}: {reason}"));
+            }
+            if let more @ 1.. = reasons.len().saturating_sub(REASONS_MAX) {
+                self.line(&format!(
+                    "rejected    {more} more that fit nowhere; see rejection_reasons in the summary"
+                ));
             }
         }
         if options.incumbent.is_some() {

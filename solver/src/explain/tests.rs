@@ -4,7 +4,7 @@
 //! explanation's own, the job is placed again, and the rules are asked.
 
 use super::*;
-use crate::place::{Cost, place};
+use crate::place::{Cost, Query, placements};
 use crate::random::Random;
 use crate::{Assignment, Calendar, Fixed, Objective, Shop, greedy, tiny, verify};
 
@@ -39,6 +39,11 @@ fn planned(seed: u64) -> (Instance, Plan) {
     (instance, plan)
 }
 
+/// The best placements by time and cost. Explanations do not compare carbon.
+fn front_of(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
+    placements(&Query::new(shop, lines, job, Cost::Plan))
+}
+
 /// The lines as the explanation has them, and the shop and the job to change.
 struct Bench {
     instance: Instance,
@@ -66,7 +71,7 @@ impl Bench {
     }
 
     fn placements(&self) -> Vec<Placement> {
-        place(&self.shop, &self.lines, &self.job, Cost::Plan)
+        front_of(&self.shop, &self.lines, &self.job)
     }
 
     fn meets(&self) -> bool {
@@ -123,7 +128,7 @@ impl Bench {
             for m in 0..lines.machines() {
                 lines.edit(&self.shop, m, |line| line.retain(|o| !others.contains(&(o.key.job as usize))));
             }
-            let front = place(&self.shop, &lines, &self.job, Cost::Plan);
+            let front = front_of(&self.shop, &lines, &self.job);
             front.iter().any(|p| self.goal.is_met(p) && Outcome::of(p) == outcome)
         })
     }
@@ -437,7 +442,7 @@ fn check_taking_off(first: u64) {
         let rest = State::load(instance, without);
         assert_eq!(rest.lines, lines, "{}: the rest stands", said.job);
         // Where the search comes on the same place, it has the same price.
-        let again = self::place(&instance.shop, &lines, &instance.jobs[job], Cost::Plan);
+        let again = front_of(&instance.shop, &lines, &instance.jobs[job]);
         if let Some(again) = again.iter().find(|p| p.steps == place.steps) {
             assert_eq!(*again, place, "{}", said.job);
             found += 1;

@@ -193,8 +193,13 @@ impl Model {
         let mut arcs = vec![Arcs::default(); nodes.len()];
         // By family: whether the machine is idle and set up for it when the window opens.
         let mut set_up = BTreeMap::from([(segment.family, Expression::from(1))]);
-        for (w, &(open, close)) in segment.windows.iter().enumerate() {
-            let starting: Vec<usize> = (0..nodes.len()).filter(|&n| windows[n].0 == w).collect();
+        // By window: the nodes that start in it, and those that end in it.
+        let mut by_window = vec![(Vec::new(), Vec::new()); segment.windows.len()];
+        for (n, &(first, last)) in windows.iter().enumerate() {
+            by_window[first].0.push(n);
+            by_window[last].1.push(n);
+        }
+        for (w, (&(open, close), (starting, ending))) in segment.windows.iter().zip(by_window).enumerate() {
             let (mut used, mut load) = (Expression::default(), Expression::default());
             for (&family, state) in set_up.iter_mut().filter(|_| !starting.is_empty()) {
                 let idle = self.add("idle", variable().min(0), 0);
@@ -209,7 +214,7 @@ impl Model {
                 // (6) The path skips the window, or enters it at one node.
                 self.require(constraint!(first + idle == std::mem::replace(state, idle.into())));
             }
-            for u in (0..nodes.len()).filter(|&n| windows[n].1 == w) {
+            for u in ending {
                 let a = &nodes[u];
                 let last = self.add("last", variable().min(0), 0);
                 arcs[u].leaving += last;

@@ -54,6 +54,43 @@ fn the_whole_model_finds_and_proves_the_optimum() {
 }
 
 #[test]
+fn glpk_reads_the_written_model_and_finds_the_optimum() {
+    let dir = tempfile::tempdir().unwrap();
+    for seed in 0..20 {
+        let instance = exact_instance(seed, 3, 24);
+        std::fs::write(dir.path().join("model.mps"), write_mps(&instance).unwrap()).unwrap();
+        let output = std::process::Command::new("glpsol")
+            .args(["--freemps", "model.mps", "--write", "solution"])
+            .current_dir(&dir)
+            .output()
+            .expect("`make test-setup` installs glpsol");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+        let solution = std::fs::read_to_string(dir.path().join("solution")).unwrap();
+        // s mip ROWS COLUMNS STATUS OBJECTIVE
+        let summary: Vec<_> =
+            solution.lines().find(|line| line.starts_with("s ")).unwrap().split(' ').collect();
+        let objective = summary[5].parse::<f64>().unwrap().round() as Fen;
+        assert_eq!((summary[4], objective), ("o", tiny::optimum(&instance)), "seed {seed}");
+    }
+}
+
+#[test]
+fn implied_deadlines_keep_the_optimum() {
+    let mut tightened = 0;
+    for seed in 0..100 {
+        let instance = exact_instance(seed, 3, 24);
+        let optimum = tiny::optimum(&instance);
+        let tight = crate::bound::with_implied_deadlines(&instance, optimum);
+        for outcome in outcomes(&tight, optimum + 1, 1) {
+            assert_eq!(outcome.bound, optimum, "seed {seed}");
+        }
+        let jobs = tight.jobs.iter().zip(&instance.jobs);
+        tightened += jobs.filter(|(new, old)| tight.latest_end(new) < instance.latest_end(old)).count();
+    }
+    assert!(tightened > 10, "{tightened} deadlines");
+}
+
+#[test]
 fn pieces_resources_and_zero_durations_are_validly_relaxed() {
     let mut tight = 0;
     for seed in [tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 100) {

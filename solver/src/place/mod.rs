@@ -111,7 +111,7 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     best.map(|p| Placement { cost: p.charge, ..p })
 }
 
-fn placements(query: &Query<'_>) -> Vec<Placement> {
+pub(crate) fn placements(query: &Query<'_>) -> Vec<Placement> {
     let mut placer = Placer::with_room();
     placer.search(query);
     placer.finals.iter().map(|&label| placer.placement(label)).collect()

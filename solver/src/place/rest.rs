@@ -4,7 +4,7 @@
 //! O(modes x plants). Without the trips nearly every chain of a long route stays hopeful until its end. Quotes, which want the
 //! dear chains too, and a search of the whole plan, which places a job in microseconds, take all plants for one.
 
-use super::{Cost, Query};
+use super::Query;
 use crate::{Fen, Mode, Tick};
 
 /// What no chain falls short of, in each measure by itself.
@@ -12,7 +12,6 @@ use crate::{Fen, Mode, Tick};
 pub(super) struct Least {
     pub(super) time: Tick,
     pub(super) cost: Fen,
-    /// Reckoned for a buyer's placements only: the search of the whole plan was tuned and measured without it.
     pub(super) charge: Fen,
 }
 
@@ -68,8 +67,7 @@ impl Rest {
             self.from.clear();
             self.from.resize(self.plants, None);
             for mode in &op.modes {
-                let charge = if query.criterion == Cost::Charge { mode.charge } else { 0 };
-                let own = Least { time: mode.duration, cost: query.least(op, mode), charge };
+                let own = Least { time: mode.duration, cost: query.least(op, mode), charge: mode.charge };
                 let with = own.and(self.behind[k * self.plants + plant(mode)]);
                 let known = &mut self.from[plant(mode)];
                 *known = Some(known.map_or(with, |known| known.or(with)));

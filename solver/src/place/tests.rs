@@ -174,16 +174,7 @@ fn check_fronts(first: u64) {
             all.extend(&mut Vec::new());
             let want = front(all.found);
             let placements = place(shop, lines, job, criterion);
-            // At equal time and cost, the search also keeps a placement that emits more but is charged less.
-            let is_extra = |p: &Placement| {
-                let mut ties = placements.iter().filter(|q| (q.completion, q.cost) == (p.completion, p.cost));
-                ties.any(|q| q.carbon < p.carbon && q.charge > p.charge)
-            };
-            let got: Vec<_> = placements
-                .iter()
-                .filter(|p| !is_extra(p))
-                .map(|p| (p.completion, p.cost, p.carbon))
-                .collect();
+            let got: Vec<_> = placements.iter().map(|p| (p.completion, p.cost, p.carbon)).collect();
             assert_eq!(got, want, "seed {seed}, {criterion:?}");
             if criterion == Cost::Charge {
                 best_is_of_the_front(shop, lines, job, &want);

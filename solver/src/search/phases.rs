@@ -13,6 +13,8 @@ use crate::state::{Chain, State, Weight};
 const TEMPERATURES: (f64, f64) = (1.0, 0.03);
 /// Trial moves that measure the typical cost difference: per job, and at most.
 const TRIALS: (usize, usize) = (10, 400);
+/// The highest percentile of the feasible trial moves that counts as typical.
+const PERCENTILE_MAX: usize = 80;
 /// Resequencing moves that take as long as one removal and reinsertion.
 const MOVES_PER_ITERATION: u64 = 40;
 /// Up to this many jobs, resequencing copies each new best plan. Larger plans are compared when a phase ends.
@@ -24,6 +26,14 @@ impl<'a> Search<'a> {
         Search { found_by, ..self }
     }
 
+    /// Local repair: iterations around some jobs that accept no worse plan. Broken promises come first.
+    pub(crate) fn repair_around(&mut self, jobs: Vec<usize>, iterations: usize) {
+        let unit = self.unit.replace(0.0);
+        self.centres = jobs;
+        (0..iterations).for_each(|_| _ = self.attempt(1.0));
+        (self.unit, self.centres) = (unit, Vec::new());
+    }
+
     /// Iterations, with resequencing counted by the time that it takes.
     pub(crate) fn work(&self) -> u64 {
         self.iterations + self.resequenced.0
@@ -31,6 +41,7 @@ impl<'a> Search<'a> {
 
     /// Some iterations, and a phase of resequencing if one is due.
     pub(crate) fn advance(&mut self, iterations: u64, progress: f64, stop: &dyn Fn() -> bool) {
+        self.calibrate(stop);
         (0..iterations).for_each(|_| _ = self.attempt(progress));
         let since = self.iterations - self.resequenced.1;
         // Resequencing shifts whole chains of operations, which does not pay where each move has a cost.
@@ -46,31 +57,39 @@ impl<'a> Search<'a> {
 
     /// The temperature depends on cost differences only, so adding a constant to the costs changes nothing.
     pub(super) fn temperature(&mut self, progress: f64) -> f64 {
-        let unit = self.unit.unwrap_or_else(|| self.typical_difference());
-        self.unit = Some(unit);
+        let unit = self.calibrate(&|| false);
         let (hot, cold) = TEMPERATURES;
         unit * hot * (cold / hot).powf(progress.clamp(0.0, 1.0))
     }
 
-    /// The median cost difference of trial moves, which are all undone.
-    fn typical_difference(&mut self) -> f64 {
+    /// Measures the typical cost difference, unless it is known.
+    pub(crate) fn calibrate(&mut self, stop: &dyn Fn() -> bool) -> f64 {
+        let unit = self.unit.unwrap_or_else(|| self.typical_difference(stop));
+        *self.unit.insert(unit)
+    }
+
+    /// The median cost difference of trial moves, which are all undone. Those that break a promise count as the largest, because
+    /// in a tight plan the others are mostly trivial.
+    fn typical_difference(&mut self, stop: &dyn Fn() -> bool) -> f64 {
         let (cost, missing) = (self.state.cost(), self.state.missing());
-        let mut differences = Vec::new();
-        for _ in 0..(TRIALS.0 * self.instance.jobs.len()).min(TRIALS.1) {
+        let (mut differences, mut failures) = (Vec::new(), 0);
+        for _ in (0..(TRIALS.0 * self.instance.jobs.len()).min(TRIALS.1)).take_while(|_| !stop()) {
             self.state.mark();
             self.removed.clear();
-            if self.ruin() && self.recreate(Weight::MAX / 2, 0.0) && self.state.missing() == missing {
-                differences.push((self.state.cost() - cost).abs());
+            if self.ruin() && self.recreate(Weight::MAX / 2, 0.0) {
+                failures += usize::from(self.state.missing() > missing);
+                differences
+                    .extend((self.state.missing() == missing).then(|| (self.state.cost() - cost).abs()));
             }
             self.state.undo();
         }
         differences.retain(|&difference| difference > 0);
         differences.sort_unstable();
-        differences
-            .get(differences.len() / 2)
-            .copied()
-            .unwrap_or_else(|| self.avoidable_cost() / self.least.len().max(1) as Fen)
-            .max(1) as f64
+        let per_job = self.avoidable_cost() / self.least.len().max(1) as Fen;
+        let (count, at) = (differences.len(), |rank| differences.get(rank).copied().unwrap_or(per_job));
+        let with_failures: Fen = at(((count + failures) / 2).min(count * PERCENTILE_MAX / 100));
+        // Few samples lie that high, so they are capped.
+        with_failures.min(per_job).max(at(count / 2)).max(1) as f64
     }
 
     /// The plan's cost above that of every job's cheapest modes.
@@ -97,7 +116,7 @@ impl<'a> Search<'a> {
         self.state.mark();
         self.state.shift_left();
         self.accept();
-        let recovery = (2.5 * self.temperature(0.0)) as Fen;
+        let recovery = (1.5 * self.temperature(0.0)) as Fen;
         let mut sequences = Sequences::new(&self.state, recovery);
         let (mut best_cost, mut best) = (self.best.cost, None);
         for _ in (0..moves).take_while(|i| i % 256 != 0 || !stop()) {
@@ -116,7 +135,7 @@ impl<'a> Search<'a> {
 
     /// Steers later insertions by the relaxation, and continues from its rounded solution if that is the better plan.
     pub(crate) fn follow(&mut self, mut guide: Guide, stop: &dyn Fn() -> bool) {
-        self.temperature(0.0);
+        self.calibrate(stop);
         if !self.state.is_anchored() && self.guide.is_none() {
             let mut rounded = guide.round(self.instance, stop);
             rounded.anchor_like(&self.state);

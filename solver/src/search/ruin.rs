@@ -9,7 +9,7 @@ const STRINGS_MAX: usize = 2;
 const STRING_MAX: usize = 5;
 const STRING_USUAL: usize = 3;
 /// Share of the iterations that clear a schedule from the guide for one job.
-const EJECTING: f64 = 0.35;
+const EJECTING: f64 = 0.5;
 /// Share of the strings that are removed where a job could go, instead of where it is.
 const ELSEWHERE: f64 = 0.5;
 /// Chance of drawing one more job, of which the one with the most excess cost is worked on.
@@ -25,6 +25,9 @@ impl Search<'_> {
     fn focus(&mut self) -> usize {
         if !self.broken.is_empty() && (self.rescue().is_some() || self.random.chance(0.5)) {
             return self.broken[self.random.below(self.broken.len())] as usize;
+        }
+        if !self.centres.is_empty() {
+            return self.centres[self.random.below(self.centres.len())];
         }
         let looks = if self.state.is_anchored() { LOOKS_FOR_MOVED } else { 1 };
         let mut job = 0;

@@ -255,11 +255,14 @@ fn a_broken_promise_is_mended_by_moving_others() {
 #[test]
 fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
     let (mut displaced, mut lost, mut moved, mut planned) = (0, 0, 0, 0);
-    for seed in 0..4 {
+    // The plans are stored, because a better search packs in more promises and so changes how many can be saved.
+    for (seed, line) in (0..).zip(include_str!("../../tests/data/before-breakdown.jsonl").lines()) {
         let mut instance = tiny::instance(seed, 110, 6, 400);
-        let mut first = Search::new(State::empty(&instance), seed);
-        (0..2000).for_each(|i| _ = first.attempt(f64::from(i) / 2e3));
-        let plan = first.best_plan();
+        let mut plan = Plan::default();
+        for (job, op, machine, start, end) in serde_json::from_str::<Vec<_>>(line).unwrap() {
+            plan.assignments.push(Assignment { job, op, machine, start, end });
+        }
+        plan.rejected = (0..110).filter(|&j| plan.assignments.iter().all(|a| a.job != j)).collect();
         for j in (0..110).filter(|j| !plan.rejected.contains(j)) {
             instance.jobs[j].rejection_cost = None;
         }

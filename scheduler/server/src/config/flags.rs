@@ -213,7 +213,7 @@ settings! {
     optimise_every_ms: u64 = "MILLPOOL_OPTIMISE_EVERY_MS", "MS";
     /// Time limit of one optimisation, ms; 0 disables optimisation [default: 5000]
     optimise_for_ms: u64 = "MILLPOOL_OPTIMISE_FOR_MS", "MS";
-    /// Solver threads, at idle priority [default: cores minus one, at least 1]
+    /// Solver threads, at idle priority [default: cores minus one, but all of 1 or 2 cores]
     solver_threads: usize = "MILLPOOL_SOLVER_THREADS", "N";
     /// Time without its agent after which a plant counts as offline and its machines' state as unknown, s [default: 60]
     silent_after_s: u64 = "MILLPOOL_SILENT_AFTER_S", "S";
