@@ -105,9 +105,7 @@ impl ConnectionArgs {
         }
         let usual = environment.token_file.as_ref().or(file.token_file.as_ref());
         options.token = match (&self.token_file, &environment.token, usual) {
-            (Some(path), _, _) | (None, None, Some(path)) => {
-                Some(read("--token-file", path)?.trim().to_owned())
-            }
+            (Some(path), _, _) | (None, None, Some(path)) => Some(read_token(path)?),
             (None, Some(token), _) => Some(token.trim().to_owned()),
             (None, None, None) => None,
         };
@@ -135,6 +133,16 @@ impl ConnectionArgs {
         };
         let text = read("--config", &path)?;
         Ok(toml::from_str(&text).map_err(|error| format!("{}: {}", path.display(), error))?)
+    }
+}
+
+fn read_token(path: &Path) -> Result<String, Failure> {
+    match read("--token-file", path)?.trim() {
+        "" => Err(Failure::Usage(format!(
+            "--token-file {}: the file is empty; save your token in it",
+            path.display()
+        ))),
+        token => Ok(token.to_owned()),
     }
 }
 
@@ -179,6 +187,12 @@ mod tests {
         assert_eq!(options.token.as_deref(), Some("flag-token"));
         assert_eq!(options.endpoints, ["c:3"]);
         assert_eq!(options.deadline, Duration::from_secs(7));
+
+        std::fs::write(home.join("from-flag"), " \r\n").unwrap();
+        let refused = flags.options(&environment);
+        assert!(
+            matches!(refused, Err(Failure::Usage(text)) if text.contains("from-flag: the file is empty"))
+        );
     }
 
     #[test]
