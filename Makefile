@@ -246,9 +246,10 @@ bench-year: build ## Snapshots, start-up and memory with a year's 200,000 bookin
 	$(say) "A year"
 	@target/release/millpool-load --year 200000 --machines 300 $(LOAD)
 
+# The allocator must return freed memory at once, or what it keeps after a restore hides the ledger's share.
 bench-ledger: build ## Statements, month close and memory with a year's 200,000 bookings
 	$(say) "Ledger"
-	@target/release/millpool-load --ledger 200000 --solver off $(LOAD)
+	@MIMALLOC_PURGE_DELAY=0 target/release/millpool-load --ledger 200000 --solver off $(LOAD)
 
 bench-live: build ## The live plan under steady arrivals against 60 s offline on its export
 	$(say) "Live plan"
