@@ -19,7 +19,7 @@ const SLOTS_PER_SECOND: f64 = 45_000.0;
 const SLOTS_PER_ITERATION: usize = 2;
 const SLOTS_MIN: usize = 5_000;
 /// In a series of solves, the decomposition is sized to cool over this many of them, and in this many passes.
-const SERIES: (f64, usize) = (7.0, 80);
+const SERIES: (f64, usize) = (6.0, 80);
 /// Passes of the capacity relaxation, and its greatest share of the bound's time.
 const CAPACITY: (usize, f64) = (80, 0.4);
 /// The greatest share of the time limit for the bound of a small instance.
@@ -152,9 +152,12 @@ impl<'a> Prover<'a> {
             Effort::Iterations(count) => {
                 (SLOTS_PER_ITERATION.saturating_mul(count as usize), (20 + count as usize / ops).min(200))
             }
+            // Multipliers lose much of their value when the cells change, so a series does not size them by the time that is left.
+            Effort::Time { .. } if self.saved.is_some() => {
+                ((SERIES.0 * until * self.watch.limit.as_secs_f64() * SLOTS_PER_SECOND) as usize, SERIES.1)
+            }
             Effort::Time { .. } => {
-                let (solves, passes) = if self.saved.is_some() { SERIES } else { (1.0, 100 + 5 * ops) };
-                ((solves * self.watch.until(until).as_secs_f64() * SLOTS_PER_SECOND) as usize, passes)
+                ((self.watch.until(until).as_secs_f64() * SLOTS_PER_SECOND) as usize, 100 + 5 * ops)
             }
         };
         let is_late = || self.must_stop() || self.is_proven() || self.watch.share() > until;

@@ -11,6 +11,8 @@ use crate::{Assignment, Fixed, Instance, Plan, Tick};
 const PASSES_MAX: usize = 48;
 /// Iterations of local search for each reinserted job in a pass.
 const ITERATIONS_PER_JOB: usize = 40;
+/// Around more reinserted jobs, so short a search gains nothing.
+const SEARCHED_JOBS_MAX: usize = 16;
 /// Limit on all iterations times the modes of an average job: some tens of milliseconds.
 const EFFORT_MAX: usize = 25_000;
 
@@ -20,6 +22,16 @@ const EFFORT_MAX: usize = 25_000;
 /// its place in `current`, and the jobs that it displaces there are reinserted in the next pass. If it fails again, its changeover is
 /// the likely cause, so each further failure restores one more of its predecessors on each machine.
 pub fn rebase(instance: &Instance, current: &Plan, target: &Plan) -> Option<Plan> {
+    rebase_until(instance, current, target, &|| false)
+}
+
+/// [`rebase`] that gives up once `stop` says so.
+pub(crate) fn rebase_until(
+    instance: &Instance,
+    current: &Plan,
+    target: &Plan,
+    stop: &dyn Fn() -> bool,
+) -> Option<Plan> {
     let homes = chains_of(instance, current);
     let mut sequence = current.assignments.clone();
     sequence.sort_unstable_by_key(|a| (a.machine, a.start));
@@ -27,18 +39,24 @@ pub fn rebase(instance: &Instance, current: &Plan, target: &Plan) -> Option<Plan
     let promised = &order[..greedy::must_keep(instance, &order)];
     let mut failures = vec![0; instance.jobs.len()];
     let mut chains = chains_of(instance, target);
+    // Starting work earlier makes more room than only delaying it, but moves nearly every job.
+    let moves_most =
+        2 * chains.iter().zip(&homes).filter(|(chain, home)| chain != home).count() > homes.len();
+    let retime = if moves_most { State::retimed } else { State::delayed };
     let mut placer = Placer::default();
     let modes: usize = instance.jobs.iter().flat_map(|job| &job.ops).map(|op| op.modes.len()).sum();
     let mut iterations_left = EFFORT_MAX * instance.jobs.len() / modes.max(1);
-    for pass in 0..PASSES_MAX {
-        let mut state = State::load(instance, chains);
+    for pass in (0..PASSES_MAX).take_while(|_| !stop()) {
+        // Dropping a job can lengthen the next changeover, and in a tight plan that would drop one job after another.
+        let retimed = State::load(instance, retime(instance, chains.clone()));
+        let mut state = std::cmp::min_by_key(State::load(instance, chains), retimed, State::missing);
         let displaced: Vec<usize> = promised.iter().copied().filter(|&job| !state.keeps(job)).collect();
         greedy::insert_all(&mut state, &mut placer, &order, &|| false);
         let iterations = (ITERATIONS_PER_JOB * displaced.len()).min(iterations_left / 3);
-        if iterations > 0 {
+        if iterations > 0 && displaced.len() <= SEARCHED_JOBS_MAX {
             iterations_left -= iterations;
             let mut search = Search::new(state, pass as u64);
-            search.repair_around(displaced, iterations);
+            search.repair_around(displaced, iterations, stop);
             state = search.state;
         }
         let plan = state.plan();

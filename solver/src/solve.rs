@@ -17,6 +17,9 @@ use crate::{Fen, Fixed, Instance, Malformed, Plan, Priced, Prices, WarmStart, ve
 /// Tries to send a moved operation home, or to make it worth its move.
 const ITERATIONS_PER_MOVE: usize = 100;
 
+/// The greatest share of the time limit for rebasing the last solve's plan.
+const RESUME_SHARE: f64 = 0.3;
+
 /// How to solve.
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -200,6 +203,8 @@ fn solve_from(
     let instance = weighed.as_ref();
     let watch = Watch { started, limit: options.time_limit, cancel: &options.cancel };
     let (state, found_by) = start(instance, options, watch);
+    let resumed = resume(instance, options, warm, watch).filter(|resumed| resumed.weight() < state.weight());
+    let (state, found_by) = resumed.map_or((state, found_by), |resumed| (resumed, "search"));
     let (cost, missing) = (state.cost(), state.missing() as usize);
     if missing > 0 && watch.is_cancelled() {
         return Err(SolveError::Cancelled { missing });
@@ -209,6 +214,9 @@ fn solve_from(
     let proof = run::run(&mut search, options, watch, (warm, is_continued), &mut progress);
     let (found_by, checked) = (search.found_by(), Checked::new(asked, &search));
     let solution = finish(asked, options, &search, checked, (proof, found_by), started)?;
+    if is_continued {
+        warm.record_plan(asked, &solution.plan);
+    }
     match &options.incumbent {
         // What the search has overlooked, and was found after it, is not in its state.
         Some(incumbent)
@@ -274,6 +282,22 @@ pub(crate) fn lower_priority(options: &Options) {
         // Failing to be modest is no reason to fail.
         let _ = thread_priority::set_thread_priority_and_policy(thread, ThreadPriority::Min, policy);
     }
+}
+
+/// The last solve's best plan, rebased. With a move penalty the search stays near the incumbent, and starts there.
+fn resume<'a>(
+    instance: &'a Instance,
+    options: &Options,
+    warm: &WarmStart,
+    watch: Watch<'_>,
+) -> Option<State<'a>> {
+    let incumbent = options.incumbent.as_ref().filter(|_| options.stability == 0)?;
+    let recorded = warm.recorded_plan(instance, incumbent)?;
+    let stop = || watch.is_cancelled() || watch.share() > RESUME_SHARE;
+    let plan = crate::rebase::rebase_until(instance, incumbent, &recorded, &stop)?;
+    let mut state = State::load(instance, chains_of(instance, &plan));
+    state.anchor(incumbent, 0);
+    Some(state)
 }
 
 /// The best of the starting plans.

@@ -1,9 +1,9 @@
 //! What one solve hands to the next solve of a changing instance.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use crate::bound::Multipliers;
-use crate::{Instance, MilpReport, Tick};
+use crate::{Instance, MilpReport, Plan, Tick};
 
 /// The coldest point of the cooling schedule at which a search resumes.
 const RESUME_MAX: f64 = 0.7;
@@ -22,6 +22,8 @@ pub struct WarmStart {
     /// Where in the cooling schedule the search resumes, from 0 (hot) to 1.
     resume_at: f64,
     jobs: HashSet<String>,
+    /// The last search's best plan: for each job, the machine, its place and the absolute start of each operation.
+    best: HashMap<String, Vec<(String, Option<u32>, Tick)>>,
 }
 
 impl WarmStart {
@@ -33,6 +35,36 @@ impl WarmStart {
     /// What the integer program has done since the last call.
     pub fn take_milp_report(&mut self) -> MilpReport {
         std::mem::take(&mut self.report)
+    }
+
+    /// Keeps the search's best plan, so that savings which are not taken over, being too small or in conflict, can add up.
+    pub(crate) fn record_plan(&mut self, instance: &Instance, plan: &Plan) {
+        self.best.clear();
+        for a in &plan.assignments {
+            let (job, machine) = (&instance.jobs[a.job], &instance.shop.machines[a.machine]);
+            let places = self.best.entry(job.id.clone()).or_default();
+            places.resize(job.ops.len(), Default::default());
+            places[a.op] = (machine.id.clone(), machine.place, self.origin + a.start);
+        }
+    }
+
+    /// The incumbent with the recorded plan's machines and starts, which may be infeasible. None if nothing differs.
+    pub(crate) fn recorded_plan(&self, instance: &Instance, incumbent: &Plan) -> Option<Plan> {
+        let machines: HashMap<_, _> =
+            instance.shop.machines.iter().map(|m| (&m.id, m.place)).zip(0..).collect();
+        let mut plan = incumbent.clone();
+        for a in &mut plan.assignments {
+            let job = instance.jobs.get(a.job)?;
+            // Finished operations leave the front of a job, so they are matched from its end.
+            let from_end = job.ops.len().checked_sub(a.op + 1)?;
+            if let Some((id, place, start)) =
+                self.best.get(&job.id).and_then(|places| places.iter().nth_back(from_end))
+                && let Some(&machine) = machines.get(&(id, *place))
+            {
+                (a.machine, a.start) = (machine, (start - self.origin).max(0));
+            }
+        }
+        (plan.assignments != incumbent.assignments).then_some(plan)
     }
 
     /// Where in the cooling schedule to start: the more jobs are new, the hotter.

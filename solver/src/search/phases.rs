@@ -27,10 +27,10 @@ impl<'a> Search<'a> {
     }
 
     /// Local repair: iterations around some jobs that accept no worse plan. Broken promises come first.
-    pub(crate) fn repair_around(&mut self, jobs: Vec<usize>, iterations: usize) {
+    pub(crate) fn repair_around(&mut self, jobs: Vec<usize>, iterations: usize, stop: &dyn Fn() -> bool) {
         let unit = self.unit.replace(0.0);
         self.centres = jobs;
-        (0..iterations).for_each(|_| _ = self.attempt(1.0));
+        (0..iterations).take_while(|_| !stop()).for_each(|_| _ = self.attempt(1.0));
         (self.unit, self.centres) = (unit, Vec::new());
     }
 

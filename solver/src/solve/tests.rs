@@ -312,6 +312,65 @@ fn a_promise_is_kept_whatever_the_others_cost() {
 }
 
 #[test]
+fn rebasing_delays_the_work_behind_an_overrun_and_nothing_else() {
+    let job = |j: usize| {
+        let op = Op { modes: vec![Mode { machine: 0, duration: 10, ..Mode::default() }], ..Op::default() };
+        Job { id: format!("J{j}"), due: 200, ops: vec![op], ..Job::default() }
+    };
+    let shop = Shop {
+        plants: vec!["P".into()],
+        transport: vec![vec![0]],
+        transport_cost: vec![vec![0]],
+        setups: vec![SetupMatrix::free(1)],
+        machines: vec![Machine { calendar: Calendar::always(200), ..Machine::default() }],
+        ..Shop::default()
+    };
+    let jobs = (0..5).map(job).collect();
+    let mut instance = Instance { tick_seconds: 60, horizon: 200, shop, jobs, ..Instance::default() };
+    instance.jobs[0].ops[0].fixed = Some(Fixed { machine: 0, start: 3 });
+    let plan = |starts: [Tick; 5]| {
+        let assign = |(job, start)| Assignment { job, op: 0, machine: 0, start, end: start + 10 };
+        Plan { assignments: (0..).zip(starts).map(assign).collect(), ..Plan::default() }
+    };
+    let rebased = crate::rebase(&instance, &plan([3, 60, 50, 100, 150]), &plan([0, 10, 20, 100, 150]));
+    assert_eq!(rebased.unwrap().assignments, plan([3, 13, 23, 100, 150]).assignments);
+}
+
+#[test]
+fn a_saving_that_was_not_taken_over_is_kept_for_the_next_solve() {
+    let mut kept = 0;
+    for seed in 0..20 {
+        let mut instance = tiny::instance(seed, 14, 3, 100);
+        let mut first = solve(&instance, &counted(0, 1), |_| ()).unwrap().plan;
+        for (j, job) in instance.jobs.iter_mut().enumerate() {
+            job.rejection_cost = first.rejected.contains(&j).then_some(0);
+        }
+        let before = verify(&instance, &first).unwrap().total();
+        let options = Options { incumbent: Some(first.clone()), ..counted(500, 1) };
+        let best = solve(&instance, &options, |_| ()).unwrap().cost;
+        let mut warm = WarmStart::default();
+        warm.set_origin(1000);
+        let unmoved =
+            solve_warm(&instance, &Options { worth: 1 << 30, ..options }, &mut warm, |_| ()).unwrap();
+        assert_eq!(unmoved.moved, 0, "seed {seed}");
+
+        // Jobs are matched by id, not by position.
+        instance.jobs.reverse();
+        first
+            .assignments
+            .iter_mut()
+            .map(|a| &mut a.job)
+            .chain(&mut first.rejected)
+            .for_each(|j| *j = 13 - *j);
+        let options = Options { incumbent: Some(first), ..counted(0, 1) };
+        let resumed = solve_warm(&instance, &options, &mut warm, |_| ()).unwrap().cost;
+        assert!(resumed <= best, "seed {seed}: {resumed} after {best}");
+        kept += usize::from(best < before);
+    }
+    assert!(kept >= 10, "{kept}");
+}
+
+#[test]
 fn a_hint_is_taken_over_as_far_as_it_fits() {
     let (mut gained, mut lost) = (0, 0);
     for seed in 0..60 {

@@ -97,7 +97,16 @@ impl<'a> State<'a> {
 
     /// The chains in the order of their starts on each machine, every operation as early as that order
     /// allows. Jobs that then miss a deadline or run out of open time are left out.
-    pub(crate) fn retimed(instance: &Instance, mut chains: Vec<Chain>) -> Vec<Chain> {
+    pub(crate) fn retimed(instance: &Instance, chains: Vec<Chain>) -> Vec<Chain> {
+        State::timed_from(instance, chains, |_| 0)
+    }
+
+    /// The same, but no operation starts earlier than before, so only those behind a conflict move.
+    pub(crate) fn delayed(instance: &Instance, chains: Vec<Chain>) -> Vec<Chain> {
+        State::timed_from(instance, chains, |start| start)
+    }
+
+    fn timed_from(instance: &Instance, mut chains: Vec<Chain>, earliest: fn(Tick) -> Tick) -> Vec<Chain> {
         loop {
             let mut order: Vec<(Tick, usize, usize)> = Vec::new();
             for (j, chain) in chains.iter().enumerate() {
@@ -112,7 +121,8 @@ impl<'a> State<'a> {
             for (was, j, k) in order {
                 let Some(at) = timed[j].as_mut().map(|chain| &mut chain[k]) else { continue };
                 let before = (k > 0).then_some(ends[j]);
-                let last = lasts[at.machine];
+                let (free, family) = lasts[at.machine];
+                let last = (free.max(earliest(was)), family);
                 match first_span(instance, &mut usage, (j, k), at.machine, before, last, was) {
                     Some((start, end)) => {
                         at.start = start;
