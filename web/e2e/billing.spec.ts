@@ -216,6 +216,20 @@ test('a buyer prints, downloads and verifies the closed statement', async ({ pag
   expect(millpool('audit', 'verify', exported, '--checkpoint', kept)).toContain(month);
 });
 
+test('an amendment that frees booked time is charged the fee in its preview', async ({ page }) => {
+  await openAs(page, cluster, 'buyer@nanan.example');
+  await describePart(page);
+  await choose(page);
+  await page.getByRole('button', { name: 'Book for' }).click();
+  await button(page, 'Amend').click();
+  await page.getByLabel('Quantity').fill('2');
+  await button(page, 'Preview change').click();
+  const [fee] = /¥\d+\.\d\d/.exec(await page.getByText('This change costs').innerText())!;
+  await audit(page, 'amend-fee');
+  await button(page, 'Confirm change').click();
+  await expect(row(page, 'Amendment fee')).toContainText(fee);
+});
+
 test('an auditor reads the journal, changes nothing and sees a restore as a fork', async ({ page }) => {
   const [node, backup] = [cluster.nodes[0], join(cluster.folder, 'month-end.backup')];
   millpool('backup', backup, '--endpoints', node.address);

@@ -146,6 +146,9 @@ test("API: another member's jobs, calendar, offers, rates and indicators", async
   await expectHidden(SECRET, 'member', others, (token) => floor(token).getDispatchList({ plantId }));
   await expectHidden('state', 'member', others, (token) => floor(token).getAgentStatus({ plantId }));
   await expectHidden(plantId, 'member', others, (token) => plant(token).getCalendar({ plantId }));
+  // A machine has no indicators in its first second.
+  const indicators = () => cluster.client(PlanService, tokens.member).getIndicators({ machineId: LATHE });
+  await expect.poll(async () => (await indicators()).indicators).not.toEqual([]);
   for (const filter of [{}, { machineId: LATHE }]) {
     await expectHidden(LATHE, 'member', others, (token) => capacity(token).listOffers(filter));
     await expectHidden(LATHE, 'member', others, (token) =>
