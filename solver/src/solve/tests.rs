@@ -345,6 +345,7 @@ fn a_saving_that_was_not_taken_over_is_kept_for_the_next_solve() {
         for (j, job) in instance.jobs.iter_mut().enumerate() {
             job.rejection_cost = first.rejected.contains(&j).then_some(0);
         }
+        (first.objective, first.bound) = (None, None);
         let before = verify(&instance, &first).unwrap().total();
         let options = Options { incumbent: Some(first.clone()), ..counted(500, 1) };
         let best = solve(&instance, &options, |_| ()).unwrap().cost;

@@ -106,7 +106,17 @@ fn each_group_is_feasible_alone_and_the_savings_add_up() {
         let current = solver::first_come(&instance);
         let mut partial = current.clone();
         partial.assignments.retain(|a| a.job % 8 != 0);
-        let target = solver::rebase(&instance, &current, &partial).unwrap();
+        // Reinsertion without a search changes the plan in a few separate places.
+        let options = solver::Options {
+            incumbent: Some(partial),
+            iterations: Some(0),
+            without: Some(solver::Part::Bound),
+            ..Default::default()
+        };
+        let target = solver::solve(&instance, &options, |_| ()).map(|solution| solution.plan);
+        let target = target.unwrap_or_else(|_| {
+            solver::rebase(&instance, &current, options.incumbent.as_ref().unwrap()).unwrap()
+        });
         let cost = |plan: &solver::Plan| solver::verify(&instance, plan).unwrap().total();
         let saving = |group: &Vec<solver::Assignment>| {
             let mut plan = current.clone();
