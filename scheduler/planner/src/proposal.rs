@@ -10,8 +10,9 @@ use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::Caller;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{
-    Booking, BookingId, Command, Entry, Format, Objective, Order, PlantId, Refusal, State, Terms,
+    Booking, BookingId, Command, Entry, Format, Objective, Order, PlantId, Reason, Refusal, State, Terms,
 };
+use millpool_messages::msg;
 use std::sync::Arc;
 
 /// A command that the state accepted, and the booking that came of it.
@@ -118,7 +119,7 @@ pub fn is_valid(state: &State, caller: &Caller, change: &Change, layout: &Layout
     match after.attempt(state.revision() + 1, &entry).and_then(|outcome| outcome.result) {
         Ok(_) => reserve::spenders(state, &after, &layout.moves).is_empty(),
         // A lack of credit is reported as such when the layout is committed, not as a lack of capacity.
-        Err(refusal) => refusal.reason == millpool_alliance::Reason::CreditLimit,
+        Err(refusal) => refusal.reason == Reason::CreditLimit,
     }
 }
 
@@ -207,9 +208,16 @@ pub fn amendment(
     };
     let confirmed_at = whole.first.hold_expires_at;
     let propose = |planned: &State, change: &Change, order: &Order| {
-        let planned = planned.as_of(confirmed_at);
-        let fit = at_agreed_plants(state, whole, order, |order| {
-            search(state, &planned, caller, change, order, terms).fit()
+        let confirmed = planned.as_of(confirmed_at);
+        let search = |order: &Order| search(state, &confirmed, caller, change, order, terms).fit();
+        let fit = at_agreed_plants(state, whole, order, search).or_else(|refusal| {
+            // A plant that declined the old work is asked only if no other can do the new.
+            let is_reopened =
+                |plant| planned.may_get_more(whole.first, plant) && !state.may_get_more(whole.first, plant);
+            match state.plants().values().any(|plant| is_reopened(&plant.id)) {
+                true => at_agreed_plants(planned, whole, order, search),
+                false => Err(refusal),
+            }
         })?;
         Proposal::arranged(state, caller, change, &fit.layout)
     };
@@ -240,7 +248,8 @@ pub fn amendment(
     {
         return Ok(kept.clone());
     }
-    let replaced = propose(&state.without_work_of(whole)?, &change(false), &order).map(|found| {
+    let vacated = state.without_work_of(whole)?.reopened_for(whole, &order);
+    let replaced = propose(&vacated, &change(false), &order).map(|found| {
         // The search knows no fees, so the booked machines and starts may cost less in all.
         let may_save = found.fee_fen > 0 && terms.objective == Objective::Cheapest;
         let layout = in_place(whole, order.quantity).filter(|_| may_save);
@@ -290,8 +299,23 @@ fn at_agreed_plants(
         Some(kept) => {
             Ok(without(&is_barred).ok().filter(|free| free.completes_at < kept.completes_at).unwrap_or(kept))
         }
-        None => without(&is_barred),
+        None => without(&is_barred).map_err(|refusal| match refusal.reason {
+            // It blames `excluded_plants`, which the buyer did not fill.
+            Reason::NoEligibleMachine => search(order)
+                .err()
+                .filter(|own| own.reason == refusal.reason)
+                .unwrap_or_else(only_barred_plants),
+            _ => refusal,
+        }),
     }
+}
+
+fn only_barred_plants() -> Refusal {
+    let message = msg!(
+        "eligible-plants-declined",
+        "the plants that can do this work have declined this order or are excluded in your company's settings; book it as a new order, or allow more companies"
+    );
+    Refusal::new(Reason::NoCapacity, message)
 }
 
 /// A booking's lots on their machines and at their starts, scaled to `quantity` pieces in all.

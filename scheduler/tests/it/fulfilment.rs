@@ -1,5 +1,6 @@
 //! Fulfilment through the API, with the real planner.
 
+mod declines;
 mod learning;
 mod parts;
 

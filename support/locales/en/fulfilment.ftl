@@ -22,6 +22,7 @@ placement-plant-excluded = the plant of { $machine } is excluded from this work,
 plan-job-committed = an offered job changes its plant only after a disturbance
 plan-stand-in-too-dear = a stand-in at this price needs the buyer's consent
 eligible-not-at-material = { $plant }, which has the material, cannot do the first operation or is excluded
+eligible-plants-declined = the plants that can do this work have declined this order or are excluded in your company's settings; book it as a new order, or allow more companies
 eligible-companies-excluded = only excluded companies can do operation { STEP($k) }; allow more of them
 messages-of-booking-full = your company has written its { $most } messages about this booking
 messages-of-company-full = your company's messages fill their { BYTES($most) }; room returns as old timelines expire

@@ -22,6 +22,7 @@ placement-plant-excluded = 设备 { $machine } 所在工厂已被排除，或已
 plan-job-committed = 已派单的任务只有发生异常后才能更换工厂
 plan-stand-in-too-dear = 按此价格转厂需经需求方同意
 eligible-not-at-material = 材料所在的工厂 { $plant } 无法加工第一道工序，或已被排除
+eligible-plants-declined = 能加工的工厂均未承接本订单，或已在企业设置中被排除，请另下新订单或放宽企业范围
 eligible-companies-excluded = 只有被排除的企业能加工工序 { STEP($k) }，请放宽企业范围
 messages-of-booking-full = 贵公司在此订单下的留言已达 { $most } 条上限
 messages-of-company-full = 贵公司的留言总量已达 { BYTES($most) } 上限，旧记录过期后可继续留言

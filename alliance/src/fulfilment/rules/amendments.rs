@@ -12,6 +12,21 @@ impl State {
         })
     }
 
+    /// A copy in which the plants that declined a booking may be asked again, if `order` changes its work.
+    pub fn reopened_for(&self, was: Whole<'_>, order: &Order) -> State {
+        let mut state = self.clone();
+        state.reopen_for(was, order);
+        state
+    }
+
+    pub(crate) fn reopen_for(&mut self, was: Whole<'_>, order: &Order) {
+        if !is_same_job(&was.order(), order) {
+            self.edit_traveller(was.first.id, |_, t| {
+                t.jobs.iter_mut().for_each(|job| job.bars_plant = false)
+            });
+        }
+    }
+
     pub(crate) fn note_amendment(&mut self, was: Whole<'_>, keeps_lots: bool) {
         self.edit_traveller(was.first.id, |state, t| {
             t.log(state.now, 0, msg!("event-amended", "The order was amended"));
@@ -32,14 +47,11 @@ impl State {
             new.map_or(&Booking { steps: Vec::new(), ..old.clone() }, |new| &**new),
             Some(EndCause::Amended),
         );
-        let same_stock =
-            new.filter(|new| (&new.order.material, new.order.size) == (&old.order.material, old.order.size));
-        let is_same_work = same_stock.is_some_and(|new| {
-            (new.order.quantity, &new.order.route) == (old.order.quantity, &old.order.route)
-        });
+        let same_stock = new.filter(|new| is_same_stock(&old.order, &new.order));
+        let is_same_work = new.is_some_and(|new| is_same_job(&old.order, &new.order));
         for job in t.jobs.iter_mut().filter(|job| job.lot == old.id && !is_same_work) {
             // The plant agreed to other work, so it is asked again.
-            (job.counter, job.bars_plant) = (None, false);
+            job.counter = None;
             if job.is_current() {
                 job.stage = JobStage::Provisional;
             }
@@ -74,4 +86,13 @@ impl State {
             });
         }
     }
+}
+
+fn is_same_stock(old: &Order, new: &Order) -> bool {
+    (&old.material, old.size) == (&new.material, new.size)
+}
+
+/// Whether a plant's answer to one order also holds for the other.
+fn is_same_job(old: &Order, new: &Order) -> bool {
+    is_same_stock(old, new) && (old.quantity, &old.route) == (new.quantity, &new.route)
 }

@@ -168,6 +168,7 @@ impl State {
     ) -> Result<(), Refusal> {
         self.check_replaceable(whole)?;
         self.vacate_lots(whole)?;
+        self.reopen_for(whole, order);
         self.ledger.reprice(&whole.first.id);
         for lot in whole.lots.iter().skip(layout.lots.len().max(1)) {
             self.drop_lot(&lot.id);
