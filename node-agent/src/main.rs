@@ -18,7 +18,11 @@ use std::time::Duration;
 /// plant's dispatch list available while the coordinator is unreachable. One process can serve several plants, each
 /// with its own [[agent]] section.
 #[derive(Debug, Parser)]
-#[command(name = "millpool-node-agent", version, after_long_help = AFTER_HELP)]
+#[command(
+    name = "millpool-node-agent",
+    version = concat!(env!("CARGO_PKG_VERSION"), " (", env!("MILLPOOL_COMMIT"), ")"),
+    after_long_help = AFTER_HELP
+)]
 struct Flags {
     /// Configuration file (TOML). The agent's README describes its settings.
     #[arg(

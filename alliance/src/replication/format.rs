@@ -27,8 +27,10 @@ impl Format {
     pub const V16: Format = Format(16);
     /// Typed messages, order lines and lists, saved import mappings, and fulfilment.
     pub const V17: Format = Format(17);
+    /// Drawings and backups on two nodes.
+    pub const V18: Format = Format(18);
     /// Every format that this release reads, oldest first.
-    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17];
+    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18];
     /// The oldest format that is read. It never changes.
     pub const OLDEST: Format = Self::V14;
     /// The format of the previous release, from which a rolling upgrade starts. Not a gate.

@@ -377,6 +377,15 @@ impl<S: StateMachine> Handle<S> {
         self.0.peers.forward(node, request).await
     }
 
+    /// The connection for files to another member, apart from the log's, and the address that requests on it carry.
+    #[doc(hidden)]
+    pub fn files_link(
+        &self,
+        node: NodeId,
+    ) -> Result<(tonic::transport::Channel, millpool_proto::v1::PeerAddress), String> {
+        self.0.peers.files_link(node).map_err(|error| error.to_string())
+    }
+
     /// The peers' service, to be served on the peers' listener.
     pub fn peer_service(&self) -> PeerServiceServer<PeerApi<S>> {
         PeerApi::server(ServiceInner {

@@ -93,6 +93,8 @@ enum Lane {
     Bulk,
     /// Clients' requests.
     Forward,
+    /// Drawings and backups.
+    Files,
 }
 
 /// This node's view of its peers. Clones share the connections.
@@ -303,6 +305,13 @@ impl Peers {
 
     fn require(&self, node: NodeId) -> Result<Member, CallError> {
         self.member(node).ok_or(CallError::NoSuchNode(node))
+    }
+
+    /// The connection for files to a member, and the address that requests on it carry.
+    pub(super) fn files_link(&self, node: NodeId) -> Result<(Channel, pb::PeerAddress), CallError> {
+        let member = self.require(node)?;
+        let channel = self.channel(&member.addresses.peers, Lane::Files)?;
+        Ok((Channel::clone(&channel), self.address(node, member.store_id).unwrap_or_default()))
     }
 
     /// Asks the leader for a read index.

@@ -1,6 +1,7 @@
 //! A coordinator process: its settings ([`config`]), start-up and listeners ([`serve`]), [`metrics`], and [`recovery`] from a
 //! backup.
 
+mod acme;
 pub mod backups;
 mod certificate;
 pub mod config;
@@ -20,5 +21,5 @@ mod webhooks;
 
 use millpool_scheduler_consensus as consensus;
 use millpool_scheduler_planner::{self as planner, upgrade};
-use millpool_scheduler_service::{api, today, watch};
+use millpool_scheduler_service::{api, checks, today, watch};
 use millpool_scheduler_store::{clock, replica};

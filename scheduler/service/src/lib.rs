@@ -1,6 +1,8 @@
 //! The public API of a coordinator, whatever the transport. Start at `api/operations.rs`, the table of operations.
 
 pub mod api;
+#[doc(hidden)]
+pub mod checks;
 pub mod drawings;
 pub mod today;
 pub mod watch;

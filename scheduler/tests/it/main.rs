@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)] // In a test's helpers an unwrap is an assertion.
 
 mod accounting;
+mod acme;
 mod agents;
 mod agreement;
 mod arbitrary;
@@ -14,6 +15,7 @@ mod billing;
 mod calendars;
 mod catalogue;
 mod consumer;
+mod doctor;
 mod drawings;
 mod flood;
 mod flow;
@@ -23,6 +25,7 @@ mod http;
 mod http_api;
 mod indicators;
 mod kills;
+mod long_lists;
 mod orders;
 mod process;
 mod proofs;

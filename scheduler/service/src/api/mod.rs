@@ -66,6 +66,7 @@ pub use quota::{HELD_MAX, MemoryQuotas};
 pub use sign_in::{NewSession, ResetMail, VerifiedIdentity};
 pub use status::{DOMAIN, failed, failed_with, reason, reasons, refused};
 
+use crate::checks::Checks;
 use crate::clock::Clock;
 use crate::consensus::{self, View};
 use crate::drawings::DrawingStore;
@@ -139,6 +140,15 @@ pub struct Core {
     pub first_token: Arc<OnceLock<[u8; 32]>>,
     /// The CA certificates for join tokens, PEM; set once at start-up.
     pub ca_pem: Arc<OnceLock<String>>,
+    /// What the node's parts report about themselves.
+    #[doc(hidden)]
+    pub checks: Checks,
+    /// The commit that the program was built from; set once at start-up.
+    #[doc(hidden)]
+    pub commit: Arc<OnceLock<&'static str>>,
+    /// Whether the data was restored for a drill; set once at start-up.
+    #[doc(hidden)]
+    pub drill: Arc<OnceLock<bool>>,
     records: Records,
     agent_faults: Arc<agent_faults::AgentFaults>,
     insights: Arc<insights::Insights>,
@@ -181,6 +191,9 @@ impl Core {
             order_lists: Arc::default(),
             first_token: Arc::default(),
             ca_pem: Arc::default(),
+            checks: Checks::default(),
+            commit: Arc::default(),
+            drill: Arc::default(),
             people_writes: Arc::default(),
             grant: None,
         };
@@ -191,6 +204,12 @@ impl Core {
         tokio::spawn(core.clone().keep_reporting_demand());
         order_list::maintain(core.clone());
         core
+    }
+
+    /// Whether this node is a drill copy, which sends no webhook, mail or remote command.
+    #[doc(hidden)]
+    pub fn is_drill(&self) -> bool {
+        self.drill.get() == Some(&true)
     }
 
     /// A state as fresh as asked.

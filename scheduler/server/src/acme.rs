@@ -1,0 +1,1 @@
+//! A web certificate from an ACME authority.

@@ -1,0 +1,1 @@
+//! A web certificate from a real ACME server.

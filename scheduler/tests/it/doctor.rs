@@ -1,0 +1,1 @@
+//! `millpool doctor`, and the warnings in `status` and the to-do list.

@@ -1,0 +1,1 @@
+//! Requests with very long lists.
