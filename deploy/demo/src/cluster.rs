@@ -24,7 +24,7 @@ const STOP_WAIT: Duration = Duration::from_secs(15);
 /// How long a node may take to say what it knows.
 const STATUS_WAIT: Duration = Duration::from_millis(500);
 /// The format of log and snapshots before the newest one.
-pub const FORMER_FORMAT: u32 = 16;
+pub const FORMER_FORMAT: u32 = 17;
 
 /// Where a node stands.
 #[derive(Clone, Debug)]

@@ -53,6 +53,10 @@ pub struct Options {
     pub trusted_proxies: TrustedProxies,
     /// Adjustments for the OpenID Connect provider.
     pub oidc: OidcOptions,
+    /// The web app's configured address, which printed links use.
+    pub web_url: Option<String>,
+    /// The node belongs to `millpool-demo`, so the web app shows the demo's banner.
+    pub is_demo: bool,
 }
 
 /// What every handler needs.
@@ -65,6 +69,8 @@ struct App {
     oidc: Option<oidc::Provider>,
     mailer: Option<Arc<dyn ResetMailer>>,
     trusted_proxies: TrustedProxies,
+    web_url: Option<String>,
+    is_demo: bool,
 }
 
 type Shared = axum::extract::State<Arc<App>>;
@@ -97,6 +103,8 @@ pub fn router_with_mailer(
         throttle: throttle::Throttle::default(),
         inspections: inspections::Workers::default(),
         trusted_proxies: options.trusted_proxies,
+        web_url: options.web_url,
+        is_demo: options.is_demo,
     });
     routes()
         .into_iter()
