@@ -120,6 +120,17 @@ impl Company {
 }
 
 impl Channel {
+    /// How the path of a Feishu or Lark robot's URL begins.
+    #[doc(hidden)]
+    pub const FEISHU_PATH: &str = "/open-apis/bot/v2/hook/";
+
+    /// Whether its URL is a Feishu robot's. [`ChannelKind`] cannot gain a variant, so the URL overrides `kind`.
+    #[doc(hidden)]
+    pub fn is_feishu(&self) -> bool {
+        let path = self.target.match_indices('/').nth(2).map(|(start, _)| &self.target[start..]);
+        path.is_some_and(|path| path.starts_with(Channel::FEISHU_PATH))
+    }
+
     /// Its target as responses show it. A robot's URL contains its key.
     pub fn shown_target(&self) -> String {
         match self.target.match_indices('/').nth(2).filter(|_| self.kind != ChannelKind::Email) {
