@@ -26,7 +26,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
     let mut paths = String::new();
     let public = descriptors.file.iter().filter(|file| file.package() == "millpool.v1");
-    for service in public.flat_map(|file| &file.service).filter(|service| service.name() != "PeerService") {
+    for service in public.flat_map(|file| &file.service).filter(|service| !service.name().starts_with("Peer"))
+    {
         for method in &service.method {
             let (service, method) = (service.name(), method.name());
             paths += &format!("pub const {method}: &str = \"/millpool.v1.{service}/{method}\";\n");

@@ -1,6 +1,6 @@
 //! `millpool-scheduler`: the coordinator's binary.
 
-use clap::{CommandFactory as _, Parser as _};
+use clap::{CommandFactory as _, FromArgMatches as _};
 use millpool_scheduler::clock::Clock;
 use millpool_scheduler::config::{Act, Config, Flags, FullConfig, exit};
 use millpool_scheduler::consensus::{StartError, StopReason};
@@ -23,7 +23,9 @@ fn main() -> ExitCode {
     if let Some(code) = millpool_parts::worker::intercept() {
         return code;
     }
-    let flags = Flags::parse();
+    let version = concat!(env!("CARGO_PKG_VERSION"), " (", env!("MILLPOOL_COMMIT"), ")");
+    let flags = Flags::from_arg_matches(&Flags::command().version(version).get_matches());
+    let flags = flags.unwrap_or_else(|error| error.format(&mut Flags::command()).exit());
     let (check_only, check_stores, act) = (flags.check_config, flags.check_stores, flags.act.clone());
     match &act {
         Some(Act::Setup(setup)) => return report(setup.run(flags)),
@@ -34,13 +36,14 @@ fn main() -> ExitCode {
         }
         _ => {}
     }
-    let full = match FullConfig::load(flags) {
+    let mut full = match FullConfig::load(flags) {
         Ok(full) => full,
         Err(e) => {
             eprintln!("millpool-scheduler: {e}");
             return ExitCode::from(exit::CONFIG);
         }
     };
+    full.commit = env!("MILLPOOL_COMMIT");
     let config = &full.config;
     if check_only {
         // Whoever closes a pipe has seen enough.
@@ -68,7 +71,7 @@ fn main() -> ExitCode {
         return report(runtime.block_on(serve::check_stores(config)));
     }
     if let Some(act) = act {
-        return runtime.block_on(perform(&act, config));
+        return runtime.block_on(perform(&act, config, full.drill));
     }
     // Asked now: a terminal that was closed is none any more.
     let in_terminal = io::stderr().is_terminal();
@@ -120,10 +123,10 @@ fn is_of_disk(error: &io::Error) -> bool {
 }
 
 /// Does something to the data folder, and tells what.
-async fn perform(act: &Act, config: &Config) -> ExitCode {
+async fn perform(act: &Act, config: &Config, is_drill: bool) -> ExitCode {
     let done = match act {
         Act::Restore { backup, reason } => {
-            recovery::restore(config, backup, reason, Clock::wall().now_s()).await
+            recovery::restore_as(config, backup, reason, Clock::wall().now_s(), is_drill).await
         }
         Act::Salvage { backup } => recovery::salvage(config, backup).await,
         Act::FetchBackup { backup, name } => {

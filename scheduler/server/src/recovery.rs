@@ -124,6 +124,18 @@ pub fn restore<'a>(
     reason: &'a str,
     now_s: i64,
 ) -> BoxFuture<'a, Result<String, Failed>> {
+    restore_as(config, from, reason, now_s, false)
+}
+
+/// The same, as a drill copy if `is_drill` is set: one that sends no webhook, mail or remote command.
+#[doc(hidden)]
+pub fn restore_as<'a>(
+    config: &'a Config,
+    from: &'a Path,
+    reason: &'a str,
+    now_s: i64,
+    is_drill: bool,
+) -> BoxFuture<'a, Result<String, Failed>> {
     Box::pin(async move {
         let file = || from.display().to_string();
         if reason.trim().is_empty() || reason.chars().count() > RESTORATION_REASON_LENGTH_MAX {
@@ -167,7 +179,27 @@ pub fn restore<'a>(
         let Addresses { peers, public } = addresses.clone();
         let drawings = restore_drawings(config, from, &taken.state.0).await?;
         consensus::restore_with(&storage, &options, addresses, &taken, segments).await.map_err(data)?;
+        // Only now is it certain that the folder was not a live node's.
+        crate::drill::mark(config, is_drill).map_err(|error| {
+            let folder = config.data_dir.display();
+            Failed::Asked(format!(
+                "cannot write to {folder} ({error}); do not start it: empty it and restore again"
+            ))
+        })?;
+        let sends = match is_drill {
+            true => {
+                "This is a drill copy. It sends no webhook, mail or remote command, takes no backups, and refuses agents \
+                     and further nodes. Delete its data folder afterwards."
+            }
+            false => {
+                "WARNING: once started, this cluster sends webhooks, mail and remote commands to real companies. To test \
+                      a backup, empty the data folder and restore with --drill."
+            }
+        };
         let next = match config.single {
+            _ if is_drill => {
+                "start this node with the same settings, without `restore` and its arguments".to_owned()
+            }
             true => "start this node. It runs as a single node".to_owned(),
             false => format!(
                 "start this node, which peers will reach at {peers} and clients at {public}; then start two more with empty \
@@ -179,7 +211,8 @@ pub fn restore<'a>(
             "Node {} starts cluster {:?} with {bookings} bookings, restored from cluster {cluster:?} at revision \
              {revision}. Anything acknowledged after that is lost.\n\
              Revisions continue from {begins}, and new booking ids are higher than all earlier ones.\n\
-             {drawings}Next: {next}",
+             {drawings}{sends}\n\
+             Next: {next}",
             config.node_id, config.cluster_id,
         ))
     })

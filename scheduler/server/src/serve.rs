@@ -1,10 +1,12 @@
 //! Starting and stopping a coordinator: listeners, consensus, the planner and the services.
 
+use crate::acme::Acme;
 use crate::api::{self, Access, Core, Forwarded};
 use crate::backups::BackupStore;
 use crate::clock::Clock;
-use crate::config::{Config, Drawings, FirstMember, FullConfig};
+use crate::config::{Config, FirstMember, FullConfig};
 use crate::consensus::{self, Addresses, MembershipError, StartError, Storage, Transport};
+use crate::expiry::Expiry;
 pub use crate::failed::Failed;
 use crate::failed::unread;
 use crate::mail::Mailer;
@@ -14,7 +16,7 @@ pub use crate::stores::check::check_stores;
 use crate::tls::{self, NodeTls};
 pub use crate::web::Files;
 use crate::webhooks::{Channels, Paces, Webhooks};
-use crate::{certificate, connections, health, stores, tokens, upgrade, web};
+use crate::{certificate, connections, drill, health, stores, tokens, upgrade, web};
 use axum::extract::State as Shared;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
@@ -23,6 +25,7 @@ use futures::Stream;
 use futures::future::BoxFuture;
 use millpool_alliance::{Format, State};
 use millpool_metrics::PrometheusHandle;
+use millpool_scheduler_service::drawings::mirror::{Mirror, file_service};
 use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
@@ -108,7 +111,9 @@ pub fn run_full(
     files: Files,
     shutdown: BoxFuture<'static, ()>,
 ) -> BoxFuture<'static, Result<(), Failed>> {
-    let FullConfig { config, web: web_options, smtp_file, overridden_stores } = full;
+    let is_drill = drill::is_marked(&full.config);
+    let full = if is_drill { drill::muted(full) } else { full };
+    let FullConfig { config, web: web_options, smtp_file, overridden_stores, acme, commit, .. } = full;
     for setting in overridden_stores {
         tracing::warn!(
             "`{setting}` in the settings file is not used, because a flag or the environment names another store"
@@ -120,19 +125,22 @@ pub fn run_full(
         let public = listen("public", config.public_listen).await?;
         let peers = if config.single { None } else { Some(listen("peers", config.peer_listen).await?) };
         let metrics = listen("metrics", config.metrics_listen).await?;
+        let acme = match &acme {
+            Some(acme) => Some((Acme::open(acme, &config.data_dir)?, listen("acme", acme.listen).await?)),
+            None => None,
+        };
         let web = match &config.web {
-            Some(web) => Some((web::Prepared::of(web, files)?, listen("web", web.listen).await?)),
+            Some(web) => {
+                let prepared =
+                    web::Prepared::of(web, files)?.with_acme(acme.as_ref().map(|(acme, _)| &**acme));
+                Some((prepared, listen("web", web.listen).await?))
+            }
             None => None,
         };
         let drawings = stores::drawing_store(&config)?;
         // Only a new node refuses to start. After a power cut, a file server that is late must not stop the bookings.
         if !config.data_dir.join("snapshots").exists() {
             stores::folders::check(&config)?;
-        }
-        if config.web.is_some() && !config.single && config.drawings == Drawings::Own {
-            tracing::warn!(
-                "drawings are kept on this node only; give all nodes one store with the `drawings` setting"
-            );
         }
         let clock = match config.clock_scale {
             1 => Clock::wall(),
@@ -170,7 +178,13 @@ pub fn run_full(
             source => data(source),
         })?;
         let node = core.consensus.clone();
-        core.drawings.get_or_init(|| drawings);
+        core.commit.get_or_init(|| commit);
+        core.drill.get_or_init(|| is_drill);
+        let (mirrors, file_work) = crate::files::start(&config, &core, drawings, backups)?;
+        core.checks.add(health::disk_check(config.data_dir.clone()));
+        core.checks.add(crate::mail::check(core.clone(), mailer.clone()));
+        let web_certificate = web.as_ref().and_then(|(web, _)| web.certificate());
+        core.checks.add(Expiry::check(&config, secure.as_ref(), web_certificate));
         core.ca_pem.get_or_init(|| secure.as_ref().and_then(NodeTls::public_ca).unwrap_or_default());
 
         let (stopping, stop) = watch::channel(false);
@@ -187,9 +201,11 @@ pub fn run_full(
             tasks.push(match &secure {
                 Some(secure) => {
                     let listener = tls::accept(listener, secure.peers.clone());
-                    tokio::spawn(serve_peers(node.clone(), listener, plain_server(), stop.clone()))
+                    tokio::spawn(serve_peers(node.clone(), mirrors, listener, plain_server(), stop.clone()))
                 }
-                None => tokio::spawn(serve_peers(node.clone(), listener, plain_server(), stop.clone())),
+                None => {
+                    tokio::spawn(serve_peers(node.clone(), mirrors, listener, plain_server(), stop.clone()))
+                }
             });
         }
         if let Some((web, listener)) = web {
@@ -209,13 +225,15 @@ pub fn run_full(
         tokio::spawn(form_cluster(node.clone(), config.initial_cluster.clone()));
         let (paces, web_url) = (Paces::default(), config.web.as_ref().and_then(|web| web.url.clone()));
         let jobs = [
-            Some(tokio::spawn(Channels::new(core.clone(), mailer, paces.clone(), web_url).run())),
+            (!is_drill)
+                .then(|| tokio::spawn(Channels::new(core.clone(), mailer, paces.clone(), web_url).run())),
             Some(tokio::spawn(crate::metrics::watch_disk(config.data_dir.clone()))),
-            Some(tokio::spawn(stores::folders::watch(config.clone()))),
-            backups.map(|backups| tokio::spawn(backups.run(core.clone()))),
+            Some(tokio::spawn(file_work)),
+            acme.map(|(acme, listener)| tokio::spawn(acme.run(core.clone(), incoming(listener)))),
             webhooks.map(|webhooks| tokio::spawn(webhooks.run(core.clone(), paces))),
             config.operator_invitation.clone().map(|invitation| tokio::spawn(invitation.store(core.clone()))),
         ];
+        let checks = core.checks.clone();
         tokio::spawn(tokens::first_operator(core, config.clone()));
         tracing::info!(
             node = config.node_id,
@@ -231,6 +249,7 @@ pub fn run_full(
         };
         tracing::info!("stopping");
         jobs.iter().flatten().for_each(|job| job.abort());
+        checks.clear();
         // Leadership goes first, so that clients find the next leader before their requests end here.
         node.shutdown().await;
         stopping.send_replace(true);
@@ -261,6 +280,7 @@ pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
 /// Reads every file that the settings name, as a start does.
 pub fn check_all_files(full: &FullConfig) -> Result<(), Failed> {
     full.smtp_file.as_deref().map(Mailer::of).transpose()?;
+    full.acme.as_ref().map(|acme| Acme::open(acme, &full.config.data_dir)).transpose()?;
     check_files(&full.config)
 }
 
@@ -338,6 +358,7 @@ where
 /// Serves the other coordinators on what comes in, until told to stop.
 async fn serve_peers<I, IO, E>(
     node: consensus::Handle<Replica>,
+    mirrors: Vec<Mirror>,
     incoming: I,
     mut server: Server,
     stop: watch::Receiver<bool>,
@@ -346,9 +367,8 @@ async fn serve_peers<I, IO, E>(
     IO: AsyncRead + AsyncWrite + Connected + Unpin + Send + 'static,
     E: Into<Box<dyn std::error::Error + Send + Sync>>,
 {
-    let served =
-        server.add_service(node.peer_service()).serve_with_incoming_shutdown(incoming, stopped(stop));
-    report("peers", served.await);
+    let services = server.add_service(node.peer_service()).add_service(file_service(mirrors));
+    report("peers", services.serve_with_incoming_shutdown(incoming, stopped(stop)).await);
 }
 
 async fn serve_metrics(

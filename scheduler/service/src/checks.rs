@@ -89,6 +89,11 @@ pub enum Depth {
 pub trait Check: Send + Sync {
     /// Its findings on this node.
     fn run(&self, depth: Depth) -> BoxFuture<'_, Vec<Finding>>;
+
+    /// Sends a test email, if this part sends mail.
+    fn send_test_mail<'a>(&'a self, _to: &'a str) -> BoxFuture<'a, Vec<Finding>> {
+        Box::pin(std::future::ready(Vec::new()))
+    }
 }
 
 /// The checks of one node. Clones share them.
@@ -105,6 +110,12 @@ impl Checks {
     /// Drops every check. A check may hold the node, so this is called at shutdown.
     pub fn clear(&self) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+
+    /// Sends a test email from this node, within 20 seconds. A finding gives the outcome.
+    pub async fn send_test_mail(&self, to: &str) -> Vec<Finding> {
+        let checks = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        join_all(checks.iter().map(|check| check.send_test_mail(to))).await.concat()
     }
 
     /// Runs all checks at once.

@@ -1,5 +1,7 @@
 //! Scheduled backups: through a failover, with retention, and back into a new cluster.
 
+mod drill;
+
 use crate::harness::*;
 use crate::http::*;
 use serde_json::json;
@@ -23,22 +25,23 @@ async fn is_restored(place: &[(&str, &str)]) {
     (0..3).filter(|node| *node != first).for_each(|node| cluster.kill(node));
 
     let folder = tempfile::tempdir().unwrap();
-    let run = |cluster: &Cluster, line: &str| {
-        let output = cluster.command(0).args(line.split(' ')).current_dir(&folder).output().unwrap();
+    let run = |cluster: &Cluster, node: usize, line: &str| {
+        let output = cluster.command(node).args(line.split(' ')).current_dir(&folder).output().unwrap();
         String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
     };
-    let kept = run(&cluster, "fetch-backup x --name monday");
+    let kept = run(&cluster, leader, "fetch-backup x --name monday");
     // The leader may have died between a backup and the pruning.
     assert!((2..=3).contains(&kept.matches("Z.backup").count()), "{kept}");
-    let fetched = run(&cluster, "fetch-backup x");
+    let follower = 3 - first - leader;
+    let fetched = run(&cluster, follower, "fetch-backup x");
     assert!(fetched.contains("1 bookings, 1 of 1 drawings"), "{fetched}");
-    assert!(run(&cluster, "fetch-backup x").contains("choose a new file"));
+    assert!(run(&cluster, follower, "fetch-backup x").contains("choose a new file"));
     drop(cluster);
 
     let mut restored = Cluster::with(1, &[("cluster-id", "restored")]).await;
     restored.kill(0);
     std::fs::remove_dir_all(restored.data(0)).unwrap();
-    let report = run(&restored, "restore x --reason drill");
+    let report = run(&restored, 0, "restore x --reason test");
     restored.start_node(0);
     restored.leader().await;
     let path = format!("/drawings/b000001/{}", drawing["sha256"].as_str().unwrap());
@@ -49,6 +52,11 @@ async fn is_restored(place: &[(&str, &str)]) {
 async fn a_scheduled_backup_in_a_folder_is_restored() {
     let store = tempfile::tempdir().unwrap();
     is_restored(&[("backups", store.path().join("new").to_str().unwrap())]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_scheduled_backup_on_the_nodes_is_restored_from_a_follower() {
+    is_restored(&[("backups", "nodes"), ("drawings", "")]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,6 +1,7 @@
 //! Drawings: who reads them, and backup and restore, in a folder and on an S3-compatible server.
 
 mod mock_s3;
+mod nodes;
 mod stores;
 
 use crate::harness::*;

@@ -143,7 +143,9 @@ impl Cluster {
         if !self.settings.iter().any(|(flag, _)| flag == "drawings") {
             set("drawings", &self.folder.path().join("drawings").display().to_string());
         }
-        self.settings.iter().for_each(|(flag, value)| set(flag, value));
+        // An empty `drawings` leaves the setting out.
+        let given = self.settings.iter().filter(|(flag, value)| flag != "drawings" || !value.is_empty());
+        given.for_each(|(flag, value)| set(flag, value));
         command
     }
 

@@ -5,7 +5,7 @@ use super::{BadSetting, Drawings, Settings, bad};
 /// Where and how often the leader writes backups, and which are kept.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Backups {
-    /// A folder or a bucket.
+    /// A folder, a bucket, or the data folders of the nodes.
     pub place: Drawings,
     /// The interval, seconds.
     pub every_s: u32,
@@ -19,13 +19,15 @@ impl Backups {
     pub(super) fn of(s: &Settings) -> Result<Option<Backups>, BadSetting> {
         let Some(place) = &s.backups else {
             return match s.backup_every_s.is_some() || s.backup_keep.or(s.backup_keep_days).is_some() {
-                true => {
-                    Err(bad("backups", "", "a folder or s3://BUCKET/PREFIX; no backup is taken without it"))
-                }
+                true => Err(bad(
+                    "backups",
+                    "",
+                    "nodes, a folder or s3://BUCKET/PREFIX; no backup is taken without it",
+                )),
                 false => Ok(None),
             };
         };
-        let place = Drawings::at("backups", place, s)?;
+        let place = if place == "nodes" { Drawings::Own } else { Drawings::at("backups", place, s)? };
         match (s.backup_every_s.unwrap_or(3600), s.backup_keep.unwrap_or(24)) {
             (0, _) => Err(bad("backup_every_s", 0, "1 or more")),
             (_, 0) => Err(bad("backup_keep", 0, "1 or more")),

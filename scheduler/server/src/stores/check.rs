@@ -16,6 +16,15 @@ use std::time::Instant;
 /// Enough for an upload in two parts.
 const TEST_BYTES: usize = (5 << 20) + 1024;
 
+const SANDBOX: &str = "This ran outside the service, which under systemd can write only to its data folder and to \
+    ReadWritePaths. `millpool doctor` checks from inside it.";
+
+/// An error and its first cause. The stores' errors already quote theirs.
+pub(super) fn with_cause(error: &anyhow::Error) -> String {
+    let (text, cause) = (error.to_string(), error.source().map(ToString::to_string).unwrap_or_default());
+    if text.contains(&cause) { text } else { format!("{text}: {cause}") }
+}
+
 /// Writes, reads, lists and deletes a test object in the stores for drawings and backups. Returns what to print.
 pub fn check_stores(config: &Config) -> BoxFuture<'_, Result<String>> {
     Box::pin(async move {
@@ -33,34 +42,34 @@ pub fn check_stores(config: &Config) -> BoxFuture<'_, Result<String>> {
             ("backups", config.backups.as_ref().map(|backups| &backups.place)),
         ] {
             let Some(place) = place.filter(|place| **place != Drawings::Own) else {
-                report.push(format!("{setting}: not set"));
+                let is_on_nodes = place.is_some() && setting == "backups";
+                report.push(format!("{setting}: {}", if is_on_nodes { "on the nodes" } else { "not set" }));
                 continue;
             };
-            let (location, name) = location(place, config).map_err(|failed| anyhow!("{failed}"))?;
+            let (location, name) = location(setting, place, config).map_err(|failed| anyhow!("{failed}"))?;
             let store = location.open().map_err(anyhow::Error::from_boxed)?;
             let remedy = match place {
                 Drawings::S3 { .. } => "s3_endpoint, s3_region, s3_addressing and the key's permissions",
                 _ => "the folder's owner, mount and free space",
             };
-            // The store's errors already quote their causes.
-            let mbit_per_s = exercise(&store).await.map_err(|error| {
-                let cause = error.source().map(|cause| format!(": {cause}")).unwrap_or_default();
-                anyhow!("{setting} at {}: {error}{cause}\nCheck {remedy}.", name.display())
+            let mbit_per_s = exercise(&store, TEST_BYTES).await.map_err(|error| {
+                anyhow!("{setting} at {}: {}\nCheck {remedy}.", name.display(), with_cause(&error))
             })?;
             report.push(format!(
                 "{setting} at {}: written at {mbit_per_s:.1} Mbit/s, read, listed and deleted",
                 name.display()
             ));
         }
+        report.push(SANDBOX.to_owned());
         Ok(report.join("\n"))
     })
 }
 
 /// Returns the upload's speed, Mbit/s.
-async fn exercise(store: &dyn ObjectStore) -> Result<f64> {
+pub(super) async fn exercise(store: &dyn ObjectStore, bytes: usize) -> Result<f64> {
     let token = random_token()?;
     let key = Key::from(format!("check-{}.tmp", &token[..16]));
-    let content = Bytes::from(token.repeat(TEST_BYTES / token.len()));
+    let content = Bytes::from(token.repeat(bytes / token.len()));
     store.put(&key, token.into()).await.context("cannot write")?;
     let checked = async {
         let begun = Instant::now();

@@ -6,10 +6,7 @@ use millpool_alliance::PrincipalId;
 use rustix::fs::{Access, access};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 use std::{fs, io};
-
-const CHECK_EVERY: Duration = Duration::from_secs(60);
 
 /// Each shared folder that this cluster writes to, with its setting.
 fn configured(config: &Config) -> Vec<(&'static str, PathBuf)> {
@@ -30,32 +27,7 @@ pub(crate) fn check(config: &Config) -> Result<(), Failed> {
     })
 }
 
-/// Repeats the check, because another node may create a folder that this one cannot open.
-pub(crate) async fn watch(config: Config) {
-    let (usable, mut previous) = (metrics::gauge!("millpool_shared_folders_usable"), None);
-    loop {
-        let config = config.clone();
-        let mut checking =
-            tokio::task::spawn_blocking(move || check(&config).err().map(|error| error.to_string()));
-        let problem = loop {
-            match tokio::time::timeout(CHECK_EVERY, &mut checking).await {
-                Ok(checked) => break checked.unwrap_or_else(|error| Some(error.to_string())),
-                Err(_) => {
-                    usable.set(0);
-                    tracing::error!("the folder of drawings or backups does not respond; check its mount");
-                }
-            }
-        };
-        usable.set(u8::from(problem.is_none()));
-        if let Some(problem) = problem.as_ref().filter(|_| problem != previous) {
-            tracing::error!("{problem}");
-        }
-        previous = problem;
-        tokio::time::sleep(CHECK_EVERY).await;
-    }
-}
-
-fn check_folder(folder: &Path) -> io::Result<()> {
+pub(super) fn check_folder(folder: &Path) -> io::Result<()> {
     let folder = std::path::absolute(folder)?;
     // The first write creates a missing folder.
     let existing = folder.ancestors().find(|path| path.exists()).unwrap_or(&folder);

@@ -8,15 +8,24 @@ use std::path::Path;
 
 /// The configured store for drawings.
 pub(crate) fn drawing_store(config: &Config) -> Result<DrawingStore, Failed> {
-    let (location, place) = location(&config.drawings, config)?;
+    let (location, place) = location("drawings", &config.drawings, config)?;
     DrawingStore::open(&location, config.data_dir.clone())
         .map_err(|cause| unread("drawings", place, io::Error::other(cause)))
 }
 
-/// An object store with its credentials, and its name for messages.
-pub(crate) fn location<'a>(place: &'a Drawings, config: &'a Config) -> Result<(Location, &'a Path), Failed> {
+/// The cluster's folder in a store for backups.
+pub(crate) fn cluster_folder(config: &Config) -> String {
+    object_store::path::Path::from(config.cluster_id.as_str()).into()
+}
+
+/// The object store that a setting names, with its credentials, and its name for messages.
+pub(crate) fn location<'a>(
+    setting: &str,
+    place: &'a Drawings,
+    config: &'a Config,
+) -> Result<(Location, &'a Path), Failed> {
     Ok(match place {
-        Drawings::Own => (Location::Folder(config.data_dir.join("drawings")), config.data_dir.as_path()),
+        Drawings::Own => (Location::Folder(config.data_dir.join(setting)), config.data_dir.as_path()),
         Drawings::Folder(folder) => (Location::Folder(folder.clone()), folder.as_path()),
         Drawings::S3 { bucket, prefix, endpoint, region, credentials_file } => {
             let keys = secret("s3_credentials_file", credentials_file)?;

@@ -276,7 +276,7 @@ mod tests {
             .file
             .iter()
             .flat_map(|f| f.service.iter().map(move |s| (f.package(), s)))
-            .filter(|(_, s)| s.name() != "PeerService")
+            .filter(|(_, s)| !s.name().starts_with("Peer"))
             .flat_map(|(package, s)| {
                 s.method.iter().map(move |m| format!("/{package}.{}/{}", s.name(), m.name()))
             })

@@ -19,7 +19,11 @@ use millpool_alliance::registry::Role;
 use millpool_alliance::{BookingId, Caller, Order, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::{state::v1 as stored, v1};
+use std::time::Duration;
 use tonic::{Code, Status, Streaming};
+
+/// How long the removal of a node waits for the nodes' lists of drawings.
+const LISTING_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl Core {
     fn drawing_store(&self) -> Result<&DrawingStore, Status> {
@@ -32,6 +36,22 @@ impl Core {
             )
         };
         self.drawings.get().ok_or_else(none)
+    }
+
+    /// Refuses to remove a running node that has the only copy of a drawing.
+    pub(super) async fn check_drawings_survive(&self, node: u64) -> Result<(), Status> {
+        let Some(store) = self.drawings.get() else { return Ok(()) };
+        // A node whose disk hangs or fails must still be removable.
+        let Ok(Ok(count @ 1..)) = tokio::time::timeout(LISTING_TIMEOUT, store.only_on(node)).await else {
+            return Ok(());
+        };
+        let message = msg!(
+            "node-has-only-copies",
+            "node {node} has the only copy of {count} drawings; wait until the other nodes have copied them, or stop it first to give them up",
+            node,
+            count
+        );
+        Err(refused(&Refusal::new(Reason::WrongStatus, message)))
     }
 
     /// Stores a file for the caller, who has been admitted to `UploadDrawing`.
@@ -68,7 +88,7 @@ impl Core {
             Box::pin(self.on_leader(NOTE_READER, (caller, None), false, act, note_reader)).await?;
         }
         let content = self.drawing_store()?.get(owner, drawing).await?.ok_or_else(|| {
-            let message = msg!("drawing-missing", "the object store lacks {name:?}; the operator must give every node the same `drawings` setting, or restore the file", name = drawing.name);
+            let message = msg!("drawing-missing", "the store lacks {name:?}; ask the operator to run `millpool doctor` and restore the file, or the buyer to upload it again", name = drawing.name);
             failed_with(Code::Unavailable, reasons::STORAGE_UNAVAILABLE, message, &[])
         })?;
         Ok((wire::drawing(drawing), content))
@@ -128,7 +148,7 @@ impl Core {
                 let field = format!("{field}[{k}]");
                 let accepted = msg!(
                     "accepted-drawing-uploaded",
-                    "a file that you have uploaded; upload it again (in a cluster, all nodes need one `drawings` store)"
+                    "a file that you have uploaded; upload it again (in a cluster, all nodes need the same `drawings` setting)"
                 );
                 return Ok(Some(Refusal::of_field(Reason::InvalidField, &field, &drawing.name, accepted)));
             }

@@ -64,6 +64,10 @@ pub(super) async fn operate(
     caller: Caller,
     request: v1::OperateRequest,
 ) -> Result<v1::OperateResponse, Status> {
+    if core.is_drill() {
+        let message = msg!("drill-no-commands", "this is a drill copy, which sends no command to a machine");
+        return Err(refused(&Refusal::new(Reason::WrongStatus, message)));
+    }
     let body = v1::OperateRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::Operate, &request.request_id, &body)?;
     let valid_s = if request.valid_s == 0 { VALID_DEFAULT_S } else { request.valid_s };

@@ -2,8 +2,12 @@
 //!
 //! The owner is part of the key, so a company cannot attach or read another's file by knowing its hash. Nothing is ever deleted.
 
+mod content;
+mod failure;
 mod kind;
 mod location;
+#[doc(hidden)]
+pub mod mirror;
 mod transport;
 mod writer;
 
@@ -14,17 +18,18 @@ pub use writer::write_object;
 
 use crate::api::{failed_with, reasons, refused};
 use bytes::Bytes;
+use failure::{unavailable, uncopied, unwritten};
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _, TryStreamExt as _};
 use millpool_alliance::details::{DRAWING_BYTES_MAX, Drawing};
 use millpool_alliance::program::Sha256;
 use millpool_alliance::{PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
+use mirror::Mirror;
 use object_store::path::Path as Key;
 use object_store::{ObjectStore, ObjectStoreExt as _};
 use sha2::Digest as _;
 use std::collections::BTreeMap;
-use std::fmt::Display;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -52,6 +57,10 @@ pub struct DrawingStore {
     /// Where an upload waits until its hash is known.
     spool: PathBuf,
     uploads: Mutex<BTreeMap<PrincipalId, Arc<Semaphore>>>,
+    /// The other nodes' copies, if the store is in the data folder.
+    mirror: Option<Mirror>,
+    /// Why the last write failed, until one succeeds.
+    failure: Mutex<Option<String>>,
 }
 
 impl DrawingStore {
@@ -61,7 +70,35 @@ impl DrawingStore {
             store: location.open().map_err(|e| e.to_string())?,
             spool,
             uploads: Mutex::default(),
+            mirror: None,
+            failure: Mutex::default(),
         })
+    }
+
+    /// The same store, with copies on the other nodes.
+    #[doc(hidden)]
+    pub fn mirrored(self, mirror: Option<Mirror>) -> Self {
+        DrawingStore { mirror, ..self }
+    }
+
+    /// Why the last write failed, if none has succeeded since.
+    #[doc(hidden)]
+    pub fn last_failure(&self) -> Option<String> {
+        self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Records the outcome of a write, such as a health check's.
+    #[doc(hidden)]
+    pub fn record_write(&self, failure: Option<String>) {
+        *self.failure.lock().unwrap_or_else(PoisonError::into_inner) = failure;
+    }
+
+    /// How many drawings would be lost with this node.
+    pub(crate) async fn only_on(&self, node: u64) -> io::Result<usize> {
+        match &self.mirror {
+            Some(mirror) if mirror.is_supported() => mirror.only_on(node).await,
+            _ => Ok(0),
+        }
     }
 
     /// Stores an upload. One that is too large or not a drawing is refused as soon as that shows.
@@ -78,7 +115,7 @@ impl DrawingStore {
         let _turn = uploads.acquire().await;
         self.check_daily_quota(owner).await?;
         let (drawing, file) = self.receive(name, parts).await?;
-        self.write(owner, &drawing, file).await?;
+        self.write_file(owner, &drawing, file).await?;
         Ok(drawing)
     }
 
@@ -96,39 +133,56 @@ impl DrawingStore {
         if Sha256(hasher.finalize().into()) != drawing.sha256 {
             return Ok(false);
         }
-        self.write(owner, drawing, file).await.map(|()| true)
+        self.write_file(owner, drawing, file).await.map(|()| true)
     }
 
     /// Whether the store has this drawing of `owner`.
     pub async fn has(&self, owner: &PrincipalId, drawing: &Drawing) -> Result<bool, Status> {
-        Ok(found(self.store.head(&key(owner, drawing)).await)?.is_some_and(|meta| meta.size == drawing.bytes))
+        let key = key(owner, drawing);
+        let here =
+            found(self.store.head(&key).await).map(|meta| meta.is_some_and(|m| m.size == drawing.bytes));
+        match (&self.mirror, &here) {
+            (Some(mirror), Ok(false) | Err(_)) => {
+                Ok(mirror.has_elsewhere(&key, drawing.bytes).await.map_err(unavailable)? || here?)
+            }
+            _ => here,
+        }
     }
 
     /// Gives `to` a copy of a drawing that `from` has. A folder's own copy needs hard links, which many shared mounts lack.
     pub async fn copy(&self, from: &PrincipalId, to: &PrincipalId, drawing: &Drawing) -> Result<(), Status> {
         let content = self.get(from, drawing).await?;
         let content = content.ok_or_else(|| unavailable(format!("{} is missing", key(from, drawing))))?;
-        write_object(&self.store, &key(to, drawing), content.map_err(io::Error::other).boxed())
-            .await
-            .map_err(unavailable)
+        self.write(to, drawing, content.map_err(io::Error::other).boxed()).await
     }
 
-    /// A drawing's content; None if the store lacks it. Damaged content ends in an error instead of its last part.
+    /// A drawing's content; None if the store lacks it. Damaged content ends in an error instead of its last part, and is
+    /// replaced with another node's copy if there is one.
     pub async fn get(&self, owner: &PrincipalId, drawing: &Drawing) -> Result<Option<Content>, Status> {
-        let object = found(self.store.get(&key(owner, drawing)).await)?;
-        let Some(object) = object.filter(|object| object.meta.size == drawing.bytes) else { return Ok(None) };
-        let (sha256, mut left, mut hasher) = (drawing.sha256, drawing.bytes, sha2::Sha256::new());
-        let checked = object.into_stream().map(move |part| {
-            let part = part.map_err(unavailable)?;
-            hasher.update(&part);
-            left = left.saturating_sub(part.len() as u64);
-            if left == 0 && Sha256(hasher.clone().finalize().into()) != sha256 {
-                return Err(unavailable(format!("the content of {sha256} is damaged")));
-            }
-            let pieces: Vec<_> = part.chunks(PART_BYTES_MAX).map(|piece| Ok(part.slice_ref(piece))).collect();
-            Ok(futures::stream::iter(pieces))
+        let key = key(owner, drawing);
+        let here = found(self.store.get(&key).await).map(|object| {
+            let object = object.filter(|object| object.meta.size == drawing.bytes)?;
+            Some(object.into_stream().map_err(io::Error::from).boxed())
         });
-        Ok(Some(Box::pin(checked.try_flatten())))
+        let elsewhere = match (&self.mirror, &here) {
+            (Some(mirror), Ok(None) | Err(_)) => {
+                mirror.read_elsewhere(&key, drawing.bytes).await.map_err(unavailable)?
+            }
+            _ => None,
+        };
+        let Some(parts) = elsewhere.map_or(here, |parts| Ok(Some(parts)))? else { return Ok(None) };
+        let mirror = self.mirror.clone();
+        let checked = content::verified(parts, drawing.bytes, Some(drawing.sha256)).map_err(move |error| {
+            if let (Some(mirror), io::ErrorKind::InvalidData) = (&mirror, error.kind()) {
+                mirror.repair(key.clone());
+            }
+            unavailable(format!("{key}: {error}"))
+        });
+        let pieces = |part: Bytes| {
+            let pieces: Vec<_> = part.chunks(PART_BYTES_MAX).map(|piece| Ok(part.slice_ref(piece))).collect();
+            futures::stream::iter(pieces)
+        };
+        Ok(Some(Box::pin(checked.map_ok(pieces).try_flatten())))
     }
 
     async fn receive(
@@ -136,7 +190,7 @@ impl DrawingStore {
         name: &str,
         mut parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
     ) -> Result<(Drawing, File), Status> {
-        let mut file = File::from_std(tempfile::tempfile_in(&self.spool).map_err(unavailable)?);
+        let mut file = File::from_std(tempfile::tempfile_in(&self.spool).map_err(unwritten)?);
         let (mut hasher, mut head, mut bytes) = (sha2::Sha256::new(), Vec::new(), 0);
         while let Some(part) = in_time(parts.try_next()).await?? {
             bytes += part.len() as u64;
@@ -148,21 +202,37 @@ impl DrawingStore {
                 }
             }
             hasher.update(&part);
-            file.write_all(&part).await.map_err(unavailable)?;
+            file.write_all(&part).await.map_err(unwritten)?;
         }
         check_kind(name, &head)?;
-        file.flush().await.map_err(unavailable)?;
+        file.flush().await.map_err(unwritten)?;
         Ok((Drawing { sha256: Sha256(hasher.finalize().into()), name: name.to_owned(), bytes }, file))
     }
 
-    /// Writes even if the key exists, so that uploading again repairs a damaged object.
-    async fn write(&self, owner: &PrincipalId, drawing: &Drawing, mut file: File) -> Result<(), Status> {
+    async fn write_file(&self, owner: &PrincipalId, drawing: &Drawing, mut file: File) -> Result<(), Status> {
         file.rewind().await.map_err(unavailable)?;
-        let content = futures::stream::try_unfold(file, |mut file| async {
-            let mut chunk = Vec::with_capacity(1 << 20);
-            Ok((file.read_buf(&mut chunk).await? > 0).then(|| (chunk.into(), file)))
-        });
-        write_object(&self.store, &key(owner, drawing), content.boxed()).await.map_err(unavailable)
+        self.write(owner, drawing, content::of_file(file)).await
+    }
+
+    /// Writes even if the key exists, so that uploading again repairs a damaged object.
+    async fn write(
+        &self,
+        owner: &PrincipalId,
+        drawing: &Drawing,
+        parts: content::Parts,
+    ) -> Result<(), Status> {
+        let (key, mirror) = (key(owner, drawing), self.mirror.as_ref());
+        let written = async {
+            mirror.map_or(Ok(()), |mirror| mirror.check_space_if_active(drawing.bytes))?;
+            write_object(&self.store, &key, parts).await
+        };
+        let written = written.await;
+        self.record_write(written.as_ref().err().map(io::Error::to_string));
+        written.map_err(unwritten)?;
+        match mirror {
+            Some(mirror) => mirror.copy(&key, drawing.bytes).await.map_err(uncopied),
+            None => Ok(()),
+        }
     }
 
     async fn check_daily_quota(&self, owner: &PrincipalId) -> Result<(), Status> {
@@ -253,14 +323,4 @@ fn found<T>(result: object_store::Result<T>) -> Result<Option<T>, Status> {
         Err(object_store::Error::NotFound { .. }) => Ok(None),
         result => result.map(Some).map_err(unavailable),
     }
-}
-
-/// The cause names paths and servers, so it goes to the log and not to the client.
-fn unavailable(cause: impl Display) -> Status {
-    tracing::error!(%cause, "the store for drawings failed");
-    let message = msg!(
-        "drawing-store-failed",
-        "the store for drawings failed; try again, or ask the operator to look at the coordinator's log"
-    );
-    failed_with(Code::Unavailable, reasons::STORAGE_UNAVAILABLE, message, &[])
 }

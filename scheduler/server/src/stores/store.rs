@@ -1,0 +1,162 @@
+//! One configured store in a running node: its background checks, its copies on other nodes, and its findings.
+
+use super::board::Board;
+use super::{check, folders, open::location};
+use crate::api::Core;
+use crate::checks::{Finding, Subject};
+use crate::config::{Config, Drawings};
+use crate::failed::{Failed, unread};
+use futures::TryStreamExt as _;
+use millpool_messages::msg;
+use millpool_proto::v1::PeerFileKind;
+use millpool_scheduler_service::drawings::Location;
+use millpool_scheduler_service::drawings::mirror::{Mirror, Pass};
+use object_store::ObjectStore;
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// How long a check of the store may take.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(15);
+/// The size of a probe's test object. It is small, so that a slow uplink passes.
+const PROBE_BYTES: usize = 4096;
+
+/// The store for drawings or the one for backups.
+#[derive(Clone)]
+pub(crate) struct Store {
+    setting: &'static str,
+    subject: Subject,
+    objects: Arc<dyn ObjectStore>,
+    /// The folder that this cluster writes to; None for a bucket.
+    folder: Option<PathBuf>,
+    /// Set if the store is in the data folder.
+    pub(crate) mirror: Option<Mirror>,
+    pub(crate) board: Board,
+}
+
+impl Store {
+    pub(crate) fn of_drawings(config: &Config, core: &Core, board: Board) -> Result<Self, Failed> {
+        Store::of("drawings", &config.drawings, config, core, board)
+    }
+
+    pub(crate) fn of_backups(config: &Config, core: &Core, board: Board) -> Result<Option<Self>, Failed> {
+        config
+            .backups
+            .as_ref()
+            .map(|backups| Store::of("backups", &backups.place, config, core, board))
+            .transpose()
+    }
+
+    fn of(
+        setting: &'static str,
+        place: &Drawings,
+        config: &Config,
+        core: &Core,
+        board: Board,
+    ) -> Result<Self, Failed> {
+        let (location, name) = location(setting, place, config)?;
+        let failed = |cause| unread(setting, name, cause);
+        let objects = location.open().map_err(|cause| failed(io::Error::other(cause)))?;
+        let (subject, kind, prefix) = match setting {
+            "drawings" => (Subject::Stores, PeerFileKind::Drawing, String::new()),
+            _ => (Subject::Backups, PeerFileKind::Backup, super::open::cluster_folder(config)),
+        };
+        let folder = match location {
+            Location::Folder(folder) => Some(folder.join(prefix)),
+            Location::S3(_) => None,
+        };
+        let own = folder.clone().filter(|_| *place == Drawings::Own);
+        let mirror = own.map(|folder| Mirror::open(folder, kind, core.consensus.clone())).transpose();
+        Ok(Store { setting, subject, objects, folder, mirror: mirror.map_err(failed)?, board })
+    }
+
+    /// The finding for a store that cannot be used.
+    pub(crate) fn unusable(&self, cause: &str) -> Finding {
+        let what = match self.subject {
+            Subject::Stores => {
+                msg!("drawings-unusable", "the store for drawings cannot be used: {cause}", cause)
+            }
+            _ => msg!("backups-unusable", "the store for backups cannot be used: {cause}", cause),
+        };
+        let remedy = match self.folder {
+            Some(_) => msg!(
+                "remedy-store-folder",
+                "check the folder's owner, mount and free space; under systemd, a folder outside the data folder needs ReadWritePaths"
+            ),
+            None => msg!(
+                "remedy-store-bucket",
+                "check s3_endpoint, s3_region, s3_addressing and the key's permissions"
+            ),
+        };
+        Finding::error(self.subject, what, remedy)
+    }
+
+    /// Checks that a folder can be written or that a bucket can be listed, and posts the result. It stores nothing.
+    pub(super) async fn look(&self) -> Result<(), String> {
+        let looked = match self.folder.clone() {
+            Some(folder) => {
+                let checked = tokio::task::spawn_blocking(move || folders::check_folder(&folder));
+                in_time(async { Ok(checked.await??) }).await
+            }
+            None => in_time(async { Ok(self.objects.list(None).try_next().await.map(drop)?) }).await,
+        };
+        self.board.set(self.setting, "usable", looked.as_ref().err().map(|cause| self.unusable(cause)));
+        looked
+    }
+
+    /// Writes, reads, lists and deletes a test object, from inside the service's sandbox.
+    pub(crate) async fn probe(&self) -> Result<(), String> {
+        self.look().await?;
+        match self.mirror {
+            // A test object in the data folder would be copied to the other nodes.
+            Some(_) => Ok(()),
+            None => in_time(check::exercise(&self.objects, PROBE_BYTES)).await.map(drop),
+        }
+    }
+
+    pub(super) fn is_folder(&self) -> bool {
+        self.folder.is_some()
+    }
+
+    /// What the background tasks have found.
+    pub(crate) fn known(&self) -> Vec<Finding> {
+        self.board.of(self.setting)
+    }
+
+    /// What posts the results of the mirror's passes. A gap counts once two passes in a row have it, because a pass can see a file
+    /// between its write and its copy.
+    pub(crate) fn reporter(&self) -> impl FnMut(Pass) + use<> {
+        let (store, mut had_gaps) = (self.clone(), false);
+        move |pass| {
+            let lasts = std::mem::replace(&mut had_gaps, pass.has_gaps());
+            store.board.set(store.setting, "copies", store.gaps(&pass).filter(|_| lasts));
+        }
+    }
+
+    fn gaps(&self, pass: &Pass) -> Option<Finding> {
+        let what = match (&pass.failure, self.subject) {
+            (Some(cause), _) => {
+                msg!("files-not-copied", "this node cannot copy the other nodes' files: {cause}", cause)
+            }
+            (None, _) if pass.single == 0 => return None,
+            (None, Subject::Stores) => {
+                msg!("drawings-single", "{count} drawings are on this node only", count = pass.single)
+            }
+            (None, _) => msg!("backups-single", "{count} backups are on this node only", count = pass.single),
+        };
+        let remedy = msg!(
+            "remedy-copies",
+            "start or replace the nodes that are down, free disk space, and give all nodes the same `{setting}` setting; copying then resumes by itself",
+            setting = self.setting
+        );
+        Some(Finding::warning(self.subject, what, remedy))
+    }
+}
+
+async fn in_time<T>(step: impl Future<Output = anyhow::Result<T>>) -> Result<T, String> {
+    match tokio::time::timeout(CHECK_TIMEOUT, step).await {
+        Ok(done) => done.map_err(|error| check::with_cause(&error)),
+        Err(_) => Err(format!("no response within {} s", CHECK_TIMEOUT.as_secs())),
+    }
+}

@@ -1,0 +1,66 @@
+//! Checking a file's content while it is read.
+
+use bytes::Bytes;
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+use millpool_alliance::program::Sha256;
+use sha2::Digest as _;
+use std::io;
+
+/// The bytes of a file, in parts.
+pub(crate) type Parts = BoxStream<'static, io::Result<Bytes>>;
+
+/// The same parts. Content of another length or hash ends in an `InvalidData` error instead of its last part.
+pub(crate) fn verified(parts: Parts, bytes: u64, sha256: Option<Sha256>) -> Parts {
+    let checked = stream::try_unfold(
+        (parts, 0, sha2::Sha256::new()),
+        move |(mut parts, read, mut hasher)| async move {
+            let damaged = || io::Error::new(io::ErrorKind::InvalidData, "the content is damaged");
+            let Some(part) = parts.try_next().await? else {
+                return if read == bytes { Ok(None) } else { Err(damaged()) };
+            };
+            let read = read + part.len() as u64;
+            if sha256.is_some() {
+                hasher.update(&part);
+            }
+            let differs = |expected: Sha256| Sha256(hasher.clone().finalize().into()) != expected;
+            if read > bytes || read == bytes && sha256.is_some_and(differs) {
+                return Err(damaged());
+            }
+            Ok(Some((part, (parts, read, hasher))))
+        },
+    );
+    checked.boxed()
+}
+
+/// A file's content from its current position.
+pub(crate) fn of_file(file: tokio::fs::File) -> Parts {
+    use tokio::io::AsyncReadExt as _;
+    let parts = stream::try_unfold(file, |mut file| async {
+        let mut part = Vec::with_capacity(512 << 10);
+        Ok((file.read_buf(&mut part).await? > 0).then(|| (part.into(), file)))
+    });
+    parts.boxed()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn damaged_content_never_arrives_whole() {
+        let sha256 = Sha256(sha2::Sha256::digest(b"abcd").into());
+        for (parts, passed, is_whole) in [
+            (&["ab", "cd"][..], 4, true),
+            (&["ab", "cx"], 2, false),
+            (&["ab"], 2, false),
+            (&["ab", "cde"], 2, false),
+            (&[], 0, false),
+        ] {
+            let content = stream::iter(parts.iter().map(|part| Ok(Bytes::from(*part))));
+            let read: Vec<_> = verified(content.boxed(), 4, Some(sha256)).collect().await;
+            assert_eq!(read.iter().flatten().map(Bytes::len).sum::<usize>(), passed, "{parts:?}");
+            assert_eq!(read.iter().all(Result::is_ok), is_whole, "{parts:?}");
+        }
+    }
+}
