@@ -77,6 +77,9 @@ pub(super) fn read_membership(from: &pb::Membership) -> Result<Membership, Decod
     if voters.is_empty() && members.is_empty() {
         return Ok(Membership::default());
     }
+    if voters.iter().any(BTreeSet::is_empty) {
+        return Err(bad("membership: a set of voters is empty"));
+    }
     Membership::new(voters, members).map_err(|e| bad(format!("membership: {e}")))
 }
 
@@ -144,6 +147,12 @@ mod tests {
             let after = read_entry(decode("an entry", encode(&entry(&before))).unwrap()).unwrap();
             assert_eq!(before, after);
         }
+    }
+
+    #[test]
+    fn a_membership_with_an_empty_set_of_voters_is_refused() {
+        let from = pb::Membership { voters: vec![pb::VoterSet::default()], members: Vec::new() };
+        assert_eq!(read_membership(&from).unwrap_err().0, "membership: a set of voters is empty");
     }
 
     #[test]

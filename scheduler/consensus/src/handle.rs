@@ -249,7 +249,7 @@ impl<S: StateMachine> Handle<S> {
     async fn read_index(&self) -> Result<Revision, LinearizeError> {
         let leader = self.leader().ok_or(LinearizeError::NoLeader)?;
         if leader == self.node_id() {
-            return read_index::read_index(&self.0.raft, &self.0.peers).await;
+            return read_index::read_index(&self.0.raft).await;
         }
         let read = tokio::select! {
             read = self.0.peers.read_index(leader) => read.map_err(|e| e.to_string()),
@@ -398,7 +398,6 @@ impl<S: StateMachine> Handle<S> {
                 mismatch_logged: Once::new(),
             },
             raft: self.0.raft.clone(),
-            peers: self.0.peers.clone(),
             hashes: self.0.hashes.clone(),
             snapshot_bytes_max: self.0.options.snapshot_bytes_max,
             snapshots: self.0.snapshots.clone(),
@@ -426,7 +425,7 @@ impl<S: StateMachine> Handle<S> {
             tracing::info!("leadership was not transferred: {e}");
         }
         self.0.stop.set(StopReason::Shutdown);
-        if let Err(e) = self.0.raft.shutdown().await {
+        if let Err(e) = self.0.raft.try_shutdown().await {
             tracing::warn!("the consensus core failed: {e}");
         }
         let end = self.0.writer_exit.lock().unwrap_or_else(PoisonError::into_inner).take();

@@ -9,7 +9,7 @@ use super::types::{Addresses, LogId, Member, NodeId, Revision, Types};
 use super::{StateMachine, limits};
 use millpool_proto::v1 as pb;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::errors::{ClientWriteError, InitializeError, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, InitializeError, RaftError};
 use openraft::type_config::alias::InstantOf;
 use openraft::{ChangeMembers, Instant as _, RaftMetrics};
 use std::collections::{BTreeMap, BTreeSet};
@@ -198,13 +198,27 @@ impl<S: StateMachine> Handle<S> {
         )))
     }
 
-    /// Changes the membership, and continues if the caller is cancelled. A voter change takes two entries, and between them
-    /// it needs majorities of both the old and the new voters.
+    /// Changes the membership, and continues if the caller is cancelled. Adding or removing one voter takes one entry, because
+    /// the old and the new majorities overlap.
     async fn change(&self, change: ChangeMembers<NodeId, Member>) -> Result<Revision, MembershipError> {
         let unknown = |e: String| MembershipError::Unknown(e);
         let raft = self.0.raft.clone();
         // Removed voters do not become learners, including those of an interrupted change that this one completes.
-        let written = tokio::spawn(async move { raft.change_membership(change, false).await });
+        let attempt = move || {
+            let (raft, change) = (raft.clone(), change.clone());
+            tokio::spawn(async move { raft.change_membership(change, false).await })
+        };
+        let written = async move {
+            loop {
+                match attempt().await {
+                    // A new leader must first commit an entry of its own term.
+                    Ok(Err(RaftError::APIError(ClientWriteError::ChangeMembershipError(
+                        ChangeMembershipError::UncommittedLeaderLog(_),
+                    )))) => tokio::time::sleep(POLL_INTERVAL).await,
+                    written => return written,
+                }
+            }
+        };
         let written = tokio::time::timeout(limits::MEMBERSHIP_DEADLINE, written).await;
         let written = written.map_err(|_| unknown("the deadline passed".into()))?;
         match written.map_err(|e| unknown(e.to_string()))? {
@@ -220,8 +234,8 @@ impl<S: StateMachine> Handle<S> {
         }
     }
 
-    /// Completes voter changes that a leader failure interrupted, until the node stops. Otherwise a dead node that was being
-    /// removed would still count, and the cluster could not survive another failure.
+    /// Completes joint configurations, until the node stops. Version 0.1 changes voters in two entries, and its leader can fail
+    /// between them. A dead node that was being removed would then still count.
     pub(super) async fn complete_changes(self) {
         let stop = self.0.stop.clone();
         let mut seen = None;
@@ -308,5 +322,57 @@ impl<S: StateMachine> Handle<S> {
         };
         let written = tokio::time::timeout(limits::MEMBERSHIP_DEADLINE, written).await;
         written.unwrap_or_else(|_| Err(MembershipError::Unknown("the snapshot is not written yet".into())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::disk::memory::MemoryDisk;
+    use crate::suite::Counter;
+    use crate::types::{Membership, Payload};
+    use crate::{Forward, Offload, Options, Transport};
+    use std::sync::Arc;
+
+    struct NoRequests;
+
+    #[tonic::async_trait]
+    impl Forward for NoRequests {
+        async fn forward(&self, _: NodeId, _: pb::ForwardRequest) -> pb::ForwardResponse {
+            pb::ForwardResponse::default()
+        }
+    }
+
+    /// A node that has just formed a cluster alone, on a disk whose writes take 100 ms.
+    async fn alone() -> Handle<Counter> {
+        let disk = MemoryDisk::new();
+        disk.slow_down(|| Duration::from_millis(100));
+        let (options, storage) = (Options::new("test", 1, 1), disk.storage(Offload::Inline));
+        let started =
+            crate::start(options, Counter::default(), storage, Transport::plain(), Arc::new(NoRequests));
+        let node = started.await.unwrap();
+        node.initialize(BTreeMap::from([(1, Addresses::default())])).await.unwrap();
+        node.0.raft.wait(None).current_leader(1, "elected").await.unwrap();
+        node
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_change_waits_for_a_new_leaders_first_commit() {
+        let node = alone().await;
+        assert!(!node.leadership().is_ready);
+        assert_eq!(node.promote(1).await, Ok(2));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_joint_configuration_left_by_an_earlier_leader_is_completed() {
+        let node = alone().await;
+        node.wait_applied(1, Duration::from_secs(10)).await.unwrap();
+        let members = BTreeMap::from([(1, node.0.peers.member(1).unwrap())]);
+        let joint = Membership::new(vec![BTreeSet::from([1]); 2], members).unwrap();
+        node.0.raft.append_membership(joint, Payload::Blank, []).await.unwrap();
+        tokio::time::sleep(POLL_INTERVAL).await;
+        assert!(node.joint_since().is_some());
+        tokio::time::sleep(3 * JOINT_MAX).await;
+        assert_eq!(node.joint_since(), None);
     }
 }

@@ -1,7 +1,7 @@
 //! The peer client: connections to other coordinators, and the calls on them.
 //!
-//! [`Transport`] makes every connection, so a simulation only replaces its closure. Each peer has four connections: log
-//! traffic must not queue behind a snapshot, nor elections behind client requests and reads.
+//! [`Transport`] makes every connection, so a simulation only replaces its closure. Each peer has five connections: log
+//! traffic must not queue behind a snapshot or a file, nor elections behind client requests and reads.
 //!
 //! A timeout drops the connection, because a half-open one would never respond.
 
@@ -9,12 +9,11 @@ mod link;
 mod reversion;
 
 use super::error::{ForwardFailed, MembershipError};
-use super::format;
 use super::limits;
 use super::resolver::Resolver;
-use super::types::{Member, NodeId, Revision, Vote};
+use super::types::{Member, NodeId, Revision};
+use millpool_proto::v1 as pb;
 use millpool_proto::v1::peer_service_client::PeerServiceClient;
-use millpool_proto::v1::{self as pb, peer_append_response};
 use std::collections::BTreeMap;
 use std::error::Error as StdError;
 use std::future::Future;
@@ -85,9 +84,9 @@ impl Transport {
 /// Which of a peer's connections a call takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
-    /// Log entries, heartbeats, votes.
+    /// Log entries and votes.
     Log,
-    /// Leadership checks for each round of reads, which must not delay the log.
+    /// Read indexes and heartbeats. Each round of reads sends a heartbeat, which must not delay the log.
     Reads,
     /// Snapshots.
     Bulk,
@@ -323,29 +322,6 @@ impl Peers {
         Ok(self.call("ReadIndex", target, limits::LINEARIZE_DEADLINE, call).await?.revision)
     }
 
-    /// Sends an empty append to check that a node still accepts this leader's vote.
-    pub(super) async fn follows(&self, node: NodeId, vote: &Vote) -> Result<bool, CallError> {
-        let member = self.require(node)?;
-        let request = pb::PeerAppendRequest {
-            address: self.address(node, member.store_id),
-            vote: Some(format::vote(vote)),
-            ..pb::PeerAppendRequest::default()
-        };
-        let target = (member.addresses.peers.as_str(), Lane::Reads);
-        let call = |mut client: PeerServiceClient<Channel>| async move {
-            let mut responses = client.append_stream(futures::stream::iter([request])).await?.into_inner();
-            let response = responses.message().await?;
-            // Read to the end: dropping the stream early causes an HTTP/2 reset.
-            responses.message().await?;
-            Ok(Response::new(response))
-        };
-        let response = self.call("AppendStream", target, self.0.append_stall, call).await?;
-        match response.and_then(|response| response.result) {
-            Some(outcome) => Ok(!matches!(outcome, peer_append_response::Result::HigherVote(_))),
-            None => Err(connection_closed()),
-        }
-    }
-
     /// Asks a node for its state's hash; `None` if it has none at that revision.
     pub(super) async fn state_hash(
         &self,
@@ -388,17 +364,12 @@ impl Peers {
     }
 }
 
-fn connection_closed() -> CallError {
-    CallError::Status(Box::new(Status::unavailable("the peer closed the connection")))
-}
-
 fn failed(rpc: &'static str) {
     metrics::counter!("millpool_peer_rpc_errors_total", "rpc" => rpc).increment(1);
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::types::Addresses;
     use super::*;
     use std::net::TcpListener;
     use std::sync::atomic::{AtomicUsize, Ordering};
@@ -407,7 +378,7 @@ mod tests {
     async fn an_unresponsive_peer_is_dialled_once_per_deadline() {
         // The peer accepts connections and never responds.
         let silent = TcpListener::bind("127.0.0.1:0").unwrap();
-        let addresses = Addresses { peers: silent.local_addr().unwrap().to_string(), ..Addresses::default() };
+        let address = &silent.local_addr().unwrap().to_string();
         let dialled = Arc::new(AtomicUsize::new(0));
         let count = dialled.clone();
         let dial = move |endpoint: Endpoint| {
@@ -416,13 +387,14 @@ mod tests {
         };
         let deadline = Duration::from_millis(100);
         let peers = Peers::new("test", 1, Transport::new("http", Arc::new(dial)), deadline);
-        peers.set_members(BTreeMap::from([(2, Member { addresses, store_id: 2 })]));
-        let vote = Vote::new_committed(1, 1);
         let asked = (0..30_u32).map(|n| {
             let peers = peers.clone();
             async move {
                 tokio::time::sleep(deadline * n / 20).await;
-                peers.follows(2, &vote).await
+                let call = |mut client: PeerServiceClient<Channel>| async move {
+                    client.read_index(pb::PeerReadIndexRequest::default()).await
+                };
+                peers.call("ReadIndex", (address, Lane::Reads), deadline, call).await
             }
         });
         let responses = futures::future::join_all(asked).await;

@@ -1,8 +1,8 @@
 //! A request stream that its owner can revoke.
 //!
-//! A connection keeps polling a call's request stream for a while after the call ends. openraft's next stream to that peer
-//! reads the same source, so any item that the old one takes is lost. The caller therefore revokes the stream when the call
-//! ends.
+//! A connection keeps a call's request stream after the call ends, and does not poll it while the peer is not reading. That
+//! stream can hold the lock of openraft's log reader, which the next stream to that peer needs. The caller therefore revokes
+//! the stream when the call ends.
 
 use futures::{Stream, StreamExt as _};
 use std::pin::Pin;

@@ -10,10 +10,9 @@ use super::hash_check::Hashes;
 use super::limits;
 use super::log::next_index;
 use super::machine::Machine;
-use super::network::Peers;
 use super::read_index;
 use super::snapshot::{self, Body, SnapshotSource, Snapshots};
-use super::types::{Entry, LogId, NodeId, Types};
+use super::types::{Entry, LogId, NodeId, Types, Vote};
 use bytes::BytesMut;
 use futures::{Stream, StreamExt as _};
 use millpool_proto::log::v1 as log;
@@ -24,8 +23,8 @@ use millpool_proto::v1::{
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::Fatal;
 use openraft::raft::{
-    AppendEntriesRequest, StreamAppendError, StreamAppendResult, TransferLeaderError, TransferLeaderRequest,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, TransferLeaderError, TransferLeaderRequest, VoteRequest,
+    VoteResponse,
 };
 use openraft::{Raft, Snapshot};
 use std::pin::Pin;
@@ -99,7 +98,6 @@ pub struct PeerApi<S: StateMachine>(Arc<Inner<S>>);
 pub(super) struct Inner<S: StateMachine> {
     pub(super) identity: Identity,
     pub(super) raft: Raft<Types, Machine<S>>,
-    pub(super) peers: Peers,
     pub(super) hashes: Hashes,
     pub(super) snapshots: Snapshots,
     pub(super) snapshot_bytes_max: u64,
@@ -156,23 +154,27 @@ fn are_consecutive(previous: Option<LogId>, entries: &[Entry]) -> bool {
 }
 
 fn append_response(
-    result: Result<StreamAppendResult<Types>, Fatal<Types>>,
+    result: Result<AppendResult<Types>, Fatal<Types>>,
 ) -> Result<pb::PeerAppendResponse, Status> {
     use peer_append_response::Result as Outcome;
     let outcome = match result.map_err(stopped)? {
         Ok(last) => Outcome::Matched(pb::PeerAppendMatched { last: last.as_ref().map(format::log_id) }),
-        Err(StreamAppendError::Conflict(at)) => {
+        Err(AppendError::Conflict { log_id: at, .. }) => {
             Outcome::Conflict(pb::PeerAppendConflict { expected: Some(format::log_id(&at)) })
         }
-        Err(StreamAppendError::HigherVote(vote)) => Outcome::HigherVote(format::vote(&vote)),
+        Err(AppendError::HigherVote(vote)) => Outcome::HigherVote(format::vote(&vote)),
     };
     Ok(pb::PeerAppendResponse { result: Some(outcome) })
 }
 
-fn read_vote_request(request: &pb::PeerVoteRequest) -> Result<VoteRequest<Types>, Status> {
+/// Reads a candidate's request on a node whose vote is `own`.
+fn read_vote_request(request: &pb::PeerVoteRequest, own: Vote) -> Result<VoteRequest<Types>, Status> {
     let vote = format::read_vote(request.vote.as_ref().ok_or_else(|| missing("a vote"))?);
     let mut read = VoteRequest::new(vote, read_log_id(&request.last_log_id));
-    read.leadership_transfer = request.leadership_transfer;
+    // openraft needs the leader that authorised a transfer, but the wire has only a flag. The chosen node stands in the term
+    // after that leader's, and a term has one leader, so the term identifies it.
+    let is_successor = own.committed && own.leader_id.term.checked_add(1) == Some(vote.leader_id.term);
+    read.leadership_transfer_from = (request.leadership_transfer && is_successor).then_some(own);
     Ok(read)
 }
 
@@ -188,6 +190,10 @@ fn vote_response(response: VoteResponse<Types>) -> pb::PeerVoteResponse {
 type Refusal = Arc<Mutex<Option<Status>>>;
 
 impl<S: StateMachine> Inner<S> {
+    fn own_vote(&self) -> Vote {
+        self.raft.server_metrics().borrow_watched().vote
+    }
+
     /// Whether this node is a voter, by the newest membership that it knows.
     fn votes(&self) -> bool {
         let metrics = self.raft.metrics();
@@ -232,10 +238,7 @@ impl<S: StateMachine> Inner<S> {
         Ok(())
     }
 
-    async fn receive(
-        &self,
-        mut chunks: Streaming<pb::PeerSnapshotChunk>,
-    ) -> Result<(openraft::type_config::alias::VoteOf<Types>, Body), Status> {
+    async fn receive(&self, mut chunks: Streaming<pb::PeerSnapshotChunk>) -> Result<(Vote, Body), Status> {
         use peer_snapshot_chunk::Part;
         let Some(Part::Start(start)) = next_part(&mut chunks).await? else {
             return Err(missing("the snapshot's start"));
@@ -326,7 +329,8 @@ impl<S: StateMachine> PeerService for PeerApi<S> {
     ) -> Result<Response<pb::PeerVoteResponse>, Status> {
         let request = request.into_inner();
         self.0.identity.check(request.address.as_ref())?;
-        let response = self.0.raft.vote(read_vote_request(&request)?).await.map_err(stopped)?;
+        let request = read_vote_request(&request, self.0.own_vote())?;
+        let response = self.0.raft.vote(request).await.map_err(stopped)?;
         Ok(Response::new(vote_response(response)))
     }
 
@@ -336,7 +340,8 @@ impl<S: StateMachine> PeerService for PeerApi<S> {
     ) -> Result<Response<pb::PeerVoteResponse>, Status> {
         let request = request.into_inner();
         self.0.identity.check(request.address.as_ref())?;
-        let response = self.0.raft.pre_vote(read_vote_request(&request)?).await.map_err(stopped)?;
+        let request = read_vote_request(&request, self.0.own_vote())?;
+        let response = self.0.raft.pre_vote(request).await.map_err(stopped)?;
         Ok(Response::new(vote_response(response)))
     }
 
@@ -384,7 +389,7 @@ impl<S: StateMachine> PeerService for PeerApi<S> {
         request: Request<pb::PeerReadIndexRequest>,
     ) -> Result<Response<pb::PeerReadIndexResponse>, Status> {
         self.0.identity.check(request.into_inner().address.as_ref())?;
-        let read = read_index::read_index(&self.0.raft, &self.0.peers).await;
+        let read = read_index::read_index(&self.0.raft).await;
         let revision = read.map_err(|e| Status::unavailable(format!("no read index: {e}")))?;
         Ok(Response::new(pb::PeerReadIndexResponse { revision }))
     }
@@ -414,6 +419,21 @@ impl<S: StateMachine> PeerService for PeerApi<S> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_transfer_overrides_only_the_lease_of_the_leader_that_authorised_it() {
+        let authorised_by = |leadership_transfer, own| {
+            let vote = Some(format::vote(&Vote::new(8, 3)));
+            let request = pb::PeerVoteRequest { vote, leadership_transfer, ..Default::default() };
+            read_vote_request(&request, own).unwrap().leadership_transfer_from
+        };
+        let leader = Vote::new_committed(7, 1);
+        assert_eq!(authorised_by(true, leader), Some(leader));
+        assert_eq!(authorised_by(false, leader), None);
+        for other in [Vote::new_committed(6, 1), Vote::new_committed(8, 2), Vote::new(7, 1)] {
+            assert_eq!(authorised_by(true, other), None, "{other}");
+        }
+    }
 
     #[test]
     fn a_misaddressed_request_is_refused() {

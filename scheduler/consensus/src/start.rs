@@ -188,12 +188,13 @@ fn config(options: &Options) -> Result<Config, StartError> {
         election_timeout_max: options.election_timeout_max.as_millis() as u64,
         install_snapshot_timeout: options.snapshot_timeout.as_millis() as u64,
         max_payload_entries: limits::APPEND_ENTRIES_MAX,
-        snapshot_policy: SnapshotPolicy::LogsSinceLast(options.snapshot_every_entries),
+        // 0 means every entry, like 1, but openraft refuses it.
+        snapshot_policy: SnapshotPolicy::LogsSinceLast(options.snapshot_every_entries.max(1)),
         max_in_snapshot_log_to_keep: options.log_keep_entries,
         purge_batch_size: (options.log_keep_entries / 8).clamp(1, 1024),
         // Capacity for every proposal that holds a permit, and for the peers' requests.
         api_channel_size: Some(2 * options.proposals_in_flight_max as u64 + 1024),
-        backoff: "50ms 100ms 200ms ...1000ms".into(),
+        backoff: Some("50ms 100ms 200ms ...1000ms".into()),
         enable_pre_vote: Some(true),
         // A leader without a quorum pauses its heartbeats periodically, so that the nodes it still reaches can elect
         // another.
@@ -217,15 +218,19 @@ async fn watch_server_state<S: StateMachine>(
     leader: watch::Sender<Option<NodeId>>,
     stop: Stop,
 ) {
-    // Server metrics change only with the term, leader or membership. The full metrics change with every entry.
+    // Server metrics change with the term, leader or membership, and on a follower with every message from the leader.
     let mut server = raft.server_metrics();
     let term = metrics::gauge!("millpool_consensus_term");
     let is_leader = metrics::gauge!("millpool_consensus_is_leader");
+    let mut membership = None;
     loop {
         {
             let now = server.borrow_and_update();
-            let nodes = now.membership_config.membership().nodes();
-            peers.set_members(nodes.map(|(id, member)| (*id, member.clone())).collect());
+            if membership.as_ref() != Some(&now.membership_config) {
+                let nodes = now.membership_config.membership().nodes();
+                peers.set_members(nodes.map(|(id, member)| (*id, member.clone())).collect());
+                membership = Some(now.membership_config.clone());
+            }
             leader
                 .send_if_modified(|known| std::mem::replace(known, now.current_leader) != now.current_leader);
             term.set(now.vote.leader_id.term as f64);

@@ -20,7 +20,7 @@ use tokio::sync::{broadcast, watch};
 
 /// Counts applied entries.
 #[derive(Clone, Default)]
-struct Counter(u64);
+pub(super) struct Counter(u64);
 
 impl StateMachine for Counter {
     type Reply = u64;

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 use openraft::impls::{BoxedErrorSource, InlineBatch, leader_id_std};
-use openraft::{EntryPayload, OptionalSend, RaftTypeConfig};
+use openraft::{ChangeMembers, EntryPayload, OptionalSend, RaftTypeConfig};
 use std::any::Any;
 use std::fmt;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
@@ -103,6 +103,8 @@ impl RaftTypeConfig for Types {
     type Term = Term;
     type LeaderId = leader_id_std::LeaderId<Term, NodeId>;
     type Vote = openraft::impls::Vote<Self::LeaderId>;
+    type Membership = Membership;
+    type MembershipEdit = ChangeMembers<NodeId, Member>;
     type Payload = Payload;
     type Entry = openraft::Entry<CommittedLeaderId, Payload>;
     type AsyncRuntime = super::runtime::Runtime;
@@ -118,7 +120,7 @@ impl RaftTypeConfig for Types {
 }
 
 pub(super) type CommittedLeaderId = openraft::vote::leader_id_std::CommittedLeaderId<Term>;
-pub(super) type Payload = EntryPayload<Command, NodeId, Member>;
+pub(super) type Payload = EntryPayload<Command, Membership>;
 pub(super) type Entry = openraft::type_config::alias::EntryOf<Types>;
 pub(super) type LogId = openraft::type_config::alias::LogIdOf<Types>;
 pub(super) type Vote = openraft::type_config::alias::VoteOf<Types>;

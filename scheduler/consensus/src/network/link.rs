@@ -3,7 +3,7 @@
 //! An append stream is one call for thousands of requests, so each request has a deadline of its own.
 
 use super::reversion::Acknowledged;
-use super::{CallError, Lane, Peers, connection_closed, failed};
+use super::{CallError, Lane, Peers, failed};
 use crate::coalesce::Coalesced;
 use crate::revocable_stream::{RevokeGuard, revocable};
 use crate::snapshot::{Body, SnapshotSource};
@@ -21,7 +21,7 @@ use openraft::network::{
     RaftNetworkFactory,
 };
 use openraft::raft::{
-    AppendEntriesRequest, SnapshotResponse, StreamAppendError, StreamAppendResult, TransferLeaderError,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError,
     TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::type_config::alias::SnapshotOf;
@@ -40,7 +40,18 @@ impl RaftNetworkFactory<Types> for Peers {
 
     async fn new_client(&mut self, target: NodeId, node: &Member) -> Link {
         let (addresses, acknowledged) = (node.addresses.clone(), Acknowledged::default());
-        Link { peers: self.clone(), target, addresses, store_id: node.store_id, acknowledged }
+        Link {
+            peers: self.clone(),
+            target,
+            addresses,
+            store_id: node.store_id,
+            lane: Lane::Log,
+            acknowledged,
+        }
+    }
+
+    async fn new_heartbeat_client(&mut self, target: NodeId, node: &Member) -> Link {
+        Link { lane: Lane::Reads, ..self.new_client(target, node).await }
     }
 }
 
@@ -50,6 +61,8 @@ pub(crate) struct Link {
     target: NodeId,
     addresses: Addresses,
     store_id: u64,
+    /// The connection of its append streams.
+    lane: Lane,
     acknowledged: Acknowledged,
 }
 
@@ -93,13 +106,17 @@ impl Link {
             address: self.address(),
             vote: Some(format::vote(&rpc.vote)),
             last_log_id: rpc.last_log_id.as_ref().map(format::log_id),
-            leadership_transfer: rpc.leadership_transfer,
+            leadership_transfer: rpc.leadership_transfer_from.is_some(),
         }
     }
 }
 
 fn protocol(what: &str) -> RPCError<Types> {
     RPCError::Network(NetworkError::from_string(format!("the peer's response lacks {what}")))
+}
+
+fn connection_closed() -> CallError {
+    CallError::Status(Box::new(Status::unavailable("the peer closed the connection")))
 }
 
 fn read_vote_response(response: pb::PeerVoteResponse) -> Result<VoteResponse<Types>, RPCError<Types>> {
@@ -132,7 +149,7 @@ impl NetVote<Types> for Link {
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
         let request = self.vote_request(&rpc);
         let call = |mut client: PeerServiceClient<Channel>| async move { client.pre_vote(request).await };
-        read_vote_response(self.unary("PreVote", RPCTypes::Vote, &option, call).await?)
+        read_vote_response(self.unary("PreVote", RPCTypes::PreVote, &option, call).await?)
     }
 }
 
@@ -198,18 +215,16 @@ fn append_request(
     }
 }
 
-fn read_append_response(
-    response: pb::PeerAppendResponse,
-) -> Result<StreamAppendResult<Types>, RPCError<Types>> {
+fn read_append_response(response: pb::PeerAppendResponse) -> Result<AppendResult<Types>, RPCError<Types>> {
     use peer_append_response::Result as Outcome;
     match response.result.ok_or_else(|| protocol("a result"))? {
         Outcome::Matched(matched) => Ok(Ok(matched.last.as_ref().map(format::read_log_id))),
         Outcome::Conflict(conflict) => {
             let expected: LogId =
                 conflict.expected.as_ref().map(format::read_log_id).ok_or_else(|| protocol("a log id"))?;
-            Ok(Err(StreamAppendError::Conflict(expected)))
+            Ok(Err(AppendError::Conflict { log_id: expected, hint: None }))
         }
-        Outcome::HigherVote(vote) => Ok(Err(StreamAppendError::HigherVote(format::read_vote(&vote)))),
+        Outcome::HigherVote(vote) => Ok(Err(AppendError::HigherVote(format::read_vote(&vote)))),
     }
 }
 
@@ -218,16 +233,12 @@ impl NetStreamAppend<Types> for Link {
         &'s mut self,
         mut input: S,
         option: RPCOption,
-    ) -> BoxFuture<
-        's,
-        Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>,
-    >
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<Types>, RPCError<Types>>>, RPCError<Types>>>
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
     {
         async move {
-            // The first request is taken before anything can fail: its backoff is what keeps a
-            // dead peer from being dialled thousands of times a second.
+            // The first request is never delayed, and an empty input opens no call.
             let Some(first) = input.next().await else {
                 return Ok(futures::stream::empty().boxed());
             };
@@ -245,7 +256,7 @@ impl NetStreamAppend<Types> for Link {
                 });
             let (guard, requests) = revocable(futures::stream::iter([first]).chain(later));
             let error = |e| self.rpc_error(RPCTypes::AppendEntries, e);
-            let channel = self.peers.channel(&self.addresses.peers, Lane::Log).map_err(error)?;
+            let channel = self.peers.channel(&self.addresses.peers, self.lane).map_err(error)?;
             let open =
                 |mut client: PeerServiceClient<Channel>| async move { client.append_stream(requests).await };
             let responses =
@@ -269,8 +280,7 @@ struct Responses<'s, S> {
     _guard: RevokeGuard<S>,
 }
 
-type NextResponse<'s, S> =
-    Option<(Result<StreamAppendResult<Types>, RPCError<Types>>, Option<Responses<'s, S>>)>;
+type NextResponse<'s, S> = Option<(Result<AppendResult<Types>, RPCError<Types>>, Option<Responses<'s, S>>)>;
 
 impl<'s, S> Responses<'s, S> {
     /// The next response. The stream ends after a failure.
@@ -294,9 +304,9 @@ impl<'s, S> Responses<'s, S> {
                     matched.iter().for_each(|last| self.link.acknowledged.matched(last.index));
                     Some((Ok(Ok(matched)), Some(self)))
                 }
-                Ok(Err(StreamAppendError::Conflict(at))) => {
-                    self.link.acknowledged.conflicted(self.link.target, at.index);
-                    Some((Ok(Err(StreamAppendError::Conflict(at))), None))
+                Ok(Err(conflict @ AppendError::Conflict { log_id, .. })) => {
+                    self.link.acknowledged.conflicted(self.link.target, log_id.index);
+                    Some((Ok(Err(conflict)), None))
                 }
                 last => Some((last, None)),
             },

@@ -80,7 +80,7 @@ async fn a_change_that_would_leave_no_majority_is_refused() {
 
 /// Otherwise the dead node would keep counting, and the cluster could not survive another failure.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removal_whose_leader_dies_between_its_two_entries_is_completed() {
+async fn a_removal_whose_leader_dies_before_it_commits_is_completed() {
     let gates: BTreeMap<u64, GatedDisk> = (1..=3).map(|node| (node, GatedDisk::default())).collect();
     let disks = gates.iter().map(|(node, gate)| (*node, gate.storage())).collect();
     let mut cluster = Cluster::on(disks, plain).await;
@@ -90,10 +90,10 @@ async fn a_removal_whose_leader_dies_between_its_two_entries_is_completed() {
     cluster.kill(dead);
     let (handle, follower) = (cluster.handle(leader), cluster.handle(third));
     let before = handle.status().last_log_index;
-    // The first entry is replicated but cannot be committed.
+    // The entry is replicated but cannot be committed.
     gates[&third].close(true);
     tokio::spawn(async move { handle.remove(dead).await });
-    eventually("the first entry is there", || follower.status().last_log_index > before).await;
+    eventually("the entry is there", || follower.status().last_log_index > before).await;
     cluster.kill(leader);
     gates[&third].close(false);
     cluster.start(leader).await;
