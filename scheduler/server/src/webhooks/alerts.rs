@@ -1,8 +1,9 @@
 //! A company's timeline events as JSON, chat texts and email.
 
-use super::message::{Detail, Message, TEXT_BYTES_MAX, plain, time, zone};
+use super::file::Format;
+use super::message::{Detail, Message, TEXT_BYTES_MAX, chat_body, plain, time, zone};
 use millpool_alliance::State;
-use millpool_alliance::fulfilment::{Alert, Channel, ChannelKind};
+use millpool_alliance::fulfilment::{Alert, Channel};
 use millpool_alliance::ledger::Account;
 use millpool_locales::{Locale, Translator};
 use millpool_messages::msg;
@@ -11,6 +12,10 @@ use serde_json::json;
 /// The time keeps ids distinct when a company's numbering restarts, as after a restore.
 fn id(alert: &Alert) -> String {
     format!("alert_{}_{}_{}", alert.account.id(), alert.at, alert.number)
+}
+
+pub(super) fn locale(channel: &Channel) -> Locale {
+    if channel.language == "en" { Locale::English } else { Locale::Chinese }
 }
 
 /// A channel's next message. The body of an email is its text, whose first line is the subject.
@@ -22,11 +27,10 @@ pub(super) fn next(
 ) -> Option<Message> {
     let mut waiting = state.alerts_after(account, channel.delivered);
     let first = waiting.next()?;
-    let locale = if channel.language == "en" { Locale::English } else { Locale::Chinese };
-    let translator = Translator::new(locale, zone(state));
+    let (format, translator) = (Format::of_channel(channel), Translator::new(locale(channel), zone(state)));
     let mut message =
         Message { id: id(first), body: text(first, &translator, detail), events: 1, seq: first.number };
-    if channel.kind == ChannelKind::Signed {
+    if format == Some(Format::Json) {
         let data = json!({
             "booking_id": first.booking.map(|id| id.to_string()),
             "enquiry_id": (!first.enquiry.is_empty()).then_some(&first.enquiry),
@@ -46,8 +50,8 @@ pub(super) fn next(
         message.body += &more;
         (message.events, message.seq) = (message.events + 1, alert.number);
     }
-    if channel.kind != ChannelKind::Email {
-        message.body = json!({ "msgtype": "text", "text": { "content": message.body } }).to_string();
+    if let Some(format) = format {
+        message.body = chat_body(format, &message.body).to_string();
     }
     Some(message)
 }

@@ -4,14 +4,15 @@ use super::file::Webhook;
 use super::message::{Detail, Message};
 use super::pace::Paces;
 use super::send::{self, Failure, Kind};
-use super::{POLL, alerts, leading, retry_pause, submit};
+use super::setback::{Attempt, Next, Setback};
+use super::{POLL, alerts, leading, submit};
 use crate::api::Core;
-use crate::mail::Mailer;
+use crate::mail::{Email, Mailer};
 use millpool_alliance::fulfilment::{Channel, ChannelKind, Delivered, Fulfil};
 use millpool_alliance::ledger::Account;
 use millpool_alliance::{Command, State};
-use millpool_locales::{Locale, Translator};
-use millpool_messages::msg;
+use millpool_locales::Translator;
+use millpool_messages::{msg, printable};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,8 +20,8 @@ use tokio::sync::OnceCell;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// About a day of retries.
-const ATTEMPTS: u32 = 150;
+/// The characters of a channel's last error that the state keeps.
+const ERROR_LENGTH_MAX: usize = 200;
 
 /// A company and the name of its channel.
 type Key = (Account, String);
@@ -54,8 +55,19 @@ fn waiting(state: &State) -> Vec<Key> {
     keys
 }
 
+fn count(outcome: &'static str, events: u64) {
+    metrics::counter!("millpool_company_events_total", "outcome" => outcome).increment(events);
+}
+
+/// Names a channel in the log.
+fn label((account, name): &Key) -> String {
+    format!("channel {name:?} of company {:?}", account.id())
+}
+
 impl Channels {
     pub(crate) fn new(core: Core, mailer: Option<Mailer>, paces: Paces, web_url: Option<String>) -> Self {
+        // An alert on a counter's increase misses the first one unless the counter starts at zero.
+        count("dropped", 0);
         Channels { core, mailer, paces, web_url, client: OnceCell::new() }
     }
 
@@ -95,53 +107,93 @@ impl Channels {
     }
 
     async fn drain(&self, key: &Key) {
-        let (mut attempt, mut refused_through) = (1, 0);
+        let (mut number, mut refused_through) = (1, 0);
         while let Some(channel) = self.core.consensus.with_view(|view| channel_of(&view.state.0, key)) {
             let is_minimal = channel.delivered < refused_through;
             let detail = if is_minimal { Detail::Minimal } else { Detail::Full(self.web_url.as_deref()) };
             let next = alerts::next(&self.core.consensus.state().state.0, &key.0, &channel, detail);
             let Some(message) = next else { return };
-            let error = match self.send(&channel, &message).await {
-                Ok(()) => String::new(),
-                Err(Failure { kind: Kind::Content, .. }) if !is_minimal => {
-                    refused_through = message.seq;
-                    continue;
-                }
-                Err(Failure { kind: Kind::Temporary(_), cause }) if attempt < ATTEMPTS => {
-                    self.record(key, channel.delivered, cause).await;
-                    sleep(retry_pause(attempt)).await;
-                    attempt += 1;
-                    continue;
-                }
-                Err(Failure { cause, .. }) => cause,
+            let attempt = Attempt { number, is_minimal };
+            let outcome = if channel.kind == ChannelKind::Email {
+                self.email(key, &channel, &message, attempt).await
+            } else {
+                self.post(&channel, &message).await.map_err(|failure| Setback::of_request(failure, attempt))
             };
-            let outcome = if error.is_empty() { "delivered" } else { "dropped" };
-            metrics::counter!("millpool_company_events_total", "outcome" => outcome)
-                .increment(message.events);
-            self.record(key, message.seq, error).await;
-            attempt = 1;
+            match outcome {
+                Err(Setback { next, cause }) if next != Next::Drop => {
+                    count("failed", message.events);
+                    // The mail queue logs its own failures.
+                    if next != Next::Requeue {
+                        tracing::warn!("{} will retry {}: {}", label(key), message.id, printable(&cause));
+                    }
+                    self.record(key, channel.delivered, &cause).await;
+                    if let Next::Retry(pause) = next {
+                        sleep(pause).await;
+                        number = number.saturating_add(1);
+                    } else if next == Next::Shorten {
+                        refused_through = message.seq;
+                    }
+                }
+                outcome => {
+                    self.finish(key, &channel, &message, outcome.err()).await;
+                    number = 1;
+                }
+            }
         }
     }
 
-    async fn send(&self, channel: &Channel, message: &Message) -> Result<(), Failure> {
-        let unusable = |why| {
-            let locale = if channel.language == "en" { Locale::English } else { Locale::Chinese };
-            Failure { kind: Kind::Gone, cause: Translator::of(locale).text(&why) }
-        };
-        if channel.kind == ChannelKind::Email {
-            let Some(mailer) = &self.mailer else {
-                return Err(unusable(msg!(
-                    "webhook-no-mail-server",
-                    "the operator has not set up a mail server"
-                )));
-            };
-            let subject = message.body.lines().next().unwrap_or_default();
-            return mailer.send(&channel.target, subject, &message.body).await.map_err(|error| Failure {
-                kind: if error.is_final { Kind::Content } else { Kind::Temporary(Duration::ZERO) },
-                cause: error.cause,
-            });
+    /// Moves a channel past a message that was delivered or is given up.
+    async fn finish(&self, key: &Key, channel: &Channel, message: &Message, setback: Option<Setback>) {
+        if let lost @ 1.. = message.seq.saturating_sub(channel.delivered + message.events) {
+            count("dropped", lost);
+            tracing::error!("{} has missed {lost} events, because its outbox was full", label(key));
         }
-        let not_allowed = || unusable(msg!("webhook-not-allowed", "the operator does not allow this URL"));
+        if let Some(Setback { cause, .. }) = &setback {
+            tracing::warn!("{} gives up {}: {}", label(key), message.id, printable(cause));
+        }
+        count(if setback.is_some() { "dropped" } else { "delivered" }, message.events);
+        self.record(key, message.seq, setback.as_ref().map_or("", |setback| &setback.cause)).await;
+    }
+
+    async fn email(
+        &self,
+        key: &Key,
+        channel: &Channel,
+        message: &Message,
+        attempt: Attempt,
+    ) -> Result<(), Setback> {
+        let translator = Translator::of(alerts::locale(channel));
+        let Some(mailer) = &self.mailer else {
+            let why = msg!("webhook-no-mail-server", "the operator has not set up a mail server");
+            return Err(Setback { next: Next::Drop, cause: translator.text(&why) });
+        };
+        let setback = |error| Setback::of_email(error, attempt, translator);
+        let email = Email {
+            id: message.id.clone(),
+            to: channel.target.clone(),
+            subject: message.body.lines().next().unwrap_or_default().to_owned(),
+            text: message.body.clone(),
+        };
+        // In an outage its turn can be hours away, so the company is told why it waits.
+        let explain = async {
+            loop {
+                sleep(POLL).await;
+                if let Some(failure) = mailer.failure() {
+                    self.record(key, channel.delivered, &setback(failure).cause).await;
+                }
+            }
+        };
+        tokio::select! {
+            outcome = mailer.attempt(email) => outcome.map_err(setback),
+            never = explain => never,
+        }
+    }
+
+    async fn post(&self, channel: &Channel, message: &Message) -> Result<(), Failure> {
+        let not_allowed = || {
+            let why = msg!("webhook-not-allowed", "the operator does not allow this URL");
+            Failure { kind: Kind::Gone, cause: Translator::of(alerts::locale(channel)).text(&why) }
+        };
         let webhook = Webhook::of_channel(channel).ok_or_else(not_allowed)?;
         let pace = self.paces.of(&webhook);
         let turn = pace.turn().await;
@@ -159,8 +211,13 @@ impl Channels {
         outcome
     }
 
-    async fn record(&self, (account, name): &Key, number: u64, error: String) {
-        let delivered = Delivered { account: account.clone(), channel: name.clone(), number, error };
-        submit(&self.core, Command::Fulfil(Box::new(Fulfil::Delivered(delivered)))).await;
+    /// Stores a channel's position and last error, if either has changed.
+    async fn record(&self, key: &Key, number: u64, error: &str) {
+        let error: String = error.chars().filter(|c| !c.is_control()).take(ERROR_LENGTH_MAX).collect();
+        let channel = self.core.consensus.with_view(|view| channel_of(&view.state.0, key));
+        if channel.is_some_and(|channel| channel.delivered < number || channel.last_error != error) {
+            let delivered = Delivered { account: key.0.clone(), channel: key.1.clone(), number, error };
+            submit(&self.core, Command::Fulfil(Box::new(Fulfil::Delivered(delivered)))).await;
+        }
     }
 }

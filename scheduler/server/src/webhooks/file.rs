@@ -50,6 +50,20 @@ pub(super) enum Format {
     Json,
     Wecom,
     Dingtalk,
+    Feishu,
+}
+
+impl Format {
+    /// None for email.
+    pub(super) fn of_channel(channel: &Channel) -> Option<Self> {
+        match channel.kind {
+            ChannelKind::Email => None,
+            _ if channel.is_feishu() => Some(Format::Feishu),
+            ChannelKind::Wecom => Some(Format::Wecom),
+            ChannelKind::Dingtalk => Some(Format::Dingtalk),
+            ChannelKind::Signed => Some(Format::Json),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Deserialize, PartialEq)]
@@ -64,7 +78,7 @@ pub(super) struct Webhook {
     pub(super) url: Url,
     pub(super) format: Format,
     pub(super) language: Language,
-    /// The HMAC key; empty for WeCom, whose URL is its only credential.
+    /// The signing key; empty for a robot whose URL is its only credential.
     pub(super) key: Vec<u8>,
     /// A second key that signs JSON while the receiver changes over.
     pub(super) previous_key: Option<Vec<u8>>,
@@ -124,6 +138,7 @@ impl Webhook {
         let format = entry.format.unwrap_or(match url.host_str() {
             Some("qyapi.weixin.qq.com") => Format::Wecom,
             Some("oapi.dingtalk.com") => Format::Dingtalk,
+            _ if url.path().starts_with(Channel::FEISHU_PATH) => Format::Feishu,
             _ => Format::Json,
         });
         let secret = entry.secret.as_deref().unwrap_or_default().trim();
@@ -133,6 +148,7 @@ impl Webhook {
                 .starts_with("SEC")
                 .then(|| secret.into())
                 .context("secret must be the robot's signing key (加签), which begins with SEC")?,
+            Format::Feishu => secret.into(),
             Format::Wecom => {
                 secret.is_empty().then(Vec::new).context("WeCom has no signatures; remove secret")?
             }
@@ -173,11 +189,7 @@ impl Webhook {
 
     /// The receiver of a company's channel. It takes none of the operator's events.
     pub(super) fn of_channel(channel: &Channel) -> Option<Self> {
-        let format = match channel.kind {
-            ChannelKind::Wecom => Format::Wecom,
-            ChannelKind::Dingtalk => Format::Dingtalk,
-            _ => Format::Json,
-        };
+        let format = Format::of_channel(channel)?;
         let decoded = channel.secret.strip_prefix("whsec_").and_then(|key| BASE64_STANDARD.decode(key).ok());
         Some(Webhook {
             name: channel.name.clone(),

@@ -1,4 +1,4 @@
-//! Events as JSON, and as texts for WeCom and DingTalk.
+//! Events as JSON, and as texts for chat robots.
 
 use super::file::{Format, Language, Webhook, topic_name};
 use jiff::{
@@ -66,9 +66,18 @@ pub(super) fn next(webhook: &Webhook, state: &State, seq: u64, detail: Detail<'_
             content += &more;
             (events, seq) = (events + 1, event.seq);
         }
-        json!({ "msgtype": "text", "text": { "content": content } })
+        chat_body(webhook.format, &content)
     };
     Some(Message { id: id(first), body: body.to_string(), events, seq })
+}
+
+/// A text in the form that a chat robot takes.
+pub(super) fn chat_body(format: Format, text: &str) -> Value {
+    if format == Format::Feishu {
+        json!({ "msg_type": "text", "content": { "text": text } })
+    } else {
+        json!({ "msgtype": "text", "text": { "content": text } })
+    }
 }
 
 pub(super) fn time(at: i64) -> Timestamp {

@@ -7,6 +7,7 @@ mod file;
 mod message;
 mod pace;
 mod send;
+mod setback;
 
 pub(crate) use companies::Channels;
 pub(crate) use pace::Paces;
@@ -18,15 +19,13 @@ use file::Webhook;
 use message::{Detail, Message};
 use millpool_alliance::Command;
 use millpool_alliance::notifications::Cursor;
-use pace::Pace;
+use pace::{Pace, RETRY_PAUSE_MAX_S, retry_pause};
 use send::{Failure, Kind};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::sleep;
 
 const POLL: Duration = Duration::from_millis(500);
-/// The pause after a failure doubles from a second up to this.
-const RETRY_PAUSE_MAX_S: u64 = 600;
 /// A booking is reported once two scans in a row find it at risk, which leaves time for a repair.
 const SCAN_EVERY: Duration = Duration::from_secs(5);
 /// Most bookings that one scan reports.
@@ -158,10 +157,6 @@ impl Webhooks {
             attempt += 1;
         }
     }
-}
-
-fn retry_pause(attempt: u32) -> Duration {
-    Duration::from_secs(2_u64.saturating_pow(attempt - 1).min(RETRY_PAUSE_MAX_S))
 }
 
 fn counter(webhook: &Webhook, outcome: &'static str) -> metrics::Counter {

@@ -8,8 +8,14 @@ use std::time::Duration;
 use tokio::sync::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
-/// Chat robots accept 20 messages a minute.
+/// WeCom's and DingTalk's robots accept 20 messages a minute, and Feishu's more.
 const CHAT_PAUSE: Duration = Duration::from_millis(3200);
+/// The pause after a failure doubles from a second up to this.
+pub(super) const RETRY_PAUSE_MAX_S: u64 = 600;
+
+pub(super) fn retry_pause(attempt: u32) -> Duration {
+    Duration::from_secs(2_u64.saturating_pow(attempt - 1).min(RETRY_PAUSE_MAX_S))
+}
 
 pub(super) struct Pace {
     pause: Duration,

@@ -15,6 +15,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// How long DingTalk blocks a robot that has sent too much.
 const DINGTALK_BLOCK: Duration = Duration::from_secs(600);
+/// Feishu counts messages by the minute.
+const FEISHU_BLOCK: Duration = Duration::from_secs(60);
 const RESPONSE_BYTES_MAX: usize = 4096;
 
 /// A client that reaches only the host in the URL: it uses no proxy and follows no redirect.
@@ -48,7 +50,9 @@ pub(super) async fn send(client: &Client, webhook: &Webhook, message: &Message) 
         .await
         .map_err(|error| temporary(error.without_url().into()))?;
     let status = response.status();
-    if !status.is_success() {
+    // Feishu also explains a 400 in its body, and it need not be about the text.
+    let is_explained = webhook.format == Format::Feishu && status == StatusCode::BAD_REQUEST;
+    if !status.is_success() && !is_explained {
         let header = response.headers().get("retry-after").and_then(|value| value.to_str().ok());
         let pause = header.and_then(|text| retry_after(text, Timestamp::now())).unwrap_or_default();
         let kind = classify_status(webhook.format, status).unwrap_or(Kind::Temporary(pause));
@@ -57,14 +61,16 @@ pub(super) async fn send(client: &Client, webhook: &Webhook, message: &Message) 
     if webhook.format == Format::Json {
         return Ok(());
     }
-    // Both chat services report errors with status 200.
+    // The chat services report errors with status 200.
     let verdict = read_verdict(response).await.map_err(temporary)?;
-    let (code, text) = (&verdict["errcode"], &verdict["errmsg"]);
+    let (code_key, text_key) =
+        if webhook.format == Format::Feishu { ("code", "msg") } else { ("errcode", "errmsg") };
+    let (code, text) = (&verdict[code_key], &verdict[text_key]);
     if *code == 0 {
         return Ok(());
     }
     let kind = classify(webhook.format, code.as_i64().unwrap_or(-1), text.as_str().unwrap_or_default());
-    Err(Failure { kind, cause: format!("the robot responded with errcode {code}: {text}") })
+    Err(Failure { kind, cause: format!("the robot responded with {code_key} {code}: {text}") })
 }
 
 /// The kind of an HTTP error that a retry cannot cure.
@@ -86,6 +92,9 @@ fn classify(format: Format, code: i64, text: &str) -> Kind {
             Kind::Content
         }
         (Format::Dingtalk, 130_101 | 410_100) => Kind::Temporary(DINGTALK_BLOCK),
+        // A missing keyword.
+        (Format::Feishu, 19_024) => Kind::Content,
+        (Format::Feishu, 11_232) => Kind::Temporary(FEISHU_BLOCK),
         _ => Kind::Temporary(Duration::ZERO),
     }
 }
@@ -103,8 +112,18 @@ fn sign(key: &[u8], content: &[u8]) -> String {
     BASE64_STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), content))
 }
 
+/// Feishu takes the time and the signature in the body. Its HMAC has both time and secret as the key, and no content.
+fn with_feishu_signature(body: &str, secret: &[u8], now_s: i64) -> String {
+    let mut fields: serde_json::Map<String, Value> = serde_json::from_str(body).unwrap_or_default();
+    let timestamp = now_s.to_string();
+    fields.insert("sign".into(), sign(&[timestamp.as_bytes(), b"\n", secret].concat(), b"").into());
+    fields.insert("timestamp".into(), timestamp.into());
+    Value::Object(fields).to_string()
+}
+
 fn signed(client: &Client, webhook: &Webhook, message: &Message) -> RequestBuilder {
-    let (Message { id, body, .. }, now, mut url) = (message, Timestamp::now(), webhook.url.clone());
+    let (id, mut body) = (&message.id, message.body.clone());
+    let (now, mut url) = (Timestamp::now(), webhook.url.clone());
     let request = match webhook.format {
         Format::Json => {
             let content = format!("{id}.{}.{body}", now.as_second());
@@ -123,9 +142,13 @@ fn signed(client: &Client, webhook: &Webhook, message: &Message) -> RequestBuild
             url.query_pairs_mut().append_pair("timestamp", &ms).append_pair("sign", &signature);
             client.post(url)
         }
-        Format::Wecom | Format::Dingtalk => client.post(url),
+        Format::Feishu if !webhook.key.is_empty() => {
+            body = with_feishu_signature(&body, &webhook.key, now.as_second());
+            client.post(url)
+        }
+        Format::Wecom | Format::Dingtalk | Format::Feishu => client.post(url),
     };
-    request.header("content-type", "application/json; charset=utf-8").body(body.clone())
+    request.header("content-type", "application/json; charset=utf-8").body(body)
 }
 
 async fn read_verdict(mut response: Response) -> Result<Value> {
@@ -166,5 +189,9 @@ mod tests {
         ] {
             assert_eq!(classify(Format::Dingtalk, code, text), kind, "{code}");
         }
+        assert_eq!(
+            [19_024, 19_021, 11_232].map(|code| classify(Format::Feishu, code, "")),
+            [Kind::Content, Kind::Temporary(Duration::ZERO), Kind::Temporary(FEISHU_BLOCK)]
+        );
     }
 }
