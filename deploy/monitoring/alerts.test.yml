@@ -108,6 +108,28 @@ tests:
         exp_samples: [{ labels: '{alertname="MillpoolBackupFailing"}', value: 1 }]
   - interval: 1m
     input_series:
+      - { series: 'millpool_shared_folders_usable', values: 1+0x60 0+0x60 }
+    promql_expr_test:
+      - *quiet
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="MillpoolSharedFolderUnusable"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'millpool_drawings_single_copy', values: 0+0x60 1+0x60 }
+    promql_expr_test:
+      - *quiet
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="MillpoolDrawingsOnOneNode"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'millpool_acme_renewal_failing', values: 0+0x60 1+0x90 }
+    promql_expr_test:
+      - *quiet
+      - <<: *firing
+        eval_time: 130m
+        exp_samples: [{ labels: '{alertname="MillpoolCertificateRenewalFailing"}', value: 1 }]
+  - interval: 1m
+    input_series:
       - { series: 'millpool_webhook_events_total{outcome="failed"}', values: 0+0x60 1+1x60 }
     promql_expr_test:
       - *quiet
@@ -120,6 +142,21 @@ tests:
       - *quiet
       - <<: *firing
         exp_samples: [{ labels: '{alertname="MillpoolWebhookDropped"}', value: 1 }]
+  # At the longest backoff, one attempt fails every five minutes.
+  - interval: 1m
+    input_series:
+      - { series: 'millpool_emails_total{outcome="failed"}', values: 0+0x60 1+0x4 2+0x4 3+0x4 4+0x4 5+0x4 6+0x4 7+0x4 }
+    promql_expr_test:
+      - *quiet
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="MillpoolMailFailing"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'millpool_company_events_total{outcome="dropped"}', values: 0+0x60 1+0x60 }
+    promql_expr_test:
+      - *quiet
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="MillpoolCompanyEventsDropped"}', value: 1 }]
   - interval: 1m
     input_series:
       - { series: 'millpool_plants_silent', values: 0+0x60 1+0x60 }
@@ -141,10 +178,3 @@ tests:
       - *quiet
       - <<: *firing
         exp_samples: [{ labels: '{alertname="MillpoolBookingsAtRisk"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'millpool_shared_folders_usable', values: 1+0x60 0+0x60 }
-    promql_expr_test:
-      - *quiet
-      - <<: *firing
-        exp_samples: [{ labels: '{alertname="MillpoolSharedFolderUnusable"}', value: 1 }]

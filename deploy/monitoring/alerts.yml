@@ -103,6 +103,20 @@ groups:
         annotations:
           summary: A node cannot write to the folder of drawings or backups.
           remedy: The node's log names the folder. Check its mount, and that all nodes run under one uid.
+      - alert: MillpoolDrawingsOnOneNode
+        expr: millpool_drawings_single_copy > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Some drawings are on one node only.
+          remedy: Run millpool doctor, and bring back the nodes that are down.
+      - alert: MillpoolCertificateRenewalFailing
+        expr: millpool_acme_renewal_failing == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The web certificate cannot be obtained or renewed.
+          remedy: Run millpool doctor for the cause. Check the name's DNS records and port 80.
       - alert: MillpoolWebhookFailing
         expr: increase(millpool_webhook_events_total{outcome="failed"}[15m]) > 0
         for: 20m
@@ -116,6 +130,19 @@ groups:
         annotations:
           summary: Events were given up.
           remedy: Repair the receiver, and reconcile it with millpool export bookings.
+      - alert: MillpoolMailFailing
+        expr: increase(millpool_emails_total{outcome="failed"}[15m]) > 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: Email keeps failing.
+          remedy: Run millpool doctor for the mail server's reply and a remedy; notices wait meanwhile.
+      - alert: MillpoolCompanyEventsDropped
+        expr: increase(millpool_company_events_total{outcome="dropped"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A company's channel has missed notices.
+          remedy: The node's log names the company, the channel and the cause. Ask the company to correct the channel and read its to-do list.
       - alert: MillpoolPlantOffline
         expr: max by (job) (millpool_plants_silent) > 0
         for: 15m
