@@ -87,10 +87,16 @@ impl Agents {
     }
 
     /// Stops them in good order: what has happened is sent first.
-    pub async fn stop(mut self) -> anyhow::Result<()> {
+    pub async fn stop(self) -> anyhow::Result<()> {
+        self.stop_within(STOP_WAIT).await
+    }
+
+    /// The same with another time limit.
+    #[doc(hidden)]
+    pub async fn stop_within(mut self, limit: Duration) -> anyhow::Result<()> {
         terminate(&self.process)?;
-        let stopped = tokio::time::timeout(STOP_WAIT, self.process.wait()).await;
-        let status = stopped.with_context(|| format!("the agents did not stop within {STOP_WAIT:?}"))??;
+        let stopped = tokio::time::timeout(limit, self.process.wait()).await;
+        let status = stopped.with_context(|| format!("the agents did not stop within {limit:?}"))??;
         ensure!(status.success(), "the agents stopped with {status}:\n{}", tail(&self.log_file));
         Ok(())
     }

@@ -4,7 +4,7 @@ use clap::Parser;
 use std::path::PathBuf;
 
 /// Runs an alliance of 23 members on this machine: three coordinators, the plants' agents with simulated
-/// machines, and buyers. It kills the leader once, and checks every promise at the end.
+/// machines, and buyers who order through an ordinary week. It kills the leader once, and checks every promise at the end.
 #[derive(Parser, Clone, Debug)]
 #[command(
     name = "millpool-demo",
@@ -14,16 +14,20 @@ use std::path::PathBuf;
 Examples:
   millpool-demo                 runs until Ctrl-C, and prints commands to try meanwhile
   millpool-demo --seconds 90    stops after 90 seconds
+  millpool-demo --stress        places two weeks of orders within a minute
 
 Exit codes: 0 every promise and invariant held, 1 one was violated (the output names it), 2 the demo could not run."
 )]
 pub(crate) struct Args {
-    /// End after this many seconds, checks included; without it, run until Ctrl-C
+    /// End after this many seconds, checks included, or later if set-up and checks need longer; without it, run until Ctrl-C
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(20..=86_400))]
     pub(crate) seconds: Option<u64>,
     /// Orders that the buyers place; fewer if --seconds ends first
     #[arg(long, value_name = "N", default_value_t = 720)]
     pub(crate) orders: usize,
+    /// Place the orders within a minute, instead of 72 on each working day of the alliance
+    #[arg(long)]
+    pub(crate) stress: bool,
     /// Random seed
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,

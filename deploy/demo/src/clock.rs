@@ -26,12 +26,18 @@ impl AllianceClock {
     /// A clock that reads the coming Monday, 06:00 in the alliance's zone, when the wall reads `wall_ms`,
     /// and runs `scale` times as fast. With scale 1 it is the wall clock.
     pub fn from_monday(wall_ms: i64, scale: i64) -> Self {
+        Self::reading(next_monday_s(wall_ms.div_euclid(1000)) * 1000, wall_ms, scale)
+    }
+
+    /// A clock that reads `alliance_ms`, or up to `scale` ms more, when the wall reads `wall_ms`. With scale 1 it is the wall
+    /// clock.
+    #[doc(hidden)]
+    pub fn reading(alliance_ms: i64, wall_ms: i64, scale: i64) -> Self {
         if scale <= 1 {
             return Self::wall();
         }
-        let monday_ms = next_monday_s(wall_ms.div_euclid(1000)) * 1000;
-        // From monday = epoch + (wall - epoch) * scale.
-        let epoch_ms = (wall_ms * scale - monday_ms).div_euclid(scale - 1);
+        // From alliance = epoch + (wall - epoch) * scale.
+        let epoch_ms = (wall_ms * scale - alliance_ms).div_euclid(scale - 1);
         Self { epoch_ms, scale }
     }
 
@@ -76,6 +82,15 @@ mod tests {
         assert!((begun_ms - 1_795_384_800_000).abs() < 1000, "{begun_ms}");
         let minute_later_ms = clock.at_ms(1_795_262_460_000);
         assert_eq!(minute_later_ms - begun_ms, 600 * 60_000);
+    }
+
+    #[test]
+    fn a_clock_that_continues_another_never_goes_back() {
+        let (alliance_ms, wall_ms) = (1_795_384_812_345, 1_795_262_400_001);
+        for scale in [2, 60, 600, 10_000] {
+            let ahead_ms = AllianceClock::reading(alliance_ms, wall_ms, scale).at_ms(wall_ms) - alliance_ms;
+            assert!((0..scale).contains(&ahead_ms), "{ahead_ms} at {scale}");
+        }
     }
 
     #[test]

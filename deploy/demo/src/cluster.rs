@@ -5,6 +5,7 @@
 //! and die with the [`Cluster`].
 
 use crate::clock::AllianceClock;
+use crate::patience::PATIENCE;
 use crate::ports::free_ports;
 use anyhow::{Context as _, bail, ensure};
 use millpool_cli::client::{Client, ClientOptions, TlsOptions};
@@ -23,6 +24,11 @@ pub const NODES: usize = 3;
 const STOP_WAIT: Duration = Duration::from_secs(15);
 /// How long a node may take to say what it knows.
 const STATUS_WAIT: Duration = Duration::from_millis(500);
+/// How long one attempt of a client may take.
+const ATTEMPT_WAIT: Duration = Duration::from_secs(5);
+/// The settings of the demo's nodes. Its solver must make progress on a busy machine, and leaves the other cores to the nodes.
+const DEMO_SETTINGS: [(&str, &str); 4] =
+    [("demo", "true"), ("solver-priority", "normal"), ("solver-threads", "1"), ("backups", "nodes")];
 /// The format of log and snapshots before the newest one.
 pub const FORMER_FORMAT: u32 = 17;
 
@@ -72,7 +78,7 @@ pub struct Options {
     pub security: Option<Security>,
     /// In which version the nodes begin, until they are [upgraded](Cluster::upgrade_node).
     pub begins: Version,
-    /// The nodes serve the web app, and share a folder of drawings.
+    /// The nodes serve the web app.
     pub web: bool,
 }
 
@@ -114,6 +120,7 @@ impl Options {
 /// A running cluster.
 pub struct Cluster {
     options: Options,
+    is_demo: bool,
     cluster_id: String,
     nodes: Vec<Node>,
 }
@@ -135,6 +142,16 @@ struct Node {
 impl Cluster {
     /// Starts three nodes on free ports, with empty storage.
     pub fn start(options: Options) -> anyhow::Result<Self> {
+        Self::launch(options, false)
+    }
+
+    /// The same for the demo. Unlike a fault run, it never takes a slow node for a dead one, and waits up to [`PATIENCE`].
+    #[doc(hidden)]
+    pub fn start_demo(options: Options) -> anyhow::Result<Self> {
+        Self::launch(options, true)
+    }
+
+    fn launch(options: Options, is_demo: bool) -> anyhow::Result<Self> {
         let mut ports = free_ports(4 * NODES)?.into_iter();
         let mut nodes = Vec::new();
         for (index, site) in options.sites.iter().enumerate() {
@@ -154,11 +171,33 @@ impl Cluster {
                 process: None,
             });
         }
-        let mut cluster = Self { options, cluster_id: "demo".to_owned(), nodes };
+        let mut cluster = Self { options, is_demo, cluster_id: "demo".to_owned(), nodes };
         for index in 0..NODES {
             cluster.start_node(index)?;
         }
         Ok(cluster)
+    }
+
+    /// Kills all nodes, and starts them on their storage with changed options.
+    #[doc(hidden)]
+    pub async fn restart(&mut self, change: impl FnOnce(&mut Options)) -> anyhow::Result<()> {
+        // An orderly stop would wait for a successor to the leader.
+        for mut process in self.nodes.iter_mut().filter_map(|node| node.process.take()) {
+            process.kill().await?;
+        }
+        change(&mut self.options);
+        (0..NODES).try_for_each(|index| self.start_node(index))
+    }
+
+    /// The nodes' clock.
+    #[doc(hidden)]
+    pub fn clock(&self) -> AllianceClock {
+        self.options.clock
+    }
+
+    /// A time limit, which the demo extends.
+    fn limit(&self, usual: Duration) -> Duration {
+        if self.is_demo { PATIENCE } else { usual }
     }
 
     /// The public addresses, by node.
@@ -239,7 +278,9 @@ impl Cluster {
         set("metrics-listen", node.metrics.clone());
         if options.web {
             set("web-listen", node.web.clone());
-            set("drawings", options.data_dir.join("drawings").display().to_string());
+        }
+        if self.is_demo {
+            DEMO_SETTINGS.into_iter().for_each(|(flag, value)| set(flag, value.to_owned()));
         }
         set("optimise-every-ms", options.optimise_every_ms.to_string());
         set("optimise-for-ms", options.optimise_for_ms.to_string());
@@ -357,7 +398,8 @@ impl Cluster {
             endpoints,
             token: Some(token.to_owned()),
             tls: self.tls(),
-            attempt_timeout: Duration::from_secs(5),
+            attempt_timeout: self.limit(ATTEMPT_WAIT),
+            deadline: self.limit(ClientOptions::default().deadline),
             ..ClientOptions::default()
         };
         Ok(Client::new(options)?)
@@ -375,8 +417,8 @@ impl Cluster {
             endpoints: vec![self.nodes[index].public.clone()],
             token: self.options.security.as_ref().map(|security| security.operator_token.clone()),
             tls: self.tls(),
-            attempt_timeout: STATUS_WAIT,
-            deadline: STATUS_WAIT,
+            attempt_timeout: self.limit(STATUS_WAIT),
+            deadline: self.limit(STATUS_WAIT),
             attempts_max: 1,
             ..ClientOptions::default()
         };
@@ -435,19 +477,19 @@ impl Cluster {
 
     /// Stops every node in good order; those that do not stop in time are killed, and named.
     pub async fn stop(mut self) -> anyhow::Result<()> {
-        let mut slow = Vec::new();
+        let (mut slow, limit) = (Vec::new(), self.limit(STOP_WAIT));
         let processes: Vec<_> = self.nodes.iter_mut().map(|node| (node.id, node.process.take())).collect();
         for (_, process) in &processes {
             process.as_ref().map_or(Ok(()), terminate)?;
         }
         for (id, process) in processes {
             let Some(mut process) = process else { continue };
-            if tokio::time::timeout(STOP_WAIT, process.wait()).await.is_err() {
+            if tokio::time::timeout(limit, process.wait()).await.is_err() {
                 process.kill().await?;
                 slow.push(id);
             }
         }
-        ensure!(slow.is_empty(), "coordinators {slow:?} did not stop within {STOP_WAIT:?} of SIGTERM");
+        ensure!(slow.is_empty(), "coordinators {slow:?} did not stop within {limit:?} of SIGTERM");
         Ok(())
     }
 }

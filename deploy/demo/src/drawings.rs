@@ -1,5 +1,15 @@
 //! Sample drawings as PDF.
 
+use millpool_cli::client::Client;
+use millpool_demo::patience::eventually;
+use millpool_proto::v1::Drawing;
+
+/// Uploads a drawing. It is refused while no second node can keep a copy, as when the others are still starting.
+pub(crate) async fn upload(client: &Client, name: &str, pdf: &[u8]) -> anyhow::Result<Drawing> {
+    eventually("uploading a drawing", async || Ok(client.upload_drawing(name, pdf.to_vec().into()).await?))
+        .await
+}
+
 /// A one-page drawing of a flange with six holes.
 pub(crate) fn flange() -> Vec<u8> {
     let circle = |x: f64, y: f64, r: f64| {

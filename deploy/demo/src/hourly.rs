@@ -6,17 +6,16 @@ use futures::future::try_join_all;
 use millpool_cli::client::{Client, ClientError, drawings::sha256};
 use millpool_demo::alliance::{Alliance, DAY_S};
 use millpool_demo::cluster::Cluster;
+use millpool_demo::patience::eventually;
 use millpool_proto::v1::{self, MachineClass, MachineState, OperateRequest, RemoteVerb, RemoteVerdict};
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::sync::watch;
 
 /// The machine with the simulated control.
 pub(crate) const MACHINE: &str = "simulated-5x";
 const PROGRAM_NAME: &str = "O1001.nc";
 const PROGRAM: &str = "%\nO1001 (SAMPLE)\nG21 G90 G54\nT1 M6\nS3000 M3\nG0 X0. Y0. Z5.\nG1 Z-1. F200.\nX80.\nY50.\nX0.\nY0.\nG0 Z50.\nM30\n%\n";
-/// How long one step of the tour may take.
-const STEP_WAIT: Duration = Duration::from_secs(40);
 /// The pause between the simulated machinist's rounds.
 const ROUND: Duration = Duration::from_secs(2);
 
@@ -105,8 +104,10 @@ async fn attend(plant: &Client) -> Result<(), ClientError> {
             plant.get_session(v1::GetSessionRequest { session_id: listed.id.clone(), consistency: None });
         let commands = read.await?.session.unwrap_or_default().commands;
         let last = |verbs: &[RemoteVerb]| commands.iter().rfind(|command| verbs.contains(&command.verb()));
-        let program = last(&[RemoteVerb::Put, RemoteVerb::Release, RemoteVerb::Discard]);
-        if let Some(put) = program.filter(|it| it.verb() == RemoteVerb::Put && is_done(it)) {
+        // A release that expired on its way is sent again.
+        let transfers = [RemoteVerb::Put, RemoteVerb::Release, RemoteVerb::Discard];
+        let program = commands.iter().rfind(|it| transfers.contains(&it.verb()) && is_done(it));
+        if let Some(put) = program.filter(|it| it.verb() == RemoteVerb::Put) {
             let (program, program_sha256) = (put.program.clone(), put.program_sha256.clone());
             plant
                 .operate(OperateRequest {
@@ -142,34 +143,19 @@ fn lacked_consent(command: &v1::RemoteCommand) -> bool {
         .any(|words| words.id == "remote-no-consent")
 }
 
-/// Repeats a step until it succeeds.
-async fn eventually<T>(what: &'static str, step: impl AsyncFn() -> anyhow::Result<T>) -> anyhow::Result<T> {
-    let began = Instant::now();
-    loop {
-        match step().await {
-            Err(_) if began.elapsed() < STEP_WAIT => tokio::time::sleep(Duration::from_millis(250)).await,
-            result => return result.context(what),
-        }
-    }
-}
-
-/// Books the simulated machine's first slot for [`tour`]. On a fast clock, that may pass before it is booked.
-pub(crate) async fn book(cluster: &Cluster) -> anyhow::Result<String> {
+/// Books the simulated machine's first slot from `from_s` on for [`tour`], and returns the booking's id and start.
+pub(crate) async fn book(cluster: &Cluster, from_s: i64) -> anyhow::Result<(String, i64)> {
     let buyer = cluster.client(&format!("buyer:{}", visitor::BUYER), 0)?;
     eventually("booking a slot", async || {
-        let found = buyer
-            .list_slots(v1::ListSlotsRequest {
-                length_s: DAY_S,
-                material: "wax".into(),
-                ..Default::default()
-            })
-            .await?;
+        let search =
+            v1::ListSlotsRequest { length_s: DAY_S, material: "wax".into(), from_s, ..Default::default() };
+        let found = buyer.list_slots(search).await?;
         let start_s =
             *found.machines.first().and_then(|free| free.starts_s.first()).context("none is free")?;
         let slot =
             v1::SlotRequest { machine_id: MACHINE.into(), start_s, length_s: DAY_S, ..Default::default() };
         let booked = buyer.book_slot(v1::BookSlotRequest { slot: Some(slot), ..Default::default() }).await?;
-        Ok(booked.booking.unwrap_or_default().id)
+        Ok((booked.booking.unwrap_or_default().id, start_s))
     })
     .await
 }
@@ -180,19 +166,22 @@ pub(crate) async fn tour(cluster: &Cluster, plant: &Client, booking_id: &str) ->
     let open = v1::OpenSessionRequest { booking_id: booking_id.into(), ..Default::default() };
     let opened = eventually("opening the session", async || Ok(buyer.open_session(open.clone()).await?));
     let id = opened.await?.session.unwrap_or_default().id;
+    let read = || buyer.get_session(v1::GetSessionRequest { session_id: id.clone(), consistency: None });
     let shows = async |is_wanted: fn(&v1::SessionView) -> bool| -> anyhow::Result<()> {
-        let view = buyer
-            .get_session(v1::GetSessionRequest { session_id: id.clone(), consistency: None })
-            .await?
-            .view;
+        let view = read().await?.view;
         ensure!(view.as_ref().is_some_and(is_wanted), "the machine shows {view:?}");
         Ok(())
     };
+    // The session's record decides, because an earlier attempt may have succeeded after its response timed out.
     let send = async |request: OperateRequest,
                       is_expected: fn(&v1::RemoteCommand) -> bool|
            -> anyhow::Result<usize> {
-        let command = buyer.operate(request).await?.command.unwrap_or_default();
         attend(plant).await?;
+        let commands = read().await?.session.unwrap_or_default().commands;
+        let command = match commands.into_iter().find(|it| it.verb == request.verb && is_expected(it)) {
+            Some(earlier) => earlier,
+            None => buyer.operate(request).await?.command.unwrap_or_default(),
+        };
         ensure!(is_expected(&command), "unexpected outcome: {command:?}");
         Ok(command.outcome.map_or(0, |outcome| outcome.interlocks.len()))
     };

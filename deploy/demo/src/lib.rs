@@ -5,6 +5,7 @@
 //! - [`clock`]: the alliance's clock, which may run faster than the wall's.
 //! - [`cluster`]: three coordinators as processes; [`agents`]: the plants' agents as a process.
 //! - [`interrupt`]: breaking off.
+//! - [`patience`]: waiting for a condition.
 //! - [`ports`]: ports that are free, and stay so.
 //! - [`setup`]: the alliance, put through the public API.
 //! - [`spreadsheets`]: the alliance and an order list, loaded with `millpool import`.
@@ -21,6 +22,8 @@ pub mod clock;
 pub mod cluster;
 pub mod interrupt;
 pub mod ledger;
+#[doc(hidden)]
+pub mod patience;
 pub mod ports;
 pub mod setup;
 pub mod small;

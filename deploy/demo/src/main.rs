@@ -1,25 +1,31 @@
 //! `millpool-demo`: an alliance of 23 members on this machine, from nothing to a checked result.
 //!
-//! - [`args`]: the command line. [`run`]: the run from start to verdict.
-//! - [`market`]: the buyers. [`outage`]: the leader's death. [`observe`]: what optimisation does meanwhile.
+//! - [`args`]: the command line. [`run`]: the run from start to verdict. [`stage`]: its set-up. [`closing`]: its checks.
+//! - [`pace`]: the clock of each phase. [`week`]: when orders arrive.
+//! - [`market`]: the buyers. [`outage`]: the leader's death. [`optimisation`], [`observe`]: what the optimiser does.
 //! - [`shaft`]: one order from booking to inspection. [`staff`]: the to-do lists. [`names`], [`drawings`]: sample data.
-//! - [`hourly`]: booking by the hour, and remote operation.
+//! - [`visitor`]: sign-ins and prepared tasks. [`hourly`]: booking by the hour, and remote operation.
 //! - [`screen`]: progress. [`report`]: the closing table. [`month_end`]: the settlement.
 
 mod args;
+mod closing;
 mod drawings;
 mod hourly;
 mod market;
 mod month_end;
 mod names;
 mod observe;
+mod optimisation;
 mod outage;
+mod pace;
 mod report;
 mod run;
 mod screen;
 mod shaft;
 mod staff;
+mod stage;
 mod visitor;
+mod week;
 
 use clap::Parser as _;
 use std::process::ExitCode;

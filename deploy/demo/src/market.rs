@@ -25,6 +25,8 @@ const HOLD_WALL_S: i64 = 60;
 const FORGOTTEN_WALL_S: i64 = 5;
 /// Most orders in flight. Without a limit, a slow machine spends its time on requests that have timed out.
 const IN_FLIGHT_MAX: usize = 12;
+/// Shortest hold, seconds, so that one on the slow clock does not expire while it is being booked.
+const HOLD_MIN_S: i64 = 1800;
 /// Longest hold that the contract accepts, seconds.
 const HOLD_MAX_S: i64 = 86_400;
 
@@ -49,13 +51,13 @@ pub(crate) struct Tally {
     pub(crate) book_us: Histogram<u64>,
     /// When writes were acknowledged.
     pub(crate) acknowledged: Vec<Instant>,
+    /// When each acknowledged booking was made, on the alliance's clock.
+    pub(crate) booked_at_s: Vec<i64>,
 }
 
 /// Everything that buyers share.
 pub(crate) struct Market {
     clients: Vec<Client>,
-    clock: AllianceClock,
-    start_s: i64,
     run: u64,
     /// What they were told.
     pub(crate) ledger: Ledger,
@@ -66,6 +68,8 @@ pub(crate) struct Market {
 pub(crate) struct Appointment {
     /// The instant.
     pub(crate) at: Instant,
+    /// The time from which its release counts, on the alliance's clock.
+    pub(crate) from_s: i64,
     /// Its number, for its request id.
     pub(crate) number: usize,
     /// The wish.
@@ -74,12 +78,7 @@ pub(crate) struct Appointment {
 
 impl Market {
     /// Sixteen clients of a cluster. `run` tells the request ids of this run from others'.
-    pub(crate) fn open(
-        cluster: &Cluster,
-        clock: AllianceClock,
-        start_s: i64,
-        run: u64,
-    ) -> anyhow::Result<Arc<Self>> {
+    pub(crate) fn open(cluster: &Cluster, run: u64) -> anyhow::Result<Arc<Self>> {
         let client = |(prefer, buyer): (usize, &&str)| cluster.client(&format!("buyer:{buyer}"), prefer);
         let clients = BUYERS.iter().enumerate().map(client).collect::<Result<_, _>>()?;
         let histogram = || Histogram::new_with_bounds(1, 120_000_000, 3).context("a histogram");
@@ -93,15 +92,9 @@ impl Market {
             quote_us: histogram()?,
             book_us: histogram()?,
             acknowledged: Vec::new(),
+            booked_at_s: Vec::new(),
         };
-        Ok(Arc::new(Self {
-            clients,
-            clock,
-            start_s,
-            run,
-            ledger: Ledger::default(),
-            tally: Mutex::new(tally),
-        }))
+        Ok(Arc::new(Self { clients, run, ledger: Ledger::default(), tally: Mutex::new(tally) }))
     }
 
     /// The client of a buyer.
@@ -120,6 +113,7 @@ impl Market {
     pub(crate) fn trade(
         self: &Arc<Self>,
         appointments: Vec<Appointment>,
+        clock: AllianceClock,
         stop: &watch::Receiver<bool>,
     ) -> JoinSet<()> {
         let (mut buyers, slots) = (JoinSet::new(), Arc::new(Semaphore::new(IN_FLIGHT_MAX)));
@@ -134,16 +128,16 @@ impl Market {
                     _ = stop.wait_for(|stopped| *stopped) => return,
                     Ok(slot) = turn => slot,
                 };
-                market.keep(appointment, slot).await;
+                market.keep(appointment, clock, slot).await;
             });
         }
         buyers
     }
 
-    async fn keep(&self, appointment: Appointment, slot: OwnedSemaphorePermit) {
-        let Appointment { number, wish, .. } = appointment;
+    async fn keep(&self, appointment: Appointment, clock: AllianceClock, slot: OwnedSemaphorePermit) {
+        let Appointment { number, wish, from_s, .. } = appointment;
         let request_id = format!("demo-{}-{number}", self.run);
-        let order = crate::names::describe(wish.order(self.start_s, self.clock.now_s()), wish.buyer, number);
+        let order = crate::names::describe(wish.order(from_s, clock.now_s()), wish.buyer, number);
         self.tally().asked += 1;
         let client = self.client_of(wish.buyer);
         let request = BookRequest { request_id, order: Some(order.clone()), ..BookRequest::default() };
@@ -155,8 +149,8 @@ impl Market {
                 None => return,
             },
             Intent::Direct(objective) => BookRequest { terms: Some(terms(objective)), ..request },
-            Intent::HeldAndConfirmed => BookRequest { hold_s: self.hold_s(HOLD_WALL_S), ..request },
-            Intent::HeldAndForgotten => BookRequest { hold_s: self.hold_s(FORGOTTEN_WALL_S), ..request },
+            Intent::HeldAndConfirmed => BookRequest { hold_s: hold_s(clock, HOLD_WALL_S), ..request },
+            Intent::HeldAndForgotten => BookRequest { hold_s: hold_s(clock, FORGOTTEN_WALL_S), ..request },
             Intent::Cancelled => request,
         };
         let Some(booking) = self.book(&client, wish.buyer, request).await else { return };
@@ -166,10 +160,6 @@ impl Market {
             Intent::Cancelled => self.cancel(&client, &booking).await,
             _ => {}
         }
-    }
-
-    fn hold_s(&self, wall_s: i64) -> u32 {
-        self.clock.stretch_s(wall_s).min(HOLD_MAX_S) as u32
     }
 
     /// The option that is best by a measure, if there is any.
@@ -202,6 +192,7 @@ impl Market {
                 let mut tally = self.tally();
                 tally.book_us.saturating_record(began.elapsed().as_micros() as u64);
                 tally.promised += 1;
+                tally.booked_at_s.push(booking.created_at_s);
                 tally.acknowledged.push(Instant::now());
                 Some(booking)
             }
@@ -258,6 +249,10 @@ impl Market {
             self.tally().unanswered += 1;
         }
     }
+}
+
+fn hold_s(clock: AllianceClock, wall_s: i64) -> u32 {
+    clock.stretch_s(wall_s).clamp(HOLD_MIN_S, HOLD_MAX_S) as u32
 }
 
 fn terms(objective: Objective) -> Terms {

@@ -79,15 +79,20 @@ pub(crate) async fn close(
     Ok(settlement)
 }
 
+/// The audit checkpoints in an agent's folder.
+pub(crate) fn checkpoints(folder: &Path) -> anyhow::Result<History> {
+    let text = std::fs::read_to_string(folder.join("audit-checkpoints"))
+        .context("reading an agent's checkpoints")?;
+    Ok(History::parse(&text)?)
+}
+
 /// Verifies every party's statement against the checkpoints in an agent's folder.
 pub(crate) async fn audit(
     operator: &Client,
     settlement: &Settlement,
     folder: &Path,
 ) -> anyhow::Result<Vec<Fault>> {
-    let text = std::fs::read_to_string(folder.join("audit-checkpoints"))
-        .context("reading an agent's checkpoints")?;
-    let kept = History::parse(&text)?;
+    let kept = checkpoints(folder)?;
     let alarm = std::fs::read_to_string(folder.join("audit-rejected")).ok();
     let mut faults = Vec::from_iter(alarm.map(|why| Fault::new("the audit log only grows", why)));
     let accounts = settlement.accounts.iter().filter_map(|totals| totals.account.as_ref());

@@ -3,10 +3,10 @@
 use crate::market::Market;
 use anyhow::Context as _;
 use millpool_demo::cluster::Cluster;
+use millpool_demo::patience::PATIENCE;
 use std::time::{Duration, Instant};
+use tokio::task::JoinSet;
 
-/// How long the others may take.
-const PATIENCE: Duration = Duration::from_secs(20);
 /// How long the dead node stays dead.
 const DEAD_FOR: Duration = Duration::from_secs(2);
 
@@ -22,19 +22,20 @@ pub(crate) struct Outage {
     pub(crate) without_writes: Option<Duration>,
 }
 
-/// Kills the leader, waits for the next and for a write under it, and starts the dead node again.
+/// Kills the leader once `buyers` have begun to book, waits for the next leader and for their last order, and starts the dead node
+/// again.
 pub(crate) async fn kill_leader(
     cluster: &mut Cluster,
     market: &Market,
-    more_to_come: bool,
+    mut buyers: JoinSet<()>,
 ) -> anyhow::Result<Outage> {
     let died = cluster.wait_for_leader(PATIENCE).await?;
+    let written = market.tally().acknowledged.len();
+    while market.tally().acknowledged.len() == written && buyers.join_next().await.is_some() {}
     cluster.kill_node(died).await.context("killing the leader")?;
     let killed = Instant::now();
     let leads = cluster.wait_for_leader(PATIENCE).await.context("after the leader was killed")?;
-    while more_to_come && gap(market, killed).is_none() && killed.elapsed() < PATIENCE {
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    buyers.join_all().await;
     let without_writes = gap(market, killed);
     tokio::time::sleep(DEAD_FOR).await;
     cluster.start_node(died)?;

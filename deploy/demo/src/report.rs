@@ -35,6 +35,8 @@ pub(crate) struct Report {
     pub(crate) agreed_at: Option<u64>,
     pub(crate) settlement: Settlement,
     pub(crate) drawing: PathBuf,
+    /// Prepared tasks that still wait for a visitor.
+    pub(crate) tasks_waiting: usize,
 }
 
 /// The closing table.
@@ -235,6 +237,7 @@ fn checks(report: &Report) -> Vec<(&'static str, String)> {
     let bookings = report.evidence.bookings.len();
     vec![
         ("checked", format!("{bookings} bookings and {} occupations", report.evidence.plan.entries.len())),
+        ("prepared tasks", format!("{} still waiting", report.tasks_waiting)),
         ("requests retried", report.repeated.to_string()),
         ("replicas", agreed),
         ("violations", report.faults.len().to_string()),
@@ -271,7 +274,7 @@ pub(crate) fn invitation(endpoints: &[String], bin_dir: &Path, now_s: i64) -> St
     let millpool = format!("{millpool} --endpoints {}", endpoints.join(","));
     let (due, until) = (instant(now_s + 5 * DAY_S), instant(now_s + DAY_S));
     format!(
-        "every order is placed; machines and optimisation keep running until Ctrl-C. Try, in another terminal:\n\
+        "buyers, machines and optimisation keep running until Ctrl-C. Try, in another terminal:\n\
          \n  {millpool} status\
          \n  {millpool} plan --until {until} --bars\
          \n  MILLPOOL_TOKEN=buyer:heron {millpool} list\

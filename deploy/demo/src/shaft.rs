@@ -8,6 +8,7 @@ use millpool_cli::display::money;
 use millpool_demo::alliance::{Alliance, DAY_S};
 use millpool_demo::clock::AllianceClock;
 use millpool_demo::cluster::Cluster;
+use millpool_demo::patience::PATIENCE;
 use millpool_proto::v1::report_work_request::Report;
 use millpool_proto::v1::{self, ActRequest, Action, Fulfilment, MachineClass, PlantJob, Todo, TodoKind};
 use std::time::{Duration, Instant};
@@ -15,8 +16,6 @@ use std::time::{Duration, Instant};
 const PIECES: u32 = 20;
 const REJECTED: u32 = 2;
 const FIXTURE_FEN: i64 = 18_000;
-/// How long the planner may take to place the order again.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 /// One company's part in the order.
 struct Party {
@@ -105,7 +104,7 @@ impl Party {
         let base_order = self.booking().await?.order;
         let mut order = base_order.clone().unwrap_or_default();
         order.details.get_or_insert_default().drawings =
-            vec![self.client.upload_drawing("传动轴 B版.pdf", drawings::shaft(50).into()).await?];
+            vec![drawings::upload(&self.client, "传动轴 B版.pdf", &drawings::shaft(50)).await?];
         let request = v1::AmendBookingRequest {
             booking_id: self.booking_id.clone(),
             order: Some(order),
@@ -144,7 +143,7 @@ async fn book(client: Client, buyer: &str, alliance: &Alliance, now_s: i64) -> a
         due_s: now_s + 7 * DAY_S,
         details: Some(v1::OrderDetails {
             diameter_mm: 60,
-            drawings: vec![client.upload_drawing("传动轴 A版.pdf", drawings::shaft(40).into()).await?],
+            drawings: vec![drawings::upload(&client, "传动轴 A版.pdf", &drawings::shaft(40)).await?],
             ..names::details(buyer, "传动轴 CDZ-60")
         }),
         options: Some(v1::OrderOptions {

@@ -2,6 +2,7 @@
 
 use crate::alliance::{Alliance, DAY_S, TIME_ZONE};
 use crate::ledger::Ledger;
+use crate::patience::PATIENCE;
 use crate::setup;
 use anyhow::{Context as _, ensure};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
@@ -13,12 +14,11 @@ use millpool_tables::export;
 use millpool_tables::values::Clock;
 use millpool_tables::write::{Format, Language, Table, Value};
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 /// The buyer whose orders come from a spreadsheet.
 pub const BUYER: &str = "tern";
 
-/// Most attempts to book the order list.
-const IMPORTS_MAX: u32 = 5;
 const ORDER_COLUMNS: [&str; 10] = [
     "订单号",
     "数量",
@@ -91,13 +91,11 @@ impl Importer {
         let clock = Clock { now: Timestamp::from_second(now_s)?, zone: TimeZone::get(TIME_ZONE)? };
         let file = self.save("orders.xlsx", &order_list(&clock)?)?;
         let (token, words) = (format!("buyer:{BUYER}"), ["orders", "--book"]);
-        let mut attempts = 1;
+        let began = Instant::now();
         let first = loop {
             match self.import(&token, &words, &file).await {
-                // The fast clock can outdate a preview. The order is then refused, and importing again books it.
-                Err(error) if attempts < IMPORTS_MAX && error.to_string().contains("_TERMS)") => {
-                    attempts += 1
-                }
+                // Time can outdate a preview. The order is then refused, and importing again books it.
+                Err(error) if began.elapsed() < PATIENCE && error.to_string().contains("_TERMS)") => {}
                 result => break result?,
             }
         };
@@ -129,6 +127,7 @@ impl Importer {
 
     async fn import(&self, token: &str, words: &[&str], file: &Path) -> anyhow::Result<serde_json::Value> {
         let output = tokio::process::Command::new(&self.program)
+            .args(["--timeout", &format!("{}s", PATIENCE.as_secs())])
             .args(["--json", "--endpoints", &self.endpoints.join(","), "import"])
             .args(words)
             .arg(file)

@@ -1,6 +1,6 @@
 //! Simulated office staff, who work through their companies' to-do lists. The agents report the machining.
 
-use crate::names;
+use crate::{names, visitor};
 use futures::future::{join_all, try_join_all};
 use millpool_cli::client::{Client, ClientError, ErrorKind};
 use millpool_demo::alliance::{Alliance, BUYERS};
@@ -92,13 +92,16 @@ pub(crate) fn start(
 async fn take_turn(client: &Client, is_visitor: bool, now_s: i64) -> Result<(), ClientError> {
     let page = Some(v1::Page { size: LINES, token: String::new() });
     let mut todos = client.list_todos(v1::ListTodosRequest { page, ..Default::default() }).await?.todos;
-    todos.retain(|todo| {
-        !todo.is_waiting
-            && (!is_visitor || todo.kind() == TodoKind::ReviewJob && todo.due_s <= now_s + AHEAD_S)
-    });
+    todos.retain(|todo| is_for_staff(todo, is_visitor, now_s));
     let steps: Vec<_> =
         todos.iter().filter_map(|todo| answer(todo, now_s)).map(|request| client.act(request)).collect();
     join_all(steps).await.into_iter().try_for_each(|result| result.map(drop))
+}
+
+/// At the visitor's plant, the staff answer only reviews that are about to expire, and never the prepared one.
+fn is_for_staff(todo: &Todo, is_visitor: bool, now_s: i64) -> bool {
+    let is_expiring = todo.kind() == TodoKind::ReviewJob && todo.due_s <= now_s + AHEAD_S;
+    !todo.is_waiting && (!is_visitor || is_expiring && todo.booking_id != visitor::TO_REVIEW)
 }
 
 /// The step that settles a line, once it is time. None of them agrees to a worse promise.
@@ -129,4 +132,23 @@ fn answer(todo: &Todo, now_s: i64) -> Option<ActRequest> {
         text: text.into(),
         ..Default::default()
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_prepared_review_is_left_to_the_visitor_even_when_it_is_due() {
+        let review = |booking_id: &str, due_s| Todo {
+            booking_id: booking_id.into(),
+            kind: TodoKind::ReviewJob.into(),
+            due_s,
+            ..Default::default()
+        };
+        assert!(!is_for_staff(&review(visitor::TO_REVIEW, 0), true, 0));
+        assert!(is_for_staff(&review("b000042", AHEAD_S), true, 0));
+        assert!(!is_for_staff(&review("b000042", AHEAD_S + 1), true, 0));
+        assert!(is_for_staff(&review("b000042", AHEAD_S + 1), false, 0));
+    }
 }

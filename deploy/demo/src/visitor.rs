@@ -1,14 +1,24 @@
-//! The demo's sign-ins for the web app, and a few orders so that the buyer's pages are not empty.
+//! The demo's sign-ins for the web app, and the tasks that wait for a visitor.
 
 use crate::{drawings, names};
+use anyhow::ensure;
 use millpool_cli::client::Client;
 use millpool_demo::alliance::{Alliance, DAY_S};
 use millpool_demo::cluster::Cluster;
-use millpool_proto::v1::{self, MaterialSupply, Role};
+use millpool_demo::setup;
+use millpool_proto::v1::{self, MaterialSupply, Role, TodoKind};
 
 /// The buyer company of whoever visits the demo.
 pub(crate) const BUYER: &str = "visitor";
 pub(crate) const BUYER_NAME: &str = "岚鸢机器人";
+/// The booking that waits for the plant's review. `web/src/shell/DemoBanner.tsx` links to it.
+pub(crate) const TO_REVIEW: &str = "b000002";
+/// The booking that waits for the buyer's material. The banner links to it too.
+const TO_SEND: &str = "b000003";
+/// The prepared tasks are due after this time, which is five and a half hours on the default clock.
+const WAIT_S: i64 = 14 * DAY_S;
+/// The same in working time: ten days of ten hours.
+const WAIT_WORKING_S: u32 = 100 * 3600;
 const PASSWORD: &str = "millpool-demo";
 const LOGINS: [(&str, &str, Role); 4] = [
     ("buyer", "采购部", Role::Buyer),
@@ -29,14 +39,11 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
     }
     plant.put_company(v1::PutCompanyRequest { company, ..Default::default() }).await?;
     let details = v1::OrderDetails {
-        drawings: vec![buyer.upload_drawing("法兰.pdf", drawings::flange().into()).await?],
+        drawings: vec![drawings::upload(&buyer, "法兰.pdf", &drawings::flange()).await?],
         diameter_mm: 125,
         ..names::details(BUYER, "法兰 FL-120")
     };
-    for (reference, quantity, classes, supply, material_at) in [
-        ("CG-10232", 24, ["mill", "cmm"], MaterialSupply::AtPlant, milling.plant_id.as_str()),
-        ("CG-10233", 60, ["lathe", "mill"], MaterialSupply::BuyerSends, ""),
-    ] {
+    let order = |reference: &str, quantity, classes: [&str; 2], options| {
         let operation = |class: &str| v1::Operation {
             class_name: class.into(),
             setup_s: 1200,
@@ -44,26 +51,49 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
             pause: v1::PauseRule::BetweenPieces.into(),
             ..Default::default()
         };
-        let order = v1::Order {
+        v1::Order {
             reference: reference.into(),
             quantity,
             material: "6061-T6".into(),
             size: Some(v1::Size { x_mm: 125, y_mm: 125, z_mm: 20 }),
             mass_g: 850,
             route: classes.map(operation).into(),
-            due_s: now_s + 5 * DAY_S,
+            due_s: now_s + WAIT_S + 7 * DAY_S,
             details: Some(details.clone()),
             options: Some(v1::OrderOptions {
-                material_supply: supply.into(),
-                material_plant_id: material_at.into(),
                 handover: v1::Handover::Deliver.into(),
                 fix_plants: true,
-                ..Default::default()
+                ..options
             }),
             ..Default::default()
-        };
-        buyer.book(v1::BookRequest { order: Some(order), ..Default::default() }).await?;
-    }
+        }
+    };
+    let book = |order| buyer.book(v1::BookRequest { order: Some(order), ..Default::default() });
+
+    // A job keeps the review time that the policy had when it was offered.
+    let usual_s = set_review_time(&operator, WAIT_WORKING_S).await?;
+    let at_plant = v1::OrderOptions {
+        material_supply: MaterialSupply::AtPlant.into(),
+        material_plant_id: milling.plant_id.clone(),
+        ..Default::default()
+    };
+    book(order("CG-10232", 24, ["mill", "cmm"], at_plant)).await?;
+    set_review_time(&operator, usual_s).await?;
+
+    // Material can leave only for an accepted job, so this order avoids the plant that reviews it.
+    let to_be_sent = v1::OrderOptions {
+        material_supply: MaterialSupply::BuyerSends.into(),
+        excluded_members: vec![milling.member_id.clone()],
+        ..Default::default()
+    };
+    book(v1::Order { release_s: now_s + WAIT_S, ..order("CG-10233", 60, ["lathe", "mill"], to_be_sent) })
+        .await?;
+
+    let due_s = waiting_tasks(cluster, &milling.member_id).await?;
+    ensure!(
+        due_s.len() == 2 && due_s.iter().all(|due_s| *due_s >= now_s + WAIT_S - 3 * DAY_S),
+        "two tasks must wait for the visitor from {now_s}, but those that do are due at {due_s:?}"
+    );
     for (login, name, role) in LOGINS {
         let company_id = match role {
             Role::Buyer => BUYER.to_owned(),
@@ -86,6 +116,33 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
             .await?;
     }
     Ok(())
+}
+
+/// Sets the policy's review time, and returns the previous one.
+async fn set_review_time(operator: &Client, review_s: u32) -> anyhow::Result<u32> {
+    let mut previous_s = 0;
+    setup::change_policy(operator, |mut policy| {
+        previous_s = std::mem::replace(&mut policy.fulfilment.get_or_insert_default().review_s, review_s);
+        policy
+    })
+    .await?;
+    Ok(previous_s)
+}
+
+/// The due times of the prepared tasks that the visitor can still do.
+pub(crate) async fn waiting_tasks(cluster: &Cluster, member_id: &str) -> anyhow::Result<Vec<i64>> {
+    let mut due_s = Vec::new();
+    for (token, booking_id, kind) in [
+        (format!("member:{member_id}"), TO_REVIEW, TodoKind::ReviewJob),
+        (format!("buyer:{BUYER}"), TO_SEND, TodoKind::Send),
+    ] {
+        let request = v1::GetFulfilmentRequest { booking_id: booking_id.into(), consistency: None };
+        let todos =
+            cluster.client(&token, 0)?.get_fulfilment(request).await?.fulfilment.unwrap_or_default().todos;
+        due_s
+            .extend(todos.iter().find(|todo| todo.kind() == kind && !todo.is_waiting).map(|todo| todo.due_s));
+    }
+    Ok(due_s)
 }
 
 /// Where to sign in as each role.

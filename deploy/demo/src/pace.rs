@@ -1,0 +1,56 @@
+//! The clock of each phase of the demo.
+//!
+//! Only the market runs on the fast clock. Set-up and checks run on a slow one, so that no window, offer or slot can expire under
+//! them. A coordinator reads its clock settings at start-up, so each change restarts the cluster on its stored data.
+
+use millpool_demo::clock::{AllianceClock, wall_ms};
+use millpool_demo::cluster::Cluster;
+use millpool_demo::patience::PATIENCE;
+
+/// The slowest clock that can show another date than the wall clock.
+const SLOW_SCALE: i64 = 2;
+/// Search time of one optimisation, ms.
+pub(crate) const SEARCH_MS: u64 = 2000;
+/// Search time that turns the optimiser off.
+pub(crate) const NO_SEARCH: u64 = 0;
+
+/// The clocks of a run. With a scale of 1, all of them are the wall clock.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Pace {
+    /// Speed factor of the fast clock.
+    pub(crate) scale: i64,
+}
+
+impl Pace {
+    /// The clock of the set-up, which starts on the next Monday at 06:00.
+    pub(crate) fn first(self) -> AllianceClock {
+        AllianceClock::from_monday(wall_ms(), self.scale.min(SLOW_SCALE))
+    }
+
+    /// A slow clock that continues from `at_s`.
+    pub(crate) fn slow(self, at_s: i64) -> AllianceClock {
+        AllianceClock::reading(at_s * 1000, wall_ms(), self.scale.min(SLOW_SCALE))
+    }
+
+    /// A fast clock that continues from `at_s`.
+    pub(crate) fn fast(self, at_s: i64) -> AllianceClock {
+        AllianceClock::reading(at_s * 1000, wall_ms(), self.scale)
+    }
+}
+
+/// Restarts the cluster with another clock and search time, and returns that clock. `next` gets the time at which the old clock
+/// stopped, and must not go back from it.
+pub(crate) async fn change(
+    cluster: &mut Cluster,
+    search_ms: u64,
+    next: impl FnOnce(i64) -> AllianceClock,
+) -> anyhow::Result<AllianceClock> {
+    cluster
+        .restart(|options| {
+            options.clock = next(options.clock.now_s() + 1);
+            options.optimise_for_ms = search_ms;
+        })
+        .await?;
+    cluster.wait_for_leader(PATIENCE).await?;
+    Ok(cluster.clock())
+}

@@ -1,0 +1,228 @@
+//! Set-up: the cluster, the alliance and its backlog on the slow clock, and then the start of the week on the fast one.
+
+use crate::args::Args;
+use crate::market::Market;
+use crate::observe::Observer;
+use crate::optimisation::{self, WORTH_OPTIMISING};
+use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
+use crate::screen::Screen;
+use crate::week::{Week, office_time};
+use crate::{hourly, month_end, report, shaft, staff, visitor};
+use anyhow::{Context as _, ensure};
+use millpool_cli::client::Client;
+use millpool_demo::agents::{Agents, Fate};
+use millpool_demo::alliance::{Alliance, Blueprint, DAY_S, ZONE_OFFSET_S};
+use millpool_demo::checks::Fault;
+use millpool_demo::clock::wall_ms;
+use millpool_demo::cluster::{self, Cluster};
+use millpool_demo::ledger::Ledger;
+use millpool_demo::patience::PATIENCE;
+use millpool_demo::setup;
+use millpool_demo::spreadsheets::Importer;
+use millpool_proto::v1::Policy;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+
+/// What the binaries are called that must lie beside this one.
+const BINARIES: [&str; 3] = ["millpool-scheduler", "millpool-node-agent", "millpool"];
+/// Marks a folder as one that may be made anew.
+const MARKER: &str = ".millpool-demo";
+/// How long request ids are remembered, seconds of the alliance.
+pub(crate) const REQUEST_ID_KEEP_S: u32 = 28 * 86_400;
+/// How long a quote is valid, seconds of the alliance: ten minutes on the default clock.
+const QUOTE_VALID_S: u32 = 10 * 3600;
+
+/// Everything that is running.
+pub(crate) struct Stage {
+    pub(crate) args: Args,
+    pub(crate) bin_dir: PathBuf,
+    pub(crate) alliance: Alliance,
+    pub(crate) pace: Pace,
+    pub(crate) week: Week,
+    pub(crate) cluster: Cluster,
+    pub(crate) agents: Agents,
+    pub(crate) operator: Client,
+    pub(crate) market: Arc<Market>,
+    pub(crate) observer: Observer,
+    pub(crate) staff: JoinHandle<Vec<Fault>>,
+    /// The member for which the visitor plans.
+    pub(crate) visitor_member: String,
+    /// The bookings of the imported order list.
+    pub(crate) imported: Ledger,
+    /// Operations that optimisation of the backlog moved; None if the backlog is too small to need any.
+    pub(crate) moved: Option<u64>,
+}
+
+pub(crate) async fn set_up(
+    args: Args,
+    screen: &Screen,
+    stopped: &watch::Receiver<bool>,
+) -> anyhow::Result<Stage> {
+    let bin_dir = binaries()?;
+    let data_dir = fresh_folder(&args.data)?;
+    let pace = Pace { scale: args.scale.unwrap_or(if args.seconds.is_some() { 600 } else { 60 }) };
+    let mut cluster = start_cluster(&bin_dir, &data_dir, pace, screen).await?;
+
+    // The optimiser is off, so that it moves nothing between a scripted step's reading and its acting.
+    let operator = cluster.client("operator:demo", 0)?;
+    let importer = Importer {
+        program: bin_dir.join("millpool"),
+        endpoints: cluster.endpoints(),
+        folder: data_dir.join("tables"),
+    };
+    // The wall clock may be just before the end of a shift, so its alliance starts an hour later.
+    let start_s = cluster.clock().now_s().div_euclid(60) * 60 + if pace.scale == 1 { 3600 } else { 0 };
+    let alliance = Alliance::new(Blueprint::demo(args.seed, start_s));
+    found(&operator, &importer, &alliance, screen).await?;
+    let (milling, story) =
+        shaft::run(&cluster, &alliance, visitor::BUYER, cluster.clock()).await.context("making the shaft")?;
+    screen.say(&story);
+    let remote = hourly::prepare(&operator, &alliance, &milling.plant_id, &data_dir)
+        .await
+        .context("letting machines by the hour")?;
+    visitor::prepare(&cluster, &milling, cluster.clock().now_s()).await.context("preparing the sign-ins")?;
+    // The wall clock cannot skip ahead to the slot.
+    let has_tour = args.seconds.is_some() && pace.scale > 1;
+    let slot = if has_tour { Some(hourly::book(&cluster, office_time(start_s)).await?) } else { None };
+
+    let opens_s = slot.as_ref().map_or(office_time(start_s), |(_, start_s)| *start_s);
+    let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.slow(now_s.max(opens_s))).await?;
+    // Before the backlog, which would take the previewed time.
+    let (imported, bookings) = importer.orders(clock.now_s()).await?;
+    screen.say(&report::imported(&bookings));
+    let observer = Observer::start(cluster.client("operator:demo", 1)?);
+    let (market, week) = (Market::open(&cluster, wall_ms() as u64)?, Week::new(args.orders));
+    market.trade(week.backlog(&alliance), clock, stopped).join_all().await;
+    screen.say(&format!("the week starts with a backlog of {} booked orders", market.tally().promised));
+    let mut moved = None;
+    if week.backlog_size() >= WORTH_OPTIMISING {
+        screen.say("waiting for the optimiser to improve their plan");
+        let count = optimisation::wait(&mut cluster, pace).await?;
+        screen.say(&format!("the optimiser has moved {count} operations"));
+        moved = Some(count);
+    }
+
+    let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
+    let start_agents = |cluster: &Cluster, alliance: &Alliance| {
+        let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
+        Agents::start_with(&bin_dir, &data_dir, alliance, clock, &cluster.endpoints(), fate, Some(&remote))
+    };
+    if let Some((booking_id, _)) = &slot {
+        let mut one_plant = alliance.clone();
+        one_plant.plants.retain(|plant| plant.id == remote.plant_id);
+        let agent = start_agents(&cluster, &one_plant)?;
+        let tour = hourly::tour(&cluster, &plant, booking_id);
+        screen.say(&tour.await.context("operating the simulated machine")?);
+        agent.stop_within(PATIENCE).await?;
+    }
+
+    let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.fast(now_s)).await?;
+    let agents = start_agents(&cluster, &alliance)?;
+    screen.say(&format!(
+        "the plants' agents are running simulated machines; the alliance's clock runs {} times as fast",
+        clock.scale
+    ));
+    screen.say(&visitor::sign_ins(&cluster));
+    if slot.is_none() {
+        screen.say(&hourly::invitation(&cluster, &args.data));
+    }
+    tokio::spawn(hourly::machinist(plant, stopped.clone()));
+    let staff = staff::start(&cluster, &alliance, &milling.member_id, clock, stopped.clone())?;
+    let visitor_member = milling.member_id;
+    Ok(Stage {
+        args,
+        bin_dir,
+        alliance,
+        pace,
+        week,
+        cluster,
+        agents,
+        operator,
+        market,
+        observer,
+        staff,
+        visitor_member,
+        imported,
+        moved,
+    })
+}
+
+async fn start_cluster(
+    bin_dir: &Path,
+    data_dir: &Path,
+    pace: Pace,
+    screen: &Screen,
+) -> anyhow::Result<Cluster> {
+    let mut options = cluster::Options::new(bin_dir.to_owned(), data_dir.to_owned());
+    (options.clock, options.web) = (pace.first(), true);
+    (options.optimise_every_ms, options.optimise_for_ms) = (1000, NO_SEARCH);
+    options.log = "info,millpool_scheduler_planner=debug".to_owned();
+    let mut cluster = Cluster::start_demo(options)?;
+    let leader = cluster.wait_for_leader(PATIENCE).await?;
+    screen.say(&format!(
+        "three coordinators on {}; node {} is the leader",
+        cluster.endpoints().join(", "),
+        leader + 1
+    ));
+    Ok(cluster)
+}
+
+/// Sets the policy, and registers the members, their machines and the buyers.
+async fn found(
+    operator: &Client,
+    importer: &Importer,
+    alliance: &Alliance,
+    screen: &Screen,
+) -> anyhow::Result<()> {
+    setup::lengthen_memory(operator, REQUEST_ID_KEEP_S, QUOTE_VALID_S).await?;
+    setup::wait_for_format(operator, PATIENCE).await?;
+    let day_start_s = (DAY_S - ZONE_OFFSET_S) as u32;
+    setup::change_policy(operator, |policy| Policy { day_start_s, ..policy }).await?;
+    setup::apply_preset(operator).await.context("applying the recommended preset")?;
+    importer.alliance(operator, alliance).await.context("creating the alliance")?;
+    screen.say(&format!(
+        "{} members imported {} machines from spreadsheets; in the two weeks from {}, own work blocks {} of their shifts",
+        alliance.members.len(),
+        alliance.machines.len(),
+        report::time(alliance.blueprint.start_s),
+        report::share(alliance.shifts.own_s, alliance.shifts.shift_s),
+    ));
+    month_end::set_terms(operator).await.context("setting the commercial terms")?;
+    staff::register(operator, alliance, (visitor::BUYER, visitor::BUYER_NAME))
+        .await
+        .context("registering the companies")
+}
+
+/// The folder that this binary and the others lie in.
+fn binaries() -> anyhow::Result<PathBuf> {
+    let own = std::env::current_exe().context("finding this binary")?;
+    let folder = own.parent().context("finding this binary's folder")?.to_owned();
+    let missing: Vec<&str> = BINARIES.into_iter().filter(|name| !folder.join(name).is_file()).collect();
+    ensure!(
+        missing.is_empty(),
+        "{} not found in {}; build them with: make build",
+        missing.join(", "),
+        folder.display()
+    );
+    Ok(folder)
+}
+
+/// An empty folder; a former demonstration's is made anew, anybody else's is left alone.
+fn fresh_folder(folder: &Path) -> anyhow::Result<PathBuf> {
+    let what = || format!("recreating {}", folder.display());
+    if folder.exists() {
+        let empty = std::fs::read_dir(folder).with_context(what)?.next().is_none();
+        ensure!(
+            empty || folder.join(MARKER).exists(),
+            "{} holds something else; name an empty folder with --data",
+            folder.display()
+        );
+        std::fs::remove_dir_all(folder).with_context(what)?;
+    }
+    std::fs::create_dir_all(folder).with_context(what)?;
+    std::fs::write(folder.join(MARKER), "made by millpool-demo, and made anew by its next run\n")
+        .with_context(what)?;
+    folder.canonicalize().with_context(what)
+}
