@@ -182,7 +182,7 @@ async fn analyse(files: Files, progress: &mpsc::Sender<Bytes>) -> std::result::R
                 "inspect-gave-up",
                 "the file could not be analysed within {cpu_s} s and {bytes} bytes of memory; simplify it",
                 cpu_s = worker::CPU_MAX_S,
-                bytes = worker::MEMORY_BYTES_MAX
+                bytes = worker::memory_bytes_max()
             ),
         ));
     }

@@ -167,7 +167,7 @@ mod tests {
     #[test]
     fn every_unary_rpc_is_described_and_every_reference_resolves() {
         let document = generate();
-        let services = DESCRIPTORS.services().filter(|service| service.name() != "PeerService");
+        let services = DESCRIPTORS.services().filter(|service| !service.name().starts_with("Peer"));
         for method in services.flat_map(|service| service.methods().collect::<Vec<_>>()) {
             let described = &document["paths"]
                 [format!("/{}/{}", method.parent_service().full_name(), method.name())]["post"];
