@@ -33,7 +33,7 @@ Value formats:
 
 Exit codes:
   0  success
-  1  refused: the request was rejected, and the reason is printed
+  1  refused: the request was rejected, and the reason is printed; or 'doctor' found an error
   2  usage error: a flag, value or file is invalid
   3  unavailable: no coordinator could handle the request, and nothing changed
   4  outcome unknown: a write may have been applied; the message says how to check
@@ -62,7 +62,7 @@ pub(crate) struct DisplayArgs {
     /// When to use colour; auto means on a terminal, unless NO_COLOR is set
     #[arg(long, global = true, value_enum, default_value_t = Colour::Auto)]
     pub(crate) color: Colour,
-    /// Language of the coordinator's errors
+    /// Language of the coordinator's errors and findings
     #[arg(long, global = true, env = "MILLPOOL_LANG", value_enum, default_value_t = Lang::En)]
     pub(crate) error_lang: Lang,
 }
@@ -170,6 +170,7 @@ Example:
     Export(export::ExportArgs),
     Template(export::TemplateArgs),
     Status(status::StatusArgs),
+    Doctor(crate::commands::doctor::DoctorArgs),
     /// Manage cluster nodes: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]
     Nodes(operate::NodesCommand),

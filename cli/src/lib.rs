@@ -42,7 +42,7 @@ use connection::Environment;
 use failure::{EXIT_OK, EXIT_USAGE, Failure};
 use futures::future::LocalBoxFuture;
 use jiff::tz::TimeZone;
-use millpool_locales::{Locale, Translator};
+use millpool_locales::Locale;
 use output::Output;
 use parse::Clock;
 use std::io::Write;
@@ -82,6 +82,10 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
             args::Colour::Never => false,
             args::Colour::Auto => around.terminal.is_some() && std::env::var_os("NO_COLOR").is_none(),
         };
+        let locale = match display.error_lang {
+            commands::export::Lang::En => Locale::English,
+            commands::export::Lang::Zh => Locale::Chinese,
+        };
         let (writes, interrupted) = (Arc::new(SetOnce::new()), around.interrupted);
         let mut context = Context {
             connection: cli.connection,
@@ -107,7 +111,7 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
         };
         let ended = tokio::select! {
             biased;
-            ended = dispatch(&cli.command, &mut context) => ended,
+            ended = dispatch(&cli.command, locale, &mut context) => ended,
             failure = broken_off => Err(failure),
         };
         let ended = ended.and_then(|()| context.output.answers.flush().map_err(Failure::Output));
@@ -118,8 +122,8 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
         match ended {
             Ok(()) => EXIT_OK,
             Err(mut failure) => {
-                if matches!(display.error_lang, commands::export::Lang::Zh) {
-                    failure.translate(&Translator::new(Locale::Chinese, context.output.clock.zone.clone()));
+                if locale == Locale::Chinese {
+                    failure.translate(&context.translator(locale));
                 }
                 // Where notices cannot be written either, the exit code has to do.
                 let _unwritten = failure.print(&mut context.output);
@@ -144,7 +148,7 @@ fn print_usage(told: &clap::Error, words: &[String], around: Surroundings<'_>) -
     if told.use_stderr() { EXIT_USAGE } else { EXIT_OK }
 }
 
-async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Failure> {
+async fn dispatch(command: &Command, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     commands::repeat::still_known(context).await?;
     match command {
         Command::Quote(args) => commands::quote::run(args, context).await,
@@ -157,7 +161,7 @@ async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Fa
         Command::Enquiry(command) => commands::enquiries::run(command, context).await,
         Command::Parts(command) => commands::parts::run(command, context).await,
         Command::Slots(command) => commands::slots::run(command, context).await,
-        Command::Todo(args) => commands::fulfilment::lists::todo(args, context).await,
+        Command::Todo(args) => commands::fulfilment::lists::todo(args, locale, context).await,
         Command::Jobs(args) => commands::fulfilment::lists::jobs(args, context).await,
         Command::Track(args) => commands::fulfilment::track::track(args, context).await,
         Command::Timeline(args) => commands::fulfilment::track::timeline(args, context).await,
@@ -181,7 +185,7 @@ async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Fa
         Command::Audit(command) => commands::billing::audit::run(command, context).await,
         Command::Value(command) => commands::billing::value::run(command, context).await,
         Command::Members(command) => commands::members::members(command, context).await,
-        Command::Plants(command) => commands::members::plants(command, context).await,
+        Command::Plants(command) => commands::members::plants_in(locale, command, context).await,
         Command::Machines(command) => commands::machines::run(command, context).await,
         Command::Offers(command) => commands::offers::run(command, context).await,
         Command::Catalogue(command) => commands::catalogue::run(command, context).await,
@@ -190,7 +194,8 @@ async fn dispatch(command: &Command, context: &mut Context<'_>) -> Result<(), Fa
         Command::Import(command) => commands::import::run_invocation(command, Cli::command(), context).await,
         Command::Export(args) => commands::export::run(args, context).await,
         Command::Template(args) => commands::export::template(args, &mut context.output),
-        Command::Status(_) => commands::status::run(context).await,
+        Command::Status(_) => commands::status::run_in(locale, context).await,
+        Command::Doctor(args) => commands::doctor::run(args, &context.translator(locale), context).await,
         Command::Nodes(command) => commands::operate::nodes(command, context).await,
         Command::Backup(args) => commands::backup::run(args, context).await,
         Command::Restore { file } => Err(commands::backup::elsewhere(file.as_deref())),

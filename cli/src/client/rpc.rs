@@ -10,8 +10,8 @@ use millpool_proto::v1::{
     admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
     audit_service_client::AuditServiceClient, billing_service_client::BillingServiceClient,
     booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
-    catalogue_service_client::CatalogueServiceClient, enquiry_service_client::EnquiryServiceClient,
-    fulfilment_service_client::FulfilmentServiceClient,
+    catalogue_service_client::CatalogueServiceClient, diagnostics_service_client::DiagnosticsServiceClient,
+    enquiry_service_client::EnquiryServiceClient, fulfilment_service_client::FulfilmentServiceClient,
     import_mapping_service_client::ImportMappingServiceClient, insight_service_client::InsightServiceClient,
     join_service_client::JoinServiceClient, learning_service_client::LearningServiceClient,
     order_list_service_client::OrderListServiceClient, part_library_service_client::PartLibraryServiceClient,
@@ -398,6 +398,12 @@ methods! {
 
     /// What the answering node knows of the cluster.
     read AdminServiceClient get_status "GetStatus" (GetStatusRequest) -> GetStatusResponse;
+    /// The warnings and errors that the nodes already know.
+    read DiagnosticsServiceClient list_findings "ListFindings" (ListFindingsRequest) -> ListFindingsResponse;
+    /// Runs every node's checks, which takes up to 30 seconds.
+    read DiagnosticsServiceClient diagnose "Diagnose" (DiagnoseRequest) -> DiagnoseResponse;
+    /// The plants' agents.
+    read DiagnosticsServiceClient list_agents "ListAgents" (ListAgentsRequest) -> ListAgentsResponse;
     /// Adds a node. Without a request id: an unknown outcome is not retried.
     once AdminServiceClient add_node "AddNode" (AddNodeRequest) -> AddNodeResponse;
     /// Removes a node. Without a request id: an unknown outcome is not retried.

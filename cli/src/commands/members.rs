@@ -1,17 +1,18 @@
 //! `millpool members` and `millpool plants`: listing, creating and updating members and their plants.
 
-use super::Context;
 use super::invite_plant::{InvitePlantArgs, invite};
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_file, lacks, set};
+use super::{Context, agents, findings, json_of, json_of_all};
 use crate::client::Client;
 use crate::failure::Failure;
-use crate::output::{Output, Sheet};
+use crate::output::{Output, Sheet, Tone};
 use crate::parse::Clock;
 use clap::{Args, Subcommand};
+use millpool_locales::Locale;
 use millpool_proto::v1::{
     ListMembersRequest, ListMembersResponse, ListPlantsRequest, ListPlantsResponse, Member, Plant,
-    PutMemberRequest, PutMemberResponse, PutPlantRequest, PutPlantResponse,
+    PlantAgent, PutMemberRequest, PutMemberResponse, PutPlantRequest, PutPlantResponse,
 };
 
 /// The members of the alliance.
@@ -116,7 +117,7 @@ fn show_members(members: &[Member], output: &mut Output) -> Result<(), Failure> 
 /// The plants of the members.
 #[derive(Subcommand, Debug)]
 pub enum PlantsCommand {
-    /// List plants
+    /// List plants, with each agent's state, last contact, version and faults
     List(ListPlantsArgs),
     /// Create or update a plant
     #[command(after_help = "\
@@ -169,11 +170,36 @@ pub struct PutPlantArgs {
 
 /// Runs `plants`.
 pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    plants_in(Locale::English, command, context).await
+}
+
+/// The same, with the agents' faults in this language.
+pub(crate) async fn plants_in(
+    locale: Locale,
+    command: &PlantsCommand,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
     let client = context.client()?;
     match command {
         PlantsCommand::List(args) => {
             let all = list_plants(&client, &args.member, args.limit).await?;
-            context.output.answer("ListPlantsResponse", &all, |output| show_plants(&all.plants, output))?;
+            let mut agents = match agents::list(&client, &args.member).await {
+                Ok(agents) => agents,
+                Err(Failure::Client(error)) if findings::is_not_offered(&error) => Vec::new(),
+                Err(error) => {
+                    context.output.notice(format!("The agents could not be read: {error}"))?;
+                    Vec::new()
+                }
+            };
+            agents.retain(|agent| all.plants.iter().any(|plant| plant.id == agent.plant_id));
+            if context.output.json {
+                let mut json = json_of("ListPlantsResponse", &all)?;
+                json["agents"] = json_of_all("PlantAgent", &agents)?;
+                context.output.value(&json)?;
+            } else {
+                show_plants(&all.plants, &agents, &mut context.output)?;
+                agents::print_faults(&agents, &context.translator(locale), &mut context.output)?;
+            }
             notice_rest(all.plants.len(), &all.next_page_token, &mut context.output)
         }
         PlantsCommand::Invite(args) => invite(args, context).await,
@@ -187,9 +213,9 @@ pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Resul
                 let request = PutPlantRequest { request_id, expected_revision, plant: Some(plant) };
                 client.put_plant(request).await?
             };
-            context
-                .output
-                .answer("PutPlantResponse", &answer, |output| show_plants(answer.plant.as_slice(), output))
+            context.output.answer("PutPlantResponse", &answer, |output| {
+                show_plants(answer.plant.as_slice(), &[], output)
+            })
         }
     }
 }
@@ -243,11 +269,11 @@ async fn plant(
     Ok((plant, there))
 }
 
-fn show_plants(plants: &[Plant], output: &mut Output) -> Result<(), Failure> {
+fn show_plants(plants: &[Plant], agents: &[PlantAgent], output: &mut Output) -> Result<(), Failure> {
     let columns = ["PLANT", "NAME", "MEMBER", "TIME ZONE", ">EAST M", ">NORTH M", "GRID", ">REVISION"];
-    let mut sheet = Sheet::new(&columns);
+    let mut sheet = Sheet::new(&[&columns[..], &agents::COLUMNS].concat());
     for plant in plants {
-        sheet.row([
+        let own = [
             plant.id.clone(),
             plant.name.clone(),
             plant.member_id.clone(),
@@ -256,7 +282,11 @@ fn show_plants(plants: &[Plant], output: &mut Output) -> Result<(), Failure> {
             plant.north_m.to_string(),
             plant.grid_region.clone(),
             plant.revision.to_string(),
-        ]);
+        ];
+        let agent = agents.iter().find(|agent| agent.plant_id == plant.id);
+        let of_agent = agent.into_iter().flat_map(|agent| agents::cells(agent, &output.clock));
+        sheet.toned(own.into_iter().map(|text| (Tone::Plain, text)).chain(of_agent).collect());
     }
+    sheet.drop_if_empty(&agents::COLUMNS);
     Ok(output.sheet(&sheet)?)
 }

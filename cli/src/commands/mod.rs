@@ -1,5 +1,6 @@
 //! The subcommands. Each module has a command's flags, its API calls and its output.
 
+mod agents;
 pub mod amend;
 pub mod backup;
 pub mod billing;
@@ -9,10 +10,12 @@ pub mod calendar;
 pub mod catalogue;
 pub(crate) mod companies;
 mod details;
+pub(crate) mod doctor;
 pub mod drawings;
 pub(crate) mod enquiries;
 pub mod explain;
 pub mod export;
+mod findings;
 pub(crate) mod fulfilment;
 pub mod import;
 pub(crate) mod insights;
@@ -44,6 +47,7 @@ use crate::failure::Failure;
 use crate::json;
 use crate::output::Output;
 use crate::parse::Clock;
+use millpool_locales::{Locale, Translator};
 use prost::Message;
 use repeat::RepeatArgs;
 use serde_json::Value;
@@ -75,6 +79,11 @@ impl Context<'_> {
     /// A client, not yet connected.
     pub fn client(&self) -> Result<Client, Failure> {
         Ok(self.connection.client(&self.environment)?.doubting(self.is_repeated()))
+    }
+
+    /// A translator that shows times as the rest of the output does.
+    pub(crate) fn translator(&self, locale: Locale) -> Translator {
+        Translator::new(locale, self.output.clock.zone.clone())
     }
 
     /// Whether an earlier try is named: whoever does that does not know what came of it.
@@ -116,6 +125,11 @@ fn save<M: Message>(
         return Err(Failure::Usage("--svg -: with --json, the chart must go to a file".to_owned()));
     }
     Ok(output.answers.write_all(drawn.as_bytes())?)
+}
+
+/// A list of messages as JSON.
+fn json_of_all<M: Message>(name: &str, messages: &[M]) -> Result<Value, Failure> {
+    messages.iter().map(|message| json_of(name, message)).collect()
 }
 
 /// A message as JSON. `name` is its name in the contract.

@@ -1,14 +1,15 @@
 //! `millpool status`: cluster health and plan statistics. Every node is queried, so that one that lags or diverges
 //! shows.
 
-use super::{Context, json_of};
+use super::{Context, findings, json_of, json_of_all};
 use crate::client::{Client, ClientError};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use clap::Args;
+use millpool_locales::Locale;
 use millpool_proto::v1::{
-    Consistency, GetPlanRequest, GetStatusRequest, GetStatusResponse, Node, PlanSummary,
+    Consistency, FindingSubject, GetPlanRequest, GetStatusRequest, GetStatusResponse, Node, PlanSummary,
 };
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -16,27 +17,43 @@ use std::time::Duration;
 /// The longest that one node is waited for.
 const NODE_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Show the nodes, the leader, replication progress and plan statistics.
+/// Show the nodes, the leader, replication progress, plan statistics and warnings.
 #[derive(Args, Debug)]
 pub struct StatusArgs {}
 
 /// A node of the cluster, and what it says of itself, where it could be asked.
-struct Asked {
-    node: Node,
-    answer: Result<GetStatusResponse, String>,
+pub(super) struct Asked {
+    pub(super) node: Node,
+    pub(super) answer: Result<GetStatusResponse, String>,
 }
 
 /// Runs it.
 pub async fn run(context: &mut Context<'_>) -> Result<(), Failure> {
+    run_in(Locale::English, context).await
+}
+
+/// The same, with the warnings in this language.
+pub(crate) async fn run_in(locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     let (client, view, nodes) = survey(context.client()?).await?;
     let plan = plan(&client, context.output.clock.now_s()).await;
+    let mut warnings = match with_checks(&nodes) {
+        _ if !view.commit.is_empty() => findings::known(&client, &mut context.output).await?,
+        Some(node) => findings::known(&alone(&client, node)?, &mut context.output).await?,
+        None => Vec::new(),
+    };
     if context.output.json {
         let nodes = nodes.iter().map(node_json).collect::<Result<Vec<_>, Failure>>()?;
         let plan = match &plan {
             Ok(Some(plan)) => json_of("PlanSummary", plan)?,
             Ok(None) | Err(_) => Value::Null,
         };
-        let all = json!({ "status": json_of("GetStatusResponse", &view)?, "nodes": nodes, "plan": plan });
+        let warnings = json_of_all("Finding", &warnings)?;
+        let all = json!({
+            "status": json_of("GetStatusResponse", &view)?,
+            "nodes": nodes,
+            "plan": plan,
+            "warnings": warnings,
+        });
         return Ok(context.output.value(&all)?);
     }
     print(&view, &nodes, &mut context.output)?;
@@ -48,11 +65,23 @@ pub async fn run(context: &mut Context<'_>) -> Result<(), Failure> {
     if let Err(error) = plan {
         context.output.notice(format!("The plan could not be read: {error}"))?;
     }
+    // The table and its notices already show the nodes.
+    warnings.retain(|warning| warning.subject() != FindingSubject::Nodes);
+    if !warnings.is_empty() {
+        context.output.line("")?;
+        findings::print(&warnings, &context.translator(locale), &mut context.output)?;
+    }
     Ok(())
 }
 
+/// A responding node whose release has checks. Those are the releases that show their commit.
+pub(super) fn with_checks(nodes: &[Asked]) -> Option<&Node> {
+    let has_checks = |asked: &&Asked| asked.answer.as_ref().is_ok_and(|status| !status.commit.is_empty());
+    nodes.iter().find(has_checks).map(|asked| &asked.node)
+}
+
 /// Asks every node. Answers with a client of the one that knows most, what that one says of the cluster, and what each says.
-async fn survey(client: Client) -> Result<(Client, GetStatusResponse, Vec<Asked>), Failure> {
+pub(super) async fn survey(client: Client) -> Result<(Client, GetStatusResponse, Vec<Asked>), Failure> {
     let first = client.get_status(GetStatusRequest {}).await?;
     let nodes = ask_each(&client, &first).await;
     let answers = nodes.iter().filter_map(|asked| Some((&asked.node, asked.answer.as_ref().ok()?)));
@@ -107,7 +136,7 @@ async fn plan(client: &Client, now_s: i64) -> Result<Option<PlanSummary>, String
     Ok(answer.summary)
 }
 
-fn node_json(asked: &Asked) -> Result<Value, Failure> {
+pub(super) fn node_json(asked: &Asked) -> Result<Value, Failure> {
     let node = json_of("Node", &asked.node)?;
     Ok(match &asked.answer {
         Ok(answer) => json!({ "node": node, "status": json_of("GetStatusResponse", answer)? }),
@@ -123,6 +152,10 @@ fn print(view: &GetStatusResponse, nodes: &[Asked], output: &mut Output) -> Resu
     };
     let name = output.paint(Tone::Strong, &header.cluster_id);
     output.line(format!("{name}  {leader}, term {}, revision {}\n", header.term, header.revision))?;
+    if view.is_drill {
+        let drill = "DRILL COPY: it sends no webhook, mail or remote command, and accepts no agent";
+        output.line(format!("{}\n", output.paint(Tone::Warn, drill)))?;
+    }
     let sheet = sheet(view, nodes);
     output.sheet(&sheet)?;
     let voters = nodes.iter().filter(|asked| asked.node.voter);
@@ -178,8 +211,18 @@ fn holds(view: &GetStatusResponse) -> String {
 }
 
 fn sheet(view: &GetStatusResponse, nodes: &[Asked]) -> Sheet {
-    let columns =
-        ["NODE", "ADDRESS", "ROLE", "VERSION", ">APPLIED", ">LAG", ">SNAPSHOT", "STATE HASH", ">AGENTS"];
+    let columns = [
+        "NODE",
+        "ADDRESS",
+        "ROLE",
+        "VERSION",
+        ">APPLIED",
+        ">LAG",
+        ">SNAPSHOT",
+        "STATE HASH",
+        ">AGENTS",
+        "COMMIT",
+    ];
     let mut sheet = Sheet::new(&columns);
     let head = nodes.iter().filter_map(|asked| asked.answer.as_ref().ok()).map(|a| a.last_log_index).max();
     let head = head.unwrap_or(view.last_log_index);
@@ -204,12 +247,14 @@ fn sheet(view: &GetStatusResponse, nodes: &[Asked]) -> Sheet {
                     (Tone::Plain, display::grouped(answer.snapshot_index)),
                     hash(answer, nodes),
                     (Tone::Plain, answer.agents_connected.to_string()),
+                    (Tone::Plain, answer.commit.clone()),
                 ]);
             }
             Err(_) => row.push((Tone::Bad, "offline".to_owned())),
         }
         sheet.toned(row);
     }
+    sheet.drop_if_empty(&["COMMIT"]);
     sheet
 }
 

@@ -291,8 +291,8 @@ impl Agent {
             let (mut adapters, ways) = self.start_adapters(&adapters_stop)?;
             let (line_sender, line) = watch::channel(remote::Line::default());
             let (supply_sender, supply) = watch::channel(None);
-            let mut session =
-                tokio::spawn(self.session(line_sender, supply_sender).run(session_stop.clone()));
+            let session = self.session(line_sender, supply_sender);
+            let mut session = tokio::spawn(session.run_in(Some(self.data_dir()), session_stop.clone()));
             let incoming = std::mem::replace(&mut self.remote.1, mpsc::channel(1).1);
             let options = self.remote_options(line, supply, ways);
             let mut remote = JoinSet::new();

@@ -1,6 +1,6 @@
 //! Coordinator session: handshake, ordered event delivery and dispatch list updates.
 //!
-//! One task tries the coordinators in turn, follows NOT_LEADER redirects and backs off with jitter. After a Welcome it sends
+//! One task tries the [`addresses`] in turn, follows NOT_LEADER redirects and backs off with jitter. After a Welcome it sends
 //! from the first unapplied event, with at most [`link::WINDOW_EVENTS`] unacknowledged. No delivery state outlives a
 //! connection: the outbox and the Welcome alone decide, so events arrive once and in order across restarts of either side. A
 //! Welcome below the acknowledged number means that the coordinator lost data, and a new outbox continues with the
@@ -9,10 +9,12 @@
 //! Refusals that retrying cannot cure soon (another agent is connected, the clock is off, the plant is
 //! unknown) are logged and shown in the health report, and retried slowly.
 
+mod addresses;
 mod faults;
 mod link;
 mod witness;
 
+use addresses::{Addresses, Target};
 use faults::Reporter;
 use futures::future::BoxFuture;
 use link::Link;
@@ -29,7 +31,7 @@ use millpool_proto::v1 as wire;
 use millpool_proto::v1::agent_message::Body as Up;
 use millpool_proto::v1::agent_service_client::AgentServiceClient;
 use millpool_proto::v1::coordinator_message::Body as Down;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
@@ -171,20 +173,28 @@ pub struct Session {
 }
 
 impl Session {
-    /// Runs until `stop`, or until the outbox has stopped.
+    /// Runs until `stop`, or until the outbox has stopped. Learned addresses are not stored.
     pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), OutboxError>> {
+        self.run_in(None, stop)
+    }
+
+    /// The same, and keeps learned addresses in the plant's `folder`.
+    pub(crate) fn run_in(
+        self,
+        folder: Option<&Path>,
+        stop: CancellationToken,
+    ) -> BoxFuture<'static, Result<(), OutboxError>> {
+        let mut addresses = Addresses::open(self.options.coordinators.clone(), folder);
         Box::pin(async move {
             let timing = self.options.timing.clone();
             let mut backoff = Backoff::new(timing.retry_first, timing.retry_max, self.ground.rng());
-            let mut next = 0;
-            let mut leader: Option<String> = None;
+            let mut leader: Option<Target> = None;
             let mut redirects = 0;
             loop {
-                let turn = &self.options.coordinators[next % self.options.coordinators.len().max(1)];
-                let target = leader.take().unwrap_or_else(|| turn.clone());
+                let target = leader.take().unwrap_or_else(|| addresses.next_target());
                 let ended = tokio::select! {
                     () = stop.cancelled() => return Ok(()),
-                    ended = self.attach(&target, &mut backoff) => ended,
+                    ended = self.attach(&target, &mut addresses, &mut backoff) => ended,
                 };
                 metrics::gauge!("millpool_agent_connected", "plant" => self.options.plant_id.clone()).set(0);
                 metrics::counter!("millpool_agent_disconnects_total", "plant" => self.options.plant_id.clone())
@@ -195,17 +205,16 @@ impl Session {
                         redirects += 1;
                         tracing::info!(
                             plant = self.options.plant_id,
-                            from = target,
+                            from = target.address,
                             to = address,
                             "redirected to the leader"
                         );
-                        leader = Some(address);
+                        leader = Some(Target { address, ..target });
                         continue;
                     }
-                    ended => self.back_off(&target, ended, &mut backoff).await?,
+                    ended => self.back_off(&target.address, ended, &mut backoff).await?,
                 };
                 redirects = 0;
-                next += 1;
                 tokio::select! {
                     () = stop.cancelled() => return Ok(()),
                     () = tokio::time::sleep(delay) => {}
@@ -251,25 +260,27 @@ impl Session {
     }
 
     /// One connection, from dialling to its end.
-    async fn attach(&self, target: &str, backoff: &mut Backoff) -> Ended {
-        self.health.set_line(Line::Connecting { to: target.to_owned() });
+    async fn attach(&self, target: &Target, addresses: &mut Addresses, backoff: &mut Backoff) -> Ended {
+        self.health.set_line(Line::Connecting { to: target.address.clone() });
         match self.handshake(target).await {
             Ok((link, welcome, channel, bearer)) => {
                 backoff.reset();
+                addresses.connected(target, &welcome.cluster_id);
+                addresses.save(&self.ground).await;
                 let since_ms = self.clock.now_ms();
                 tracing::info!(
                     plant = self.options.plant_id,
-                    coordinator = target,
+                    coordinator = target.address,
                     cluster = welcome.cluster_id,
                     applied = welcome.applied_seq,
                     "connected to the coordinator"
                 );
                 metrics::gauge!("millpool_agent_connected", "plant" => self.options.plant_id.clone()).set(1);
                 let cluster_id = welcome.cluster_id;
-                self.health.set_line(Line::Connected { to: target.to_owned(), cluster_id, since_ms });
+                self.health.set_line(Line::Connected { to: target.address.clone(), cluster_id, since_ms });
                 let Err(ended) = tokio::select! {
                     biased;
-                    ended = link.exchange() => ended,
+                    ended = link.exchange(addresses) => ended,
                     never = Reporter::new(channel.clone(), bearer.clone()).run(self) => Ok(never),
                     never = witness::run(self, channel, bearer) => Ok(never),
                 };
@@ -284,16 +295,16 @@ impl Session {
     /// Dials, says Hello, and waits for the Welcome.
     async fn handshake(
         &self,
-        target: &str,
+        target: &Target,
     ) -> Result<(Link<'_>, wire::Welcome, Channel, Option<MetadataValue<Ascii>>), Ended> {
         let patience = self.options.timing.connect;
-        let channel = tokio::time::timeout(patience, self.ground.connect(self.dial(target)?)).await;
+        let channel = tokio::time::timeout(patience, self.ground.connect(self.dial(&target.address)?)).await;
         let channel = channel
             .map_err(|_| Ended::Lost(format!("connecting timed out after {patience:?}")))?
             .map_err(|error| Ended::Lost(chain(&error)))?;
         let (sending, outgoing) = mpsc::channel(SENDING_MAX);
         let status = self.outbox.status();
-        let hello = self.hello(&status.borrow());
+        let hello = self.hello(&status.borrow(), target);
         let greeted = (hello.clock_ms, Instant::now());
         // The channel is new and has room.
         let _ = sending.try_send(message(Up::Hello(hello)));
@@ -315,6 +326,14 @@ impl Session {
         let Some(wire::CoordinatorMessage { body: Some(Down::Welcome(welcome)) }) = first else {
             return Err(Ended::Lost("the coordinator's first message is not a Welcome".to_owned()));
         };
+        // A coordinator before 0.2.0 does not check the Hello's cluster.
+        if let Some(expected) = target.cluster_id.as_ref().filter(|expected| **expected != welcome.cluster_id)
+        {
+            return Err(Ended::Lost(format!(
+                "the coordinator belongs to cluster {:?}, not {expected:?}",
+                welcome.cluster_id
+            )));
+        }
         self.compare(&welcome, &status.borrow())?;
         self.outbox.trim(welcome.applied_seq).await?;
         self.supply.send_replace(Some(Arc::new(programs)));
@@ -340,7 +359,7 @@ impl Session {
         Ok(())
     }
 
-    fn hello(&self, status: &outbox::Status) -> wire::Hello {
+    fn hello(&self, status: &outbox::Status, target: &Target) -> wire::Hello {
         let machines = self.health.report().machines.into_keys();
         wire::Hello {
             plant_id: self.options.plant_id.clone(),
@@ -350,11 +369,13 @@ impl Session {
             clock_ms: self.clock.now_ms(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             machines: machines.map(|machine_id| wire::AgentMachine { machine_id }).collect(),
+            wants_coordinators: true,
+            cluster_id: target.cluster_id.clone().unwrap_or_default(),
         }
     }
 
     fn dial(&self, target: &str) -> Result<Endpoint, Ended> {
-        let bare = target.trim_start_matches("http://").trim_start_matches("https://");
+        let bare = addresses::bare(target);
         let scheme = if self.options.tls.is_some() { "https" } else { "http" };
         let unusable = |why: String| Ended::Lost(format!("invalid coordinator address {target:?}: {why}"));
         let endpoint = Endpoint::from_shared(format!("{scheme}://{bare}"));

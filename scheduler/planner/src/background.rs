@@ -1,5 +1,5 @@
-//! Continuous optimisation on the leader. Each round takes a snapshot of the open work, searches it on idle-priority threads, and
-//! commits the result group by group.
+//! Continuous optimisation on the leader. Each round takes a snapshot of the open work, searches it, by default at idle priority,
+//! and commits the result group by group.
 
 mod pace;
 
@@ -39,13 +39,13 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    fn limits(&self) -> solver::Options {
+    fn limits(&self, is_idle: bool) -> solver::Options {
         let is_simulated = self.tries.is_some();
         solver::Options {
             time_limit: if is_simulated { UNLIMITED } else { self.time_limit },
             iterations: self.tries,
             threads: self.threads,
-            idle_priority: !is_simulated,
+            idle_priority: is_idle && !is_simulated,
             // A simulation does not use the bound, which would take a quarter of its time.
             without: is_simulated.then_some(solver::Part::Bound),
             ..solver::Options::default()
@@ -90,7 +90,12 @@ impl Rounds {
         if !self.pace.is_due(plan_revision, planner.disconnected.in_term(leadership.term)) {
             return;
         }
-        match self.round(planner, leadership.term).await {
+        let round = self.round(planner, leadership.term);
+        let ended = match planner.offload {
+            Offload::Threads => planner.cpu.measure(round).await,
+            Offload::Inline => round.await,
+        };
+        match ended {
             Ok(has_committed) => self.pace.record(has_committed, self.optimiser.is_adapting()),
             Err(failure) => tracing::debug!(%failure, "the optimisation was interrupted"),
         }
@@ -104,7 +109,7 @@ impl Rounds {
             self.clock.stretch_s(self.schedule.time_limit.mul_f64(1.1 + EXACT_SHARE) + COMMIT_SLACK);
         let problem = planner.with_state(term, ready_in_s, Problem::of).await?;
         let Some(problem) = problem else { return Ok(false) };
-        let Some(mut pending) = self.search(problem, planner.offload).await else { return Ok(false) };
+        let Some(mut pending) = self.search(problem, planner).await else { return Ok(false) };
         let (mut has_moved, mut refusals) = (false, 0);
         let slack_s = self.clock.stretch_s(REBASE_SLACK);
         while refusals < REFUSALS_MAX {
@@ -137,13 +142,23 @@ impl Rounds {
     }
 
     /// Searches until the time is up or this node stops leading. Errors are logged and counted.
-    async fn search(&mut self, problem: Problem, offload: Offload) -> Option<Pending> {
-        let (mut optimiser, limits) = (std::mem::take(&mut self.optimiser), self.schedule.limits());
+    async fn search(&mut self, problem: Problem, planner: &Handle) -> Option<Pending> {
+        let (mut optimiser, limits) =
+            (std::mem::take(&mut self.optimiser), self.schedule.limits(planner.cpu.is_idle()));
         let cancel = limits.cancel.clone();
         let search = move || (optimiser.search(&problem, limits), optimiser);
         let consensus = &self.consensus;
-        let ended = match offload {
-            Offload::Threads => worker::run(search, cancel, || consensus.leadership().is_ready).await,
+        let ended = match planner.offload {
+            Offload::Threads => {
+                let cpu = planner.cpu.clone();
+                let measured = move || {
+                    cpu.enter();
+                    search()
+                };
+                let ended = worker::run(measured, cancel, || consensus.leadership().is_ready).await;
+                planner.cpu.leave();
+                ended
+            }
             Offload::Inline => {
                 // In simulated time a search is instant, but the plan should change under it as it does in production.
                 let ended = search();

@@ -1,6 +1,7 @@
 //! The planner's handle. The caller awaits the response while its request waits in `queue`.
 
 use super::arrange;
+use super::cpu::{Cpu, Starvation};
 use super::explain::{self, Explanation, Question};
 use super::failure::Failure;
 use super::local_quotes::Quotes;
@@ -50,6 +51,7 @@ pub struct Handle {
     pub(super) clock: Clock,
     pub(super) lists: Arc<ListPermits>,
     pub(super) disconnected: Disconnected,
+    pub(super) cpu: Cpu,
     /// Where long searches run.
     pub(super) offload: Offload,
     /// Schedules slow work that does not need the planner.
@@ -73,6 +75,7 @@ impl Handle {
                 clock,
                 lists,
                 disconnected: Disconnected::default(),
+                cpu: Cpu::default(),
                 offload,
                 turns,
                 actor: None,
@@ -84,8 +87,20 @@ impl Handle {
 
     /// A handle that does not keep the planner running.
     pub(super) fn downgrade(&self) -> WeakHandle {
-        let Handle { sender, clock, lists, disconnected, offload, turns, .. } = self.clone();
-        WeakHandle { sender: sender.downgrade(), clock, lists, disconnected, offload, turns }
+        let Handle { sender, clock, lists, disconnected, cpu, offload, turns, .. } = self.clone();
+        WeakHandle { sender: sender.downgrade(), clock, lists, disconnected, cpu, offload, turns }
+    }
+
+    /// Runs the optimiser at normal priority from its next step on, so that it competes with bookings and other programs.
+    #[doc(hidden)]
+    pub fn use_normal_priority(&self) {
+        self.cpu.use_normal_priority();
+    }
+
+    /// The optimiser's share of a core, if it recently got too little.
+    #[doc(hidden)]
+    pub fn starvation(&self) -> Option<Starvation> {
+        self.cpu.starvation()
     }
 
     /// Whether an earlier attempt may still be in flight.
@@ -269,7 +284,7 @@ impl Handle {
         Ok(state.as_of(state.now().max(self.clock.now_s()) + ahead_s))
     }
 
-    /// Runs the optimiser's `work` at idle priority, on the live state `ahead_s` seconds from now. Plants that are
+    /// Runs the optimiser's `work` at its priority, on the live state `ahead_s` seconds from now. Plants that are
     /// disconnected in this term count as offline.
     pub(super) async fn with_state<T: Send + 'static>(
         &self,
@@ -278,14 +293,21 @@ impl Handle {
         work: impl FnOnce(&State) -> T + Send + 'static,
     ) -> Result<T, Failure> {
         let state = self.state(None, ahead_s).await?.without_word_of(&self.disconnected.in_term(term));
-        let has_own_thread = self.offload == Offload::Threads;
+        if self.offload == Offload::Inline {
+            return Ok(work(&state));
+        }
+        let (cpu, is_idle) = (self.cpu.clone(), self.cpu.is_idle());
         let work = move || {
-            if has_own_thread {
+            cpu.enter();
+            if is_idle {
                 millpool_solver::use_idle_priority();
             }
             work(&state)
         };
-        self.offload.run_low_priority(work).await.map_err(|_| Failure::Unknown)
+        let result =
+            if is_idle { self.offload.run_low_priority(work).await } else { self.offload.run(work).await };
+        self.cpu.leave();
+        result.map_err(|_| Failure::Unknown)
     }
 
     pub(super) async fn improve(&self, improvement: Improvement) -> Result<Improved, Failure> {
@@ -304,6 +326,7 @@ pub(super) struct WeakHandle {
     lists: Arc<ListPermits>,
     clock: Clock,
     pub(super) disconnected: Disconnected,
+    pub(super) cpu: Cpu,
     offload: Offload,
     turns: Turns,
 }
@@ -312,8 +335,8 @@ impl WeakHandle {
     /// None when the planner is gone.
     pub(super) fn upgrade(&self) -> Option<Handle> {
         let sender = self.sender.upgrade()?;
-        let WeakHandle { clock, lists, disconnected, offload, turns, .. } = self.clone();
-        Some(Handle { sender, clock, lists, disconnected, offload, turns, actor: None, in_doubt: false })
+        let WeakHandle { clock, lists, disconnected, cpu, offload, turns, .. } = self.clone();
+        Some(Handle { sender, clock, lists, disconnected, cpu, offload, turns, actor: None, in_doubt: false })
     }
 
     /// Queues a write again, or responds with `answer` if the planner has stopped.

@@ -32,6 +32,7 @@ pub mod repair;
 pub mod upgrade;
 
 mod background;
+mod cpu;
 mod failure;
 mod format;
 mod handle;
@@ -54,6 +55,8 @@ mod worker;
 #[doc(hidden)]
 pub use BookingRequest as Wish;
 pub use background::Schedule;
+#[doc(hidden)]
+pub use cpu::Starvation;
 pub use failure::Failure;
 pub use handle::Handle;
 #[doc(hidden)]

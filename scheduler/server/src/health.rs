@@ -1,15 +1,25 @@
-//! Health checks over HTTP and gRPC.
+//! Health checks over HTTP and gRPC, and of the disk.
+
+mod disk;
 
 use crate::api::Core;
 use axum::extract::State as Shared;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
+use millpool_scheduler_service::checks::Check;
+use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// How long a healthy node may take to reach a majority.
 const HEALTH_WAIT: Duration = Duration::from_secs(2);
 /// How often the gRPC health status is updated.
 const HEALTH_EVERY: Duration = Duration::from_secs(1);
+
+/// The check of the data folder's disk.
+pub(crate) fn disk_check(folder: PathBuf) -> Arc<dyn Check> {
+    Arc::new(disk::DiskCheck(folder))
+}
 
 /// Whether a majority confirms the leader now. Knowing a leader is not enough, because a partitioned node remembers its last one.
 async fn is_healthy(core: &Core) -> bool {

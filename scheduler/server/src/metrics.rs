@@ -226,7 +226,31 @@ pub const METRICS: &[Meter] = &[
         Unit::Count,
         "Scheduled backups that failed or lack a drawing",
     ),
-    ("millpool_company_events_total", Counter, Unit::Count, "Events for companies' own channels, by outcome"),
+    (
+        "millpool_drawings_single_copy",
+        Gauge,
+        Unit::Count,
+        "Drawings in this node's data folder that no reachable node has a copy of",
+    ),
+    ("millpool_acme_connections", Gauge, Unit::Count, "Open connections to the listener for ACME validation"),
+    (
+        "millpool_acme_renewal_failing",
+        Gauge,
+        Unit::Count,
+        "1 while the ACME certificate cannot be obtained, renewed or stored",
+    ),
+    (
+        "millpool_company_events_total",
+        Counter,
+        Unit::Count,
+        "Events for companies' own channels, by outcome: delivered, failed (to be retried) or dropped",
+    ),
+    (
+        "millpool_emails_total",
+        Counter,
+        Unit::Count,
+        "Attempts to send an email, by outcome: delivered, failed (to be retried) or refused (no such recipient)",
+    ),
     (
         "millpool_webhook_events_total",
         Counter,

@@ -182,6 +182,7 @@ pub(crate) struct ChannelArgs {
 enum Kind {
     Wecom = ChannelKind::Wecom as isize,
     Dingtalk = ChannelKind::Dingtalk as isize,
+    Feishu = ChannelKind::Feishu as isize,
     Signed = ChannelKind::Signed as isize,
     Email = ChannelKind::Email as isize,
 }

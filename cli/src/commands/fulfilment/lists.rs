@@ -2,12 +2,13 @@
 
 use super::company::CompanyArgs;
 use super::words;
-use crate::commands::Context;
 use crate::commands::pages::{LimitArgs, gather, notice_rest};
+use crate::commands::{Context, findings, json_of, json_of_all};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use clap::{Args, ValueEnum};
+use millpool_locales::Locale;
 use millpool_proto::v1::{
     Action, JobStage, ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse, PlantJob, Todo,
     TodoKind,
@@ -27,7 +28,7 @@ pub(crate) struct TodoArgs {
     limit: LimitArgs,
 }
 
-pub(crate) async fn todo(args: &TodoArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     let (client, mut counts) = (context.client()?, None);
     let (header, todos, next_page_token) = gather(args.limit, async |page| {
         let request = ListTodosRequest {
@@ -43,15 +44,24 @@ pub(crate) async fn todo(args: &TodoArgs, context: &mut Context<'_>) -> Result<(
     .await?;
     let (due_count, waiting_count, enquiries) = counts.unwrap_or_default();
     let list = ListTodosResponse { header, todos, next_page_token, due_count, waiting_count, enquiries };
-    context.output.answer("ListTodosResponse", &list, |output| {
-        let heading = format!("{due_count} to do, {waiting_count} waiting");
-        output.line(heading)?;
+    // Warnings about the installation belong to the operator's own list.
+    let warnings = match args.company.account().is_none() && args.plant.is_none() {
+        true => findings::known(&client, &mut context.output).await?,
+        false => Vec::new(),
+    };
+    let (translator, output) = (context.translator(locale), &mut context.output);
+    if output.json {
+        let mut all = json_of("ListTodosResponse", &list)?;
+        all["warnings"] = json_of_all("Finding", &warnings)?;
+        output.value(&all)?;
+    } else {
+        output.line(format!("{due_count} to do, {waiting_count} waiting"))?;
+        findings::print(&warnings, &translator, output)?;
         crate::commands::enquiries::print_todos(&list.enquiries, output)?;
         if !list.todos.is_empty() {
             output.sheet(&todo_sheet(&list.todos, output))?;
         }
-        Ok(())
-    })?;
+    }
     notice_rest(list.todos.len(), &list.next_page_token, &mut context.output)
 }
 

@@ -511,7 +511,7 @@ impl AdminService for Service {
                 counts: Some(sample::counts()),
                 format: 2,
                 format_max: 2,
-                restorations: Vec::new(),
+                ..GetStatusResponse::default()
             })
         })
         .await

@@ -1,6 +1,7 @@
 //! One established coordinator connection: sends events within a window, and receives acknowledgements, dispatch lists and
 //! remote commands.
 
+use super::addresses::Addresses;
 use super::{Ended, Session, classify, message};
 use millpool_agent_core::outbox::{self, OutboxError};
 use millpool_agent_remote as remote;
@@ -63,7 +64,10 @@ impl<'a> Link<'a> {
     }
 
     /// Sends and listens until the connection is lost.
-    pub(super) async fn exchange(mut self) -> Result<std::convert::Infallible, Ended> {
+    pub(super) async fn exchange(
+        mut self,
+        addresses: &mut Addresses,
+    ) -> Result<std::convert::Infallible, Ended> {
         let timing = self.session.options.timing.clone();
         let mut beat = ticks(timing.heartbeat);
         let mut again = ticks(timing.tell_again);
@@ -80,7 +84,7 @@ impl<'a> Link<'a> {
                     let heard = heard.map_err(|_| Ended::Lost(format!("no heartbeat for {:?}", timing.silence)))?;
                     self.heard = Instant::now();
                     match heard.map_err(|status| classify(&status))? {
-                        Some(message) => self.receive(message).await?,
+                        Some(message) => self.receive(message, addresses).await?,
                         None => return Err(Ended::Lost("the coordinator closed the stream".to_owned())),
                     }
                 }
@@ -135,7 +139,11 @@ impl<'a> Link<'a> {
         Ok(events)
     }
 
-    async fn receive(&mut self, message: wire::CoordinatorMessage) -> Result<(), Ended> {
+    async fn receive(
+        &mut self,
+        message: wire::CoordinatorMessage,
+        addresses: &mut Addresses,
+    ) -> Result<(), Ended> {
         match message.body {
             Some(Down::EventsApplied(applied)) => self.applied(applied).await,
             Some(Down::DispatchList(list)) => self.keep(list).await,
@@ -154,6 +162,11 @@ impl<'a> Link<'a> {
             }
             Some(Down::RemoteAsked(asked)) => {
                 self.ask(asked);
+                Ok(())
+            }
+            Some(Down::Coordinators(named)) => {
+                addresses.learn(named.addresses);
+                addresses.save(&self.session.ground).await;
                 Ok(())
             }
             Some(Down::Welcome(_)) => {

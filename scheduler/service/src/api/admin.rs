@@ -51,6 +51,8 @@ pub(super) async fn get_status(
         format: state.format().number(),
         format_max: view.state.1.number(),
         restorations: state.restorations().iter().map(snapshot::restoration).collect(),
+        commit: core.built_from(),
+        is_drill: core.is_drill(),
     })
 }
 
@@ -84,6 +86,13 @@ pub(super) async fn add_node(
     _caller: Caller,
     request: v1::AddNodeRequest,
 ) -> Result<v1::AddNodeResponse, Status> {
+    if core.is_drill() {
+        let why = msg!(
+            "drill-no-nodes",
+            "this is a drill copy; an added node would send webhooks and mail, so none can be added"
+        );
+        return Err(refused(&Refusal::new(Reason::WrongStatus, why)));
+    }
     let node = required("node", request.node).map_err(|r| refused(&r))?;
     if node.id == 0 {
         return Err(refused(&Refusal::of_field(
@@ -106,10 +115,11 @@ pub(super) async fn add_node(
         }
     }
     let addresses = Addresses { peers: node.peer_address, public: node.public_address };
-    let consensus = core.consensus.clone();
+    let (consensus, agents) = (core.consensus.clone(), core.seats.clone());
     // Goes on where whoever asked has lost patience: catching up may take longer than a call, and a learner is no use.
     let joins = tokio::spawn(async move {
         consensus.add_learner(node.id, addresses).await?;
+        agents.wake_all();
         consensus.promote(node.id).await
     });
     let joined = joins.await.map_err(|e| Status::internal(format!("adding a node: {e}")))?;
@@ -123,7 +133,9 @@ pub(super) async fn remove_node(
     request: v1::RemoveNodeRequest,
 ) -> Result<v1::RemoveNodeResponse, Status> {
     known_member(&core, request.node_id)?;
+    core.check_drawings_survive(request.node_id).await?;
     core.consensus.remove(request.node_id).await.map_err(membership)?;
+    core.seats.wake_all();
     Ok(v1::RemoveNodeResponse { header: Some(core.header(core.consensus.revision())), nodes: nodes(&core) })
 }
 

@@ -4,7 +4,7 @@
 use super::access::Standing;
 use super::agent_connections::AgentConnection;
 use super::offline::is_lent;
-use super::status::{failed_with, failure, interrupted, reasons, refused};
+use super::status::{DOMAIN, failed_with, failure, interrupted, reasons, refused};
 use super::stream::{self, Answers, Gone, Writer};
 use super::{Core, operator};
 use crate::planner::Failure;
@@ -15,12 +15,13 @@ use millpool_alliance::progress::EVENTS_MAX;
 use millpool_alliance::registry::Role;
 use millpool_alliance::state::Agent;
 use millpool_alliance::{Command, MachineId, PlantId, Reason, Refusal, Reply};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{self, agent_event, agent_message, coordinator_message};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 use tokio::time::Instant;
 use tonic::{Code, Status, Streaming};
+use tonic_types::{ErrorDetails, StatusExt as _};
 
 /// A sign of life at least this often.
 const HEARTBEAT: Duration = Duration::from_secs(5);
@@ -52,16 +53,35 @@ impl Core {
     ) -> Result<Answers<v1::CoordinatorMessage>, Status> {
         let begun = Instant::now();
         let standing = self.standing(&caller);
+        if self.is_drill() {
+            return Err(wrong_cluster(msg!(
+                "agent-drill",
+                "this coordinator is a drill copy, which accepts no agent; remove its address from the agent's configuration"
+            )));
+        }
         self.must_lead()?;
         let hello = hello(&mut incoming).await?;
+        let (found, expected) = (self.consensus.cluster_id(), &hello.cluster_id);
+        if !expected.is_empty() && expected != found {
+            return Err(wrong_cluster(msg!(
+                "agent-other-cluster",
+                "this coordinator belongs to cluster {found}, not to the one that the agent expects; to move the agent, edit its configured addresses",
+                found
+            )));
+        }
         let plant = PlantId::parse(&hello.plant_id).map_err(|r| refused(&r))?;
         if caller.role == Role::Agent && caller.id.as_str() != plant.as_str() {
             return Err(refused(&Refusal::unknown("plant_id", &plant)));
         }
-        self.check_hello(&plant, &hello)?;
+        if self.consensus.with_view(|view| view.state.0.plants().get(&plant).is_none()) {
+            return Err(refused(&Refusal::unknown("plant_id", &plant)));
+        }
+        let note = |status: &Status| self.agent_contacts.refused(&plant, status);
+        self.check_hello(&plant, &hello).inspect_err(note)?;
         let last = self.consensus.with_view(|view| view.state.0.agents().get(&plant).cloned());
         let seat = self.seats.enter(&plant, &hello, last.as_deref());
-        let seat = seat.map_err(|refusal| turned_away(&refusal, &hello, last.as_deref()))?;
+        let seat =
+            seat.map_err(|refusal| turned_away(&refusal, &hello, last.as_deref())).inspect_err(note)?;
         let attach = Command::AttachAgent {
             plant: plant.clone(),
             agent: hello.agent_id.clone(),
@@ -74,6 +94,7 @@ impl Core {
         let backlog = hello.last_seq.saturating_sub(applied_seq);
         let v1::Hello { agent_id, version, .. } = &hello;
         tracing::info!(%plant, agent = agent_id, applied_seq, backlog, version, "agent attached");
+        self.agent_contacts.admitted(&plant, version, self.clock.now_s());
         let (writer, answers) = stream::channel(self.held.of(&caller));
         let session = Session {
             core: self.clone(),
@@ -86,6 +107,7 @@ impl Core {
             first_list_s: 0,
             list_holds_s: 0,
             echo_ms: hello.clock_ms,
+            coordinators: hello.wants_coordinators.then(Vec::new),
             remote: Remote::default(),
             reported: begun,
             seat,
@@ -93,6 +115,13 @@ impl Core {
         tokio::spawn(session.run(Incoming { stream: incoming, ahead: None }, writer));
         Ok(answers)
     }
+}
+
+/// UNAVAILABLE without RetryInfo, on which agents of every release back off briefly and try their next address.
+fn wrong_cluster(message: Message) -> Status {
+    let metadata: HashMap<String, String> = message.to_metadata().into_iter().collect();
+    let details = ErrorDetails::with_error_info(reasons::WRONG_CLUSTER, DOMAIN, metadata);
+    Status::with_error_details(Code::Unavailable, message.english(), details)
 }
 
 /// Refuses an agent whose plant has another, and says so here, too: whoever forgot to stop it does not read its log.
@@ -142,13 +171,10 @@ impl Core {
         Err(failure(Failure::NotLeader { leader: leadership.leader }))
     }
 
-    /// Refuses a plant that nobody knows, and a clock that is wrong. A machine that the plant does not have keeps no other
+    /// Refuses a clock that is wrong. A machine that the plant does not have keeps no other
     /// from reporting: what is told of it is refused, event by event. Nor does one that the agent leaves out.
     fn check_hello(&self, plant: &PlantId, hello: &v1::Hello) -> Result<(), Status> {
         let state = self.applied();
-        if state.plants().get(plant).is_none() {
-            return Err(refused(&Refusal::unknown("plant_id", plant)));
-        }
         let mut unknown = Vec::new();
         for machine in &hello.machines {
             let id = MachineId::parse(&machine.machine_id).map_err(|r| refused(&r))?;
@@ -256,6 +282,8 @@ struct Session {
     list_holds_s: i64,
     /// The agent's clock as it was last heard, ms since the Unix epoch.
     echo_ms: i64,
+    /// The addresses that were sent last; None if the agent wants none.
+    coordinators: Option<Vec<String>>,
     remote: Remote,
     /// When the last report went to the log.
     reported: Instant,
@@ -299,6 +327,7 @@ impl Session {
             applied_seq: self.applied_seq,
         };
         self.send(writer, coordinator_message::Body::Welcome(welcome)).await?;
+        self.send_coordinators(writer).await?;
         let mut listed = self.send_list(writer, None).await?;
         self.first_list_s = self.list_holds_s;
         self.send_remote(writer).await?;
@@ -316,6 +345,7 @@ impl Session {
                     rung.map_err(|lost| Some(failure(lost)))?;
                     listed = self.send_list(writer, listed).await?;
                     self.send_remote(writer).await?;
+                    self.send_coordinators(writer).await?;
                 }
                 () = tokio::time::sleep_until(beat_due) => {
                     last_beat = Some(Instant::now());
@@ -333,6 +363,7 @@ impl Session {
                     // What time alone changes: work freezes, a session's window ends.
                     listed = self.send_list(writer, listed).await?;
                     self.send_remote(writer).await?;
+                    self.send_coordinators(writer).await?;
                 }
                 () = tokio::time::sleep_until(due), if !events.is_empty() => {
                     self.core.still_admits(&self.standing)?;
@@ -371,6 +402,21 @@ impl Session {
     ) -> Result<(), Option<Status>> {
         let message = v1::CoordinatorMessage { body: Some(body) };
         writer.send(message, 0).await.map_err(|Gone| None)
+    }
+
+    /// Sends the members' addresses if they differ from those sent last.
+    async fn send_coordinators(
+        &mut self,
+        writer: &Writer<v1::CoordinatorMessage>,
+    ) -> Result<(), Option<Status>> {
+        let Some(sent) = &mut self.coordinators else { return Ok(()) };
+        let members = self.core.consensus.status().members;
+        let addresses: Vec<String> = members.into_iter().map(|member| member.addresses.public).collect();
+        if *sent == addresses {
+            return Ok(());
+        }
+        sent.clone_from(&addresses);
+        self.send(writer, coordinator_message::Body::Coordinators(v1::Coordinators { addresses })).await
     }
 
     /// Sends the plant's dispatch list if it differs from the one sent last.
@@ -463,6 +509,7 @@ impl Session {
     /// The agent says something.
     fn hear(&self) {
         self.seat.hear(self.unkept.is_none().then_some(self.list_holds_s));
+        self.core.agent_contacts.heard(&self.plant, self.core.clock.now_s());
     }
 
     /// Takes a message in; answers with the events that are to be reported.
@@ -514,7 +561,9 @@ impl Session {
             }
             events.into_iter().map(wire::read_event).collect()
         };
-        self.tell_gaps(&events);
+        if events.len() <= EVENTS_MAX {
+            self.tell_gaps(&events);
+        }
         let events = read(events).map_err(|r| Some(refused(&r)))?;
         let count = events.len() as u64;
         let command = Command::Report { plant: self.plant.clone(), outbox: self.outbox.clone(), events };

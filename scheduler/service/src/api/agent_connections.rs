@@ -197,6 +197,11 @@ impl AgentConnections {
         self.lock().sought.clear();
     }
 
+    /// Wakes every connection, for a change that the state does not show.
+    pub(super) fn wake_all(&self) {
+        self.ring(&Whose::Everyone);
+    }
+
     fn ring(&self, whose: &Whose) {
         let places = self.lock();
         let taken = &places.taken;

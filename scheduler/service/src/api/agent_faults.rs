@@ -3,7 +3,7 @@
 use super::Core;
 use super::plant::check_visible;
 use super::status::refused;
-use millpool_alliance::{Caller, PlantId};
+use millpool_alliance::{Caller, PlantId, State};
 use millpool_proto::v1;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -24,8 +24,29 @@ type Reported = BTreeMap<PlantId, (Instant, Vec<v1::AgentFault>)>;
 pub(super) struct AgentFaults(Mutex<Reported>);
 
 impl AgentFaults {
+    /// A plant's current faults.
+    pub(super) fn of(&self, plant: &PlantId) -> Vec<v1::AgentFault> {
+        let reported = self.lock();
+        reported
+            .get(plant)
+            .filter(|(at, _)| at.elapsed() < KEPT)
+            .map(|(_, faults)| faults.clone())
+            .unwrap_or_default()
+    }
+
     fn lock(&self) -> MutexGuard<'_, Reported> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Core {
+    /// Whether a plant's agent is connected; only the leader knows.
+    pub(super) fn agent_state(&self, state: &State, plant: &PlantId) -> v1::AgentState {
+        match state.agents().get(plant) {
+            None => v1::AgentState::None,
+            Some(_) if self.seats.is_connected(plant) => v1::AgentState::Connected,
+            Some(_) => v1::AgentState::Offline,
+        }
     }
 }
 
@@ -74,22 +95,11 @@ pub(super) async fn get_status(
     let plant = visible_plant(&core, &caller, &request.plant_id)?;
     let state = core.applied();
     let agent = state.agents().get(&plant);
-    let agent_state = match agent {
-        None => v1::AgentState::None,
-        Some(_) if core.seats.is_connected(&plant) => v1::AgentState::Connected,
-        Some(_) => v1::AgentState::Offline,
-    };
-    let faults = core
-        .agent_faults
-        .lock()
-        .get(&plant)
-        .filter(|(at, _)| at.elapsed() < KEPT)
-        .map(|(_, faults)| faults.clone());
     Ok(v1::GetAgentStatusResponse {
         header: Some(core.header(state.revision())),
-        state: agent_state.into(),
+        state: core.agent_state(&state, &plant).into(),
         agent_id: agent.map(|agent| agent.agent.clone()).unwrap_or_default(),
         offline_since_s: state.silences().get(&plant).copied().unwrap_or(0),
-        faults: faults.unwrap_or_default(),
+        faults: core.agent_faults.of(&plant),
     })
 }

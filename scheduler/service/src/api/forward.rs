@@ -3,7 +3,7 @@
 use super::path;
 use super::status::failed;
 use super::{Core, Operation, reasons, sign_in};
-use crate::consensus::{Forward, NodeId};
+use crate::consensus::{Forward, ForwardFailed, NodeId};
 use crate::wire::registry;
 use millpool_alliance::command::Caller;
 use millpool_alliance::remote::VALID_MAX_S;
@@ -57,6 +57,25 @@ pub(super) fn read_response<A: Message + Default>(response: v1::ForwardResponse)
     }
 }
 
+impl Core {
+    /// Makes an internal call without arguments to another member. The outer error says why there was no response.
+    pub(super) async fn ask_node<A: Message + Default>(
+        &self,
+        node: NodeId,
+        method: &str,
+        deadline: Duration,
+    ) -> Result<Result<A, Status>, String> {
+        let request = v1::ForwardRequest {
+            deadline_ms: deadline.as_millis() as u32,
+            ..request(&super::operator(), None, method, &(), false)
+        };
+        self.consensus.forward(node, request).await.map(read_response).map_err(|failed| match failed {
+            ForwardFailed::NotSent { reason, .. } | ForwardFailed::Unknown { reason, .. } => reason,
+            other => other.to_string(),
+        })
+    }
+}
+
 /// Executes what other coordinators pass on. The core comes after the consensus room, which needs this, and goes when
 /// that stops, as each has the other.
 #[derive(Clone, Default)]
@@ -105,6 +124,9 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
     let malformed = |e: String| Status::invalid_argument(format!("the forwarded request: {e}"));
     let caller = state::Caller::decode(request.principal).map_err(|e| malformed(e.to_string()))?;
     let caller = registry::read_caller(&caller).map_err(|e| malformed(e.message))?;
+    if let Some(report) = super::diagnostics::answer_peer(&core, &request.method).await {
+        return Ok(report);
+    }
     // Not a public RPC: the other node has checked the person's password or session.
     if request.method == sign_in::STORE_PERSON {
         core.must_lead()?;

@@ -8,6 +8,7 @@ mod admin;
 mod admission;
 mod agent;
 mod agent_connections;
+mod agent_contacts;
 mod agent_faults;
 mod amendment;
 mod billing;
@@ -17,6 +18,7 @@ mod capacity;
 mod catalogue;
 mod clocks;
 mod companies;
+mod diagnostics;
 mod dispatch;
 mod drawing_readers;
 mod drawings;
@@ -29,6 +31,8 @@ mod insights;
 mod instance;
 mod join;
 mod learning;
+mod list_length;
+mod list_limits;
 mod offline;
 mod operations;
 mod order;
@@ -55,6 +59,8 @@ mod totp;
 pub use access::{Access, SIDE, TABLE, hash as token_hash};
 pub use dispatch::Operation;
 pub use forward::Forwarded;
+#[doc(hidden)]
+pub use list_length::{SCHEMA, check_lists};
 pub use millpool_proto::path;
 pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
@@ -150,6 +156,7 @@ pub struct Core {
     #[doc(hidden)]
     pub drill: Arc<OnceLock<bool>>,
     records: Records,
+    agent_contacts: Arc<agent_contacts::AgentContacts>,
     agent_faults: Arc<agent_faults::AgentFaults>,
     insights: Arc<insights::Insights>,
     order_lists: Arc<order_list::Registry>,
@@ -186,6 +193,7 @@ impl Core {
             backups,
             held: MemoryQuotas::default(),
             drawings: Arc::default(),
+            agent_contacts: Arc::default(),
             agent_faults: Arc::default(),
             insights: Arc::new(insights::Insights::new(clock.now_s())),
             order_lists: Arc::default(),
@@ -210,6 +218,11 @@ impl Core {
     #[doc(hidden)]
     pub fn is_drill(&self) -> bool {
         self.drill.get() == Some(&true)
+    }
+
+    /// The commit for responses. It is never empty, so that clients can tell this release from earlier ones.
+    fn built_from(&self) -> String {
+        self.commit.get().copied().unwrap_or("unknown").to_owned()
     }
 
     /// A state as fresh as asked.

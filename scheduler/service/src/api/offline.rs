@@ -23,10 +23,13 @@ pub(super) fn is_lent(station: &Station, now: i64) -> bool {
 pub fn plants_silent(state: &State, now: i64) -> usize {
     let is_heard =
         |plant: &PlantId| state.agents().get(plant).is_some() && state.silences().get(plant).is_none();
+    expected_plants(state, now).into_iter().filter(|plant| !is_heard(plant)).count()
+}
+
+/// Plants that lend machines or have work to do.
+pub(super) fn expected_plants(state: &State, now: i64) -> BTreeSet<&PlantId> {
     let has_work = |s: &Station| s.line.iter().any(|o| o.operation().is_some() && o.phase != Phase::Done);
-    let missed = state.stations().values().filter(|s| is_lent(s, now) || has_work(s));
-    let plants: BTreeSet<&PlantId> = missed.map(|s| &s.machine.plant).filter(|p| !is_heard(p)).collect();
-    plants.len()
+    state.stations().values().filter(|s| is_lent(s, now) || has_work(s)).map(|s| &s.machine.plant).collect()
 }
 
 /// The term in which this node leads, and since when: on its own clock, and on the alliance's.

@@ -223,6 +223,14 @@ operations! {
         GetLeaderStatus get_leader_status(GetLeaderStatusRequest) -> GetLeaderStatusResponse,
             [Operator, Auditor], leader(admin::get_leader_status);
     }
+    DiagnosticsService in diagnostics_service_server as DiagnosticsServiceServer {
+        ListFindings list_findings(ListFindingsRequest) -> ListFindingsResponse,
+            [Operator, Auditor], local(super::diagnostics::list_findings);
+        Diagnose diagnose(DiagnoseRequest) -> DiagnoseResponse,
+            [Operator], local(super::diagnostics::diagnose);
+        ListAgents list_agents(ListAgentsRequest) -> ListAgentsResponse,
+            [Member(Any), Operator, Auditor], leader(super::diagnostics::agents::list), at |_| Seen;
+    }
     JoinService in join_service_server as JoinServiceServer {
         CreateJoinToken create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse,
             [Member(Admin), Operator], leader(join::create_token), at |r| Plant(&r.plant_id);

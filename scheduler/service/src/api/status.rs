@@ -46,6 +46,8 @@ pub mod reasons {
     pub const THROTTLED: &str = "THROTTLED";
     /// The object store cannot be reached, or lacks a drawing.
     pub const STORAGE_UNAVAILABLE: &str = "STORAGE_UNAVAILABLE";
+    /// The node is a drill copy, or belongs to another cluster than an agent expects.
+    pub const WRONG_CLUSTER: &str = "WRONG_CLUSTER";
 }
 
 fn code(reason: Reason) -> Code {

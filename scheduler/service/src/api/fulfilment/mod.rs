@@ -1,6 +1,7 @@
 //! `FulfilmentService`. The state machine decides who sees and does what; `view` turns that into messages.
 
 pub(super) mod company;
+mod feishu;
 pub(super) mod lists;
 pub(super) mod steps;
 mod view;
