@@ -1,11 +1,13 @@
 //! Settings: a TOML file, then the environment, then flags; the later wins. Every setting has the same name
 //! in all three (`public_listen`, `MILLPOOL_PUBLIC_LISTEN`, `--public-listen`).
 
+mod acme;
 mod backups;
 mod flags;
 mod web;
 mod web_options;
 
+pub(crate) use acme::AcmeSettings;
 pub use backups::Backups;
 pub(crate) use flags::Settings;
 pub use flags::{Act, Flags};
@@ -194,13 +196,30 @@ pub struct FullConfig {
     pub web: millpool_scheduler_http::Options,
     /// The file that names the mail server.
     pub smtp_file: Option<PathBuf>,
+    /// Whether the command is `restore --drill`.
+    pub drill: bool,
+    /// The commit that the program was built from.
+    pub commit: &'static str,
+    /// Whether the solver's threads use only free cores.
+    pub(crate) solver_is_idle: bool,
+    /// Where the web certificate comes from, if not from a file.
+    pub(crate) acme: Option<AcmeSettings>,
     /// The stores for which a flag or the environment replaces the place in the file.
     pub(crate) overridden_stores: Vec<&'static str>,
 }
 
 impl From<Config> for FullConfig {
     fn from(config: Config) -> Self {
-        FullConfig { config, web: Default::default(), smtp_file: None, overridden_stores: Vec::new() }
+        FullConfig {
+            config,
+            web: Default::default(),
+            smtp_file: None,
+            drill: false,
+            commit: "unknown",
+            solver_is_idle: true,
+            acme: None,
+            overridden_stores: Vec::new(),
+        }
     }
 }
 
@@ -221,13 +240,19 @@ impl FullConfig {
             // It opens no listener, and must work when the nodes' certificates are lost.
             settings.single = Some(true);
         }
-        Ok(FullConfig { overridden_stores, ..FullConfig::of(settings)? })
+        Ok(FullConfig { drill: flags.drill.0, overridden_stores, ..FullConfig::of(settings)? })
     }
 
     pub(crate) fn of(settings: Settings) -> Result<Self, BadSetting> {
         Ok(FullConfig {
             web: web_options::of(&settings)?,
             smtp_file: settings.smtp_file.clone(),
+            solver_is_idle: match settings.solver_priority.as_deref().unwrap_or("idle") {
+                "idle" => true,
+                "normal" => false,
+                other => return Err(bad("solver_priority", other, "idle or normal")),
+            },
+            acme: AcmeSettings::of(&settings)?,
             ..Config::of(settings)?.into()
         })
     }

@@ -36,6 +36,8 @@ pub const READERS: Share = Share("millpool_http_connections", 32);
 
 /// Browsers and HTTP clients.
 pub const WEB: Share = Share("millpool_web_connections", 4);
+/// An ACME authority's validation, and browsers on port 80.
+pub const CHALLENGES: Share = Share("millpool_acme_connections", 32);
 
 /// What comes in, at most its share at once: who comes then waits until somebody leaves.
 pub fn limited(incoming: TcpIncoming, share: Share) -> impl Stream<Item = io::Result<Connection>> {

@@ -67,7 +67,9 @@ fn listen_remedy(listener: &str, address: &SocketAddr, error: &io::Error) -> Str
         io::ErrorKind::AddrInUse => {
             format!("stop the program that has the port (ss -ltnp 'sport = {port}'), or change {name}_listen")
         }
-        io::ErrorKind::PermissionDenied => format!("set {name}_listen to a port above 1023"),
+        io::ErrorKind::PermissionDenied => format!(
+            "give the service CAP_NET_BIND_SERVICE, as the packaged unit does, or set {name}_listen to a port above 1023"
+        ),
         _ => format!("set {name}_listen to an address of this host, or to 0.0.0.0:{port}"),
     }
 }

@@ -13,7 +13,6 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::CertifiedKey;
 use rustls::{RootCertStore, ServerConfig};
-use std::error::Error;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -46,6 +45,11 @@ impl Renewable {
         Ok((Arc::new(Renewable { files, current: watch::Sender::new(key) }), identity))
     }
 
+    /// When the first certificate of the chain in use expires, seconds since the Unix epoch.
+    pub(crate) fn expires_at(&self) -> Option<u64> {
+        self.current.borrow().cert.iter().filter_map(expiry).min()
+    }
+
     /// A listener's configuration. With `client_ca`, only holders of its certificates can connect.
     pub(crate) fn server(
         self: &Arc<Self>,
@@ -76,7 +80,7 @@ impl Renewable {
         let (setting, mut reported) = (self.files[0].0, None);
         loop {
             let current = self.current.borrow().clone();
-            report_expiry(setting, current.cert.iter().filter_map(expiry).min());
+            report_expiry(setting, self.expires_at());
             tokio::time::sleep(RELOAD_EVERY).await;
             let reloaded = load(&self.files).map_err(|e| e.to_string()).and_then(|(key, identity)| {
                 if key.cert != current.cert {
@@ -104,20 +108,26 @@ fn read(setting: &'static str, file: &Path) -> Result<Vec<u8>, Failed> {
 
 fn load([cert, key]: &[(&'static str, PathBuf); 2]) -> Result<(Arc<CertifiedKey>, Identity), Failed> {
     let (cert_pem, key_pem) = (read(cert.0, &cert.1)?, read(key.0, &key.1)?);
-    let parse = || -> Result<_, Box<dyn Error>> {
-        let chain = CertificateDer::pem_slice_iter(&cert_pem).collect::<Result<_, _>>()?;
-        Ok(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_slice(&key_pem)?, &default_provider())?)
-    };
-    let parsed = parse().map_err(|e| {
+    let parsed = certified_key(&cert_pem, &key_pem).map_err(|e| {
         Failed::Tls(format!("{} {} and {} {}: {e}", cert.0, cert.1.display(), key.0, key.1.display()))
     })?;
     Ok((Arc::new(parsed), Identity::from_pem(cert_pem, key_pem)))
 }
 
-/// When a certificate expires, seconds since the Unix epoch.
+/// A chain with its key. It fails if they do not belong together.
+pub(crate) fn certified_key(chain_pem: &[u8], key_pem: &[u8]) -> anyhow::Result<CertifiedKey> {
+    let chain = CertificateDer::pem_slice_iter(chain_pem).collect::<Result<_, _>>()?;
+    Ok(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_slice(key_pem)?, &default_provider())?)
+}
+
+/// When a certificate becomes valid and when it expires, seconds since the Unix epoch.
+pub(crate) fn validity(der: &CertificateDer<'_>) -> Option<(u64, u64)> {
+    let validity = x509_cert::Certificate::from_der(der).ok()?.tbs_certificate.validity;
+    Some((validity.not_before.to_unix_duration().as_secs(), validity.not_after.to_unix_duration().as_secs()))
+}
+
 fn expiry(der: &CertificateDer<'_>) -> Option<u64> {
-    let certificate = x509_cert::Certificate::from_der(der).ok()?;
-    Some(certificate.tbs_certificate.validity.not_after.to_unix_duration().as_secs())
+    validity(der).map(|(_, expires_at)| expires_at)
 }
 
 fn report_expiry(setting: &'static str, at: Option<u64>) {
@@ -130,7 +140,7 @@ fn report_expiry(setting: &'static str, at: Option<u64>) {
 pub(crate) struct NodeTls {
     pub(crate) public: Arc<ServerConfig>,
     pub(crate) peers: Arc<ServerConfig>,
-    own: Arc<Renewable>,
+    pub(crate) own: Arc<Renewable>,
     identity: Identity,
     ca: Vec<u8>,
 }
@@ -151,12 +161,14 @@ impl NodeTls {
         String::from_utf8(self.ca.clone()).ok().filter(|pem| !pem.contains("PRIVATE KEY"))
     }
 
+    /// When the first of the CAs expires, seconds since the Unix epoch.
+    pub(crate) fn ca_expires_at(&self) -> Option<u64> {
+        CertificateDer::pem_slice_iter(&self.ca).flatten().filter_map(|ca| expiry(&ca)).min()
+    }
+
     /// Starts following the files, and returns the transport to peers.
     pub(crate) fn start(&self, config: Config) -> Transport {
-        report_expiry(
-            "peer_ca",
-            CertificateDer::pem_slice_iter(&self.ca).flatten().filter_map(|ca| expiry(&ca)).min(),
-        );
+        report_expiry("peer_ca", self.ca_expires_at());
         // A frozen host accepts the connection and never responds.
         let base = ClientTlsConfig::new()
             .ca_certificate(Certificate::from_pem(&self.ca))

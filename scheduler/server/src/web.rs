@@ -1,5 +1,6 @@
 //! Setting up the web listener from the configuration.
 
+use crate::acme::Acme;
 use crate::api::{Core, ResetMail};
 use crate::config::Web;
 use crate::failed::{Failed, secret};
@@ -55,6 +56,19 @@ impl Prepared {
         Ok(Prepared { settings, url: web.url.clone(), tls: tls.transpose()? })
     }
 
+    /// Prefers the certificate from an ACME authority to that of the files.
+    pub(crate) fn with_acme(mut self, acme: Option<&Acme>) -> Self {
+        if let (Some((tls, own)), Some(acme)) = (&mut self.tls, acme) {
+            Arc::make_mut(tls).cert_resolver = acme.resolver(own.clone());
+        }
+        self
+    }
+
+    /// The certificate of the files.
+    pub(crate) fn certificate(&self) -> Option<Arc<Renewable>> {
+        self.tls.as_ref().map(|(_, own)| own.clone())
+    }
+
     pub(crate) async fn serve(
         self,
         core: Core,
@@ -100,7 +114,7 @@ impl http::ResetMailer for Resets {
     fn send(&self, mail: ResetMail) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if let Err(error) = self.mailer.send(&mail.to, &mail.subject, &mail.text).await {
-                tracing::warn!(cause = error.cause, "cannot email a password reset");
+                tracing::warn!(cause = %error.cause, "cannot email a password reset");
             }
         })
     }

@@ -9,10 +9,20 @@ use std::path::{Path, PathBuf};
 use tokio::process::{Child, Command};
 
 /// A folder in which command lines are run.
-struct Shell(tempfile::TempDir);
+pub struct Shell(tempfile::TempDir);
+
+/// Loopback addresses that no other test has, so that the ports can be fixed.
+pub fn loopback_hosts() -> [String; 4] {
+    let [high, low] = free_ports(1).unwrap()[0].to_be_bytes();
+    [1, 2, 3, 4].map(|node| format!("127.{high}.{low}.{node}"))
+}
 
 impl Shell {
-    fn path(&self, name: &str) -> PathBuf {
+    pub fn new() -> Self {
+        Shell(tempfile::tempdir().unwrap())
+    }
+
+    pub fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
@@ -25,7 +35,7 @@ impl Shell {
         command
     }
 
-    async fn ok(&self, line: &str) -> String {
+    pub async fn ok(&self, line: &str) -> String {
         let output = self.command(line).output().await.unwrap();
         assert!(output.status.success(), "{line}: {output:?}");
         String::from_utf8(output.stdout).unwrap()
@@ -39,30 +49,43 @@ impl Shell {
         );
     }
 
-    async fn until(&self, line: &str) {
+    pub async fn until(&self, line: &str) {
         eventually(line, async || self.command(line).output().await.unwrap().status.success().then_some(()))
             .await;
     }
 
+    pub async fn doctor_says(&self, text: &str) {
+        eventually(text, async || {
+            let output = self.command("millpool doctor").output().await.unwrap();
+            String::from_utf8_lossy(&output.stdout).contains(text).then_some(())
+        })
+        .await;
+    }
+
     fn node(&self, id: usize) -> Child {
+        self.node_with(id, "")
+    }
+
+    pub fn node_with(&self, id: usize, flags: &str) -> Child {
         let log = fs::File::create(self.path(&format!("{id}.log"))).unwrap();
-        self.command(&format!("millpool-scheduler --config a/node-{id}/scheduler.toml"))
+        self.command(&format!("millpool-scheduler --config a/node-{id}/scheduler.toml {flags}"))
             .stderr(log)
             .spawn()
             .unwrap()
     }
 
-    async fn logs(&self, id: usize, text: &str) {
-        eventually(text, async || {
-            fs::read_to_string(self.path(&format!("{id}.log"))).unwrap().contains(text).then_some(())
-        })
-        .await;
+    pub fn log(&self, id: usize) -> String {
+        fs::read_to_string(self.path(&format!("{id}.log"))).unwrap()
+    }
+
+    pub async fn logs(&self, id: usize, text: &str) {
+        eventually(text, async || self.log(id).contains(text).then_some(())).await;
     }
 }
 
 #[tokio::test]
 async fn init_names_the_remedy_and_overwrites_nothing() {
-    let shell = Shell(tempfile::tempdir().unwrap());
+    let shell = Shell::new();
     for (words, remedy) in [
         ("init a n1 n2", "accepted: 1, 3"),
         ("init a n1 N1 n2", "different hosts"),
@@ -74,6 +97,8 @@ async fn init_names_the_remedy_and_overwrites_nothing() {
         ("init a n1:7400 n1:7500 n1:7600", "--in-place"),
         ("init a n1 --public-listen 0.0.0.0:9000", "HOST:PORT"),
         ("init a n1 --backups backups", "absolute path"),
+        ("init a n1 n2 n3 --acme", "--web-url"),
+        ("init a 10.0.0.1 --acme", "DNS name"),
         ("deploy a", "init created"),
         ("renew a", "init created"),
     ] {
@@ -101,7 +126,7 @@ async fn init_names_the_remedy_and_overwrites_nothing() {
 
 #[tokio::test]
 async fn init_takes_settings_from_a_file_and_names_each_cluster_differently() {
-    let shell = Shell(tempfile::tempdir().unwrap());
+    let shell = Shell::new();
     let init = |name| format!("millpool-scheduler init {name} localhost --in-place --config s.toml");
     fs::write(shell.path("s.toml"), b"\n# \xb1\xb8\xb7\xdd").unwrap();
     shell.fails(&init("a"), "line 2 is not UTF-8; save").await;
@@ -116,12 +141,40 @@ async fn init_takes_settings_from_a_file_and_names_each_cluster_differently() {
     assert_ne!(names[0], names[1]);
 }
 
+#[tokio::test]
+async fn init_turns_backups_on_and_keeps_the_drawings_of_an_older_folder() {
+    let shell = Shell::new();
+    let text = |file: &str| fs::read_to_string(shell.path(file)).unwrap();
+    for (folder, words) in
+        [("a", "n1 n2 n3"), ("b", "n1 --backups nodes"), ("c", "n1 --in-place --backup-keep 5")]
+    {
+        shell.ok(&format!("millpool-scheduler init {folder} {words}")).await;
+        shell.ok(&format!("millpool-scheduler init-node {folder} n4")).await;
+        for node in [1, if folder == "a" { 4 } else { 2 }] {
+            let settings = text(&format!("{folder}/node-{node}/scheduler.toml"));
+            assert!(settings.contains("backups = \"nodes\"") && !settings.contains("drawings"), "{settings}");
+        }
+        assert!(text(&format!("{folder}/cli.toml")).contains("\"n4:7400\""));
+    }
+    shell.fails("millpool-scheduler deploy a --local --node 5", "no node 5").await;
+    shell.ok("millpool-scheduler init d n1 n2 n3").await;
+    shell.fails("millpool-scheduler deploy d --local", "choose it with --node").await;
+
+    fs::write(
+        shell.path("c/alliance.toml"),
+        text("c/alliance.toml").replace("replicates_drawings = true", ""),
+    )
+    .unwrap();
+    fs::write(shell.path("c/cli.toml"), "endpoints = ['balancer:7400']").unwrap();
+    shell.ok("millpool-scheduler init-node c n5").await;
+    assert!(text("c/node-3/scheduler.toml").contains("c/drawings\""));
+    assert_eq!(text("c/cli.toml"), "endpoints = ['balancer:7400']");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificates() {
-    let shell = Shell(tempfile::tempdir().unwrap());
-    // Loopback addresses that no other test has, so that the ports can be fixed.
-    let [high, low] = free_ports(1).unwrap()[0].to_be_bytes();
-    let hosts = [1, 2, 3, 4].map(|node| format!("127.{high}.{low}.{node}"));
+    let shell = Shell::new();
+    let hosts = loopback_hosts();
     let report = shell
         .ok(&format!(
             "millpool-scheduler init a {} --in-place --optimise-for-ms 0 --backups kept --cluster-id east",
@@ -228,6 +281,8 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
         line.strip_prefix("millpool_certificate_expiry_timestamp_seconds{setting=\"tls_cert\"} ")
     });
     assert_eq!((expiry.unwrap().parse::<i64>().unwrap() - now_s() + 3600) / 86_400, 10);
+    shell.doctor_says("tls_cert expires in 9 days").await;
+    shell.doctor_says("millpool-scheduler renew").await;
 
     shell.until("millpool-scheduler fetch-backup 1.backup --backups kept --cluster-id east").await;
     shell.fails("millpool-scheduler fetch-backup 2.backup --backups kept", r#"one of ["east"]"#).await;

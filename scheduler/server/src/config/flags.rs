@@ -1,6 +1,6 @@
 //! The command line, and the list of settings.
 
-use clap::{Parser, Subcommand};
+use clap::{Arg, ArgAction, ArgMatches, Command, Parser, Subcommand};
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -11,6 +11,8 @@ Settings come from the file given by --config, then the environment, then flags;
 Examples:
   millpool-scheduler init pool node1.example.org node2.example.org node3.example.org
       certificates and settings for a cluster of three
+  millpool-scheduler init pool node1.example.org --web-url https://pool.example.org --acme
+      the same for one server on port 443, with a publicly trusted certificate
   millpool-scheduler --single
       one node on loopback; the operator's token is in ./millpool-data/operator.token
   millpool-scheduler --single --insecure-dev --data-dir ./data
@@ -43,7 +45,8 @@ the public listener gRPC health and, with a token, reflection.";
     name = "millpool-scheduler",
     version,
     about = "The coordinator of a Millpool alliance: books machine time, keeps the plan and serves the plants' agents",
-    after_help = AFTER_HELP
+    after_help = AFTER_HELP,
+    mut_subcommand("restore", Drill::add_to)
 )]
 pub struct Flags {
     /// Settings file, TOML
@@ -55,11 +58,53 @@ pub struct Flags {
     /// Write, read, list and delete a test object in the stores for drawings and backups, and exit
     #[arg(long, conflicts_with = "check_config")]
     pub check_stores: bool,
+    // Before `act`, whose parser consumes the subcommand's arguments.
+    #[command(flatten)]
+    pub(super) drill: Drill,
     /// An offline command to run instead of serving
     #[command(subcommand)]
     pub act: Option<Act>,
     #[command(flatten)]
     pub(crate) settings: Settings,
+}
+
+/// `restore --drill`. It is parsed apart from [`Act::Restore`], which is released and cannot gain a field.
+#[derive(Debug)]
+pub(super) struct Drill(pub(super) bool);
+
+impl Drill {
+    fn add_to(restore: Command) -> Command {
+        let help = "Make a copy for practice, which sends no webhook, mail or remote command";
+        restore.arg(Arg::new("drill").long("drill").action(ArgAction::SetTrue).help(help)).mut_arg(
+            "reason",
+            |reason| {
+                reason
+                    .required(false)
+                    .required_unless_present("drill")
+                    .default_value_if("drill", "true", "drill")
+            },
+        )
+    }
+}
+
+impl clap::FromArgMatches for Drill {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        Ok(Drill(matches.subcommand_matches("restore").is_some_and(|restore| restore.get_flag("drill"))))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|drill| *self = drill)
+    }
+}
+
+impl clap::Args for Drill {
+    fn augment_args(command: Command) -> Command {
+        command
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        command
+    }
 }
 
 /// Commands that run instead of a coordinator.
@@ -86,7 +131,7 @@ pub enum Act {
     Restore {
         /// A backup, made by `millpool backup` or by `salvage`
         backup: PathBuf,
-        /// The reason for the restore; stored, and shown by `millpool status`
+        /// The reason for the restore; stored, and shown by `millpool status`. Optional with --drill
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
@@ -103,9 +148,13 @@ The alliance continues from the state in the backup; anything acknowledged later
 different cluster_id from the old one. Start the other nodes with empty data folders, and add them.
 Run it as the service's user: the service cannot open files that root has written.
 
-Example:
+A restored cluster sends webhooks, mail and remote commands to the real recipients. To test a backup, add --drill:
+that copy sends none, and says so on every page.
+
+Examples:
   sudo -u millpool millpool-scheduler restore /var/tmp/monday.backup --reason 'two halls flooded' \\
-      --config /etc/millpool/scheduler.toml --cluster-id yangtze-2";
+      --config /etc/millpool/scheduler.toml --cluster-id yangtze-2
+  millpool-scheduler restore monday.backup --drill --single --cluster-id drill --data-dir drill";
 
 const SALVAGE_HELP: &str = "\
 Use this when a majority of coordinators is permanently lost. Salvage every remaining node, then restore the backup
@@ -166,6 +215,17 @@ settings! {
     web_tls_cert: PathBuf = "MILLPOOL_WEB_TLS_CERT", "FILE";
     /// Its private key, PEM [default: tls_key]
     web_tls_key: PathBuf = "MILLPOOL_WEB_TLS_KEY", "FILE";
+    /// Obtain and renew a certificate for web_url from an ACME authority, which accepts its terms of service. With init, the
+    /// web listener also moves to port 443 [default: false]
+    acme: bool = "MILLPOOL_ACME", "BOOL";
+    /// The ACME authority's directory [default: Let's Encrypt]
+    acme_directory: String = "MILLPOOL_ACME_DIRECTORY", "URL";
+    /// Certificate authority (CA) of that URL, PEM [default: the system's]
+    acme_ca: PathBuf = "MILLPOOL_ACME_CA", "FILE";
+    /// The ACME account's key, PEM; the same on every node. init creates it
+    acme_key_file: PathBuf = "MILLPOOL_ACME_KEY_FILE", "FILE";
+    /// Listener for the authority's validation, which it reaches at port 80 [default: web_listen's address, port 80]
+    acme_listen: SocketAddr = "MILLPOOL_ACME_LISTEN", "ADDR";
     /// How long a person stays signed in, hours [default: 168]
     web_session_hours: u64 = "MILLPOOL_WEB_SESSION_HOURS", "H";
     /// Development: serve the web app from this folder instead of the embedded one
@@ -188,10 +248,11 @@ settings! {
     oidc_client_auth: String = "MILLPOOL_OIDC_CLIENT_AUTH", "METHOD";
     /// Audiences that an ID token may name besides the client id [default: none]
     oidc_trusted_audiences: String = "MILLPOOL_OIDC_TRUSTED_AUDIENCES", "LIST";
-    /// Where drawings are kept: a folder or s3://BUCKET/PREFIX. All nodes of a cluster need the same store [default:
-    /// DATA_DIR/drawings]
+    /// One store for all nodes' drawings: a shared folder or s3://BUCKET/PREFIX [default: DATA_DIR/drawings, with each
+    /// drawing on at least two nodes]
     drawings: String = "MILLPOOL_DRAWINGS", "PLACE";
-    /// Where the leader writes scheduled backups: a shared folder or s3://BUCKET/PREFIX [default: off]
+    /// Where scheduled backups go: nodes (DATA_DIR/backups, each on at least two nodes), a shared folder or s3://BUCKET/PREFIX
+    /// [default: off; init writes nodes]
     backups: String = "MILLPOOL_BACKUPS", "PLACE";
     /// Interval between backups, s [default: 3600]
     backup_every_s: u32 = "MILLPOOL_BACKUP_EVERY_S", "S";
@@ -234,8 +295,10 @@ settings! {
     optimise_every_ms: u64 = "MILLPOOL_OPTIMISE_EVERY_MS", "MS";
     /// Time limit of one optimisation, ms; 0 disables optimisation [default: 5000]
     optimise_for_ms: u64 = "MILLPOOL_OPTIMISE_FOR_MS", "MS";
-    /// Solver threads, at idle priority [default: cores minus one, but all of 1 or 2 cores]
+    /// Solver threads [default: cores minus one, but all of 1 or 2 cores]
     solver_threads: usize = "MILLPOOL_SOLVER_THREADS", "N";
+    /// Priority of the solver's threads: idle uses only free cores; normal also optimises on a busy machine [default: idle]
+    solver_priority: String = "MILLPOOL_SOLVER_PRIORITY", "PRIORITY";
     /// Time without its agent after which a plant counts as offline and its machines' state as unknown, s [default: 60]
     silent_after_s: u64 = "MILLPOOL_SILENT_AFTER_S", "S";
     /// Log entries between two snapshots [default: 50000]
@@ -253,6 +316,8 @@ settings! {
     clock_scale: i64 = "MILLPOOL_CLOCK_SCALE", "N";
     /// Demos only: when the clock began to run fast, ms since the Unix epoch
     clock_epoch_ms: i64 = "MILLPOOL_CLOCK_EPOCH_MS", "MS";
+    /// Demos only: the web app shows the banner of millpool-demo [default: false]
+    demo: bool = "MILLPOOL_DEMO", "BOOL";
     /// Log filter, e.g. info or millpool_scheduler=debug [default: info, and warn for libraries]
     log: String = "MILLPOOL_LOG", "FILTER";
     /// Log format: text or json [default: text]

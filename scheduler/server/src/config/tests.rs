@@ -79,6 +79,8 @@ fn what_is_wrong_is_named_with_what_is_accepted() {
         ),
         (&["--single", "--backup-keep", "3"], "backups"),
         (&["--single", "--backups", "b", "--backup-keep", "0"], "backup_keep"),
+        (&["--single", "--solver-priority", "high"], "solver_priority"),
+        (&["--single", "--demo"], "demo"),
         (&["--tls-cert", "x"], "tls_key"),
         (&["--single", "true", "--tls-cert", "x", "--tls-key", "y", "--clock-scale", "60"], "clock_scale"),
         (&["--tls-cert", "x", "--tls-key", "y"], "peer_ca"),
@@ -122,4 +124,49 @@ fn an_overridden_store_is_noticed() {
     let flags =
         Flags::parse_from(["", "--config", file.path().to_str().unwrap(), "--drawings=/a", "--backups=/c"]);
     assert_eq!(FullConfig::load(flags).unwrap().overridden_stores, ["backups"]);
+}
+
+#[test]
+fn only_restore_takes_drill_and_then_needs_no_reason() {
+    let parse = |line: &str| Flags::try_parse_from(line.split(' '));
+    for (line, drill, given) in [
+        ("m restore f --drill --single", true, "drill"),
+        ("m restore f --reason monthly --drill --single", true, "monthly"),
+        ("m restore f --reason flood --single", false, "flood"),
+    ] {
+        let flags = parse(line).unwrap();
+        assert!(matches!(&flags.act, Some(Act::Restore { reason, .. }) if reason == given), "{line}");
+        assert_eq!(FullConfig::load(flags).unwrap().drill, drill, "{line}");
+    }
+    for line in ["m restore f", "m --drill", "m salvage f --drill", "m init a n1 --drill"] {
+        assert!(parse(line).is_err(), "{line}");
+    }
+}
+
+/// This only reads settings; no authority is contacted.
+#[test]
+fn acme_names_what_it_lacks() {
+    let complete = "--single --acme --web-listen=0.0.0.0:443 --web-url=https://Pool.example/ --tls-cert=c --tls-key=k \
+                    --acme-key-file=a";
+    let changed = |from: &str, to: &str| {
+        let line = format!("m {}", complete.replace(from, to));
+        FullConfig::load(Flags::parse_from(line.split_whitespace())).map(|full| full.acme)
+    };
+    let acme = changed("", "").unwrap().unwrap();
+    assert_eq!((acme.name.as_str(), acme.listen.to_string().as_str()), ("pool.example", "0.0.0.0:80"));
+    assert!(changed("--acme ", "--acme=false ").unwrap().is_none());
+    for (from, to, setting) in [
+        ("--acme ", "", "acme"),
+        ("--web-listen=0.0.0.0:443", "", "web_listen"),
+        (":443", ":80", "acme_listen"),
+        ("Pool.example", "10.0.0.1", "web_url"),
+        ("https", "http", "web_url"),
+        ("--tls-cert=c --tls-key=k", "", "tls_cert"),
+        ("--acme-key-file=a", "", "acme_key_file"),
+        ("--single", "--single --web-tls=false", "web_tls"),
+        ("--single", "--single --web-tls-cert=w --web-tls-key=k", "web_tls_cert"),
+        ("--single", "--single --acme-directory=http://ca.example", "acme_directory"),
+    ] {
+        assert_eq!(changed(from, to).unwrap_err().setting, setting, "{from} to {to}");
+    }
 }

@@ -11,6 +11,11 @@ pub(super) fn of(s: &Settings) -> Result<Options, BadSetting> {
             list.parse().map_err(|entry: String| bad("web_trusted_proxies", entry, accepted))?;
     }
     options.oidc = oidc(s)?;
+    options.web_url = s.web_url.as_deref().map(|url| url.trim_end_matches('/').to_owned());
+    options.is_demo = s.demo == Some(true);
+    if options.is_demo && s.insecure_dev != Some(true) {
+        return Err(bad("demo", true, "false; only demonstrations with insecure_dev show the banner"));
+    }
     Ok(options)
 }
 

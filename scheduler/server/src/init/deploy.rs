@@ -1,4 +1,4 @@
-//! `deploy`: installs and starts the nodes over SSH.
+//! `deploy`: installs and starts the nodes, over SSH or on this host.
 
 use super::{Host, Manifest, node_folder, quoted};
 use anyhow::{Context as _, Result, ensure};
@@ -16,6 +16,9 @@ pub struct Deploy {
     /// The SSH user; any but root needs sudo without a password
     #[arg(long, value_name = "NAME", default_value = "root")]
     user: String,
+    /// Install the node on this host, without SSH; run it with sudo
+    #[arg(long, conflicts_with = "user")]
+    local: bool,
     /// Only this node
     #[arg(long, value_name = "ID")]
     node: Option<usize>,
@@ -30,9 +33,17 @@ impl Deploy {
                 "--package is {package:?}; accepted: an existing .deb file"
             );
         }
+        if self.local {
+            ensure!(
+                nodes.len() == 1,
+                "--local installs one node, and the folder has {}; choose it with --node",
+                nodes.len()
+            );
+            ensure!(rustix::process::geteuid().is_root(), "--local needs root; run it with sudo");
+        }
         for (_, host) in &nodes {
             ensure!(
-                self.ssh(host, "true", Stdio::null())?,
+                self.run_on(host, "true", Stdio::null())?,
                 "cannot run commands as root on {}, so no host was changed; check SSH and --user, or run init with a new folder if the name is wrong",
                 host.name
             );
@@ -42,7 +53,7 @@ impl Deploy {
             self.install(*id, host)?;
         }
         Ok(format!(
-            "Started. Check with: millpool --config {} status",
+            "Started. Check with: millpool --config {} doctor",
             quoted(self.folder.join("cli.toml").display())
         ))
     }
@@ -79,7 +90,7 @@ impl Deploy {
         }
         let mut tar = tar.stdout(Stdio::piped()).spawn().context("cannot run tar")?;
         let files = tar.stdout.take().context("tar has no output")?;
-        let installed = self.ssh(host, include_str!("deploy.sh"), files.into());
+        let installed = self.run_on(host, include_str!("deploy.sh"), files.into());
         let packed = tar.wait()?.success();
         ensure!(
             installed? && packed,
@@ -90,7 +101,15 @@ impl Deploy {
     }
 
     /// Runs a script as root, and returns whether it succeeded.
-    fn ssh(&self, host: &Host, script: &str, input: Stdio) -> Result<bool> {
+    fn run_on(&self, host: &Host, script: &str, input: Stdio) -> Result<bool> {
+        if self.local {
+            return Ok(Command::new("sh")
+                .args(["-c", script])
+                .stdin(input)
+                .status()
+                .context("cannot run sh")?
+                .success());
+        }
         let sudo = if self.user == "root" { "" } else { "sudo -n " };
         let remote = format!("{sudo}sh -c {}", quoted(script));
         let status = Command::new("ssh").args(["-l", &self.user, &host.name, &remote]).stdin(input).status();

@@ -64,6 +64,8 @@ impl Invitation {
 fn preset(state: &State) -> Option<Command> {
     let is_new =
         state.format() >= Format::V17 && state.policy().fulfilment.is_none() && state.bookings().is_empty();
-    let policy = Policy { fulfilment: Some(Arc::new(Rules::recommended())), ..state.policy().clone() };
+    let mut rules = Rules::recommended();
+    rules.webhook_origins.push("https://open.feishu.cn".into());
+    let policy = Policy { fulfilment: Some(Arc::new(rules)), ..state.policy().clone() };
     is_new.then_some(Command::PutPolicy { expected_revision: policy.revision, policy })
 }

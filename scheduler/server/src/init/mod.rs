@@ -1,5 +1,6 @@
 //! `init`, `init-node`, `deploy` and `renew`: the folder with an alliance's CA and each node's files.
 
+mod acme;
 mod authority;
 mod deploy;
 mod host;
@@ -31,6 +32,7 @@ pub enum Setup {
     /// Create the CA, and the certificates and settings of a new cluster. Settings given as flags go to every node
     #[command(after_help = "Examples:
   millpool-scheduler init pool node1.example.org node2.example.org node3.example.org --operator it@example.org
+  millpool-scheduler init pool node1.example.org --web-url https://pool.example.org --acme
   millpool-scheduler init trial localhost --in-place")]
     Init {
         /// The folder to create
@@ -48,8 +50,10 @@ pub enum Setup {
         #[arg(long)]
         in_place: bool,
     },
-    /// Install and start the nodes over SSH. It overwrites no keys, settings or data, so you can repeat it
-    #[command(after_help = "Example:\n  millpool-scheduler deploy pool --package millpool-scheduler_*.deb")]
+    /// Install and start the nodes, over SSH or on this host. It overwrites no keys, settings or data, so you can repeat it
+    #[command(after_help = "Examples:
+  millpool-scheduler deploy pool --package millpool-scheduler_*.deb
+  sudo millpool-scheduler deploy pool --local")]
     Deploy(deploy::Deploy),
     /// Create the certificate and settings of a further node, or of a replacement
     InitNode {
@@ -83,6 +87,9 @@ struct Manifest {
     /// `init-node` was used.
     #[serde(default)]
     has_later_nodes: bool,
+    /// False if 0.1 created the folder. Its nodes in place share a folder of drawings, which `settings` does not name.
+    #[serde(default)]
+    replicates_drawings: bool,
     settings: Settings,
 }
 
@@ -101,6 +108,7 @@ impl Setup {
                     names: BTreeSet::new(),
                     in_place: *in_place,
                     has_later_nodes: false,
+                    replicates_drawings: true,
                     settings,
                 };
                 manifest.add_names(name)?;
@@ -116,10 +124,10 @@ impl Setup {
 fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String> {
     let hosts = manifest.first_hosts()?;
     let login = millpool_alliance::people::login("--operator", operator)?;
-    let web_url = manifest.settings.web_url.clone();
-    if let Some(host) =
-        web_url.as_ref().and_then(|url| Some(reqwest::Url::parse(url).ok()?.host_str()?.to_owned()))
-    {
+    if manifest.settings.acme == Some(true) && manifest.settings.web_url.is_none() {
+        manifest.settings.web_url = Some(acme::default_url(&hosts)?);
+    }
+    if let Some(host) = manifest.web_host() {
         manifest.add_names(&[host])?;
     }
     let (secret, ca_key) = (random_token()?, KeyPair::generate()?);
@@ -140,6 +148,9 @@ fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String>
         write(new, "ca.key", ca_key.serialize_pem())?;
         write(new, "ca.pem", authority::root(&manifest.ca_name, &ca_key)?)?;
         write(new, "operator-token", random_token()? + "\n")?;
+        if acme::needs_key(&manifest.settings) {
+            write(new, acme::KEY_FILE, KeyPair::generate()?.serialize_pem())?;
+        }
         write(new, "cli.toml", cli.to_string())?;
         write(new, MANIFEST, toml::to_string(&manifest)?)?;
         (1..=hosts.len()).try_for_each(|id| manifest.write_node(new, folder, id, first.clone()))
@@ -150,11 +161,17 @@ fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String>
         "Created {at}. Keep it safe and off the nodes: it holds the CA's key and the operator's token.\n\nStart the nodes:\n"
     );
     report += &manifest.start_commands(folder, None);
-    if hosts.len() > 1 && !manifest.in_place && manifest.settings.drawings.is_none() {
-        report += "Before buyers upload drawings, give all nodes one store with the `drawings` setting.\n";
+    if hosts.len() == 1 && !manifest.in_place {
+        report +=
+            &format!("or, if this is that host:\n  sudo millpool-scheduler deploy {} --local\n", quoted(at));
+    }
+    if let Some(name) = manifest.web_host().filter(|_| manifest.settings.acme == Some(true)) {
+        report +=
+            &format!("For the certificate, {name} must lead to the nodes, with ports 80 and 443 open.\n");
     }
     let web_port = manifest.settings.web_listen.unwrap_or(hosts[0].listen(WEB)).port();
-    let url = web_url.unwrap_or_else(|| format!("https://{}", hosts[0].with_port(web_port)));
+    let own_url = format!("https://{}", hosts[0].with_port(web_port).trim_end_matches(":443"));
+    let url = manifest.settings.web_url.unwrap_or(own_url);
     Ok(format!(
         "{report}\nFor the command line:\n  export MILLPOOL_CLI_CONFIG={}\n\n\
          Invitation for {login}, valid once and for 7 days:\n  {}/invitation#{secret}",
@@ -171,12 +188,39 @@ fn init_node(folder: &Path, host: &str, flags: Flags) -> Result<String> {
     let (id, host) = (manifest.hosts.len(), Host::parse(host)?);
     manifest.write_node(folder, folder, id, Settings::default())?;
     replace(folder, MANIFEST, &toml::to_string(&manifest)?)?;
+    add_endpoint(folder, &manifest, &host)?;
+    let web_host = manifest.web_host();
+    let is_web_host = |host: &Host| Some(&host.name) == web_host.as_ref();
+    let note = match manifest.hosts.iter().flat_map(|host| Host::parse(host)).find(is_web_host) {
+        Some(Host { name, .. }) => {
+            format!("{name} is both a node's name and the web app's, so it must lead to that node only.\n")
+        }
+        None => String::new(),
+    };
     Ok(format!(
-        "Start node {id}, and add it:\n{}  millpool nodes add {id} --peer {} --public {}",
+        "{note}Start node {id}, and add it:\n{}  millpool nodes add {id} --peer {} --public {}",
         manifest.start_commands(folder, Some(id)),
         host.address(PEER),
         host.address(PUBLIC)
     ))
+}
+
+/// Adds a node to the endpoints in `cli.toml`, unless they were changed to something else than the nodes, such as a load balancer.
+fn add_endpoint(folder: &Path, manifest: &Manifest, host: &Host) -> Result<()> {
+    let Some(mut cli) = read(folder, "cli.toml").ok().and_then(|text| text.parse::<toml::Table>().ok())
+    else {
+        return Ok(());
+    };
+    let nodes = manifest.hosts.iter().flat_map(|host| Host::parse(host));
+    let nodes: Vec<toml::Value> = nodes.map(|node| node.address(PUBLIC).into()).collect();
+    let new = host.address(PUBLIC).into();
+    match cli.get_mut("endpoints").and_then(toml::Value::as_array_mut) {
+        Some(list) if !list.contains(&new) && list.iter().all(|known| nodes.contains(known)) => {
+            list.push(new)
+        }
+        _ => return Ok(()),
+    }
+    replace(folder, "cli.toml", &cli.to_string())
 }
 
 fn renew(folder: &Path, days: u32, names: &[String]) -> Result<String> {
@@ -196,6 +240,10 @@ fn renew(folder: &Path, days: u32, names: &[String]) -> Result<String> {
 impl Manifest {
     fn read(folder: &Path) -> Result<Self> {
         toml::from_str(&read(folder, MANIFEST)?).context(MANIFEST)
+    }
+
+    fn web_host(&self) -> Option<String> {
+        Some(reqwest::Url::parse(self.settings.web_url.as_ref()?).ok()?.host_str()?.to_owned())
     }
 
     fn add_names(&mut self, names: &[String]) -> Result<()> {
@@ -256,10 +304,13 @@ impl Manifest {
             public_listen: Some(host.listen(PUBLIC)),
             peer_listen: Some(host.listen(PEER)),
             metrics_listen: Some(host.listen(METRICS)),
-            web_listen: Some(host.listen(WEB)),
+            web_listen: Some(acme::web_listen(&self.settings, &host)),
+            acme_key_file: acme::needs_key(&self.settings).then(|| etc.join(acme::KEY_FILE)),
             public_address: Some(host.address(PUBLIC)),
             peer_address: Some(host.address(PEER)),
-            drawings: self.in_place.then(|| home.join("drawings").display().to_string()),
+            drawings: (self.in_place && !self.replicates_drawings)
+                .then(|| home.join("drawings").display().to_string()),
+            backups: Some(shared::BACKUPS_ON_NODES.to_owned()),
             tls_cert: Some(etc.join("node.pem")),
             tls_key: Some(etc.join("node.key")),
             peer_ca: Some(etc.join("ca.pem")),
@@ -281,6 +332,7 @@ impl Manifest {
             write(new, "node.pem", self.issue(folder, &host, &key, DAYS_DEFAULT)?)?;
             ["ca.pem", "operator-token"]
                 .into_iter()
+                .chain(acme::needs_key(&self.settings).then_some(acme::KEY_FILE))
                 .try_for_each(|name| write(new, name, read(folder, name)?))
         })
     }

@@ -17,7 +17,9 @@ const CHOSEN: &[&str] = &[
 const FROM_HOST: &[&str] = &["public_listen", "peer_listen", "public_address", "peer_address"];
 /// Paths, besides the settings whose names end in `_file`.
 const PATHS: &[&str] =
-    &["data_dir", "drawings", "backups", "web_tls_cert", "web_tls_key", "web_root", "otlp_ca"];
+    &["data_dir", "drawings", "backups", "web_tls_cert", "web_tls_key", "web_root", "otlp_ca", "acme_ca"];
+/// The value of `backups` that is not a path.
+pub(super) const BACKUPS_ON_NODES: &str = "nodes";
 
 /// The settings of the flags and of `--config`, with paths that do not depend on a node's working directory.
 pub(super) fn settings(flags: Flags, in_place: bool) -> Result<Settings> {
@@ -32,6 +34,7 @@ pub(super) fn settings(flags: Flags, in_place: bool) -> Result<Settings> {
         if let toml::Value::String(path) = value
             && (PATHS.contains(&name) || name.ends_with("_file"))
             && !path.contains("://")
+            && (name, path.as_str()) != ("backups", BACKUPS_ON_NODES)
             && Path::new(path).is_relative()
         {
             ensure!(in_place, "{name} is {path:?}; accepted: an absolute path on the nodes");

@@ -1,0 +1,20 @@
+//! Port 80: responses to http-01 challenges, and a redirect to the web app for everything else.
+
+use axum::Router;
+use axum::extract::Path;
+use axum::http::{StatusCode, Uri};
+use axum::response::Redirect;
+use axum::routing::get;
+
+/// A response is the challenge's token and the account's thumbprint, so every node with the account key can give it.
+pub(super) fn router(thumbprint: String, web_url: String) -> Router {
+    let respond = move |Path(token): Path<String>| async move {
+        let is_token = token.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+        is_token.then(|| format!("{token}.{thumbprint}")).ok_or(StatusCode::NOT_FOUND)
+    };
+    let redirect = move |uri: Uri| async move {
+        let path = uri.path_and_query().map(|path| path.as_str()).filter(|path| path.starts_with('/'));
+        Redirect::temporary(&format!("{web_url}{}", path.unwrap_or("/")))
+    };
+    Router::new().route("/.well-known/acme-challenge/{token}", get(respond)).fallback(redirect)
+}

@@ -1,0 +1,13 @@
+certificate-expires = The certificate in { $setting } expires in { COUNT($days) } days.
+certificate-expired = The certificate in { $setting } has expired.
+certificate-acme-valid = The certificate for { $name } is valid for { COUNT($days) } more days, and renews itself.
+certificate-acme-ordered = A certificate for { $name } is being ordered.
+certificate-acme-failing = The certificate for { $name } expires in { COUNT($days) } days, and cannot be renewed or stored: { $cause }
+certificate-acme-missing = Browsers warn, because there is no valid certificate for { $name }: { $cause }
+certificate-remedy-node = Run millpool-scheduler renew on the folder that init created, or ask your own CA, and replace the node's file. No restart is needed.
+certificate-remedy-ca = Trust a new CA on all nodes, agents and clients, issue new certificates, and remove the old CA. See docs/install.md.
+certificate-remedy-web = Get a new certificate from its issuer, and replace the files of web_tls_cert and web_tls_key. No restart is needed.
+certificate-remedy-validation = Point { $name } only at running nodes with the same acme_key_file, and open their port 80 to the internet. A server in mainland China also needs an ICP filing. The node retries, at once if you restart it.
+certificate-remedy-authority = Check that this node can reach { $directory }, or wait if the authority names a rate limit. The node retries, at once if you restart it.
+certificate-remedy-folder = Let the service write to { $folder }.
+certificate-remedy-clock = Correct this node's clock.

@@ -1,0 +1,13 @@
+certificate-expires = { $setting } 中的证书将在 { COUNT($days) } 天后到期。
+certificate-expired = { $setting } 中的证书已过期。
+certificate-acme-valid = { $name } 的证书还有 { COUNT($days) } 天有效期，到期前会自动续期。
+certificate-acme-ordered = 正在为 { $name } 申请证书。
+certificate-acme-failing = { $name } 的证书将在 { COUNT($days) } 天后到期，目前无法续期或保存：{ $cause }
+certificate-acme-missing = { $name } 没有有效证书，浏览器会提示不安全：{ $cause }
+certificate-remedy-node = 请对 init 创建的文件夹运行 millpool-scheduler renew，或向自有 CA 申请新证书，然后替换节点上的证书文件，无需重启。
+certificate-remedy-ca = 请先让所有节点、采集代理和客户端信任新的 CA，再签发新证书，最后移除旧 CA。详见 docs/install.md。
+certificate-remedy-web = 请向证书颁发机构申请新证书，并替换 web_tls_cert 和 web_tls_key 指定的文件，无需重启。
+certificate-remedy-validation = 请确认 { $name } 只解析到正在运行且 acme_key_file 相同的节点，并向公网开放这些节点的 80 端口；中国内地的服务器还需完成 ICP 备案。节点会自动重试，重启后会立即重试。
+certificate-remedy-authority = 请检查此节点能否访问 { $directory }；如果证书颁发机构提示申请过于频繁，请稍候。节点会自动重试，重启后会立即重试。
+certificate-remedy-folder = 请授予服务对 { $folder } 的写入权限。
+certificate-remedy-clock = 请校准此节点的时钟。
