@@ -1,4 +1,4 @@
-# Three coordinators on one host. The volume subpaths need Docker Engine 26 or later. See docs/containers.md.
+# Three coordinators on one host. See docs/containers.md.
 name: millpool
 
 x-image: &image
@@ -8,8 +8,17 @@ x-image: &image
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
+# Runs a command, then copies each node's files from the CA's volume into a volume that no other node mounts.
+x-setup: &setup
+  <<: *image
+  network_mode: none
+  entrypoint: [sh, -ec, '"$$@"; for n in 1 2 3; do cp -p /setup/alliance/node-$$n/* /keys/node-$$n; done', setup]
+  volumes: ["setup:/setup", "keys1:/keys/node-1", "keys2:/keys/node-2", "keys3:/keys/node-3"]
+
 x-node: &node
   <<: *image
+  depends_on:
+    keys: { condition: service_completed_successfully }
   restart: unless-stopped
   stop_grace_period: 20s
   ulimits: { nofile: 65536 }
@@ -20,12 +29,14 @@ x-node: &node
 
 services:
   init:
-    <<: *image
+    <<: *setup
     profiles: [tools]
     command: >-
       millpool-scheduler init /setup/alliance node1 node2 node3 --web-url https://${MILLPOOL_HOST:-localhost}:7480
-      --metrics-listen 0.0.0.0:7402 --drawings /shared/drawings --backups /shared/backups
-    volumes: ["setup:/setup"]
+      --metrics-listen 0.0.0.0:7402
+  keys:
+    <<: *setup
+    command: ["true"]
   cli:
     <<: *image
     profiles: [tools]
@@ -35,28 +46,23 @@ services:
   node1:
     <<: *node
     ports: ["7400:7400", "7480:7480"]
-    volumes:
-      - { type: volume, source: setup, target: /etc/millpool, read_only: true, volume: { subpath: alliance/node-1 } }
-      - data1:/var/lib/millpool
-      - shared:/shared
+    volumes: ["keys1:/etc/millpool:ro", "data1:/var/lib/millpool", "shared:/shared"]
   node2:
     <<: *node
     ports: ["7500:7400", "7580:7480"]
-    volumes:
-      - { type: volume, source: setup, target: /etc/millpool, read_only: true, volume: { subpath: alliance/node-2 } }
-      - data2:/var/lib/millpool
-      - shared:/shared
+    volumes: ["keys2:/etc/millpool:ro", "data2:/var/lib/millpool", "shared:/shared"]
   node3:
     <<: *node
     ports: ["7600:7400", "7680:7480"]
-    volumes:
-      - { type: volume, source: setup, target: /etc/millpool, read_only: true, volume: { subpath: alliance/node-3 } }
-      - data3:/var/lib/millpool
-      - shared:/shared
+    volumes: ["keys3:/etc/millpool:ro", "data3:/var/lib/millpool", "shared:/shared"]
 
 volumes:
   setup:
-  shared:
+  keys1:
+  keys2:
+  keys3:
   data1:
   data2:
   data3:
+  # The drawings and backups of an installation that began with 0.1, whose settings name /shared. A new one leaves it empty.
+  shared:

@@ -38,15 +38,6 @@ spec:
   selector:
     matchLabels: { app: millpool }
 ---
-# Drawings and backups. The overlay ../kubernetes-s3 removes it.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: { name: shared }
-spec:
-  accessModes: [ReadWriteMany]
-  resources:
-    requests: { storage: 100Gi }
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: millpool }
@@ -92,9 +83,6 @@ spec:
             - name: POD
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
-            # These override the settings files. To use the stores given to `init`, apply ../kubernetes-s3.
-            - { name: MILLPOOL_DRAWINGS, value: /shared/drawings }
-            - { name: MILLPOOL_BACKUPS, value: /shared/backups }
           readinessProbe:
             httpGet: { path: /health, port: 7402 }
             periodSeconds: 5
@@ -108,6 +96,7 @@ spec:
             httpGet: { path: /metrics, port: 7402 }
             timeoutSeconds: 5
             failureThreshold: 60
+          # File analysis can take half of the memory limit; keep the limit above twice the coordinator's own use.
           resources:
             requests: { cpu: "2", memory: 4Gi }
             limits: { memory: 4Gi }
@@ -118,15 +107,14 @@ spec:
           volumeMounts:
             - { name: settings, mountPath: /etc/millpool, readOnly: true }
             - { name: data, mountPath: /var/lib/millpool }
-            - { name: shared, mountPath: /shared }
       volumes:
         - name: settings
           secret: { secretName: millpool, defaultMode: 0440 }
-        - name: shared
-          persistentVolumeClaim: { claimName: shared }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: { storage: 10Gi }
+          # The log, drawings and backups. Keep it different from the overlays' size: the API server then refuses to apply this
+          # folder over an installation whose drawings are elsewhere.
+          requests: { storage: 100Gi }
