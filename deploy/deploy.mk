@@ -20,16 +20,23 @@ test-proxy: $(BUILT) ## Three nodes behind nginx, with deploy/nginx.conf (root)
 test-packages: dist
 	$(say) "Installing the packages"
 	@deploy/tests/packages
-	@deploy/tests/install-guide
 	@$(if $(BIN),,deploy/tests/old-glibc)
+
+test-systemd: dist ## The commands of docs/install.md on hosts with a real systemd (root) [DATA=DIR]
+	$(say) "Three nodes under systemd"
+	@deploy/tests/three-nodes $(if $(DATA),$(abspath $(DATA)))
+	$(say) "One server under systemd"
+	@deploy/tests/one-server
 
 test-cargo-install: setup
 	$(say) "Installing the last commit with cargo"
 	@deploy/tests/cargo-install
 
-test-containers: $(BUILT) ## Validate the Dockerfile, Compose file and manifests, and run their commands (root)
-	$(say) "Containers"
-	@deploy/tests/containers $(PROGRAMS)
+test-containers: $(BUILT) dist ## The image and the Compose file in podman, and the manifests on a Kubernetes API server (root)
+	$(say) "The image and Compose"
+	@deploy/tests/compose
+	$(say) "Kubernetes"
+	@deploy/tests/kubernetes $(PROGRAMS)
 
 test-monitoring: $(BUILT) ## Test the alert rules, and the dashboard's queries on the demo (root)
 	$(say) "Monitoring"

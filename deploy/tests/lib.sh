@@ -5,21 +5,26 @@ root=$(realpath "$(dirname "$0")/../..")
 target=${CARGO_TARGET_DIR:-$root/target}
 
 # Runs this script again as root, with a network, mounts and processes of its own, in an empty folder. Nothing outlives it.
-# $1 is the folder of programs.
+# The arguments are paths, such as the folder of programs.
 isolate() {
     if [ $$ != 1 ]; then
         "$root/deploy/install-packages" curl jq iproute2=ip
-        local sudo=()
+        local sudo=() paths
+        mapfile -t paths < <(realpath "$0" "$@")
         [ "$(id -u)" = 0 ] || sudo=(sudo)
         exec "${sudo[@]}" env -i PATH="$PATH:/usr/sbin:/sbin" CARGO_TARGET_DIR="$target" LANG=C.UTF-8 \
-            unshare --net --pid --mount-proc --kill-child "$(realpath "$0")" "$(realpath "$1")"
+            unshare --net --pid --mount-proc --kill-child "${paths[@]}"
     fi
     ip link set lo up
     mount -t tmpfs -o mode=755 tmpfs /run
     mkdir /run/test
     cd /run/test
     export HOME=$PWD
-    trap '[ $? = 0 ] || tail -n 8 /run/test/*.log' EXIT
+    trap '[ $? = 0 ] || show_logs' EXIT
+}
+
+show_logs() {
+    tail -n 8 /run/test/*.log
 }
 
 fail() {
