@@ -47,7 +47,7 @@ bins-dev bins-release: bins-%: setup
 	$(say) "Building with the $* profile"
 	@$(CARGO) build --profile $* --locked --workspace --bins
 
-demo: setup ## An alliance of 23 members with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1]
+demo: setup ## An alliance of 23 members in an ordinary week, with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1] [DEMO=--stress]
 	$(say) "Building the coordinator, the agent and the CLI"
 	@$(CARGO) build $(WORKSPACE) --bin millpool-scheduler --bin millpool-node-agent --bin millpool --bin millpool-demo
 	$(say) "Demo$(if $(SECONDS), for $(SECONDS) seconds)"
@@ -56,20 +56,20 @@ demo: setup ## An alliance of 23 members with the web app; runs until Ctrl-C, or
 
 # ---- Tests ----
 
-test: setup test-setup fmt shellcheck python-lint features breaking web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
+test: setup test-setup fmt shellcheck python-lint features breaking api-lint web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
 	$(say) "All tests passed"
 
 test-full: ## The same with the release profile, 200 simulation seeds and the injected-bug suite
 	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test sim sim-bugs
 
 test-setup:
-	@$(INSTALL) mosquitto python3-venv hledger glpk-utils=glpsol python3-aiosmtpd=aiosmtpd
+	@$(INSTALL) mosquitto python3-venv hledger glpk-utils=glpsol python3-aiosmtpd=aiosmtpd pebble
 
 web-setup: web-client
 	@$(INSTALL) chromium fonts-noto-cjk
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
-demo bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
+demo semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
 web-client: setup
 	@$(NPM) run --silent generate
 
@@ -89,20 +89,24 @@ breaking: web-setup ## Fail if a .proto change breaks the last release's clients
 	$(say) "Schema compatibility"
 	@$(NPM) exec --no -- buf breaking ../proto --against ../proto/released.binpb
 
+api-lint: setup ## Fail for a new exhaustive public type, or a new field or variant on a released one
+	$(say) "Public types"
+	@$(CARGO) run --profile $(TEST_PROFILE) --locked --quiet -p millpool-api-lint -- check . testing/api-lint/released.txt
+
 breaking-baseline: breaking ## At a release: record its schema as the baseline of `make breaking`
 	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
 
-# The last release and its libraries. Unpublished crates are checked only if they are named. `breaking` covers millpool-proto.
-RELEASED := 20c6791
-CRATES ?= alliance audit cli files metrics node-agent solver tables scheduler \
+# The last release and its libraries. `breaking` covers millpool-proto.
+RELEASED := 297c7f1
+CRATES ?= alliance audit cli files locales messages meters metrics node-agent parts solver tables scheduler \
+	$(addprefix agent-,core modbus mqtt mtconnect opcua remote runtime simulator) \
 	$(addprefix scheduler-,consensus http planner server service store)
 
 semver: setup ## Compare the public Rust items with the last release's (needs cargo-semver-checks) [CRATES="cli solver"]
 	$(say) "Rust compatibility"
 	@$(CARGO) semver-checks --version >/dev/null 2>&1 || \
 		{ echo "cargo-semver-checks is missing: cargo install --locked cargo-semver-checks"; exit 1; }
-	@MILLPOOL_WEB=skip $(CARGO) semver-checks --baseline-rev $(RELEASED) --release-type minor --default-features \
-		$(CRATES:%=--package millpool-%)
+	@CARGO=$(CARGO) .ci/semver $(RELEASED) $(CRATES)
 
 web-lint: web-setup ## ESLint, Prettier, tsc and the unit tests of the web app
 	$(say) "Web app: lints, types and unit tests"
@@ -261,6 +265,14 @@ bench-tables: ## Time and memory to validate 10,000 spreadsheet rows
 bench-list: build ## Plan and book lists of 200 and 2,000 orders on 60 machines
 	$(say) "Order lists"
 	@$(RELEASE_BIN)/millpool-load --list 2000 $(LOAD)
+
+bench-long-lists: build ## Time to refuse lists of 100,000 items, under booking load
+	$(say) "Long lists"
+	@$(RELEASE_BIN)/millpool-load --long-lists 100000 $(LOAD)
+
+bench-drawings: build ## Time, memory and booking latency of a 100 MB upload; OLD=DIR compares with the previous release's binaries
+	$(say) "Drawings"
+	@$(RELEASE_BIN)/millpool-load --drawing 100 --solver off $(if $(OLD),--baseline "$(OLD)/millpool-scheduler") $(LOAD)
 
 bench-rush: build ## Latency of 200 rush orders that move other work, among 300 machines
 	$(say) "Rush orders"
