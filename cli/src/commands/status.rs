@@ -65,8 +65,8 @@ pub(crate) async fn run_in(locale: Locale, context: &mut Context<'_>) -> Result<
     if let Err(error) = plan {
         context.output.notice(format!("The plan could not be read: {error}"))?;
     }
-    // The table and its notices already show the nodes.
-    warnings.retain(|warning| warning.subject() != FindingSubject::Nodes);
+    // The table and its notices already show the membership.
+    warnings.retain(|warning| warning.subject() != FindingSubject::Nodes || !warning.node_ids.is_empty());
     if !warnings.is_empty() {
         context.output.line("")?;
         findings::print(&warnings, &context.translator(locale), &mut context.output)?;
