@@ -2,6 +2,7 @@
 //!
 //! The CLI calls both directly. A coordinator runs them in a [`worker`] process.
 
+mod cgroup;
 mod input;
 pub mod nc;
 pub mod step;

@@ -4,17 +4,20 @@
 //! any number of `{"progress": SHARE}`, then `{"findings": [...]}`. A finding has the `file` name and a `program`, a `model` with its
 //! `preview`, or an `error`.
 
-use crate::{File, Progress, Warning, nc, step};
+use crate::{File, Progress, Warning, cgroup, nc, step};
 use rustix::process::{Resource, Rlimit, getrlimit, setpriority_process, setrlimit};
 use serde_json::{Value, json};
 use std::io::{self, BufRead, Read as _, Write};
+use std::path::Path;
 use std::process::{Command, ExitCode};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The processor time that a worker may use, seconds.
 pub const CPU_MAX_S: u64 = 60;
-/// The memory that a worker may use.
+/// The memory that a worker may use, unless a control group leaves it less.
 pub const MEMORY_BYTES_MAX: u64 = 1536 << 20;
+/// A worker gets at most a quarter of its control group's memory, so a server's two workers leave it half.
+const GROUP_MEMORY_DIVISOR: u64 = 4;
 const ARGUMENT: &str = "inspection-worker";
 
 static CAN_START: AtomicBool = AtomicBool::new(false);
@@ -35,7 +38,8 @@ pub fn command() -> Option<Command> {
     let program =
         if cfg!(target_os = "linux") { "/proc/self/exe".into() } else { std::env::current_exe().ok()? };
     let mut command = Command::new(program);
-    command.arg(ARGUMENT).env_clear();
+    // By default mimalloc maps 1 GiB at start-up, before the limits are set, and could fill it whatever they say.
+    command.arg(ARGUMENT).env_clear().env("MIMALLOC_ARENA_RESERVE", "0");
     CAN_START.load(Ordering::Relaxed).then_some(command)
 }
 
@@ -44,11 +48,36 @@ pub fn header(name: &str, bytes: u64) -> String {
     format!("{}\n", json!([name, bytes]))
 }
 
+/// The memory that a worker of this process may use. Kubernetes ends the whole container when it runs out of memory.
+#[doc(hidden)]
+pub fn memory_bytes_max() -> u64 {
+    memory_bytes_max_under(Path::new("/"))
+}
+
+/// The same, with another root of the file system.
+#[doc(hidden)]
+pub fn memory_bytes_max_under(root: &Path) -> u64 {
+    cgroup::memory_limit(root)
+        .map_or(MEMORY_BYTES_MAX, |limit| MEMORY_BYTES_MAX.min(limit / GROUP_MEMORY_DIVISOR))
+}
+
+/// The bytes that are mapped but are not data, such as code; None without Linux's `/proc`.
+fn mapped_besides_data() -> Option<u64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    let kib = |name| {
+        let value = status.lines().find_map(|line| line.strip_prefix(name))?;
+        value.trim().strip_suffix(" kB")?.parse::<u64>().ok()
+    };
+    Some(kib("VmSize:")?.saturating_sub(kib("VmData:")?) * 1024)
+}
+
 fn confine() -> io::Result<()> {
     setpriority_process(None, 19)?;
-    for (resource, most) in
-        [(Resource::Cpu, CPU_MAX_S), (Resource::Data, MEMORY_BYTES_MAX), (Resource::Core, 0)]
-    {
+    let memory = memory_bytes_max();
+    // Before Linux 4.7, the data limit does not cover mmap, which the allocator uses.
+    let address_space = mapped_besides_data().map(|mapped| (Resource::As, mapped + memory));
+    let limits = [(Resource::Cpu, CPU_MAX_S), (Resource::Data, memory), (Resource::Core, 0)];
+    for (resource, most) in limits.into_iter().chain(address_space) {
         let most = Some(getrlimit(resource).current.map_or(most, |current| current.min(most)));
         setrlimit(resource, Rlimit { current: most, maximum: most })?;
     }
