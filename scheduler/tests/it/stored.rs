@@ -65,6 +65,27 @@ fn a_format_15_backup_keeps_its_hash() {
     );
 }
 
+/// Unpacks a killed node, and replays its log tail on its snapshot.
+async fn killed_node(format: Format) -> (tempfile::TempDir, State) {
+    let folder = tempfile::tempdir().unwrap();
+    let archive = fixture(format, "killed-node-and-agent.tgz");
+    let unpacked = Command::new("tar").arg("xzf").arg(archive).arg("-C").arg(folder.path()).status();
+    assert!(unpacked.unwrap().success());
+    let storage = Storage::open(&folder.path().join("data")).unwrap();
+    let state = salvage(&storage, Replica::default()).await.unwrap().taken.state.0;
+    (folder, state)
+}
+
+/// The hash also covers the actors of entries, which the recorded logs lack.
+#[tokio::test]
+async fn a_format_17_node_keeps_its_hash() {
+    let (_, state) = killed_node(Format::V17).await;
+    assert_eq!(
+        (state.format(), state.bookings().len(), state.hash()),
+        (Format::V17, 25, 5_516_620_095_285_833_410)
+    );
+}
+
 /// The fixture's second booking, as the command line of release 9a0c8af requested it.
 fn second_booking(request_id: String) -> v1::BookRequest {
     let operation = |class: v1::MachineClass, family: &str, run_s_per_piece, splittable| v1::Operation {
@@ -93,13 +114,8 @@ fn second_booking(request_id: String) -> v1::BookRequest {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_the_previous_release_answered_is_not_booked_again_after_the_upgrade() {
-    let folder = tempfile::tempdir().unwrap();
-    let archive = fixture(Format::V15, "killed-node-and-agent.tgz");
-    assert!(
-        Command::new("tar").arg("xzf").arg(archive).arg("-C").arg(folder.path()).status().unwrap().success()
-    );
+    let (folder, state) = killed_node(Format::V15).await;
     let data = folder.path().join("data");
-    let state = salvage(&Storage::open(&data).unwrap(), Replica::default()).await.unwrap().taken.state.0;
     assert_eq!(
         (state.format(), state.bookings().len(), state.hash()),
         (Format::V15, 6, 3_116_147_116_658_558_091)

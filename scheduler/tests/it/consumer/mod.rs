@@ -3,6 +3,9 @@
 #[rustfmt::skip]
 #[allow(warnings, reason = "the file is frozen")]
 mod release_20c6791;
+#[rustfmt::skip]
+#[allow(warnings, reason = "the file is frozen")]
+mod release_297c7f1;
 
 use crate::harness::*;
 use release_20c6791 as program;
@@ -22,4 +25,33 @@ async fn the_client_books_watches_and_reads_a_refusal() {
 #[test]
 fn the_solver_finds_the_only_punctual_sequence() {
     assert_eq!(program::schedule(&[(30, 60), (10, 10), (20, 30)]), Ok((300, vec![30, 0, 10])));
+}
+
+#[test]
+fn the_state_machine_books_refuses_and_charges() {
+    let (state, outcomes) = release_297c7f1::make_one_order().unwrap();
+    assert_eq!(
+        outcomes[7..],
+        ["Book: InvalidField order.quantity", "Book: Booking", "Report: Applied", "Report: Applied"],
+        "{outcomes:?}"
+    );
+    assert_eq!(
+        release_297c7f1::postings(&state),
+        [("Machining", "Buyer", 36_000), ("Machining", "Member", -36_000)]
+    );
+    assert_eq!(release_297c7f1::copy(&state).hash(), state.hash());
+}
+
+#[test]
+fn the_solver_waits_for_the_release_and_the_calendar() {
+    assert_eq!([5, 50].map(release_297c7f1::earliest_start), [Ok(20), Ok(50)]);
+}
+
+#[test]
+fn settings_and_import_mappings_are_read() {
+    let line = "salvage out.backup --single --insecure-dev --cluster-id pool --data-dir data --drawings /srv/drawings";
+    let settings = release_297c7f1::settings(&line.split(' ').collect::<Vec<_>>());
+    assert_eq!(settings, Ok((Some("Salvage"), "pool".to_owned(), "Folder")));
+    let saved = release_297c7f1::remap("[columns]\nDue = \"due\"\nQty = \"mass\"", "QTY", "quantity");
+    assert_eq!(saved.unwrap(), r#"{"columns":{"due":"due","qty":"quantity"}}"#);
 }
