@@ -87,7 +87,9 @@ async fn help_and_completions() {
           import       Import a spreadsheet: machines, calendar, orders
           export       Export a list as CSV or xlsx
           template     Write an example spreadsheet to fill in and import
-          status       Show the nodes, the leader, replication progress and plan statistics
+          status       Show the nodes, the leader, replication progress, plan statistics and warnings
+          doctor       Check nodes, versions, clocks, disks, stores, backups, mail and agents, and show
+                       remedies
           nodes        Manage cluster nodes: list, add, remove, transfer-leader, snapshot
           backup       Back up the alliance's state and drawings
           restore      Show how to restore a backup
@@ -120,8 +122,8 @@ async fn help_and_completions() {
               --utc                      Read and print times in UTC instead of the local time zone
               --color <COLOR>            When to use colour; auto means on a terminal, unless NO_COLOR is
                                          set [default: auto] [possible values: auto, always, never]
-              --error-lang <ERROR_LANG>  Language of the coordinator's errors [env: MILLPOOL_LANG=]
-                                         [default: en] [possible values: en, zh]
+              --error-lang <ERROR_LANG>  Language of the coordinator's errors and findings [env:
+                                         MILLPOOL_LANG=] [default: en] [possible values: en, zh]
 
         Getting started:
           export MILLPOOL_ENDPOINTS=node1:7400,node2:7400,node3:7400
@@ -140,7 +142,7 @@ async fn help_and_completions() {
 
         Exit codes:
           0  success
-          1  refused: the request was rejected, and the reason is printed
+          1  refused: the request was rejected, and the reason is printed; or 'doctor' found an error
           2  usage error: a flag, value or file is invalid
           3  unavailable: no coordinator could handle the request, and nothing changed
           4  outcome unknown: a write may have been applied; the message says how to check

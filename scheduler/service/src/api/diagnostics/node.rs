@@ -29,8 +29,8 @@ pub(super) fn deadline(depth: Depth) -> Duration {
 pub(super) async fn report(core: &Core, depth: Depth) -> (v1::NodeReport, Vec<Finding>) {
     let (began_ms, status, limit) = (core.clock.now_ms(), core.consensus.status(), time_limit(depth));
     let majority = timeout(limit.min(MAJORITY_WAIT), core.linearize());
-    let (majority, checked) = join(majority, timeout(limit, core.checks.run(depth))).await;
-    let mut findings = checked.unwrap_or_else(|_| {
+    let (majority, checked) = join(majority, core.checks.run(depth, limit)).await;
+    let hung = || {
         let seconds = limit.as_secs();
         vec![Finding::error(
             Subject::Nodes,
@@ -40,7 +40,8 @@ pub(super) async fn report(core: &Core, depth: Depth) -> (v1::NodeReport, Vec<Fi
                 "Look for a hung disk or network folder, and read the node's log"
             ),
         )]
-    });
+    };
+    let mut findings: Vec<_> = checked.into_iter().flat_map(|found| found.unwrap_or_else(hung)).collect();
     let (format, format_max, state_s) =
         core.consensus.with_view(|view| (view.state.0.format(), view.state.1, view.state.0.now()));
     findings.extend(drill(core));
