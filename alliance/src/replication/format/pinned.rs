@@ -11,6 +11,7 @@ mod modules {
 use super::Format;
 use crate::command::Command;
 use crate::details::Details;
+use crate::fulfilment::Rules;
 use crate::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
 use crate::scenes::build::*;
 use crate::{Objective, Order, Reason, State};
@@ -18,9 +19,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The formats whose rules can no longer change.
-const RELEASED: [Format; 4] = [Format::UNTOLD, Format::V14, Format::V15, Format::V16];
+const RELEASED: [Format; 5] = [Format::UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17];
 const BEFORE_16: &[Format] = RELEASED.split_at(3).0;
 const SINCE_16: &[Format] = RELEASED.split_at(3).1;
+const SINCE_17: &[Format] = RELEASED.split_at(4).1;
 
 #[test]
 fn every_format_before_the_newest_is_pinned() {
@@ -57,6 +59,23 @@ macro_rules! pinned {
     ($($module:ident { $($name:ident = $value:expr),* $(,)? })*) => {$($(
         assert_eq!(modules::$module::$name, $value, "{}::{}", stringify!($module), stringify!($name));
     )*)*};
+}
+
+/// Compares constants with their definitions in the source, because most are private to their modules.
+macro_rules! defined {
+    ($($file:literal { $($name:ident = $value:expr),* $(,)? })*) => {$($(
+        let source = include_str!(concat!("../../", $file));
+        let found = definition(source, stringify!($name)).map(without_spaces);
+        assert_eq!(found, Some(without_spaces(stringify!($value))), "{} in {}", stringify!($name), $file);
+    )*)*};
+}
+
+fn definition<'a>(source: &'a str, name: &str) -> Option<&'a str> {
+    source.split_once(&format!("const {name}:"))?.1.split_once('=')?.1.split(';').next()
+}
+
+fn without_spaces(text: &str) -> String {
+    text.split_whitespace().collect()
 }
 
 /// The scheduler's tests pin `LARGE_BYTES_MAX`, which is smaller in this crate's tests.
@@ -112,16 +131,89 @@ fn the_named_limits_of_format_16_never_change() {
         order { LOTS_MAX = 32, WAIT_MAX_S = 90 * DAY }
         people { PEOPLE_MAX = 50_000, APPLICATIONS_MAX = 200, SESSIONS_MAX = 20 }
     }
-    // These are private to their modules.
-    for (source, definition) in [
-        (include_str!("../../ledger/rules/cancellation.rs"), "FREE_SHIFT_S: i64 = 3600;"),
-        (include_str!("../../ledger/rules/disputes.rs"), "OPEN_DISPUTES_MAX: i64 = 100;"),
-        (include_str!("../../ledger/rules/mod.rs"), "NOTE_LENGTH_MAX: usize = 500;"),
-        (include_str!("../../ledger/rules/upgrade.rs"), "EARLIER_MAX: usize = 500;"),
-        (include_str!("../../ledger/terms.rs"), "CREDIT_LIMITS_MAX: i64 = 2000;"),
-    ] {
-        assert!(source.contains(definition), "{definition}");
+    defined! {
+        "ledger/rules/cancellation.rs" { FREE_SHIFT_S = 3600 }
+        "ledger/rules/disputes.rs" { OPEN_DISPUTES_MAX = 100 }
+        "ledger/rules/mod.rs" { NOTE_LENGTH_MAX = 500 }
+        "ledger/rules/upgrade.rs" { EARLIER_MAX = 500 }
+        "ledger/terms.rs" { CREDIT_LIMITS_MAX = 2000 }
     }
+}
+
+#[test]
+fn the_constants_of_format_17_never_change() {
+    defined! {
+        "base/stored_text.rs" { SIZE_MAX = 2048 }
+        "documents/mod.rs" { DOCUMENT_BYTES_MAX = 200 << 10 }
+        "documents/rules.rs" { DOCUMENTS_MAX = 4096, PART_MAX = 127 }
+        "fulfilment/rules/acts.rs" {
+            TEXT_LENGTH_MAX = 500, FILES_MAX = 6, MESSAGES_MAX = 100, MESSAGE_BYTES_MAX = 16 << 20,
+        }
+        "fulfilment/rules/companies.rs" { CHANNELS_MAX = 8, ALERTS_MAX = 1000 }
+        "fulfilment/rules/counters.rs" { ONE_OFF_MAX_FEN = 1_000_000_000, OVERRUN_MIN_BP = 2000 }
+        "fulfilment/rules/jobs.rs" { MATERIAL_MISSED_MAX = 3 }
+        "fulfilment/rules/placement.rs" { SEARCHED_MAX = 200 }
+        "fulfilment/rules/reconcile.rs" {
+            PLAIN_EVENTS_MAX = 200, ENDED_JOBS_MAX = 64, REVISIONS_MAX = 20, READERS_MAX = 500,
+            RECEIVED_PER_LOT_MAX = 64,
+        }
+        "fulfilment/rules/reports.rs" { HELD_MAX = 8 }
+        "fulfilment/rules/slot_booking.rs" { SEARCH_MAX_S = 31 * DAY_S, MACHINES_MAX = 100, NO_MATERIAL = "-" }
+        "fulfilment/rules/timeouts.rs" { EXPIRED_MAX = 256, ENDED_BEFORE_GIVING_UP = 5 }
+        "fulfilment/slot.rs" { SLOT_STEP_S = 1800, SLOT_MAX_S = 86_400 }
+        "fulfilment/terms.rs" {
+            MEMBERS_MAX = 200, HOUR_S = 3600, DAY_S = 24 * HOUR_S, DEGREE_M = 111_195, WORKING_MAX_S = 200 * HOUR_S,
+        }
+        "fulfilment/traveller.rs" { OVERHEAD = 128 }
+        "learning/estimate.rs" {
+            PART_PRIOR_WEIGHT = 2, BUYER_PRIOR_WEIGHT = 5, MACHINE_PRIOR_WEIGHT = 15, SPREAD_PRIOR_WEIGHT = 20,
+            STEP_PERMILLE = 50, PLANNED_MAX_PERMILLE = 3000,
+        }
+        "learning/observe.rs" { PART_SERIES_MAX = 2000, POOL_BUYERS_MIN = 4, POOL_SAMPLES_MIN = 3 }
+        "learning/record.rs" { HOURS_KEEP_DAYS = 92, PROMISE_DAYS_MAX = 732, PLANS_MAX = 1000 }
+        "learning/series.rs" { ONE = 1000, OUTLIER_FACTOR = 4 }
+        "learning/tables.rs" { CURSOR = 0 }
+        "ledger/rules/facts.rs" { VALUE_LENGTH_MAX = 1000 }
+        "ledger/rules/mod.rs" { ROTATIONS_MAX = 32 }
+        "ledger/rules/plausibility.rs" {
+            RATES_FEN = 500..=500_000, CHANGE_FACTOR = 4, CLASS_FACTOR = 8, ADVANCE_MAX_FEN = 10_000_000,
+            VALUE_DATE_DAYS = 180,
+        }
+        "ledger/rules/profiles.rs" { TEXT_LENGTH_MAX = 200, PAYMENT_DAYS_MAX = 365 }
+        "ledger/rules/receivables.rs" { PAYMENT_DAYS = 30, VALUE_DATE_DAYS_MAX = 3660 }
+        "orders/nc_program.rs" {
+            EXTENSIONS = ["nc", "cnc", "ngc", "tap", "gcode", "mpf", "spf", "eia", "min", "ptp", "prg", "ncc", "h", "txt"],
+            PROGRAMS_MAX = 16,
+        }
+        "parts/enquiry.rs" { PLANTS_MAX = 3, VALID_S = 14 * DAY_S }
+        "parts/rules/answers.rs" { ONE_OFF_MAX_FEN = 1_000_000_000 }
+        "parts/rules/enquiries.rs" {
+            OPEN_MAX = 50, STORED_MAX = 500, ENQUIRIES_MAX = 20_000, KEPT_S = 30 * DAY_S, EXPIRED_MAX = 256,
+        }
+        "parts/rules/library.rs" { LIBRARY_MAX = 5000, PARTS_MAX = 100_000, LOTS_KEPT = 5, REVISIONS_SEARCHED = 50 }
+        "people/access/rules.rs" { TOKENS_MAX = 50 }
+        "people/rights.rs" {
+            NONE = Duties(0), ADMIN = Duties(1), PLANNER = Duties(2), FLOOR = Duties(4), FINANCE = Duties(8),
+            ANY = Duties(15), FORMER = Duties(16),
+        }
+        "schedule/distribution.rs" {
+            CERTAIN_BP = 10_000, TOTAL = CERTAIN_BP * CERTAIN_BP,
+            BANDS_BP = [0, 3000, 5000, 6000, 7000, 7800, 8400, 8800, 9100, 9350, 9550, 9700, 9820, 9900, 9960, 9990, CERTAIN_BP],
+        }
+        "schedule/forecast.rs" {
+            AHEAD = 2,
+            NORMAL = [(0, 5987), (500, 1747), (1000, 1210), (1600, 655), (2000, 279), (2500, 92), (3200, 30)],
+            NEAR_S = 86_400, QUEUE_PERCENT = 10, LOST_BP = 200, WAIT_MAX_S = 4 * 86_400, GAPS_MAX = 32,
+            PAUSE_MAX_S = 3 * 86_400,
+        }
+    }
+}
+
+#[test]
+fn the_catalogue_entries_of_format_17_never_change() {
+    let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+    let text = include_str!("../../capacity/catalogue/added-17.txt");
+    assert_eq!(text.bytes().fold(0xcbf2_9ce4_8422_2325, fnv), 0x937_348d_9a12_8fb7);
 }
 
 /// A field's name, its least and greatest value (or length, or count), and how to set it.
@@ -208,6 +300,14 @@ fn released_formats_accept_the_same_orders() {
             ("contact_phone", 0, 100, |o, n| details(o).contact_phone = letters(n)),
             ("delivery_address", 0, 300, |o, n| details(o).delivery_address = letters(n)),
             ("note", 0, 1000, |o, n| details(o).note = letters(n)),
+        ],
+    );
+    check_order(
+        SINCE_17,
+        &[
+            ("part", 0, 100, |o, n| details(o).part = letters(n)),
+            ("line", 0, 100, |o, n| details(o).line = letters(n)),
+            ("part_revision", 0, 20, |o, n| details(o).part_revision = letters(n)),
         ],
     );
 }
@@ -308,6 +408,42 @@ fn released_formats_accept_the_same_members_plants_and_policies() {
                 p.commercial.terms.late_credit_bp_per_day = n as u32
             }),
             ("late_credit_max_bp", 0, 10_000, |p, n| p.commercial.terms.late_credit_max_bp = n as u32),
+        ],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_fulfilment_rules() {
+    let expected_revision = Alliance::mills(&["m1"]).state.policy().revision;
+    check::<Rules>(
+        SINCE_17,
+        Rules { workday_start_s: 8 * 3600, ..Rules::recommended() },
+        |rules| Command::PutPolicy {
+            policy: Policy { fulfilment: Some(rules.into()), ..policy() },
+            expected_revision,
+        },
+        &[
+            ("workdays", 1, 7, |r, n| r.workdays = n as u32),
+            ("offer_ahead_s", 0, 200 * HOUR, |r, n| r.offer_ahead_s = n as u32),
+            ("review_s", 1, 200 * HOUR, |r, n| r.review_s = n as u32),
+            ("answer_s", 1, 200 * HOUR, |r, n| r.answer_s = n as u32),
+            ("material_transit_s", 0, 200 * HOUR, |r, n| r.material_transit_s = n as u32),
+            ("first_article_s", 1, DAY, |r, n| r.first_article_s = n as u32),
+            ("receipt_s", 1, 14 * DAY, |r, n| r.receipt_s = n as u32),
+            ("acceptance_s", 1, 14 * DAY, |r, n| r.acceptance_s = n as u32),
+            ("backdate_s", 0, 31 * DAY, |r, n| r.backdate_s = n as u32),
+            ("timeline_keep_s", 60, 3660 * DAY, |r, n| r.timeline_keep_s = n as u32),
+            ("stand_in_limit_bp", 0, 100_000, |r, n| r.stand_in_limit_bp = n as u32),
+            ("early_overrun_bp", 0, 10_000, |r, n| r.early_overrun_bp = n as u32),
+            ("duration_min_bp", 0, 10_000, |r, n| r.duration_min_bp = n as u32),
+            ("plant_change_fen", 0, 100_000_000, |r, n| r.plant_change_fen = n as u32),
+            ("service_level_bp", 5000, 9990, |r, n| r.service_level_bp = n as u32),
+            ("time_spread_bp", 0, 10_000, |r, n| r.time_spread_bp = n as u32),
+            ("assumed_power_w", 0, 1_000_000, |r, n| r.assumed_power_w = n as u32),
+            ("workday_end_s", 9 * HOUR, DAY, |r, n| r.workday_end_s = n as u32),
+            ("latitude_e6", -90_000_000, 90_000_000, |r, n| r.grid_origin.latitude_e6 = n as i32),
+            ("longitude_e6", -180_000_000, 180_000_000, |r, n| r.grid_origin.longitude_e6 = n as i32),
+            ("webhook_origins", 0, 32, |r, n| r.webhook_origins = vec!["https://a".into(); n as usize]),
         ],
     );
 }
