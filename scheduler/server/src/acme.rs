@@ -141,12 +141,7 @@ impl Acme {
         let ordered = self.authority.order(name).await.and_then(|pem| Ok(Issued::parse(pem)?));
         ordered.map_err(|refused| {
             let remedy = match refused {
-                Refused::Validation(_) => msg!(
-                    "certificate-remedy-validation",
-                    "point {name} only at running nodes with the same acme_key_file, and open their port 80 to the internet; \
-                     a server in mainland China also needs an ICP filing. The node retries, at once if you restart it",
-                    name
-                ),
+                Refused::Validation(_) => validation_remedy(name),
                 Refused::Request(_) => msg!(
                     "certificate-remedy-authority",
                     "check that this node can reach {directory}, or wait if the authority names a rate limit. The node retries, \
@@ -174,6 +169,15 @@ impl Acme {
         let renew_at = self.current.borrow().as_ref().map_or(0, |issued| issued.renew_at);
         Duration::from_secs(renew_at.saturating_sub(UnixTime::now().as_secs()))
     }
+}
+
+fn validation_remedy(name: &str) -> Message {
+    msg!(
+        "certificate-remedy-validation",
+        "point {name} only at running nodes with the same acme_key_file, and open their port 80 to the internet; \
+         a server in mainland China also needs an ICP filing. The node retries, at once if you restart it",
+        name
+    )
 }
 
 /// Quadruples with each failure, because authorities limit failed validations. Up to a quarter is added at random: an authority may
@@ -209,9 +213,10 @@ fn finding(name: &str, expires_at: Option<u64>, failure: Option<Failure>, now: u
                 days
             ),
         ),
-        (None, None) => Finding::ok(
+        (None, None) => Finding::warning(
             subject,
             msg!("certificate-acme-ordered", "a certificate for {name} is being ordered", name),
+            validation_remedy(name),
         ),
         (Some(days), Some(Failure { cause, remedy })) => Finding::warning(
             subject,
@@ -274,7 +279,7 @@ mod tests {
         let failure = || Some(Failure::new("refused", Message::new("id", "remedy")));
         for (expires_at, failure, level) in [
             (Some(1001), None, Level::Ok),
-            (None, None, Level::Ok),
+            (None, None, Level::Warning),
             (Some(1001), failure(), Level::Warning),
             (Some(1000), failure(), Level::Error),
             (None, failure(), Level::Error),

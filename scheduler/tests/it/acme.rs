@@ -116,8 +116,9 @@ async fn one_server_reports_failures_gets_a_certificate_keeps_it_and_grows_to_th
     let root = site.root().await;
     first.kill().await.unwrap();
     first = site.node(1, VALIDATED + 1);
+    shell.doctor_says("browsers warn").await;
     shell.doctor_says("open their port 80").await;
-    assert!(shell.log(1).contains("connection refused"), "the authority's own words: {}", shell.log(1));
+    shell.logs(1, "connection refused").await;
 
     first.kill().await.unwrap();
     first = site.node(1, VALIDATED);

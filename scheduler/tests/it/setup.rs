@@ -146,7 +146,7 @@ async fn init_turns_backups_on_and_keeps_the_drawings_of_an_older_folder() {
     let shell = Shell::new();
     let text = |file: &str| fs::read_to_string(shell.path(file)).unwrap();
     for (folder, words) in
-        [("a", "n1 n2 n3"), ("b", "n1 --backups nodes"), ("c", "n1 --in-place --backup-keep 5")]
+        [("a", "n1 n2 n3 --backup-keep 5"), ("b", "n1 --backups nodes"), ("c", "n1 --in-place")]
     {
         shell.ok(&format!("millpool-scheduler init {folder} {words}")).await;
         shell.ok(&format!("millpool-scheduler init-node {folder} n4")).await;
@@ -162,12 +162,13 @@ async fn init_turns_backups_on_and_keeps_the_drawings_of_an_older_folder() {
 
     fs::write(
         shell.path("c/alliance.toml"),
-        text("c/alliance.toml").replace("replicates_drawings = true", ""),
+        text("c/alliance.toml").replace("keeps_files_on_nodes = true", ""),
     )
     .unwrap();
     fs::write(shell.path("c/cli.toml"), "endpoints = ['balancer:7400']").unwrap();
     shell.ok("millpool-scheduler init-node c n5").await;
-    assert!(text("c/node-3/scheduler.toml").contains("c/drawings\""));
+    let settings = text("c/node-3/scheduler.toml");
+    assert!(settings.contains("c/drawings\"") && !settings.contains("backups"), "{settings}");
     assert_eq!(text("c/cli.toml"), "endpoints = ['balancer:7400']");
 }
 

@@ -87,9 +87,10 @@ struct Manifest {
     /// `init-node` was used.
     #[serde(default)]
     has_later_nodes: bool,
-    /// False if 0.1 created the folder. Its nodes in place share a folder of drawings, which `settings` does not name.
+    /// False if 0.1 created the folder. A new node must then match its peers: no backups by default, and in place one folder
+    /// of drawings.
     #[serde(default)]
-    replicates_drawings: bool,
+    keeps_files_on_nodes: bool,
     settings: Settings,
 }
 
@@ -108,7 +109,7 @@ impl Setup {
                     names: BTreeSet::new(),
                     in_place: *in_place,
                     has_later_nodes: false,
-                    replicates_drawings: true,
+                    keeps_files_on_nodes: true,
                     settings,
                 };
                 manifest.add_names(name)?;
@@ -308,9 +309,9 @@ impl Manifest {
             acme_key_file: acme::needs_key(&self.settings).then(|| etc.join(acme::KEY_FILE)),
             public_address: Some(host.address(PUBLIC)),
             peer_address: Some(host.address(PEER)),
-            drawings: (self.in_place && !self.replicates_drawings)
+            drawings: (self.in_place && !self.keeps_files_on_nodes)
                 .then(|| home.join("drawings").display().to_string()),
-            backups: Some(shared::BACKUPS_ON_NODES.to_owned()),
+            backups: self.keeps_files_on_nodes.then(|| shared::BACKUPS_ON_NODES.to_owned()),
             tls_cert: Some(etc.join("node.pem")),
             tls_key: Some(etc.join("node.key")),
             peer_ca: Some(etc.join("ca.pem")),
