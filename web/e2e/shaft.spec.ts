@@ -202,7 +202,11 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
 
     const operator = buyer;
     await openAs(operator, cluster, OPERATOR, '/', node);
-    await expect(operator.getByText('Nothing needs you')).toBeVisible();
+    await expect(operator.getByRole('heading', { level: 1 })).toHaveText('Pool plan');
+    await operator.getByRole('link', { name: 'To do' }).click();
+    await expect(operator.getByRole('heading', { level: 1 })).toHaveText('To do');
+    await expect(operator.getByRole('region', { name: 'System warnings' })).toBeVisible();
+    await expect(operator.getByRole('region', { name: 'Your turn' })).toHaveCount(0);
     await operator.getByRole('link', { name: 'Billing' }).click();
     await button(operator, 'Close month').click();
     await operator.getByLabel('Close early').check();

@@ -16,6 +16,7 @@ import { useT } from './i18n';
 import { useStore } from './lib/store';
 import { Loaded, Loading } from './ui/Loaded';
 import { CrashBoundary } from './shell/CrashBoundary';
+import { DrillNotice } from './shell/DrillNotice';
 import { Frame } from './shell/Frame';
 import { theme } from './shell/theme';
 
@@ -92,6 +93,7 @@ export function App(): ReactNode {
   }, [t]);
   return (
     <ConfigProvider locale={t.language === 'zh' ? zhCN : enGB} theme={theme} button={{ autoInsertSpace: false }}>
+      <DrillNotice />
       <QueryClientProvider client={queries}>
         <BrowserRouter>
           <CrashBoundary>

@@ -115,13 +115,15 @@ export class Cluster {
   }
 
   /** Replaces a single --insecure-dev node with a new cluster from a backup. */
-  async restore(backup: string, clusterId: string): Promise<void> {
+  async restore(backup: string, clusterId: string, flags: string[] = []): Promise<void> {
     const { args } = this.nodes[0];
     await this.kill(0);
     rmSync(join(this.folder, 'node-1'), { recursive: true });
     if (args.at(-2) === '--cluster-id') args.splice(-2);
     args.push('--cluster-id', clusterId);
-    execFileSync(join(BIN, 'millpool-scheduler'), ['restore', backup, '--reason', 'drill', ...args], { stdio: 'pipe' });
+    execFileSync(join(BIN, 'millpool-scheduler'), ['restore', backup, '--reason', 'drill', ...flags, ...args], {
+      stdio: 'pipe',
+    });
     this.startNode(0);
     await this.ready();
   }

@@ -21,3 +21,16 @@ export function drawingPdf(): Buffer {
   const trailer = `trailer\n<< /Size ${size} /Root 1 0 R >>\nstartxref\n${file.length}\n%%EOF\n`;
   return Buffer.from(`${file}xref\n0 ${size}\n${table}${trailer}`);
 }
+
+/** The text of each page of a PDF, without white space. */
+export async function pageTexts(pdf: Buffer): Promise<string[]> {
+  const { getDocument } = await import('pdfjs-dist/legacy/build/pdf.mjs');
+  const document = await getDocument({ data: new Uint8Array(pdf) }).promise;
+  const texts: string[] = [];
+  for (let number = 1; number <= document.numPages; number++) {
+    const { items } = await (await document.getPage(number)).getTextContent();
+    texts.push(items.map((item) => ('str' in item ? item.str.replace(/\s/g, '') : '')).join(''));
+  }
+  await document.destroy();
+  return texts;
+}

@@ -23,9 +23,33 @@ function kinds(t: Translate): { value: ChannelKind; label: string }[] {
   return [
     { value: ChannelKind.WECOM, label: t('WeCom', '企业微信') },
     { value: ChannelKind.DINGTALK, label: t('DingTalk', '钉钉') },
+    { value: ChannelKind.FEISHU, label: t('Feishu', '飞书') },
     { value: ChannelKind.EMAIL, label: t('Email', '邮件') },
     { value: ChannelKind.SIGNED, label: t('Signed webhook', '签名 Webhook') },
   ];
+}
+
+/** Where a chat app gives out the URL, and what can stop its robot from working. */
+function robotHint(kind: ChannelKind, t: Translate): string | undefined {
+  switch (kind) {
+    case ChannelKind.WECOM:
+      return t(
+        'Get the URL in the group’s settings, under Message Push (消息推送), formerly Group Robot. Use an internal group: one with external contacts cannot have it.',
+        '在群设置的“消息推送”（原“群机器人”）中获取地址。仅限内部群，含外部联系人的群无法添加。',
+      );
+    case ChannelKind.DINGTALK:
+      return t(
+        'Add a custom robot in the group’s settings. For its security, choose signing and enter the secret below, or use the keyword Millpool.',
+        '在群设置中添加自定义机器人。安全设置请选“加签”并在下方填写密钥，或将自定义关键词设为 Millpool。',
+      );
+    case ChannelKind.FEISHU:
+      return t(
+        'Add a custom bot in the group’s settings. For its security, choose signature verification and enter the secret below, or use the keyword Millpool.',
+        '在群设置的“群机器人”中添加自定义机器人。安全设置请选“签名校验”并在下方填写密钥，或将自定义关键词设为 Millpool。',
+      );
+    default:
+      return undefined;
+  }
 }
 
 /** Edits `channel`, or adds one. */
@@ -71,7 +95,7 @@ function ChannelDialog({ channel, ...editing }: Editing & { channel?: Notificati
       initialValues={initial}
       change={change}
     >
-      <Form.Item name="kind" label={t('Kind', '类型')}>
+      <Form.Item name="kind" label={t('Kind', '类型')} extra={robotHint(kind, t)}>
         <Radio.Group options={kinds(t)} />
       </Form.Item>
       {/* The server finds the stored URL and secret by this name. */}
@@ -81,10 +105,10 @@ function ChannelDialog({ channel, ...editing }: Editing & { channel?: Notificati
       <Form.Item name="target" {...target} rules={required}>
         <Input autoComplete="off" autoCapitalize="none" />
       </Form.Item>
-      {(kind === ChannelKind.DINGTALK || kind === ChannelKind.SIGNED) && (
+      {[ChannelKind.DINGTALK, ChannelKind.FEISHU, ChannelKind.SIGNED].includes(kind) && (
         <Form.Item
           name="secret"
-          label={t('Signing secret', '加签密钥')}
+          label={t('Signing secret', kind === ChannelKind.FEISHU ? '签名校验密钥' : '加签密钥')}
           extra={
             channel && t('Empty keeps the stored one, unless you change the URL.', '地址不变时，留空即沿用原密钥。')
           }

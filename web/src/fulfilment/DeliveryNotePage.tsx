@@ -3,11 +3,13 @@ import { Alert, Button, QRCode } from 'antd';
 import { type ReactNode, use } from 'react';
 import { Link } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
+import { session } from '../auth/session';
 import type { Order } from '../gen/millpool/v1/booking_pb';
 import type { PartTransfer } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { DefaultZone, useFormat } from '../lib/format';
 import { partName } from '../parts/name';
+import { useStore } from '../lib/store';
 import { joined } from '../lib/text';
 import { stockText } from '../orders/stock';
 import { Page } from '../ui/Page';
@@ -22,7 +24,8 @@ import { arrangerName, cargoName } from './words';
 function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): ReactNode {
   const [t, format, names, timeZone] = [useT(), useFormat(), useCatalogue(), use(DefaultZone)];
   const { pieces, sentAtS, receivedAtS, piecesReceived } = transfer;
-  const url = location.origin + receiptPath(transfer);
+  // The address in this browser may be one that only the sender's network reaches.
+  const url = (useStore(session)?.webUrl || location.origin) + receiptPath(transfer);
   // A filed paper needs the year.
   const time = (at: bigint): string | false =>
     at > 0 &&
@@ -95,6 +98,12 @@ export default function DeliveryNotePage(): ReactNode {
                 </Button>
                 <Actions subject={{ bookingId: transfer.bookingId, transfer }} actions={transfer.actions} />
               </div>
+              <p className="muted no-print">
+                {t(
+                  'WeChat opens the code only if this site has a publicly trusted certificate. Otherwise the receiver signs for it under To do.',
+                  '本站使用公共可信证书时，微信才能扫码打开；否则请收货方在“待办”中签收。',
+                )}
+              </p>
               <Note transfer={transfer} order={order!} />
             </div>
           )}

@@ -13,15 +13,17 @@ interface Props {
   actions?: ReactNode;
   /** Shown above the list. */
   notice?: ReactNode;
+  /** The notice needs attention, so an empty list does not say that nothing does. */
+  hasNotices?: boolean;
   /** Replaces the note that the list is empty. */
   empty?: ReactNode;
 }
 
 /** A role's home: what it has to do, and then what it waits for. */
-export function TodoPage({ actions, notice, empty }: Props): ReactNode {
+export function TodoPage({ actions, notice, hasNotices, empty }: Props): ReactNode {
   const [t, [token]] = [useT(), useParam('page')];
   const query = useTodos(TODO_PAGE_SIZE, { token });
-  const nothing = (
+  const nothing = !hasNotices && (
     <div className="panel empty-note">{t('Nothing needs you at the moment.', '暂无需要您处理的事项。')}</div>
   );
   return (

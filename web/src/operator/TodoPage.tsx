@@ -5,6 +5,8 @@ import { useDisputes } from '../billing/api';
 import { TodoPage } from '../fulfilment/TodoPage';
 import { useT } from '../i18n';
 import { useBookingsAtRisk } from '../orders/live';
+import { useFindings } from './cluster/findings';
+import { Warnings } from './cluster/Warnings';
 import { useMachines } from './data';
 import { FirstSteps } from './plan/FirstSteps';
 
@@ -18,7 +20,9 @@ export default function OperatorTodoPage(): ReactNode {
     <>
       {!!atRisk && alert('/orders', t(`Promises at risk: ${atRisk}`, `${atRisk} 个订单交期有风险`))}
       {!!disputes && alert('/billing?tab=disputes', t(`Open disputes: ${disputes}`, `${disputes} 项异议待裁定`))}
+      <Warnings />
     </>
   );
-  return <TodoPage notice={notice} empty={machines?.length === 0 && <FirstSteps />} />;
+  const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes);
+  return <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />} />;
 }

@@ -13,6 +13,7 @@ import { useNavWithTodos } from '../fulfilment/nav';
 import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
+import { useFindings } from './cluster/findings';
 import './operator.css';
 import { ApplicationsBanner } from './people/ApplicationsBanner';
 // The plan's page is not lazy, which saves a round trip before the plan is requested.
@@ -41,8 +42,9 @@ const NAV: NavItem[] = [
 
 /** The area of operators and auditors. */
 export default function Area(): ReactNode {
+  const warnings = useFindings().data?.findings.length;
   return (
-    <Frame nav={useNavWithTodos(NAV)} banner={<ApplicationsBanner />}>
+    <Frame nav={useNavWithTodos(NAV, warnings)} banner={<ApplicationsBanner />}>
       <AreaRoutes home="/plan">
         <Route path="/todo" element={<TodoPage />} />
         <Route path="/plan" element={<PlanPage />} />

@@ -16,12 +16,13 @@ const EnquiriesPage = lazy(() => import('../enquiries/EnquiriesPage'));
 const EnquiryPage = lazy(() => import('../enquiries/EnquiryPage'));
 const ReceiptPage = lazy(() => import('../fulfilment/ReceiptPage'));
 
-/** The start page is the to-do list, which only the fulfilment rules fill. An auditor has none. */
+/** A company starts at its to-do list, which only the fulfilment rules fill. Operators and auditors start at the plan. */
 function Home({ otherwise }: { otherwise: string }): ReactNode {
   const [policy, { role }] = [usePolicy(), usePerson()];
   if (!useMay(Duty.PLANNER, Duty.SHOP_FLOOR)) return <Navigate to="/billing" replace />;
+  if (role === Role.OPERATOR || role === Role.AUDITOR) return <Navigate to={otherwise} replace />;
   if (policy.isPending) return <Loading />;
-  return <Navigate to={policy.data?.fulfilment?.enabled && role !== Role.AUDITOR ? '/todo' : otherwise} replace />;
+  return <Navigate to={policy.data?.fulfilment?.enabled ? '/todo' : otherwise} replace />;
 }
 
 /** An area's own routes, with those that every area has. */

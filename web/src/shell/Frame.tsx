@@ -11,6 +11,7 @@ import { Loading } from '../ui/Loaded';
 import { Notice } from '../ui/Notice';
 import type { NavItem } from './area';
 import { CrashBoundary } from './CrashBoundary';
+import { DemoBanner } from './DemoBanner';
 import { LanguageButton } from './LanguageButton';
 import { NotFound } from './NotFound';
 import { ExitBanner, SideSwitch } from './Company';
@@ -63,6 +64,7 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
           )}
         </div>
       </header>
+      <DemoBanner />
       <main id="main" tabIndex={-1}>
         {!useStore(connected) && (
           <div role="status" className="offline no-print">

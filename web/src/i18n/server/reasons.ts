@@ -26,6 +26,7 @@ export const FIXED: Record<string, Sentence> = {
   NOT_LEADER: UNAVAILABLE,
   NO_LEADER: UNAVAILABLE,
   STOPPING: UNAVAILABLE,
+  WRONG_CLUSTER: ['This node is a drill copy or belongs to another cluster.', '该节点是演练副本，或属于另一个集群。'],
   OVERLOADED: ['The server is busy. Try again in a moment.', '服务器繁忙，请稍后重试。'],
   OUTCOME_UNKNOWN: [
     'The server did not confirm in time, so this may have succeeded. Check the result before you try again.',

@@ -12,6 +12,7 @@ import { adminService } from '../data';
 import { isLeading, type Verdict, verdictOf } from './health';
 import { NodeFacts, Restorations } from './NodeFacts';
 import { Nodes } from './Nodes';
+import { Warnings } from './Warnings';
 
 const clusterService = clientOf(ClusterService);
 
@@ -83,6 +84,7 @@ export default function ClusterPage(): ReactNode {
         {(status) => (
           <div className="stack">
             <Alert showIcon {...(query.isError ? unreachable : verdictOf(leader ?? status, hasMajority, t))} />
+            <Warnings />
             <Counts status={leader ?? status} />
             <Nodes status={leader ?? status} servingId={node} />
             <NodeFacts status={status} />

@@ -11,6 +11,7 @@ export function NodeFacts({ status }: { status: GetStatusResponse }): ReactNode 
   const snapshot = format.number(status.snapshotIndex);
   const facts = [
     [t('Version', '软件版本'), status.version],
+    [t('Commit', '代码提交'), status.commit || t('Unknown', '未知')],
     [
       t('Storage format', '存储格式'),
       status.format < status.formatMax

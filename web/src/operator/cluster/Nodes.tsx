@@ -5,10 +5,17 @@ import { useFormat } from '../../lib/format';
 import { Pill } from '../../ui/Pill';
 import { Section } from '../../ui/Section';
 import { DataTable, TwoLines } from '../parts/DataTable';
+import { useFindings } from './findings';
 import { isLeading, LAG_WARNING, lagOf } from './health';
 
 export function Nodes({ status, servingId }: { status: GetStatusResponse; servingId?: bigint }): ReactNode {
   const [t, format] = [useT(), useFormat()];
+  const reports = useFindings().data?.nodes;
+  function versionOf({ id }: Node): ReactNode {
+    const report = reports?.find(({ nodeId }) => nodeId === id);
+    if (!report?.version) return <span className="muted">{t('Unknown', '未知')}</span>;
+    return <TwoLines first={report.version} second={report.commit} />;
+  }
   function roleOf({ id, voter }: Node): ReactNode {
     if (id === status.leaderId) return <Pill tone="info">{t('Leader', '主节点')}</Pill>;
     return <Pill tone="neutral">{voter ? t('Follower', '从节点') : t('Joining', '加入中')}</Pill>;
@@ -49,6 +56,7 @@ export function Nodes({ status, servingId }: { status: GetStatusResponse; servin
           },
           { title: t('Role', '角色'), render: (_, node) => roleOf(node) },
           { title: t('Replication', '同步状态'), render: (_, node) => replicationOf(node) },
+          { title: t('Version', '版本'), render: (_, node) => versionOf(node) },
           { title: t('API address', '接口地址'), responsive: ['md'], dataIndex: 'publicAddress' },
           { title: t('Peer address', '节点间通信地址'), responsive: ['md'], dataIndex: 'peerAddress' },
         ]}

@@ -1,0 +1,67 @@
+import type { ReactNode } from 'react';
+import { type Finding, FindingLevel, FindingSubject } from '../../gen/millpool/v1/diagnostics_pb';
+import { type Translate, useT } from '../../i18n';
+import { useServerText } from '../../i18n/server';
+import { Pill } from '../../ui/Pill';
+import { Section } from '../../ui/Section';
+import { useFindings } from './findings';
+import '../../fulfilment/fulfilment.css';
+
+function subjectName(subject: FindingSubject, t: Translate): string {
+  const names: Partial<Record<FindingSubject, string>> = {
+    [FindingSubject.NODES]: t('Nodes', '节点'),
+    [FindingSubject.VERSIONS]: t('Versions', '版本'),
+    [FindingSubject.CLOCKS]: t('Clocks', '时钟'),
+    [FindingSubject.DISKS]: t('Disks', '磁盘'),
+    [FindingSubject.STORES]: t('Drawing store', '图纸存储'),
+    [FindingSubject.BACKUPS]: t('Backups', '备份'),
+    [FindingSubject.CERTIFICATES]: t('Certificates', '证书'),
+    [FindingSubject.MAIL]: t('Mail', '邮件'),
+    [FindingSubject.AGENTS]: t('Agents', '采集代理'),
+    [FindingSubject.OPTIMISER]: t('Optimiser', '排产优化'),
+  };
+  return names[subject] ?? t('Other', '其他');
+}
+
+function Warning({ finding }: { finding: Finding }): ReactNode {
+  const [t, server, { nodeIds }] = [useT(), useServerText(), finding];
+  const [subject, isError] = [subjectName(finding.subject, t), finding.level === FindingLevel.ERROR];
+  return (
+    <li aria-label={subject}>
+      <div className="subject">
+        <div className="row">
+          <h3>{subject}</h3>
+          <Pill tone={isError ? 'bad' : 'warning'}>{isError ? t('Error', '故障') : t('Warning', '警告')}</Pill>
+          {nodeIds.length > 0 && (
+            <span className="muted">
+              {t(`${nodeIds.length > 1 ? 'Nodes' : 'Node'} ${nodeIds.join(', ')}`, `节点 ${nodeIds.join('、')}`)}
+            </span>
+          )}
+        </div>
+        <div>{server.text(finding.message, finding.typedMessage)}</div>
+        <div>
+          <b>{t('What to do: ', '处理方法：')}</b>
+          {server.text(finding.remedy, finding.typedRemedy)}
+        </div>
+      </div>
+    </li>
+  );
+}
+
+/** What the nodes have found wrong with the installation, each with its remedy. */
+export function Warnings(): ReactNode {
+  const [t, { data, isError }] = [useT(), useFindings()];
+  if (!data?.findings.length && !isError) return null;
+  return (
+    <Section
+      title={t('System warnings', '系统告警')}
+      hint={isError && t('They could not be updated; trying again.', '暂时无法更新，正在重试。')}
+    >
+      <ul className="subjects">
+        {data?.findings.map((finding, index) => (
+          <Warning key={index} finding={finding} />
+        ))}
+      </ul>
+    </Section>
+  );
+}
