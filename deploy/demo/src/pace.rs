@@ -1,6 +1,6 @@
 //! The clock of each phase of the demo.
 //!
-//! Only the market runs on the fast clock. Set-up and checks run on a slow one, so that no window, offer or slot can expire under
+//! The market runs on the fast clock. Set-up and checks run on a slow one, so that no window, offer or slot can expire under
 //! them. A coordinator reads its clock settings at start-up, so each change restarts the cluster on its stored data.
 
 use millpool_demo::clock::{AllianceClock, wall_ms};
@@ -22,6 +22,9 @@ pub(crate) struct Pace {
 }
 
 impl Pace {
+    /// For the tour of remote operation. The simulated control's start delay takes 3 s, and a day's slot outlasts [`PATIENCE`].
+    pub(crate) const TOUR: Self = Self { scale: 60 };
+
     /// The clock of the set-up, which starts on the next Monday at 06:00.
     pub(crate) fn first(self) -> AllianceClock {
         AllianceClock::from_monday(wall_ms(), self.scale.min(SLOW_SCALE))

@@ -83,11 +83,25 @@ pub(crate) async fn set_up(
         .await
         .context("letting machines by the hour")?;
     visitor::prepare(&cluster, &milling, cluster.clock().now_s()).await.context("preparing the sign-ins")?;
-    // The wall clock cannot skip ahead to the slot.
-    let has_tour = args.seconds.is_some() && pace.scale > 1;
-    let slot = if has_tour { Some(hourly::book(&cluster, office_time(start_s)).await?) } else { None };
+    let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
+    let start_agents = |cluster: &Cluster, alliance: &Alliance| {
+        let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
+        Agents::start_with(&bin_dir, &data_dir, alliance, clock, &cluster.endpoints(), fate, Some(&remote))
+    };
 
-    let opens_s = slot.as_ref().map_or(office_time(start_s), |(_, start_s)| *start_s);
+    // The tour comes before the orders, which would run late meanwhile. The wall clock cannot skip ahead to its slot.
+    let (has_tour, opens_s) = (args.seconds.is_some() && pace.scale > 1, office_time(start_s));
+    if has_tour {
+        let (booking_id, slot_s) = hourly::book(&cluster, opens_s).await?;
+        pace::change(&mut cluster, NO_SEARCH, |now_s| Pace::TOUR.fast(now_s.max(slot_s))).await?;
+        let mut one_plant = alliance.clone();
+        one_plant.plants.retain(|plant| plant.id == remote.plant_id);
+        let agent = start_agents(&cluster, &one_plant)?;
+        let tour = hourly::tour(&cluster, &plant, &booking_id);
+        screen.say(&tour.await.context("operating the simulated machine")?);
+        agent.stop_within(PATIENCE).await?;
+    }
+
     let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.slow(now_s.max(opens_s))).await?;
     // Before the backlog, which would take the previewed time.
     let (imported, bookings) = importer.orders(clock.now_s()).await?;
@@ -104,20 +118,6 @@ pub(crate) async fn set_up(
         moved = Some(count);
     }
 
-    let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
-    let start_agents = |cluster: &Cluster, alliance: &Alliance| {
-        let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
-        Agents::start_with(&bin_dir, &data_dir, alliance, clock, &cluster.endpoints(), fate, Some(&remote))
-    };
-    if let Some((booking_id, _)) = &slot {
-        let mut one_plant = alliance.clone();
-        one_plant.plants.retain(|plant| plant.id == remote.plant_id);
-        let agent = start_agents(&cluster, &one_plant)?;
-        let tour = hourly::tour(&cluster, &plant, booking_id);
-        screen.say(&tour.await.context("operating the simulated machine")?);
-        agent.stop_within(PATIENCE).await?;
-    }
-
     let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.fast(now_s)).await?;
     let agents = start_agents(&cluster, &alliance)?;
     screen.say(&format!(
@@ -125,7 +125,7 @@ pub(crate) async fn set_up(
         clock.scale
     ));
     screen.say(&visitor::sign_ins(&cluster));
-    if slot.is_none() {
+    if !has_tour {
         screen.say(&hourly::invitation(&cluster, &args.data));
     }
     tokio::spawn(hourly::machinist(plant, stopped.clone()));
