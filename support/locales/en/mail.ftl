@@ -11,6 +11,7 @@ mail-channel-server = the operator's mail server fails, so notices wait: { $caus
 
 mail-off = email is off, because smtp_file is not set
 mail-off-in-drill = email is off, because this is a drill copy
+mail-off-with-channels = notices are dropped while a node without smtp_file leads (email channels: { COUNT($channels) })
 mail-on = email goes through { $host } (waiting notices: { COUNT($notices) })
 mail-ready = { $host } accepts this node as a sender (waiting notices: { COUNT($notices) })
 mail-failing = email through { $host } fails: { $cause } (waiting notices: { COUNT($notices) })

@@ -11,6 +11,7 @@ mail-channel-server = 运营方的邮件服务器暂时无法发信，通知将�
 
 mail-off = 未设置 smtp_file，邮件功能未开启
 mail-off-in-drill = 当前为演练副本，不发送邮件
+mail-off-with-channels = 企业已设置 { COUNT($channels) } 个邮件通知渠道；未设置 smtp_file 的节点担任主节点期间，这些通知将被丢弃
 mail-on = 邮件通过 { $host } 发送（待发通知 { COUNT($notices) } 条）
 mail-ready = { $host } 允许本节点发信（待发通知 { COUNT($notices) } 条）
 mail-failing = 无法通过 { $host } 发送邮件：{ $cause }（待发通知 { COUNT($notices) } 条）

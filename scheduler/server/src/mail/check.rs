@@ -31,6 +31,7 @@ pub(crate) fn check(core: Core, mailer: Option<Mailer>) -> Arc<dyn Check> {
 /// The notices that wait for email channels. It comes from replicated state, so followers know it too.
 #[derive(Default)]
 struct Backlog {
+    channels: usize,
     notices: usize,
     /// A channel whose notices wait after a failed attempt.
     stuck: Option<Message>,
@@ -42,6 +43,7 @@ impl Backlog {
         for company in state.companies().values() {
             for channel in company.channels.iter().filter(|channel| channel.kind == ChannelKind::Email) {
                 let notices = state.alerts_after(&company.account, channel.delivered).count();
+                backlog.channels += 1;
                 backlog.notices += notices;
                 if notices > 0 && !channel.last_error.is_empty() {
                     backlog.stuck.get_or_insert_with(|| {
@@ -82,6 +84,10 @@ fn test_email(to: &str) -> Email {
     }
 }
 
+fn turn_on() -> Message {
+    msg!("mail-remedy-off", "set smtp_file on every node, and restart them")
+}
+
 impl MailCheck {
     fn off(&self) -> Message {
         if self.core.is_drill() {
@@ -91,19 +97,33 @@ impl MailCheck {
         }
     }
 
+    fn findings_when_off(&self) -> Vec<Finding> {
+        let mut findings = vec![Finding::ok(Subject::Mail, self.off())];
+        let channels = Backlog::of(&self.core.consensus.state().state.0).channels;
+        if channels > 0 && !self.core.is_drill() {
+            let what = msg!(
+                "mail-off-with-channels",
+                "notices are dropped while a node without smtp_file leads (email channels: {channels})",
+                channels
+            );
+            findings.push(Finding::warning(Subject::Mail, what, turn_on()));
+        }
+        findings
+    }
+
     async fn findings(&self, depth: Depth) -> Vec<Finding> {
-        let Some(mailer) = &self.mailer else { return vec![Finding::ok(Subject::Mail, self.off())] };
+        let Some(mailer) = &self.mailer else { return self.findings_when_off() };
         let probed = if depth == Depth::Probe {
             Some(at_once(mailer, |server| server.probe(DEADLINE)).await)
         } else {
             None
         };
-        let Backlog { notices, stuck } = Backlog::of(&self.core.consensus.state().state.0);
+        let Backlog { notices, stuck, .. } = Backlog::of(&self.core.consensus.state().state.0);
         let host = &mailer.server.host;
         // A probe stops before the recipient, so it does not disprove a rate limit.
         let failure = probed.clone().and_then(Result::err).or_else(|| mailer.failure());
         vec![match (failure, stuck) {
-            (Some(Undelivered { fault, cause }), _) => {
+            (Some(Undelivered { fault, cause, .. }), _) => {
                 let what = msg!(
                     "mail-failing",
                     "email through {host} fails: {cause} (waiting notices: {notices})",
@@ -147,7 +167,7 @@ impl MailCheck {
             let remedy = if self.core.is_drill() {
                 msg!("mail-remedy-drill", "send the test from the live cluster")
             } else {
-                msg!("mail-remedy-off", "set smtp_file on every node, and restart them")
+                turn_on()
             };
             return Finding::error(Subject::Mail, self.off(), remedy);
         };
@@ -157,7 +177,7 @@ impl MailCheck {
                 Subject::Mail,
                 msg!("mail-test-sent", "{host} accepted a test email for {to}", host, to),
             ),
-            Err(Undelivered { fault, cause }) => Finding::error(
+            Err(Undelivered { fault, cause, .. }) => Finding::error(
                 Subject::Mail,
                 msg!("mail-test-failed", "the test email through {host} failed: {cause}", host, cause),
                 fault.remedy(),

@@ -11,7 +11,8 @@ use std::error::Error as _;
 const REPLY_LENGTH_MAX: usize = 300;
 
 /// A full or busy mailbox, which must not be taken for a limit on the sender.
-const MAILBOX_BUSY: &[&str] = &[" 4.2.", " 5.2.1 ", " 5.2.2 ", "mailbox full", "mailbox is full"];
+const MAILBOX_BUSY: &[&str] =
+    &[" 4.2.", " 5.2.1 ", " 5.2.2 ", "mailbox full", "mailbox is full", "mailbox quota", "over quota"];
 /// 163 gives its limits as codes such as RP:QRC.
 const RATE_LIMIT: &[&str] = &[
     "frequen", "limit", "too many", "too fast", "quota", "throttl", " rate ", " rp:", " mi:sfq", " mi:stc",
@@ -158,9 +159,15 @@ impl Fault {
 pub(crate) struct Undelivered {
     pub(crate) fault: Fault,
     pub(crate) cause: Message,
+    /// The server knew the recipient when it refused, so the refusal may concern that recipient alone.
+    pub(super) knew_recipient: bool,
 }
 
 impl Undelivered {
+    pub(crate) fn new(fault: Fault, cause: Message) -> Self {
+        Undelivered { fault, cause, knew_recipient: false }
+    }
+
     pub(super) fn of(step: Step, error: &Error) -> Self {
         let source = error.source();
         // lettre keeps neither the code nor the bytes of such a reply.
@@ -173,13 +180,18 @@ impl Undelivered {
                 ),
                 _ => msg!("mail-gbk", "the reply is not UTF-8, probably GBK"),
             };
-            return Undelivered { fault: Fault::of_step(step), cause };
+            return Undelivered::new(Fault::of_step(step), cause);
         }
         let text: String = source.map(ToString::to_string).unwrap_or_default();
         let shown = printable(&String::from_iter(text.chars().take(REPLY_LENGTH_MAX)));
         if let Some(code) = error.status() {
             let fault = Fault::of_reply(step, code.into(), &text);
-            return Undelivered { fault, cause: Message::verbatim(format!("{code} {shown}")) };
+            let knew_recipient = matches!(step, Step::Recipient | Step::Data);
+            return Undelivered {
+                fault,
+                cause: Message::verbatim(format!("{code} {shown}")),
+                knew_recipient,
+            };
         }
         let inner = source.and_then(|source| source.downcast_ref::<std::io::Error>());
         if inner.is_some_and(|inner| inner.kind() == std::io::ErrorKind::WouldBlock) {
@@ -193,11 +205,11 @@ impl Undelivered {
             } else {
                 Fault::Connection
             };
-        Undelivered { fault, cause: Message::verbatim(shown) }
+        Undelivered::new(fault, Message::verbatim(shown))
     }
 
     pub(super) fn timed_out() -> Self {
-        Undelivered { fault: Fault::Connection, cause: msg!("mail-timeout", "no reply in time") }
+        Undelivered::new(Fault::Connection, msg!("mail-timeout", "no reply in time"))
     }
 }
 
@@ -227,6 +239,7 @@ mod tests {
             (Step::Recipient, 554, "5.7.1 <a@b.invalid>: Relay access denied", Fault::Sender),
             (Step::Recipient, 421, "closing", Fault::Connection),
             (Step::Recipient, 552, "5.2.2 Quota exceeded", Fault::Address),
+            (Step::Recipient, 550, "User over quota", Fault::Address),
             (Step::Recipient, 450, "4.1.1 User unknown", Fault::Address),
             (Step::Recipient, 550, "Mailbox unavailable or access denied", Fault::Address),
             (Step::Recipient, 550, "Mailbox not found", Fault::Recipient),

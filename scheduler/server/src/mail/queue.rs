@@ -5,6 +5,7 @@ use super::server::{Email, Server};
 use super::settings;
 use crate::failed::{Failed, unread};
 use millpool_messages::Message;
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -24,12 +25,40 @@ const SEND_WITHIN: Duration = Duration::from_secs(1800);
 /// Its pause after a refusal that concerns only its email.
 const SEND_AGAIN_AFTER: Duration = Duration::from_secs(60);
 
+/// The most refused addresses that are remembered.
+const REFUSED_MAX: usize = 1000;
+
 struct Backoff {
     pause: Duration,
     next: Instant,
+    /// Addresses whose last attempt was refused, and whether other email has been accepted since their first refusal.
+    refused: BTreeMap<String, bool>,
 }
 
 impl Backoff {
+    fn new() -> Self {
+        Backoff { pause: PAUSE_MIN, next: Instant::now(), refused: BTreeMap::new() }
+    }
+
+    /// Corrects a fault that reads like the server's, if the server keeps refusing this address and has accepted others.
+    fn single_out(&mut self, to: &str, outcome: &mut Result<(), Undelivered>) {
+        match outcome {
+            Ok(()) => {
+                self.refused.remove(to);
+                self.refused.values_mut().for_each(|others_passed| *others_passed = true);
+            }
+            Err(error) if error.knew_recipient && error.fault.affects_all() => {
+                if self.refused.len() >= REFUSED_MAX {
+                    self.refused.pop_first();
+                }
+                if *self.refused.entry(to.to_owned()).or_default() {
+                    error.fault = Fault::Address;
+                }
+            }
+            Err(_) => {}
+        }
+    }
+
     fn after(&mut self, fault: Option<Fault>) {
         self.pause = match fault {
             None | Some(Fault::Recipient) => PAUSE_MIN,
@@ -55,8 +84,11 @@ impl Mailer {
         let read = || settings::read(&millpool_files::text(path)?, path.parent().unwrap_or(path));
         let server =
             read().map_err(|error| unread("smtp_file", path, std::io::Error::other(format!("{error:#}"))))?;
-        let backoff = Backoff { pause: PAUSE_MIN, next: Instant::now() };
-        Ok(Mailer { server: server.into(), backoff: Arc::new(backoff.into()), failure: Arc::default() })
+        Ok(Mailer {
+            server: server.into(),
+            backoff: Arc::new(Backoff::new().into()),
+            failure: Arc::default(),
+        })
     }
 
     /// Sends an email that is stored nowhere else, with retries for half an hour.
@@ -84,7 +116,8 @@ impl Mailer {
         let this = self.clone();
         // The thread owns the turn, so a cancelled caller cannot let a second session start.
         blocking(move || {
-            let outcome = this.server.send(&email, TIMEOUT);
+            let mut outcome = this.server.send(&email, TIMEOUT);
+            backoff.single_out(&email.to, &mut outcome);
             backoff.after(outcome.as_ref().err().map(|error| error.fault));
             this.report(outcome.as_ref().err());
             outcome
@@ -112,7 +145,7 @@ impl Mailer {
                 }
             }
             Some(Undelivered { fault: Fault::Recipient, .. }) => counter("refused").increment(1),
-            Some(Undelivered { fault, cause }) => {
+            Some(Undelivered { fault, cause, .. }) => {
                 counter("failed").increment(1);
                 tracing::warn!(
                     "an email through {host} failed and will be retried: {cause}; {}",
@@ -132,7 +165,7 @@ pub(super) async fn blocking(
     session: impl FnOnce() -> Result<(), Undelivered> + Send + 'static,
 ) -> Result<(), Undelivered> {
     let outcome = tokio::task::spawn_blocking(session).await;
-    outcome.map_err(|error| Undelivered { fault: Fault::Connection, cause: Message::verbatim(error) })?
+    outcome.map_err(|error| Undelivered::new(Fault::Connection, Message::verbatim(error)))?
 }
 
 #[cfg(test)]
@@ -141,7 +174,7 @@ mod tests {
 
     #[test]
     fn only_a_failure_of_the_server_makes_everybody_wait_long() {
-        let mut backoff = Backoff { pause: PAUSE_MIN, next: Instant::now() };
+        let mut backoff = Backoff::new();
         let mut pauses_ms = |fault, count| -> Vec<_> {
             let pause = |_| {
                 backoff.after(fault);

@@ -49,9 +49,12 @@ impl Server {
 
     /// Sends an email. `timeout` limits each read and write.
     pub(super) fn send(&self, email: &Email, timeout: Duration) -> Result<(), Undelivered> {
-        let composed = self.compose(email).map_err(|_| Undelivered {
-            fault: Fault::Recipient,
-            cause: msg!("mail-bad-address", "\"{to}\" is not an email address", to = printable(&email.to)),
+        let composed = self.compose(email).map_err(|_| {
+            let to = printable(&email.to);
+            Undelivered::new(
+                Fault::Recipient,
+                msg!("mail-bad-address", "\"{to}\" is not an email address", to),
+            )
         })?;
         self.session(Some(&composed), timeout)
     }

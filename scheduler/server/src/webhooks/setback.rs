@@ -95,7 +95,7 @@ mod tests {
             (Fault::Data, u32::MAX, true, longest()),
         ] {
             let (error, attempt) =
-                (Undelivered { fault, cause: Message::verbatim("550") }, Attempt { number, is_minimal });
+                (Undelivered::new(fault, Message::verbatim("550")), Attempt { number, is_minimal });
             let setback = Setback::of_email(error, attempt, Translator::of(Locale::English));
             assert_eq!(setback.next, next, "{fault:?} at attempt {number}");
         }
