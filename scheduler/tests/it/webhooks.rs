@@ -1,6 +1,8 @@
 //! Webhooks, against a receiver on loopback.
 
 mod companies;
+mod feishu;
+mod mail;
 
 use crate::billing;
 use crate::harness::*;

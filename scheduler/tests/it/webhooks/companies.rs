@@ -10,7 +10,7 @@ async fn allow(operator: &Http, origins: &[String]) {
 }
 
 /// An alliance whose buyer `bo` has these channels. Returns clients of the operator and the buyer.
-async fn found(cluster: &Cluster, origins: &[String], channels: Value) -> (Http, Http) {
+pub(super) async fn found(cluster: &Cluster, origins: &[String], channels: Value) -> (Http, Http) {
     found_alliance(&cluster.operator(0)).await;
     let (operator, buyer) = (Http::of(cluster, 0).token("operator"), Http::of(cluster, 0).token("buyer:bo"));
     operator
@@ -29,14 +29,14 @@ async fn found(cluster: &Cluster, origins: &[String], channels: Value) -> (Http,
 }
 
 /// Books an order and has the operator cancel it, of which its buyer is told.
-async fn cancelled_order(cluster: &Cluster, buyer: &str, reference: &str) {
+pub(super) async fn cancelled_order(cluster: &Cluster, buyer: &str, reference: &str) {
     let order = v1::Order { reference: reference.into(), ..order(vec![operation("a", 60)]) };
     let booking = cluster.client(0, buyer).book(order).await;
     let request = json!({ "requestId": fresh(), "bookingId": booking.id });
     Http::of(cluster, 0).token("operator").rpc("BookingService/CancelBooking", request).await.ok();
 }
 
-async fn shows_error(buyer: &Http, channel: usize, text: &str) {
+pub(super) async fn shows_error(buyer: &Http, channel: usize, text: &str) {
     eventually(text, async || {
         let settings = buyer.rpc("FulfilmentService/GetCompany", json!({})).await.ok();
         settings["company"]["channels"][channel]["lastError"].as_str()?.contains(text).then_some(())
