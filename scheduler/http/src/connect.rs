@@ -21,6 +21,8 @@ use tonic::{Code, Status, Streaming};
 const COMPRESSED: u8 = 1;
 /// The flag of the envelope that ends a stream.
 const END_OF_STREAM: u8 = 2;
+/// A larger request is translated off the runtime's threads, which also serve Raft.
+const INLINE_JSON_BYTES_MAX: usize = 16 << 10;
 
 /// The schema of an operation that HTTP serves: one that takes a single request.
 pub(crate) fn method(operation: &Operation) -> Option<MethodDescriptor> {
@@ -56,8 +58,12 @@ impl Encoding {
         }
     }
 
-    fn read(self, message: MessageDescriptor, bytes: Bytes) -> Result<Bytes> {
+    async fn read(self, message: MessageDescriptor, bytes: Bytes) -> Result<Bytes> {
         match self {
+            Encoding::Json if bytes.len() > INLINE_JSON_BYTES_MAX => {
+                let translated = tokio::task::spawn_blocking(move || json::to_protobuf(message, &bytes));
+                translated.await.map_err(internal)?
+            }
             Encoding::Json => json::to_protobuf(message, &bytes),
             Encoding::Protobuf => Ok(bytes),
         }
@@ -97,7 +103,7 @@ pub(crate) async fn call(app: Shared, uri: Uri, headers: HeaderMap, body: Body) 
         if method.is_server_streaming() {
             request = open_envelope(request, has_gzip_envelope).await?;
         }
-        Ok::<_, Error>((metadata, encoding.read(method.input(), request)?, deadline))
+        Ok::<_, Error>((metadata, encoding.read(method.input(), request).await?, deadline))
     };
     let opened = opened.await;
     if method.is_server_streaming() {

@@ -9,11 +9,11 @@ use flate2::{Compression, read::MultiGzDecoder, write::GzEncoder};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use millpool_alliance::{Reason, Refusal};
 use millpool_messages::msg;
+pub(crate) use millpool_scheduler_service::api::SCHEMA as DESCRIPTORS;
 use prost::Message;
-use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+use prost_reflect::{DynamicMessage, MessageDescriptor};
 use serde_path_to_error::{Path, Segment};
 use std::io::{Read as _, Write as _};
-use std::sync::LazyLock;
 use std::time::Duration;
 use tonic::{Code, Status};
 
@@ -21,10 +21,6 @@ use tonic::{Code, Status};
 const COMPRESS_FROM: usize = 1024;
 /// A body has this long to arrive, and one second more for each 50 kB that it may have.
 const ARRIVAL_MIN: Duration = Duration::from_secs(30);
-
-pub(crate) static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
-    DescriptorPool::decode(millpool_proto::DESCRIPTORS).expect("the descriptors of this build")
-});
 
 /// The length that a request declares.
 pub(crate) fn declared_length(headers: &HeaderMap) -> Option<u64> {

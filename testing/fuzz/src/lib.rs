@@ -15,6 +15,7 @@
 pub mod audit;
 pub mod console;
 pub mod files;
+mod lists;
 pub mod machine;
 mod node;
 pub mod opcua;
@@ -44,13 +45,14 @@ pub struct Target {
 }
 
 /// All of them.
-pub const TARGETS: [Target; 29] = [
+pub const TARGETS: [Target; 30] = [
     Target { name: "entry", run: store::entry, seeds: store::entries },
     Target { name: "backup", run: store::backup, seeds: store::backups },
     Target { name: "state", run: store::state, seeds: store::states },
     Target { name: "segment", run: store::segment, seeds: store::segments },
     Target { name: "salvage", run: store::salvage, seeds: store::disks },
     Target { name: "services", run: services::call, seeds: services::calls },
+    Target { name: "lists", run: lists::count, seeds: lists::requests },
     Target { name: "peers", run: peers::call, seeds: peers::calls },
     Target { name: "forward", run: peers::forward, seeds: peers::requests },
     Target { name: "mtconnect", run: machine::mtconnect, seeds: machine::documents },

@@ -85,6 +85,7 @@ targets! {
     segment "segment"
     salvage "salvage"
     services "services"
+    lists "lists"
     peers "peers"
     forward "forward"
     mtconnect "mtconnect"

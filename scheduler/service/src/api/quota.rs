@@ -1,5 +1,6 @@
 //! Per-client memory quota: requests that are open or still arriving, and responses that the client has not read.
 
+use super::list_length::check_lists;
 use super::path;
 use super::status::{failed_with, failure, interrupted, reasons};
 use super::{Core, MESSAGE_BYTES_READ_MAX, Operation, routing::observe};
@@ -98,7 +99,7 @@ impl Quota {
     }
 
     /// A request once all of it is there, so that nothing is made of a part. It takes room as it comes.
-    async fn whole(&self, request: Request, room: &mut Room) -> Result<Request, Status> {
+    async fn whole(&self, request: Request, room: &mut Room) -> Result<Request<Bytes>, Status> {
         let (head, mut body) = request.into_parts();
         let mut bytes = BytesMut::new();
         let arrives = async {
@@ -127,7 +128,7 @@ impl Quota {
         arrived.map_err(|_| {
             interrupted(Code::DeadlineExceeded, msg!("request-timeout", "the request did not arrive in time"))
         })??;
-        Ok(Request::from_parts(head, Body::from(bytes.freeze())))
+        Ok(Request::from_parts(head, bytes.freeze()))
     }
 
     /// An answer each piece of which counts until the caller has it, and the request until it is over. The first piece has had its
@@ -185,8 +186,17 @@ impl Core {
         let account = self.held.of(&caller);
         let (mut open, first) = (account.room(OVERHEAD)?, account.room(OVERHEAD)?);
         // Agents talk for as long as they are there, and so does who asks what there is.
-        let (talks, books) = (operation.is_none_or(|known| known.streams_requests), path == path::Book);
-        let request = if talks { request } else { account.whole(request, &mut open).await? };
+        let (single, books) = (operation.filter(|known| !known.streams_requests), path == path::Book);
+        let request = match single {
+            None => request,
+            Some(operation) => {
+                let request = account.whole(request, &mut open).await?;
+                let (begun, message) = (Instant::now(), request.body().get(FRAME_HEAD..).unwrap_or_default());
+                check_lists(operation.path, message)
+                    .inspect_err(|status| observe(operation.path, begun, status.code()))?;
+                request.map(Body::from)
+            }
+        };
         // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
         if books && self.planner.is_crowded_for(&caller) {
             observe(path::Book, Instant::now(), Code::ResourceExhausted);

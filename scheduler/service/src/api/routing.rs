@@ -35,7 +35,7 @@ impl Core {
         let (core, caller) = self.enter(path, request.metadata()).await?;
         let was_tried = request.metadata().contains_key(IN_DOUBT);
         let message = request.into_inner();
-        check_length(path, &message)?;
+        check_length(path, message.encoded_len())?;
         core.check_plant(path, &caller, &message).await?;
         let answer = core.on_leader(path, (&caller, core.token()), was_tried, message, local).await;
         observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
@@ -132,7 +132,7 @@ impl Core {
         Fut: Future<Output = Result<A, Status>>,
     {
         let checked = |core: Core, caller: Caller, message: Q| async move {
-            check_length(path, &message)?;
+            check_length(path, message.encoded_len())?;
             core.check_plant(path, &caller, &message).await?;
             local(core, caller, message).await
         };
@@ -162,10 +162,10 @@ impl Core {
     }
 }
 
-fn check_length(path: &str, message: &impl prost::Message) -> Result<(), Status> {
+/// Refuses a request of more `bytes` than its RPC takes.
+pub(super) fn check_length(path: &str, bytes: usize) -> Result<(), Status> {
     let most = if path == path::PlanOrderList { ORDER_LIST_BYTES_MAX } else { MESSAGE_BYTES_MAX };
-    within("request (bytes)", message.encoded_len() as i64, 0, most as i64)
-        .map_err(|refusal| refused(&refusal))
+    within("request (bytes)", bytes as i64, 0, most as i64).map_err(|refusal| refused(&refusal))
 }
 
 /// Nothing was done because nobody led, or somebody else: safe to try again at once.

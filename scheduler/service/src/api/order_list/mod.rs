@@ -28,7 +28,7 @@ use std::time::Duration;
 use tonic::Status;
 
 /// Most orders of one list.
-const ORDERS_MAX: usize = 5000;
+pub(super) const ORDERS_MAX: usize = 5000;
 const NAME_LENGTH_MAX: usize = 200;
 /// Longest wait of a poll, well within the deadline of a forwarded request.
 const WAIT_MAX_MS: u32 = 2000;
@@ -58,18 +58,18 @@ pub(super) async fn plan(
     Ok(v1::PlanOrderListResponse { header: header(&core), list: Some(list.summary()) })
 }
 
+/// The refusal of a list with no orders, or too many.
+pub(super) fn wrong_size(orders: usize) -> Refusal {
+    let accepted =
+        msg!("accepted-list-size", "1 to {most}; split a longer list by due date", most = ORDERS_MAX);
+    Refusal::of_field(Reason::InvalidField, "orders (count)", orders, accepted)
+}
+
 fn check(request: &v1::PlanOrderListRequest) -> Result<Terms, Refusal> {
     text("list_id", &request.list_id, 1, REQUEST_ID_LENGTH_MAX)?;
     text("name", &request.name, 0, NAME_LENGTH_MAX)?;
     if !(1..=ORDERS_MAX).contains(&request.orders.len()) {
-        let accepted =
-            msg!("accepted-list-size", "1 to {most}; split a longer list by due date", most = ORDERS_MAX);
-        return Err(Refusal::of_field(
-            Reason::InvalidField,
-            "orders (count)",
-            request.orders.len(),
-            accepted,
-        ));
+        return Err(wrong_size(request.orders.len()));
     }
     let mut ids = BTreeSet::new();
     for (row, listed) in request.orders.iter().enumerate() {
