@@ -102,6 +102,18 @@ pub(crate) struct Args {
     /// Plan and book a list of this many orders in three row orders, and a list of a tenth of them
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(10..=5000))]
     pub(crate) list: Option<usize>,
+    /// Send requests with lists of this many items under booking load, and measure how soon they are refused
+    #[arg(long, value_name = "ITEMS", groups = ["run", "compared"], help_heading = RUNS, value_parser = count(10_001..=100_000))]
+    pub(crate) long_lists: Option<usize>,
+    /// Upload drawings of this size, and measure their time, the nodes' memory and booking latency
+    #[arg(long, value_name = "MB", groups = ["run", "compared"], help_heading = RUNS, value_parser = count(1..=100))]
+    pub(crate) drawing: Option<usize>,
+    /// With --long-lists or --drawing: first run the same against this millpool-scheduler, such as the previous release's
+    #[arg(long, value_name = "FILE", requires = "compared", help_heading = RUNS)]
+    pub(crate) baseline: Option<PathBuf>,
+    /// The coordinator to start in place of the one beside this program.
+    #[arg(skip)]
+    pub(crate) coordinator: Option<PathBuf>,
     /// Run agents for this many plants, each with ten machines that change state once a second
     #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) agents: Option<usize>,
@@ -131,6 +143,14 @@ pub(crate) struct Args {
     pub(crate) chart: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) promises: Promises,
+}
+
+impl Args {
+    /// The same run against the baseline's coordinator, if one is given.
+    pub(crate) fn for_baseline(&self) -> Option<Args> {
+        let data = self.data.as_ref().map(|folder| folder.with_extension("baseline"));
+        Some(Args { coordinator: Some(self.baseline.clone()?), data, ..self.clone() })
+    }
 }
 
 /// The replay with wrong times.
@@ -245,7 +265,12 @@ mod tests {
     fn a_run_with_a_cluster_of_its_own_excludes_another_and_somebody_elses_cluster() {
         let is_taken = |line: &str| Args::try_parse_from(line.split(' ')).is_ok();
         assert!(is_taken("millpool-load --kills 3") && is_taken("millpool-load --endpoints a:1 --rate 9"));
-        for wrong in ["--kills 3 --soak 1", "--soak 1 --endpoints a:1", "--beside etcd --rate 9"] {
+        for wrong in [
+            "--kills 3 --soak 1",
+            "--soak 1 --endpoints a:1",
+            "--beside etcd --rate 9",
+            "--kills 3 --baseline a",
+        ] {
             assert!(!is_taken(&format!("millpool-load {wrong}")), "{wrong}");
         }
     }

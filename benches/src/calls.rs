@@ -8,12 +8,13 @@ use crate::sample::{Done, Sample};
 use crate::stage::Stage;
 use crate::watches::Watches;
 use anyhow::Context as _;
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 use futures::stream::StreamExt as _;
 use millpool_proto::v1::{Consistency, GetBookingRequest, ListBookingsRequest, Page, QuoteRequest};
+use std::cell::{Cell, RefCell};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Bookings of a measurement that are cancelled at the same time afterwards.
 const CANCELLED_AT_ONCE: usize = 32;
@@ -108,6 +109,30 @@ pub(crate) async fn book_and_keep(pace: Pace, buyers: &[Buyer]) -> anyhow::Resul
     });
     let booked = booked.await?;
     Ok((booked, made.into_inner().unwrap_or_else(PoisonError::into_inner)))
+}
+
+/// Measures bookings for as long as `work` lasts. Each buyer waits for `pause` after a response. The bookings stay.
+pub(crate) async fn book_during<T>(
+    buyers: &[Buyer],
+    pause: Duration,
+    work: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<(Sample, T)> {
+    let (sample, is_over, began) = (RefCell::new(Sample::new()?), Cell::new(false), Instant::now());
+    let booking = join_all(buyers.iter().map(async |buyer| {
+        while !is_over.get() {
+            let sent = Instant::now();
+            let done = buyer.book().await.into();
+            sample.borrow_mut().count(sent.elapsed(), done);
+            tokio::time::sleep(pause).await;
+        }
+    }));
+    let working = async {
+        let result = work.await;
+        is_over.set(true);
+        result
+    };
+    let (_, result) = futures::join!(booking, working);
+    Ok((Sample { elapsed: began.elapsed(), ..sample.into_inner() }, result?))
 }
 
 async fn read(pace: Pace, buyers: &[Buyer], made: &[Made], results: &mut Results) -> anyhow::Result<()> {

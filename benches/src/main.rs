@@ -8,6 +8,7 @@
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
 //! - [`rush`]: orders that move other work. [`list`]: an order list. [`ledger`]: statements and month end after a year.
+//! - [`long_lists`]: requests far over their limits. [`drawings`]: large uploads.
 //! - [`live`]: the live plan against an offline search. [`replay`]: simulated weeks, without a cluster.
 //! - [`report`]: the table and the JSON. [`labels`]: printed wording. [`targets`]: performance targets.
 
@@ -18,6 +19,7 @@ mod beside;
 mod buyer;
 mod calls;
 mod disturbed;
+mod drawings;
 mod etcd;
 mod floor;
 mod kills;
@@ -25,6 +27,7 @@ mod labels;
 mod ledger;
 mod list;
 mod live;
+mod long_lists;
 mod overload;
 mod pace;
 mod replay;
@@ -93,6 +96,12 @@ async fn run(args: Args) -> anyhow::Result<bool> {
         tell(&args, &results)?;
     } else if let Some(orders) = args.list {
         list::run(&args, orders, &mut results).await?;
+        tell(&args, &results)?;
+    } else if let Some(items) = args.long_lists {
+        long_lists::run(&args, items, &mut results).await?;
+        tell(&args, &results)?;
+    } else if let Some(megabytes) = args.drawing {
+        drawings::run(&args, megabytes, &mut results).await?;
         tell(&args, &results)?;
     } else if args.beside == Some(Beside::Solver) {
         beside::solver(&args, &mut results).await?;

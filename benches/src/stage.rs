@@ -6,7 +6,7 @@ use anyhow::{Context as _, ensure};
 use millpool_cli::client::{Client, ClientOptions};
 use millpool_demo::alliance::{Alliance, Blueprint};
 use millpool_demo::clock::{AllianceClock, wall_ms};
-use millpool_demo::cluster::{Cluster, NODES, Options};
+use millpool_demo::cluster::{Cluster, NODES, Options, Version};
 use millpool_demo::setup;
 use millpool_demo::small::Orders;
 use millpool_proto::v1::{GetStatusRequest, Policy};
@@ -95,6 +95,8 @@ impl Stage {
         }
         options.log.clone_from(&args.log);
         options.clock = self.clock;
+        options.web = args.long_lists.is_some();
+        options.begins = args.coordinator.clone().map_or(Version::Present, Version::Binary);
         let mut cluster = Cluster::start(options)?;
         self.leader = cluster.wait_for_leader(LEADER_WAIT).await?;
         self.endpoints = cluster.endpoints();
@@ -187,12 +189,7 @@ impl Stage {
     /// The resident memory of each coordinator that was started here, bytes.
     pub(crate) fn resident_bytes(&self) -> Vec<u64> {
         let Some(own) = &self.own else { return Vec::new() };
-        let resident = |process: u32| {
-            let text = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-            let kib = text.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-            kib.trim().trim_end_matches(" kB").parse::<u64>().ok().map(|kib| kib << 10)
-        };
-        (0..NODES).filter_map(|index| resident(own.process_id(index)?)).collect()
+        (0..NODES).filter_map(|index| memory_bytes(own.process_id(index)?, "VmRSS:")).collect()
     }
 
     /// Stops what was started.
@@ -205,4 +202,11 @@ impl Stage {
         }
         Ok(())
     }
+}
+
+/// A memory figure of a process, such as `VmRSS:`.
+pub(crate) fn memory_bytes(process: u32, name: &str) -> Option<u64> {
+    let text = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
+    let kib = text.lines().find_map(|line| line.strip_prefix(name))?;
+    kib.trim().trim_end_matches(" kB").parse::<u64>().ok().map(|kib| kib << 10)
 }

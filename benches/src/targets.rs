@@ -154,6 +154,30 @@ pub(crate) const LIST_SPREAD: Target = Target {
     limit: Most(0.0),
     unit: "orders",
 };
+pub(crate) const LONG_LIST: Target = Target {
+    label: "slowest refusal of a long list",
+    json_name: "slowest refusal of a long list",
+    limit: Most(1.0),
+    unit: "s",
+};
+pub(crate) const DRAWING_TIME: Target = Target {
+    label: "time to acknowledge a drawing, relative to the baseline",
+    json_name: "time to acknowledge a drawing, relative to the baseline",
+    limit: Most(2.0),
+    unit: "times",
+};
+pub(crate) const DRAWING_MEMORY: Target = Target {
+    label: "extra peak memory of a node during uploads",
+    json_name: "extra peak memory of a node during uploads",
+    limit: Most(64.0),
+    unit: "MB",
+};
+pub(crate) const BESIDE_DRAWING: Target = Target {
+    label: "slowest booking during uploads",
+    json_name: "slowest booking during uploads",
+    limit: Most(500.0),
+    unit: "ms",
+};
 pub(crate) const RUSH: Target = Target {
     label: "p99 latency of a rush order",
     json_name: "p99 of a rush order",

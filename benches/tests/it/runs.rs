@@ -37,6 +37,16 @@ fn a_list_is_booked() {
 }
 
 #[test]
+fn long_lists_are_refused() {
+    tells("--long-lists 10001", "refusing BlockTime, machines, JSON");
+}
+
+#[test]
+fn drawings_are_uploaded_to_each_node() {
+    tells("--drawing 1", "1 MB acknowledged by each node");
+}
+
+#[test]
 fn a_machine_fails() {
     tells("--failures 1", "machine failure to dispatch lists");
 }
