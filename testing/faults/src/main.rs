@@ -3,7 +3,7 @@
 //!
 //! - [`kills`], [`freeze`], [`cuts`], [`disks`], [`damage`]: the faults, a file for each kind.
 //! - [`operate`], [`recover`]: what operators do, while buyers book and when a cluster is lost; [`command`]: what somebody
-//!   sees of it all who types `millpool`.
+//!   sees of it all who types `millpool`; [`drawings`]: files through an upgrade.
 //! - [`stage`]: the cluster, the alliance in it, buyers at work ([`load`]) and how long they waited.
 //! - [`check`]: what must hold after every scenario.
 //! - [`machine`]: what scenarios ask of the machine; [`volume`]: small filesystems; [`network`]: namespaces that
@@ -16,6 +16,7 @@ mod command;
 mod cuts;
 mod damage;
 mod disks;
+mod drawings;
 mod former_agent;
 mod freeze;
 mod kills;
@@ -186,7 +187,8 @@ const SCENARIOS: [Scenario; 18] = [
         name: "rolling-upgrade",
         does: "every node in turn is stopped and started in the current version, which then leads the nodes of the previous \
              one",
-        holds: "the format of log and snapshots rises when the last node is upgraded, and not before",
+        holds: "the format of log and snapshots rises when the last node is upgraded, and not before; then every \
+             drawing survives the loss of any one node",
         rounds: 1,
         needs: &[],
         play: |run| Box::pin(operate::rolling_upgrade(run)),

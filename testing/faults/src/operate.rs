@@ -2,9 +2,11 @@
 
 use crate::check::broken;
 use crate::command;
+use crate::drawings::Drawings;
 use crate::former_agent::FormerAgent;
 use crate::stage::{Account, Run, Stage};
 use anyhow::Context as _;
+use millpool_cli::client::Client;
 use millpool_demo::cluster::{NODES, Version};
 use millpool_demo::setup;
 use millpool_proto::v1::{
@@ -14,6 +16,8 @@ use std::time::{Duration, Instant};
 
 /// Once the last node is upgraded, the cluster goes on to the new format within this.
 const RAISED_WITHIN: Duration = Duration::from_secs(15);
+/// How long a snapshot may take on a busy machine. Its speed is not what is checked.
+const SNAPSHOT_WAIT: Duration = Duration::from_secs(300);
 
 /// Every node in turn is asked to stop, and is started again once it has.
 pub(crate) async fn rolling_restart(run: &Run) -> anyhow::Result<Account> {
@@ -35,7 +39,8 @@ async fn restart(stage: &mut Stage, index: usize) -> anyhow::Result<()> {
 }
 
 /// Every node in turn is stopped, and started again in the present version. Each then leads those that are not yet
-/// upgraded, and takes a snapshot; only when the last one is upgraded may the format rise.
+/// upgraded, and takes a snapshot; only when the last one is upgraded may the format rise. Drawings are uploaded at
+/// every stage.
 pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     let mut options = run.options();
     options.begins = run.args.former.clone().map_or(Version::HeldBack, Version::Binary);
@@ -44,9 +49,10 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     let agent = FormerAgent::start(run, &mut stage).await?;
     stage.go_to_work().await?;
     stage.acquaint(command::BUYER).await?;
+    let mut drawings = Drawings::new(&mut stage).await?;
     // The upgraded nodes start from snapshots that the previous release wrote.
     for index in 0..NODES {
-        stage.operator_at(index)?.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
+        take_snapshot(&stage.operator_at(index)?).await?;
     }
     for index in 0..NODES {
         let status = stage.operator.get_status(GetStatusRequest {}).await;
@@ -54,6 +60,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         if status.format != former {
             return Err(broken("the format rose before the last node was upgraded"));
         }
+        drawings.upload_to_each_node(&mut stage).await?;
         stage.cluster.upgrade_node(index);
         restart(&mut stage, index).await?;
         // From here on the leader changes on purpose.
@@ -63,7 +70,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         lead.map_err(|error| {
             broken(format!("leadership could not be transferred to node {node_id}: {error}"))
         })?;
-        stage.operator.take_snapshot(TakeSnapshotRequest {}).await.context("taking a snapshot")?;
+        take_snapshot(&stage.operator).await?;
         use_former_cli(run, &mut stage, index).await?;
         if let Some(agent) = &agent {
             agent.reports(&stage).await?;
@@ -74,6 +81,9 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     let note =
         format!("format {present} instead of {former} was written within {took:.1?} of the last upgrade");
     stage.account.notes.push(note);
+    drawings.are_served_at_once(&stage).await?;
+    drawings.upload_to_each_node(&mut stage).await?;
+    drawings.survive_each_loss(&mut stage).await?;
     // And on, in the new format, through one more restart of all.
     for index in 0..NODES {
         restart(&mut stage, index).await?;
@@ -84,6 +94,11 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         agent.completes_a_booking(&mut stage).await?;
     }
     stage.finish().await
+}
+
+async fn take_snapshot(operator: &Client) -> anyhow::Result<()> {
+    let patient = operator.with_patience(SNAPSHOT_WAIT, SNAPSHOT_WAIT);
+    patient.take_snapshot(TakeSnapshotRequest {}).await.map(drop).context("taking a snapshot")
 }
 
 /// Books and lists with the previous release's command line, if one is given.
