@@ -1,6 +1,6 @@
 //! Data of release 20c6791: people, the catalogue, calendars, drawings, the ledger and the audit log.
 
-use super::{Site, difference, gunzip, output};
+use super::{Site, difference, gunzip, output, words};
 use serde_json::{Value, json};
 
 const RECORDED_AT_MS: i64 = 1_798_522_200_000;
@@ -10,10 +10,6 @@ fn site(archive: &str) -> Site {
     site.unpack(archive);
     site.unpack("format-16/kept.tgz");
     site
-}
-
-fn words(line: &str) -> Vec<&str> {
-    line.split(' ').collect()
 }
 
 /// The current value of one part of the recorded listing.

@@ -5,6 +5,7 @@
 #![allow(clippy::unwrap_used)] // In a test's helpers an unwrap is an assertion.
 
 mod format_16;
+mod format_17;
 
 use millpool_demo::clock::wall_ms;
 use millpool_demo::ports::free_ports;
@@ -28,6 +29,10 @@ fn output(command: &mut Command) -> Result<Vec<u8>, String> {
         true => Ok(output.stdout),
         false => Err(format!("{command:?}: {}", String::from_utf8_lossy(&output.stderr))),
     }
+}
+
+fn words(line: &str) -> Vec<&str> {
+    line.split(' ').collect()
 }
 
 fn gunzip(name: &str) -> Vec<u8> {

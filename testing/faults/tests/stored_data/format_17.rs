@@ -1,0 +1,115 @@
+//! Data of release 297c7f1: jobs, transfers, roles, tokens, slots, enquiries, parts, learned times and retired audit keys.
+
+use super::{Site, difference, gunzip, output, words};
+use serde_json::{Value, json};
+
+const RECORDED_AT_MS: i64 = 1_797_823_764_000;
+const BUYERS: [&str; 2] = ["buyer:bolt", "buyer:tern"];
+
+fn site(archive: &str) -> Site {
+    let site = Site::new(RECORDED_AT_MS);
+    site.unpack(archive);
+    site.unpack("format-17/kept.tgz");
+    site
+}
+
+fn run(site: &Site, token: &str, line: &str) -> Result<Vec<u8>, String> {
+    output(site.cli(&words(line)).env("MILLPOOL_TOKEN", token))
+}
+
+fn ask(site: &Site, token: &str, line: &str) -> Result<Value, String> {
+    Ok(serde_json::from_slice(&run(site, token, &format!("{line} --json"))?).unwrap())
+}
+
+/// The current value of one part of the recorded listing.
+fn current(site: &Site, part: &str) -> Result<Value, String> {
+    let operator = |line: &str| site.ask(&words(line));
+    let buyer = |id: &str, line: &str| ask(site, &format!("buyer:{id}"), line);
+    Ok(match words(part)[..] {
+        ["hourly"] => operator("slots machines")?["machines"].take(),
+        ["policy"] => operator("policy get")?[part].take(),
+        ["orders" | "bookings"] => site.bookings()?,
+        ["times" | "promises" | "lost-hours"] => operator(&format!("insights {part}"))?,
+        ["settlement"] => operator("billing settlement --month 2026-12")?,
+        ["settings", party] => operator(&format!("company show --{party}"))?["company"].take(),
+        ["statement", party] => operator(&format!("statement --month 2026-12 --{party}"))?,
+        ["parts", id] => buyer(id, "parts list")?["parts"].take(),
+        ["enquiries", id] => buyer(id, "enquiry list")?["enquiries"].take(),
+        ["audit", id] => buyer(id, "audit records --month 2026-12")?,
+        ["todo", token] => {
+            let mut todos = ask(site, token, "todo")?["todos"].take();
+            let key = |todo: &Value| {
+                ["booking_id", "is_waiting", "kind", "subject_id"].map(|name| todo[name].to_string())
+            };
+            todos.as_array_mut().unwrap().sort_by_key(key);
+            todos
+        }
+        [id] if id.starts_with("b0") => {
+            let line = format!("track {id}");
+            buyer("bolt", &line).or_else(|_| buyer("tern", &line))?["fulfilment"].take()
+        }
+        _ => operator(&format!("{part} list"))?[part].take(),
+    })
+}
+
+fn assert_whole(site: &Site) {
+    site.wait_until_none(|| site.listing().err());
+    let recorded: Value = serde_json::from_slice(&gunzip("format-17/expected.json.gz")).unwrap();
+    for (part, old) in ["lasting", "passing"].iter().flat_map(|kind| recorded[kind].as_object().unwrap()) {
+        // No command lists saved mappings and order lists. The repeated import below depends on them.
+        if !part.starts_with("mapping ") && !part.starts_with("lists ") {
+            assert_eq!(difference(old, &current(site, part).unwrap()), None, "{part}");
+        }
+    }
+    let bookings = site.bookings().unwrap();
+    let read = |file: String| std::fs::read(site.folder.path().join(file)).unwrap();
+    for token in BUYERS {
+        let buyer = token.trim_start_matches("buyer:");
+        let is_made = |booking: &&Value| booking["order"]["reference"] == format!("{buyer}-made");
+        let made = bookings.as_array().unwrap().iter().find(is_made).unwrap()["id"].as_str().unwrap();
+        let checkpoint = format!("--checkpoint kept/{buyer}-checkpoint.txt");
+        for line in [
+            format!("drawings get {made} --all --output {buyer}"),
+            format!("audit verify kept/{buyer}-statement.json {checkpoint}"),
+            format!("audit export {buyer}.json --month 2026-12 {checkpoint}"),
+            format!("audit verify {buyer}.json {checkpoint}"),
+            format!("import orders kept/{buyer}.csv --book"),
+        ] {
+            run(site, token, &line).unwrap();
+        }
+        for name in ["drawing", "photo"] {
+            assert_eq!(read(format!("{buyer}/{buyer}-{name}.pdf")), read(format!("kept/{buyer}-{name}.pdf")));
+        }
+        let statement = |name: &str| {
+            let token = String::from_utf8(read(format!("kept/{buyer}-{name}.token"))).unwrap();
+            run(site, token.trim(), "statement --month 2026-12")
+        };
+        statement("finance").unwrap();
+        assert!(statement("revoked").unwrap_err().contains("revoked"));
+    }
+    assert_eq!(site.bookings().unwrap().as_array().unwrap().len(), 25, "the import booked its lines again");
+}
+
+#[test]
+fn a_backup_is_restored_whole() {
+    let mut site = site("format-17/backup.tgz");
+    output(&mut site.scheduler(&words("restore pool.backup --reason test --cluster-id restored"))).unwrap();
+    site.start(site.scheduler(&words("--cluster-id restored --silent-after-s 86400")));
+    assert_whole(&site);
+}
+
+#[test]
+fn a_killed_coordinator_opens_and_holds_the_pending_report_once() {
+    let mut site = site("format-17/killed-node-and-agent.tgz");
+    site.start(site.scheduler(&words("--silent-after-s 86400")));
+    assert_whole(&site);
+    site.start_agent();
+    // The work was too short for its planned hour, so the plant must confirm the report.
+    let held = || Ok(ask(&site, "member:forge", "track b000025")?["fulfilment"]["held_reports"].take());
+    site.wait_until_none(|| held().map_or_else(Some, |now| difference(&json!([{}]), &now)));
+    let report = held().unwrap()[0]["id"].to_string().replace('"', "");
+    run(&site, "member:forge", &format!("act confirm-report b000025 {report}")).unwrap();
+    // 337 s at 120.00 an hour, of which 13/113 is VAT.
+    let charged = json!({ "lines": [{ "amount_fen": 1124, "tax_fen": 129 }] });
+    assert_eq!(difference(&charged, &site.ask(&["charges", "b000025"]).unwrap()), None);
+}
