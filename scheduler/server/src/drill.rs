@@ -2,7 +2,7 @@
 //!
 //! The mark is a file in the data folder, so it holds under whatever settings the copy is started with.
 
-use crate::config::{Config, FullConfig};
+use crate::config::{Config, Drawings, FullConfig};
 use std::io;
 use std::path::PathBuf;
 
@@ -36,6 +36,7 @@ pub(crate) fn muted(mut full: FullConfig) -> FullConfig {
     tracing::warn!("DRILL COPY: this node sends no webhook, mail or remote command, and takes no backups");
     full.smtp_file = None;
     full.config.webhooks_file = None;
+    full.config.drawings = Drawings::Own;
     full.config.backups = None;
     full.config.otlp = None;
     full.config.initial_cluster.clear();

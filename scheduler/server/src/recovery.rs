@@ -5,7 +5,7 @@
 //!
 //! Both say what they did, what may be missing, and what to do next.
 
-use crate::config::Config;
+use crate::config::{Config, Drawings};
 use crate::consensus::{self, Addresses, DecodeError, StartError, StateMachine as _, Storage};
 use crate::replica::Replica;
 use crate::stores::drawing_store;
@@ -177,7 +177,10 @@ pub fn restore_as<'a>(
             state: Replica(state, reads),
         };
         let Addresses { peers, public } = addresses.clone();
-        let drawings = restore_drawings(config, from, &taken.state.0).await?;
+        // A drill keeps its drawings to itself, whatever store the settings name.
+        let place = if is_drill { Drawings::Own } else { config.drawings.clone() };
+        let drawings =
+            restore_drawings(&Config { drawings: place, ..config.clone() }, from, &taken.state.0).await?;
         consensus::restore_with(&storage, &options, addresses, &taken, segments).await.map_err(data)?;
         // Only now is it certain that the folder was not a live node's.
         crate::drill::mark(config, is_drill).map_err(|error| {

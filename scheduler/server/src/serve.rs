@@ -113,7 +113,16 @@ pub fn run_full(
 ) -> BoxFuture<'static, Result<(), Failed>> {
     let is_drill = drill::is_marked(&full.config);
     let full = if is_drill { drill::muted(full) } else { full };
-    let FullConfig { config, web: web_options, smtp_file, overridden_stores, acme, commit, .. } = full;
+    let FullConfig {
+        config,
+        web: web_options,
+        smtp_file,
+        overridden_stores,
+        acme,
+        commit,
+        solver_is_idle,
+        ..
+    } = full;
     for setting in overridden_stores {
         tracing::warn!(
             "`{setting}` in the settings file is not used, because a flag or the environment names another store"
@@ -178,6 +187,9 @@ pub fn run_full(
             source => data(source),
         })?;
         let node = core.consensus.clone();
+        if !solver_is_idle {
+            core.planner.use_normal_priority();
+        }
         core.commit.get_or_init(|| commit);
         core.drill.get_or_init(|| is_drill);
         let (mirrors, file_work) = crate::files::start(&config, &core, drawings, backups)?;

@@ -5,6 +5,7 @@
 use futures::future::{BoxFuture, join_all};
 use millpool_messages::Message;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 /// What a finding is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -118,9 +119,11 @@ impl Checks {
         join_all(checks.iter().map(|check| check.send_test_mail(to))).await.concat()
     }
 
-    /// Runs all checks at once.
-    pub async fn run(&self, depth: Depth) -> Vec<Finding> {
+    /// Runs all checks at once. One that exceeds `limit` gives None.
+    pub async fn run(&self, depth: Depth, limit: Duration) -> Vec<Option<Vec<Finding>>> {
         let checks = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        join_all(checks.iter().map(|check| check.run(depth))).await.concat()
+        let results =
+            join_all(checks.iter().map(|check| tokio::time::timeout(limit, check.run(depth)))).await;
+        results.into_iter().map(Result::ok).collect()
     }
 }

@@ -40,4 +40,5 @@ mod stored;
 mod upgrade;
 mod webhooks;
 mod wire;
+mod worker;
 mod world;

@@ -8,5 +8,5 @@ mod store;
 pub(crate) mod watch;
 
 pub(crate) use board::Board;
-pub(crate) use open::{cluster_folder, drawing_store, location};
+pub(crate) use open::{drawing_store, location};
 pub(crate) use store::Store;

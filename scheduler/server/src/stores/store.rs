@@ -16,6 +16,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::Semaphore;
 
 /// How long a check of the store may take.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(15);
@@ -30,6 +31,8 @@ pub(crate) struct Store {
     objects: Arc<dyn ObjectStore>,
     /// The folder that this cluster writes to; None for a bucket.
     folder: Option<PathBuf>,
+    /// Held by the thread that checks the folder. On a hung mount it never returns, so no second one may start.
+    looking: Arc<Semaphore>,
     /// Set if the store is in the data folder.
     pub(crate) mirror: Option<Mirror>,
     pub(crate) board: Board,
@@ -68,7 +71,8 @@ impl Store {
         };
         let own = folder.clone().filter(|_| *place == Drawings::Own);
         let mirror = own.map(|folder| Mirror::open(folder, kind, core.consensus.clone())).transpose();
-        Ok(Store { setting, subject, objects, folder, mirror: mirror.map_err(failed)?, board })
+        let looking = Arc::new(Semaphore::new(1));
+        Ok(Store { setting, subject, objects, folder, looking, mirror: mirror.map_err(failed)?, board })
     }
 
     /// The finding for a store that cannot be used.
@@ -96,8 +100,12 @@ impl Store {
     pub(super) async fn look(&self) -> Result<(), String> {
         let looked = match self.folder.clone() {
             Some(folder) => {
-                let checked = tokio::task::spawn_blocking(move || folders::check_folder(&folder));
-                in_time(async { Ok(checked.await??) }).await
+                let checked = async {
+                    let turn = self.looking.clone().acquire_owned().await?;
+                    let check = move || (folders::check_folder(&folder), turn).0;
+                    Ok(tokio::task::spawn_blocking(check).await??)
+                };
+                in_time(checked).await
             }
             None => in_time(async { Ok(self.objects.list(None).try_next().await.map(drop)?) }).await,
         };

@@ -16,15 +16,17 @@ pub(crate) fn verified(parts: Parts, bytes: u64, sha256: Option<Sha256>) -> Part
         (parts, 0, sha2::Sha256::new()),
         move |(mut parts, read, mut hasher)| async move {
             let damaged = || io::Error::new(io::ErrorKind::InvalidData, "the content is damaged");
+            let differs = |hasher: &sha2::Sha256| {
+                sha256.is_some_and(|expected| Sha256(hasher.clone().finalize().into()) != expected)
+            };
             let Some(part) = parts.try_next().await? else {
-                return if read == bytes { Ok(None) } else { Err(damaged()) };
+                return if read != bytes || differs(&hasher) { Err(damaged()) } else { Ok(None) };
             };
             let read = read + part.len() as u64;
             if sha256.is_some() {
                 hasher.update(&part);
             }
-            let differs = |expected: Sha256| Sha256(hasher.clone().finalize().into()) != expected;
-            if read > bytes || read == bytes && sha256.is_some_and(differs) {
+            if read > bytes || read == bytes && differs(&hasher) {
                 return Err(damaged());
             }
             Ok(Some((part, (parts, read, hasher))))
@@ -62,5 +64,7 @@ mod tests {
             assert_eq!(read.iter().flatten().map(Bytes::len).sum::<usize>(), passed, "{parts:?}");
             assert_eq!(read.iter().all(Result::is_ok), is_whole, "{parts:?}");
         }
+        let emptied = verified(stream::empty().boxed(), 0, Some(sha256)).try_collect::<Vec<_>>().await;
+        assert!(emptied.is_err(), "a peer's emptied copy must not replace a sound one");
     }
 }

@@ -33,7 +33,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 use tokio::fs::File;
 use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _, AsyncWriteExt as _};
 use tokio::sync::Semaphore;
@@ -45,6 +45,8 @@ const DAILY_BYTES_MAX: u64 = 2 << 30;
 const UPLOADS_MAX: usize = 4;
 /// An upload that sends nothing for this long is given up.
 const IDLE_MAX: Duration = Duration::from_secs(30);
+/// How long `status` shows a failed write.
+const FAILURE_SHOWN: Duration = Duration::from_secs(600);
 /// Largest part of a download, bytes.
 const PART_BYTES_MAX: usize = 256 << 10;
 
@@ -59,8 +61,8 @@ pub struct DrawingStore {
     uploads: Mutex<BTreeMap<PrincipalId, Arc<Semaphore>>>,
     /// The other nodes' copies, if the store is in the data folder.
     mirror: Option<Mirror>,
-    /// Why the last write failed, until one succeeds.
-    failure: Mutex<Option<String>>,
+    /// Why and when the last write failed, until one succeeds.
+    failure: Mutex<Option<(String, Instant)>>,
 }
 
 impl DrawingStore {
@@ -81,16 +83,18 @@ impl DrawingStore {
         DrawingStore { mirror, ..self }
     }
 
-    /// Why the last write failed, if none has succeeded since.
+    /// Why the last write failed, if that was recent and none has succeeded since.
     #[doc(hidden)]
     pub fn last_failure(&self) -> Option<String> {
-        self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        let failure = self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        failure.filter(|(_, at)| at.elapsed() < FAILURE_SHOWN).map(|(cause, _)| cause)
     }
 
     /// Records the outcome of a write, such as a health check's.
     #[doc(hidden)]
     pub fn record_write(&self, failure: Option<String>) {
-        *self.failure.lock().unwrap_or_else(PoisonError::into_inner) = failure;
+        *self.failure.lock().unwrap_or_else(PoisonError::into_inner) =
+            failure.map(|cause| (cause, Instant::now()));
     }
 
     /// How many drawings would be lost with this node.

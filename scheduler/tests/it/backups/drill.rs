@@ -33,7 +33,7 @@ async fn a_drill_copy_sends_nothing_and_an_ordinary_restore_warns_that_it_will()
     ];
     let mut cluster = Cluster::with(1, &settings).await;
     found_alliance(&cluster.operator(0)).await;
-    let operator = Http::of(&cluster, 0).token("operator");
+    let web = Http::of(&cluster, 0);
     let has_webhook = async || (cluster.meter(0, "millpool_webhooks").await != "0").then_some(());
     eventually("the webhook", has_webhook).await;
     let cli = Path::new(env!("CARGO_BIN_EXE_millpool-scheduler")).with_file_name("millpool");
@@ -65,12 +65,15 @@ async fn a_drill_copy_sends_nothing_and_an_ordinary_restore_warns_that_it_will()
     };
     book(&cluster, "IN-DRILL").await;
     let node = json!({ "node": { "id": 2, "peerAddress": host, "publicAddress": host } });
-    for (rpc, request) in
-        [("RemoteService/Operate", json!({ "requestId": fresh() })), ("AdminService/AddNode", node)]
-    {
-        let refused = operator.rpc(rpc, request).await.json();
+    for (token, rpc, request) in [
+        ("buyer:bo", "RemoteService/Operate", json!({ "requestId": fresh() })),
+        ("operator", "AdminService/AddNode", node),
+    ] {
+        let refused = web.token(token).rpc(rpc, request).await.json();
         assert!(refused["message"].as_str().unwrap().contains("drill copy"), "{refused}");
     }
+    web.token("buyer:bo").post("/drawings?name=a.pdf", "", b"%PDF-1.7\n".to_vec()).await.ok();
+    assert!(!cluster.data(0).with_file_name("drawings").exists(), "the live store is not touched");
     assert!(cluster.terminate(0).await.success());
     assert!(!cluster.data(0).join("backups").exists());
 

@@ -50,7 +50,7 @@ fn sizes(files: Vec<PeerFile>) -> Listing {
 impl Mirror {
     /// The files of each peer that responds.
     async fn listings(&self) -> Vec<(Peer, Listing)> {
-        let list = async |peer: Peer| peer.list().await.ok().map(|files| (peer, sizes(files)));
+        let list = |peer: Peer| async move { peer.list().await.ok().map(|files| (peer, sizes(files))) };
         join_all(self.peers().into_iter().map(list)).await.into_iter().flatten().collect()
     }
 
