@@ -116,7 +116,7 @@ async fn one_server_reports_failures_gets_a_certificate_keeps_it_and_grows_to_th
     let root = site.root().await;
     first.kill().await.unwrap();
     first = site.node(1, VALIDATED + 1);
-    shell.doctor_says("browsers warn").await;
+    shell.doctor_says("warn, because").await;
     shell.doctor_says("open their port 80").await;
     shell.logs(1, "connection refused").await;
 
