@@ -612,7 +612,7 @@ fn plans_are_accepted_under_the_fulfilment_rules() {
         }
         let World { state, entries, .. } = &planned.world;
         assert_eq!(invariants::violations(state), Vec::<String>::new());
-        let image = snapshot::decode(&snapshot::encode(&state.image()), Format::V17).unwrap();
+        let image = snapshot::decode(&snapshot::encode(&state.image()), state.format()).unwrap();
         assert_eq!(State::from_image(image).hash(), state.hash());
         for entry in entries.iter().filter(|entry| matches!(entry.command, Command::Fulfil(_))) {
             assert_eq!(&command::decode(&command::encode(entry, Format::V17), Format::V17).unwrap(), entry);

@@ -110,8 +110,10 @@ async fn a_damaged_copy_is_replaced_and_never_spreads() {
     cluster.kill(2);
     fs::remove_file(file(&cluster, 2, &drawing)).unwrap();
     fs::write(file(&cluster, 0, &drawing), [b'x'; 1000]).unwrap();
+    fs::write(cluster.data(1).join("drawings/a-stray-file"), "notes").unwrap();
     cluster.start_node(2);
     arrives(&cluster, 2, &drawing, 1000).await;
+    assert!(!cluster.data(2).join("drawings/a-stray-file").exists(), "a pass goes through the keys in order");
 
     cluster.leader().await;
     let download = async || {

@@ -41,13 +41,16 @@ impl Folder {
         Ok(Folder { store: Location::Folder(path.clone()).open().map_err(io::Error::other)?, path })
     }
 
+    /// The drawings or backups in it. Anything else that somebody has left here is not copied to other nodes.
     pub(super) async fn list(&self) -> io::Result<Vec<PeerFile>> {
         let files = self.store.list(None).map_ok(|object| PeerFile {
             key: object.location.into(),
             bytes: object.size,
             stored_at_s: seconds(object.last_modified.into()),
         });
-        Ok(files.try_collect().await?)
+        let mut files: Vec<PeerFile> = files.try_collect().await?;
+        files.retain(|file| hash_in(&file.key).is_some() || file.key.ends_with(".backup"));
+        Ok(files)
     }
 
     pub(super) async fn read(&self, key: &Key) -> io::Result<(PeerFile, Parts)> {
