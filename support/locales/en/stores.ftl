@@ -39,4 +39,4 @@ remedy-drawings-lost = Start the nodes that are down, or copy the folders in a b
 remedy-backups-off = Set backups = "nodes", or a bucket, on every node, and restart them one at a time
 remedy-backup-failed = Check the store for backups, its space and its credentials. The leader tries again every minute
 remedy-backup-incomplete = Check both stores. The next backup copies what is missing
-remedy-backup-overdue = Run “millpool doctor” to check the store, and take one by hand with “millpool backup FILE”
+remedy-cli-backup-overdue = Run “millpool doctor” to check the store, and take one by hand with “millpool backup FILE”

@@ -39,4 +39,4 @@ remedy-drawings-lost = 请启动已停止的节点，或把备份的 FILE.drawin
 remedy-backups-off = 请在每个节点上设置 backups = "nodes"（或对象存储地址），然后逐个重启节点
 remedy-backup-failed = 请检查备份存储的状态、剩余空间和访问密钥。主节点每分钟会自动重试
 remedy-backup-incomplete = 请检查图纸存储和备份存储，下次备份会补齐缺少的图纸
-remedy-backup-overdue = 请运行 millpool doctor 检查存储，并用 millpool backup FILE 手动备份一次
+remedy-cli-backup-overdue = 请运行 millpool doctor 检查存储，并用 millpool backup FILE 手动备份一次

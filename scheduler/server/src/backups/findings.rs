@@ -35,7 +35,7 @@ impl Schedule {
         };
         if is_overdue(progress.newest, since, self.backups.settings.every_s, Timestamp::now()) {
             let remedy = msg!(
-                "remedy-backup-overdue",
+                "remedy-cli-backup-overdue",
                 "run `millpool doctor` to check the store, and take one by hand with `millpool backup FILE`"
             );
             found.push(Finding::warning(

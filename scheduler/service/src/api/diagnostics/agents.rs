@@ -122,7 +122,10 @@ pub(super) fn findings(core: &Core, depth: Depth) -> Vec<Finding> {
     warn(Subject::Agents, &|plant| !core.agent_faults.of(plant).is_empty(), &|plants| {
         (
             msg!("doctor-agents-faults", "The agents of these plants report faults: {plants}", plants),
-            msg!("doctor-agents-faults-remedy", "'millpool plants list' shows each fault with its remedy"),
+            msg!(
+                "doctor-cli-agents-faults-remedy",
+                "'millpool plants list' shows each fault with its remedy"
+            ),
         )
     });
 
@@ -138,7 +141,7 @@ pub(super) fn findings(core: &Core, depth: Depth) -> Vec<Finding> {
                 plants
             ),
             msg!(
-                "doctor-agents-tokens-remedy",
+                "doctor-cli-agents-tokens-remedy",
                 "Run 'millpool principals put PLANT --role agent', and put the new token into the agent's token_file at once"
             ),
         )

@@ -88,7 +88,7 @@ fn nodes(members: &[Member]) -> Vec<Finding> {
         found.push(Finding::warning(
             Subject::Nodes,
             msg!("doctor-two-voters", "The cluster has two voting nodes, so it stops if either fails"),
-            msg!("doctor-two-voters-remedy", "Add a third node with 'millpool nodes add'"),
+            msg!("doctor-cli-two-voters-remedy", "Add a third node with 'millpool nodes add'"),
         ));
     }
     found.extend(members.iter().filter_map(|member| trouble(member, leader.is_some(), applied)));
@@ -118,7 +118,7 @@ fn trouble(member: &Member, is_led: bool, applied: u64) -> Option<Finding> {
             Subject::Nodes,
             msg!("doctor-learner", "Node {node} does not vote", node),
             msg!(
-                "doctor-learner-remedy",
+                "doctor-cli-learner-remedy",
                 "Wait until it has caught up, or repeat 'millpool nodes add' for it"
             ),
         )),
