@@ -27,7 +27,7 @@ use tokio::task::JoinHandle;
 
 /// What the binaries are called that must lie beside this one.
 const BINARIES: [&str; 3] = ["millpool-scheduler", "millpool-node-agent", "millpool"];
-/// Marks a folder as one that may be made anew.
+/// Marks a folder as one that the demo may replace.
 const MARKER: &str = ".millpool-demo";
 /// How long request ids are remembered, seconds of the alliance.
 pub(crate) const REQUEST_ID_KEEP_S: u32 = 28 * 86_400;
@@ -209,7 +209,7 @@ fn binaries() -> anyhow::Result<PathBuf> {
     Ok(folder)
 }
 
-/// An empty folder; a former demonstration's is made anew, anybody else's is left alone.
+/// An empty folder; an earlier demo's is replaced, and any other is left alone.
 fn fresh_folder(folder: &Path) -> anyhow::Result<PathBuf> {
     let what = || format!("recreating {}", folder.display());
     if folder.exists() {
@@ -222,7 +222,7 @@ fn fresh_folder(folder: &Path) -> anyhow::Result<PathBuf> {
         std::fs::remove_dir_all(folder).with_context(what)?;
     }
     std::fs::create_dir_all(folder).with_context(what)?;
-    std::fs::write(folder.join(MARKER), "made by millpool-demo, and made anew by its next run\n")
+    std::fs::write(folder.join(MARKER), "made by millpool-demo, and replaced by its next run\n")
         .with_context(what)?;
     folder.canonicalize().with_context(what)
 }
