@@ -54,7 +54,7 @@ impl Site {
             |(program, args)| {
                 let mut command = Command::new(program);
                 command.args(args.split(' ')).current_dir(self.shell.path("")).kill_on_drop(true);
-                // Every order is validated anew.
+                // Every order is validated again.
                 command.envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_AUTHZREUSE", "0")]);
                 command.spawn().expect("install Debian's pebble, or run make test-setup")
             },
