@@ -2,16 +2,18 @@
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "test support")]
 
-use crate::booking::DisturbanceKind;
-use crate::command::{Event, Happening, Request};
-use crate::line::Station;
-use crate::offer::Offer;
-use crate::registry::{Machine, MachineClass, Member, Plant, Policy, PowerModel, Role, Size};
-use crate::{
-    Booking, BookingId, Caller, Command, Entry, Format, MachineId, MemberId, Move, Objective, OfferId,
-    Operation, Order, Outcome, PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, Reply, State, Terms,
-    Window, Windows, invariants,
-};
+use crate::orders::booking::{Booking, DisturbanceKind};
+use crate::replication::command::{Caller, Command, Entry, Event, Happening, Move, Outcome, PlanFigures, PlanKind, Reply, Request};
+use crate::schedule::line::Station;
+use crate::capacity::offer::Offer;
+use crate::capacity::registry::{Machine, MachineClass, Member, Plant, Policy, PowerModel, Role, Size};
+use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId};
+use crate::replication::format::Format;
+use crate::orders::order::{Objective, Operation, Order, Terms};
+use crate::base::refusal::Refusal;
+use crate::replication::state::State;
+use crate::base::window::{Window, Windows};
+use crate::replication::invariants;
 use std::sync::Arc;
 
 /// Monday 2026-01-05 00:00:00 UTC.

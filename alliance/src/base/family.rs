@@ -77,7 +77,7 @@ impl fmt::Debug for Family {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::digest::hash_of;
+    use crate::base::digest::hash_of;
 
     #[test]
     fn a_name_is_known_once_and_hashes_like_a_name() {

@@ -5,7 +5,7 @@
 //!
 //! A booking's is a number, since bookings are what there are many of, and every line and table compares their ids.
 
-use crate::refusal::{Reason, Refusal};
+use crate::base::refusal::{Reason, Refusal};
 use millpool_messages::msg;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -219,7 +219,7 @@ fn check(field: &str, text: &str) -> Result<(), Refusal> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::digest::hash_of;
+    use crate::base::digest::hash_of;
     use proptest::prelude::*;
 
     proptest! {

@@ -3,9 +3,9 @@
 //! A digest is the exclusive-or of the rows' hashes. A change takes the old row's out; the new one's is put in when a
 //! thousand changes have come together, or reckoned when somebody asks: a machine's row changes with every booking.
 
-use crate::digest::hash_of;
-use crate::encoding::{Encode, checksum};
-use crate::injected::{Bug, planted};
+use crate::base::digest::hash_of;
+use crate::replication::encoding::{Encode, checksum};
+use crate::replication::injected::{Bug, planted};
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -344,7 +344,8 @@ impl<K: Ord + Clone, V: Clone> Undo for Index<K, V> {
 mod tests {
     use super::*;
     use crate::scenes::build::*;
-    use crate::{Command, Entry, PlantId};
+    use crate::replication::command::{Command, Entry};
+    use crate::base::id::PlantId;
     use proptest::prelude::*;
 
     #[test]

@@ -1,11 +1,11 @@
 //! Plant calendars: weekly shifts, holidays and make-up workdays in the plant's time zone, and blocked machine time.
 
 use super::shift::{Shift, check_standing_shifts};
-use crate::id::PlantId;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::totals::DAY_S;
-use crate::window::{Window, Windows};
-use crate::zone::ZoneOffsets;
+use crate::base::id::PlantId;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::{Window, Windows};
+use crate::capacity::zone::ZoneOffsets;
 use jiff::{SignedDuration, civil};
 use millpool_messages::msg;
 
@@ -139,7 +139,7 @@ impl Calendar {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::offer::Offer;
+    use crate::capacity::offer::Offer;
     use crate::scenes::build::{DAY, MONDAY, offer};
 
     #[test]

@@ -2,11 +2,11 @@
 
 mod rules;
 
-use crate::id::PlantId;
-use crate::offer::Shift;
-use crate::refusal::Refusal;
-use crate::registry::Machine;
-use crate::zone::ZoneOffsets;
+use crate::base::id::PlantId;
+use crate::capacity::offer::Shift;
+use crate::base::refusal::Refusal;
+use crate::capacity::registry::Machine;
+use crate::capacity::zone::ZoneOffsets;
 
 /// Most rows of an import.
 pub const IMPORT_ROWS_MAX: usize = 1000;

@@ -1,17 +1,17 @@
 //! Registry commands: members, plants, machines, offers, principals and the policy.
 
-use crate::booking::Booking;
-use crate::command::{Caller, Disturbed, Reply};
-use crate::format::Format;
-use crate::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
-use crate::line::{Phase, Station, Use};
-use crate::notice;
-use crate::offer::{self, Offer};
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::{Machine, Member, Plant, Policy, Principal, Role, SETUP_FAMILIES_MAX};
-use crate::rules::TooSoon;
-use crate::state::State;
-use crate::window::{LATEST, Window, Windows, floor_tick};
+use crate::orders::booking::Booking;
+use crate::replication::command::{Caller, Disturbed, Reply};
+use crate::replication::format::Format;
+use crate::base::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
+use crate::schedule::line::{Phase, Station, Use};
+use crate::capacity::notice;
+use crate::capacity::offer::{Offer, self};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role, SETUP_FAMILIES_MAX};
+use crate::schedule::rules::TooSoon;
+use crate::replication::state::State;
+use crate::base::window::{LATEST, Window, Windows, floor_tick};
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -196,7 +196,7 @@ impl State {
             let Use::Work { booking, operation } = &o.purpose else { continue };
             let booking = self.booking(booking)?;
             let wanted = &*booking.order.planned(*operation as usize);
-            if let Some(unmet) = crate::eligibility::unmet(&booking.order, wanted, &machine) {
+            if let Some(unmet) = crate::orders::eligibility::unmet(&booking.order, wanted, &machine) {
                 return Err(disturb(msg!(
                     "machine-would-not-meet",
                     "it would not meet {unmet} of operation {operation} of {booking}",
@@ -207,7 +207,7 @@ impl State {
             }
             let quantity = booking.order.quantity;
             let then =
-                crate::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
+                crate::schedule::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
             if (then.work_s, then.pieces, then.family) != (o.work_s, o.pieces, o.family) {
                 return Err(disturb(msg!(
                     "machine-duration-changes",

@@ -4,9 +4,9 @@
 
 mod rules;
 
-use crate::line::Station;
-use crate::offer::Offer;
-use crate::window::{Window, Windows};
+use crate::schedule::line::Station;
+use crate::capacity::offer::Offer;
+use crate::base::window::{Window, Windows};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -3,16 +3,16 @@
 //! disagree about what was lent.
 
 use super::shift::{check_shifts, check_standing_shifts, shift_windows};
-use crate::calendar::Calendar;
-use crate::id::{MachineId, OfferId};
-use crate::refusal::{Reason, Refusal, within};
-use crate::window::{LATEST, TICK_S, Window, Windows, ceil_tick, floor_tick};
-use crate::zone::ZoneOffsets;
+use crate::capacity::calendar::Calendar;
+use crate::base::id::{MachineId, OfferId};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::{LATEST, TICK_S, Window, Windows, ceil_tick, floor_tick};
+use crate::capacity::zone::ZoneOffsets;
 use millpool_messages::msg;
 use std::sync::Arc;
 
 pub use super::shift::{Shift, WEEKLY_SHIFTS_MAX};
-pub use crate::zone::zone;
+pub use crate::capacity::zone::zone;
 
 /// Longest stretch that an offer's shifts cover, seconds: the days of a quarter, which are longer by an hour or two where
 /// clocks are put back.

@@ -3,12 +3,12 @@
 //! An offer is stored under the id that it was given, or under MACHINE/ID if another member's offer has that id. Callers
 //! never see which: they use the plain id, and MACHINE/ID where it would name more than one of the offers that they see.
 
-use crate::command::Caller;
-use crate::format::Format;
-use crate::id::{MachineId, MemberId, OfferId};
-use crate::offer::Offer;
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
+use crate::replication::command::Caller;
+use crate::replication::format::Format;
+use crate::base::id::{MachineId, MemberId, OfferId};
+use crate::capacity::offer::Offer;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -80,7 +80,7 @@ impl State {
         if self.offers.values().any(clashes) {
             return used(msg!("accepted-new-member-offer-id", "an id that none of this member's offers has"));
         }
-        let is_imported = offer.id.as_str() == crate::import::IMPORTED_OFFER;
+        let is_imported = offer.id.as_str() == crate::capacity::import::IMPORTED_OFFER;
         Ok(if is_taken || is_imported { offer.id.qualified(&offer.machine) } else { offer.id.clone() })
     }
 

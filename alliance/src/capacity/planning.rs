@@ -2,13 +2,13 @@
 
 mod rules;
 
-use crate::calendar::Calendar;
-use crate::command::Disturbed;
-use crate::id::{MachineId, PlantId};
-use crate::import::{Import, Imported};
-use crate::offer::Offer;
-use crate::window::Window;
-use crate::zone::ZoneOffsets;
+use crate::capacity::calendar::Calendar;
+use crate::replication::command::Disturbed;
+use crate::base::id::{MachineId, PlantId};
+use crate::capacity::import::{Import, Imported};
+use crate::capacity::offer::Offer;
+use crate::base::window::Window;
+use crate::capacity::zone::ZoneOffsets;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -1,12 +1,12 @@
 //! Members, plants, machines, principals and the policy.
 
 use crate::fulfilment::Rules;
-use crate::id::{MachineId, MemberId, PlantId, PrincipalId};
+use crate::base::id::{MachineId, MemberId, PlantId, PrincipalId};
 use crate::ledger::CommercialRules;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::retention::{HISTORY_KEEP_MAX_S, HISTORY_KEEP_MIN_S};
-use crate::totals::{DAY_S, SHIFT_MIN_S};
-use crate::window::TICK_S;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::orders::retention::{HISTORY_KEEP_MAX_S, HISTORY_KEEP_MIN_S};
+use crate::shopfloor::totals::{DAY_S, SHIFT_MIN_S};
+use crate::base::window::TICK_S;
 use millpool_messages::{Arg, List, ToArg, msg};
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -79,7 +79,7 @@ impl MachineClass {
     /// [`crate::catalogue::Catalogue::class`].
     pub fn of_id(id: &str) -> MachineClass {
         let built_in = Self::BUILT_IN.into_iter().find(|class| class.name() == id);
-        built_in.unwrap_or_else(|| Self::Other(crate::family::Family::from(id).as_str()))
+        built_in.unwrap_or_else(|| Self::Other(crate::base::family::Family::from(id).as_str()))
     }
 
     /// The class's name for people.
@@ -225,7 +225,7 @@ impl Machine {
     }
 
     /// Whether it lists the order's material, by its exact text, its grade or one of its groups.
-    pub fn takes_material(&self, order: &crate::order::Order) -> bool {
+    pub fn takes_material(&self, order: &crate::orders::order::Order) -> bool {
         self.materials.contains(&order.material)
             || order.material_ids.iter().any(|id| self.material_ids.contains(id))
     }

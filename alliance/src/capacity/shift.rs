@@ -1,8 +1,9 @@
 //! Weekly shifts in a plant's local time.
 
-use crate::refusal::{Reason, Refusal, within};
-use crate::window::Window;
-use jiff::{Timestamp, ToSpan, civil, tz::TimeZone};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::Window;
+use jiff::{Timestamp, ToSpan, civil};
+use jiff::tz::TimeZone;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 

@@ -1,9 +1,9 @@
 //! A time zone as a table of UTC offsets. The leader reads the time zone database and puts the table into the log entry;
 //! the state machine converts local times with that table only, so nodes with different databases still agree.
 
-use crate::refusal::{Reason, Refusal, within};
-use crate::totals::DAY_S;
-use crate::window::{LATEST, Window, Windows};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::{LATEST, Window, Windows};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_messages::msg;

@@ -2,7 +2,7 @@
 
 mod rules;
 
-use crate::command::Caller;
+use crate::replication::command::Caller;
 
 /// Largest document, bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 200 << 10;

@@ -1,11 +1,11 @@
 //! Storing and deleting documents. The service decides who may.
 
 use super::{DOCUMENT_BYTES_MAX, Document, DocumentKey};
-use crate::command::Reply;
-use crate::format::Format;
-use crate::refusal::{Refusal, text, within};
-use crate::state::State;
-use crate::table::Table;
+use crate::replication::command::Reply;
+use crate::replication::format::Format;
+use crate::base::refusal::{Refusal, text, within};
+use crate::replication::state::State;
+use crate::base::table::Table;
 use std::sync::Arc;
 
 /// Most documents of one kind in the alliance.

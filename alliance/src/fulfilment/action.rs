@@ -1,6 +1,6 @@
 //! The steps that people take, and the lines of their to-do lists.
 
-use crate::id::{BookingId, PlantId};
+use crate::base::id::{BookingId, PlantId};
 use crate::ledger::Account;
 use crate::people::Duties;
 

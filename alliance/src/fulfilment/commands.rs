@@ -5,10 +5,10 @@ use super::company::Company;
 use super::job::OperationTimes;
 use super::slot::{HourlyMachine, SlotRequest};
 use super::transfer::Arranger;
-use crate::arrange::Layout;
-use crate::command::Event;
-use crate::details::Drawing;
-use crate::id::BookingId;
+use crate::orders::arrange::Layout;
+use crate::replication::command::Event;
+use crate::orders::details::Drawing;
+use crate::base::id::BookingId;
 use crate::ledger::{Account, LedgerEntry};
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! What a company sets for itself, and its outbox.
 
 use super::terms::Position;
-use crate::id::{BookingId, MemberId, PlantId};
+use crate::base::id::{BookingId, MemberId, PlantId};
 use crate::ledger::Account;
 use millpool_messages::Message;
 

@@ -1,8 +1,8 @@
 //! Machine time by the hour. A slot is a booking of one operation that no plan moves, and that ends by the clock.
 
-use crate::details::Details;
-use crate::id::{BookingId, MachineId};
-use crate::price::Price;
+use crate::orders::details::Details;
+use crate::base::id::{BookingId, MachineId};
+use crate::orders::price::Price;
 use std::sync::Arc;
 
 /// Slots start at multiples of this, and last multiples of it, seconds.

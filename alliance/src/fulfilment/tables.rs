@@ -5,10 +5,10 @@ use super::company::{Alert, Company};
 use super::job::JobStage;
 use super::slot::HourlyMachine;
 use super::traveller::Traveller;
-use crate::encoding::checksum;
-use crate::id::{BookingId, MachineId, PlantId};
+use crate::replication::encoding::checksum;
+use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::ledger::Account;
-use crate::table::{Index, Table, Undo};
+use crate::base::table::{Index, Table, Undo};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

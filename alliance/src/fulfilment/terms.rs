@@ -1,7 +1,7 @@
 //! The policy's fulfilment rules, and an order's options.
 
-use crate::id::{MemberId, PlantId};
-use crate::refusal::{Reason, Refusal, within};
+use crate::base::id::{MemberId, PlantId};
+use crate::base::refusal::{Reason, Refusal, within};
 use millpool_messages::msg;
 
 /// Most companies in a list of exclusions.
@@ -110,7 +110,7 @@ pub struct OrderOptions {
     /// If not empty, only these companies may; at most 200.
     pub allowed_members: Vec<MemberId>,
     /// What was read from the operations' NC programs, in the order of the route.
-    pub programs: Vec<crate::nc_program::NcProgram>,
+    pub programs: Vec<crate::orders::nc_program::NcProgram>,
     /// Plants that have made the part; at most 16.
     pub preferred_plants: Vec<PlantId>,
     /// The plant's answer to an enquiry that the order books.
@@ -251,7 +251,7 @@ impl OrderOptions {
         }
         within("order.options.preferred_plant_ids (count)", self.preferred_plants.len() as i64, 0, 16)?;
         if let Some(answer) = &self.answer {
-            crate::refusal::text("order.options.answer.enquiry_id", &answer.enquiry, 1, 40)?;
+            crate::base::refusal::text("order.options.answer.enquiry_id", &answer.enquiry, 1, 40)?;
         }
         // The buyer's standing exclusions come on top of the order's own.
         within(

@@ -1,6 +1,6 @@
 //! Transfers of material and parts.
 
-use crate::id::{BookingId, PlantId};
+use crate::base::id::{BookingId, PlantId};
 use crate::ledger::Account;
 
 /// Who arranges a transfer, and is paid if it is priced.

@@ -3,8 +3,8 @@
 use super::action::{Action, Todo};
 use super::job::{HeldReport, Job, Rejection};
 use super::transfer::Transfer;
-use crate::details::Drawing;
-use crate::id::{BookingId, MemberId, PlantId, PrincipalId};
+use crate::orders::details::Drawing;
+use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
 use crate::ledger::{Account, Kind};
 use millpool_messages::Message;
 use std::sync::Arc;

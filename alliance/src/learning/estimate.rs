@@ -1,13 +1,13 @@
 //! Estimates for new work: a part's ratio is shrunk toward its buyer's, and a buyer's toward the pool's.
 
 use super::series::{ONE, Series, SeriesKind, key, midmean, part_key, ratio, shrink};
-use crate::eligibility::eligible;
-use crate::id::{BookingId, MachineId, PrincipalId};
-use crate::line::Occupation;
-use crate::order::{OPERATION_MAX_S, Operation, Order};
-use crate::price::div_up;
-use crate::state::State;
-use crate::window::{LATEST, Window, ceil_tick};
+use crate::orders::eligibility::eligible;
+use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::schedule::line::Occupation;
+use crate::orders::order::{OPERATION_MAX_S, Operation, Order};
+use crate::orders::price::div_up;
+use crate::replication::state::State;
+use crate::base::window::{LATEST, Window, ceil_tick};
 use std::borrow::Cow;
 use std::sync::Arc;
 

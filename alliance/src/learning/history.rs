@@ -1,6 +1,6 @@
 //! The stored histories: promises, plans and demand.
 
-use crate::id::{BookingId, MemberId};
+use crate::base::id::{BookingId, MemberId};
 
 /// A booking's promise, and how it was counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -1,12 +1,12 @@
 //! Samples from finished operations. They use metered time, which leaves out breakdowns, closed hours and other work.
 
 use super::series::{ONE, Sample, Series, SeriesKind, midmean, ratio};
-use crate::booking::Booking;
-use crate::id::BookingId;
+use crate::orders::booking::Booking;
+use crate::base::id::BookingId;
 use crate::ledger::Source;
-use crate::price;
-use crate::state::State;
-use crate::window::TICK_S;
+use crate::orders::price;
+use crate::replication::state::State;
+use crate::base::window::TICK_S;
 use std::sync::Arc;
 
 /// Most operations of parts that are kept per buyer; the one that was made longest ago goes first.

@@ -2,14 +2,14 @@
 
 use super::history::{Demand, DemandReport, MemberHours, PlanPoint, PromiseDay, ReviewCursor, StatedPromise};
 use super::tables::CURSOR;
-use crate::booking::Status;
-use crate::command::Reply;
-use crate::format::Format;
-use crate::id::BookingId;
-use crate::lots::Whole;
-use crate::refusal::{Refusal, within};
-use crate::state::{Optimisation, State};
-use crate::totals::Grain;
+use crate::orders::booking::Status;
+use crate::replication::command::Reply;
+use crate::replication::format::Format;
+use crate::base::id::BookingId;
+use crate::orders::lots::Whole;
+use crate::base::refusal::{Refusal, within};
+use crate::replication::state::{Optimisation, State};
+use crate::shopfloor::totals::Grain;
 
 /// How long members' hours are kept, days.
 pub const HOURS_KEEP_DAYS: i64 = 92;

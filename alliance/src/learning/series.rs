@@ -1,7 +1,7 @@
 //! Samples of actual time, and robust statistics over them in integers.
 
-use crate::encoding::checksum;
-use crate::id::BookingId;
+use crate::replication::encoding::checksum;
+use crate::base::id::BookingId;
 
 /// A ratio of one, thousandths.
 pub(super) const ONE: i64 = 1000;

@@ -2,9 +2,9 @@
 
 use super::history::{Demand, MemberHours, PlanPoint, PromiseDay, ReviewCursor, StatedPromise};
 use super::series::{Series, SeriesKey};
-use crate::encoding::checksum;
-use crate::id::BookingId;
-use crate::table::{Table, Undo};
+use crate::replication::encoding::checksum;
+use crate::base::id::BookingId;
+use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
 /// The learning tables as plain lists, for snapshots.

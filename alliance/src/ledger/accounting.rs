@@ -1,7 +1,7 @@
 //! The ledger's tables of format 17: hearings, payment details, due dates and signing keys.
 
 use super::{Account, Actor, Key, Month};
-use crate::table::{Table, Undo};
+use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
 /// A company's or the alliance's details on statements.

@@ -1,10 +1,10 @@
 //! What the ledger remembers of a booking while its charges can still change.
 
 use super::{Item, Promised, Source, Split, share};
-use crate::id::{MachineId, MemberId};
-use crate::price::div_up;
-use crate::totals::DAY_S;
-use crate::window::{Window, Windows};
+use crate::base::id::{MachineId, MemberId};
+use crate::orders::price::div_up;
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::{Window, Windows};
 
 /// How long a closed booking's charges follow reports and corrections, seconds. After that, only a dispute changes them.
 pub const CORRECTABLE_S: i64 = 45 * DAY_S;

@@ -1,11 +1,8 @@
 //! The ledger's tables.
 
-use super::{
-    Account, AccountingImage, AccountingTables, Bill, Hearing, Key, LedgerEntry, Month, Record, SigningKey,
-    Slot,
-};
-use crate::id::{BookingId, MachineId, MemberId, PrincipalId};
-use crate::table::{Index, Table, Undo};
+use super::{Account, AccountingImage, AccountingTables, Bill, Hearing, Key, LedgerEntry, Month, Record, SigningKey, Slot};
+use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId};
+use crate::base::table::{Index, Table, Undo};
 use std::ops::Range;
 use std::sync::Arc;
 use unicode_normalization::UnicodeNormalization as _;

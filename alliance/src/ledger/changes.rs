@@ -1,7 +1,7 @@
 //! Actors and changes in the audit log.
 
-use crate::command::Caller;
-use crate::id::{MemberId, PrincipalId};
+use crate::replication::command::Caller;
+use crate::base::id::{MemberId, PrincipalId};
 
 /// Who made a request.
 #[derive(Clone, Debug, PartialEq, Eq)]

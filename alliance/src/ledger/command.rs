@@ -1,7 +1,7 @@
 //! Billing commands.
 
 use super::{Account, BillingProfile, Key, LedgerEntry, Month};
-use crate::id::BookingId;
+use crate::base::id::BookingId;
 use std::sync::Arc;
 
 /// A change of the ledger that no booking causes. What is only on disk is read by the leader and carried in the command.

@@ -1,8 +1,8 @@
 //! Commercial rules, and the division of an amount by them.
 
-use crate::id::PrincipalId;
-use crate::order::AHEAD_MAX_S;
-use crate::refusal::{Reason, Refusal, within};
+use crate::base::id::PrincipalId;
+use crate::orders::order::AHEAD_MAX_S;
+use crate::base::refusal::{Reason, Refusal, within};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 

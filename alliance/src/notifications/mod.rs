@@ -5,7 +5,7 @@ mod rules;
 #[cfg(test)]
 mod tests;
 
-use crate::id::BookingId;
+use crate::base::id::BookingId;
 use crate::ledger::Account;
 
 /// Most webhooks.

@@ -2,10 +2,14 @@
 
 use super::{Cursor, NOTIFICATIONS_MAX, Notification, Topic, WEBHOOKS_MAX, Warning};
 use crate::ledger::{Account, Totals};
-use crate::lots::Whole;
-use crate::refusal::{text, within};
-use crate::table::Table;
-use crate::{BookingId, Command, Format, Refusal, Reply, State, Status};
+use crate::orders::lots::Whole;
+use crate::base::refusal::{Refusal, text, within};
+use crate::base::table::Table;
+use crate::base::id::BookingId;
+use crate::replication::command::{Command, Reply};
+use crate::replication::format::Format;
+use crate::replication::state::State;
+use crate::orders::booking::Status;
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -1,7 +1,8 @@
 use super::*;
-use crate::registry::MachineClass;
+use crate::capacity::registry::MachineClass;
 use crate::sample::*;
-use crate::{Command, State};
+use crate::replication::command::Command;
+use crate::replication::state::State;
 
 fn topics(alliance: &Alliance) -> Vec<(u64, Topic)> {
     assert_eq!(State::from_image(alliance.state.image()).hash(), alliance.state.hash());

@@ -5,11 +5,11 @@
 
 mod rules;
 
-use crate::command::Move;
-use crate::id::{BookingId, MachineId, PrincipalId};
-use crate::lots::Whole;
-use crate::order::{LOTS_MAX, Order, Terms};
-use crate::refusal::Refusal;
+use crate::replication::command::Move;
+use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::orders::lots::Whole;
+use crate::orders::order::{LOTS_MAX, Order, Terms};
+use crate::base::refusal::Refusal;
 use std::sync::Arc;
 
 /// Most lots of a booking, with those that amendments and remakes have added.

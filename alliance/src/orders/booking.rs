@@ -1,12 +1,11 @@
 //! Bookings: order, promise, steps and disturbances.
 
-use crate::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 use crate::ledger::CommercialTerms;
-use crate::order::Order;
-use crate::price::{Carbon, Price};
+use crate::orders::order::Order;
+use crate::orders::price::{Carbon, Price};
 #[cfg(doc)]
-use crate::window::LATEST;
-use crate::window::Window;
+use crate::base::window::{LATEST, Window};
 use millpool_messages::{Arg, Message, ToArg};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -4,17 +4,17 @@
 //! write up its day in the evening; and one that is cut off makes what is on its list, whatever is cancelled meanwhile. What it
 //! has made it is to be paid for. An operator may cancel all that, and what is in hand, too, as where a plant has left for good.
 
-use crate::booking::{Booking, Place, Progress, Status, Step};
-use crate::command::{Caller, Reply};
-use crate::format::Format;
-use crate::id::{BookingId, MachineId};
+use crate::orders::booking::{Booking, Place, Progress, Status, Step};
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::base::id::{BookingId, MachineId};
 use crate::ledger::Source;
-use crate::line::Phase;
-use crate::refusal::{Reason, Refusal, text};
-use crate::registry::Role;
-use crate::rescheduling::TOLD_WITHIN_S;
-use crate::state::State;
-use crate::window::ceil_tick;
+use crate::schedule::line::Phase;
+use crate::base::refusal::{Reason, Refusal, text};
+use crate::capacity::registry::Role;
+use crate::schedule::rescheduling::TOLD_WITHIN_S;
+use crate::replication::state::State;
+use crate::base::window::ceil_tick;
 use millpool_messages::msg;
 
 impl State {

@@ -1,8 +1,8 @@
 //! Machine eligibility for an operation.
 
-use crate::order::{Operation, Order};
-use crate::refusal::Obstacle;
-use crate::registry::Machine;
+use crate::orders::order::{Operation, Order};
+use crate::base::refusal::Obstacle;
+use crate::capacity::registry::Machine;
 use millpool_messages::msg;
 
 /// One requirement: its name, whether a machine meets it, what was asked, what a machine has.
@@ -19,11 +19,11 @@ fn list<'a>(names: impl IntoIterator<Item = &'a String>) -> String {
     if names.is_empty() { msg!("obstacle-none", "none").into_sentence() } else { names.join(", ") }
 }
 
-fn size(s: &crate::registry::Size) -> String {
+fn size(s: &crate::capacity::registry::Size) -> String {
     format!("{} x {} x {} mm", s.x_mm, s.y_mm, s.z_mm)
 }
 
-fn volume(s: &crate::registry::Size) -> i64 {
+fn volume(s: &crate::capacity::registry::Size) -> i64 {
     i64::from(s.x_mm) * i64::from(s.y_mm) * i64::from(s.z_mm) / 1000
 }
 
@@ -31,7 +31,7 @@ fn volume(s: &crate::registry::Size) -> i64 {
 fn travels<'a>(
     order: &'a Order,
     operation: &'a Operation,
-) -> impl Iterator<Item = &'a crate::registry::Size> {
+) -> impl Iterator<Item = &'a crate::capacity::registry::Size> {
     let programs = order.programs().iter();
     programs
         .filter(move |program| {

@@ -1,7 +1,7 @@
 //! NC programs on an order: their files, and what they require of a machine.
 
-use crate::refusal::{Refusal, text, within};
-use crate::registry::Size;
+use crate::base::refusal::{Refusal, text, within};
+use crate::capacity::registry::Size;
 
 /// The endings of a program's name, from format 17 on. It may also have none, or a number.
 pub(crate) const EXTENSIONS: [&str; 14] =

@@ -1,14 +1,14 @@
 //! Orders, routes and booking terms.
 
 use crate::base::rounding::div_up;
-use crate::details::Details;
-use crate::format::Format;
+use crate::orders::details::Details;
+use crate::replication::format::Format;
 use crate::fulfilment::OrderOptions;
-use crate::id::PlantId;
-use crate::nc_program::{self, NcProgram};
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::{MachineClass, Size};
-use crate::window::ceil_tick;
+use crate::base::id::PlantId;
+use crate::orders::nc_program::{NcProgram, self};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::{MachineClass, Size};
+use crate::base::window::ceil_tick;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::fmt;

@@ -1,8 +1,8 @@
 //! Pausing between pieces: setup may pause at any time, and each piece lies whole inside one open window.
 
-use crate::order::Operation;
-use crate::registry::Machine;
-use crate::window::{Windows, ceil_tick};
+use crate::orders::order::Operation;
+use crate::capacity::registry::Machine;
+use crate::base::window::{Windows, ceil_tick};
 
 /// The pieces of a lot on one machine. A piece takes `run_ms / speed_permille` seconds, so times are counted exactly in
 /// units of `1 / speed_permille` seconds.
@@ -54,7 +54,7 @@ impl Pieces {
             let room = (window.end - from) * per_s;
             let needed = setup + left * each;
             if needed <= room {
-                return Some(ceil_tick(from + crate::price::div_up(needed, per_s)));
+                return Some(ceil_tick(from + crate::orders::price::div_up(needed, per_s)));
             }
             left -= (room - setup).max(0) / each;
             setup = (setup - room).max(0);
@@ -66,7 +66,7 @@ impl Pieces {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::window::Window;
+    use crate::base::window::Window;
 
     const HOUR: i64 = 3600;
 

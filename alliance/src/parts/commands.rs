@@ -1,7 +1,7 @@
 //! Commands for libraries and enquiries.
 
-use crate::id::PlantId;
-use crate::order::Order;
+use crate::base::id::PlantId;
+use crate::orders::order::Order;
 use std::sync::Arc;
 
 /// A command of format 17.

@@ -1,9 +1,9 @@
 //! An enquiry and its answers.
 
 use crate::fulfilment::BookedAnswer;
-use crate::id::{BookingId, MemberId, PlantId, PrincipalId};
-use crate::order::Order;
-use crate::totals::DAY_S;
+use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
+use crate::orders::order::Order;
+use crate::shopfloor::totals::DAY_S;
 use std::sync::Arc;
 
 /// Most plants that one enquiry asks.

@@ -1,7 +1,7 @@
 //! A part in a buyer's library.
 
-use crate::id::{BookingId, PlantId, PrincipalId};
-use crate::order::Order;
+use crate::base::id::{BookingId, PlantId, PrincipalId};
+use crate::orders::order::Order;
 use std::sync::Arc;
 use unicode_normalization::UnicodeNormalization as _;
 

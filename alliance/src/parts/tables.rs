@@ -2,9 +2,9 @@
 
 use super::enquiry::Enquiry;
 use super::library::{Key, Part};
-use crate::id::{BookingId, PrincipalId};
+use crate::base::id::{BookingId, PrincipalId};
 use crate::ledger::Account;
-use crate::table::{Index, Table, Undo};
+use crate::base::table::{Index, Table, Undo};
 use std::sync::Arc;
 
 /// The tables as plain lists, for snapshots.

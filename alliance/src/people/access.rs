@@ -8,9 +8,9 @@ pub use identity::{Holder, Identity, SecondStep};
 pub use membership::{Fate, OpenWork};
 
 use super::{Person, Rights};
-use crate::id::{MemberId, PrincipalId};
+use crate::base::id::{MemberId, PrincipalId};
 use crate::ledger::Account;
-use crate::table::{Table, Undo};
+use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
 /// A person's settings. One who has none is an administrator without a second factor.

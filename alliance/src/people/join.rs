@@ -2,7 +2,7 @@
 
 mod rules;
 
-use crate::id::PlantId;
+use crate::base::id::PlantId;
 
 /// Longest life of a join token, seconds.
 pub const JOIN_VALID_MAX_S: i64 = 30 * 86_400;

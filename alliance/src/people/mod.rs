@@ -13,9 +13,9 @@ pub use access::{
 };
 pub use rights::{Duties, Rights};
 
-use crate::id::PrincipalId;
-use crate::refusal::{Reason, Refusal};
-use crate::registry::Role;
+use crate::base::id::PrincipalId;
+use crate::base::refusal::{Reason, Refusal};
+use crate::capacity::registry::Role;
 use millpool_messages::msg;
 use unicode_normalization::UnicodeNormalization as _;
 

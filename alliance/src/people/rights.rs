@@ -1,6 +1,6 @@
 //! What a person or a token may do inside its company.
 
-use crate::id::PlantId;
+use crate::base::id::PlantId;
 
 /// A set of roles inside a company. They are called duties because `Role` is the company's own role in the alliance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

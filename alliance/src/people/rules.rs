@@ -1,14 +1,14 @@
 //! Rules for storing people and buyers, and lookups by session and invitation.
 
 use super::{APPLICATIONS_MAX, Buyer, Credential, PEOPLE_MAX, Person, SESSIONS_MAX, login};
-use crate::command::{Caller, Reply};
-use crate::format::Format;
-use crate::id::{MemberId, PrincipalId};
-use crate::idempotency::REQUEST_ID_LENGTH_MAX;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::Role;
-use crate::state::State;
-use crate::table::Table;
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::base::id::{MemberId, PrincipalId};
+use crate::replication::idempotency::REQUEST_ID_LENGTH_MAX;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
+use crate::base::table::Table;
 use millpool_messages::msg;
 use std::sync::Arc;
 

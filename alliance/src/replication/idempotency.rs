@@ -6,8 +6,8 @@
 
 mod rules;
 
-use crate::command::{Caller, Reply, Request};
-use crate::encoding::{bytes_of, checksum};
+use crate::replication::command::{Caller, Reply, Request};
+use crate::replication::encoding::{bytes_of, checksum};
 use std::sync::Arc;
 
 /// Most request ids that are remembered; above it the oldest go first.

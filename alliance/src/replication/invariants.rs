@@ -1,14 +1,13 @@
 //! Whole-state invariant checks for tests and audits. They use the tables alone and are slow on purpose.
 
-use crate::booking::{Progress, Status};
-use crate::eligibility;
-use crate::line::{Phase, Station, Use};
-use crate::pieces::Pieces;
-use crate::price;
-use crate::remote::{OVERTIME_S, Session};
-use crate::state::State;
-use crate::usage::Counted;
-use crate::window::{LATEST, TICK_S, Window};
+use crate::orders::booking::{Progress, Status};
+use crate::orders::{eligibility, price};
+use crate::schedule::line::{Phase, Station, Use};
+use crate::orders::pieces::Pieces;
+use crate::shopfloor::remote::{OVERTIME_S, Session};
+use crate::replication::state::State;
+use crate::shopfloor::usage::Counted;
+use crate::base::window::{LATEST, TICK_S, Window};
 use std::collections::BTreeSet;
 
 /// Every rule that the state breaks, in words; empty when all hold.
@@ -38,7 +37,7 @@ pub fn violations(state: &State) -> Vec<String> {
 }
 
 /// The lots of a booking are numbered without gaps, and share buyer, work and hold.
-fn check_lot(state: &State, lot: &crate::Booking, found: &mut Vec<String>) {
+fn check_lot(state: &State, lot: &crate::orders::booking::Booking, found: &mut Vec<String>) {
     let id = lot.id;
     let at = |index: Option<u8>| index.and_then(|index| state.bookings().get(&id.with_lot(index)));
     let (before, after) = (at(id.lot().checked_sub(1)), at(id.lot().checked_add(1)));
@@ -170,7 +169,7 @@ fn check_line(state: &State, station: &Station, found: &mut Vec<String>) {
 
 /// Steps stand where they say, in order, on machines that may; promises are kept or a disturbance is on
 /// record.
-fn check_booking(state: &State, booking: &crate::Booking, found: &mut Vec<String>) {
+fn check_booking(state: &State, booking: &crate::orders::booking::Booking, found: &mut Vec<String>) {
     let id = &booking.id;
     if booking.steps.len() != booking.order.route.len() {
         found.push(format!(
@@ -180,7 +179,7 @@ fn check_booking(state: &State, booking: &crate::Booking, found: &mut Vec<String
         ));
         return;
     }
-    let mut arrived: Option<(i64, crate::MachineId)> = None;
+    let mut arrived: Option<(i64, crate::base::id::MachineId)> = None;
     for (k, step) in booking.steps.iter().enumerate() {
         let Some(place) = &step.place else {
             if booking.is_open() && booking.disturbances.is_empty() {
@@ -215,9 +214,9 @@ fn check_booking(state: &State, booking: &crate::Booking, found: &mut Vec<String
 
 fn check_step(
     state: &State,
-    booking: &crate::Booking,
+    booking: &crate::orders::booking::Booking,
     k: usize,
-    arrived: Option<(i64, crate::MachineId)>,
+    arrived: Option<(i64, crate::base::id::MachineId)>,
     found: &mut Vec<String>,
 ) {
     let (id, step) = (&booking.id, &booking.steps[k]);

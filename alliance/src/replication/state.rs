@@ -4,33 +4,33 @@ mod image;
 
 pub use image::Image;
 
-use crate::booking::{Booking, Status, Step};
-use crate::calendar::Calendar;
-use crate::catalogue::Catalogue;
-use crate::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
+use crate::orders::booking::{Booking, Status, Step};
+use crate::capacity::calendar::Calendar;
+use crate::capacity::catalogue::Catalogue;
+use crate::replication::command::{Caller, Changes, Command, Entry, Outcome, PlanFigures, Reply};
 use crate::documents::{Document, DocumentKey};
-use crate::encoding::checksum;
-use crate::format::Format;
+use crate::replication::encoding::checksum;
+use crate::replication::format::Format;
 use crate::fulfilment;
-use crate::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
-use crate::idempotency::{ANSWERS_MAX, Answer, Asked, REQUEST_ID_LENGTH_MAX};
-use crate::injected::{Bug, planted};
+use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::replication::idempotency::{ANSWERS_MAX, Answer, Asked, REQUEST_ID_LENGTH_MAX};
+use crate::replication::injected::{Bug, planted};
 use crate::learning::LearningTables;
 use crate::ledger::Ledger;
-use crate::line::Station;
+use crate::schedule::line::Station;
 use crate::notifications::{Cursor, Notification, Warning};
-use crate::offer::Offer;
+use crate::capacity::offer::Offer;
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
-use crate::price::{self, Carbon, Price, Trip};
-use crate::refusal::{Refusal, text};
-use crate::registry::{Machine, Member, Plant, Policy, Principal, Role};
-use crate::remote::Session;
-use crate::restoration::Restoration;
-use crate::retention::{BOOKINGS_OVER_MAX, Over};
-use crate::table::{Index, Table};
-use crate::usage::{Counted, TallyKey, UsageTracker};
-use crate::window::{LATEST, Window};
+use crate::orders::price::{Carbon, Price, Trip, self};
+use crate::base::refusal::{Refusal, text};
+use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
+use crate::shopfloor::remote::Session;
+use crate::replication::restoration::Restoration;
+use crate::orders::retention::{BOOKINGS_OVER_MAX, Over};
+use crate::base::table::{Index, Table};
+use crate::shopfloor::usage::{Counted, TallyKey, UsageTracker};
+use crate::base::window::{LATEST, Window};
 use std::sync::Arc;
 
 /// Outboxes of a plant that are remembered, the one in use among them.
@@ -562,7 +562,7 @@ impl State {
     /// Price and carbon of making `order` on these machines, one an operation.
     pub fn price(
         &self,
-        order: &crate::order::Order,
+        order: &crate::orders::order::Order,
         machines: &[MachineId],
     ) -> Result<(Price, Carbon), Refusal> {
         let mut chain: Vec<(&Machine, &Plant)> = Vec::with_capacity(machines.len());
@@ -578,13 +578,13 @@ impl State {
     /// deadline or the terms.
     pub fn promise_by(
         &self,
-        order: &crate::order::Order,
-        terms: &crate::order::Terms,
+        order: &crate::orders::order::Order,
+        terms: &crate::orders::order::Terms,
         completes_at: i64,
     ) -> i64 {
         let soon = completes_at + self.policy.promise_slack_s;
         let by = match terms.objective {
-            crate::order::Objective::Fastest => soon,
+            crate::orders::order::Objective::Fastest => soon,
             _ => soon.max(order.due),
         };
         [order.deadline, terms.promised_by].into_iter().flatten().fold(by, i64::min)
@@ -604,7 +604,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::registry::MachineClass;
+    use crate::capacity::registry::MachineClass;
     use crate::scenes::build::*;
 
     #[test]

@@ -1,12 +1,12 @@
 //! Rollback of a refused entry.
 
-use crate::catalogue::Catalogue;
-use crate::command::Changes;
-use crate::format::Format;
+use crate::capacity::catalogue::Catalogue;
+use crate::replication::command::Changes;
+use crate::replication::format::Format;
 use crate::ledger::Head;
-use crate::registry::Policy;
-use crate::state::{Optimisation, State};
-use crate::table::Undo;
+use crate::capacity::registry::Policy;
+use crate::replication::state::{Optimisation, State};
+use crate::base::table::Undo;
 use std::sync::Arc;
 
 /// The figures of a state as an entry found them.

@@ -1,11 +1,11 @@
 //! Plan cost, the objective of the optimiser. Buyers pay by [`crate::price`].
 
-use crate::booking::Booking;
-use crate::command::Changes;
-use crate::line::{Occupation, Phase, Station, Use};
-use crate::price;
-use crate::state::State;
-use crate::window::{TICK_S, floor_tick};
+use crate::orders::booking::Booking;
+use crate::replication::command::Changes;
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::orders::price;
+use crate::replication::state::State;
+use crate::base::window::{TICK_S, floor_tick};
 use std::sync::Arc;
 
 impl State {

@@ -7,14 +7,14 @@
 //! Promises are computed from it when an entry is applied, so the model and its constants are part of format 17.
 
 use super::distribution::{CERTAIN_BP, Distribution};
-use crate::booking::{Booking, Place, Step};
-use crate::id::BookingId;
-use crate::line::{Occupation, Phase, Station};
-use crate::lots::Whole;
-use crate::order::{Operation, Order, Terms};
-use crate::rescheduling::PUT_OFF_MAX_S;
-use crate::state::State;
-use crate::window::{Window, ceil_tick};
+use crate::orders::booking::{Booking, Place, Step};
+use crate::base::id::BookingId;
+use crate::schedule::line::{Occupation, Phase, Station};
+use crate::orders::lots::Whole;
+use crate::orders::order::{Operation, Order, Terms};
+use crate::schedule::rescheduling::PUT_OFF_MAX_S;
+use crate::replication::state::State;
+use crate::base::window::{Window, ceil_tick};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

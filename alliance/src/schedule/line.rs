@@ -8,16 +8,16 @@
 //! Between an edit and the next settling, an occupation whose changeover the edit may have changed is
 //! **unsettled**: it ends where it starts. So settling costs what has changed, not what stands.
 
-use crate::calendar::Block;
-use crate::digest::hash_of;
-use crate::family::Family;
-use crate::id::{BookingId, MachineId};
-use crate::injected::{Bug, planted};
-use crate::notice::Notice;
-use crate::order::Operation;
-use crate::pieces::Pieces;
-use crate::registry::Machine;
-use crate::window::{TICK_S, Window, Windows, ceil_tick};
+use crate::capacity::calendar::Block;
+use crate::base::digest::hash_of;
+use crate::base::family::Family;
+use crate::base::id::{BookingId, MachineId};
+use crate::replication::injected::{Bug, planted};
+use crate::capacity::notice::Notice;
+use crate::orders::order::Operation;
+use crate::orders::pieces::Pieces;
+use crate::capacity::registry::Machine;
+use crate::base::window::{TICK_S, Window, Windows, ceil_tick};
 use millpool_messages::{Message, msg};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -117,7 +117,7 @@ impl Occupation {
         machine: &Machine,
         start: i64,
     ) -> Occupation {
-        let work_s = crate::price::reckon(operation, quantity, machine).work_s;
+        let work_s = crate::orders::price::reckon(operation, quantity, machine).work_s;
         let family = machine.family_for(&operation.setup_family);
         let planned = Station::planned(&booking, index, family, start, work_s, operation.splittable);
         Occupation { pieces: Pieces::of(operation, quantity, machine), ..planned }

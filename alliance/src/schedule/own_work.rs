@@ -3,12 +3,12 @@
 //! Under the policy's `own_work_breaks_setup`, no work is planned across it. Running work cannot avoid it, and is expected to
 //! repeat its setup. Nights, breaks, holidays and outages keep the setup.
 
-use crate::id::MachineId;
-use crate::line::{Occupation, Phase, Station};
-use crate::offer::Offer;
-use crate::rescheduling::Cause;
-use crate::state::State;
-use crate::window::{LATEST, STAYS_S, Window, Windows, ceil_tick, floor_tick};
+use crate::base::id::MachineId;
+use crate::schedule::line::{Occupation, Phase, Station};
+use crate::capacity::offer::Offer;
+use crate::schedule::rescheduling::Cause;
+use crate::replication::state::State;
+use crate::base::window::{LATEST, STAYS_S, Window, Windows, ceil_tick, floor_tick};
 use std::sync::Arc;
 
 impl State {

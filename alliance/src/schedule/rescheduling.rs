@@ -3,13 +3,13 @@
 //! Whatever is impossible by now is put off by some minutes on its machine, if that breaks no promise; else it loses its place,
 //! with the disturbance on record, and waits for a repair. Nothing else moves.
 
-use crate::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
-use crate::id::{BookingId, MachineId};
-use crate::line::{Occupation, Phase, Station, Use};
-use crate::rules::TooSoon;
-use crate::state::State;
-use crate::stored_text;
-use crate::window::{Windows, ceil_tick};
+use crate::orders::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
+use crate::base::id::{BookingId, MachineId};
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::schedule::rules::TooSoon;
+use crate::replication::state::State;
+use crate::base::stored_text;
+use crate::base::window::{Windows, ceil_tick};
 use millpool_messages::{Message, msg};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -198,7 +198,7 @@ impl State {
         let mut bookings = BTreeMap::new();
         for (id, operation, at) in moved {
             let (occupation, k) = (&station.line[*at], *operation as usize);
-            let place = crate::rules::place_of(station.id(), occupation);
+            let place = crate::schedule::rules::place_of(station.id(), occupation);
             let known = self.bookings.get(id)?;
             if known.steps.get(k)?.place.as_ref() == Some(&place) {
                 continue;

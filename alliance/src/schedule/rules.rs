@@ -6,18 +6,18 @@
 //! for its price: no move makes it dearer than promised, or than it is where it stands. Rates and the tariff may rise
 //! meanwhile; the buyer pays what was promised at most.
 
-use crate::booking::{Booking, Place, Promise, Status};
-use crate::command::{Caller, Move, PlanFigures, PlanKind, Reply};
-use crate::eligibility;
-use crate::id::{BookingId, MachineId, PrincipalId};
-use crate::injected::{Bug, planted};
-use crate::line::{Occupation, Station};
-use crate::order::{Objective, Order, Terms};
-use crate::price::{Carbon, Price};
-use crate::refusal::{Reason, Refusal, within};
-use crate::registry::Role;
-use crate::state::{Optimisation, State};
-use crate::window::{LATEST, Window};
+use crate::orders::booking::{Booking, Place, Promise, Status};
+use crate::replication::command::{Caller, Move, PlanFigures, PlanKind, Reply};
+use crate::orders::eligibility;
+use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::replication::injected::{Bug, planted};
+use crate::schedule::line::{Occupation, Station};
+use crate::orders::order::{Objective, Order, Terms};
+use crate::orders::price::{Carbon, Price};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::{Optimisation, State};
+use crate::base::window::{LATEST, Window};
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -3,13 +3,13 @@
 //! What is in hand occupies its machine until it is reported to have ended, however long it was to take. Where other work was
 //! begun after it, it has ended by then, and its plant still has to say how; or it is taken up again later.
 
-use crate::booking::{Booking, DisturbanceKind, Place, Progress};
-use crate::id::BookingId;
-use crate::line::{Occupation, Phase, Station};
-use crate::progress::OVERRUN_GRACE_S;
-use crate::rescheduling::Cause;
-use crate::state::State;
-use crate::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
+use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress};
+use crate::base::id::BookingId;
+use crate::schedule::line::{Occupation, Phase, Station};
+use crate::shopfloor::progress::OVERRUN_GRACE_S;
+use crate::schedule::rescheduling::Cause;
+use crate::replication::state::State;
+use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
 use millpool_messages::msg;
 
 /// Work that is in hand is told of every quarter of an hour. What was last told of longer ago than this, seconds, may be over,
@@ -94,7 +94,7 @@ impl State {
         // Nobody knows how much of it was left: its plant may say.
         let again =
             Occupation { start, end: expected_end.max(start + TICK_S), work_s: 0, pieces: None, ..stood };
-        booking.steps[operation as usize].place = Some(crate::rules::place_of(machine, &again));
+        booking.steps[operation as usize].place = Some(crate::schedule::rules::place_of(machine, &again));
         self.put_booking(booking);
         self.occupy(machine, again);
         self.give_way([machine.clone()].into(), [*id].into(), cause);

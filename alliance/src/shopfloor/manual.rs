@@ -1,11 +1,11 @@
 //! Manual reports: a person says what has just happened, in place of an agent.
 
-use crate::command::{Caller, Event, Happening, Reply};
-use crate::format::Format;
-use crate::id::MachineId;
-use crate::line::{MachineState, Phase};
-use crate::refusal::{Reason, Refusal, within};
-use crate::state::State;
+use crate::replication::command::{Caller, Event, Happening, Reply};
+use crate::replication::format::Format;
+use crate::base::id::MachineId;
+use crate::schedule::line::{MachineState, Phase};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::replication::state::State;
 use millpool_messages::msg;
 
 impl State {

@@ -6,13 +6,13 @@
 //!
 //! The leader notes both, silence and its end.
 
-use crate::booking::{Booking, Status, Step};
-use crate::command::Reply;
-use crate::id::{MachineId, PlantId};
-use crate::line::{MachineState, Station};
-use crate::refusal::Refusal;
-use crate::state::State;
-use crate::table::Table;
+use crate::orders::booking::{Booking, Status, Step};
+use crate::replication::command::Reply;
+use crate::base::id::{MachineId, PlantId};
+use crate::schedule::line::{MachineState, Station};
+use crate::base::refusal::Refusal;
+use crate::replication::state::State;
+use crate::base::table::Table;
 use std::collections::BTreeSet;
 
 impl State {

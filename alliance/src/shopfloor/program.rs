@@ -1,6 +1,6 @@
 //! Identity of an uploaded NC program: its name and hash.
 
-use crate::refusal::{Reason, Refusal};
+use crate::base::refusal::{Reason, Refusal};
 use millpool_messages::msg;
 
 /// Longest content of a program, bytes.

@@ -1,16 +1,16 @@
 //! Progress reports from plants. A report is a fact, so the plan adapts to it ([`crate::rescheduling`]).
 
-use crate::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
-use crate::command::{Event, Happening, Reply};
-use crate::id::{BookingId, MachineId, PlantId};
-use crate::injected::{Bug, planted};
-use crate::line::{Down, MachineState, Occupation, Phase, Station, Use};
-use crate::price::{self, Reckoned};
-use crate::refusal::{Reason, Refusal, text};
-use crate::rescheduling::Cause;
-use crate::state::{Agent, State};
-use crate::stored_text;
-use crate::window::{TICK_S, ceil_tick, floor_tick};
+use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
+use crate::replication::command::{Event, Happening, Reply};
+use crate::base::id::{BookingId, MachineId, PlantId};
+use crate::replication::injected::{Bug, planted};
+use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
+use crate::orders::price::{Reckoned, self};
+use crate::base::refusal::{Reason, Refusal, text};
+use crate::schedule::rescheduling::Cause;
+use crate::replication::state::{Agent, State};
+use crate::base::stored_text;
+use crate::base::window::{TICK_S, ceil_tick, floor_tick};
 use millpool_messages::msg;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub const OVERRUN_GRACE_S: i64 = TICK_S;
 pub const EVENTS_MAX: usize = 256;
 
 /// Longest that an operation is taken to have occupied a machine, seconds.
-pub const MEASURED_MAX_S: i64 = crate::order::AHEAD_MAX_S;
+pub const MEASURED_MAX_S: i64 = crate::orders::order::AHEAD_MAX_S;
 /// Most energy that an operation is taken to have used, Wh.
 pub const ENERGY_MAX_WH: u64 = 1_000_000_000_000;
 /// Longest reason that is kept, characters.
@@ -74,7 +74,7 @@ impl State {
             ));
         }
         if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
-            self.require_format(crate::Format::V16, "a report on a sub-lot")?;
+            self.require_format(crate::replication::format::Format::V16, "a report on a sub-lot")?;
         }
         let mut agent = Agent::clone(known);
         let mut refused = Vec::new();
@@ -178,7 +178,7 @@ impl State {
                 );
                 let station = self.station(machine)?;
                 let goes_on = left.map_or(0, |left| {
-                    let work_s = left.work_s.clamp(0, crate::order::OPERATION_MAX_S);
+                    let work_s = left.work_s.clamp(0, crate::orders::order::OPERATION_MAX_S);
                     let setup_s = station
                         .find(booking, *operation)
                         .map_or(0, |at| self.repeated_setup_s(&station.line[at]));
@@ -322,7 +322,7 @@ impl State {
             machines.insert(place.machine);
         }
         booking.steps[k].progress = Progress::Running { started_at: at, pieces_good: 0 };
-        booking.steps[k].place = Some(crate::rules::place_of(machine, &occupation));
+        booking.steps[k].place = Some(crate::schedule::rules::place_of(machine, &occupation));
         self.put_booking(booking);
         self.hand_over(machine, id, operation, at);
         self.interrupt_slots(machine, at);
@@ -401,7 +401,7 @@ impl State {
             *pieces_good = pieces;
         }
         self.put_booking(booking);
-        let expected_end = ceil_tick(expected_end.clamp(0, self.now + crate::order::OPERATION_MAX_S));
+        let expected_end = ceil_tick(expected_end.clamp(0, self.now + crate::orders::order::OPERATION_MAX_S));
         if self.takes_up_again(id, operation, expected_end, cause) {
             return Ok(());
         }
@@ -488,7 +488,7 @@ impl State {
     }
 
     fn goes_down(&mut self, until: i64, cause: &Cause) {
-        let latest = self.now + crate::order::AHEAD_MAX_S;
+        let latest = self.now + crate::orders::order::AHEAD_MAX_S;
         let until = if until > self.now { until.min(latest) } else { self.now + DOWN_UNKNOWN_S };
         let down = self.stations.get(&cause.machine).and_then(|station| station.down.as_ref());
         let since = down.map_or(self.now, |down| down.since);

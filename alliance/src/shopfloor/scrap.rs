@@ -4,14 +4,14 @@
 //! booking with it. Whoever had them last tells of it: once a later operation has begun, they are lost there. And a plant that
 //! tells its day in the evening may tell of pieces that another has lost since.
 
-use crate::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
-use crate::command::{Event, Happening};
-use crate::id::{BookingId, MachineId};
-use crate::line::{Phase, Use};
-use crate::refusal::{Reason, Refusal};
-use crate::rescheduling::Cause;
-use crate::state::State;
-use crate::window::ceil_tick;
+use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
+use crate::replication::command::{Event, Happening};
+use crate::base::id::{BookingId, MachineId};
+use crate::schedule::line::{Phase, Use};
+use crate::base::refusal::{Reason, Refusal};
+use crate::schedule::rescheduling::Cause;
+use crate::replication::state::State;
+use crate::base::window::ceil_tick;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 

@@ -12,11 +12,11 @@ mod rules;
 
 mod hands;
 
-use crate::id::{BookingId, MachineId};
-use crate::line::MachineState;
-use crate::registry::Policy;
-use crate::totals::{DAY_S, Grain, Spent, UsageTotals};
-use crate::window::Window;
+use crate::base::id::{BookingId, MachineId};
+use crate::schedule::line::MachineState;
+use crate::capacity::registry::Policy;
+use crate::shopfloor::totals::{DAY_S, Grain, Spent, UsageTotals};
+use crate::base::window::Window;
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

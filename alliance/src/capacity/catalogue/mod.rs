@@ -9,8 +9,8 @@ mod standard;
 
 pub use names::{closest, key};
 
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::MachineClass;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::MachineClass;
 use millpool_messages::{List, Message, msg};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};

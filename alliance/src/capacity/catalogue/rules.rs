@@ -1,13 +1,13 @@
 //! The catalogue in the state machine: editing it, and keeping machines' material ids current.
 
 use super::{Catalogue, Item, LINEAGE_MAX, closest};
-use crate::command::Reply;
-use crate::eligibility;
-use crate::format::Format;
-use crate::order::Order;
-use crate::refusal::{Obstacle, Reason, Refusal, within};
-use crate::registry::{Machine, MachineClass};
-use crate::state::State;
+use crate::replication::command::Reply;
+use crate::orders::eligibility;
+use crate::replication::format::Format;
+use crate::orders::order::Order;
+use crate::base::refusal::{Obstacle, Reason, Refusal, within};
+use crate::capacity::registry::{Machine, MachineClass};
+use crate::replication::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -96,7 +96,7 @@ impl State {
         self.require_format(Format::V16, "editing the catalogue")?;
         catalogue.check()?;
         if self.catalogue().revision != expected {
-            return Err(crate::lending::mismatch("catalogue", self.catalogue().revision, expected));
+            return Err(crate::capacity::lending::mismatch("catalogue", self.catalogue().revision, expected));
         }
         self.check_machines_stay_known(catalogue)?;
         let catalogue = Arc::new(Catalogue { revision: self.revision, ..catalogue.clone() });
@@ -138,7 +138,7 @@ impl State {
     fn check_work_stays_eligible(&self) -> Result<(), Refusal> {
         for booking in self.open_bookings() {
             for id in booking.steps.iter().filter_map(|step| Some(&step.place.as_ref()?.machine)) {
-                let takes = |station: Option<&Arc<crate::line::Station>>| {
+                let takes = |station: Option<&Arc<crate::schedule::line::Station>>| {
                     station.is_some_and(|station| station.machine.takes_material(&booking.order))
                 };
                 if !takes(self.stations.get(id)) && takes(self.stations.was(id)) {

@@ -1,7 +1,11 @@
 use super::*;
-use crate::registry::Machine;
+use crate::capacity::registry::Machine;
 use crate::scenes::build::*;
-use crate::{Command, Format, Order, State, eligibility};
+use crate::replication::command::Command;
+use crate::replication::format::Format;
+use crate::orders::order::Order;
+use crate::replication::state::State;
+use crate::orders::eligibility;
 use std::sync::Arc;
 
 const EIGHT: i64 = MONDAY + 8 * HOUR;
@@ -245,7 +249,7 @@ fn format_15_matches_exact_text_until_the_format_rises_or_the_state_is_restored(
     for command in [
         Command::PutMachine { machine, expected_revision: 0 },
         put(Catalogue::standard().clone()),
-        book(with_ids, terms(crate::Objective::Fastest), &[("m1", EIGHT)], 0),
+        book(with_ids, terms(crate::orders::order::Objective::Fastest), &[("m1", EIGHT)], 0),
     ] {
         assert!(alliance.refused(operator(), command).message.contains("storage format 16"));
     }

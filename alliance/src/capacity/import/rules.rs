@@ -1,17 +1,17 @@
 //! Rules for a machine import.
 
 use super::*;
-use crate::calendar::Calendar;
+use crate::capacity::calendar::Calendar;
 use crate::capacity::shift;
-use crate::command::Caller;
-use crate::id::{ID_LENGTH_MAX, MachineId, OfferId, PlantId};
-use crate::offer::{NOTICE_MAX_S, OFFER_WINDOWS_MAX, Offer};
-use crate::planning::Planned;
-use crate::refusal::{Reason, Refusal, within};
-use crate::registry::Machine;
-use crate::state::State;
-use crate::window::{Windows, floor_tick};
-use crate::zone::ZoneOffsets;
+use crate::replication::command::Caller;
+use crate::base::id::{ID_LENGTH_MAX, MachineId, OfferId, PlantId};
+use crate::capacity::offer::{NOTICE_MAX_S, OFFER_WINDOWS_MAX, Offer};
+use crate::capacity::planning::Planned;
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::capacity::registry::Machine;
+use crate::replication::state::State;
+use crate::base::window::{Windows, floor_tick};
+use crate::capacity::zone::ZoneOffsets;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,19 +1,19 @@
 //! Rules for calendars, standing offers and blocked time.
 
 use super::*;
-use crate::booking::DisturbanceKind;
-use crate::calendar::{BLOCKS_MAX, Block, Calendar};
-use crate::command::{Caller, Disturbed, Reply};
-use crate::format::Format;
-use crate::id::{MachineId, PlantId};
-use crate::lending::{self, MACHINES_MAX};
-use crate::offer::{self, Offer, STANDING_REACH_S};
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::rescheduling::Cause;
-use crate::state::State;
-use crate::totals::DAY_S;
-use crate::window::{LATEST, Window, Windows, ceil_tick, floor_tick};
-use crate::zone::ZoneOffsets;
+use crate::orders::booking::DisturbanceKind;
+use crate::capacity::calendar::{BLOCKS_MAX, Block, Calendar};
+use crate::replication::command::{Caller, Disturbed, Reply};
+use crate::replication::format::Format;
+use crate::base::id::{MachineId, PlantId};
+use crate::capacity::lending::{MACHINES_MAX, self};
+use crate::capacity::offer::{Offer, STANDING_REACH_S, self};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::schedule::rescheduling::Cause;
+use crate::replication::state::State;
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::{LATEST, Window, Windows, ceil_tick, floor_tick};
+use crate::capacity::zone::ZoneOffsets;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;

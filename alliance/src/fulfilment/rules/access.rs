@@ -1,7 +1,7 @@
 //! Who sees what, and who may take which step now. Views and commands share these rules.
 
 use super::*;
-use crate::registry::Role;
+use crate::capacity::registry::Role;
 
 /// A caller in relation to one booking.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ impl Party {
         !matches!(self.account, Account::Member(_))
     }
 
-    fn is_among(&self, members: &[crate::MemberId]) -> bool {
+    fn is_among(&self, members: &[crate::base::id::MemberId]) -> bool {
         self.sees_all() || members.iter().any(|member| member.as_str() == self.account.id())
     }
 

@@ -2,8 +2,8 @@
 
 use super::access::Denial;
 use super::*;
-use crate::arrange::Layout;
-use crate::details::{DRAWING_BYTES_MAX, check_drawing_name};
+use crate::orders::arrange::Layout;
+use crate::orders::details::{DRAWING_BYTES_MAX, check_drawing_name};
 
 const TEXT_LENGTH_MAX: usize = 500;
 const FILES_MAX: i64 = 6;

@@ -2,10 +2,10 @@
 
 use super::*;
 use crate::fulfilment::terms::MEMBERS_MAX;
-use crate::id::{MemberId, PrincipalId};
+use crate::base::id::{MemberId, PrincipalId};
 use crate::ledger::AMOUNT_MAX_FEN;
-use crate::lending::mismatch;
-use crate::registry::{Plant, Role};
+use crate::capacity::lending::mismatch;
+use crate::capacity::registry::{Plant, Role};
 use millpool_messages::List;
 
 const CHANNELS_MAX: i64 = 8;

@@ -2,10 +2,10 @@
 
 use super::placement::check_agreed;
 use super::*;
-use crate::line::Occupation;
-use crate::order::{OPERATION_MAX_S, Operation};
-use crate::price::div_up;
-use crate::window::STAYS_S;
+use crate::schedule::line::Occupation;
+use crate::orders::order::{OPERATION_MAX_S, Operation};
+use crate::orders::price::div_up;
+use crate::base::window::STAYS_S;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 /// A reported overrun becomes a counter from this share of the run time on, basis points.

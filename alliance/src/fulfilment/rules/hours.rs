@@ -1,8 +1,8 @@
 //! Working time: the policy's office hours, with a plant's holidays and make-up workdays.
 
 use super::*;
-use crate::totals::DAY_S;
-use crate::window::Window;
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::Window;
 
 impl State {
     /// The time that lies `seconds` of working time after `from`.

@@ -1,7 +1,7 @@
 //! Jobs: following the plan, offers, and giving work up.
 
 use super::*;
-use crate::booking::Disturbance;
+use crate::orders::booking::Disturbance;
 use std::collections::BTreeSet;
 
 /// The cancellation of a booking follows this many timeouts of its material.

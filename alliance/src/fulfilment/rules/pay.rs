@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::ledger::{Kind, Rates};
-use crate::registry::Machine;
+use crate::capacity::registry::Machine;
 use std::collections::BTreeMap;
 
 /// Amounts by kind, operation, payer and payee.

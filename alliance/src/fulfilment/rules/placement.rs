@@ -1,13 +1,13 @@
 //! Where and when the plan may put a job.
 
 use super::*;
-use crate::command::Move;
-use crate::encoding::checksum;
+use crate::replication::command::Move;
+use crate::replication::encoding::checksum;
 use crate::fulfilment::terms::admits;
-use crate::id::{MemberId, PrincipalId};
+use crate::base::id::{MemberId, PrincipalId};
 use crate::ledger::AMOUNT_MAX_FEN;
-use crate::registry::Machine;
-use crate::rules::conflict;
+use crate::capacity::registry::Machine;
+use crate::schedule::rules::conflict;
 use std::collections::BTreeSet;
 
 impl State {

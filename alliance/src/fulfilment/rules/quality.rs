@@ -1,9 +1,9 @@
 //! Acceptance and rejection of parts, and the plant's remedy.
 
 use super::*;
-use crate::arrange::{Change, Layout};
+use crate::orders::arrange::{Change, Layout};
 use crate::ledger::Kind;
-use crate::registry::Role;
+use crate::capacity::registry::Role;
 
 impl State {
     /// Counts good pieces of a finished operation as scrap, so that the ledger's scrap rules apply.

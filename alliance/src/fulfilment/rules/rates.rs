@@ -1,8 +1,8 @@
 //! Changed rates reach the jobs that are not accepted yet, so that a typing error does not stick.
 
 use super::*;
-use crate::command::Command;
-use crate::registry::Machine;
+use crate::replication::command::Command;
+use crate::capacity::registry::Machine;
 
 fn rates(machine: &Machine) -> (i64, i64) {
     (machine.setup_rate_fen_per_hour, machine.rate_fen_per_hour)

@@ -1,8 +1,8 @@
 //! Bringing travellers up to date after an entry.
 
 use super::*;
-use crate::command::Command;
-use crate::encoding::checksum;
+use crate::replication::command::Command;
+use crate::replication::encoding::checksum;
 use crate::ledger::{AccountingCommand, Billing, Resolution, RulingReversal};
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::ledger::Kind;
-use crate::window::{STAYS_S, TICK_S};
+use crate::base::window::{STAYS_S, TICK_S};
 use std::mem::discriminant;
 
 /// Most held reports about one operation from one plant.
@@ -311,7 +311,7 @@ impl State {
         }
         event.at = self.plausible(event.at, lot.created_at);
         if let Happening::Scrapped { reason, .. } = &mut event.what {
-            *reason = reason.chars().take(crate::progress::REASON_LENGTH_MAX).collect();
+            *reason = reason.chars().take(crate::shopfloor::progress::REASON_LENGTH_MAX).collect();
         }
         let (id, why) = (t.next_subject(), doubt.message());
         let decide_by = self.now.max(lot.ready_at()) + i64::from(self.fulfilment_rules().acceptance_s);

@@ -1,14 +1,14 @@
 //! Booking by the hour: opting in, the calendar of free slots, and booking one.
 
 use super::*;
-use crate::booking::Promise;
+use crate::orders::booking::Promise;
 use crate::fulfilment::slot::{SLOT_MAX_S, SLOT_STEP_S};
-use crate::id::PrincipalId;
-use crate::line::Station;
-use crate::order::{AHEAD_MAX_S, Operation};
-use crate::registry::Size;
-use crate::totals::DAY_S;
-use crate::window::{Window, Windows};
+use crate::base::id::PrincipalId;
+use crate::schedule::line::Station;
+use crate::orders::order::{AHEAD_MAX_S, Operation};
+use crate::capacity::registry::Size;
+use crate::shopfloor::totals::DAY_S;
+use crate::base::window::{Window, Windows};
 
 /// Longest period of one search, seconds.
 const SEARCH_MAX_S: i64 = 31 * DAY_S;
@@ -181,7 +181,7 @@ impl State {
             return Err(Refusal::of_field(Reason::InvalidField, "replaces_booking_id", id, accepted));
         }
         let fee_fen =
-            if caller.role == crate::registry::Role::Buyer { self.cancellation_fee_fen(id) } else { 0 };
+            if caller.role == crate::capacity::registry::Role::Buyer { self.cancellation_fee_fen(id) } else { 0 };
         self.cancel(caller, id, "")?;
         Ok((old, fee_fen))
     }

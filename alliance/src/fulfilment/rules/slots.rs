@@ -1,12 +1,12 @@
 //! A booked slot: what keeps it in place, its reports, its end, and its notices.
 
 use super::*;
-use crate::booking::Place;
+use crate::orders::booking::Place;
 use crate::ledger::{Source, Usage, Work};
-use crate::line::{Phase, Station};
-use crate::progress::OVERRUN_GRACE_S;
-use crate::rules::conflict;
-use crate::window::{STAYS_S, ceil_tick};
+use crate::schedule::line::{Phase, Station};
+use crate::shopfloor::progress::OVERRUN_GRACE_S;
+use crate::schedule::rules::conflict;
+use crate::base::window::{STAYS_S, ceil_tick};
 
 /// The refusal of a plan or an edit that would move a slot.
 pub(super) fn fixed() -> Refusal {
@@ -38,7 +38,7 @@ impl State {
         let old = was.filter(|was| was.order.is_slot()).and_then(|was| was.steps[0].place.as_ref());
         let Some(old) = old.filter(|old| lot.steps[0].place.as_ref() != Some(*old)) else { return Ok(()) };
         match self.with_changeover(lot) {
-            Some(station) if crate::rules::place_of(station.id(), &station.line[0]) == *old => Ok(()),
+            Some(station) if crate::schedule::rules::place_of(station.id(), &station.line[0]) == *old => Ok(()),
             _ => Err(fixed()),
         }
     }
@@ -253,7 +253,7 @@ impl State {
             ));
         };
         let disturbance = lot.disturbances.last().filter(|_| lot.disturbances != was.disturbances);
-        let why = disturbance.map(|it| crate::stored_text::restored(&it.reason, it.typed_reason.as_ref()));
+        let why = disturbance.map(|it| crate::base::stored_text::restored(&it.reason, it.typed_reason.as_ref()));
         Some(match (lot.status, why) {
             _ if !was.is_open() => return None,
             (Status::Cancelled, _) => msg!("event-slot-cancelled", "The slot was cancelled"),

@@ -2,8 +2,8 @@
 
 use super::jobs::MATERIAL_MISSED_MAX;
 use super::*;
-use crate::arrange::Layout;
-use crate::registry::Role;
+use crate::orders::arrange::Layout;
+use crate::capacity::registry::Role;
 
 /// Most travellers that one tick handles.
 const EXPIRED_MAX: usize = 256;

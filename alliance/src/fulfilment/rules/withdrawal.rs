@@ -1,8 +1,8 @@
 //! Taking back a mistaken start or finish.
 
 use super::*;
-use crate::line::{Occupation, Phase};
-use crate::window::ceil_tick;
+use crate::schedule::line::{Occupation, Phase};
+use crate::base::window::ceil_tick;
 
 impl State {
     /// The operation whose last report a plant can withdraw: a recent one on which nothing has been built.

@@ -1,15 +1,15 @@
 //! Fees for the time that a cancellation or an amendment frees, and their refund when the time is booked again.
 
 use super::items::item_of;
-use crate::booking::{Booking, Status};
-use crate::command::Caller;
-use crate::id::BookingId;
+use crate::orders::booking::{Booking, Status};
+use crate::replication::command::Caller;
+use crate::base::id::BookingId;
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal};
-use crate::registry::Role;
-use crate::state::State;
-use crate::window::{Window, Windows};
+use crate::base::refusal::{Reason, Refusal};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
+use crate::base::window::{Window, Windows};
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -1,19 +1,19 @@
 //! Who changed what. After each entry, the rows that it has touched are compared with their old values, so no rule has to log
 //! itself. A request of a kind that is not known here is logged by the name of its RPC.
 
-use super::facts::{self, Facts, dashed};
-use crate::arrange::Change;
-use crate::command::{Caller, Command, Entry, Happening, Outcome};
-use crate::format::Format;
+use super::facts::{Facts, dashed, self};
+use crate::orders::arrange::Change;
+use crate::replication::command::{Caller, Command, Entry, Happening, Outcome};
+use crate::replication::format::Format;
 use crate::fulfilment::Fulfil;
-use crate::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 use crate::ledger::*;
 use crate::parts::PartCommand;
 use crate::people::Person;
-use crate::planning::Planning;
-use crate::registry::Role;
-use crate::state::State;
-use crate::table::Table;
+use crate::capacity::planning::Planning;
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
+use crate::base::table::Table;
 use std::sync::Arc;
 
 /// A row's id, its company and its values.

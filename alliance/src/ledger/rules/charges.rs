@@ -2,16 +2,16 @@
 
 use super::items::{gross_fen, item_of};
 use super::scrap::{last_loss, pieces_after};
-use crate::booking::{Booking, Progress, Status};
-use crate::format::Format;
-use crate::id::{BookingId, MachineId};
+use crate::orders::booking::{Booking, Progress, Status};
+use crate::replication::format::Format;
+use crate::base::id::{BookingId, MachineId};
 use crate::ledger::*;
-use crate::lots::Whole;
-use crate::price::{self, div_up};
-use crate::refusal::{Reason, Refusal};
-use crate::registry::MachineClass;
-use crate::retention::FORGOTTEN_MAX;
-use crate::state::State;
+use crate::orders::lots::Whole;
+use crate::orders::price::{div_up, self};
+use crate::base::refusal::{Reason, Refusal};
+use crate::capacity::registry::MachineClass;
+use crate::orders::retention::FORGOTTEN_MAX;
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -88,7 +88,7 @@ impl State {
     }
 
     /// Refuses a buyer whose balance, open bookings and `more_fen` exceed its limit.
-    pub(crate) fn check_credit_for(&self, buyer: &crate::PrincipalId, more_fen: i64) -> Result<(), Refusal> {
+    pub(crate) fn check_credit_for(&self, buyer: &crate::base::id::PrincipalId, more_fen: i64) -> Result<(), Refusal> {
         let Some(limit) = self.policy.commercial.limit_fen(buyer) else { return Ok(()) };
         let balance = self.ledger.totals(&Account::Buyer(buyer.clone()), self.open_month()).closing_fen();
         let owed = balance.saturating_add(self.ledger.committed_fen(buyer)).saturating_add(more_fen);

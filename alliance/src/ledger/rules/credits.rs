@@ -1,11 +1,11 @@
 //! Credits for disputes: who pays them, their VAT, and their reversal.
 
-use crate::format::Format;
-use crate::id::BookingId;
+use crate::replication::format::Format;
+use crate::base::id::BookingId;
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 

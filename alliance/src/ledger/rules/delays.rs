@@ -1,14 +1,14 @@
 //! Credits for broken promises.
 
 use super::items::{gross_fen, item_of};
-use crate::booking::Status;
-use crate::format::Format;
+use crate::orders::booking::Status;
+use crate::replication::format::Format;
 use crate::fulfilment::is_blameless;
 use crate::ledger::*;
-use crate::lots::Whole;
-use crate::price::div_up;
-use crate::state::State;
-use crate::totals::DAY_S;
+use crate::orders::lots::Whole;
+use crate::orders::price::div_up;
+use crate::replication::state::State;
+use crate::shopfloor::totals::DAY_S;
 use std::sync::Arc;
 
 /// The credit that a completed booking has earned, and the delay that it is for.

@@ -1,13 +1,13 @@
 //! Disputes: the member's answer, the ruling, and their protection from corrections.
 
 use super::explained;
-use crate::command::Caller;
-use crate::format::Format;
-use crate::id::BookingId;
+use crate::replication::command::Caller;
+use crate::replication::format::Format;
+use crate::base::id::BookingId;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal, within};
-use crate::registry::Role;
-use crate::state::State;
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! Helpers for the ledger items of a booking.
 
-use crate::booking::Booking;
+use crate::orders::booking::Booking;
 use crate::ledger::{Item, Kind, Owner, Posted};
 
 /// The item for an operation of a lot, without quantities.

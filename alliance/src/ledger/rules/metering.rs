@@ -1,17 +1,17 @@
 //! Metering: the chargeable setup and run time of an operation, from its reports and its machine's states.
 
 use super::explained;
-use crate::booking::{Booking, Progress};
-use crate::command::{Caller, Event, Happening};
-use crate::id::{BookingId, MachineId};
+use crate::orders::booking::{Booking, Progress};
+use crate::replication::command::{Caller, Event, Happening};
+use crate::base::id::{BookingId, MachineId};
 use crate::ledger::*;
-use crate::line::MachineState;
-use crate::price;
-use crate::progress::MEASURED_MAX_S;
-use crate::refusal::{Reason, Refusal, within};
-use crate::registry::Role;
-use crate::state::State;
-use crate::window::{TICK_S, Window};
+use crate::schedule::line::MachineState;
+use crate::orders::price;
+use crate::shopfloor::progress::MEASURED_MAX_S;
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
+use crate::base::window::{TICK_S, Window};
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -23,10 +23,10 @@ pub use auditor::Auditor;
 pub(crate) use auditor::check;
 
 use super::{AccountingCommand, Billing, Ledger, SigningKey};
-use crate::command::{Caller, Reply};
-use crate::format::Format;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::state::State;
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::replication::state::State;
 use millpool_messages::msg;
 
 /// Longest reason or note, characters.

@@ -1,12 +1,12 @@
 //! Closing months, and payments.
 
 use super::{NOTE_LENGTH_MAX, explained};
-use crate::id::BookingId;
+use crate::base::id::BookingId;
 use crate::ledger::books::payment_key;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::Role;
-use crate::state::State;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 

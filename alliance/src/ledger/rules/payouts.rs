@@ -2,11 +2,11 @@
 
 use super::items::item_of;
 use super::scrap::pieces_after;
-use crate::booking::Booking;
+use crate::orders::booking::Booking;
 use crate::fulfilment::Payout;
-use crate::id::{BookingId, MemberId};
+use crate::base::id::{BookingId, MemberId};
 use crate::ledger::*;
-use crate::state::State;
+use crate::replication::state::State;
 
 /// The net amounts of a finished operation.
 pub(crate) struct Earnings {

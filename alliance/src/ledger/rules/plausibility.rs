@@ -1,11 +1,11 @@
 //! Likely typing errors, which need confirmation under the fulfilment rules. The leader asks before it logs a command, so these
 //! limits are not part of a storage format. Clients recognise the refusals by the prefix `accepted-if-confirmed` of their ids.
 
-use crate::command::Caller;
+use crate::replication::command::Caller;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal};
-use crate::registry::{Machine, Role};
-use crate::state::State;
+use crate::base::refusal::{Reason, Refusal};
+use crate::capacity::registry::{Machine, Role};
+use crate::replication::state::State;
 use millpool_messages::{Message, msg};
 use std::ops::RangeInclusive;
 

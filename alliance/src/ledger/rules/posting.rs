@@ -1,10 +1,10 @@
 //! Appending records, and sealing them into segments.
 
-use crate::encoding::checksum;
-use crate::format::Format;
+use crate::replication::encoding::checksum;
+use crate::replication::format::Format;
 use crate::ledger::*;
-use crate::remote::Session;
-use crate::state::State;
+use crate::shopfloor::remote::Session;
+use crate::replication::state::State;
 use std::sync::Arc;
 
 impl State {

@@ -1,11 +1,11 @@
 //! The details that statements show of companies and of the alliance.
 
-use crate::command::Caller;
+use crate::replication::command::Caller;
 use crate::ledger::*;
-use crate::lending::mismatch;
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::Role;
-use crate::state::State;
+use crate::capacity::lending::mismatch;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
 use millpool_messages::msg;
 use unicode_normalization::UnicodeNormalization as _;
 

@@ -1,11 +1,11 @@
 //! What is to be paid and when: set-offs, due dates, value dates and overdue amounts.
 
-use crate::calendar::{format_day, parse_day};
-use crate::format::Format;
+use crate::capacity::calendar::{format_day, parse_day};
+use crate::replication::format::Format;
 use crate::ledger::*;
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
-use crate::totals::DAY_S;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
+use crate::shopfloor::totals::DAY_S;
 use millpool_messages::msg;
 
 /// Days from a close until payment is due, unless the alliance sets its own.

@@ -2,10 +2,10 @@
 //! pieces, and the member that scrapped the others pays the difference.
 
 use super::items::{gross_fen, item_of};
-use crate::booking::{Booking, Status};
-use crate::id::MachineId;
+use crate::orders::booking::{Booking, Status};
+use crate::base::id::MachineId;
 use crate::ledger::*;
-use crate::state::State;
+use crate::replication::state::State;
 use std::sync::Arc;
 
 /// The pieces of a lot that are good after an operation.

@@ -1,10 +1,10 @@
 //! The ledger's beginning in an existing alliance.
 
-use crate::command::Reply;
-use crate::id::BookingId;
+use crate::replication::command::Reply;
+use crate::base::id::BookingId;
 use crate::ledger::Body;
-use crate::lots::Whole;
-use crate::state::State;
+use crate::orders::lots::Whole;
+use crate::replication::state::State;
 
 /// Most earlier bookings that one entry bills.
 const EARLIER_MAX: usize = 500;

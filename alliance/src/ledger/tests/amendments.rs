@@ -1,8 +1,8 @@
 //! Fees and late credits across amendments.
 
 use super::*;
-use crate::PlanKind;
-use crate::arrange::{Change, Layout, Lot};
+use crate::replication::command::PlanKind;
+use crate::orders::arrange::{Change, Layout, Lot};
 
 /// Replaces the first booking with one piece of `minutes`.
 fn replace(minutes: i64, on: &str, start: i64, fee_max_fen: i64) -> Command {

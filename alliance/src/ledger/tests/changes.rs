@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::people::{Credential, Person};
-use crate::registry::Machine;
+use crate::capacity::registry::Machine;
 
 /// Applies a command as the person `desk`, and returns its change records as text.
 fn logged(alliance: &mut Alliance, command: Command) -> Vec<String> {
@@ -34,7 +34,7 @@ fn a_change_is_logged_with_its_actor_and_a_refused_one_is_not() {
         Some(true)
     );
     let withdraw =
-        Command::WithdrawOffer { offer: crate::OfferId::trusted("o-m1"), accept_disturbance: false };
+        Command::WithdrawOffer { offer: crate::base::id::OfferId::trusted("o-m1"), accept_disturbance: false };
     assert_eq!(logged(&mut alliance, withdraw), ["offer-changed o-m1: withdrawn >yes"]);
 }
 

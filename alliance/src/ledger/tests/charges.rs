@@ -1,10 +1,11 @@
 //! What an operation is charged.
 
 use super::*;
-use crate::arrange::{Change, Layout, Lot};
-use crate::line::MachineState;
-use crate::registry::Machine;
-use crate::{Format, PlanKind};
+use crate::orders::arrange::{Change, Layout, Lot};
+use crate::schedule::line::MachineState;
+use crate::capacity::registry::Machine;
+use crate::replication::format::Format;
+use crate::replication::command::PlanKind;
 
 fn usage(alliance: &Alliance) -> (Source, [i64; 3]) {
     let evidence = entries(alliance).pop().and_then(|entry| entry.item.evidence.clone()).expect("a charge");
@@ -47,7 +48,8 @@ fn an_overrun_is_capped_and_takes_nothing_from_the_next_member() {
 
 #[test]
 fn telemetry_decides_setup_breakdowns_and_gaps() {
-    use {Happening::State as Is, MachineState::*};
+    use Happening::State as Is;
+    use MachineState::*;
     let over =
         Happening::Down { reason: "spindle".into(), typed_reason: None, expected_until: 0, is_over: true };
     for (events, expected) in [
@@ -85,7 +87,7 @@ fn manual_reports_are_marked_and_a_closed_night_is_not_charged() {
         alliance.lend(machine("m1", "ya-1", Mill), &[(EIGHT, NINE), (EIGHT + DAY, TEN + DAY)]);
         alliance.happens("m1", Happening::State(MachineState::Off));
         let id = alliance.book(
-            order(vec![crate::Operation { splittable: true, ..operation(Mill, "a", 120) }]),
+            order(vec![crate::orders::order::Operation { splittable: true, ..operation(Mill, "a", 120) }]),
             &[("m1", EIGHT)],
         );
         for (now, what) in start

@@ -10,10 +10,14 @@ mod scrap;
 mod terms;
 
 use super::*;
-use crate::command::{Changes, Happening};
-use crate::registry::{MachineClass::Mill, Policy, Role};
+use crate::replication::command::{Caller, Changes, Command, Happening, Reply};
+use crate::capacity::registry::MachineClass::Mill;
+use crate::capacity::registry::{Policy, Role};
 use crate::sample::*;
-use crate::{BookingId, Caller, Command, MemberId, Order, Reason, Refusal, Reply, State};
+use crate::base::id::{BookingId, MemberId};
+use crate::orders::order::Order;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use std::sync::Arc;
 
 fn bo() -> Account {

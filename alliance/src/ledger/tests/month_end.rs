@@ -24,7 +24,7 @@ fn dispute(alliance: &mut Alliance, account: Account, credit_fen: i64) -> Result
 fn a_month_ends_at_midnight_in_china() {
     let (end, offset_s) = (MONDAY + 26 * DAY + 16 * HOUR, CommercialRules::default().offset_s());
     assert_eq!([end - 1, end].map(|at| Month::of(at, offset_s).to_string()), ["2026-01", "2026-02"]);
-    assert_eq!(month("2026-01").window(offset_s), crate::Window::new(end - 31 * DAY, end));
+    assert_eq!(month("2026-01").window(offset_s), crate::base::window::Window::new(end - 31 * DAY, end));
     assert!(
         ["2026", "2026-13", "2026-00", "2026-01-05", "2147483647-01"]
             .iter()

@@ -1,9 +1,9 @@
 //! Who pays for scrap.
 
 use super::*;
-use crate::PlanKind;
-use crate::arrange::{Change, Layout, Lot};
-use crate::registry::Machine;
+use crate::replication::command::PlanKind;
+use crate::orders::arrange::{Change, Layout, Lot};
+use crate::capacity::registry::Machine;
 
 /// Ten pieces, with an hour at `ya` and an hour at `bao`.
 fn ten_across(terms: CommercialTerms) -> (Alliance, BookingId) {

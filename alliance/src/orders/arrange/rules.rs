@@ -1,16 +1,16 @@
 //! Rules for sub-lots, rush orders, amendments and remakes.
 
 use super::*;
-use crate::booking::{Booking, Promise, Status, Step};
-use crate::command::{Caller, Reply};
-use crate::format::Format;
-use crate::id::{BookingId, MachineId, PrincipalId};
-use crate::lots::Whole;
-use crate::order::{Objective, Order, Terms};
-use crate::refusal::{Reason, Refusal, within};
-use crate::rules::{MOVES_MAX, conflict, unchanged};
-use crate::state::State;
-use crate::window::Window;
+use crate::orders::booking::{Booking, Promise, Status, Step};
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::orders::lots::Whole;
+use crate::orders::order::{Objective, Order, Terms};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::schedule::rules::{MOVES_MAX, conflict, unchanged};
+use crate::replication::state::State;
+use crate::base::window::Window;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! Lookups of a booking's lots.
 
 use super::*;
-use crate::booking::Booking;
-use crate::command::{Caller, Reply};
-use crate::format::Format;
-use crate::id::BookingId;
-use crate::refusal::Refusal;
-use crate::state::State;
+use crate::orders::booking::Booking;
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::base::id::BookingId;
+use crate::base::refusal::Refusal;
+use crate::replication::state::State;
 use std::sync::Arc;
 
 impl State {

@@ -1,13 +1,13 @@
 //! Purging closed bookings and past offers.
 
 use super::*;
-use crate::booking::Booking;
-use crate::id::{BookingId, MachineId, OfferId};
-use crate::injected::{Bug, planted};
-use crate::line::Use;
-use crate::offer::Offer;
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
+use crate::orders::booking::Booking;
+use crate::base::id::{BookingId, MachineId, OfferId};
+use crate::replication::injected::{Bug, planted};
+use crate::schedule::line::Use;
+use crate::capacity::offer::Offer;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -44,7 +44,7 @@ impl State {
 
     /// Removes a lot that has no place and of which nothing was made.
     pub(crate) fn drop_lot(&mut self, id: &BookingId) {
-        self.release(id, crate::Status::Cancelled);
+        self.release(id, crate::orders::booking::Status::Cancelled);
         if let Some(over) = self.bookings.get(id).and_then(|lot| Over::of(lot)) {
             self.forget_booking(&over);
         }
@@ -129,10 +129,13 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::line::Phase;
-    use crate::registry::{MachineClass, Policy};
+    use crate::schedule::line::Phase;
+    use crate::capacity::registry::{MachineClass, Policy};
     use crate::scenes::build::*;
-    use crate::{Command, Entry, Objective, PrincipalId, Reason};
+    use crate::replication::command::{Command, Entry};
+    use crate::orders::order::Objective;
+    use crate::base::id::PrincipalId;
+    use crate::base::refusal::Reason;
 
     const EIGHT: i64 = MONDAY + 8 * HOUR;
 

@@ -2,12 +2,12 @@
 
 use super::enquiries::closed;
 use super::*;
-use crate::booking::Status;
-use crate::eligibility::eligible;
+use crate::orders::booking::Status;
+use crate::orders::eligibility::eligible;
 use crate::fulfilment::{BookedAnswer, OrderOptions};
 use crate::ledger::Account;
-use crate::lots::Whole;
-use crate::price;
+use crate::orders::lots::Whole;
+use crate::orders::price;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 

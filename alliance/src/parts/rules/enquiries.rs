@@ -1,11 +1,11 @@
 //! Opening, closing and expiring enquiries.
 
 use super::*;
-use crate::eligibility::eligible;
+use crate::orders::eligibility::eligible;
 use crate::fulfilment::OrderOptions;
 use crate::ledger::Account;
-use crate::registry::{Machine, MachineClass};
-use crate::totals::DAY_S;
+use crate::capacity::registry::{Machine, MachineClass};
+use crate::shopfloor::totals::DAY_S;
 use millpool_messages::Message;
 use std::collections::BTreeMap;
 

@@ -1,10 +1,10 @@
 //! Libraries follow bookings, unless the buyer has saved the part.
 
 use super::*;
-use crate::booking::{Booking, Status};
-use crate::details::Details;
+use crate::orders::booking::{Booking, Status};
+use crate::orders::details::Details;
 use crate::fulfilment::{MaterialSupply, OrderOptions};
-use crate::order::ROUTE_MAX;
+use crate::orders::order::ROUTE_MAX;
 use crate::parts::library::key;
 use std::collections::BTreeSet;
 

@@ -3,8 +3,10 @@
 use super::{ApiToken, CompanyStatus, Profile};
 use crate::ledger::Account;
 use crate::people::{Duties, Person, Rights};
-use crate::registry::Role;
-use crate::{Caller, PlantId, PrincipalId, State};
+use crate::capacity::registry::Role;
+use crate::replication::command::Caller;
+use crate::base::id::{PlantId, PrincipalId};
+use crate::replication::state::State;
 use std::sync::Arc;
 
 /// Who is behind a call.

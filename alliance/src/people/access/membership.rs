@@ -4,11 +4,13 @@ use super::{CompanyStatus, Link, Membership};
 use crate::fulfilment::{JobStage, TodoKind};
 use crate::ledger::Account;
 use crate::people::Buyer;
-use crate::refusal::text;
-use crate::registry::{Principal, Role};
-use crate::{
-    Booking, BookingId, Caller, Format, MemberId, PlantId, PrincipalId, Reason, Refusal, Reply, State, Status,
-};
+use crate::base::refusal::{Reason, Refusal, text};
+use crate::capacity::registry::{Principal, Role};
+use crate::orders::booking::{Booking, Status};
+use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -3,8 +3,10 @@
 use super::{AccessChange, ApiToken, Issuer, Profile};
 use crate::ledger::Account;
 use crate::people::{Duties, Person, Rights};
-use crate::refusal::{text, within};
-use crate::{Caller, Format, Reason, Refusal, Reply, State};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::replication::command::{Caller, Reply};
+use crate::replication::format::Format;
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -1,8 +1,12 @@
 //! Creating and using join tokens.
 
 use super::{AGENT_TOKEN_S, JoinTicket};
-use crate::registry::{Principal, Role};
-use crate::{Format, PrincipalId, Reason, Refusal, Reply, State};
+use crate::capacity::registry::{Principal, Role};
+use crate::replication::format::Format;
+use crate::base::id::PrincipalId;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::command::Reply;
+use crate::replication::state::State;
 use millpool_messages::{Message, msg};
 
 impl State {
@@ -63,7 +67,8 @@ impl State {
 mod tests {
     use super::*;
     use crate::sample::{Alliance, operator};
-    use crate::{Command, PlantId};
+    use crate::replication::command::Command;
+    use crate::base::id::PlantId;
 
     #[test]
     fn a_join_token_works_once_until_it_expires_or_is_replaced_or_revoked() {

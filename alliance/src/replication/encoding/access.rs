@@ -1,9 +1,7 @@
 //! The encoding of the access types. The order of fields and the numbers are part of the storage formats.
 
 use super::{Unset, encode};
-use crate::people::{
-    ApiToken, CompanyStatus, Duties, Issuer, Link, Membership, Profile, Rights, Tables, Totp,
-};
+use crate::people::{ApiToken, CompanyStatus, Duties, Issuer, Link, Membership, Profile, Rights, Tables, Totp};
 
 encode! { struct Tables { profiles, tokens, issuers, memberships, links } skip { viewer } }
 

@@ -1,9 +1,9 @@
 //! The encoding of the fulfilment types. The order of fields and the numbers are part of the storage formats.
 
 use super::{Unset, encode};
-use crate::command::{Event, Happening, Left};
+use crate::replication::command::{Event, Happening, Left};
 use crate::fulfilment::*;
-use crate::nc_program::NcProgram;
+use crate::orders::nc_program::NcProgram;
 
 encode! { struct Tables { travellers, companies, alerts, hourly } skip { indexes, touched } }
 

@@ -35,7 +35,7 @@ mod primitives;
 mod tests;
 mod types;
 
-use crate::digest::Fold;
+use crate::base::digest::Fold;
 use std::hash::Hasher as _;
 
 /// Receives an encoding.
@@ -155,26 +155,26 @@ macro_rules! encode {
         $(later { $($tag:literal: $later:ident),* $(,)? })?
         $(skip { $($skipped:ident),* $(,)? })?
     ) => {
-        const _: () = $crate::encoding::assert_distinct(&[$($($tag),*)?]);
-        impl $crate::encoding::Encode for $name {
-            fn encode<S: $crate::encoding::Sink>(&self, sink: &mut S) {
+        const _: () = $crate::replication::encoding::assert_distinct(&[$($($tag),*)?]);
+        impl $crate::replication::encoding::Encode for $name {
+            fn encode<S: $crate::replication::encoding::Sink>(&self, sink: &mut S) {
                 let $name { $($field,)* $($($special,)*)? $($($later,)*)? $($($skipped: _,)*)? } = self;
-                $($crate::encoding::Encode::encode($field, sink);)*
+                $($crate::replication::encoding::Encode::encode($field, sink);)*
                 $({
                     let $sink = &mut *sink;
                     $body
                 })?
-                $($($crate::encoding::later($tag, $later, sink);)*)?
+                $($($crate::replication::encoding::later($tag, $later, sink);)*)?
             }
         }
     };
     (struct $name:ident($($field:ident),*) $(later { $($tag:literal: $later:ident),* $(,)? })?) => {
-        const _: () = $crate::encoding::assert_distinct(&[$($($tag),*)?]);
-        impl $crate::encoding::Encode for $name {
-            fn encode<S: $crate::encoding::Sink>(&self, sink: &mut S) {
+        const _: () = $crate::replication::encoding::assert_distinct(&[$($($tag),*)?]);
+        impl $crate::replication::encoding::Encode for $name {
+            fn encode<S: $crate::replication::encoding::Sink>(&self, sink: &mut S) {
                 let $name($($field,)* $($($later,)*)?) = self;
-                $($crate::encoding::Encode::encode($field, sink);)*
-                $($($crate::encoding::later($tag, $later, sink);)*)?
+                $($crate::replication::encoding::Encode::encode($field, sink);)*
+                $($($crate::replication::encoding::later($tag, $later, sink);)*)?
             }
         }
     };
@@ -187,18 +187,18 @@ macro_rules! encode {
         ),* $(,)?}
     ) => {
         const _: () = {
-            $crate::encoding::assert_distinct(&[$($number),*]);
-            $($($($crate::encoding::assert_distinct(&[$($tag),*]);)?)?)*
+            $crate::replication::encoding::assert_distinct(&[$($number),*]);
+            $($($($crate::replication::encoding::assert_distinct(&[$($tag),*]);)?)?)*
         };
-        impl $crate::encoding::Encode for $name {
-            fn encode<S: $crate::encoding::Sink>(&self, sink: &mut S) {
+        impl $crate::replication::encoding::Encode for $name {
+            fn encode<S: $crate::replication::encoding::Sink>(&self, sink: &mut S) {
                 match self {$(
                     $name::$variant $(($($item),*))? $({ $($field,)* $($($later,)*)? })? => {
                         sink.word($number);
-                        $($($crate::encoding::Encode::encode($item, sink);)*)?
+                        $($($crate::replication::encoding::Encode::encode($item, sink);)*)?
                         $(
-                            $($crate::encoding::Encode::encode($field, sink);)*
-                            $($($crate::encoding::later($tag, $later, sink);)*)?
+                            $($crate::replication::encoding::Encode::encode($field, sink);)*
+                            $($($crate::replication::encoding::later($tag, $later, sink);)*)?
                         )?
                     }
                 )*}

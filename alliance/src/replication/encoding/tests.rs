@@ -3,11 +3,11 @@
 //! The scheduler's fixtures pin whole states of every released format.
 
 use super::*;
-use crate::command::Reply;
-use crate::id::{BookingId, MachineId, SessionId};
-use crate::program::Sha256;
-use crate::registry::Policy;
-use crate::state::State;
+use crate::replication::command::Reply;
+use crate::base::id::{BookingId, MachineId, SessionId};
+use crate::shopfloor::program::Sha256;
+use crate::capacity::registry::Policy;
+use crate::replication::state::State;
 use std::collections::BTreeSet;
 
 fn measured(value: &impl Encode) -> (u64, usize) {

@@ -9,12 +9,14 @@ mod modules {
 }
 
 use super::Format;
-use crate::command::Command;
-use crate::details::Details;
+use crate::replication::command::Command;
+use crate::orders::details::Details;
 use crate::fulfilment::Rules;
-use crate::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
+use crate::capacity::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
 use crate::scenes::build::*;
-use crate::{Objective, Order, Reason, State};
+use crate::orders::order::{Objective, Order};
+use crate::base::refusal::Reason;
+use crate::replication::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

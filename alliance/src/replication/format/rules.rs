@@ -1,9 +1,9 @@
 //! Format gates, and raising the format.
 
 use super::Format;
-use crate::command::Reply;
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
+use crate::replication::command::Reply;
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use millpool_messages::msg;
 
 impl State {

@@ -1,11 +1,11 @@
 //! Storing, finding and expiring idempotency records.
 
 use super::*;
-use crate::command::{Caller, Command, Reply, Request};
-use crate::format::Format;
-use crate::injected::{Bug, planted};
-use crate::refusal::{Reason, Refusal};
-use crate::state::State;
+use crate::replication::command::{Caller, Command, Reply, Request};
+use crate::replication::format::Format;
+use crate::replication::injected::{Bug, planted};
+use crate::base::refusal::{Reason, Refusal};
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -120,9 +120,10 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::registry::{Changeover, Machine, MachineClass};
+    use crate::capacity::registry::{Changeover, Machine, MachineClass};
     use crate::scenes::build::*;
-    use crate::{Entry, Outcome, PlantId};
+    use crate::replication::command::{Entry, Outcome};
+    use crate::base::id::PlantId;
     use std::collections::BTreeSet;
 
     /// Registers `m1` once more, with changeovers between all of so many families.
@@ -162,7 +163,7 @@ mod tests {
         );
         assert_eq!(alliance.apply(&first).revision, answered.revision, "none has gone for it");
         put_again(&mut alliance, operator(), 2).1.result.expect("a small one");
-        let member = Caller { role: crate::registry::Role::Member, ..buyer("ya") };
+        let member = Caller { role: crate::capacity::registry::Role::Member, ..buyer("ya") };
         put_again(&mut alliance, member, 32).1.result.expect("another's");
         alliance.tick(alliance.now + alliance.state.policy().request_id_keep_s);
         assert_eq!(alliance.state.large_answer_bytes(), 0);
@@ -182,7 +183,7 @@ mod tests {
         let refusal = ask(&mut alliance, operator(), lend("second")).1.result.unwrap_err();
         assert_eq!(refusal.reason, Reason::TooMuchRemembered);
         let withdraw =
-            Command::WithdrawOffer { offer: crate::OfferId::trusted("first"), accept_disturbance: false };
+            Command::WithdrawOffer { offer: crate::base::id::OfferId::trusted("first"), accept_disturbance: false };
         ask(&mut alliance, operator(), withdraw).1.result.expect("it is taken back");
     }
 

@@ -1,10 +1,10 @@
 //! Rules for restoring a state.
 
 use super::*;
-use crate::format::Format;
+use crate::replication::format::Format;
 use crate::ledger::{Body, Fork};
-use crate::remote::SESSIONS_SKIPPED;
-use crate::state::State;
+use crate::shopfloor::remote::SESSIONS_SKIPPED;
+use crate::replication::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -48,9 +48,9 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{Command, Entry};
-    use crate::registry::Role;
-    use crate::{Caller, PrincipalId};
+    use crate::replication::command::{Caller, Command, Entry};
+    use crate::capacity::registry::Role;
+    use crate::base::id::PrincipalId;
 
     fn raise(to: Format) -> Entry {
         let caller = Caller { role: Role::Operator, id: PrincipalId::trusted("operator") };

@@ -1,26 +1,26 @@
 //! The state as plain lists, for snapshots.
 
 use super::{Agent, Optimisation, State};
-use crate::booking::Booking;
-use crate::calendar::Calendar;
-use crate::catalogue::Catalogue;
+use crate::orders::booking::Booking;
+use crate::capacity::calendar::Calendar;
+use crate::capacity::catalogue::Catalogue;
 use crate::documents::Document;
-use crate::format::Format;
+use crate::replication::format::Format;
 use crate::fulfilment::{FulfilmentImage, Tables};
-use crate::id::PlantId;
-use crate::idempotency::{Answer, AnswerKey};
+use crate::base::id::PlantId;
+use crate::replication::idempotency::{Answer, AnswerKey};
 use crate::learning::{LearningImage, LearningTables};
 use crate::ledger::{Ledger, LedgerImage};
-use crate::line::Station;
+use crate::schedule::line::Station;
 use crate::notifications::{Cursor, Notification, Warning};
-use crate::offer::Offer;
+use crate::capacity::offer::Offer;
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
-use crate::registry::{Member, Plant, Policy, Principal};
-use crate::remote::Session;
-use crate::restoration::Restoration;
-use crate::table::Table;
-use crate::usage::{Counted, TallyKey, UsageTracker};
+use crate::capacity::registry::{Member, Plant, Policy, Principal};
+use crate::shopfloor::remote::Session;
+use crate::replication::restoration::Restoration;
+use crate::base::table::Table;
+use crate::shopfloor::usage::{Counted, TallyKey, UsageTracker};
 use std::sync::Arc;
 
 /// The whole state as plain lists, for snapshots. Everything that is derived is left out.

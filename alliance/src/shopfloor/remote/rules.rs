@@ -1,22 +1,19 @@
 //! Rules for remote sessions: who may open one, see it and send commands in it, and when it ends.
 
-use super::{
-    Asked, COMMANDS_MAX, Closed, INTERLOCKS_MAX, OVERTIME_S, Outcome, RemoteCommand, SESSIONS_MAX, Session,
-    Side, TakenBack, Verb, WORDS_LENGTH_MAX,
-};
-use crate::booking::{Booking, Status};
-use crate::command::{Caller, Reply};
-use crate::id::{BookingId, MachineId, PlantId, PrincipalId, SessionId};
-use crate::refusal::{Reason, Refusal, text, within};
-use crate::registry::Role;
-use crate::state::State;
-use crate::stored_text;
+use super::{Asked, COMMANDS_MAX, Closed, INTERLOCKS_MAX, OVERTIME_S, Outcome, RemoteCommand, SESSIONS_MAX, Session, Side, TakenBack, Verb, WORDS_LENGTH_MAX};
+use crate::orders::booking::{Booking, Status};
+use crate::replication::command::{Caller, Reply};
+use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId, SessionId};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::registry::Role;
+use crate::replication::state::State;
+use crate::base::stored_text;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
 impl State {
     /// Sessions by number.
-    pub fn sessions(&self) -> &crate::table::Table<SessionId, Arc<Session>> {
+    pub fn sessions(&self) -> &crate::base::table::Table<SessionId, Arc<Session>> {
         &self.sessions
     }
 

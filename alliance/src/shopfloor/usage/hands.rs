@@ -1,11 +1,11 @@
 //! Attribution of past machine time to operations, for reports that arrive hours late.
 
 use super::{Counted, Operation, Stretch, UsageTracker, remembered};
-use crate::booking::Step;
-use crate::format::Format;
-use crate::id::MachineId;
-use crate::state::State;
-use crate::totals::{Grain, Spent};
+use crate::orders::booking::Step;
+use crate::replication::format::Format;
+use crate::base::id::MachineId;
+use crate::replication::state::State;
+use crate::shopfloor::totals::{Grain, Spent};
 use std::sync::Arc;
 
 impl UsageTracker {

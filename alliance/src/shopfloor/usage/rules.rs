@@ -1,17 +1,17 @@
 //! Counting rules for machine time.
 
 use super::*;
-use crate::booking::{Progress, Step};
-use crate::command::{Event, Happening};
-use crate::format::Format;
-use crate::id::{BookingId, MachineId};
-use crate::injected::{Bug, planted};
-use crate::line::MachineState;
-use crate::price;
-use crate::state::State;
-use crate::table::Table;
-use crate::totals::{DAYS_KEEP_S, Grain, UsageTotals};
-use crate::window::{LATEST, Window, Windows};
+use crate::orders::booking::{Progress, Step};
+use crate::replication::command::{Event, Happening};
+use crate::replication::format::Format;
+use crate::base::id::{BookingId, MachineId};
+use crate::replication::injected::{Bug, planted};
+use crate::schedule::line::MachineState;
+use crate::orders::price;
+use crate::replication::state::State;
+use crate::base::table::Table;
+use crate::shopfloor::totals::{DAYS_KEEP_S, Grain, UsageTotals};
+use crate::base::window::{LATEST, Window, Windows};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
