@@ -3,24 +3,32 @@
 //! The crate is pure: no clock, randomness, floats, async or I/O. Time arrives with each entry and every map is ordered, so
 //! two nodes with the same log have the same [`State::hash`]. [`State::apply`] is the only way to change the state.
 //!
-//! | Folder | Subject |
-//! |---|---|
-//! | `base` | ids, time windows, refusals, tables |
-//! | `capacity` | members, plants, machines, offers, calendars, the catalogue |
-//! | `orders` | orders, prices, bookings, sub-lots, amendments, retention |
-//! | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
-//! | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
-//! | `ledger` | charges, payments, disputes, month end, the records of the audit log |
-//! | `fulfilment` | jobs, transfers, quality, to-do lists, timelines, companies' settings |
-//! | `learning` | actual against stated times; the histories of promises, plans and demand |
-//! | `parts` | buyers' part libraries; enquiries to plants for a route and times |
-//! | `people` | people who sign in, buyer companies, join tokens |
-//! | `documents` | import mappings and order lists |
-//! | `notifications` | the outbox for webhooks |
-//! | `replication` | the state, commands, formats, the state hash, idempotency records |
+//! The subjects form layers, lowest first. Each uses only its own layer and those before it.
 //!
-//! A file that defines stored types does not know [`State`]; the rules that use those types are in `NAME/rules.rs`, or in a
-//! file of their own. Public paths are flat: `millpool_alliance::order`, whatever the folder.
+//! | Layer | Folder | Subject |
+//! |---|---|---|
+//! | 0 | `base` | ids, time windows, refusals, formats, tables |
+//! | 1 | `capacity` | members, plants, machines, offers, calendars, the catalogue, the policy |
+//! | 1 | `orders` | orders, prices, bookings, sub-lots, amendments, retention |
+//! | 1 | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
+//! | 1 | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
+//! | 2 | `ledger` | charges, payments, disputes, month end, the records of the audit log |
+//! | 3 | `people` | people who sign in, buyer companies, tokens |
+//! | 4 | `fulfilment` | jobs, transfers, quality, to-do lists, timelines, companies' settings |
+//! | 5 | `parts` | buyers' part libraries; enquiries to plants for a route and times |
+//! | 6 | `learning` | actual against stated times; the histories of promises, plans and demand |
+//! | 7 | `documents` | import mappings and order lists |
+//! | 8 | `notifications` | the outbox for webhooks |
+//! | 9 | `changelog` | audit records of who changed what |
+//! | 10 | `replication` | applying entries, snapshots, the state hash, upgrades, idempotency records |
+//!
+//! The four subjects of layer 1 edit one plan, and call each other. Three files are shared by all layers above `base`:
+//! `state.rs` holds the tables, `command.rs` defines entries and replies, and `hooks.rs` has the only calls to a higher layer.
+//! Start reading at `replication/apply.rs`.
+//!
+//! A subject's tables are private to it. A file that defines stored types does not know [`State`]; the rules that use those
+//! types are in `NAME/rules.rs`, or in a file of their own. Public paths are flat, as in `millpool_alliance::order`, but
+//! code in this crate names the subject: `crate::orders::order`.
 //!
 //! The crate imports only `millpool-messages`, and shares no scheduling code with the solver. A plan is a claim; `apply` checks it.
 
@@ -35,9 +43,12 @@ mod scenes;
 
 mod base;
 mod capacity;
+mod changelog;
+pub mod command;
 pub mod documents;
 #[doc(hidden)]
 pub mod fulfilment;
+mod hooks;
 #[doc(hidden)]
 pub mod learning;
 pub mod ledger;
@@ -51,11 +62,14 @@ mod replication;
 pub mod sample;
 mod schedule;
 mod shopfloor;
+pub mod state;
 
-pub use base::{digest, family, id, refusal, stored_text, table, window};
+pub use base::{
+    digest, encoding, family, format, id, injected, refusal, restoration, stored_text, table, window,
+};
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
 pub use orders::{arrange, booking, details, eligibility, lots, nc_program, order, pieces, price, retention};
-pub use replication::{command, encoding, format, idempotency, injected, invariants, restoration, state};
+pub use replication::{idempotency, invariants};
 #[doc(hidden)]
 pub use schedule::forecast;
 pub use schedule::{cost, line, rescheduling, rules};

@@ -2,18 +2,20 @@
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "test support")]
 
-use crate::orders::booking::{Booking, DisturbanceKind};
-use crate::replication::command::{Caller, Command, Entry, Event, Happening, Move, Outcome, PlanFigures, PlanKind, Reply, Request};
-use crate::schedule::line::Station;
+use crate::base::format::Format;
+use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId};
+use crate::base::refusal::Refusal;
+use crate::base::window::{Window, Windows};
 use crate::capacity::offer::Offer;
 use crate::capacity::registry::{Machine, MachineClass, Member, Plant, Policy, PowerModel, Role, Size};
-use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId};
-use crate::replication::format::Format;
+use crate::command::{
+    Caller, Command, Entry, Event, Happening, Move, Outcome, PlanFigures, PlanKind, Reply, Request,
+};
+use crate::orders::booking::{Booking, DisturbanceKind};
 use crate::orders::order::{Objective, Operation, Order, Terms};
-use crate::base::refusal::Refusal;
-use crate::replication::state::State;
-use crate::base::window::{Window, Windows};
 use crate::replication::invariants;
+use crate::schedule::line::Station;
+use crate::state::State;
 use std::sync::Arc;
 
 /// Monday 2026-01-05 00:00:00 UTC.

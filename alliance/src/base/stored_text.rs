@@ -2,7 +2,7 @@
 //!
 //! From format 17, the id and arguments of a text are stored. Types of earlier formats also keep their English field.
 
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use millpool_messages::Message;
 
 /// Largest stored message, by [`Message::size`]. A larger one keeps only its English text.

@@ -4,8 +4,9 @@
 //! thousand changes have come together, or reckoned when somebody asks: a machine's row changes with every booking.
 
 use crate::base::digest::hash_of;
-use crate::replication::encoding::{Encode, checksum};
-use crate::replication::injected::{Bug, planted};
+use crate::base::encoding::{Encode, checksum};
+use crate::base::injected::{Bug, planted};
+use crate::base::stack::Stack;
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -32,7 +33,7 @@ pub struct Table<K, V> {
     /// The exclusive-or of the hashes that the rows have.
     digest: u64,
     /// Every row without a hash is named here, perhaps twice; others may be, too.
-    unhashed: imbl::Vector<K>,
+    unhashed: Stack<K>,
     /// The number of the change that is being made.
     change: u64,
     /// Rows as this change has found them, in order.
@@ -55,7 +56,7 @@ impl<K: Ord + Clone, V: Clone> Default for Table<K, V> {
         Table {
             rows: imbl::OrdMap::new(),
             digest: 0,
-            unhashed: imbl::Vector::new(),
+            unhashed: Stack::default(),
             change: 0,
             found: Vec::new(),
             marked: 0,
@@ -103,7 +104,7 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
         }
         if let Some(hash) = row.hash.take() {
             self.digest ^= hash;
-            self.unhashed.push_back(key.clone());
+            self.unhashed.push(key.clone());
         }
         Some(&mut row.value)
     }
@@ -115,9 +116,9 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
             Some(None) => {}
             Some(Some(hash)) => {
                 self.digest ^= hash;
-                self.unhashed.push_back(key.clone());
+                self.unhashed.push(key.clone());
             }
-            None => self.unhashed.push_back(key.clone()),
+            None => self.unhashed.push(key.clone()),
         }
         self.note(key, old);
     }
@@ -150,6 +151,11 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
         self.rows.iter().map(|(_, row)| &row.value)
     }
 
+    /// All entries, with their keys converted for a snapshot.
+    pub(crate) fn pairs<L>(&self, listed: fn(&K) -> L) -> Vec<(L, V)> {
+        self.iter().map(|(key, value)| (listed(key), value.clone())).collect()
+    }
+
     /// Entries from `key` on.
     pub fn from(&self, key: K) -> impl Iterator<Item = (&K, &V)> {
         self.rows.range(key..).map(|(key, row)| (key, &row.value))
@@ -179,12 +185,12 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
 impl<K: Ord + Clone + Encode, V: Clone + Encode> Table<K, V> {
     /// Gives every changed row its hash. Once over the changed values.
     fn rehash(&mut self) {
-        for key in std::mem::take(&mut self.unhashed) {
+        for key in std::mem::take(&mut self.unhashed).iter() {
             // Asked first: a row that is shared with a clone would be copied for nothing.
-            if self.rows.get(&key).is_some_and(|row| row.hash.is_none())
-                && let Some(row) = self.rows.get_mut(&key)
+            if self.rows.get(key).is_some_and(|row| row.hash.is_none())
+                && let Some(row) = self.rows.get_mut(key)
             {
-                let hash = checksum(&(&key, &row.value));
+                let hash = checksum(&(key, &row.value));
                 row.hash = Some(hash);
                 self.digest ^= hash;
             }
@@ -239,7 +245,7 @@ impl<K: Ord + Clone + Encode, V: Clone + Encode> Undo for Table<K, V> {
                 Some(row) => {
                     match row.hash {
                         Some(hash) => self.digest ^= hash,
-                        None => self.unhashed.push_back(key.clone()),
+                        None => self.unhashed.push(key.clone()),
                     }
                     self.rows.insert(key, row)
                 }
@@ -343,31 +349,31 @@ impl<K: Ord + Clone, V: Clone> Undo for Index<K, V> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenes::build::*;
-    use crate::replication::command::{Command, Entry};
     use crate::base::id::PlantId;
+    use crate::command::{Command, Entry};
+    use crate::scenes::build::*;
     use proptest::prelude::*;
 
     #[test]
     fn what_is_only_ever_attempted_is_hashed_now_and_then_too() {
         let mut state = Alliance::mills(&["m1"]).state;
-        let plant = PlantId::trusted("ya-1");
+        let (plant, mut refused) = (PlantId::trusted("ya-1"), Table::default());
         for n in state.revision() + 1..5000 {
             let (plant, agent, outbox) = (plant.clone(), "a".into(), n.to_string());
             let command = Command::AttachAgent { plant, agent, outbox };
             let entry = Entry { at: state.now(), caller: operator(), request: None, command };
             state.attempt(n, &entry).expect("attached");
             // And one that is refused after it has changed something.
-            let id = state.plants.first().map(|(id, _)| id.clone()).expect("a plant");
-            state.silences.put(id, n as i64);
-            state.silences.undo();
-            for unhashed in [state.agents.unhashed.len(), state.silences.unhashed.len()] {
+            let id = state.plants().first().map(|(id, _)| id.clone()).expect("a plant");
+            refused.put(id, n as i64);
+            refused.undo();
+            for unhashed in [state.agents().unhashed.len(), refused.unhashed.len()] {
                 assert!(unhashed <= UNHASHED_MAX, "at {n}");
             }
-            assert!(state.agents.found.is_empty());
+            assert!(state.agents().found.is_empty());
         }
-        assert_eq!(state.agents.checksum(), state.agents.recomputed_checksum());
-        assert!(state.silences.is_empty());
+        assert_eq!(state.agents().checksum(), state.agents().recomputed_checksum());
+        assert!(refused.is_empty());
     }
 
     type Both = (Table<u8, u16>, Index<u8, u16>);
@@ -431,7 +437,7 @@ mod tests {
                 }
                 if rehashed {
                     both.0.rehash();
-                    prop_assert!(both.0.unhashed.is_empty());
+                    prop_assert_eq!(both.0.unhashed.len(), 0);
                 }
                 rows(&both);
             }

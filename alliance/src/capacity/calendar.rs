@@ -3,9 +3,9 @@
 use super::shift::{Shift, check_standing_shifts};
 use crate::base::id::PlantId;
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::shopfloor::totals::DAY_S;
 use crate::base::window::{Window, Windows};
 use crate::capacity::zone::ZoneOffsets;
+use crate::shopfloor::totals::DAY_S;
 use jiff::{SignedDuration, civil};
 use millpool_messages::msg;
 

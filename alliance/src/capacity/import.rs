@@ -3,8 +3,8 @@
 mod rules;
 
 use crate::base::id::PlantId;
-use crate::capacity::offer::Shift;
 use crate::base::refusal::Refusal;
+use crate::capacity::offer::Shift;
 use crate::capacity::registry::Machine;
 use crate::capacity::zone::ZoneOffsets;
 

@@ -1,17 +1,18 @@
-//! Registry commands: members, plants, machines, offers, principals and the policy.
+//! Registry commands: members, plants, machines, offers and the policy.
 
-use crate::orders::booking::Booking;
-use crate::replication::command::{Caller, Disturbed, Reply};
-use crate::replication::format::Format;
-use crate::base::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId};
-use crate::schedule::line::{Phase, Station, Use};
-use crate::capacity::notice;
-use crate::capacity::offer::{Offer, self};
+use crate::base::format::Format;
+use crate::base::id::{BookingId, MachineId, OfferId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role, SETUP_FAMILIES_MAX};
-use crate::schedule::rules::TooSoon;
-use crate::replication::state::State;
 use crate::base::window::{LATEST, Window, Windows, floor_tick};
+use crate::capacity::notice;
+use crate::capacity::offer::{self, Offer};
+use crate::capacity::registry::{Machine, Member, Plant, Policy, Role, SETUP_FAMILIES_MAX};
+use crate::command::{Caller, Disturbed, Reply};
+use crate::orders::booking::Booking;
+use crate::orders::retention::OFFERS_OVER_MAX;
+use crate::schedule::line::{Phase, Use};
+use crate::schedule::rules::TooSoon;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -29,10 +30,10 @@ pub const OFFERS_STANDING_MAX: i64 = 64;
 impl State {
     pub(crate) fn put_member(&mut self, mut member: Member, expected: u64) -> Result<Reply, Refusal> {
         text("member.name", &member.name, 1, 100)?;
-        expect("member", member.id.as_str(), self.members.get(&member.id).map(|m| m.revision), expected)?;
+        expect("member", member.id.as_str(), self.members().get(&member.id).map(|m| m.revision), expected)?;
         member.revision = self.revision;
         let member = Arc::new(member);
-        self.members.put(member.id.clone(), member.clone());
+        self.capacity.members.put(member.id.clone(), member.clone());
         Ok(Reply::Member(member))
     }
 
@@ -42,7 +43,7 @@ impl State {
         mut plant: Plant,
         expected: u64,
     ) -> Result<Reply, Refusal> {
-        let member = self.members.get(&plant.member);
+        let member = self.members().get(&plant.member);
         let member = member.ok_or_else(|| Refusal::unknown("plant.member_id", &plant.member))?;
         owns(caller, member.id.as_str(), "plant.member_id", &plant.member)?;
         text("plant.name", &plant.name, 1, 100)?;
@@ -50,12 +51,12 @@ impl State {
         text("plant.time_zone", &plant.time_zone, 1, 64)?;
         within("plant.east_m", plant.east_m, -GRID_MAX_M, GRID_MAX_M)?;
         within("plant.north_m", plant.north_m, -GRID_MAX_M, GRID_MAX_M)?;
-        let old = self.plants.get(&plant.id);
+        let old = self.plants().get(&plant.id);
         expect("plant", plant.id.as_str(), old.map(|p| p.revision), expected)?;
         if let Some(old) = old {
             owns(caller, old.member.as_str(), "plant.id", &plant.id)?;
             let moved = (old.east_m, old.north_m) != (plant.east_m, plant.north_m);
-            let inside = |m: &MachineId| self.stations.get(m).is_some_and(|s| s.machine.plant == plant.id);
+            let inside = |m: &MachineId| self.stations().get(m).is_some_and(|s| s.machine.plant == plant.id);
             if moved && let Some(booking) = self.counts_on(inside) {
                 return Err(Refusal::new(
                     Reason::WouldDisturb,
@@ -68,12 +69,12 @@ impl State {
                 ));
             }
         } else if self.format >= Format::V15 {
-            let others = self.plants.values().filter(|other| other.member == plant.member).count();
+            let others = self.plants().values().filter(|other| other.member == plant.member).count();
             within("plants of the member (count)", others as i64, 0, PLANTS_MAX - 1)?;
         }
         plant.revision = self.revision;
         let plant = Arc::new(plant);
-        self.plants.put(plant.id.clone(), plant.clone());
+        self.capacity.plants.put(plant.id.clone(), plant.clone());
         Ok(Reply::Plant(plant))
     }
 
@@ -95,15 +96,14 @@ impl State {
         let id = machine.id.clone();
         machine.revision = self.revision;
         self.check_families(&machine)?;
-        let old = self.stations.get(&id).cloned();
+        let old = self.stations().get(&id).cloned();
         expect("machine", id.as_str(), old.as_ref().map(|s| s.machine.revision), expected)?;
         let machine = Arc::new(machine);
         let Some(old) = old else {
             if self.format >= Format::V15 {
                 self.check_machines(&machine.plant)?;
             }
-            self.stations.put(id.clone(), Arc::new(Station::new(machine.clone())));
-            self.changes.machines.insert(id);
+            self.add_station(machine.clone());
             return Ok(Reply::Machine(machine));
         };
         self.owns_plant(caller, &old.machine.plant, "machine.id", &id)?;
@@ -119,7 +119,7 @@ impl State {
             return Ok(());
         }
         let follows = |o: &&Arc<Offer>| o.machine == machine.id && o.has_shifts_after(self.now);
-        let Some(offer) = self.offers.values().find(follows) else { return Ok(()) };
+        let Some(offer) = self.offers().values().find(follows) else { return Ok(()) };
         let accepted = msg!(
             "accepted-plant-with-same-calendar",
             "{plant}, or a plant with the same calendar, until offer {offer} is withdrawn",
@@ -131,15 +131,15 @@ impl State {
 
     /// Refuses one more machine than a member may have.
     fn check_machines(&self, plant: &PlantId) -> Result<(), Refusal> {
-        let member = |plant: &PlantId| self.plants.get(plant).map(|plant| &plant.member);
+        let member = |plant: &PlantId| self.plants().get(plant).map(|plant| &plant.member);
         let owner = member(plant);
-        let others = self.stations.values().filter(|s| member(&s.machine.plant) == owner).count();
+        let others = self.stations().values().filter(|s| member(&s.machine.plant) == owner).count();
         within("machines of the member (count)", others as i64, 0, MACHINES_MAX - 1)
     }
 
     /// Refuses more setup families than the alliance has room for.
     fn check_families(&self, machine: &Machine) -> Result<(), Refusal> {
-        let others = self.stations.values().filter(|s| s.machine.id != machine.id);
+        let others = self.stations().values().filter(|s| s.machine.id != machine.id);
         if machine.setup_families.iter().all(|f| others.clone().any(|s| s.machine.setup_families.contains(f)))
         {
             return Ok(());
@@ -206,8 +206,13 @@ impl State {
                 )));
             }
             let quantity = booking.order.quantity;
-            let then =
-                crate::schedule::line::Occupation::of((booking.id, *operation), wanted, quantity, &machine, o.start);
+            let then = crate::schedule::line::Occupation::of(
+                (booking.id, *operation),
+                wanted,
+                quantity,
+                &machine,
+                o.start,
+            );
             if (then.work_s, then.pieces, then.family) != (o.work_s, o.pieces, o.family) {
                 return Err(disturb(msg!(
                     "machine-duration-changes",
@@ -247,14 +252,14 @@ impl State {
     /// Refuses one more offer than a machine may have.
     pub(crate) fn check_offer_count(&self, machine: &MachineId) -> Result<(), Refusal> {
         let lends = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && self.lends_until(o) > self.now;
-        let count = self.offers.values().filter(lends).count() as i64;
+        let count = self.offers().values().filter(lends).count() as i64;
         within("offers of the machine (count)", count, 0, OFFERS_STANDING_MAX - 1)
     }
 
     /// Until when an offer may lend time. Shifts that holidays have taken out come back when the calendar changes.
     pub(crate) fn lends_until(&self, offer: &Offer) -> i64 {
-        let plant = self.stations.get(&offer.machine).map(|station| &station.machine.plant);
-        let has_calendar = plant.is_some_and(|plant| self.calendars.get(plant).is_some());
+        let plant = self.stations().get(&offer.machine).map(|station| &station.machine.plant);
+        let has_calendar = plant.is_some_and(|plant| self.capacity.calendars.get(plant).is_some());
         if has_calendar && !offer.shifts.is_empty() {
             offer.ends_at().max(offer.until)
         } else {
@@ -287,7 +292,7 @@ impl State {
         offer.revision = self.revision;
         let machine = offer.machine.clone();
         let offer = Arc::new(offer);
-        self.offers.put(offer.id.clone(), offer.clone());
+        self.capacity.offers.put(offer.id.clone(), offer.clone());
         self.recompute_open(&machine);
         // More open time can only let a splittable operation end sooner.
         self.recompute([machine].into())?;
@@ -313,14 +318,14 @@ impl State {
         let before = self.clone();
         let (id, machine) = (&offer.id.clone(), offer.machine.clone());
         let withdrawn = Offer { withdrawn: true, revision: self.revision, ..Offer::clone(offer) };
-        self.offers.put(id.clone(), Arc::new(withdrawn));
+        self.capacity.offers.put(id.clone(), Arc::new(withdrawn));
         let disturbed = self.reopen(
             [machine].into(),
             msg!("disturbance-offer-withdrawn", "its member took the offer back"),
             &before,
         );
         check_accepted(&disturbed, accept_disturbance)?;
-        let offer = self.offers.get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
+        let offer = self.offers().get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
         Ok(Reply::Offer(offer.clone(), disturbed))
     }
 
@@ -336,7 +341,7 @@ impl State {
     pub(crate) fn lost_since(&self, before: &State) -> Vec<Disturbed> {
         let mut lost = Vec::new();
         for (id, booking) in &self.changes.bookings {
-            let Some(old) = before.bookings.get(id) else { continue };
+            let Some(old) = before.bookings().get(id) else { continue };
             for (k, (step, was)) in booking.steps.iter().zip(&old.steps).enumerate() {
                 let Some(place) = &was.place else { continue };
                 let later = step.place.as_ref().is_some_and(|is| is.end > place.end)
@@ -360,9 +365,9 @@ impl State {
     pub(crate) fn recompute_open(&mut self, machine: &MachineId) {
         let since = self.line_from(machine);
         let counts = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && o.ends_at() > since;
-        let offers: Vec<Arc<Offer>> = self.offers.values().filter(counts).cloned().collect();
+        let offers: Vec<Arc<Offer>> = self.offers().values().filter(counts).cloned().collect();
         let (lent, notices) = if self.format >= Format::V16 {
-            let blocks = self.stations.get(machine).into_iter().flat_map(|s| s.blocks.iter());
+            let blocks = self.stations().get(machine).into_iter().flat_map(|s| s.blocks.iter());
             (offer::joined(&offers).without(blocks.map(|block| block.window)), notice::of_offers(&offers))
         } else {
             (Windows::union(offers.iter().flat_map(|o| o.open.iter().copied())), Arc::default())
@@ -380,12 +385,13 @@ impl State {
 
     /// Gives the offers of an older format their own notice periods, when the format has risen to 16.
     pub(crate) fn separate_notices(&mut self) {
-        let with_notice = self.stations.values().filter(|station| station.notice_s > 0);
+        let with_notice = self.stations().values().filter(|station| station.notice_s > 0);
         for machine in with_notice.map(|station| station.id().clone()).collect::<Vec<_>>() {
             let lends = |o: &&Arc<Offer>| {
                 o.machine == machine && !o.withdrawn && o.ends_at() > self.line_from(&machine)
             };
-            let notices = notice::of_offers(&self.offers.values().filter(lends).cloned().collect::<Vec<_>>());
+            let notices =
+                notice::of_offers(&self.offers().values().filter(lends).cloned().collect::<Vec<_>>());
             if !notices.is_empty() {
                 self.edit_station(&machine, |station| station.notices = notices);
             }
@@ -394,7 +400,7 @@ impl State {
 
     /// When a machine's line begins, at the latest now: nothing on it counts on what was open before.
     pub(crate) fn line_from(&self, machine: &MachineId) -> i64 {
-        let first = self.stations.get(machine).and_then(|s| s.line.first());
+        let first = self.stations().get(machine).and_then(|s| s.line.first());
         first.map_or(self.now, |occupation| occupation.start.min(self.now))
     }
 
@@ -437,51 +443,8 @@ impl State {
             );
             return Err(Refusal::new(Reason::WouldDisturb, words));
         }
-        self.log(crate::ledger::Body::Policy(self.policy.clone()));
+        self.on_policy_changed();
         Ok(Reply::Policy(self.policy.clone()))
-    }
-
-    pub(crate) fn put_principal(&mut self, principal: Principal) -> Result<Reply, Refusal> {
-        if principal.expires_at <= self.now {
-            return Err(Refusal::of_field(
-                Reason::InvalidField,
-                "principal.expires_at_s",
-                principal.expires_at,
-                msg!("accepted-future-time", "after {now}", now = self.now),
-            ));
-        }
-        let key = (principal.role, principal.id.clone());
-        if self.tokens.get(&principal.token_sha256).is_some_and(|holder| *holder != key) {
-            return Err(Refusal::new(
-                Reason::AlreadyExists,
-                msg!("token-in-use", "another principal has this token"),
-            ));
-        }
-        if let Some(old) = self.principals.get(&key) {
-            self.tokens.take(&old.token_sha256);
-        }
-        self.tokens.put(principal.token_sha256, key.clone());
-        let principal = Arc::new(principal);
-        self.principals.put(key, principal.clone());
-        Ok(Reply::Principal(principal))
-    }
-
-    pub(crate) fn revoke_principal(&mut self, role: Role, id: &PrincipalId) -> Result<Reply, Refusal> {
-        let key = (role, id.clone());
-        let old = self.principals.get(&key).ok_or_else(|| Refusal::unknown("id", id))?;
-        let revoked = Arc::new(Principal { revoked: true, ..Principal::clone(old) });
-        self.principals.put(key, revoked.clone());
-        self.sign_out_company(role, id);
-        if role == Role::Agent {
-            self.join_tickets.take(&PlantId::trusted(id.as_str()));
-        }
-        if role == Role::Buyer {
-            self.close_sessions_held_by(
-                id,
-                &msg!("session-holder-revoked", "its holder's access was taken away"),
-            );
-        }
-        Ok(Reply::Principal(revoked))
     }
 
     pub(crate) fn owns_plant(
@@ -491,13 +454,32 @@ impl State {
         field: &str,
         given: impl ToString,
     ) -> Result<(), Refusal> {
-        let plant = self.plants.get(plant).ok_or_else(|| Refusal::unknown(field, plant))?;
+        let plant = self.plants().get(plant).ok_or_else(|| Refusal::unknown(field, plant))?;
         owns(caller, plant.member.as_str(), field, given)
     }
 
     /// Checks that a time zone is one that this binary knows; called before a plant enters the log.
     pub fn check_time_zone(name: &str) -> Result<(), Refusal> {
         offer::zone(name).map(|_| ())
+    }
+
+    /// Forgets a machine's offers whose time has passed for as long as the policy says; and of those and the withdrawn
+    /// ones what is above the most that are known. None goes on which the machine's line still counts. O(offers).
+    pub(crate) fn forget_offers(&mut self, machine: &MachineId) {
+        let line_from = self.line_from(machine);
+        let has_passed = |offer: &Offer| self.lends_until(offer) <= line_from;
+        let over = |o: &&Arc<Offer>| o.machine == *machine && (o.withdrawn || has_passed(o));
+        let mut over: Vec<Arc<Offer>> = self.offers().values().filter(over).cloned().collect();
+        over.sort_unstable_by_key(|offer| offer.revision);
+        let too_many = over.len().saturating_sub(OFFERS_OVER_MAX);
+        let keep_s = self.policy.history_keep_s;
+        let is_old = |o: &Offer| keep_s > 0 && has_passed(o) && o.ends_at() + keep_s <= self.now;
+        let goes = |(at, offer): &(usize, Arc<Offer>)| *at < too_many || is_old(offer);
+        let gone: Vec<OfferId> =
+            over.into_iter().enumerate().filter(goes).map(|(_, o)| o.id.clone()).collect();
+        for id in gone {
+            self.capacity.offers.take(&id);
+        }
     }
 }
 

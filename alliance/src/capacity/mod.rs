@@ -2,12 +2,16 @@
 
 pub mod calendar;
 pub mod catalogue;
+pub(crate) mod commercial;
 pub mod import;
 pub mod lending;
 pub mod notice;
 pub mod offer;
 pub(crate) mod offer_id;
+mod office_hours;
+pub(crate) mod operating_rules;
 pub mod planning;
 pub mod registry;
 mod shift;
+pub(crate) mod tables;
 pub mod zone;

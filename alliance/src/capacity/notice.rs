@@ -4,9 +4,9 @@
 
 mod rules;
 
-use crate::schedule::line::Station;
-use crate::capacity::offer::Offer;
 use crate::base::window::{Window, Windows};
+use crate::capacity::offer::Offer;
+use crate::schedule::line::Station;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

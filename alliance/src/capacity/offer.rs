@@ -3,10 +3,10 @@
 //! disagree about what was lent.
 
 use super::shift::{check_shifts, check_standing_shifts, shift_windows};
-use crate::capacity::calendar::Calendar;
 use crate::base::id::{MachineId, OfferId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{LATEST, TICK_S, Window, Windows, ceil_tick, floor_tick};
+use crate::capacity::calendar::Calendar;
 use crate::capacity::zone::ZoneOffsets;
 use millpool_messages::msg;
 use std::sync::Arc;

@@ -3,12 +3,12 @@
 //! An offer is stored under the id that it was given, or under MACHINE/ID if another member's offer has that id. Callers
 //! never see which: they use the plain id, and MACHINE/ID where it would name more than one of the offers that they see.
 
-use crate::replication::command::Caller;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{MachineId, MemberId, OfferId};
-use crate::capacity::offer::Offer;
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::capacity::offer::Offer;
+use crate::command::Caller;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -37,16 +37,16 @@ impl State {
     /// The offer that a caller means by `id`, among those that it may change. O(offers).
     pub fn find_offer(&self, caller: &Caller, id: &OfferId) -> Result<&Arc<Offer>, Refusal> {
         if self.format < Format::V16 {
-            return self.offers.get(id).ok_or_else(|| Refusal::unknown("offer_id", id));
+            return self.offers().get(id).ok_or_else(|| Refusal::unknown("offer_id", id));
         }
         let is_plain = id.plain() == id.as_str();
         let is_meant = |o: &&Arc<Offer>| {
-            let plant = || self.stations.get(&o.machine).map(|station| &station.machine.plant);
+            let plant = || self.stations().get(&o.machine).map(|station| &station.machine.plant);
             o.id.plain() == id.plain()
                 && (is_plain || o.id.qualified(&o.machine) == *id)
                 && plant().is_some_and(|plant| self.owns_plant(caller, plant, "offer_id", id).is_ok())
         };
-        match self.offers.values().filter(is_meant).collect::<Vec<_>>()[..] {
+        match self.offers().values().filter(is_meant).collect::<Vec<_>>()[..] {
             [] => Err(Refusal::unknown("offer_id", id)),
             [offer] => Ok(offer),
             ref several => {
@@ -66,7 +66,7 @@ impl State {
     /// The key to store a new offer under. Refuses an id that its member has used.
     pub(crate) fn offer_key(&self, offer: &Offer) -> Result<OfferId, Refusal> {
         let used = |accepted| Err(Refusal::of_field(Reason::AlreadyExists, "offer.id", &offer.id, accepted));
-        let is_taken = self.offers.get(&offer.id).is_some();
+        let is_taken = self.offers().get(&offer.id).is_some();
         if self.format < Format::V16 {
             return if is_taken {
                 used(msg!("accepted-new-offer-id", "an id that no offer has"))
@@ -77,7 +77,7 @@ impl State {
         let member = self.member_of(&offer.machine);
         let clashes =
             |o: &Arc<Offer>| o.id.plain() == offer.id.as_str() && self.member_of(&o.machine) == member;
-        if self.offers.values().any(clashes) {
+        if self.offers().values().any(clashes) {
             return used(msg!("accepted-new-member-offer-id", "an id that none of this member's offers has"));
         }
         let is_imported = offer.id.as_str() == crate::capacity::import::IMPORTED_OFFER;
@@ -85,6 +85,6 @@ impl State {
     }
 
     fn member_of(&self, machine: &MachineId) -> Option<&MemberId> {
-        Some(&self.plants.get(&self.stations.get(machine)?.machine.plant)?.member)
+        Some(&self.plants().get(&self.stations().get(machine)?.machine.plant)?.member)
     }
 }

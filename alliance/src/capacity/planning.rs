@@ -2,13 +2,13 @@
 
 mod rules;
 
-use crate::capacity::calendar::Calendar;
-use crate::replication::command::Disturbed;
 use crate::base::id::{MachineId, PlantId};
+use crate::base::window::Window;
+use crate::capacity::calendar::Calendar;
 use crate::capacity::import::{Import, Imported};
 use crate::capacity::offer::Offer;
-use crate::base::window::Window;
 use crate::capacity::zone::ZoneOffsets;
+use crate::command::Disturbed;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -1,12 +1,12 @@
 //! Members, plants, machines, principals and the policy.
 
-use crate::fulfilment::Rules;
 use crate::base::id::{MachineId, MemberId, PlantId, PrincipalId};
-use crate::ledger::CommercialRules;
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::base::window::TICK_S;
+use crate::capacity::commercial::CommercialRules;
+use crate::capacity::operating_rules::Rules;
 use crate::orders::retention::{HISTORY_KEEP_MAX_S, HISTORY_KEEP_MIN_S};
 use crate::shopfloor::totals::{DAY_S, SHIFT_MIN_S};
-use crate::base::window::TICK_S;
 use millpool_messages::{Arg, List, ToArg, msg};
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};

@@ -2,8 +2,8 @@
 
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::Window;
-use jiff::{Timestamp, ToSpan, civil};
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan, civil};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 

@@ -2,8 +2,8 @@
 //! the state machine converts local times with that table only, so nodes with different databases still agree.
 
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::shopfloor::totals::DAY_S;
 use crate::base::window::{LATEST, Window, Windows};
+use crate::shopfloor::totals::DAY_S;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_messages::msg;

@@ -1,8 +1,11 @@
 //! Small documents that the coordinator keeps for a company. The state machine does not read their content.
 
 mod rules;
+mod tables;
 
-use crate::replication::command::Caller;
+pub(crate) use tables::{Stored, Tables};
+
+use crate::command::Caller;
 
 /// Largest document, bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 200 << 10;

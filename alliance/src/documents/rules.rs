@@ -1,11 +1,11 @@
 //! Storing and deleting documents. The service decides who may.
 
 use super::{DOCUMENT_BYTES_MAX, Document, DocumentKey};
-use crate::replication::command::Reply;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::refusal::{Refusal, text, within};
-use crate::replication::state::State;
 use crate::base::table::Table;
+use crate::command::Reply;
+use crate::state::State;
 use std::sync::Arc;
 
 /// Most documents of one kind in the alliance.
@@ -15,7 +15,7 @@ const PART_MAX: i64 = 127;
 impl State {
     /// The documents.
     pub fn documents(&self) -> &Table<DocumentKey, Arc<Document>> {
-        &self.documents
+        &self.documents.documents
     }
 
     pub(crate) fn put_document(&mut self, document: Document) -> Result<Reply, Refusal> {
@@ -25,12 +25,13 @@ impl State {
         within("document.part", key.part.into(), 0, PART_MAX)?;
         within("request (bytes)", document.content.len() as i64, 0, DOCUMENT_BYTES_MAX as i64)?;
         if document.content.is_empty() {
-            self.documents.take(key);
+            self.documents.documents.take(key);
             return Ok(Reply::Stored);
         }
-        let others = self.documents.values().filter(|other| other.key.kind == key.kind && other.key != *key);
+        let others =
+            self.documents.documents.values().filter(|other| other.key.kind == key.kind && other.key != *key);
         within("documents (count)", others.count() as i64 + 1, 1, DOCUMENTS_MAX)?;
-        self.documents.put(key.clone(), Arc::new(document));
+        self.documents.documents.put(key.clone(), Arc::new(document));
         Ok(Reply::Stored)
     }
 }

@@ -5,11 +5,11 @@ use super::company::Company;
 use super::job::OperationTimes;
 use super::slot::{HourlyMachine, SlotRequest};
 use super::transfer::Arranger;
-use crate::orders::arrange::Layout;
-use crate::replication::command::Event;
-use crate::orders::details::Drawing;
 use crate::base::id::BookingId;
+use crate::command::Event;
 use crate::ledger::{Account, LedgerEntry};
+use crate::orders::arrange::Layout;
+use crate::orders::details::Drawing;
 use std::sync::Arc;
 
 /// A command of format 17.

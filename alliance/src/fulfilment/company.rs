@@ -1,7 +1,7 @@
 //! What a company sets for itself, and its outbox.
 
-use super::terms::Position;
 use crate::base::id::{BookingId, MemberId, PlantId};
+use crate::capacity::operating_rules::Position;
 use crate::ledger::Account;
 use millpool_messages::Message;
 

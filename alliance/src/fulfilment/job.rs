@@ -1,7 +1,7 @@
 //! Jobs, and what is asked about them.
 
-use crate::replication::command::Event;
 use crate::base::id::{BookingId, MemberId, PlantId};
+use crate::command::Event;
 use crate::ledger::Account;
 use millpool_messages::Message;
 

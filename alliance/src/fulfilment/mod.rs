@@ -13,23 +13,23 @@ mod job;
 mod rules;
 mod slot;
 mod tables;
-mod terms;
+
 mod transfer;
 mod traveller;
 
+pub use crate::capacity::operating_rules::{Position, Rules};
+pub use crate::ledger::payout::Payout;
+pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSupply, OrderOptions};
 pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
 pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
+pub(crate) use rules::check;
 pub use rules::{Party, Whereabouts};
-pub(crate) use rules::{check, is_blameless};
-pub use slot::{FreeSlots, HourlyMachine, HourlySlot, SlotCalendar, SlotRequest, SlotSearch};
+pub use slot::{FreeSlots, HourlyMachine, SlotCalendar, SlotRequest, SlotSearch};
 pub use tables::FulfilmentImage;
-pub(crate) use tables::Tables;
-pub use terms::{BookedAnswer, Handover, MaterialSupply, OrderOptions, Position, Rules};
+pub(crate) use tables::{Stored, Tables};
 pub use transfer::{Arranger, Cargo, Stop, Transfer};
-pub use traveller::{
-    Debt, DrawingReader, DrawingRevision, Payout, Subject, TimelineEvent, TrackedLot, Traveller,
-};
+pub use traveller::{Debt, DrawingReader, DrawingRevision, Subject, TimelineEvent, TrackedLot, Traveller};

@@ -1,7 +1,7 @@
 //! Machine time by the hour. A slot is a booking of one operation that no plan moves, and that ends by the clock.
 
-use crate::orders::details::Details;
 use crate::base::id::{BookingId, MachineId};
+use crate::orders::details::Details;
 use crate::orders::price::Price;
 use std::sync::Arc;
 
@@ -9,19 +9,6 @@ use std::sync::Arc;
 pub(super) const SLOT_STEP_S: i64 = 1800;
 /// Longest slot, seconds.
 pub(super) const SLOT_MAX_S: i64 = 86_400;
-
-/// The time as it was booked. The machine's changeover precedes it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct HourlySlot {
-    /// The machine.
-    pub machine: MachineId,
-    /// When the buyer gets it.
-    pub start: i64,
-    /// When the buyer gives it back.
-    pub end: i64,
-    /// The buyer may open a remote session.
-    pub allows_remote: bool,
-}
 
 /// A plant's choice to let a machine by the hour.
 #[derive(Clone, Debug, PartialEq, Eq)]

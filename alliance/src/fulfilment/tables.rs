@@ -5,46 +5,40 @@ use super::company::{Alert, Company};
 use super::job::JobStage;
 use super::slot::HourlyMachine;
 use super::traveller::Traveller;
-use crate::replication::encoding::checksum;
+use crate::base::declare::tables;
+use crate::base::encoding::checksum;
 use crate::base::id::{BookingId, MachineId, PlantId};
-use crate::ledger::Account;
 use crate::base::table::{Index, Table, Undo};
+use crate::ledger::Account;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The fulfilment tables as plain lists, for snapshots.
-#[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct FulfilmentImage {
-    /// Travellers.
-    pub travellers: Vec<Arc<Traveller>>,
-    /// Companies' settings.
-    pub companies: Vec<Arc<Company>>,
-    /// Their outboxes.
-    pub alerts: Vec<Arc<Alert>>,
-    /// Machines that can be booked by the hour.
-    pub hourly: Vec<Arc<HourlyMachine>>,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct Tables {
-    pub(crate) travellers: Table<BookingId, Arc<Traveller>>,
-    pub(crate) companies: Table<Account, Arc<Company>>,
-    pub(crate) alerts: Table<(Account, u64), Arc<Alert>>,
-    pub(crate) hourly: Table<MachineId, Arc<HourlyMachine>>,
-    pub(crate) indexes: Indexes,
-    /// The travellers that the present entry has edited.
-    pub(crate) touched: BTreeSet<BookingId>,
-}
-
-/// What is derived from the travellers.
-#[derive(Clone, Default, PartialEq)]
-pub(crate) struct Indexes {
-    pub(super) todos: Index<Todo>,
-    pub(super) timeouts: Index<(i64, BookingId)>,
-    /// By the checksum of buyer and reference.
-    pub(super) references: Index<(u64, BookingId)>,
-    pub(super) finished_parts: Index<(u64, PlantId, BookingId)>,
-    pub(super) content_bytes: Index<Account, usize>,
+tables! {
+    /// The fulfilment tables as plain lists, for snapshots.
+    #[derive(Clone, Debug, PartialEq, Eq, Default)]
+    pub struct FulfilmentImage;
+    pub(crate) struct Tables {
+        /// Travellers.
+        travellers: Table<BookingId, Arc<Traveller>> = insert(Self::put),
+        /// Companies' settings.
+        companies: Table<Account, Arc<Company>> = key(|row| row.account.clone()),
+        /// Their outboxes.
+        alerts: Table<(Account, u64), Arc<Alert>> = key(|row| (row.account.clone(), row.number)),
+        /// Machines that can be booked by the hour.
+        hourly: Table<MachineId, Arc<HourlyMachine>> = key(|row| row.machine.clone()),
+    }
+    indexes {
+        todos: Index<Todo>,
+        timeouts: Index<(i64, BookingId)>,
+        /// By the checksum of buyer and reference.
+        references: Index<(u64, BookingId)>,
+        finished_parts: Index<(u64, PlantId, BookingId)>,
+        content_bytes: Index<Account, usize>,
+    }
+    per_entry {
+        /// The travellers that the present entry has edited.
+        touched: BTreeSet<BookingId>,
+    }
 }
 
 /// Replaces the keys of a traveller's old version by those of its new one.
@@ -58,8 +52,8 @@ fn reindex<K: Ord + Clone>(
     new.difference(&old).for_each(|key| index.add(key.clone()));
 }
 
-impl Indexes {
-    fn update(&mut self, versions: [Option<&Traveller>; 2]) {
+impl Tables {
+    fn index(&mut self, versions: [Option<&Traveller>; 2]) {
         reindex(&mut self.todos, versions, |t| t.todos.iter().cloned().collect());
         reindex(&mut self.timeouts, versions, |t| {
             (t.next_timeout != 0).then_some((t.next_timeout, t.booking)).into_iter().collect()
@@ -86,59 +80,21 @@ impl Indexes {
             }
         }
     }
-}
 
-impl Tables {
     pub(super) fn put(&mut self, traveller: Arc<Traveller>) {
-        self.indexes.update([self.travellers.get(&traveller.booking).map(|old| &**old), Some(&traveller)]);
+        let old = self.travellers.get(&traveller.booking).cloned();
+        self.index([old.as_deref(), Some(&traveller)]);
         self.travellers.put(traveller.booking, traveller);
     }
 
     /// Drops the traveller of a purged booking.
     pub(crate) fn purge(&mut self, id: &BookingId) {
         if let Some(old) = self.travellers.take(id) {
-            self.indexes.update([Some(&old), None]);
+            self.index([Some(&old), None]);
         }
     }
 
     pub(crate) fn next_timeout(&self) -> Option<i64> {
-        self.indexes.timeouts.first().map(|(at, _)| *at)
-    }
-
-    pub(crate) fn image(&self) -> FulfilmentImage {
-        FulfilmentImage {
-            travellers: self.travellers.values().cloned().collect(),
-            companies: self.companies.values().cloned().collect(),
-            alerts: self.alerts.values().cloned().collect(),
-            hourly: self.hourly.values().cloned().collect(),
-        }
-    }
-
-    pub(crate) fn from_image(
-        FulfilmentImage { travellers, companies, alerts, hourly }: FulfilmentImage,
-    ) -> Tables {
-        let mut tables = Tables::default();
-        hourly.into_iter().for_each(|hourly| tables.hourly.put(hourly.machine.clone(), hourly));
-        travellers.into_iter().for_each(|traveller| tables.put(traveller));
-        companies.into_iter().for_each(|company| tables.companies.put(company.account.clone(), company));
-        alerts.into_iter().for_each(|alert| tables.alerts.put((alert.account.clone(), alert.number), alert));
-        tables
-    }
-
-    fn end_entry(&mut self) -> [&mut dyn Undo; 9] {
-        let Tables { travellers, companies, alerts, hourly, indexes, touched } = self;
-        let Indexes { todos, timeouts, references, finished_parts, content_bytes } = indexes;
-        touched.clear();
-        [travellers, companies, alerts, hourly, todos, timeouts, references, finished_parts, content_bytes]
-    }
-}
-
-impl Undo for Tables {
-    fn keep(&mut self) {
-        self.end_entry().into_iter().for_each(Undo::keep);
-    }
-
-    fn undo(&mut self) {
-        self.end_entry().into_iter().for_each(Undo::undo);
+        self.timeouts.first().map(|(at, _)| *at)
     }
 }

@@ -3,9 +3,10 @@
 use super::action::{Action, Todo};
 use super::job::{HeldReport, Job, Rejection};
 use super::transfer::Transfer;
-use crate::orders::details::Drawing;
 use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
-use crate::ledger::{Account, Kind};
+use crate::ledger::Account;
+use crate::ledger::payout::Payout;
+use crate::orders::details::Drawing;
 use millpool_messages::Message;
 use std::sync::Arc;
 
@@ -14,21 +15,6 @@ use std::sync::Arc;
 pub struct Debt {
     /// The party.
     pub payer: Account,
-    /// The amount.
-    pub fen: i64,
-}
-
-/// The sum that is posted from one account to another for an operation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Payout {
-    /// Compensation or carriage.
-    pub kind: Kind,
-    /// Index in the route.
-    pub operation: u32,
-    /// Who pays.
-    pub payer: Account,
-    /// Who is paid.
-    pub payee: Account,
     /// The amount.
     pub fen: i64,
 }

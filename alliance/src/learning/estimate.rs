@@ -1,13 +1,13 @@
 //! Estimates for new work: a part's ratio is shrunk toward its buyer's, and a buyer's toward the pool's.
 
 use super::series::{ONE, Series, SeriesKind, key, midmean, part_key, ratio, shrink};
-use crate::orders::eligibility::eligible;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
-use crate::schedule::line::Occupation;
+use crate::base::window::{LATEST, Window, ceil_tick};
+use crate::orders::eligibility::eligible;
 use crate::orders::order::{OPERATION_MAX_S, Operation, Order};
 use crate::orders::price::div_up;
-use crate::replication::state::State;
-use crate::base::window::{LATEST, Window, ceil_tick};
+use crate::schedule::line::Occupation;
+use crate::state::State;
 use std::borrow::Cow;
 use std::sync::Arc;
 
@@ -191,7 +191,7 @@ impl State {
     /// Gives an amended order the booking's planned times if its route is the same, so that it can stay where it is; else new ones.
     #[doc(hidden)]
     pub fn amend_learned_times(&self, id: BookingId, order: &mut Order) {
-        let Some(booked) = self.bookings.get(&id.whole()) else { return };
+        let Some(booked) = self.bookings().get(&id.whole()) else { return };
         if booked.order.route != order.route {
             return self.add_learned_times(&booked.buyer, order);
         }
@@ -227,7 +227,7 @@ impl State {
         let (planned, pieces) = (order.planned(k), div_up(order.quantity, order.lots_max()));
         let holder =
             order.options.as_ref().and_then(|options| options.material_plant.as_ref()).filter(|_| k == 0);
-        let mut allowed = self.stations.values().filter(|station| {
+        let mut allowed = self.stations().values().filter(|station| {
             eligible(order, &order.route[k], &station.machine)
                 && self.order_admits(order, &station.machine.plant)
                 && holder.is_none_or(|plant| *plant == station.machine.plant)

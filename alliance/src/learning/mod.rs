@@ -19,4 +19,4 @@ pub use history::{Demand, DemandReport, MemberHours, PlanPoint, PromiseDay, Revi
 pub use record::HOURS_KEEP_DAYS;
 pub use series::{Sample, Series, SeriesKind};
 pub use tables::LearningImage;
-pub(crate) use tables::LearningTables;
+pub(crate) use tables::{Stored, Tables};

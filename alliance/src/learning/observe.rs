@@ -1,12 +1,12 @@
 //! Samples from finished operations. They use metered time, which leaves out breakdowns, closed hours and other work.
 
 use super::series::{ONE, Sample, Series, SeriesKind, midmean, ratio};
-use crate::orders::booking::Booking;
 use crate::base::id::BookingId;
-use crate::ledger::Source;
-use crate::orders::price;
-use crate::replication::state::State;
 use crate::base::window::TICK_S;
+use crate::ledger::Source;
+use crate::orders::booking::Booking;
+use crate::orders::price;
+use crate::state::State;
 use std::sync::Arc;
 
 /// Most operations of parts that are kept per buyer; the one that was made longest ago goes first.
@@ -19,7 +19,7 @@ const POOL_SAMPLES_MIN: usize = 3;
 impl State {
     /// Updates every series after an operation was finished, its time corrected, or its finish withdrawn.
     pub(crate) fn observe_times(&mut self, id: BookingId, operation: u32) {
-        let Some(lot) = self.bookings.get(&id).filter(|_| self.policy.fulfilment.is_some()).cloned() else {
+        let Some(lot) = self.bookings().get(&id).filter(|_| self.policy.fulfilment.is_some()).cloned() else {
             return;
         };
         let (k, order, buyer) = (operation as usize, &lot.order, lot.buyer.as_str());
@@ -65,7 +65,7 @@ impl State {
     fn sample(&self, lot: &Booking, k: usize) -> Option<Sample> {
         let (step, stated, operation) = (&lot.steps[k], &lot.order.route[k], k as u32);
         let (place, usage) = (step.place.as_ref()?, self.work(lot.id, operation)?.usage?);
-        let machine = &self.stations.get(&place.machine)?.machine;
+        let machine = &self.stations().get(&place.machine)?.machine;
         let (pieces, actual_s) =
             (lot.pieces_for(operation), usage.setup_s + usage.run_s - place.changeover_s);
         let is_timed = matches!(usage.source, Source::Measured | Source::Manual | Source::Corrected);

@@ -2,14 +2,14 @@
 
 use super::history::{Demand, DemandReport, MemberHours, PlanPoint, PromiseDay, ReviewCursor, StatedPromise};
 use super::tables::CURSOR;
-use crate::orders::booking::Status;
-use crate::replication::command::Reply;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::BookingId;
-use crate::orders::lots::Whole;
 use crate::base::refusal::{Refusal, within};
-use crate::replication::state::{Optimisation, State};
+use crate::command::Reply;
+use crate::orders::booking::Status;
+use crate::orders::lots::Whole;
 use crate::shopfloor::totals::Grain;
+use crate::state::{Optimisation, State};
 
 /// How long members' hours are kept, days.
 pub const HOURS_KEEP_DAYS: i64 = 92;
@@ -71,14 +71,14 @@ impl State {
         let mut lots = self.lots(&booking);
         lots.retain(|lot| !lot.is_remake && !lot.order.is_slot());
         let (whole, by) = (Whole::of(&lots)?, lots.iter().map(|lot| lot.promise.by).max()?);
-        let broken = self.ledger.bills.get(&booking).and_then(|bill| bill.broken);
+        let broken = self.ledger.bills().get(&booking).and_then(|bill| bill.broken);
         let by = broken.map_or(by, |broken| broken.by);
         // A cancelled booking has no places any more, so only the cancelling entry can tell that it was at risk.
         let was_at_risk = || {
             old.is_some_and(|old| old.counted_day != 0)
                 || lots
                     .iter()
-                    .filter_map(|lot| self.bookings.was(&lot.id))
+                    .filter_map(|lot| self.bookings().was(&lot.id))
                     .any(|was| was.status == Status::Confirmed && was.at_risk())
         };
         let decided_at = match whole.status() {

@@ -1,6 +1,6 @@
 //! Samples of actual time, and robust statistics over them in integers.
 
-use crate::replication::encoding::checksum;
+use crate::base::encoding::checksum;
 use crate::base::id::BookingId;
 
 /// A ratio of one, thousandths.

@@ -2,45 +2,43 @@
 
 use super::history::{Demand, MemberHours, PlanPoint, PromiseDay, ReviewCursor, StatedPromise};
 use super::series::{Series, SeriesKey};
-use crate::replication::encoding::checksum;
+use crate::base::declare::tables;
+use crate::base::encoding::checksum;
 use crate::base::id::BookingId;
 use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
-/// The learning tables as plain lists, for snapshots.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct LearningImage {
-    /// Samples.
-    pub series: Vec<Arc<Series>>,
-    /// Stated promises.
-    pub promises: Vec<StatedPromise>,
-    /// Promises by day.
-    pub days: Vec<PromiseDay>,
-    /// Plan history.
-    pub plans: Vec<PlanPoint>,
-    /// Refused demand.
-    pub refused: Vec<Demand>,
-    /// Members' hours.
-    pub hours: Vec<Arc<MemberHours>>,
-    /// How far those are counted.
-    pub cursor: Option<ReviewCursor>,
-}
-
 /// The key of the cursor, which is a table's only row so that it is undone like any other.
 pub(super) const CURSOR: u32 = 0;
 
-#[derive(Clone, Default)]
-pub(crate) struct LearningTables {
-    pub(crate) series: Table<SeriesKey, Arc<Series>>,
-    pub(crate) promises: Table<BookingId, StatedPromise>,
-    pub(crate) days: Table<i64, PromiseDay>,
-    pub(crate) plans: Table<i64, PlanPoint>,
-    pub(crate) refused: Table<u64, Demand>,
-    pub(crate) hours: Table<(i64, u64), Arc<MemberHours>>,
-    pub(crate) cursor: Table<u32, ReviewCursor>,
+tables! {
+    /// The learning tables as plain lists, for snapshots.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+    pub struct LearningImage;
+    pub(crate) struct Tables {
+        /// Samples.
+        series: Table<SeriesKey, Arc<Series>> = key(|row| row.key()),
+        /// Stated promises.
+        promises: Table<BookingId, StatedPromise> = key(|row| row.booking),
+        /// Promises by day.
+        days: Table<i64, PromiseDay> = key(|row| row.day),
+        /// Plan history.
+        plans: Table<i64, PlanPoint> = key(|row| row.at),
+        /// Refused demand.
+        refused: Table<u64, Demand> = insert(Self::add_refused),
+        /// Members' hours.
+        hours: Table<(i64, u64), Arc<MemberHours>> = insert(|tables, row| tables.add_hours(Arc::unwrap_or_clone(row))),
+        /// How far those are counted.
+        cursor: Table<u32, ReviewCursor> = single(CURSOR),
+    }
 }
 
-impl LearningTables {
+impl Tables {
+    /// Drops the stated promise of a purged booking.
+    pub(crate) fn purge(&mut self, id: &BookingId) {
+        self.promises.take(id);
+    }
+
     pub(super) fn add_refused(&mut self, mut row: Demand) {
         let key = checksum(&(&row.class, &row.reason, &row.requirement));
         if let Some(known) = self.refused.get(&key) {
@@ -57,45 +55,5 @@ impl LearningTables {
             row.work_s = row.work_s.saturating_add(known.work_s);
         }
         self.hours.put(key, Arc::new(row));
-    }
-
-    pub(crate) fn image(&self) -> LearningImage {
-        LearningImage {
-            series: self.series.values().cloned().collect(),
-            promises: self.promises.values().copied().collect(),
-            days: self.days.values().copied().collect(),
-            plans: self.plans.values().copied().collect(),
-            refused: self.refused.values().cloned().collect(),
-            hours: self.hours.values().cloned().collect(),
-            cursor: self.cursor.get(&CURSOR).cloned(),
-        }
-    }
-
-    pub(crate) fn from_image(image: LearningImage) -> Self {
-        let LearningImage { series, promises, days, plans, refused, hours, cursor } = image;
-        let mut tables = Self::default();
-        series.into_iter().for_each(|row| tables.series.put(row.key(), row));
-        promises.into_iter().for_each(|row| tables.promises.put(row.booking, row));
-        days.into_iter().for_each(|row| tables.days.put(row.day, row));
-        plans.into_iter().for_each(|row| tables.plans.put(row.at, row));
-        refused.into_iter().for_each(|row| tables.add_refused(row));
-        hours.into_iter().for_each(|row| tables.add_hours(Arc::unwrap_or_clone(row)));
-        cursor.into_iter().for_each(|row| tables.cursor.put(CURSOR, row));
-        tables
-    }
-
-    fn all(&mut self) -> [&mut dyn Undo; 7] {
-        let LearningTables { series, promises, days, plans, refused, hours, cursor } = self;
-        [series, promises, days, plans, refused, hours, cursor]
-    }
-}
-
-impl Undo for LearningTables {
-    fn keep(&mut self) {
-        self.all().into_iter().for_each(Undo::keep);
-    }
-
-    fn undo(&mut self) {
-        self.all().into_iter().for_each(Undo::undo);
     }
 }

@@ -1,6 +1,7 @@
 //! The ledger's tables of format 17: hearings, payment details, due dates and signing keys.
 
 use super::{Account, Actor, Key, Month};
+use crate::base::declare::tables;
 use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
@@ -73,29 +74,26 @@ pub struct SigningKey {
     pub key: Key,
 }
 
-/// The accounting tables as plain lists, for snapshots.
-#[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct AccountingImage {
-    /// Hearings.
-    pub hearings: Vec<Hearing>,
-    /// Payment details.
-    pub profiles: Vec<BillingProfile>,
-    /// Closed months.
-    pub closings: Vec<Closing>,
-    /// Signing keys.
-    pub keys: Vec<SigningKey>,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct AccountingTables {
-    pub(crate) hearings: Table<(u64, Account), Hearing>,
-    pub(crate) profiles: Table<Account, BillingProfile>,
-    pub(crate) closings: Table<Month, Closing>,
-    pub(crate) keys: Table<u64, SigningKey>,
-    /// The actor that came with the present entry. It takes effect after the expiries that precede the command.
-    pub(crate) named: Option<Arc<Actor>>,
-    /// The actor of the records that are logged now.
-    pub(crate) actor: Option<Arc<Actor>>,
+tables! {
+    /// The accounting tables as plain lists, for snapshots.
+    #[derive(Clone, Debug, PartialEq, Eq, Default)]
+    pub struct AccountingImage;
+    pub(crate) struct AccountingTables {
+        /// Hearings.
+        hearings: Table<(u64, Account), Hearing> = insert(Self::put_hearing),
+        /// Payment details.
+        profiles: Table<Account, BillingProfile> = key(|row| row.account.clone()),
+        /// Closed months.
+        closings: Table<Month, Closing> = key(|row| row.month),
+        /// Signing keys.
+        keys: Table<u64, SigningKey> = key(|row| row.since),
+    }
+    per_entry {
+        /// The actor that came with the present entry. It takes effect after the expiries that precede the command.
+        named: Option<Arc<Actor>>,
+        /// The actor of the records that are logged now.
+        actor: Option<Arc<Actor>>,
+    }
 }
 
 impl AccountingTables {
@@ -108,41 +106,5 @@ impl AccountingTables {
 
     pub(super) fn put_hearing(&mut self, hearing: Hearing) {
         self.hearings.put((hearing.entry, hearing.account.clone()), hearing);
-    }
-
-    pub(super) fn image(&self) -> Option<AccountingImage> {
-        (!self.is_empty()).then(|| AccountingImage {
-            hearings: self.hearings.values().cloned().collect(),
-            profiles: self.profiles.values().cloned().collect(),
-            closings: self.closings.values().cloned().collect(),
-            keys: self.keys.values().cloned().collect(),
-        })
-    }
-
-    pub(super) fn from_image(
-        AccountingImage { hearings, profiles, closings, keys }: AccountingImage,
-    ) -> Self {
-        let mut tables = Self::default();
-        hearings.into_iter().for_each(|row| tables.put_hearing(row));
-        profiles.into_iter().for_each(|row| tables.profiles.put(row.account.clone(), row));
-        closings.into_iter().for_each(|row| tables.closings.put(row.month, row));
-        keys.into_iter().for_each(|row| tables.keys.put(row.since, row));
-        tables
-    }
-
-    fn end_entry(&mut self) -> [&mut dyn Undo; 4] {
-        let Self { hearings, profiles, closings, keys, named, actor } = self;
-        (*named, *actor) = (None, None);
-        [hearings, profiles, closings, keys]
-    }
-}
-
-impl Undo for AccountingTables {
-    fn keep(&mut self) {
-        self.end_entry().into_iter().for_each(Undo::keep);
-    }
-
-    fn undo(&mut self) {
-        self.end_entry().into_iter().for_each(Undo::undo);
     }
 }

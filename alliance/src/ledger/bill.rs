@@ -2,9 +2,9 @@
 
 use super::{Item, Promised, Source, Split, share};
 use crate::base::id::{MachineId, MemberId};
+use crate::base::window::{Window, Windows};
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
-use crate::base::window::{Window, Windows};
 
 /// How long a closed booking's charges follow reports and corrections, seconds. After that, only a dispute changes them.
 pub const CORRECTABLE_S: i64 = 45 * DAY_S;

@@ -1,6 +1,10 @@
 //! The ledger's tables.
 
-use super::{Account, AccountingImage, AccountingTables, Bill, Hearing, Key, LedgerEntry, Month, Record, SigningKey, Slot};
+use super::{
+    Account, AccountingImage, AccountingTables, Bill, Hearing, Key, LedgerEntry, Month, Record, SigningKey,
+    Slot,
+};
+use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId};
 use crate::base::table::{Index, Table, Undo};
 use std::ops::Range;
@@ -125,26 +129,32 @@ impl Dispute {
     }
 }
 
-/// The part of the ledger that is in memory.
-#[derive(Clone, Default)]
-pub struct Ledger {
-    pub(crate) head: Head,
-    pub(crate) forks: Arc<Vec<Fork>>,
-    pub(crate) tail: Table<u64, Record>,
-    pub(crate) periods: Table<Month, Period>,
-    /// By account and negated month, so that a search finds the latest month up to a given one.
-    pub(crate) totals: Table<(Account, i32), Arc<Totals>>,
-    pub(crate) bills: Table<BookingId, Arc<Bill>>,
-    pub(crate) slots: Table<(Option<MachineId>, i64, u64), Arc<Slot>>,
-    pub(crate) payments: Table<(Account, String), Arc<Payment>>,
-    pub(crate) disputes: Table<(u64, Account), Arc<Dispute>>,
-    /// Bookings that closed before the ledger began.
-    pub(crate) unbilled: Table<BookingId, BookingId>,
-    pub(crate) charged: Table<BookingId, BookingTotal>,
-    pub(crate) accounting: AccountingTables,
-    // Derived from the bills.
-    pub(crate) committed: Index<PrincipalId, i128>,
-    pub(crate) finals: Index<(i64, BookingId)>,
+tables! {
+    /// The part of the ledger that is in memory.
+    pub struct Ledger in LedgerImage {
+        tail: Table<u64, Record> = key(|row| row.index),
+        periods: Table<Month, Period> = key(|row| row.month),
+        /// By account and negated month, so that a search finds the latest month up to a given one.
+        totals: Table<(Account, i32), Arc<Totals>> = insert(Self::put_totals),
+        bills: Table<BookingId, Arc<Bill>> = insert(Self::put_bill),
+        slots: Table<(Option<MachineId>, i64, u64), Arc<Slot>> = insert(Self::put_slot),
+        payments: Table<(Account, String), Arc<Payment>> = key(|row| payment_key(&row.account, &row.reference)),
+        disputes: Table<(u64, Account), Arc<Dispute>> = insert(Self::put_dispute),
+        /// Bookings that closed before the ledger began.
+        unbilled: Table<BookingId, BookingId> = key(|row| *row),
+        charged: Table<BookingId, BookingTotal> = key(|row| row.booking),
+    }
+    indexes {
+        committed: Index<PrincipalId, i128>,
+        finals: Index<(i64, BookingId)>,
+    }
+    fields {
+        /// Rolled back with the state's other single values.
+        head: Head,
+        /// No entry changes these.
+        forks: Arc<Vec<Fork>>,
+    }
+    nested { accounting: AccountingTables }
 }
 
 /// The ledger as plain lists, for snapshots.
@@ -379,83 +389,34 @@ impl Ledger {
         }
     }
 
+    /// Drops a dispute, so that its entry can be disputed again. A credit for it stays.
+    pub(crate) fn forget_dispute(&mut self, entry: u64, account: &Account) {
+        self.disputes.take(&(entry, account.clone()));
+    }
+
+    /// Records that the log continues from a backup of `cluster`.
+    pub(crate) fn fork(&mut self, cluster: &str) {
+        Arc::make_mut(&mut self.forks).push(Fork { cluster: cluster.to_owned(), size: self.head.size });
+    }
+
+    /// Restores the head that a refused entry found.
+    pub(crate) fn roll_back_head(&mut self, head: Head) {
+        self.head = head;
+    }
+
     pub(crate) fn image(&self) -> LedgerImage {
-        LedgerImage {
+        let accounting = (!self.accounting.is_empty()).then(|| self.accounting.image());
+        self.save(LedgerImage {
             head: self.head,
-            accounting: self.accounting.image(),
             forks: self.forks.to_vec(),
-            tail: self.tail.values().cloned().collect(),
-            periods: self.periods.values().copied().collect(),
-            totals: self.totals.values().cloned().collect(),
-            bills: self.bills.values().cloned().collect(),
-            slots: self.slots.values().cloned().collect(),
-            payments: self.payments.values().cloned().collect(),
-            disputes: self.disputes.values().cloned().collect(),
-            charged: self.charged.values().copied().collect(),
-            unbilled: self.unbilled.values().copied().collect(),
-        }
-    }
-
-    pub(crate) fn from_image(image: LedgerImage) -> Ledger {
-        let LedgerImage {
-            head,
-            forks,
-            tail,
-            periods,
-            totals,
-            bills,
-            slots,
-            payments,
-            disputes,
-            unbilled,
-            charged,
             accounting,
-        } = image;
-        let accounting = AccountingTables::from_image(accounting.unwrap_or_default());
-        let mut ledger = Ledger { head, accounting, forks: forks.into(), ..Ledger::default() };
-        tail.into_iter().for_each(|record| ledger.tail.put(record.index, record));
-        periods.into_iter().for_each(|period| ledger.periods.put(period.month, period));
-        totals.into_iter().for_each(|totals| ledger.put_totals(totals));
-        bills.into_iter().for_each(|bill| ledger.put_bill(bill));
-        slots.into_iter().for_each(|slot| ledger.put_slot(slot));
-        payments.into_iter().for_each(|p| ledger.payments.put(payment_key(&p.account, &p.reference), p));
-        disputes.into_iter().for_each(|dispute| ledger.put_dispute(dispute));
-        unbilled.into_iter().for_each(|id| ledger.unbilled.put(id, id));
-        charged.into_iter().for_each(|total| ledger.charged.put(total.booking, total));
-        ledger
+            ..Default::default()
+        })
     }
 
-    /// The head is undone with the state's other figures, and no entry changes the forks.
-    fn undoable(&mut self) -> [&mut dyn Undo; 12] {
-        let Ledger {
-            head: _,
-            forks: _,
-            tail,
-            periods,
-            totals,
-            bills,
-            slots,
-            payments,
-            disputes,
-            unbilled,
-            charged,
-            accounting,
-            committed,
-            finals,
-        } = self;
-        [
-            tail, periods, totals, bills, slots, payments, disputes, unbilled, charged, accounting,
-            committed, finals,
-        ]
-    }
-}
-
-impl Undo for Ledger {
-    fn keep(&mut self) {
-        self.undoable().into_iter().for_each(Undo::keep);
-    }
-
-    fn undo(&mut self) {
-        self.undoable().into_iter().for_each(Undo::undo);
+    pub(crate) fn from_image(mut image: LedgerImage) -> Ledger {
+        let tables = Ledger::load(&mut image);
+        let accounting = AccountingTables::load(&mut image.accounting.unwrap_or_default());
+        Ledger { head: image.head, forks: image.forks.into(), accounting, ..tables }
     }
 }

@@ -1,7 +1,7 @@
 //! Actors and changes in the audit log.
 
-use crate::replication::command::Caller;
 use crate::base::id::{MemberId, PrincipalId};
+use crate::command::Caller;
 
 /// Who made a request.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -11,12 +11,16 @@ mod changes;
 mod command;
 mod month;
 pub mod ownership;
+pub(crate) mod payout;
 mod record;
 mod rules;
 mod terms;
 #[cfg(test)]
 mod tests;
 
+pub use crate::capacity::commercial::{
+    AMOUNT_MAX_FEN, CommercialRules, CommercialTerms, CreditLimit, WHOLE_BP,
+};
 pub use bill::{
     Bill, BrokenPromise, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work,
 };
@@ -29,9 +33,10 @@ pub use record::{
 };
 pub use rules::Auditor;
 pub(crate) use rules::check;
-pub use terms::{AMOUNT_MAX_FEN, CommercialRules, CommercialTerms, CreditLimit, Split, WHOLE_BP, share};
+pub use terms::{Split, share};
 
-pub(crate) use accounting::AccountingTables;
+pub(crate) use accounting::{AccountingTables, Stored as StoredAccounting};
+pub(crate) use books::Stored;
 pub use changes::Actor;
 
 // Stored types that only the coordinator's own crates use.

@@ -1,8 +1,8 @@
 //! Billing months, at a fixed UTC offset so that no node needs a time zone database.
 
 use crate::base::refusal::{Reason, Refusal};
-use crate::shopfloor::totals::DAY_S;
 use crate::base::window::{LATEST, Window};
+use crate::shopfloor::totals::DAY_S;
 use jiff::tz::Offset;
 use jiff::{Timestamp, civil};
 use millpool_messages::msg;

@@ -1,8 +1,8 @@
 //! The machine-hour rate of an own five-axis machine, to compare shared hours with.
 
 use super::{AMOUNT_MAX_FEN, WHOLE_BP, share};
-use crate::orders::price::div_up;
 use crate::base::refusal::{Refusal, within};
+use crate::orders::price::div_up;
 
 /// The hours of a year.
 pub const YEAR_HOURS: i64 = 8760;

@@ -1,11 +1,11 @@
 //! Records of the audit log. Each is self-contained, because its booking may be purged.
 
 use super::{Actor, ChangeRecord, CommercialTerms, Month, Split, Totals};
-use crate::replication::command::Caller;
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId, SessionId};
+use crate::base::restoration::Restoration;
 use crate::capacity::registry::{GridFactor, Policy, Role};
+use crate::command::Caller;
 use crate::shopfloor::remote::RemoteCommand;
-use crate::replication::restoration::Restoration;
 use std::sync::Arc;
 
 /// Records in a segment: a power of two, so that a segment is a complete subtree. Fewer in this crate's own tests.

@@ -2,8 +2,11 @@
 //! new leader continues where the old one stopped. Nothing is stored while there is no webhook.
 
 mod rules;
+mod tables;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use tables::{Stored, Tables};
 
 use crate::base::id::BookingId;
 use crate::ledger::Account;

@@ -1,34 +1,34 @@
 //! Filling and emptying the outbox.
 
 use super::{Cursor, NOTIFICATIONS_MAX, Notification, Topic, WEBHOOKS_MAX, Warning};
-use crate::ledger::{Account, Totals};
-use crate::orders::lots::Whole;
+use crate::base::format::Format;
+use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, text, within};
 use crate::base::table::Table;
-use crate::base::id::BookingId;
-use crate::replication::command::{Command, Reply};
-use crate::replication::format::Format;
-use crate::replication::state::State;
+use crate::command::{Command, Reply};
+use crate::ledger::{Account, Totals};
 use crate::orders::booking::Status;
+use crate::orders::lots::Whole;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
 impl State {
     /// The notifications that some webhook has not passed yet, by position.
     pub fn notifications(&self) -> &Table<u64, Arc<Notification>> {
-        &self.notifications
+        &self.notifications.notifications
     }
 
     /// The webhooks, by name.
     pub fn cursors(&self) -> &Table<String, Cursor> {
-        &self.cursors
+        &self.notifications.cursors
     }
 
     /// The position of the newest notification.
     pub fn last_notification(&self) -> u64 {
         // Where none is stored, all cursors are equal.
-        let stored = self.notifications.values().next_back().map(|last| last.seq);
-        stored.or_else(|| self.cursors.first().map(|(_, cursor)| cursor.seq)).unwrap_or(0)
+        let stored = self.notifications().values().next_back().map(|last| last.seq);
+        stored.or_else(|| self.cursors().first().map(|(_, cursor)| cursor.seq)).unwrap_or(0)
     }
 
     /// Whether a booking's promise is in doubt, and has not been reported as at risk.
@@ -36,22 +36,22 @@ impl State {
         let lots = self.lots(id);
         lots.iter().any(|lot| lot.status == Status::Confirmed && lot.is_in_doubt(now))
             && Whole::of(&lots).map(|whole| whole.promise().by)
-                != self.warnings.get(&id.whole()).map(|warning| warning.promised_by)
+                != self.notifications.warnings.get(&id.whole()).map(|warning| warning.promised_by)
     }
 
     pub(crate) fn set_webhooks(&mut self, names: &[String]) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a webhook")?;
         within("webhooks", names.len() as i64, 0, WEBHOOKS_MAX as i64)?;
-        let (seq, known) = (self.last_notification(), self.cursors.clone());
+        let (seq, known) = (self.last_notification(), self.cursors().clone());
         for (removed, _) in known.iter().filter(|(name, _)| !names.contains(name)) {
-            self.cursors.take(removed);
+            self.notifications.cursors.take(removed);
         }
         for name in names.iter().filter(|name| known.get(*name).is_none()) {
             text("webhook.name", name, 1, 40)?;
-            self.cursors.put(name.clone(), Cursor { webhook: name.clone(), seq });
+            self.notifications.cursors.put(name.clone(), Cursor { webhook: name.clone(), seq });
         }
-        while let Some((&id, _)) = self.warnings.first().filter(|_| names.is_empty()) {
-            self.warnings.take(&id);
+        while let Some((&id, _)) = self.notifications.warnings.first().filter(|_| names.is_empty()) {
+            self.notifications.warnings.take(&id);
         }
         self.trim_notifications();
         Ok(Reply::Stored)
@@ -60,8 +60,11 @@ impl State {
     pub(crate) fn advance_cursor(&mut self, to: &Cursor) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a webhook")?;
         let seq = to.seq.min(self.last_notification());
-        let cursor =
-            self.cursors.get_mut(&to.webhook).ok_or_else(|| Refusal::unknown("webhook", &to.webhook))?;
+        let cursor = self
+            .notifications
+            .cursors
+            .get_mut(&to.webhook)
+            .ok_or_else(|| Refusal::unknown("webhook", &to.webhook))?;
         cursor.seq = cursor.seq.max(seq);
         self.trim_notifications();
         Ok(Reply::Stored)
@@ -70,11 +73,13 @@ impl State {
     pub(crate) fn warn(&mut self, bookings: &[BookingId]) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a webhook")?;
         for booking in bookings.iter().map(|id| id.whole()) {
-            if !self.cursors.is_empty()
+            if !self.cursors().is_empty()
                 && self.needs_warning(&booking, self.now)
                 && let Some(whole) = Whole::of(&self.lots(&booking))
             {
-                self.warnings.put(booking, Warning { booking, promised_by: whole.promise().by });
+                self.notifications
+                    .warnings
+                    .put(booking, Warning { booking, promised_by: whole.promise().by });
                 self.notify_booking(Topic::AtRisk, &whole);
             }
         }
@@ -84,14 +89,15 @@ impl State {
     /// Stores an event for each booking that this entry has confirmed or completed.
     pub(crate) fn notify_changes(&mut self, command: &Command) {
         // A plan touches thousands of bookings, and changes no status.
-        if self.cursors.is_empty() || matches!(command, Command::CommitPlan { .. }) {
+        if self.cursors().is_empty() || matches!(command, Command::CommitPlan { .. }) {
             return;
         }
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
         changed.dedup();
         for id in changed {
             let lots = self.lots(&id);
-            let before: Vec<_> = lots.iter().filter_map(|lot| self.bookings.was(&lot.id).cloned()).collect();
+            let before: Vec<_> =
+                lots.iter().filter_map(|lot| self.bookings().was(&lot.id).cloned()).collect();
             let Some(whole) = Whole::of(&lots) else { continue };
             match (Whole::of(&before).map(|was| was.status()), whole.status()) {
                 (None | Some(Status::Held), Status::Confirmed) => self.notify_booking(Topic::Booked, &whole),
@@ -99,7 +105,7 @@ impl State {
                 _ => {}
             }
             if whole.status() != Status::Confirmed {
-                self.warnings.take(&id);
+                self.notifications.warnings.take(&id);
             }
         }
     }
@@ -114,7 +120,7 @@ impl State {
             &msg!("event-statement-ready", "The statement for {month} is ready", month = totals.month),
             |_| (),
         );
-        if !self.cursors.is_empty() {
+        if !self.cursors().is_empty() {
             let event = self.next_notification(
                 Topic::StatementReady,
                 totals.account.clone(),
@@ -153,16 +159,16 @@ impl State {
     }
 
     fn notify(&mut self, notification: Notification) {
-        self.notifications.put(notification.seq, Arc::new(notification));
+        self.notifications.notifications.put(notification.seq, Arc::new(notification));
         self.trim_notifications();
     }
 
     fn trim_notifications(&mut self) {
-        let passed = self.cursors.values().map(|cursor| cursor.seq).min().unwrap_or(u64::MAX);
-        while let Some((&seq, _)) = self.notifications.first()
-            && (seq <= passed || self.notifications.len() > NOTIFICATIONS_MAX)
+        let passed = self.cursors().values().map(|cursor| cursor.seq).min().unwrap_or(u64::MAX);
+        while let Some((&seq, _)) = self.notifications().first()
+            && (seq <= passed || self.notifications().len() > NOTIFICATIONS_MAX)
         {
-            self.notifications.take(&seq);
+            self.notifications.notifications.take(&seq);
         }
     }
 }

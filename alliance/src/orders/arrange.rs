@@ -5,11 +5,11 @@
 
 mod rules;
 
-use crate::replication::command::Move;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::base::refusal::Refusal;
+use crate::command::Move;
 use crate::orders::lots::Whole;
 use crate::orders::order::{LOTS_MAX, Order, Terms};
-use crate::base::refusal::Refusal;
 use std::sync::Arc;
 
 /// Most lots of a booking, with those that amendments and remakes have added.

@@ -1,11 +1,11 @@
 //! Bookings: order, promise, steps and disturbances.
 
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
-use crate::ledger::CommercialTerms;
+#[cfg(doc)]
+use crate::base::window::Window;
+use crate::capacity::commercial::CommercialTerms;
 use crate::orders::order::Order;
 use crate::orders::price::{Carbon, Price};
-#[cfg(doc)]
-use crate::base::window::{LATEST, Window};
 use millpool_messages::{Arg, Message, ToArg};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -380,4 +380,10 @@ impl Booking {
     pub fn is_in_doubt(&self, now: i64) -> bool {
         self.at_risk() || !self.order.is_slot() && (self.is_unbegun(now) || self.is_overdue(now))
     }
+}
+
+/// Whether the member on whose machine a disturbance is recorded did not cause it, and so owes nothing for it.
+pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
+    let blameless = ["disturbance-job-declined", "disturbance-new-times", "disturbance-material-missing"];
+    disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
 }

@@ -4,17 +4,16 @@
 //! write up its day in the evening; and one that is cut off makes what is on its list, whatever is cancelled meanwhile. What it
 //! has made it is to be paid for. An operator may cancel all that, and what is in hand, too, as where a plant has left for good.
 
-use crate::orders::booking::{Booking, Place, Progress, Status, Step};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
-use crate::ledger::Source;
-use crate::schedule::line::Phase;
 use crate::base::refusal::{Reason, Refusal, text};
-use crate::capacity::registry::Role;
-use crate::schedule::rescheduling::TOLD_WITHIN_S;
-use crate::replication::state::State;
 use crate::base::window::ceil_tick;
+use crate::capacity::registry::Role;
+use crate::command::{Caller, Reply};
+use crate::orders::booking::{Booking, Place, Progress, Status, Step};
+use crate::schedule::line::Phase;
+use crate::schedule::rescheduling::TOLD_WITHIN_S;
+use crate::state::State;
 use millpool_messages::msg;
 
 impl State {
@@ -22,7 +21,7 @@ impl State {
         text("reason", reason, 0, 200)?;
         self.owned(caller, id)?;
         if caller.role == Role::Buyer {
-            self.charge_cancellation(id);
+            self.on_buyer_cancelling(id);
         }
         let lots = self.lots(id);
         let any_open = lots.iter().any(|lot| lot.is_open());
@@ -37,7 +36,7 @@ impl State {
         let can_be_told = || {
             !booking.steps.iter().any(|step| !step.is_finished() && self.is_listed_in_silence(booking, step))
         };
-        let is_up_to_caller = caller.role == Role::Operator || self.awaits_buyer(*id) && can_be_told();
+        let is_up_to_caller = caller.role == Role::Operator || self.ask_may_cancel_free(*id) && can_be_told();
         let in_the_way = match booking.status {
             status if !booking.is_open() => Some(msg!("booking-status", "{status:?}", status)),
             _ if is_up_to_caller => None,
@@ -68,7 +67,7 @@ impl State {
     /// down it was not. A plant that is not heard may not have heard by then that it is cancelled, if its time comes within a day.
     pub(crate) fn may_have_begun(&self, booking: &Booking) -> bool {
         let is_due = |place: &Place| {
-            let down = self.stations.get(&place.machine).and_then(|station| station.down.as_ref());
+            let down = self.stations().get(&place.machine).and_then(|station| station.down.as_ref());
             (place.start + 1..place.end + TOLD_WITHIN_S).contains(&self.now)
                 && down.is_none_or(|down| down.since > place.start)
         };
@@ -85,10 +84,10 @@ impl State {
     /// Work in hand ends, as far as anybody knows, when its plant was last heard. What was made of it by then, and how long that
     /// took, stays on record: it is to be paid for. Format 14 forgot it.
     fn end_what_is_in_work(&mut self, id: &BookingId) {
-        let Some(was) = self.bookings.get(id).cloned() else { return };
+        let Some(was) = self.bookings().get(id).cloned() else { return };
         let heard = |(machine, operation): (&MachineId, u32)| {
             // What it has told of was heard.
-            let told_until = self.accounts.get(machine).map_or(0, |account| account.until);
+            let told_until = self.accounts().get(machine).map_or(0, |account| account.until);
             let silent_since = self.silent_since(&was.steps[operation as usize]);
             (machine.clone(), operation, silent_since.map_or(self.now, |since| told_until.max(since)))
         };
@@ -130,7 +129,7 @@ impl State {
                 self.count_output(&machine, (*id, operation), 0);
             }
             self.put_down(&machine, (*id, operation), heard);
-            self.meter_end(*id, operation, Source::Interrupted, 0);
+            self.on_operation_interrupted(*id, operation);
         }
     }
 }

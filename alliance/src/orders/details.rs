@@ -1,8 +1,8 @@
 //! Order details: drawings, contact and delivery address. They never affect the plan.
 
-use crate::orders::nc_program::{is_program_name, self};
-use crate::shopfloor::program::Sha256;
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::orders::nc_program::{self, is_program_name};
+use crate::shopfloor::program::Sha256;
 use millpool_messages::msg;
 
 /// Most drawings of an order.

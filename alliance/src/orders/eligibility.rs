@@ -1,8 +1,8 @@
 //! Machine eligibility for an operation.
 
-use crate::orders::order::{Operation, Order};
 use crate::base::refusal::Obstacle;
 use crate::capacity::registry::Machine;
+use crate::orders::order::{Operation, Order};
 use millpool_messages::msg;
 
 /// One requirement: its name, whether a machine meets it, what was asked, what a machine has.

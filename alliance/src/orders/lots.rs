@@ -6,10 +6,10 @@
 
 mod rules;
 
+use crate::base::refusal::{Reason, Refusal};
 use crate::orders::booking::{Booking, Progress, Promise, Status};
 use crate::orders::order::Order;
 use crate::orders::price;
-use crate::base::refusal::{Reason, Refusal};
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -1,14 +1,14 @@
 //! Orders, routes and booking terms.
 
-use crate::base::rounding::div_up;
-use crate::orders::details::Details;
-use crate::replication::format::Format;
-use crate::fulfilment::OrderOptions;
+use crate::base::format::Format;
 use crate::base::id::PlantId;
-use crate::orders::nc_program::{NcProgram, self};
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::capacity::registry::{MachineClass, Size};
+use crate::base::rounding::div_up;
 use crate::base::window::ceil_tick;
+use crate::capacity::registry::{MachineClass, Size};
+use crate::orders::details::Details;
+use crate::orders::nc_program::{self, NcProgram};
+use crate::orders::options::{HourlySlot, OrderOptions};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -104,7 +104,7 @@ impl Order {
     }
 
     /// Its machine and time, if it is booked by the hour.
-    pub fn slot(&self) -> Option<&crate::fulfilment::HourlySlot> {
+    pub fn slot(&self) -> Option<&HourlySlot> {
         self.options.as_ref()?.slot.as_ref()
     }
 

@@ -1,8 +1,8 @@
 //! Pausing between pieces: setup may pause at any time, and each piece lies whole inside one open window.
 
-use crate::orders::order::Operation;
-use crate::capacity::registry::Machine;
 use crate::base::window::{Windows, ceil_tick};
+use crate::capacity::registry::Machine;
+use crate::orders::order::Operation;
 
 /// The pieces of a lot on one machine. A piece takes `run_ms / speed_permille` seconds, so times are counted exactly in
 /// units of `1 / speed_permille` seconds.

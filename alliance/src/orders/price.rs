@@ -5,9 +5,9 @@
 //! neighbours do: moving other work never raises it. What is measured later is at most that.
 
 pub use crate::base::rounding::div_up;
-use crate::orders::order::{Operation, Order};
-use crate::capacity::registry::{Machine, Plant, Policy, TransportTariff};
 use crate::base::window::ceil_tick;
+use crate::capacity::registry::{Machine, Plant, Policy, TransportTariff};
+use crate::orders::order::{Operation, Order};
 
 /// What the buyer pays, fen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]

@@ -6,8 +6,8 @@
 
 mod rules;
 
-use crate::orders::booking::Booking;
 use crate::base::id::BookingId;
+use crate::orders::booking::Booking;
 
 /// Most bookings with work to come or in hand; more are refused.
 pub const BOOKINGS_OPEN_MAX: usize = 100_000;

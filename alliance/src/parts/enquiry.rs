@@ -1,7 +1,7 @@
 //! An enquiry and its answers.
 
-use crate::fulfilment::BookedAnswer;
 use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
+use crate::orders::options::BookedAnswer;
 use crate::orders::order::Order;
 use crate::shopfloor::totals::DAY_S;
 use std::sync::Arc;

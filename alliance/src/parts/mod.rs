@@ -15,4 +15,4 @@ pub use commands::{NewEnquiry, PartCommand, PartName, PlantAnswer};
 pub use enquiry::{AskedPlant, Enquiry, EnquiryStage, PLANTS_MAX};
 pub use library::{MadeLot, Part, part_key};
 pub use tables::PartsImage;
-pub(crate) use tables::Tables;
+pub(crate) use tables::{Stored, Tables};

@@ -8,9 +8,10 @@ pub use identity::{Holder, Identity, SecondStep};
 pub use membership::{Fate, OpenWork};
 
 use super::{Person, Rights};
+use crate::base::declare::tables;
 use crate::base::id::{MemberId, PrincipalId};
-use crate::ledger::Account;
 use crate::base::table::{Table, Undo};
+use crate::ledger::Account;
 use std::sync::Arc;
 
 /// A person's settings. One who has none is an administrator without a second factor.
@@ -122,67 +123,24 @@ pub enum AccessChange {
     },
 }
 
-/// The access tables as plain lists, for snapshots.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct AccessImage {
-    /// Profiles.
-    pub profiles: Vec<Arc<Profile>>,
-    /// API tokens.
-    pub tokens: Vec<Arc<ApiToken>>,
-    /// Who made which token.
-    pub issuers: Vec<Issuer>,
-    /// Companies that are not active.
-    pub memberships: Vec<Membership>,
-    /// Links, in both directions.
-    pub links: Vec<Link>,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct Tables {
-    pub(crate) profiles: Table<String, Arc<Profile>>,
-    pub(crate) tokens: Table<[u8; 32], Arc<ApiToken>>,
-    pub(crate) issuers: Table<[u8; 32], Issuer>,
-    pub(crate) memberships: Table<Account, Membership>,
-    pub(crate) links: Table<Account, Link>,
-    /// The rights of a copy's reader. They are full in the replicated state.
-    pub(crate) viewer: Rights,
-}
-
-impl Tables {
-    pub(crate) fn image(&self) -> AccessImage {
-        AccessImage {
-            profiles: self.profiles.values().cloned().collect(),
-            tokens: self.tokens.values().cloned().collect(),
-            issuers: self.issuers.values().cloned().collect(),
-            memberships: self.memberships.values().cloned().collect(),
-            links: self.links.values().cloned().collect(),
-        }
+tables! {
+    /// The access tables as plain lists, for snapshots.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    pub struct AccessImage;
+    pub(crate) struct Tables {
+        /// Profiles.
+        profiles: Table<String, Arc<Profile>> = key(|row| row.login.clone()),
+        /// API tokens.
+        tokens: Table<[u8; 32], Arc<ApiToken>> = key(|row| row.sha256),
+        /// Who made which token.
+        issuers: Table<[u8; 32], Issuer> = key(|row| row.sha256),
+        /// Companies that are not active.
+        memberships: Table<Account, Membership> = key(|row| row.account.clone()),
+        /// Links, in both directions.
+        links: Table<Account, Link> = key(|row| row.from.clone()),
     }
-
-    pub(crate) fn from_image(
-        AccessImage { profiles, tokens, issuers, memberships, links }: AccessImage,
-    ) -> Tables {
-        let mut tables = Tables::default();
-        profiles.into_iter().for_each(|row| tables.profiles.put(row.login.clone(), row));
-        tokens.into_iter().for_each(|row| tables.tokens.put(row.sha256, row));
-        issuers.into_iter().for_each(|row| tables.issuers.put(row.sha256, row));
-        memberships.into_iter().for_each(|row| tables.memberships.put(row.account.clone(), row));
-        links.into_iter().for_each(|row| tables.links.put(row.from.clone(), row));
-        tables
-    }
-
-    fn undoable(&mut self) -> [&mut dyn Undo; 5] {
-        let Tables { profiles, tokens, issuers, memberships, links, viewer: _ } = self;
-        [profiles, tokens, issuers, memberships, links]
-    }
-}
-
-impl Undo for Tables {
-    fn keep(&mut self) {
-        self.undoable().into_iter().for_each(Undo::keep);
-    }
-
-    fn undo(&mut self) {
-        self.undoable().into_iter().for_each(Undo::undo);
+    fields {
+        /// The rights of a copy's reader. They are full in the replicated state.
+        viewer: Rights,
     }
 }

@@ -1,11 +1,12 @@
 //! People who sign in, and buyer companies. Of passwords, invitations and sessions only hashes are stored.
 
-mod access;
+pub(crate) mod access;
 pub mod join;
+mod principals;
 mod rights;
 mod rules;
+pub(crate) mod tables;
 
-pub(crate) use access::Tables;
 #[doc(hidden)]
 pub use access::{
     AccessChange, AccessImage, ApiToken, CompanyStatus, Fate, Holder, Identity, Issuer, Link, Membership,

@@ -1,33 +1,34 @@
 //! Rules for storing people and buyers, and lookups by session and invitation.
 
 use super::{APPLICATIONS_MAX, Buyer, Credential, PEOPLE_MAX, Person, SESSIONS_MAX, login};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{MemberId, PrincipalId};
-use crate::replication::idempotency::REQUEST_ID_LENGTH_MAX;
+use crate::base::limits::REQUEST_ID_LENGTH_MAX;
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::capacity::registry::Role;
-use crate::replication::state::State;
 use crate::base::table::Table;
+use crate::capacity::registry::Role;
+use crate::command::{Caller, Reply};
+use crate::ledger::Account;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
 impl State {
     /// People by login.
     pub fn people(&self) -> &Table<String, Arc<Person>> {
-        &self.people
+        &self.people.people
     }
 
     /// Buyer companies by id.
     pub fn buyers(&self) -> &Table<PrincipalId, Arc<Buyer>> {
-        &self.buyers
+        &self.people.buyers
     }
 
     /// As whom a person acts; None for an applicant, a disabled person, or one whose company is shut out.
     pub fn caller_of(&self, person: &Person) -> Option<Caller> {
         let id = person.company.clone().filter(|_| !person.disabled)?;
         let is_revoked =
-            self.principals.get(&(person.role, id.clone())).is_some_and(|principal| principal.revoked);
+            self.principals().get(&(person.role, id.clone())).is_some_and(|principal| principal.revoked);
         let caller = Caller { role: person.role, id };
         (!is_revoked && self.rights_in_effect(&caller, self.rights_of(person)).is_some()).then_some(caller)
     }
@@ -52,7 +53,9 @@ impl State {
     }
 
     fn holder(&self, sha256: &[u8; 32]) -> Option<&Arc<Person>> {
-        self.people.get(self.credentials.get(sha256)?).filter(|person| self.caller_of(person).is_some())
+        self.people()
+            .get(self.people.credentials.get(sha256)?)
+            .filter(|person| self.caller_of(person).is_some())
     }
 
     /// Creates or replaces a person, and creates their buyer company if it does not exist.
@@ -62,13 +65,13 @@ impl State {
         self.check_replaces(&person)?;
         if let Some(id) = person.company.clone() {
             let name = std::mem::take(&mut person.company_name);
-            if person.role == Role::Buyer && self.buyers.get(&id).is_none() {
+            if person.role == Role::Buyer && self.buyers().get(&id).is_none() {
                 self.put_buyer(Buyer { name: if name.is_empty() { id.to_string() } else { name }, id })?;
             }
         }
-        self.take_person(&person.login);
+        self.people.take_person(&person.login);
         person.revision = self.revision;
-        self.keep_person(Arc::new(person));
+        self.people.keep_person(Arc::new(person));
         Ok(Reply::Stored)
     }
 
@@ -89,7 +92,7 @@ impl State {
         within("person.password_hash (bytes)", person.password_hash.len() as i64, 0, 200)?;
         within("person.sessions (count)", person.sessions.len() as i64, 0, SESSIONS_MAX as i64)?;
         match (person.role, &person.company) {
-            (Role::Member, Some(id)) if self.members.get(&MemberId::trusted(id.as_str())).is_none() => {
+            (Role::Member, Some(id)) if self.members().get(&MemberId::trusted(id.as_str())).is_none() => {
                 Err(Refusal::unknown("person.company_id", id))
             }
             (Role::Buyer, _) | (Role::Member | Role::Operator | Role::Auditor, Some(_)) => Ok(()),
@@ -106,13 +109,13 @@ impl State {
     fn check_replaces(&self, person: &Person) -> Result<(), Refusal> {
         let refuse =
             |reason, accepted| Err(Refusal::of_field(reason, "person.login", &person.login, accepted));
-        match (self.people.get(&person.login).map(|old| old.revision), person.revision) {
+        match (self.people().get(&person.login).map(|old| old.revision), person.revision) {
             (Some(_), 0) => {
                 refuse(Reason::AlreadyExists, msg!("accepted-new-login", "a login that is not in use"))
             }
             (None, 0) => {
-                within("people (count)", self.people.len() as i64 + 1, 1, PEOPLE_MAX as i64)?;
-                let waiting = || self.people.values().filter(|other| other.company.is_none()).count();
+                within("people (count)", self.people().len() as i64 + 1, 1, PEOPLE_MAX as i64)?;
+                let waiting = || self.people().values().filter(|other| other.company.is_none()).count();
                 if person.company.is_none() && waiting() >= APPLICATIONS_MAX {
                     let message = msg!(
                         "applications-full",
@@ -131,7 +134,7 @@ impl State {
     }
 
     pub(crate) fn remove_person(&mut self, login: &String) -> Result<Reply, Refusal> {
-        self.take_person(login).ok_or_else(|| Refusal::unknown("login", login))?;
+        self.people.take_person(login).ok_or_else(|| Refusal::unknown("login", login))?;
         self.access.profiles.take(login);
         Ok(Reply::Stored)
     }
@@ -139,17 +142,17 @@ impl State {
     pub(crate) fn put_buyer(&mut self, buyer: Buyer) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a buyer company")?;
         text("buyer.name", &buyer.name, 1, 100)?;
-        self.buyers.put(buyer.id.clone(), Arc::new(buyer));
+        self.people.buyers.put(buyer.id.clone(), Arc::new(buyer));
         Ok(Reply::Stored)
     }
 
     /// Ends the sessions and invitations of a company's people, so that a new token for it does not revive them.
     pub(crate) fn sign_out_company(&mut self, role: Role, id: &PrincipalId) {
-        let own = self.people.values().filter(|p| p.role == role && p.company.as_ref() == Some(id));
+        let own = self.people().values().filter(|p| p.role == role && p.company.as_ref() == Some(id));
         for person in own.cloned().collect::<Vec<_>>() {
-            self.take_person(&person.login);
+            self.people.take_person(&person.login);
             let (sessions, revision) = (Vec::new(), self.revision);
-            self.keep_person(Arc::new(Person {
+            self.people.keep_person(Arc::new(Person {
                 sessions,
                 invitation: None,
                 revision,
@@ -158,18 +161,14 @@ impl State {
         }
     }
 
-    /// Stores a person and indexes their credentials.
-    pub(crate) fn keep_person(&mut self, person: Arc<Person>) {
-        person
-            .credentials()
-            .for_each(|credential| self.credentials.put(credential.sha256, person.login.clone()));
-        self.people.put(person.login.clone(), person);
-    }
-
-    fn take_person(&mut self, login: &String) -> Option<Arc<Person>> {
-        let person = self.people.take(login)?;
-        person.credentials().for_each(|credential| self.credentials.take(&credential.sha256));
-        Some(person)
+    /// A company's name, or else its id.
+    pub fn company_name(&self, account: &Account) -> String {
+        let name = match account {
+            Account::Buyer(id) => self.buyers().get(id).map(|buyer| &buyer.name),
+            Account::Member(id) => self.members().get(id).map(|member| &member.name),
+            _ => None,
+        };
+        name.cloned().unwrap_or_else(|| account.id().to_owned())
     }
 }
 

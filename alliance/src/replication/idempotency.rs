@@ -5,9 +5,13 @@
 //! room, as then anybody could have another's booking done twice.
 
 mod rules;
+mod tables;
 
-use crate::replication::command::{Caller, Reply, Request};
-use crate::replication::encoding::{bytes_of, checksum};
+pub use crate::base::limits::REQUEST_ID_LENGTH_MAX;
+pub(crate) use tables::{Stored, Tables};
+
+use crate::base::encoding::{bytes_of, checksum};
+use crate::command::{Caller, Reply, Request};
 use std::sync::Arc;
 
 /// Most request ids that are remembered; above it the oldest go first.
@@ -17,9 +21,6 @@ pub const ANSWERS_MAX: usize = 500_000;
 pub(crate) const SMALL_BYTES: usize = 4 << 10;
 /// The most that one caller's remembered answers may have beyond that, bytes. Less in this crate's own tests.
 pub const LARGE_BYTES_MAX: usize = if cfg!(test) { 1 << 20 } else { 128 << 20 };
-
-/// Longest request id, characters; the API takes 64 at most.
-pub const REQUEST_ID_LENGTH_MAX: usize = 100;
 
 /// A client's request, remembered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,13 +1,13 @@
 //! Whole-state invariant checks for tests and audits. They use the tables alone and are slow on purpose.
 
+use crate::base::window::{LATEST, TICK_S, Window};
 use crate::orders::booking::{Progress, Status};
+use crate::orders::pieces::Pieces;
 use crate::orders::{eligibility, price};
 use crate::schedule::line::{Phase, Station, Use};
-use crate::orders::pieces::Pieces;
 use crate::shopfloor::remote::{OVERTIME_S, Session};
-use crate::replication::state::State;
 use crate::shopfloor::usage::Counted;
-use crate::base::window::{LATEST, TICK_S, Window};
+use crate::state::State;
 use std::collections::BTreeSet;
 
 /// Every rule that the state breaks, in words; empty when all hold.
@@ -255,35 +255,19 @@ fn check_step(
     }
 }
 
-/// What is kept on the side equals what the tables say.
+/// Indexes and cached row hashes equal those of a reloaded copy, which computes them all from the rows.
 fn check_derived(state: &State, found: &mut Vec<String>) {
     let again = State::from_image(state.image());
-    for (what, same) in [
-        ("open bookings", again.open == state.open),
-        ("bookings that are over", again.over == state.over),
-        ("bookings by buyer", again.of_buyer == state.of_buyer),
-        ("commitments", again.ledger.committed == state.ledger.committed),
-        ("bills by expiry", again.ledger.finals == state.ledger.finals),
-        ("fulfilment", again.fulfilment.indexes == state.fulfilment.indexes),
-        ("parts", again.parts.indexes == state.parts.indexes),
-        ("holds", again.holds == state.holds),
-        ("operations in work", again.begun == state.begun),
-        ("answers by expiry", again.answers_by_expiry == state.answers_by_expiry),
-        ("large answers", again.large_answers == state.large_answers),
-        ("credentials", again.credentials == state.credentials),
-        ("tokens", again.tokens == state.tokens),
-        ("sessions by booking", again.sessions_of == state.sessions_of),
-        ("sessions by end", again.sessions_by_end == state.sessions_by_end),
-        ("open sessions", again.open_sessions == state.open_sessions),
-        ("digest of sessions", state.sessions().checksum() == state.sessions().recomputed_checksum()),
-        ("digest of accounts", state.accounts().checksum() == state.accounts().recomputed_checksum()),
-        ("digest of tallies", state.tallies().checksum() == state.tallies().recomputed_checksum()),
-        ("hash", again.hash() == state.hash()),
-        ("digest of bookings", state.bookings().checksum() == state.bookings().recomputed_checksum()),
-        ("digest of machines", state.stations().checksum() == state.stations().recomputed_checksum()),
-    ] {
-        if !same {
-            found.push(format!("{what}: what is kept differs from what the tables say"));
-        }
+    let stale = [
+        state.orders.stale_indexes(&again.orders),
+        state.shopfloor.stale_indexes(&again.shopfloor),
+        state.ledger.stale_indexes(&again.ledger),
+        state.people.stale_indexes(&again.people),
+        state.fulfilment.stale_indexes(&again.fulfilment),
+        state.parts.stale_indexes(&again.parts),
+        state.idempotency.stale_indexes(&again.idempotency),
+    ];
+    for what in stale.into_iter().flatten().chain((again.hash() != state.hash()).then_some("hash")) {
+        found.push(format!("{what}: what is kept differs from what the tables say"));
     }
 }

@@ -1,11 +1,11 @@
-//! The replicated state: commands, storage formats, hashing and idempotency.
+//! The top layer, which knows every subject: applying entries, snapshots, hashing, upgrades and idempotency.
 
-pub mod command;
-pub mod encoding;
-pub mod format;
+mod apply;
+mod encoding;
 pub mod idempotency;
-pub mod injected;
+pub(crate) mod image;
 pub mod invariants;
-pub mod restoration;
-pub mod state;
-pub(crate) mod undo;
+#[cfg(test)]
+mod pinned;
+mod restore;
+mod upgrade;

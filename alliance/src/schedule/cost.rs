@@ -1,11 +1,16 @@
 //! Plan cost, the objective of the optimiser. Buyers pay by [`crate::price`].
 
-use crate::orders::booking::Booking;
-use crate::replication::command::Changes;
-use crate::schedule::line::{Occupation, Phase, Station, Use};
-use crate::orders::price;
-use crate::replication::state::State;
+use crate::base::id::MachineId;
+use crate::base::refusal::Refusal;
 use crate::base::window::{TICK_S, floor_tick};
+use crate::capacity::registry::{Machine, Plant};
+use crate::command::Changes;
+use crate::orders::booking::Booking;
+use crate::orders::order::Order;
+use crate::orders::price;
+use crate::orders::price::{self, Carbon, Price};
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::state::State;
 use std::sync::Arc;
 
 impl State {
@@ -15,7 +20,7 @@ impl State {
         let mut total = 0;
         for (k, step) in booking.steps.iter().enumerate().skip(first) {
             let Some(place) = &step.place else { continue };
-            let Some(station) = self.stations.get(&place.machine) else { continue };
+            let Some(station) = self.stations().get(&place.machine) else { continue };
             let machine = &station.machine;
             let operation = &booking.order.route[k];
             total += price::reckon(operation, booking.order.quantity, machine).cost_fen;
@@ -31,15 +36,15 @@ impl State {
     /// Cost of all work to come, fen, with the changeovers of what is planned besides: steps that a plant
     /// has passed over for later ones, and tooling. O(occupations).
     pub fn cost_fen(&self) -> i64 {
-        self.cost_among(self.open_bookings(), self.stations.values())
+        self.cost_among(self.open_bookings(), self.stations().values())
     }
 
     /// By how much a plan that made these `changes` has lowered [`State::cost_fen`] from what it was `before`, fen.
     /// O(changed bookings + occupations of changed machines).
     pub fn saved_fen(&self, before: &State, changes: &Changes) -> i64 {
         let cost = |state: &State| {
-            let bookings = changes.bookings.keys().filter_map(|id| state.bookings.get(id));
-            let stations = changes.machines.iter().filter_map(|id| state.stations.get(id));
+            let bookings = changes.bookings.keys().filter_map(|id| state.bookings().get(id));
+            let stations = changes.machines.iter().filter_map(|id| state.stations().get(id));
             state.cost_among(bookings.filter(|booking| booking.is_open()), stations)
         };
         cost(before) - cost(self)
@@ -65,7 +70,7 @@ impl State {
             _ if o.phase != Phase::Planned || o.changeover_s == 0 => false,
             Use::Tooling => true,
             Use::Work { booking, operation } => {
-                self.bookings.get(booking).is_some_and(|b| (*operation as usize) < first_to_come(b))
+                self.bookings().get(booking).is_some_and(|b| (*operation as usize) < first_to_come(b))
             }
         };
         let changeovers = station.line.iter().filter(besides).map(|o| o.changeover_s);
@@ -81,6 +86,16 @@ impl State {
     /// The same state with a later clock, nothing expired: for planning ahead.
     pub fn as_of(&self, now: i64) -> State {
         State { now: self.now.max(now), ..self.clone() }
+    }
+
+    /// Price and carbon of making `order` on these machines, one an operation.
+    pub fn price(&self, order: &Order, machines: &[MachineId]) -> Result<(Price, Carbon), Refusal> {
+        let mut chain: Vec<(&Machine, &Plant)> = Vec::with_capacity(machines.len());
+        for id in machines {
+            let machine = &self.station(id)?.machine;
+            chain.push((machine, self.plant(&machine.plant)?));
+        }
+        Ok(price::of_chain(&self.policy, order, &chain))
     }
 }
 

@@ -7,14 +7,14 @@
 //! Promises are computed from it when an entry is applied, so the model and its constants are part of format 17.
 
 use super::distribution::{CERTAIN_BP, Distribution};
-use crate::orders::booking::{Booking, Place, Step};
 use crate::base::id::BookingId;
-use crate::schedule::line::{Occupation, Phase, Station};
+use crate::base::window::{Window, ceil_tick};
+use crate::orders::booking::{Booking, Place, Step};
 use crate::orders::lots::Whole;
 use crate::orders::order::{Operation, Order, Terms};
+use crate::schedule::line::{Occupation, Phase, Station};
 use crate::schedule::rescheduling::PUT_OFF_MAX_S;
-use crate::replication::state::State;
-use crate::base::window::{Window, ceil_tick};
+use crate::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -89,7 +89,7 @@ impl State {
 
     /// The standard deviation of the logarithm of actual over planned time that forecasts assume, thousandths.
     pub fn forecast_spread_permille(&self) -> i64 {
-        self.time_spread_permille(i64::from(self.fulfilment_rules().time_spread_bp / 10)).clamp(0, 1000)
+        self.ask_time_spread_permille(i64::from(self.fulfilment_rules().time_spread_bp / 10)).clamp(0, 1000)
     }
 
     /// The forecast for lots of one booking; None while a step has no place.
@@ -120,12 +120,12 @@ impl State {
     pub fn harm_bp(&self, places: &[Place], own: Option<BookingId>) -> u32 {
         let Some(level_bp) = self.service_level_bp() else { return 0 };
         let follower = |place: &Place| {
-            let line = &self.stations.get(&place.machine)?.line;
+            let line = &self.stations().get(&place.machine)?.line;
             let behind = line[line.partition_point(|o| o.start < place.end)..].iter();
             behind.filter_map(Occupation::operation).map(|(id, _)| id).find(|id| Some(*id) != own)
         };
         let followers: BTreeSet<BookingId> = places.iter().filter_map(follower).collect();
-        let lots = followers.iter().filter_map(|id| self.bookings.get(id)).filter(|lot| !lot.at_risk());
+        let lots = followers.iter().filter_map(|id| self.bookings().get(id)).filter(|lot| !lot.at_risk());
         let harm = |lot: &Arc<Booking>| {
             let routes =
                 [Route::of(lot), Route { order: &lot.order, places: places.iter().collect(), steps: &[] }];
@@ -214,7 +214,7 @@ impl<'a> Model<'a> {
         let first = steps.iter().rposition(|step| !step.is_planned()).unwrap_or(0);
         let (mut ends, mut previous) = (Distribution::certain(0), None::<(&Place, &Operation)>);
         for (k, (&place, operation)) in places.iter().zip(&order.route).enumerate().skip(first) {
-            let Some(station) = self.state.stations.get(&place.machine) else { continue };
+            let Some(station) = self.state.stations().get(&place.machine) else { continue };
             let window = Window::new(place.start, place.end);
             let lag_s = previous.replace((place, operation)).map_or(0, |(from, before)| {
                 before.wait_after_s() + self.state.trip(&from.machine, &place.machine).seconds
@@ -240,7 +240,7 @@ impl<'a> Model<'a> {
     /// Adds to `ends` the overrun of the work that is left in `window`.
     fn overrun(&self, station: &Station, window: Window, ends: &Distribution) -> Distribution {
         let work_s = open_s(station, Window::new(window.start.max(self.state.now), window.end));
-        let ratio = self.state.machine_ratio_permille(station.id());
+        let ratio = self.state.ask_machine_ratio_permille(station.id());
         ends.combine(&self.factors, |end, factor| {
             let extra_s = (work_s * (factor * ratio / 1000 - 1000) / 1000).max(0);
             // An end in closed time is in overtime, or on a stand-in.

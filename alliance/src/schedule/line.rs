@@ -8,16 +8,16 @@
 //! Between an edit and the next settling, an occupation whose changeover the edit may have changed is
 //! **unsettled**: it ends where it starts. So settling costs what has changed, not what stands.
 
-use crate::capacity::calendar::Block;
 use crate::base::digest::hash_of;
 use crate::base::family::Family;
 use crate::base::id::{BookingId, MachineId};
-use crate::replication::injected::{Bug, planted};
+use crate::base::injected::{Bug, planted};
+use crate::base::window::{TICK_S, Window, Windows, ceil_tick};
+use crate::capacity::calendar::Block;
 use crate::capacity::notice::Notice;
+use crate::capacity::registry::Machine;
 use crate::orders::order::Operation;
 use crate::orders::pieces::Pieces;
-use crate::capacity::registry::Machine;
-use crate::base::window::{TICK_S, Window, Windows, ceil_tick};
 use millpool_messages::{Message, msg};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

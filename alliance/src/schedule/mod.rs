@@ -7,3 +7,6 @@ pub mod line;
 mod own_work;
 pub mod rescheduling;
 pub mod rules;
+pub(crate) mod slots;
+pub(crate) mod tables;
+mod timing;

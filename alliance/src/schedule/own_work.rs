@@ -4,11 +4,11 @@
 //! repeat its setup. Nights, breaks, holidays and outages keep the setup.
 
 use crate::base::id::MachineId;
-use crate::schedule::line::{Occupation, Phase, Station};
-use crate::capacity::offer::Offer;
-use crate::schedule::rescheduling::Cause;
-use crate::replication::state::State;
 use crate::base::window::{LATEST, STAYS_S, Window, Windows, ceil_tick, floor_tick};
+use crate::capacity::offer::Offer;
+use crate::schedule::line::{Occupation, Phase, Station};
+use crate::schedule::rescheduling::Cause;
+use crate::state::State;
 use std::sync::Arc;
 
 impl State {
@@ -19,7 +19,7 @@ impl State {
     /// A machine's own work once its `offers` lend `lent`. A lot that was planned across own work before the rule applied keeps
     /// its place, so that time is left out.
     pub(crate) fn own_work(&self, machine: &MachineId, offers: &[Arc<Offer>], lent: &Windows) -> Windows {
-        let Some(station) = self.stations.get(machine).filter(|_| self.own_work_breaks_setup()) else {
+        let Some(station) = self.stations().get(machine).filter(|_| self.own_work_breaks_setup()) else {
             return Windows::default();
         };
         let (since, now) = (self.line_from(machine), floor_tick(self.now));
@@ -42,9 +42,9 @@ impl State {
 
     /// Applies the rule to every machine after the policy has turned it on or off. No work moves.
     pub(crate) fn recompute_own_work(&mut self) {
-        for station in self.stations.values().cloned().collect::<Vec<_>>() {
+        for station in self.stations().values().cloned().collect::<Vec<_>>() {
             let lends = |offer: &&Arc<Offer>| offer.machine == *station.id() && !offer.withdrawn;
-            let offers: Vec<Arc<Offer>> = self.offers.values().filter(lends).cloned().collect();
+            let offers: Vec<Arc<Offer>> = self.offers().values().filter(lends).cloned().collect();
             let own_work = self.own_work(station.id(), &offers, &station.open);
             if own_work != station.own_work {
                 self.edit_station(station.id(), |station| station.own_work = own_work);
@@ -77,13 +77,14 @@ impl State {
 
     /// The setup that an occupation repeats after own work, seconds.
     pub(crate) fn repeated_setup_s(&self, o: &Occupation) -> i64 {
-        let operation = o.operation().and_then(|(id, k)| self.bookings.get(&id)?.order.route.get(k as usize));
+        let operation =
+            o.operation().and_then(|(id, k)| self.bookings().get(&id)?.order.route.get(k as usize));
         operation.filter(|_| o.splittable).map_or(0, |operation| operation.setup_s)
     }
 
     /// Moves the end of a running lot whose remaining time has gained or lost own work.
     pub(crate) fn retime_running(&mut self, cause: &Cause) {
-        let stations = cause.before.stations.get(&cause.machine).zip(self.stations.get(&cause.machine));
+        let stations = cause.before.stations().get(&cause.machine).zip(self.stations().get(&cause.machine));
         let Some((was, station)) = stations.filter(|(was, station)| was.own_work != station.own_work) else {
             return;
         };

@@ -3,13 +3,13 @@
 //! Whatever is impossible by now is put off by some minutes on its machine, if that breaks no promise; else it loses its place,
 //! with the disturbance on record, and waits for a repair. Nothing else moves.
 
-use crate::orders::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
 use crate::base::id::{BookingId, MachineId};
-use crate::schedule::line::{Occupation, Phase, Station, Use};
-use crate::schedule::rules::TooSoon;
-use crate::replication::state::State;
 use crate::base::stored_text;
 use crate::base::window::{Windows, ceil_tick};
+use crate::orders::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::schedule::rules::TooSoon;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -56,10 +56,10 @@ impl State {
     /// Answers with the bookings.
     pub(crate) fn displace_kept_waiting(&mut self, cause: &Cause) -> BTreeSet<BookingId> {
         self.disturb_slots(cause);
-        let Some(station) = self.stations.get(&cause.machine) else { return BTreeSet::new() };
+        let Some(station) = self.stations().get(&cause.machine) else { return BTreeSet::new() };
         let is_due = |o: &&Occupation| o.phase == Phase::Planned && o.splittable && o.start <= self.now;
         // An outage may be prolonged again and again, by half an hour each time.
-        let lent = self.offers.values().filter(|offer| offer.machine == cause.machine && !offer.withdrawn);
+        let lent = self.offers().values().filter(|offer| offer.machine == cause.machine && !offer.withdrawn);
         let is_long = station.down.as_ref().is_some_and(|down| {
             Windows::union(lent.flat_map(|offer| offer.open.between(down.since, down.until))).total()
                 > PUT_OFF_MAX_S
@@ -68,7 +68,7 @@ impl State {
         let kept_waiting: Vec<(BookingId, u32)> = due
             .filter_map(|o| {
                 let (id, operation) = o.operation()?;
-                let booking = self.bookings.get(&id)?;
+                let booking = self.bookings().get(&id)?;
                 let stood_until = booking.steps.get(operation as usize)?.place.as_ref()?.end;
                 let latest = match stood_until <= booking.work_due() {
                     _ if is_long => stood_until,
@@ -122,7 +122,7 @@ impl State {
     /// has become late by it, or later, has the cause on record.
     fn clear_chain(&mut self, id: &BookingId, cause: &Cause) -> BTreeSet<MachineId> {
         let mut machines = BTreeSet::new();
-        while let Some(booking) = self.bookings.get(id) {
+        while let Some(booking) = self.bookings().get(id) {
             let Some(TooSoon { operation, possible, .. }) = self.chain_fault(booking) else { break };
             let late = Cause { kind: DisturbanceKind::LatePart, ..cause.clone() };
             let put_off = self.put_off(id, operation, possible, &late);
@@ -134,7 +134,7 @@ impl State {
 
     /// Puts the cause on record with a booking that has become late by it, or later, unless that was done already.
     fn note_lateness(&mut self, id: &BookingId, cause: &Cause) {
-        if let (Some(was), Some(is)) = (cause.before.bookings.get(id), self.bookings.get(id))
+        if let (Some(was), Some(is)) = (cause.before.bookings().get(id), self.bookings().get(id))
             && is.lateness_s() > was.lateness_s().or(is.lateness_s())
             && is.disturbances == was.disturbances
         {
@@ -169,8 +169,8 @@ impl State {
     /// It ends: whatever gives way begins later each time, and never by more than [`PUT_OFF_MAX_S`] than it did before
     /// all this.
     fn put_off(&mut self, id: &BookingId, operation: u32, soonest: i64, cause: &Cause) -> Option<MachineId> {
-        let place = self.bookings.get(id)?.steps.get(operation as usize)?.place.clone()?;
-        let mut station = Station::clone(self.stations.get(&place.machine)?);
+        let place = self.bookings().get(id)?.steps.get(operation as usize)?.place.clone()?;
+        let mut station = Station::clone(self.stations().get(&place.machine)?);
         station.prune(self.now);
         let moved = station.put_off(id, operation, ceil_tick(soonest.max(place.start)))?;
         let is_later = station.find(id, operation).is_some_and(|at| station.line[at].start > place.start);
@@ -199,16 +199,16 @@ impl State {
         for (id, operation, at) in moved {
             let (occupation, k) = (&station.line[*at], *operation as usize);
             let place = crate::schedule::rules::place_of(station.id(), occupation);
-            let known = self.bookings.get(id)?;
+            let known = self.bookings().get(id)?;
             if known.steps.get(k)?.place.as_ref() == Some(&place) {
                 continue;
             }
             let here = |state: &State| {
-                let place = state.bookings.get(id)?.steps.get(k)?.place.clone();
+                let place = state.bookings().get(id)?.steps.get(k)?.place.clone();
                 place.filter(|place| place.machine == *station.id())
             };
             let before = here(cause.before).or_else(|| here(self))?;
-            let was_late = cause.before.bookings.get(id).is_some_and(|was| was.lateness_s() > Some(0));
+            let was_late = cause.before.bookings().get(id).is_some_and(|was| was.lateness_s() > Some(0));
             let latest = match was_late {
                 _ if known.order.is_slot() => known.work_due() + PUT_OFF_MAX_S,
                 true => known.work_due().max(before.end + PUT_OFF_MAX_S),
@@ -225,7 +225,7 @@ impl State {
 
     /// Takes an operation's place and puts the cause on record. Answers with the machine that it leaves.
     pub(crate) fn displace(&mut self, id: &BookingId, operation: u32, cause: &Cause) -> Option<MachineId> {
-        let mut booking = Booking::clone(self.bookings.get(id)?);
+        let mut booking = Booking::clone(self.bookings().get(id)?);
         let place = booking.steps.get_mut(operation as usize)?.place.take()?;
         self.record(&mut booking, operation, cause);
         self.put_booking(booking);
@@ -246,18 +246,18 @@ impl State {
         }
         let is_long_over = |place: &&Place| self.now >= place.end + TOLD_WITHIN_S;
         let place = step.place.as_ref().filter(is_long_over)?;
-        let down = self.stations.get(&place.machine)?.down.as_ref()?;
+        let down = self.stations().get(&place.machine)?.down.as_ref()?;
         step.is_planned().then_some((&down.reason, down.typed_reason.as_ref()))
     }
 
     /// Puts on record with work that a repair has just moved why it was stranded `before`, if it was: it was displaced like
     /// what was to come then.
     pub(crate) fn note_stranded(&mut self, before: &State, id: &BookingId, operation: u32) {
-        let stranded = before.bookings.get(id).and_then(|was| {
+        let stranded = before.bookings().get(id).and_then(|was| {
             let step = was.steps.get(operation as usize)?;
             Some((before.stranding_reason(was, step)?, step.place.as_ref()?))
         });
-        let booking = self.bookings.get(id).map(|booking| Booking::clone(booking));
+        let booking = self.bookings().get(id).map(|booking| Booking::clone(booking));
         let (Some(((english, typed), place)), Some(mut booking)) = (stranded, booking) else { return };
         let (machine, reason) = (place.machine.clone(), stored_text::restored(english, typed));
         let cause = Cause { kind: DisturbanceKind::Breakdown, machine, reason, before };

@@ -6,18 +6,18 @@
 //! for its price: no move makes it dearer than promised, or than it is where it stands. Rates and the tariff may rise
 //! meanwhile; the buyer pays what was promised at most.
 
-use crate::orders::booking::{Booking, Place, Promise, Status};
-use crate::replication::command::{Caller, Move, PlanFigures, PlanKind, Reply};
-use crate::orders::eligibility;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
-use crate::replication::injected::{Bug, planted};
-use crate::schedule::line::{Occupation, Station};
+use crate::base::injected::{Bug, planted};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::{LATEST, Window};
+use crate::capacity::registry::Role;
+use crate::command::{Caller, Move, PlanFigures, PlanKind, Reply};
+use crate::orders::booking::{Booking, Place, Promise, Status};
+use crate::orders::eligibility;
 use crate::orders::order::{Objective, Order, Terms};
 use crate::orders::price::{Carbon, Price};
-use crate::base::refusal::{Reason, Refusal, within};
-use crate::capacity::registry::Role;
-use crate::replication::state::{Optimisation, State};
-use crate::base::window::{LATEST, Window};
+use crate::schedule::line::{Occupation, Station};
+use crate::state::{Optimisation, State};
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -61,7 +61,7 @@ impl State {
         (0..placement.len()).try_for_each(|k| self.check_notice(&id, k))?;
         self.promise(&id, terms)?;
         for touched in touched.iter().chain([&id]) {
-            self.check_booking(touched, self.bookings.was(touched))?;
+            self.check_booking(touched, self.bookings().was(touched))?;
         }
         Ok(Reply::Booking(self.booking(&id)?.clone()))
     }
@@ -73,7 +73,8 @@ impl State {
         if let Some(options) = &order.options {
             self.check_members("order.options.excluded_members", &options.excluded_members)?;
             self.check_members("order.options.allowed_members", &options.allowed_members)?;
-            if let Some(plant) = options.material_plant.as_ref().filter(|id| self.plants.get(*id).is_none()) {
+            if let Some(plant) = options.material_plant.as_ref().filter(|id| self.plants().get(*id).is_none())
+            {
                 return Err(Refusal::unknown("order.options.material_plant_id", plant));
             }
         }
@@ -86,7 +87,7 @@ impl State {
     /// Refuses a new booking whatever its place.
     pub(crate) fn check_new(&self, buyer: &PrincipalId, order: &Order, hold_s: i64) -> Result<(), Refusal> {
         self.check_order(order)?;
-        self.check_may_order(buyer)?;
+        self.ask_may_order(buyer)?;
         within("hold_s", hold_s, 0, HOLD_MAX_S)?;
         if hold_s > 0 {
             self.check_holds(buyer)?;
@@ -120,25 +121,6 @@ impl State {
             }
         }
         Ok(())
-    }
-
-    fn check_holds(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
-        // By the holds, which are few, and not by all that the buyer ever booked.
-        let of_buyer = |id| self.bookings.get(id).is_some_and(|b: &Arc<Booking>| b.buyer == *buyer);
-        let held = self.holds.keys().filter(|(_, id)| id.lot() == 0 && of_buyer(id)).count() as i64;
-        if held < self.policy.holds_max_per_buyer {
-            return Ok(());
-        }
-        Err(Refusal::of_field(
-            Reason::TooManyHolds,
-            "hold_s",
-            held,
-            msg!(
-                "accepted-holds",
-                "at most {most} holds at once: confirm or cancel one first",
-                most = self.policy.holds_max_per_buyer
-            ),
-        ))
     }
 
     /// Writes the promise of a booking that has just been placed, within its terms.
@@ -265,7 +247,7 @@ impl State {
         figures: PlanFigures,
     ) -> Result<Reply, Refusal> {
         within("moves (count)", moves.len() as i64, 0, MOVES_MAX as i64)?;
-        self.check_job_moves(moves, kind == PlanKind::Repair)?;
+        self.ask_may_move(moves, kind == PlanKind::Repair)?;
         let before = self.clone();
         let mut machines = BTreeSet::new();
         let mut moved = BTreeSet::new();
@@ -322,7 +304,7 @@ impl State {
                 moved: moves.len() as u32,
                 at: self.now,
             });
-            self.record_plan();
+            self.on_plan_optimised();
         }
         Ok(Reply::Plan(moves.len() as u32))
     }
@@ -358,7 +340,7 @@ impl State {
         }
         // Unlike a repeated edit, this keeps the machine's revision, so that the next move of the same plan
         // is still compared with the state that the plan was computed from.
-        let station = self.stations.get_mut(&place.machine).map(Arc::make_mut);
+        let station = self.station_mut(&place.machine);
         match kind {
             PlanKind::Optimisation => station.and_then(|s| s.take(&m.booking, m.operation)),
             // A repair moves nothing else: what follows keeps the changeover that it counts on.
@@ -395,7 +377,7 @@ impl State {
                 operation
             )));
         }
-        if !self.may_work(booking, operation, &station.machine.plant) {
+        if !self.ask_may_work(booking, operation, &station.machine.plant) {
             return Err(conflict(msg!(
                 "placement-plant-excluded",
                 "the plant of {machine} is excluded from this work, or has declined it",
@@ -418,8 +400,8 @@ impl State {
             &station.machine,
             start,
         );
-        if let Some(station) = self.stations.get_mut(machine) {
-            Arc::make_mut(station).put(planned);
+        if let Some(station) = self.station_mut(machine) {
+            station.put(planned);
         }
         Ok(())
     }
@@ -454,14 +436,16 @@ impl State {
         changed: impl IntoIterator<Item = (BookingId, u32, usize)>,
     ) -> BTreeSet<BookingId> {
         let mut touched = BTreeSet::new();
-        let Some(station) = self.stations.get(machine).cloned() else { return touched };
+        let Some(station) = self.stations().get(machine).cloned() else { return touched };
         for (id, operation, at) in changed {
             // The line may have been edited since.
             let stands = station.line.get(at).is_some_and(|o| o.is_of(&id, operation));
             let Some(at) = stands.then_some(at).or_else(|| station.find(&id, operation)) else { continue };
             let place = place_of(machine, &station.line[at]);
-            let stale =
-                self.bookings.get(&id).filter(|b| b.steps[operation as usize].place.as_ref() != Some(&place));
+            let stale = self
+                .bookings()
+                .get(&id)
+                .filter(|b| b.steps[operation as usize].place.as_ref() != Some(&place));
             if let Some(mut booking) = stale.map(|b| Booking::clone(b)) {
                 booking.steps[operation as usize].place = Some(place);
                 self.put_booking(booking);
@@ -473,7 +457,7 @@ impl State {
 
     /// Holds the bookings against the rule of promises and the rule of the chain.
     pub(crate) fn check_bookings(&self, before: &State, ids: BTreeSet<BookingId>) -> Result<(), Refusal> {
-        ids.iter().try_for_each(|id| self.check_booking(id, before.bookings.get(id)))
+        ids.iter().try_for_each(|id| self.check_booking(id, before.bookings().get(id)))
     }
 
     /// Holds a booking against what it `was`, both at the rates of now.
@@ -530,7 +514,7 @@ impl State {
     pub(crate) fn must_stay_greenest(&self, before: &State, id: &BookingId) -> Result<(), Refusal> {
         let booking = self.booking(id)?;
         let grams = |booking: &Booking| Some(self.as_placed(booking)?.1.total_g());
-        let was = before.bookings.get(id).filter(|_| booking.is_greenest);
+        let was = before.bookings().get(id).filter(|_| booking.is_greenest);
         let allowed =
             was.and_then(|was| grams(was)).map(|before_g| before_g.max(booking.promise.carbon.total_g()));
         match (allowed, grams(booking)) {

@@ -3,13 +3,13 @@
 //! What is in hand occupies its machine until it is reported to have ended, however long it was to take. Where other work was
 //! begun after it, it has ended by then, and its plant still has to say how; or it is taken up again later.
 
-use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress};
 use crate::base::id::BookingId;
-use crate::schedule::line::{Occupation, Phase, Station};
-use crate::shopfloor::progress::OVERRUN_GRACE_S;
-use crate::schedule::rescheduling::Cause;
-use crate::replication::state::State;
 use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
+use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress};
+use crate::schedule::line::{Occupation, Phase, Station};
+use crate::schedule::rescheduling::Cause;
+use crate::shopfloor::progress::OVERRUN_GRACE_S;
+use crate::state::State;
 use millpool_messages::msg;
 
 /// Work that is in hand is told of every quarter of an hour. What was last told of longer ago than this, seconds, may be over,
@@ -19,7 +19,7 @@ pub(crate) const TOLD_OF_S: i64 = 20 * 60;
 impl State {
     /// Work in hand at `place` ends at another time, and what stands in its way gives way.
     pub(crate) fn ends_at(&mut self, id: &BookingId, operation: u32, place: Place, end: i64, cause: &Cause) {
-        let Some(mut booking) = self.bookings.get(id).map(|b| Booking::clone(b)) else { return };
+        let Some(mut booking) = self.bookings().get(id).map(|b| Booking::clone(b)) else { return };
         let machine = place.machine.clone();
         booking.steps[operation as usize].place = Some(Place { end, ..place });
         self.put_booking(booking);
@@ -50,9 +50,9 @@ impl State {
     /// The place of an operation in hand, unless other work was begun after it on its machine: then it has
     /// ended, and its end was never reported.
     pub(crate) fn last_in_hand(&self, id: &BookingId, operation: u32) -> Option<Place> {
-        let step = self.bookings.get(id)?.steps.get(operation as usize)?;
+        let step = self.bookings().get(id)?.steps.get(operation as usize)?;
         let (Progress::Running { .. }, Some(place)) = (&step.progress, &step.place) else { return None };
-        let line = &self.stations.get(&place.machine)?.line;
+        let line = &self.stations().get(&place.machine)?.line;
         let at = line.iter().position(|o| o.is_of(id, operation))?;
         line[at + 1..].iter().all(|o| o.phase == Phase::Planned).then(|| place.clone())
     }
@@ -60,12 +60,10 @@ impl State {
     /// Work in hand that a machine's line has no more, as it stood there: other work was begun after it, and nobody has told
     /// how it ended. Its plant still can.
     pub fn overtaken<'a>(&'a self, station: &'a Station) -> impl Iterator<Item = Occupation> + 'a {
-        let machine = station.id();
-        let first = (machine.clone(), BookingId::numbered(0), 0);
-        let begun = self.begun.range(first..).take_while(move |(on, ..)| on == machine);
-        let begun = begun.filter(|(_, id, operation)| station.find(id, *operation).is_none());
-        begun.filter_map(|(_, id, operation)| {
-            let booking = self.bookings.get(id)?;
+        let begun =
+            self.running_on(station.id()).filter(|(id, operation)| station.find(id, **operation).is_none());
+        begun.filter_map(|(id, operation)| {
+            let booking = self.bookings().get(id)?;
             let place = booking.steps.get(*operation as usize)?.place.as_ref()?;
             let wanted = &*booking.order.planned(*operation as usize);
             let Place { start, end, changeover_s, .. } = *place;
@@ -84,9 +82,9 @@ impl State {
         cause: &Cause,
     ) -> bool {
         let machine = &cause.machine;
-        let Some(station) = self.stations.get(machine) else { return false };
+        let Some(station) = self.stations().get(machine) else { return false };
         let Some(stood) = self.overtaken(station).find(|o| o.is_of(id, operation)) else { return false };
-        let Some(mut booking) = self.bookings.get(id).map(|b| Booking::clone(b)) else { return false };
+        let Some(mut booking) = self.bookings().get(id).map(|b| Booking::clone(b)) else { return false };
         if station.line.iter().any(|o| o.phase == Phase::Running) {
             return false;
         }
@@ -125,7 +123,7 @@ impl State {
     /// it is done. While its machine is down nobody knows.
     pub(crate) fn soonest_end(&self, id: &BookingId, operation: u32) -> Option<i64> {
         let place = self.last_in_hand(id, operation)?;
-        let station = self.stations.get(&place.machine).filter(|station| station.down.is_none())?;
+        let station = self.stations().get(&place.machine).filter(|station| station.down.is_none())?;
         let o = &station.line[station.find(id, operation)?];
         Some(self.expected_end(station, o).max(ceil_tick(self.now)))
     }

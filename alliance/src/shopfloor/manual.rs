@@ -1,11 +1,11 @@
 //! Manual reports: a person says what has just happened, in place of an agent.
 
-use crate::replication::command::{Caller, Event, Happening, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::MachineId;
-use crate::schedule::line::{MachineState, Phase};
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::replication::state::State;
+use crate::command::{Caller, Event, Happening, Reply};
+use crate::schedule::line::{MachineState, Phase};
+use crate::state::State;
 use millpool_messages::msg;
 
 impl State {
@@ -34,7 +34,7 @@ impl State {
             *by_hand = true;
         }
         let event = Event { seq: 0, at, machine, what };
-        self.take_manual_event(&plant, &event, is_confirmed)?;
+        self.on_manual_report(&plant, &event, is_confirmed)?;
         if let Some((booking, operation)) = event.what.in_hand() {
             self.work_until_now(&booking, operation, at);
         }
@@ -84,7 +84,7 @@ impl State {
             true => MachineState::Producing,
             false => MachineState::Idle,
         };
-        if state != station.state && self.agents.get(&station.machine.plant).is_none() {
+        if state != station.state && self.agents().get(&station.machine.plant).is_none() {
             self.turn(machine, self.now, state);
         }
         Ok(())

@@ -1,5 +1,6 @@
 //! The shop floor: progress reports, machine usage and remote operation.
 
+pub(crate) mod agent;
 pub(crate) mod in_progress;
 mod manual;
 pub mod offline;
@@ -7,5 +8,6 @@ pub mod program;
 pub mod progress;
 pub mod remote;
 pub(crate) mod scrap;
+pub(crate) mod tables;
 pub mod totals;
 pub mod usage;

@@ -1,16 +1,17 @@
 //! Progress reports from plants. A report is a fact, so the plan adapts to it ([`crate::rescheduling`]).
 
-use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
-use crate::replication::command::{Event, Happening, Reply};
 use crate::base::id::{BookingId, MachineId, PlantId};
-use crate::replication::injected::{Bug, planted};
-use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
-use crate::orders::price::{Reckoned, self};
+use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal, text};
-use crate::schedule::rescheduling::Cause;
-use crate::replication::state::{Agent, State};
 use crate::base::stored_text;
 use crate::base::window::{TICK_S, ceil_tick, floor_tick};
+use crate::command::{Event, Happening, Reply};
+use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
+use crate::orders::price::{self, Reckoned};
+use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
+use crate::schedule::rescheduling::Cause;
+use crate::shopfloor::agent::Agent;
+use crate::state::State;
 use millpool_messages::msg;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -39,7 +40,7 @@ impl State {
         self.plant(&plant)?;
         text("agent_id", &agent, 1, 40)?;
         text("outbox_id", &outbox, 1, 64)?;
-        let known = self.agents.get(&plant);
+        let known = self.agents().get(&plant);
         // What another one has last told may have changed since, and this one does not say when.
         let is_other = known.is_some_and(|known| known.outbox != outbox);
         let attached = match known {
@@ -50,7 +51,7 @@ impl State {
         if applied_seq == 0 || is_other {
             self.leave_untold(&plant);
         }
-        self.agents.put(plant, Arc::new(attached));
+        self.shopfloor.agents.put(plant, Arc::new(attached));
         Ok(Reply::Applied(applied_seq, Vec::new()))
     }
 
@@ -61,7 +62,7 @@ impl State {
         outbox: &str,
         events: &[Event],
     ) -> Result<Reply, Refusal> {
-        let known = self.agents.get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
+        let known = self.agents().get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
         if known.outbox != outbox {
             return Err(Refusal::new(
                 Reason::AgentAlreadyConnected,
@@ -74,7 +75,7 @@ impl State {
             ));
         }
         if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
-            self.require_format(crate::replication::format::Format::V16, "a report on a sub-lot")?;
+            self.require_format(crate::base::format::Format::V16, "a report on a sub-lot")?;
         }
         let mut agent = Agent::clone(known);
         let mut refused = Vec::new();
@@ -96,7 +97,7 @@ impl State {
                 ));
             }
             agent.applied_seq = event.seq;
-            match self.take_event(plant, event, &events[at + 1..]) {
+            match self.on_agent_report(plant, event, &events[at + 1..]) {
                 Ok(()) => in_hand.extend(event.what.in_hand().map(|operation| (operation, event.at))),
                 Err(refusal) => refused.push((event.seq, refusal.message)),
             }
@@ -106,7 +107,7 @@ impl State {
             self.work_until_now(&booking, operation, told_of);
         }
         let applied = agent.applied_seq;
-        self.agents.put(plant.clone(), Arc::new(agent));
+        self.shopfloor.agents.put(plant.clone(), Arc::new(agent));
         Ok(Reply::Applied(applied, refused))
     }
 
@@ -122,7 +123,7 @@ impl State {
             return Ok(());
         }
         if is_over(event, later) {
-            self.meter_outage(event);
+            self.on_past_outage_reported(event);
             return Ok(());
         }
         let before = self.clone();
@@ -137,7 +138,7 @@ impl State {
         match &outcome {
             Ok(()) => {
                 self.count(&before, event);
-                self.meter(&before, event);
+                self.on_report_applied(&before, event);
             }
             Err(_) => *self = before,
         }
@@ -146,10 +147,10 @@ impl State {
 
     /// A machine's state is another since then.
     pub(crate) fn turn(&mut self, machine: &MachineId, at: i64, state: MachineState) {
-        let Some(station) = self.stations.get(machine) else { return };
+        let Some(station) = self.stations().get(machine) else { return };
         let since = self.plausible(at, station.state_since);
         self.count_until(machine, since);
-        if let Some(station) = self.stations.get_mut(machine).map(Arc::make_mut) {
+        if let Some(station) = self.station_mut(machine) {
             (station.state, station.state_since) = (state, since);
             self.changes.machines.insert(machine.clone());
         }
@@ -277,7 +278,7 @@ impl State {
     /// not begun, also one where it was before, which may be cut off with an older dispatch list and make
     /// it. What has happened is believed.
     fn may_report(&self, machine: &MachineId, step: &Step) -> bool {
-        let plant = |id: &MachineId| self.stations.get(id).map(|s| &s.machine.plant);
+        let plant = |id: &MachineId| self.stations().get(id).map(|s| &s.machine.plant);
         let Some(reporter) = plant(machine) else { return false };
         let here = step.place.as_ref().and_then(|p| plant(&p.machine)) == Some(reporter);
         here || (step.is_planned() && step.left.contains(reporter))
@@ -325,7 +326,7 @@ impl State {
         booking.steps[k].place = Some(crate::schedule::rules::place_of(machine, &occupation));
         self.put_booking(booking);
         self.hand_over(machine, id, operation, at);
-        self.interrupt_slots(machine, at);
+        self.on_operation_starting(machine, at);
         self.occupy(machine, occupation);
         Ok(machines)
     }
@@ -490,7 +491,7 @@ impl State {
     fn goes_down(&mut self, until: i64, cause: &Cause) {
         let latest = self.now + crate::orders::order::AHEAD_MAX_S;
         let until = if until > self.now { until.min(latest) } else { self.now + DOWN_UNKNOWN_S };
-        let down = self.stations.get(&cause.machine).and_then(|station| station.down.as_ref());
+        let down = self.stations().get(&cause.machine).and_then(|station| station.down.as_ref());
         let since = down.map_or(self.now, |down| down.since);
         let typed_reason = stored_text::typed(self.format, Some(&cause.reason));
         let down = Down { since, until, reason: cause.reason.to_string(), typed_reason };
@@ -499,7 +500,7 @@ impl State {
 
     fn comes_up(&mut self, at: i64, cause: &Cause) {
         let (machine, now) = (&cause.machine, self.now);
-        let down = self.stations.get(machine).and_then(|station| station.down.as_ref());
+        let down = self.stations().get(machine).and_then(|station| station.down.as_ref());
         let since = down.map(|down| down.since);
         self.wait_until(now, None, cause);
         let Some(since) = since else { return };
@@ -548,11 +549,11 @@ impl State {
         let mut bookings = self.displace_kept_waiting(cause);
         for (id, operation, mut end, pausing_s) in waiting {
             // Only now it is known when the machine is open.
-            if let (Some(open_s), Some(station)) = (pausing_s, self.stations.get(machine)) {
+            if let (Some(open_s), Some(station)) = (pausing_s, self.stations().get(machine)) {
                 end = ceil_tick(station.open.go_on(until, open_s));
                 self.edit_occupation(machine, &id, operation, |o| o.end = end);
             }
-            let Some(mut booking) = self.bookings.get(&id).map(|b| Booking::clone(b)) else { continue };
+            let Some(mut booking) = self.bookings().get(&id).map(|b| Booking::clone(b)) else { continue };
             if let Some(place) = booking.steps.get_mut(operation as usize).and_then(|s| s.place.as_mut()) {
                 place.end = end;
             }

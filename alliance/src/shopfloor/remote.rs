@@ -14,10 +14,10 @@
 
 mod rules;
 
-use crate::replication::command::Caller;
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId, SessionId};
-use crate::shopfloor::program::{PROGRAM_BYTES_MAX, Sha256, file_name};
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::command::Caller;
+use crate::shopfloor::program::{PROGRAM_BYTES_MAX, Sha256, file_name};
 use millpool_messages::{Message, msg};
 use std::hash::{Hash, Hasher};
 

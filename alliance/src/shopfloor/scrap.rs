@@ -4,14 +4,14 @@
 //! booking with it. Whoever had them last tells of it: once a later operation has begun, they are lost there. And a plant that
 //! tells its day in the evening may tell of pieces that another has lost since.
 
-use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
-use crate::replication::command::{Event, Happening};
 use crate::base::id::{BookingId, MachineId};
-use crate::schedule::line::{Phase, Use};
 use crate::base::refusal::{Reason, Refusal};
-use crate::schedule::rescheduling::Cause;
-use crate::replication::state::State;
 use crate::base::window::ceil_tick;
+use crate::command::{Event, Happening};
+use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
+use crate::schedule::line::{Phase, Use};
+use crate::schedule::rescheduling::Cause;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 
@@ -125,7 +125,7 @@ impl State {
     /// The pieces of a planned operation were made and are lost, which is on record with it from now on. Answers with its machine
     /// if its time had come, which it gives up.
     fn make_anew(&mut self, id: &BookingId, operation: u32, cause: &Cause) -> Option<MachineId> {
-        let mut booking = Booking::clone(self.bookings.get(id)?);
+        let mut booking = Booking::clone(self.bookings().get(id)?);
         let place = booking.steps.get(operation as usize)?.place.as_ref();
         if place.is_some_and(|place| place.start <= self.now) {
             return self.displace(id, operation, cause);
@@ -171,7 +171,7 @@ impl State {
         else {
             return None;
         };
-        let known = self.bookings.get(&booking)?;
+        let known = self.bookings().get(&booking)?;
         let pieces = u32::try_from(known.pieces_for(operation)).ok()?;
         let goes_on = known.steps.iter().skip(operation as usize + 1).any(|step| !step.is_planned());
         if pieces_scrapped < pieces || goes_on {
@@ -194,7 +194,7 @@ impl State {
         operation: u32,
         done_at: i64,
     ) -> Result<(), Refusal> {
-        let plant = |id: &MachineId| self.stations.get(id).map(|station| station.machine.plant.clone());
+        let plant = |id: &MachineId| self.stations().get(id).map(|station| station.machine.plant.clone());
         let mut lost = booking.disturbances.iter().filter(|d| d.kind == DisturbanceKind::Scrap);
         let done_at = self.plausible(done_at, booking.created_at);
         let is_since = |d: &Disturbance| {

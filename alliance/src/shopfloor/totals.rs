@@ -3,8 +3,8 @@
 //! Days and shifts are the alliance's ([`Policy::day_start_s`]), not each plant's: a calendar's time zones are no matter
 //! for a state machine, whose nodes must never differ. How they come about: [`crate::usage`].
 
-use crate::schedule::line::MachineState;
 use crate::capacity::registry::Policy;
+use crate::schedule::line::MachineState;
 use std::ops::AddAssign;
 
 /// Fewest members whose figures are shown added up. With fewer, each could derive another's.

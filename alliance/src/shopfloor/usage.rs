@@ -13,10 +13,10 @@ mod rules;
 mod hands;
 
 use crate::base::id::{BookingId, MachineId};
-use crate::schedule::line::MachineState;
-use crate::capacity::registry::Policy;
-use crate::shopfloor::totals::{DAY_S, Grain, Spent, UsageTotals};
 use crate::base::window::Window;
+use crate::capacity::registry::Policy;
+use crate::schedule::line::MachineState;
+use crate::shopfloor::totals::{DAY_S, Grain, Spent, UsageTotals};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -9,6 +9,7 @@ mod scenes;
 mod calendars;
 mod delays;
 mod fulfilment;
+mod layers;
 mod lending;
 mod lost;
 mod lots;

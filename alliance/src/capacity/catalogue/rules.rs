@@ -1,13 +1,13 @@
 //! The catalogue in the state machine: editing it, and keeping machines' material ids current.
 
 use super::{Catalogue, Item, LINEAGE_MAX, closest};
-use crate::replication::command::Reply;
-use crate::orders::eligibility;
-use crate::replication::format::Format;
-use crate::orders::order::Order;
+use crate::base::format::Format;
 use crate::base::refusal::{Obstacle, Reason, Refusal, within};
 use crate::capacity::registry::{Machine, MachineClass};
-use crate::replication::state::State;
+use crate::command::Reply;
+use crate::orders::eligibility;
+use crate::orders::order::Order;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ impl State {
 
     /// [`eligibility::obstacles`] among all machines, with suggestions for names that may be misspelt.
     pub fn obstacles(&self, order: &Order, index: usize) -> Vec<Obstacle> {
-        let machines = || self.stations.values().map(|station| &*station.machine);
+        let machines = || self.stations().values().map(|station| &*station.machine);
         let operation = &order.route[index];
         let listed = |names: fn(&Machine) -> &BTreeSet<String>| -> BTreeSet<&String> {
             machines().filter(|machine| machine.class == operation.class).flat_map(names).collect()
@@ -79,14 +79,13 @@ impl State {
         if self.format < Format::V16 {
             return;
         }
-        let machines: Vec<Arc<Machine>> = self.stations.values().map(|s| s.machine.clone()).collect();
+        let machines: Vec<Arc<Machine>> = self.stations().values().map(|s| s.machine.clone()).collect();
         for machine in machines {
             let material_ids = self.catalogue().listed_ids(&machine.materials);
             if material_ids != machine.material_ids
-                && let Some(station) = self.stations.get_mut(&machine.id)
+                && let Some(station) = self.station_mut(&machine.id)
             {
-                Arc::make_mut(station).machine =
-                    Arc::new(Machine { material_ids, ..Machine::clone(&machine) });
+                station.machine = Arc::new(Machine { material_ids, ..Machine::clone(&machine) });
                 self.changes.machines.insert(machine.id.clone());
             }
         }
@@ -108,7 +107,7 @@ impl State {
 
     /// Refuses a catalogue that drops a class or a material name which a machine uses.
     fn check_machines_stay_known(&self, next: &Catalogue) -> Result<(), Refusal> {
-        for machine in self.stations.values().map(|station| &station.machine) {
+        for machine in self.stations().values().map(|station| &station.machine) {
             if !next.has_class(machine.class) {
                 let (id, class) = (&machine.id, machine.class.name());
                 return Err(in_use(msg!(
@@ -141,7 +140,7 @@ impl State {
                 let takes = |station: Option<&Arc<crate::schedule::line::Station>>| {
                     station.is_some_and(|station| station.machine.takes_material(&booking.order))
                 };
-                if !takes(self.stations.get(id)) && takes(self.stations.was(id)) {
+                if !takes(self.stations().get(id)) && takes(self.stations().was(id)) {
                     return Err(in_use(msg!(
                         "catalogue-material-booked",
                         "machine {id} would no longer take {material} for {booking}; edit it after that booking is completed",

@@ -1,7 +1,7 @@
 //! The catalogue of an alliance that has not edited it. Each file is part of its format, and never changes after a release.
 
 use super::{Catalogue, Item, Section};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use std::sync::LazyLock;
 
 /// Sections of lines in the form `id < group = alias, alias`. A later line with the same id adds aliases.

@@ -1,11 +1,11 @@
 use super::*;
+use crate::base::format::Format;
 use crate::capacity::registry::Machine;
-use crate::scenes::build::*;
-use crate::replication::command::Command;
-use crate::replication::format::Format;
-use crate::orders::order::Order;
-use crate::replication::state::State;
+use crate::command::Command;
 use crate::orders::eligibility;
+use crate::orders::order::Order;
+use crate::scenes::build::*;
+use crate::state::State;
 use std::sync::Arc;
 
 const EIGHT: i64 = MONDAY + 8 * HOUR;

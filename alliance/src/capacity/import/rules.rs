@@ -1,17 +1,17 @@
 //! Rules for a machine import.
 
 use super::*;
-use crate::capacity::calendar::Calendar;
-use crate::capacity::shift;
-use crate::replication::command::Caller;
 use crate::base::id::{ID_LENGTH_MAX, MachineId, OfferId, PlantId};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::{Windows, floor_tick};
+use crate::capacity::calendar::Calendar;
 use crate::capacity::offer::{NOTICE_MAX_S, OFFER_WINDOWS_MAX, Offer};
 use crate::capacity::planning::Planned;
-use crate::base::refusal::{Reason, Refusal, within};
 use crate::capacity::registry::Machine;
-use crate::replication::state::State;
-use crate::base::window::{Windows, floor_tick};
+use crate::capacity::shift;
 use crate::capacity::zone::ZoneOffsets;
+use crate::command::Caller;
+use crate::state::State;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -82,7 +82,7 @@ impl State {
 
     /// The id that a plant's machine is stored under: its own, or PLANT-ID if another plant has that.
     fn imported_id(&self, plant: &PlantId, id: &MachineId) -> Result<MachineId, Refusal> {
-        let is_free = |id: &MachineId| self.stations.get(id).is_none_or(|s| s.machine.plant == *plant);
+        let is_free = |id: &MachineId| self.stations().get(id).is_none_or(|s| s.machine.plant == *plant);
         if is_free(id) {
             return Ok(id.clone());
         }
@@ -95,7 +95,7 @@ impl State {
     }
 
     fn import_machine(&mut self, caller: &Caller, machine: Machine) -> Result<Imported, Refusal> {
-        let Some(old) = self.stations.get(&machine.id).map(|station| station.machine.clone()) else {
+        let Some(old) = self.stations().get(&machine.id).map(|station| station.machine.clone()) else {
             return self.put_machine(caller, machine, 0).map(|_| Imported::Created);
         };
         let mut machine = Machine { revision: old.revision, ..machine };
@@ -119,7 +119,7 @@ impl State {
         shift::check_standing_shifts("shifts", shifts)?;
         within("notice_s", row.notice_s, 0, NOTICE_MAX_S)?;
         let id = OfferId::trusted(IMPORTED_OFFER).qualified(machine);
-        let old = self.offers.get(&id).filter(|old| !old.withdrawn);
+        let old = self.offers().get(&id).filter(|old| !old.withdrawn);
         if old.is_some_and(|old| old.standing && old.shifts == *shifts && old.notice_s == row.notice_s) {
             return Ok(None);
         }
@@ -127,7 +127,7 @@ impl State {
             self.check_offer_count(machine)?;
         }
         // Importing must not lend time again that the owner has taken out of one of the machine's offers.
-        let others = self.offers.values().filter(|o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn);
+        let others = self.offers().values().filter(|o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn);
         let except: BTreeSet<_> = others.flat_map(|o| &o.except).filter(|w| w.end > self.now).collect();
         within(
             "exceptions of the machine's offers (count)",

@@ -1,11 +1,11 @@
 //! Notice rules for new and moved work.
 
-use crate::orders::booking::Place;
 use crate::base::id::BookingId;
-use crate::schedule::line::Station;
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
 use crate::base::window::Window;
+use crate::orders::booking::Place;
+use crate::schedule::line::Station;
+use crate::state::State;
 use millpool_messages::msg;
 
 impl State {

@@ -1,19 +1,19 @@
 //! Rules for calendars, standing offers and blocked time.
 
 use super::*;
-use crate::orders::booking::DisturbanceKind;
-use crate::capacity::calendar::{BLOCKS_MAX, Block, Calendar};
-use crate::replication::command::{Caller, Disturbed, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{MachineId, PlantId};
-use crate::capacity::lending::{MACHINES_MAX, self};
-use crate::capacity::offer::{Offer, STANDING_REACH_S, self};
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::schedule::rescheduling::Cause;
-use crate::replication::state::State;
-use crate::shopfloor::totals::DAY_S;
 use crate::base::window::{LATEST, Window, Windows, ceil_tick, floor_tick};
+use crate::capacity::calendar::{BLOCKS_MAX, Block, Calendar};
+use crate::capacity::lending::{self, MACHINES_MAX};
+use crate::capacity::offer::{self, Offer, STANDING_REACH_S};
 use crate::capacity::zone::ZoneOffsets;
+use crate::command::{Caller, Disturbed, Reply};
+use crate::orders::booking::DisturbanceKind;
+use crate::schedule::rescheduling::Cause;
+use crate::shopfloor::totals::DAY_S;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,7 +21,11 @@ use std::sync::Arc;
 impl State {
     /// A plant's calendar; empty if none was put.
     pub fn calendar(&self, plant: &PlantId) -> Arc<Calendar> {
-        self.calendars.get(plant).cloned().unwrap_or_else(|| Arc::new(Calendar::empty(plant.clone())))
+        self.capacity
+            .calendars
+            .get(plant)
+            .cloned()
+            .unwrap_or_else(|| Arc::new(Calendar::empty(plant.clone())))
     }
 
     /// The offsets that a command at `now` needs to calculate a plant's offers. Reads the time zone
@@ -37,14 +41,14 @@ impl State {
     /// Plants with a standing offer that is a day or more short of its reach at `now`. O(offers).
     pub fn plants_to_roll(&self, now: i64) -> BTreeSet<PlantId> {
         let is_due = |o: &&Arc<Offer>| o.standing && !o.withdrawn && o.until + DAY_S <= o.reach(now);
-        let stations = self.offers.values().filter(is_due).filter_map(|o| self.stations.get(&o.machine));
+        let stations = self.offers().values().filter(is_due).filter_map(|o| self.stations().get(&o.machine));
         stations.map(|station| station.machine.plant.clone()).collect()
     }
 
     /// The plant's offers that have shifts still to come.
     fn shift_offers(&self, plant: &PlantId) -> Vec<Arc<Offer>> {
-        let is_here = |o: &Offer| self.stations.get(&o.machine).is_some_and(|s| s.machine.plant == *plant);
-        self.offers.values().filter(|o| o.has_shifts_after(self.now) && is_here(o)).cloned().collect()
+        let is_here = |o: &Offer| self.stations().get(&o.machine).is_some_and(|s| s.machine.plant == *plant);
+        self.offers().values().filter(|o| o.has_shifts_after(self.now) && is_here(o)).cloned().collect()
     }
 
     pub(crate) fn plan(&mut self, caller: &Caller, command: Planning) -> Result<Reply, Refusal> {
@@ -118,7 +122,7 @@ impl State {
             }
         }
         let calendar = Arc::new(calendar);
-        self.calendars.put(calendar.plant.clone(), calendar.clone());
+        self.capacity.calendars.put(calendar.plant.clone(), calendar.clone());
         let disturbed = self.reopen(
             machines,
             msg!("disturbance-calendar-changed", "the plant changed its calendar"),
@@ -165,7 +169,7 @@ impl State {
         let before = self.clone();
         let mut changed = BTreeSet::new();
         for id in &blocking.machines {
-            let station = self.stations.get(id).ok_or_else(|| Refusal::unknown("machine_ids", id))?;
+            let station = self.stations().get(id).ok_or_else(|| Refusal::unknown("machine_ids", id))?;
             self.owns_plant(caller, &station.machine.plant, "machine_ids", id)?;
             // The latest request for a time decides, so blocks never overlap.
             let since = self.line_from(id);
@@ -199,7 +203,7 @@ impl State {
     }
 
     pub(crate) fn store_offer(&mut self, offer: Offer) {
-        self.offers.put(offer.id.clone(), Arc::new(Offer { revision: self.revision, ..offer }));
+        self.capacity.offers.put(offer.id.clone(), Arc::new(Offer { revision: self.revision, ..offer }));
     }
 
     /// Recalculates the open time of `machines`, and displaces the work that no longer fits. Returns that work.

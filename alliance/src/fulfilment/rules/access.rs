@@ -131,7 +131,7 @@ impl State {
             Role::Buyer => return None,
             Role::Operator | Role::Auditor => Account::Fee,
             Role::Member => Account::of(caller)?,
-            Role::Agent => Account::Member(self.plants.get(plant.as_ref()?)?.member.clone()),
+            Role::Agent => Account::Member(self.plants().get(plant.as_ref()?)?.member.clone()),
         };
         let party =
             Party { account, plant: plant.or_else(|| self.viewer().plant.clone()), role: caller.role };
@@ -207,7 +207,8 @@ impl State {
         action: Action,
         id: BookingId,
     ) -> Result<(), Denial> {
-        let (lot, tracked) = (self.bookings.get(&id).ok_or(Denial::Unknown)?, &t.lots[usize::from(id.lot())]);
+        let (lot, tracked) =
+            (self.bookings().get(&id).ok_or(Denial::Unknown)?, &t.lots[usize::from(id.lot())]);
         party.acts_for(&if action == Action::Cover { Account::Fee } else { t.account() })?;
         let is_open = match action {
             Action::Wait => {
@@ -257,7 +258,7 @@ impl State {
             job.stage >= JobStage::Running || !matches!(action, AttachInspection | SubmitFirstArticle),
             Denial::TooEarly,
         )?;
-        let lot = self.bookings.get(&job.lot).ok_or(Denial::Unknown)?;
+        let lot = self.bookings().get(&job.lot).ok_or(Denial::Unknown)?;
         // Once a later operation has started, this job must have been done.
         let is_untouched = last_started(lot) < Some(job.first());
         let is_open = match action {

@@ -94,7 +94,6 @@ impl State {
             )
         } else if self
             .fulfilment
-            .indexes
             .content_bytes
             .get(author)
             .is_some_and(|bytes| *bytes >= room * MESSAGE_BYTES_MAX)

@@ -41,7 +41,7 @@ impl State {
     }
 
     fn follow_replaced(&self, t: &mut Traveller, old: &Booking) {
-        let new = self.bookings.get(&old.id);
+        let new = self.bookings().get(&old.id);
         self.end_moved_jobs(
             t,
             new.map_or(&Booking { steps: Vec::new(), ..old.clone() }, |new| &**new),

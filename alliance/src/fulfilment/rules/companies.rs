@@ -1,11 +1,11 @@
 //! Companies' settings and outboxes.
 
 use super::*;
-use crate::fulfilment::terms::MEMBERS_MAX;
-use crate::base::id::{MemberId, PrincipalId};
-use crate::ledger::AMOUNT_MAX_FEN;
+use crate::base::id::PrincipalId;
 use crate::capacity::lending::mismatch;
 use crate::capacity::registry::{Plant, Role};
+use crate::ledger::AMOUNT_MAX_FEN;
+use crate::orders::options::MEMBERS_MAX;
 use millpool_messages::List;
 
 const CHANNELS_MAX: i64 = 8;
@@ -42,18 +42,10 @@ impl State {
             && self.fulfilment_rules().webhook_origins.iter().any(is_below)
     }
 
-    /// Refuses a list with an unknown member, which would exclude nobody.
-    pub(crate) fn check_members(&self, field: &str, members: &[MemberId]) -> Result<(), Refusal> {
-        members
-            .iter()
-            .find(|id| self.members.get(*id).is_none())
-            .map_or(Ok(()), |id| Err(Refusal::unknown(field, id)))
-    }
-
     pub(super) fn put_company(&mut self, caller: &Caller, mut company: Company) -> Result<(), Refusal> {
         let account = company.account.clone();
         let exists = match &account {
-            Account::Member(id) => self.members.get(id).is_some(),
+            Account::Member(id) => self.members().get(id).is_some(),
             other => other.is_buyer() || *other == Account::Fee,
         };
         if !exists || (caller.role != Role::Operator && Account::of(caller).as_ref() != Some(&account)) {
@@ -89,7 +81,7 @@ impl State {
         self.trim_alerts(&account);
         if let Account::Buyer(buyer) = &account {
             self.apply_exclusions(buyer);
-            self.review_enquiries(&account);
+            self.on_company_changed(&account);
         }
         Ok(())
     }
@@ -103,7 +95,7 @@ impl State {
         site: &Site,
         is_repeated: bool,
     ) -> Result<(), Refusal> {
-        let plant = site.plant.as_ref().and_then(|id| self.plants.get(id)).cloned();
+        let plant = site.plant.as_ref().and_then(|id| self.plants().get(id)).cloned();
         let is_own = match account {
             Account::Member(id) => plant.as_ref().is_some_and(|plant| plant.member == *id),
             _ => site.plant.is_none(),

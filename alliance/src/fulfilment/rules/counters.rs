@@ -2,10 +2,10 @@
 
 use super::placement::check_agreed;
 use super::*;
-use crate::schedule::line::Occupation;
+use crate::base::window::STAYS_S;
 use crate::orders::order::{OPERATION_MAX_S, Operation};
 use crate::orders::price::div_up;
-use crate::base::window::STAYS_S;
+use crate::schedule::line::Occupation;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 /// A reported overrun becomes a counter from this share of the run time on, basis points.
@@ -40,7 +40,7 @@ impl State {
     /// What other times add to an operation's setup and processing, at its locked rates.
     fn added_fen(&self, lot: &Booking, times: &OperationTimes) -> Option<(i64, i64)> {
         let rates = self.work(lot.id, times.operation)?.rates.as_ref()?;
-        let machine = &self.stations.get(&rates.owner.machine)?.machine;
+        let machine = &self.stations().get(&rates.owner.machine)?.machine;
         let pieces = match lot.steps[times.operation as usize].progress {
             Progress::Running { pieces_good, .. } if !self.is_early(lot, pieces_good) => {
                 (lot.order.quantity - i64::from(pieces_good)).max(0)
@@ -98,7 +98,7 @@ impl State {
         let is_overrun = times.iter().any(|times| {
             matches!(lot.steps[times.operation as usize].progress, Progress::Running { pieces_good, .. } if self.is_early(lot, pieces_good))
         });
-        t.forfeits_late_credit |= is_overrun && !self.has_plant_times(&lot.order, &t.jobs[j].plant);
+        t.forfeits_late_credit |= is_overrun && !self.ask_has_plant_times(&lot.order, &t.jobs[j].plant);
         let job = &mut t.jobs[j];
         job.has_overrun |= is_overrun;
         job.counter_fen = times
@@ -137,11 +137,12 @@ impl State {
         reported_end: i64,
     ) -> Option<()> {
         let j = t.job_index(id, k).filter(|j| !t.jobs[*j].has_overrun && t.jobs[*j].counter.is_none())?;
-        let lot = self.bookings.get(&id).filter(|lot| !self.has_plant_times(&lot.order, &t.jobs[j].plant))?;
+        let lot =
+            self.bookings().get(&id).filter(|lot| !self.ask_has_plant_times(&lot.order, &t.jobs[j].plant))?;
         let (step, operation) = (&lot.steps[k as usize], &lot.order.route[k as usize]);
         let Progress::Running { started_at, pieces_good } = step.progress else { return None };
         let place = step.place.as_ref()?;
-        let station = self.stations.get(&place.machine)?;
+        let station = self.stations().get(&place.machine)?;
         self.work(id, k).filter(|work| work.down_since == 0 && work.down_s == 0)?;
         let worked_s = |until: i64| {
             let all_s = if operation.splittable {

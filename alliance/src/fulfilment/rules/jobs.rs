@@ -1,17 +1,11 @@
 //! Jobs: following the plan, offers, and giving work up.
 
 use super::*;
-use crate::orders::booking::Disturbance;
+use crate::orders::booking::{Disturbance, is_blameless};
 use std::collections::BTreeSet;
 
 /// The cancellation of a booking follows this many timeouts of its material.
 pub(super) const MATERIAL_MISSED_MAX: u32 = 3;
-
-/// Whether the member on whose machine a disturbance is recorded did not cause it, and so owes nothing for it.
-pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
-    let blameless = ["disturbance-job-declined", "disturbance-new-times", "disturbance-material-missing"];
-    disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
-}
 
 impl State {
     pub(super) fn follow_jobs(&self, t: &mut Traveller, lot: &Booking) {
@@ -82,7 +76,7 @@ impl State {
     fn add_jobs(&self, t: &mut Traveller, lot: &Booking) {
         for (step, k) in lot.steps.iter().zip(0_u32..) {
             let plant = self.plant_of_step(step).filter(|_| t.job_of(lot.id, k).is_none());
-            let Some(plant) = plant.and_then(|id| self.plants.get(id)) else { continue };
+            let Some(plant) = plant.and_then(|id| self.plants().get(id)) else { continue };
             let mut neighbours =
                 [k.wrapping_sub(1), k + 1].into_iter().filter_map(|k| t.job_index(lot.id, k));
             match neighbours
@@ -128,7 +122,7 @@ impl State {
             (disturbance.kind, disturbance.at) == (DisturbanceKind::OfferWithdrawn, self.now)
                 && !is_blameless(disturbance)
                 && self
-                    .stations
+                    .stations()
                     .get(&disturbance.machine)
                     .is_some_and(|station| station.machine.plant == job.plant)
         };
@@ -150,7 +144,7 @@ impl State {
             }
             None => self.material_leaves(lot, place.start),
         };
-        let notice_s = self.stations.get(&place.machine)?.notice_s;
+        let notice_s = self.stations().get(&place.machine)?.notice_s;
         Some(self.working_before(Some(&job.plant), leaves - notice_s, rules.offer_ahead_s).max(1))
     }
 
@@ -159,11 +153,11 @@ impl State {
         let (revision, part, job) = (t.drawing_revision(), t.part, &mut t.jobs[j]);
         let is_new = || {
             let key = |number| (part, job.plant.clone(), BookingId::numbered(number));
-            self.fulfilment.indexes.finished_parts.range(key(0)..key(u64::MAX)).next().is_none()
+            self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next().is_none()
         };
         // Opting a machine in accepts its slots.
         let has_answered =
-            self.bookings.get(&job.lot).is_some_and(|lot| self.has_plant_times(&lot.order, &job.plant));
+            self.bookings().get(&job.lot).is_some_and(|lot| self.ask_has_plant_times(&lot.order, &job.plant));
         let is_reviewed =
             !self.is_slot(&job.lot) && !has_answered && self.reviews(&job.plant, || job.pay_fen, is_new);
         if !job.was_offered {
@@ -278,7 +272,7 @@ impl State {
         reason: &Message,
     ) {
         let before = self.clone();
-        let Some(lot) = before.bookings.get(&id) else { return };
+        let Some(lot) = before.bookings().get(&id) else { return };
         let (mut machines, mut last) = (BTreeSet::new(), None);
         for &k in operations {
             let step = &lot.steps[k as usize];

@@ -5,9 +5,9 @@ mod acts;
 mod amendments;
 mod companies;
 mod counters;
-mod hours;
 mod invariants;
 mod jobs;
+mod membership;
 mod pay;
 mod placement;
 mod quality;
@@ -23,25 +23,25 @@ mod withdrawal;
 
 pub use access::Party;
 pub(crate) use invariants::check;
-pub(crate) use jobs::is_blameless;
+
 pub use transfers::Whereabouts;
 
-use crate::orders::booking::{Booking, DisturbanceKind, Progress, Status, Step};
-use crate::replication::command::{Caller, Event, Happening, Reply};
-use crate::replication::format::Format;
-use crate::fulfilment::*;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PlantId};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::base::table::Table;
+use crate::base::window::LATEST;
+use crate::command::{Caller, Event, Happening, Reply};
+use crate::fulfilment::*;
 use crate::ledger::{Account, WHOLE_BP, share};
+use crate::orders::booking::{Booking, DisturbanceKind, Progress, Status, Step};
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
 use crate::orders::price;
-use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::schedule::rescheduling::Cause;
-use crate::replication::state::State;
-use crate::base::table::Table;
-use crate::base::window::LATEST;
+use crate::state::State;
 use millpool_messages::{Message, msg};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 impl State {
     /// The travellers, by whole booking.
@@ -52,12 +52,6 @@ impl State {
     /// The traveller of a lot's booking.
     pub fn traveller(&self, lot: BookingId) -> Option<&Arc<Traveller>> {
         self.fulfilment.travellers.get(&lot.whole())
-    }
-
-    /// The rules for travellers: the policy's, or the recommended ones after those were turned off.
-    pub fn fulfilment_rules(&self) -> &Rules {
-        static RECOMMENDED: LazyLock<Rules> = LazyLock::new(Rules::recommended);
-        self.policy.fulfilment.as_deref().unwrap_or_else(|| &RECOMMENDED)
     }
 
     pub(crate) fn fulfil(&mut self, caller: &Caller, command: Fulfil) -> Result<Reply, Refusal> {
@@ -92,22 +86,12 @@ impl State {
     }
 
     fn plant_of_step(&self, step: &Step) -> Option<&PlantId> {
-        Some(&self.stations.get(&step.place.as_ref()?.machine)?.machine.plant)
+        Some(&self.stations().get(&step.place.as_ref()?.machine)?.machine.plant)
     }
 
     /// A plant's name.
     pub fn plant_name(&self, plant: &PlantId) -> String {
-        self.plants.get(plant).map_or_else(|| plant.to_string(), |plant| plant.name.clone())
-    }
-
-    /// A company's name, or else its id.
-    pub fn company_name(&self, account: &Account) -> String {
-        let name = match account {
-            Account::Buyer(id) => self.buyers.get(id).map(|buyer| &buyer.name),
-            Account::Member(id) => self.members.get(id).map(|member| &member.name),
-            _ => None,
-        };
-        name.cloned().unwrap_or_else(|| account.id().to_owned())
+        self.plants().get(plant).map_or_else(|| plant.to_string(), |plant| plant.name.clone())
     }
 }
 

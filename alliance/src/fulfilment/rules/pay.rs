@@ -1,8 +1,8 @@
 //! Who pays: plants are brought up to their own rates by whoever caused the difference, and arrangers are paid for their trips.
 
 use super::*;
-use crate::ledger::{Kind, Rates};
 use crate::capacity::registry::Machine;
+use crate::ledger::{Kind, Rates};
 use std::collections::BTreeMap;
 
 /// Amounts by kind, operation, payer and payee.
@@ -22,7 +22,7 @@ impl State {
             .traveller(lot)?
             .job_of(lot, operation)
             .filter(|job| job.stage >= JobStage::Accepted && job.plant == to.plant)?;
-        let from = &self.stations.get(&old.owner.machine)?.machine;
+        let from = &self.stations().get(&old.owner.machine)?.machine;
         (from.plant == job.plant).then(|| {
             (
                 old.setup_fen_per_hour,

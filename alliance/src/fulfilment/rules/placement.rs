@@ -1,12 +1,12 @@
 //! Where and when the plan may put a job.
 
 use super::*;
-use crate::replication::command::Move;
-use crate::replication::encoding::checksum;
-use crate::fulfilment::terms::admits;
+use crate::base::encoding::checksum;
 use crate::base::id::{MemberId, PrincipalId};
-use crate::ledger::AMOUNT_MAX_FEN;
 use crate::capacity::registry::Machine;
+use crate::command::Move;
+use crate::ledger::AMOUNT_MAX_FEN;
+use crate::orders::options::admits;
 use crate::schedule::rules::conflict;
 use std::collections::BTreeSet;
 
@@ -37,8 +37,8 @@ impl State {
     ) -> impl Iterator<Item = &'a Arc<Booking>> {
         const SEARCHED_MAX: usize = 200;
         let key = |number| (checksum(&(buyer, reference)), BookingId::numbered(number));
-        let ids = self.fulfilment.indexes.references.range(key(0)..key(u64::MAX)).rev().take(SEARCHED_MAX);
-        let lots = ids.filter_map(|(_, id)| self.bookings.get(id));
+        let ids = self.fulfilment.references.range(key(0)..key(u64::MAX)).rev().take(SEARCHED_MAX);
+        let lots = ids.filter_map(|(_, id)| self.bookings().get(id));
         lots.filter(move |lot| lot.is_open() && lot.buyer == *buyer && lot.order.reference == reference)
     }
 
@@ -54,7 +54,7 @@ impl State {
 
     fn choice_admits(&self, order: &Order, plant: &PlantId) -> bool {
         order.options.as_ref().is_none_or(|options| {
-            self.plants.get(plant).is_some_and(|plant| {
+            self.plants().get(plant).is_some_and(|plant| {
                 admits(&options.excluded_members, &options.allowed_members, &plant.member)
             })
         })
@@ -80,7 +80,7 @@ impl State {
         let jobs =
             || self.traveller(lot.id).into_iter().flat_map(|t| &t.jobs).filter(|job| job.plant == *plant);
         let is_admitted = self.companies().is_empty()
-            || self.plants.get(plant).is_some_and(|plant| self.buyer_admits(&lot.buyer, &plant.member));
+            || self.plants().get(plant).is_some_and(|plant| self.buyer_admits(&lot.buyer, &plant.member));
         jobs().any(Job::is_current) || is_admitted && !jobs().any(|job| job.bars_plant)
     }
 
@@ -97,7 +97,7 @@ impl State {
         is_new: impl FnOnce() -> bool,
     ) -> bool {
         let site = self
-            .plants
+            .plants()
             .get(plant)
             .and_then(|known| self.site(&Account::Member(known.member.clone()), Some(plant)));
         site.is_some_and(|site| match site.review {
@@ -111,11 +111,10 @@ impl State {
     /// When a review of an order would end if it began now; None if the machine's plant would accept by rule. The plan cannot
     /// know the job yet, so it assumes a new part, and the whole route at this machine's rates.
     pub fn review_ends(&self, order: &Order, machine: &Machine) -> Option<i64> {
-        let rules = self
-            .policy
-            .fulfilment
-            .as_ref()
-            .filter(|_| !self.companies().is_empty() && !self.has_plant_times(order, &machine.plant))?;
+        let rules =
+            self.policy.fulfilment.as_ref().filter(|_| {
+                !self.companies().is_empty() && !self.ask_has_plant_times(order, &machine.plant)
+            })?;
         let pay_fen = || {
             order
                 .route
@@ -161,7 +160,7 @@ impl State {
                 .iter()
                 .find(|m| (m.booking, m.operation) == (lot.id, k))
                 .map_or(&rates.owner.machine, |m| &m.machine);
-            let other = self.stations.get(to).filter(|station| {
+            let other = self.stations().get(to).filter(|station| {
                 *to != rates.owner.machine && self.agreed_rates(lot.id, k, rates, &station.machine).is_none()
             });
             let priced = other.map(|station| price::reckon(operation, lot.order.quantity, &station.machine));
@@ -190,7 +189,7 @@ impl State {
         for m in moves.iter().filter(|m| self.traveller(m.booking).is_some()) {
             let (lot, to) = (self.booking(&m.booking)?, &self.station(&m.machine)?.machine.plant);
             if lot.order.is_slot() {
-                return Err(slots::fixed());
+                return Err(crate::schedule::slots::fixed());
             }
             let is_disturbed = is_repair
                 && (lot.at_risk() || lot.steps.iter().any(|step| self.stranded_by(lot, step).is_some()));
@@ -223,7 +222,7 @@ impl State {
     pub fn is_news(&self, Unplaced { lot, extra_fen }: &Unplaced) -> bool {
         let tracked = self.traveller(*lot).and_then(|t| t.lots.get(usize::from(lot.lot())));
         tracked.is_some_and(|known| !known.is_unplaced || known.extra_fen != *extra_fen)
-            && self.bookings.get(lot).is_some_and(|lot| self.lacks_place(lot, *extra_fen))
+            && self.bookings().get(lot).is_some_and(|lot| self.lacks_place(lot, *extra_fen))
     }
 
     pub(super) fn note_unplaced(&mut self, unplaced: &Unplaced) -> Result<(), Refusal> {

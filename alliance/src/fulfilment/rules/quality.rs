@@ -1,9 +1,9 @@
 //! Acceptance and rejection of parts, and the plant's remedy.
 
 use super::*;
-use crate::orders::arrange::{Change, Layout};
-use crate::ledger::Kind;
 use crate::capacity::registry::Role;
+use crate::ledger::Kind;
+use crate::orders::arrange::{Change, Layout};
 
 impl State {
     /// Counts good pieces of a finished operation as scrap, so that the ledger's scrap rules apply.
@@ -153,12 +153,12 @@ impl State {
         (rejection.remedy, rejection.disputed_entry) = (Some(Remedy::Dispute), entry.id);
         if self
             .ledger
-            .disputes
+            .disputes()
             .get(&(entry.id, buyer.clone()))
             .is_none_or(|dispute| dispute.resolved_at.is_some())
         {
             // An earlier ruling was about something else, and its credit stays in the ledger.
-            self.ledger.disputes.take(&(entry.id, buyer.clone()));
+            self.ledger.forget_dispute(entry.id, &buyer);
             self.open_dispute(buyer, entry.clone(), rejection.reason.replace(['\r', '\n', '\t'], " "))?;
         }
         self.note_answer(entry.id, act.text.replace(['\r', '\n', '\t'], " "));

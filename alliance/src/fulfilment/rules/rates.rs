@@ -1,8 +1,8 @@
 //! Changed rates reach the jobs that are not accepted yet, so that a typing error does not stick.
 
 use super::*;
-use crate::replication::command::Command;
 use crate::capacity::registry::Machine;
+use crate::command::Command;
 
 fn rates(machine: &Machine) -> (i64, i64) {
     (machine.setup_rate_fen_per_hour, machine.rate_fen_per_hour)
@@ -16,7 +16,7 @@ impl State {
         {
             return;
         }
-        let changed = self.stations.changed().filter_map(|(_, old, new)| old.zip(new));
+        let changed = self.stations().changed().filter_map(|(_, old, new)| old.zip(new));
         let changed = changed.filter(|(old, new)| rates(&old.machine) != rates(&new.machine));
         for station in changed.map(|(_, new)| new.clone()).collect::<Vec<_>>() {
             for (lot, k) in station.line.iter().filter_map(|occupation| occupation.operation()) {
@@ -28,7 +28,7 @@ impl State {
     /// The buyer's promise caps the new price. A job that it would pay less than half of counts as declined.
     fn reprice_job(&mut self, t: &mut Traveller, id: BookingId, k: u32, machine: &Machine) -> Option<()> {
         let j = t.job_index(id, k).filter(|j| t.jobs[*j].stage < JobStage::Accepted)?;
-        let (lot, old_fen) = (self.bookings.get(&id)?, self.work(id, k)?.machining.quoted_fen);
+        let (lot, old_fen) = (self.bookings().get(&id)?, self.work(id, k)?.machining.quoted_fen);
         let priced = price::reckon(&lot.order.route[k as usize], lot.order.quantity, machine);
         let own_fen = priced.processing_fen + priced.setup_fen;
         let quoted_fen = own_fen.min(old_fen + (-self.price_gap_fen(lot)?).max(0));

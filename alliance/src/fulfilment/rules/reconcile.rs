@@ -1,8 +1,8 @@
 //! Bringing travellers up to date after an entry.
 
 use super::*;
-use crate::replication::command::Command;
-use crate::replication::encoding::checksum;
+use crate::base::encoding::checksum;
+use crate::command::Command;
 use crate::ledger::{AccountingCommand, Billing, Resolution, RulingReversal};
 use std::collections::BTreeSet;
 
@@ -60,7 +60,7 @@ impl State {
                         account,
                         ..
                     })) => {
-                        let dispute = self.ledger.disputes.get(&(*entry, account.clone()));
+                        let dispute = self.ledger.disputes().get(&(*entry, account.clone()));
                         dispute.and_then(|dispute| dispute.entry.item.booking)
                     }
                     _ => None,
@@ -74,7 +74,7 @@ impl State {
 
     fn open_traveller(&mut self, id: BookingId) {
         if let Some(lot) = self
-            .bookings
+            .bookings()
             .get(&id)
             .filter(|lot| self.policy.fulfilment.is_some() && lot.status == Status::Confirmed)
         {

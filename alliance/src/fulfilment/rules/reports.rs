@@ -2,8 +2,8 @@
 //! not lost.
 
 use super::*;
-use crate::ledger::Kind;
 use crate::base::window::{STAYS_S, TICK_S};
+use crate::ledger::Kind;
 use std::mem::discriminant;
 
 /// Most held reports about one operation from one plant.
@@ -54,7 +54,7 @@ fn milestone(event: &Event) -> Option<(BookingId, u32)> {
 impl State {
     /// The latest job of the reporting plant that has or had an event's operation.
     fn reporting_job<'a>(&self, t: &'a Traveller, event: &Event) -> Option<&'a Job> {
-        let ((id, k), plant) = (milestone(event)?, &self.stations.get(&event.machine)?.machine.plant);
+        let ((id, k), plant) = (milestone(event)?, &self.stations().get(&event.machine)?.machine.plant);
         t.jobs
             .iter()
             .filter(|job| job.plant == *plant && job.covers(id, k))
@@ -64,7 +64,7 @@ impl State {
     /// What speaks against a report; None also if the ordinary rules will refuse it.
     fn doubt(&self, t: &Traveller, event: &Event, is_manual: bool) -> Option<Doubt> {
         let ((id, k), job) = (milestone(event)?, self.reporting_job(t, event)?);
-        let lot = self.bookings.get(&id).filter(|lot| lot.status != Status::Cancelled)?;
+        let lot = self.bookings().get(&id).filter(|lot| lot.status != Status::Cancelled)?;
         let step = lot.steps.get(k as usize)?;
         // An agent that was cut off may have worked from an old dispatch list, and is believed.
         let gave_up = matches!(
@@ -108,9 +108,12 @@ impl State {
         };
         let took_s =
             (at - step.started_at().filter(|start| at - start >= TICK_S).unwrap_or(could_begin)).max(0);
-        let planned_s =
-            price::reckon(&lot.order.route[k as usize], pieces, &self.stations.get(&event.machine)?.machine)
-                .run_s;
+        let planned_s = price::reckon(
+            &lot.order.route[k as usize],
+            pieces,
+            &self.stations().get(&event.machine)?.machine,
+        )
+        .run_s;
         (took_s < share(planned_s, self.fulfilment_rules().duration_min_bp.into(), WHOLE_BP))
             .then_some(Doubt::Duration { took_s, planned_s })
     }
@@ -126,7 +129,7 @@ impl State {
             return result;
         }
         let is_own = |_: &BookingId| {
-            self.stations.get(&event.machine).is_some_and(|station| station.machine.plant == *plant)
+            self.stations().get(&event.machine).is_some_and(|station| station.machine.plant == *plant)
         };
         let screened = event.what.booking().filter(is_own).and_then(|id| {
             self.edit_traveller(id, |state, t| {
@@ -237,7 +240,7 @@ impl State {
 
     fn apply_report(&mut self, t: &mut Traveller, event: &Event) -> Result<(), Refusal> {
         let plant = self.station(&event.machine)?.machine.plant.clone();
-        let was = event.what.booking().and_then(|id| self.bookings.get(&id)).cloned();
+        let was = event.what.booking().and_then(|id| self.bookings().get(&id)).cloned();
         self.happen(&plant, event, &[])?;
         if let Happening::Progress { booking, operation, expected_end, .. } = event.what {
             self.counter_overrun(t, booking, operation, expected_end);

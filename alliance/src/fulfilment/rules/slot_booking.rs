@@ -1,14 +1,14 @@
 //! Booking by the hour: opting in, the calendar of free slots, and booking one.
 
 use super::*;
-use crate::orders::booking::Promise;
-use crate::fulfilment::slot::{SLOT_MAX_S, SLOT_STEP_S};
 use crate::base::id::PrincipalId;
-use crate::schedule::line::Station;
-use crate::orders::order::{AHEAD_MAX_S, Operation};
-use crate::capacity::registry::Size;
-use crate::shopfloor::totals::DAY_S;
 use crate::base::window::{Window, Windows};
+use crate::capacity::registry::Size;
+use crate::fulfilment::slot::{SLOT_MAX_S, SLOT_STEP_S};
+use crate::orders::booking::Promise;
+use crate::orders::order::{AHEAD_MAX_S, Operation};
+use crate::schedule::line::Station;
+use crate::shopfloor::totals::DAY_S;
 
 /// Longest period of one search, seconds.
 const SEARCH_MAX_S: i64 = 31 * DAY_S;
@@ -101,7 +101,7 @@ impl State {
         hourly: &HourlyMachine,
         period: Window,
     ) -> Vec<i64> {
-        let Some(station) = self.stations.get(&hourly.machine) else { return Vec::new() };
+        let Some(station) = self.stations().get(&hourly.machine) else { return Vec::new() };
         let (changeover_s, length_s) = (station.machine.changeover_default_s, order.route[0].run_s_per_lot);
         let from = self.slots_from(station).max(period.start - changeover_s);
         let until = (period.end + length_s - 1).min(self.now + AHEAD_MAX_S);
@@ -120,7 +120,7 @@ impl State {
 
     /// The earliest changeover for a new slot. An outage may last as long again as it has so far.
     fn slots_from(&self, station: &Station) -> i64 {
-        if self.silences.get(&station.machine.plant).is_some() {
+        if self.silences().get(&station.machine.plant).is_some() {
             return LATEST;
         }
         let down = station.down.as_ref().filter(|down| down.until > self.now);
@@ -180,8 +180,11 @@ impl State {
             let accepted = msg!("accepted-slot-booking", "a booking by the hour");
             return Err(Refusal::of_field(Reason::InvalidField, "replaces_booking_id", id, accepted));
         }
-        let fee_fen =
-            if caller.role == crate::capacity::registry::Role::Buyer { self.cancellation_fee_fen(id) } else { 0 };
+        let fee_fen = if caller.role == crate::capacity::registry::Role::Buyer {
+            self.cancellation_fee_fen(id)
+        } else {
+            0
+        };
         self.cancel(caller, id, "")?;
         Ok((old, fee_fen))
     }
@@ -263,7 +266,7 @@ impl State {
         let unplaced = Booking::unplaced(id, buyer.clone(), Arc::new(order), self.now);
         self.put_booking(Booking { promise: Promise { by: end, price, carbon }, ..unplaced });
         self.seat_new(&id, &[(machine.clone(), from)])?;
-        self.edit_station(machine, |station| slots::require_changeover(station, &id));
+        self.edit_station(machine, |station| crate::schedule::slots::require_changeover(station, &id));
         let touched = self.recompute([machine.clone()].into())?;
         self.check_notice(&id, 0)?;
         self.check_bookings(&before, touched)?;

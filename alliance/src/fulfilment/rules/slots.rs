@@ -1,81 +1,14 @@
-//! A booked slot: what keeps it in place, its reports, its end, and its notices.
+//! A booked slot: its reports, its end, and its notices.
 
 use super::*;
-use crate::orders::booking::Place;
-use crate::ledger::{Source, Usage, Work};
-use crate::schedule::line::{Phase, Station};
-use crate::shopfloor::progress::OVERRUN_GRACE_S;
-use crate::schedule::rules::conflict;
 use crate::base::window::{STAYS_S, ceil_tick};
-
-/// The refusal of a plan or an edit that would move a slot.
-pub(super) fn fixed() -> Refusal {
-    conflict(msg!("slot-fixed", "a booking by the hour keeps its machine and time"))
-}
-
-/// The first work on a machine that was never set up has no changeover. A slot always has one, so that its times do not depend
-/// on the work before it.
-pub(super) fn require_changeover(station: &mut Station, id: &BookingId) {
-    if station.family.is_none() && station.find(id, 0) == Some(0) {
-        station.family = Some("".into());
-        station.set_open(station.open.clone());
-    }
-}
-
-/// When the buyer gets the machine.
-fn handover(place: &Place) -> i64 {
-    place.start + place.changeover_s
-}
+use crate::ledger::Source;
+use crate::orders::booking::Place;
+use crate::schedule::line::Phase;
+use crate::schedule::slots::handover;
+use crate::shopfloor::progress::OVERRUN_GRACE_S;
 
 impl State {
-    /// Whether a booking is by the hour.
-    pub fn is_slot(&self, id: &BookingId) -> bool {
-        self.bookings.get(id).is_some_and(|lot| lot.order.is_slot())
-    }
-
-    /// Refuses a change of other work, or of the machine, that has changed a slot's times.
-    pub(crate) fn check_slot(&self, lot: &Booking, was: Option<&Arc<Booking>>) -> Result<(), Refusal> {
-        let old = was.filter(|was| was.order.is_slot()).and_then(|was| was.steps[0].place.as_ref());
-        let Some(old) = old.filter(|old| lot.steps[0].place.as_ref() != Some(*old)) else { return Ok(()) };
-        match self.with_changeover(lot) {
-            Some(station) if crate::schedule::rules::place_of(station.id(), &station.line[0]) == *old => Ok(()),
-            _ => Err(fixed()),
-        }
-    }
-
-    /// The machine of a slot that has just lost its changeover, with [`require_changeover`] applied.
-    fn with_changeover(&self, lot: &Booking) -> Option<Station> {
-        let place = lot.order.slot().and(lot.steps.first()?.place.as_ref())?;
-        let mut station =
-            Station::clone(self.stations.get(&place.machine).filter(|station| station.family.is_none())?);
-        require_changeover(&mut station, &lot.id);
-        (station.family.is_some() && station.recompute().broken.is_empty()).then_some(station)
-    }
-
-    /// Gives their changeovers back to the slots whose predecessors this entry has removed.
-    pub(super) fn restore_changeovers(&mut self) {
-        let bare =
-            self.changes.bookings.values().filter_map(|lot| Some((lot.id, self.with_changeover(lot)?)));
-        for (id, restored) in bare.collect::<Vec<_>>() {
-            let machine = restored.id().clone();
-            self.edit_station(&machine, |station| *station = restored);
-            self.sync(&machine, [(id, 0, 0)]);
-        }
-    }
-
-    /// The operation that gives way when `blocked` cannot stay: itself, unless it is a slot that planned work has grown into.
-    pub(crate) fn giving_way(&self, machine: &MachineId, blocked: (BookingId, u32)) -> (BookingId, u32) {
-        let intruder = || {
-            let station = self.stations.get(machine).filter(|_| self.is_slot(&blocked.0))?;
-            let at = station.find(&blocked.0, 0)?;
-            let before = station.line[..at]
-                .last()
-                .filter(|o| o.phase == Phase::Planned && o.end > station.line[at].start)?;
-            before.operation().filter(|(id, _)| !self.is_slot(id))
-        };
-        intruder().unwrap_or(blocked)
-    }
-
     /// Applies a report about a slot; None for any other. A start records the handover, and moves nothing. Only a person can end
     /// a slot early: to an agent, the buyer's first program may look like the whole job.
     pub(super) fn report_on_slot(
@@ -85,8 +18,9 @@ impl State {
         is_manual: bool,
     ) -> Option<Result<(), Refusal>> {
         let id = event.what.booking().filter(|id| self.is_slot(id))?;
-        let lot = self.bookings.get(&id)?.clone();
-        let is_own = self.stations.get(&event.machine).is_some_and(|station| station.machine.plant == *plant);
+        let lot = self.bookings().get(&id)?.clone();
+        let is_own =
+            self.stations().get(&event.machine).is_some_and(|station| station.machine.plant == *plant);
         if !is_own || self.known_to(&event.machine, &id, 0).is_err() {
             return Some(Err(Refusal::unknown_booking(&id)));
         }
@@ -153,53 +87,11 @@ impl State {
         self.put_down(&machine, (id, 0), end.min(at));
     }
 
-    /// The slots that are in use on a machine.
-    pub(crate) fn slots_in_use(&self, machine: &MachineId) -> Vec<Arc<Booking>> {
-        let begun = self.begun.range((machine.clone(), BookingId::numbered(0), 0)..);
-        let lots = begun.take_while(|(on, ..)| on == machine).filter_map(|(_, id, _)| self.bookings.get(id));
-        lots.filter(|lot| lot.order.is_slot()).cloned().collect()
-    }
-
     /// Ends the slot that was in use when other work started on its machine.
     pub(crate) fn interrupt_slots(&mut self, machine: &MachineId, at: i64) {
         for lot in self.slots_in_use(machine).iter().filter(|lot| lot.ready_at() <= at) {
             self.end_slot(lot, at);
         }
-    }
-
-    /// Records on the slots in use that their machine has just closed. They keep their times, because it may soon be back.
-    pub(crate) fn disturb_slots(&mut self, cause: &Cause) {
-        for lot in self.slots_in_use(&cause.machine) {
-            let Some(end) = lot.completes_at() else { continue };
-            let is_open = |state: &State| {
-                let station = state.stations.get(&cause.machine);
-                let from = self.now.max(lot.ready_at());
-                station.is_some_and(|station| station.open.finish(from, end - from, false).is_some())
-            };
-            if is_open(cause.before) && !is_open(self) {
-                let mut lot = Booking::clone(&lot);
-                self.record(&mut lot, 0, cause);
-                self.put_booking(lot);
-            }
-        }
-    }
-
-    /// The chargeable time of a slot that has ended: all of it, used or not, less what the machine was down or not lent.
-    pub(crate) fn slot_usage(
-        &self,
-        place: &Place,
-        ended_at: i64,
-        work: &Work,
-        source: Source,
-    ) -> Option<Usage> {
-        let (start, end) = (handover(place), ended_at.min(place.end));
-        let booked_s = (end - start).max(0);
-        let open_s: i64 =
-            self.stations.get(&place.machine)?.open.between(start, end).map(|w| w.length()).sum();
-        let down_s = work.down_s + if work.down_since == 0 { 0 } else { (end - work.down_since).max(0) };
-        let run_s = open_s.min(booked_s - down_s).max(0);
-        let setup_s = if run_s > 0 { place.changeover_s } else { 0 };
-        Some(Usage { source, setup_s, run_s, excluded_s: booked_s - run_s })
     }
 
     /// When a slot is closed: at its end, or if it was lost, when the buyer's time to replace it is over; 0 for other lots.
@@ -242,8 +134,8 @@ impl State {
         let step = &lot.steps[0];
         let (start, end) =
             step.place.as_ref().map_or((slot.start, slot.end), |place| (handover(place), place.end));
-        let Some(was) = self.bookings.was(&lot.id) else {
-            let machine = self.stations.get(&slot.machine)?.machine.name.clone();
+        let Some(was) = self.bookings().was(&lot.id) else {
+            let machine = self.stations().get(&slot.machine)?.machine.name.clone();
             return Some(msg!(
                 "event-slot-booked",
                 "{machine} is booked from {start} to {end}",
@@ -253,7 +145,8 @@ impl State {
             ));
         };
         let disturbance = lot.disturbances.last().filter(|_| lot.disturbances != was.disturbances);
-        let why = disturbance.map(|it| crate::base::stored_text::restored(&it.reason, it.typed_reason.as_ref()));
+        let why =
+            disturbance.map(|it| crate::base::stored_text::restored(&it.reason, it.typed_reason.as_ref()));
         Some(match (lot.status, why) {
             _ if !was.is_open() => return None,
             (Status::Cancelled, _) => msg!("event-slot-cancelled", "The slot was cancelled"),

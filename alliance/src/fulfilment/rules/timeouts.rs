@@ -2,8 +2,8 @@
 
 use super::jobs::MATERIAL_MISSED_MAX;
 use super::*;
-use crate::orders::arrange::Layout;
 use crate::capacity::registry::Role;
+use crate::orders::arrange::Layout;
 
 /// Most travellers that one tick handles.
 const EXPIRED_MAX: usize = 256;
@@ -30,8 +30,7 @@ enum Timeout {
 
 impl State {
     pub(crate) fn expire_travellers(&mut self) {
-        let due =
-            self.fulfilment.indexes.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
+        let due = self.fulfilment.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
         for id in due.map(|(_, id)| *id).collect::<Vec<_>>() {
             self.edit_traveller(id, State::expire);
         }

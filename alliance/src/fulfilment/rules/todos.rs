@@ -48,7 +48,7 @@ impl State {
             operation: 0,
             plant: None,
         };
-        self.fulfilment.indexes.todos.range(first..).take_while(move |todo| todo.account == *account)
+        self.fulfilment.todos.range(first..).take_while(move |todo| todo.account == *account)
     }
 
     pub(super) fn follow_todos(&self, t: &mut Traveller, whole: Whole<'_>) {
@@ -85,7 +85,7 @@ impl State {
         for r in 0..t.rejections.len() {
             let id = t.rejections[r].id;
             if has(&old, TodoKind::ResolveDispute, id) && !has(&t.todos, TodoKind::ResolveDispute, id) {
-                let dispute = self.ledger.disputes.get(&(t.rejections[r].disputed_entry, t.account()));
+                let dispute = self.ledger.disputes().get(&(t.rejections[r].disputed_entry, t.account()));
                 let fen = dispute.map_or(0, |dispute| dispute.credit_fen);
                 t.log(
                     self.now,
@@ -115,7 +115,7 @@ impl State {
             None => {}
         }
         if let Some(lot) =
-            self.bookings.get(&job.lot).filter(|_| job.was_offered && job.stage < JobStage::Finished)
+            self.bookings().get(&job.lot).filter(|_| job.was_offered && job.stage < JobStage::Finished)
         {
             work_todos(t, job, lot, &mut lines);
         }
@@ -128,7 +128,7 @@ impl State {
         }
         for rejection in t.rejections.iter().filter(|rejection| rejection.job == job.id) {
             lines.subject = rejection.id;
-            let dispute = self.ledger.disputes.get(&(rejection.disputed_entry, buyer.clone()));
+            let dispute = self.ledger.disputes().get(&(rejection.disputed_entry, buyer.clone()));
             if rejection.remedy.is_none() {
                 lines.ask(&member, &buyer, TodoKind::AnswerRejection, rejection.answer_by);
             } else if dispute.is_some_and(|dispute| dispute.resolved_at.is_none()) {

@@ -23,8 +23,8 @@ impl State {
         let needs_new_stock = lot.is_remake
             || t.lots.get(usize::from(lot.id.lot())).is_some_and(|tracked| tracked.is_restarted);
         let origin = || {
-            let plant = self.plants.get(match lot.order.slot() {
-                Some(slot) => &self.stations.get(&slot.machine)?.machine.plant,
+            let plant = self.plants().get(match lot.order.slot() {
+                Some(slot) => &self.stations().get(&slot.machine)?.machine.plant,
                 None => lot.order.options.as_ref()?.material_plant.as_ref().filter(|_| !needs_new_stock)?,
             })?;
             Some(Stop {
@@ -150,7 +150,7 @@ impl State {
             lot.order.options.as_ref().is_some_and(|options| options.handover == Some(Handover::Collect));
         let is_buyers = leg.to.is_buyer() && collects || leg.cargo == Cargo::Return;
         leg.arranged_by = if is_buyers { Arranger::Receiver } else { Arranger::Sender };
-        let plant = |stop: &Stop| self.plants.get(stop.plant.as_ref()?);
+        let plant = |stop: &Stop| self.plants().get(stop.plant.as_ref()?);
         let trip = plant(&leg.from)
             .zip(plant(&leg.to))
             .map(|(a, b)| price::trip(&self.policy.transport, a, b))

@@ -1,8 +1,8 @@
 //! Taking back a mistaken start or finish.
 
 use super::*;
-use crate::schedule::line::{Occupation, Phase};
 use crate::base::window::ceil_tick;
+use crate::schedule::line::{Occupation, Phase};
 
 impl State {
     /// The operation whose last report a plant can withdraw: a recent one on which nothing has been built.
@@ -55,7 +55,7 @@ impl State {
                 self.ends_at(&id, k, place, end, &cause);
             }
             self.count_taken_up((id, k), finished_at);
-            self.observe_times(id, k);
+            self.on_times_measured(id, k);
             msg!("event-finish-withdrawn", "{plant} withdrew the finish of operation {k}", plant, k)
         } else {
             (step.progress, step.place) = (Progress::Planned, None);

@@ -1,11 +1,11 @@
 //! The ledger's invariants, for tests and the simulation. They share no code with the rules that post.
 
-use crate::orders::booking::Status;
-use crate::replication::command::Changes;
 use crate::base::id::BookingId;
+use crate::command::Changes;
 use crate::ledger::*;
+use crate::orders::booking::Status;
 use crate::orders::lots::Whole;
-use crate::replication::state::State;
+use crate::state::State;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What one state shows: the books balance, and exactly the finished operations are charged, within their promises.

@@ -1,15 +1,15 @@
 //! Fees for the time that a cancellation or an amendment frees, and their refund when the time is booked again.
 
 use super::items::item_of;
-use crate::orders::booking::{Booking, Status};
-use crate::replication::command::Caller;
 use crate::base::id::BookingId;
+use crate::base::refusal::{Reason, Refusal};
+use crate::base::window::{Window, Windows};
+use crate::capacity::registry::Role;
+use crate::command::Caller;
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
-use crate::base::refusal::{Reason, Refusal};
-use crate::capacity::registry::Role;
-use crate::replication::state::State;
-use crate::base::window::{Window, Windows};
+use crate::orders::booking::{Booking, Status};
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -24,7 +24,8 @@ impl State {
 
     /// The slots that a cancellation now would be charged for, without their entries.
     fn cancelled_slots(&self, id: &BookingId) -> Vec<Slot> {
-        let is_free = self.awaits_buyer(*id) || self.lots(id).iter().any(|lot| lot.is_in_doubt(self.now));
+        let is_free =
+            self.ask_may_cancel_free(*id) || self.lots(id).iter().any(|lot| lot.is_in_doubt(self.now));
         if is_free { Vec::new() } else { self.planned_slots(id) }
     }
 
@@ -67,7 +68,12 @@ impl State {
                     entry: 0,
                     item: item_of(Kind::CancellationFee, lot, k, Some(&work.rates.as_ref()?.owner)),
                     end: place.end,
-                    unsold: self.stations.get(&place.machine)?.open.between(place.start, place.end).collect(),
+                    unsold: self
+                        .stations()
+                        .get(&place.machine)?
+                        .open
+                        .between(place.start, place.end)
+                        .collect(),
                     left: Split::of(fen, terms.vat_bp, terms.fee_bp),
                     bookings_given: self.bookings_given,
                 })
@@ -100,7 +106,7 @@ impl State {
         let is_postponed = booked.iter().flat_map(Windows::iter).any(|time| time.start < first.ready_at());
         let places = amended.iter().flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
         for place in places {
-            let Some(station) = self.stations.get(&place.machine) else { continue };
+            let Some(station) = self.stations().get(&place.machine) else { continue };
             let used_s =
                 |time: &Windows| time.between(place.start, place.end).map(|w| w.length()).sum::<i64>();
             let reused: Vec<usize> = (0..slots.len())

@@ -2,16 +2,16 @@
 
 use super::items::{gross_fen, item_of};
 use super::scrap::{last_loss, pieces_after};
-use crate::orders::booking::{Booking, Progress, Status};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
-use crate::ledger::*;
-use crate::orders::lots::Whole;
-use crate::orders::price::{div_up, self};
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::MachineClass;
+use crate::ledger::*;
+use crate::orders::booking::{Booking, Progress, Status};
+use crate::orders::lots::Whole;
+use crate::orders::price::{self, div_up};
 use crate::orders::retention::FORGOTTEN_MAX;
-use crate::replication::state::State;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -88,7 +88,11 @@ impl State {
     }
 
     /// Refuses a buyer whose balance, open bookings and `more_fen` exceed its limit.
-    pub(crate) fn check_credit_for(&self, buyer: &crate::base::id::PrincipalId, more_fen: i64) -> Result<(), Refusal> {
+    pub(crate) fn check_credit_for(
+        &self,
+        buyer: &crate::base::id::PrincipalId,
+        more_fen: i64,
+    ) -> Result<(), Refusal> {
         let Some(limit) = self.policy.commercial.limit_fen(buyer) else { return Ok(()) };
         let balance = self.ledger.totals(&Account::Buyer(buyer.clone()), self.open_month()).closing_fen();
         let owed = balance.saturating_add(self.ledger.committed_fen(buyer)).saturating_add(more_fen);
@@ -118,7 +122,7 @@ impl State {
         let lots = self.lots(id);
         let Some(whole) = Whole::of(&lots) else { return };
         let (promise, was) =
-            (promised(whole, self.traveller(*id).is_some()), self.ledger.bills.get(id).cloned());
+            (promised(whole, self.ask_has_traveller(*id)), self.ledger.bills.get(id).cloned());
         let mut bill = was.as_deref().cloned().unwrap_or_else(|| Bill {
             promise: promise.clone(),
             is_logged: false,
@@ -172,8 +176,8 @@ impl State {
 
     /// A machine with its member.
     pub fn owner_of(&self, machine: &MachineId) -> Option<Owner> {
-        let machine = &self.stations.get(machine)?.machine;
-        Some(Owner { machine: machine.id.clone(), member: self.plants.get(&machine.plant)?.member.clone() })
+        let machine = &self.stations().get(machine)?.machine;
+        Some(Owner { machine: machine.id.clone(), member: self.plants().get(&machine.plant)?.member.clone() })
     }
 
     /// Takes today's rates for each operation that is on another machine than before, unless its rates are locked, and frees
@@ -188,7 +192,7 @@ impl State {
             let moved =
                 placed.filter(|to| work.rates.as_ref().is_none_or(|rates| rates.owner.machine != **to));
             let moved =
-                moved.and_then(|to| Some((self.owner_of(to)?, self.stations.get(to)?.machine.clone())));
+                moved.and_then(|to| Some((self.owner_of(to)?, self.stations().get(to)?.machine.clone())));
             let has_moved = moved.is_some();
             if let Some((owner, machine)) = moved {
                 if let Some(rates) = work.rates.as_ref() {
@@ -200,7 +204,10 @@ impl State {
                     self.repost(&mut work.machining.posted, machining_item(lot, k, rates), None);
                 }
                 let agreed = work.rates.as_ref().and_then(|rates| {
-                    Some((self.agreed_rates(lot.id, k as u32, rates, &machine)?, work.machining.quoted_fen))
+                    Some((
+                        self.ask_agreed_rates(lot.id, k as u32, rates, &machine)?,
+                        work.machining.quoted_fen,
+                    ))
                 });
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
                 let own = (
@@ -303,11 +310,11 @@ impl State {
         else {
             return;
         };
-        let Some(machine) = self.stations.get(&rates.owner.machine).map(|station| &station.machine) else {
+        let Some(machine) = self.stations().get(&rates.owner.machine).map(|station| &station.machine) else {
             return;
         };
         let factor =
-            self.plants.get(&machine.plant).and_then(|plant| self.policy.grid_factor(&plant.grid_region));
+            self.plants().get(&machine.plant).and_then(|plant| self.policy.grid_factor(&plant.grid_region));
         let Usage { source, setup_s, run_s, excluded_s } = *usage;
         let modelled_ws =
             setup_s * i64::from(machine.power.setup_w) + run_s * i64::from(machine.power.cutting_w);

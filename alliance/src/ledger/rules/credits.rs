@@ -1,11 +1,11 @@
 //! Credits for disputes: who pays them, their VAT, and their reversal.
 
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::BookingId;
+use crate::base::refusal::{Reason, Refusal};
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
-use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ impl State {
     /// The VAT rate in an amount of a booking. After the booking is purged, it is the policy's rate or a whole percentage if one of
     /// them fits the amount.
     pub fn vat_bp(&self, booking: Option<BookingId>, gross_fen: i64, tax_fen: i64) -> u32 {
-        if let Some(lot) = booking.and_then(|id| self.bookings.get(&id)) {
+        if let Some(lot) = booking.and_then(|id| self.bookings().get(&id)) {
             return lot.terms.as_ref().map_or(0, |terms| terms.vat_bp);
         }
         let [gross_fen, tax_fen] = [gross_fen, tax_fen].map(i64::saturating_abs);

@@ -1,14 +1,13 @@
 //! Credits for broken promises.
 
 use super::items::{gross_fen, item_of};
-use crate::orders::booking::Status;
-use crate::replication::format::Format;
-use crate::fulfilment::is_blameless;
+use crate::base::format::Format;
 use crate::ledger::*;
+use crate::orders::booking::{Status, is_blameless};
 use crate::orders::lots::Whole;
 use crate::orders::price::div_up;
-use crate::replication::state::State;
 use crate::shopfloor::totals::DAY_S;
+use crate::state::State;
 use std::sync::Arc;
 
 /// The credit that a completed booking has earned, and the delay that it is for.
@@ -63,7 +62,7 @@ impl State {
             });
         }
         let (fen, late_s) = late_credit(whole, bill);
-        let is_forfeited = self.traveller(whole.first.id).is_some_and(|t| t.forfeits_late_credit);
+        let is_forfeited = self.ask_forfeits_late_credit(whole.first.id);
         let fen = if whole.status() == Status::Completed && !is_forfeited { fen } else { 0 };
         let credit = match self.format >= Format::V17 {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },

@@ -1,13 +1,13 @@
 //! Disputes: the member's answer, the ruling, and their protection from corrections.
 
 use super::explained;
-use crate::replication::command::Caller;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::BookingId;
-use crate::ledger::*;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::capacity::registry::Role;
-use crate::replication::state::State;
+use crate::command::Caller;
+use crate::ledger::*;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
@@ -66,9 +66,7 @@ impl State {
             .into_iter()
             .chain(dispute.respondent().cloned().map(Account::Member));
         for reader in readers.filter(|reader| *reader != author) {
-            self.alert(&reader, summary, |alert| {
-                (alert.booking, alert.text) = (dispute.entry.item.booking, text.to_owned())
-            });
+            self.on_billing_notice(&reader, summary, dispute.entry.item.booking, text);
         }
     }
 

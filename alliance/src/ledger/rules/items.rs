@@ -1,7 +1,7 @@
 //! Helpers for the ledger items of a booking.
 
-use crate::orders::booking::Booking;
 use crate::ledger::{Item, Kind, Owner, Posted};
+use crate::orders::booking::Booking;
 
 /// The item for an operation of a lot, without quantities.
 pub(super) fn item_of(kind: Kind, lot: &Booking, operation: usize, owner: Option<&Owner>) -> Item {

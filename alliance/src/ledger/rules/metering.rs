@@ -1,17 +1,18 @@
 //! Metering: the chargeable setup and run time of an operation, from its reports and its machine's states.
 
 use super::explained;
-use crate::orders::booking::{Booking, Progress};
-use crate::replication::command::{Caller, Event, Happening};
 use crate::base::id::{BookingId, MachineId};
-use crate::ledger::*;
-use crate::schedule::line::MachineState;
-use crate::orders::price;
-use crate::shopfloor::progress::MEASURED_MAX_S;
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::capacity::registry::Role;
-use crate::replication::state::State;
 use crate::base::window::{TICK_S, Window};
+use crate::capacity::registry::Role;
+use crate::command::{Caller, Event, Happening};
+use crate::ledger::*;
+use crate::orders::booking::{Booking, Place, Progress};
+use crate::orders::price;
+use crate::schedule::line::MachineState;
+use crate::schedule::slots::handover;
+use crate::shopfloor::progress::MEASURED_MAX_S;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -46,7 +47,7 @@ impl State {
     /// Notes what an accepted event means for charges.
     pub(crate) fn meter(&mut self, before: &State, event: &Event) {
         if let Happening::Scrapped { booking, operation, pieces_scrapped, .. } = event.what
-            && let Some(was) = before.bookings.get(&booking)
+            && let Some(was) = before.bookings().get(&booking)
             && i64::from(pieces_scrapped) >= was.pieces_at(operation)
         {
             self.write_off_lot(was, operation as usize, &event.machine);
@@ -69,7 +70,7 @@ impl State {
                 let made =
                     if pieces_scrapped > 0 { i64::from(pieces_good) + i64::from(pieces_scrapped) } else { 0 };
                 let lacks_start = before
-                    .bookings
+                    .bookings()
                     .get(&booking)
                     .is_some_and(|lot| lot.steps[operation as usize].is_planned());
                 let source = match by_hand {
@@ -78,7 +79,7 @@ impl State {
                     false => Source::Measured,
                 };
                 self.meter_end(booking, operation, source, made);
-                self.observe_times(booking, operation);
+                self.on_times_measured(booking, operation);
             }
             Happening::Down { .. } | Happening::Up | Happening::Gap { .. } => self.meter_outage(event),
             _ => {}
@@ -87,11 +88,10 @@ impl State {
 
     /// Notes a breakdown or a gap on the operations that are running.
     pub(crate) fn meter_outage(&mut self, event: &Event) {
-        let begun = self.begun.range((event.machine.clone(), BookingId::numbered(0), 0)..);
-        let running: Vec<_> =
-            begun.take_while(|(on, ..)| *on == event.machine).map(|(_, id, k)| (*id, *k)).collect();
+        let running: Vec<_> = self.running_on(&event.machine).map(|(id, k)| (*id, *k)).collect();
         for (id, k) in running {
-            let Some(started_at) = self.bookings.get(&id).and_then(|lot| lot.steps[k as usize].started_at())
+            let Some(started_at) =
+                self.bookings().get(&id).and_then(|lot| lot.steps[k as usize].started_at())
             else {
                 continue;
             };
@@ -109,7 +109,7 @@ impl State {
 
     /// Fixes the usage of an operation that has just ended. `made` counts good and scrapped pieces, or is 0.
     pub(crate) fn meter_end(&mut self, id: BookingId, operation: u32, source: Source, made: i64) {
-        let known = self.bookings.get(&id).zip(self.work(id, operation));
+        let known = self.bookings().get(&id).zip(self.work(id, operation));
         let usage = known.and_then(|(lot, work)| self.metered(lot, operation as usize, work, source, made));
         self.edit_work(id, operation, |work| {
             (work.usage, work.machining.full_fen) = (usage, None);
@@ -149,7 +149,7 @@ impl State {
             Source::Corrected | Source::Interrupted => false,
         };
         if lacks_evidence {
-            let run_s = price::reckon(wanted, pieces, &self.stations.get(&place.machine)?.machine).run_s;
+            let run_s = price::reckon(wanted, pieces, &self.stations().get(&place.machine)?.machine).run_s;
             return Some(Usage { source: Source::Planned, setup_s: planned_setup_s, run_s, excluded_s: 0 });
         }
         let still_down_s = if work.down_since == 0 { 0 } else { (finished_at - work.down_since).max(0) };
@@ -172,7 +172,7 @@ impl State {
         source: Source,
     ) -> Observed {
         let mut seen = Observed::default();
-        let Some(account) = self.accounts.get(machine) else { return seen };
+        let Some(account) = self.accounts().get(machine) else { return seen };
         let closed = account.lent.windows(2).map(|pair| Window::new(pair[0].end, pair[1].start));
         let is_pause = |closed: &Window| {
             lot.order.route[k].splittable && span.start <= closed.start && closed.end <= span.end
@@ -224,10 +224,22 @@ impl State {
         if usage != old {
             let was_fen = self.machining_fen(booking, operation);
             self.edit_work(booking, operation, |work| work.usage = Some(usage));
-            self.observe_times(booking, operation);
+            self.on_times_measured(booking, operation);
             self.settle(&booking.whole(), Some(correction));
             self.check_correction(booking, operation, was_fen)?;
         }
         Ok(())
+    }
+
+    /// The chargeable time of a slot that has ended: all of it, used or not, less what the machine was down or not lent.
+    fn slot_usage(&self, place: &Place, ended_at: i64, work: &Work, source: Source) -> Option<Usage> {
+        let (start, end) = (handover(place), ended_at.min(place.end));
+        let booked_s = (end - start).max(0);
+        let open_s: i64 =
+            self.stations().get(&place.machine)?.open.between(start, end).map(|w| w.length()).sum();
+        let down_s = work.down_s + if work.down_since == 0 { 0 } else { (end - work.down_since).max(0) };
+        let run_s = open_s.min(booked_s - down_s).max(0);
+        let setup_s = if run_s > 0 { place.changeover_s } else { 0 };
+        Some(Usage { source, setup_s, run_s, excluded_s: booked_s - run_s })
     }
 }

@@ -1,13 +1,12 @@
 //! The ledger's rules.
 
+mod actor;
 mod auditor;
 mod cancellation;
-mod changes;
 mod charges;
 mod credits;
 mod delays;
 mod disputes;
-mod facts;
 mod items;
 mod metering;
 mod month_end;
@@ -23,10 +22,10 @@ pub use auditor::Auditor;
 pub(crate) use auditor::check;
 
 use super::{AccountingCommand, Billing, Ledger, SigningKey};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::replication::state::State;
+use crate::command::{Caller, Reply};
+use crate::state::State;
 use millpool_messages::msg;
 
 /// Longest reason or note, characters.

@@ -2,11 +2,11 @@
 
 use super::{NOTE_LENGTH_MAX, explained};
 use crate::base::id::BookingId;
-use crate::ledger::books::payment_key;
-use crate::ledger::*;
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::capacity::registry::Role;
-use crate::replication::state::State;
+use crate::ledger::books::payment_key;
+use crate::ledger::*;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ impl State {
         let period = Period { month, first, closed_at: Some(self.now), first_seal: ledger.head.size };
         let seals: Vec<Totals> = ledger.all_totals(month).collect();
         self.ledger.periods.put(month, period);
-        seals.iter().for_each(|totals| self.notify_statement(totals));
+        seals.iter().for_each(|totals| self.on_statement_ready(totals));
         seals.into_iter().for_each(|totals| self.log(Body::Seal(Arc::new(totals))));
         self.fix_payments(month);
         self.forget_slots();
@@ -49,10 +49,10 @@ impl State {
     /// Refuses a buyer or member that the alliance has never had.
     pub fn check_account(&self, account: &Account) -> Result<(), Refusal> {
         let is_known = match account {
-            Account::Member(id) => self.members.get(id).is_some(),
+            Account::Member(id) => self.members().get(id).is_some(),
             Account::Buyer(id) => {
-                self.buyers.get(id).is_some()
-                    || self.principals.get(&(Role::Buyer, id.clone())).is_some()
+                self.buyers().get(id).is_some()
+                    || self.principals().get(&(Role::Buyer, id.clone())).is_some()
                     || self.bookings_of(id, BookingId::numbered(0)).next().is_some()
                     || self.policy.commercial.credit_limits.iter().any(|limit| limit.buyer == *id)
                     || self

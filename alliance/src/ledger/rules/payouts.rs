@@ -2,11 +2,11 @@
 
 use super::items::item_of;
 use super::scrap::pieces_after;
-use crate::orders::booking::Booking;
-use crate::fulfilment::Payout;
 use crate::base::id::{BookingId, MemberId};
+use crate::ledger::payout::Payout;
 use crate::ledger::*;
-use crate::replication::state::State;
+use crate::orders::booking::Booking;
+use crate::state::State;
 
 /// The net amounts of a finished operation.
 pub(crate) struct Earnings {

@@ -1,11 +1,11 @@
 //! Likely typing errors, which need confirmation under the fulfilment rules. The leader asks before it logs a command, so these
 //! limits are not part of a storage format. Clients recognise the refusals by the prefix `accepted-if-confirmed` of their ids.
 
-use crate::replication::command::Caller;
-use crate::ledger::*;
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::{Machine, Role};
-use crate::replication::state::State;
+use crate::command::Caller;
+use crate::ledger::*;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::ops::RangeInclusive;
 
@@ -59,11 +59,11 @@ impl State {
             return Ok(());
         }
         let check = |field: &str, rate: fn(&Machine) -> i64| {
-            let others = self.stations.values().map(|station| &*station.machine);
+            let others = self.stations().values().map(|station| &*station.machine);
             let peers = others.filter(|other| other.class == machine.class && other.id != machine.id);
             let mut rates: Vec<i64> = peers.map(rate).filter(|fen| RATES_FEN.contains(fen)).collect();
             rates.sort_unstable();
-            let old = self.stations.get(&machine.id).map(|station| rate(&station.machine));
+            let old = self.stations().get(&machine.id).map(|station| rate(&station.machine));
             question_rate(field, rate(machine), old, rates.get(rates.len() / 2).copied())
         };
         check("machine.rate_fen_per_hour", |machine| machine.rate_fen_per_hour)?;

@@ -1,10 +1,10 @@
 //! Appending records, and sealing them into segments.
 
-use crate::replication::encoding::checksum;
-use crate::replication::format::Format;
+use crate::base::encoding::checksum;
+use crate::base::format::Format;
 use crate::ledger::*;
 use crate::shopfloor::remote::Session;
-use crate::replication::state::State;
+use crate::state::State;
 use std::sync::Arc;
 
 impl State {
@@ -38,7 +38,7 @@ impl State {
 
     /// Logs a session's command as it is now.
     pub(crate) fn log_command(&mut self, session: &Session, nonce: u32) {
-        let Some(plant) = self.plants.get(&session.plant) else { return };
+        let Some(plant) = self.plants().get(&session.plant) else { return };
         self.log(Body::Command(Arc::new(Commanded {
             session: session.id,
             booking: session.booking,
@@ -72,7 +72,7 @@ impl State {
                 totals.adjusted_fen = totals.adjusted_fen.saturating_add(fen);
             }
             if let Some(booking) =
-                item.booking.filter(|id| posting.account.is_buyer() && self.bookings.get(id).is_some())
+                item.booking.filter(|id| posting.account.is_buyer() && self.bookings().get(id).is_some())
             {
                 let total_fen = self.ledger.charged_fen(&booking).unwrap_or(0).saturating_add(fen);
                 self.ledger.charged.put(booking, BookingTotal { booking, total_fen });

@@ -1,11 +1,11 @@
 //! The details that statements show of companies and of the alliance.
 
-use crate::replication::command::Caller;
-use crate::ledger::*;
-use crate::capacity::lending::mismatch;
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::capacity::lending::mismatch;
 use crate::capacity::registry::Role;
-use crate::replication::state::State;
+use crate::command::Caller;
+use crate::ledger::*;
+use crate::state::State;
 use millpool_messages::msg;
 use unicode_normalization::UnicodeNormalization as _;
 
@@ -42,7 +42,9 @@ impl State {
 
     /// The details for an account's statement: its own, or else those of its company's other side.
     pub fn statement_profile(&self, account: &Account) -> BillingProfile {
-        let other = self.linked(account).filter(|_| self.ledger.accounting.profiles.get(account).is_none());
+        let other = self
+            .ask_linked_account(account)
+            .filter(|_| self.ledger.accounting.profiles.get(account).is_none());
         self.billing_profile(other.unwrap_or(account))
     }
 
@@ -78,7 +80,7 @@ impl State {
             let name = if account == Account::Bank {
                 profile.legal_name.clone()
             } else {
-                self.company_name(&account)
+                self.ask_company_name(&account)
             };
             let summary = msg!(
                 "event-bank-account-changed",
@@ -86,7 +88,7 @@ impl State {
                 name
             );
             for reader in [&account, &Account::Fee] {
-                self.alert(reader, &summary, |_| ());
+                self.on_billing_notice(reader, &summary, None, "");
             }
         }
         self.ledger.accounting.profiles.put(account, BillingProfile { revision: self.revision, ..profile });

@@ -1,11 +1,11 @@
 //! What is to be paid and when: set-offs, due dates, value dates and overdue amounts.
 
-use crate::capacity::calendar::{format_day, parse_day};
-use crate::replication::format::Format;
-use crate::ledger::*;
+use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::capacity::calendar::{format_day, parse_day};
+use crate::ledger::*;
 use crate::shopfloor::totals::DAY_S;
+use crate::state::State;
 use millpool_messages::msg;
 
 /// Days from a close until payment is due, unless the alliance sets its own.
@@ -49,7 +49,7 @@ impl State {
 
     /// The amount that clears the smaller of a company's two accounts into the larger.
     fn nettable_fen(&self, account: &Account, month: Month) -> i64 {
-        let both = self.linked(account).into_iter().flat_map(|other| [account, other]);
+        let both = self.ask_linked_account(account).into_iter().flat_map(|other| [account, other]);
         both.map(|side| self.unpaid_fen(side, month)).min_by_key(|fen| (fen.abs(), *fen)).unwrap_or(0)
     }
 
@@ -68,7 +68,7 @@ impl State {
         }
         let buyers = self.ledger.all_totals(month).map(|totals| totals.account).filter(Account::is_buyer);
         let pairs = buyers.filter_map(|buyer| {
-            Some((self.linked(&buyer)?.clone(), self.nettable_fen(&buyer, month), buyer))
+            Some((self.ask_linked_account(&buyer)?.clone(), self.nettable_fen(&buyer, month), buyer))
         });
         let mut set_offs = Vec::new();
         for (member, fen, buyer) in pairs.filter(|(_, fen, _)| *fen != 0).collect::<Vec<_>>() {

@@ -2,10 +2,10 @@
 //! pieces, and the member that scrapped the others pays the difference.
 
 use super::items::{gross_fen, item_of};
-use crate::orders::booking::{Booking, Status};
 use crate::base::id::MachineId;
 use crate::ledger::*;
-use crate::replication::state::State;
+use crate::orders::booking::{Booking, Status};
+use crate::state::State;
 use std::sync::Arc;
 
 /// The pieces of a lot that are good after an operation.
@@ -82,7 +82,7 @@ impl State {
     /// Settles a lot whose last pieces `machine` has just scrapped. The entries for earlier work stand but leave the bill, and the
     /// machine's member refunds them to the buyer. The operation's own charge is reversed by [`State::settle`].
     pub(super) fn write_off_lot(&mut self, was: &Booking, operation: usize, machine: &MachineId) {
-        let Some(lot) = self.bookings.get(&was.id).cloned() else { return };
+        let Some(lot) = self.bookings().get(&was.id).cloned() else { return };
         let Some(mut bill) = self.ledger.bills.get(&lot.id.whole()).map(|bill| Bill::clone(bill)) else {
             return;
         };

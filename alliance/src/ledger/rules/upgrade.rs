@@ -1,10 +1,10 @@
 //! The ledger's beginning in an existing alliance.
 
-use crate::replication::command::Reply;
 use crate::base::id::BookingId;
+use crate::command::Reply;
 use crate::ledger::Body;
 use crate::orders::lots::Whole;
-use crate::replication::state::State;
+use crate::state::State;
 
 /// Most earlier bookings that one entry bills.
 const EARLIER_MAX: usize = 500;
@@ -14,7 +14,7 @@ impl State {
     pub(crate) fn begin_ledger(&mut self) {
         self.log(Body::Policy(self.policy.clone()));
         // Older formats have one lot per booking.
-        for lot in self.bookings.clone().values() {
+        for lot in self.bookings().clone().values() {
             if lot.is_open() {
                 self.settle(&lot.id, None);
             } else if Whole::of(std::slice::from_ref(lot)).is_some_and(|whole| whole.has_finished_work()) {
@@ -24,7 +24,7 @@ impl State {
     }
 
     fn unbilled_since(&self, since: i64) -> Vec<BookingId> {
-        let is_meant = |id: &BookingId| self.bookings.get(id).is_some_and(|lot| lot.over_at >= since);
+        let is_meant = |id: &BookingId| self.bookings().get(id).is_some_and(|lot| lot.over_at >= since);
         self.ledger.unbilled.values().copied().filter(is_meant).collect()
     }
 

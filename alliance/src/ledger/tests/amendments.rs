@@ -1,7 +1,7 @@
 //! Fees and late credits across amendments.
 
 use super::*;
-use crate::replication::command::PlanKind;
+use crate::command::PlanKind;
 use crate::orders::arrange::{Change, Layout, Lot};
 
 /// Replaces the first booking with one piece of `minutes`.

@@ -1,8 +1,8 @@
 //! Changes and their actors in the audit log.
 
 use super::*;
-use crate::people::{Credential, Person};
 use crate::capacity::registry::Machine;
+use crate::people::{Credential, Person};
 
 /// Applies a command as the person `desk`, and returns its change records as text.
 fn logged(alliance: &mut Alliance, command: Command) -> Vec<String> {
@@ -33,8 +33,10 @@ fn a_change_is_logged_with_its_actor_and_a_refused_one_is_not() {
         alliance.state.ledger.tail.values().next_back().map(|record| record.actor.is_none()),
         Some(true)
     );
-    let withdraw =
-        Command::WithdrawOffer { offer: crate::base::id::OfferId::trusted("o-m1"), accept_disturbance: false };
+    let withdraw = Command::WithdrawOffer {
+        offer: crate::base::id::OfferId::trusted("o-m1"),
+        accept_disturbance: false,
+    };
     assert_eq!(logged(&mut alliance, withdraw), ["offer-changed o-m1: withdrawn >yes"]);
 }
 
@@ -47,7 +49,7 @@ fn a_password_change_is_logged_without_its_hash_and_a_sign_in_not_at_all() {
     };
     assert_eq!(logged(&mut alliance, Command::PutPerson(new.into())).len(), 1);
     let mut edit = |change: fn(&mut Person)| {
-        let mut person = Person::clone(alliance.state.people.get("floor").expect("added"));
+        let mut person = Person::clone(alliance.state.people().get("floor").expect("added"));
         change(&mut person);
         logged(&mut alliance, Command::PutPerson(person.into()))
     };

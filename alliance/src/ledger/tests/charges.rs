@@ -1,11 +1,11 @@
 //! What an operation is charged.
 
 use super::*;
+use crate::base::format::Format;
+use crate::capacity::registry::Machine;
+use crate::command::PlanKind;
 use crate::orders::arrange::{Change, Layout, Lot};
 use crate::schedule::line::MachineState;
-use crate::capacity::registry::Machine;
-use crate::replication::format::Format;
-use crate::replication::command::PlanKind;
 
 fn usage(alliance: &Alliance) -> (Source, [i64; 3]) {
     let evidence = entries(alliance).pop().and_then(|entry| entry.item.evidence.clone()).expect("a charge");

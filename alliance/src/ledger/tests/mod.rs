@@ -10,14 +10,14 @@ mod scrap;
 mod terms;
 
 use super::*;
-use crate::replication::command::{Caller, Changes, Command, Happening, Reply};
+use crate::base::id::{BookingId, MemberId};
+use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::MachineClass::Mill;
 use crate::capacity::registry::{Policy, Role};
-use crate::sample::*;
-use crate::base::id::{BookingId, MemberId};
+use crate::command::{Caller, Changes, Command, Happening, Reply};
 use crate::orders::order::Order;
-use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::sample::*;
+use crate::state::State;
 use std::sync::Arc;
 
 fn bo() -> Account {

@@ -1,9 +1,9 @@
 //! Who pays for scrap.
 
 use super::*;
-use crate::replication::command::PlanKind;
-use crate::orders::arrange::{Change, Layout, Lot};
 use crate::capacity::registry::Machine;
+use crate::command::PlanKind;
+use crate::orders::arrange::{Change, Layout, Lot};
 
 /// Ten pieces, with an hour at `ya` and an hour at `bao`.
 fn ten_across(terms: CommercialTerms) -> (Alliance, BookingId) {

@@ -1,16 +1,16 @@
 //! Rules for sub-lots, rush orders, amendments and remakes.
 
 use super::*;
-use crate::orders::booking::{Booking, Promise, Status, Step};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::Window;
+use crate::command::{Caller, Reply};
+use crate::orders::booking::{Booking, Promise, Status, Step};
 use crate::orders::lots::Whole;
 use crate::orders::order::{Objective, Order, Terms};
-use crate::base::refusal::{Reason, Refusal, within};
 use crate::schedule::rules::{MOVES_MAX, conflict, unchanged};
-use crate::replication::state::State;
-use crate::base::window::Window;
+use crate::state::State;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -49,10 +49,9 @@ impl State {
                     self.extend(&before, whole, order, terms, layout)?;
                 } else {
                     self.replace(&before, whole, order, terms, layout)?;
-                    self.charge_amendment(&before, caller, &whole.first.id, *fee_max_fen)?;
+                    self.on_lots_replaced(&before, caller, &whole.first.id, *fee_max_fen)?;
                 }
-                self.keep_broken_promise(whole);
-                self.note_amendment(whole, *keeps_lots);
+                self.on_booking_amended(whole, *keeps_lots);
                 booking.whole()
             }
             Change::Remake { booking } => {
@@ -168,8 +167,7 @@ impl State {
     ) -> Result<(), Refusal> {
         self.check_replaceable(whole)?;
         self.vacate_lots(whole)?;
-        self.reopen_for(whole, order);
-        self.ledger.reprice(&whole.first.id);
+        self.on_lots_vacated(whole, order);
         for lot in whole.lots.iter().skip(layout.lots.len().max(1)) {
             self.drop_lot(&lot.id);
         }
@@ -290,7 +288,7 @@ impl State {
         for id in self.changes.bookings.keys() {
             match added.contains(id) {
                 true => self.check_booking(id, None)?,
-                false => self.check_booking(id, before.bookings.get(id)).map_err(others)?,
+                false => self.check_booking(id, before.bookings().get(id)).map_err(others)?,
             }
         }
         layout.moves.iter().try_for_each(|m| self.must_stay_greenest(before, &m.booking)).map_err(others)
@@ -304,17 +302,17 @@ impl State {
         layout: &Layout,
     ) -> Result<BTreeSet<MachineId>, Refusal> {
         within("moves (count)", layout.moves.len() as i64, 0, MOVES_MAX as i64)?;
-        before.check_job_moves(&layout.moves, false)?;
+        before.ask_may_move(&layout.moves, false)?;
         let (mut machines, mut moved) = (BTreeSet::new(), BTreeSet::new());
         for m in &layout.moves {
-            let movable = before.bookings.get(&m.booking).filter(|lot| {
+            let movable = before.bookings().get(&m.booking).filter(|lot| {
                 let is_current = unchanged(&lot.id, lot.revision, layout.base_revision).is_ok();
                 is_current && lot.is_open() && lot.id.whole() != own.whole()
             });
             let step =
                 movable.and_then(|lot| lot.steps.get(m.operation as usize)).filter(|step| step.is_planned());
             let place = step.and_then(|step| step.place.as_ref()).filter(|place| {
-                self.stations
+                self.stations()
                     .get(&place.machine)
                     .is_some_and(|station| !self.is_frozen(station, Window::new(place.start, place.end)))
             });

@@ -1,22 +1,22 @@
 //! Lookups of a booking's lots.
 
 use super::*;
-use crate::orders::booking::Booking;
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::BookingId;
 use crate::base::refusal::Refusal;
-use crate::replication::state::State;
+use crate::command::{Caller, Reply};
+use crate::orders::booking::Booking;
+use crate::state::State;
 use std::sync::Arc;
 
 impl State {
     /// All lots of the booking that `id` is a lot of, in order; none if it is unknown.
     pub fn lots(&self, id: &BookingId) -> Vec<Arc<Booking>> {
-        match self.bookings.get(id) {
+        match self.bookings().get(id) {
             None => Vec::new(),
             Some(lot) if !lot.is_split => vec![lot.clone()],
             Some(_) => {
-                let from = self.bookings.from(id.whole()).map(|(_, lot)| lot);
+                let from = self.bookings().from(id.whole()).map(|(_, lot)| lot);
                 from.take_while(|lot| lot.id.whole() == id.whole()).cloned().collect()
             }
         }

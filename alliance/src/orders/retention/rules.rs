@@ -1,20 +1,18 @@
-//! Purging closed bookings and past offers.
+//! Purging closed bookings.
 
 use super::*;
-use crate::orders::booking::Booking;
-use crate::base::id::{BookingId, MachineId, OfferId};
-use crate::replication::injected::{Bug, planted};
-use crate::schedule::line::Use;
-use crate::capacity::offer::Offer;
+use crate::base::id::{BookingId, OfferId};
+use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::orders::booking::Booking;
+use crate::schedule::line::Use;
+use crate::state::State;
 use millpool_messages::msg;
-use std::sync::Arc;
 
 impl State {
     /// How many bookings are over and known.
     pub fn over_len(&self) -> usize {
-        self.over.len()
+        self.orders.over.len()
     }
 
     /// When the next booking is to be forgotten, seconds since the Unix epoch. O(log n).
@@ -36,7 +34,7 @@ impl State {
         let lots = self.lots(&over.id);
         let last = lots.iter().map(|lot| if lot.is_open() { self.now } else { lot.over_at }).max();
         let last = last.filter(|last| *last > over.since || lots.iter().any(|lot| lot.is_open()));
-        match (last, self.bookings.get(&over.id)) {
+        match (last, self.bookings().get(&over.id)) {
             (Some(over_at), Some(lot)) => self.put_booking(Booking { over_at, ..Booking::clone(lot) }),
             _ => lots.iter().filter_map(|lot| Over::of(lot)).for_each(|over| self.forget_booking(&over)),
         }
@@ -45,7 +43,7 @@ impl State {
     /// Removes a lot that has no place and of which nothing was made.
     pub(crate) fn drop_lot(&mut self, id: &BookingId) {
         self.release(id, crate::orders::booking::Status::Cancelled);
-        if let Some(over) = self.bookings.get(id).and_then(|lot| Over::of(lot)) {
+        if let Some(over) = self.bookings().get(id).and_then(|lot| Over::of(lot)) {
             self.forget_booking(&over);
         }
         self.changes.bookings.remove(id);
@@ -56,8 +54,8 @@ impl State {
         let keep_s = self.policy.history_keep_s;
         let keep_s = if planted(Bug::ForgottenTooSoon) { keep_s / 2 } else { keep_s };
         let is_nothing = |over: &&Over| !over.was_made && over.since + NOTHING_KEEP_S <= self.now;
-        if self.over.len() > most {
-            let first = self.over.first().filter(is_nothing).or_else(|| self.longest_over());
+        if self.orders.over.len() > most {
+            let first = self.orders.over.first().filter(is_nothing).or_else(|| self.longest_over());
             return first.map(|over| (self.now, over));
         }
         self.longest_over().filter(|_| keep_s != 0).map(|over| (over.since + keep_s, over))
@@ -66,27 +64,25 @@ impl State {
     fn longest_over(&self) -> Option<&Over> {
         let from = |was_made| {
             let first = Over { was_made, since: i64::MIN, id: BookingId::numbered(0) };
-            self.over.range(first..).next()
+            self.orders.over.range(first..).next()
         };
         [from(false), from(true)].into_iter().flatten().min_by_key(|over| over.since)
     }
 
     fn forget_booking(&mut self, over: &Over) {
-        self.over.take(over);
-        let Some(booking) = self.bookings.take(&over.id) else { return };
-        self.of_buyer.take(&(booking.buyer.clone(), over.id));
+        self.orders.over.take(over);
+        let Some(booking) = self.orders.bookings.take(&over.id) else { return };
+        self.orders.of_buyer.take(&(booking.buyer.clone(), over.id));
         self.forget_sessions(&over.id);
-        self.ledger.purge(&over.id);
-        self.fulfilment.purge(&over.id);
-        self.learning.promises.take(&over.id);
+        self.on_booking_purged(&over.id);
         // The last work on a line stays while a changeover counts on it, and nobody needs to know whose it was.
         for (k, step) in booking.steps.iter().enumerate() {
             let machine = step.place.as_ref().map(|place| &place.machine);
-            let at = machine.and_then(|id| self.stations.get(id)?.find_begun(&over.id, k as u32, self.now));
+            let at = machine.and_then(|id| self.stations().get(id)?.find_begun(&over.id, k as u32, self.now));
             if let (Some(machine), Some(at)) = (machine, at)
-                && let Some(station) = self.stations.get_mut(machine)
+                && let Some(station) = self.station_mut(machine)
             {
-                Arc::make_mut(station).line[at].purpose = Use::Tooling;
+                station.line[at].purpose = Use::Tooling;
                 self.changes.machines.insert(machine.clone());
             }
         }
@@ -94,7 +90,7 @@ impl State {
 
     /// Refuses a booking for which the state has no room.
     pub(crate) fn check_room(&self) -> Result<(), Refusal> {
-        let open = self.open.len();
+        let open = self.orders.open.len();
         if open < BOOKINGS_OPEN_MAX {
             return Ok(());
         }
@@ -105,37 +101,18 @@ impl State {
         );
         Err(Refusal::of_field(Reason::TooManyBookings, "open bookings (count)", open, accepted))
     }
-
-    /// Forgets a machine's offers whose time has passed for as long as the policy says; and of those and the withdrawn
-    /// ones what is above the most that are known. None goes on which the machine's line still counts. O(offers).
-    pub(crate) fn forget_offers(&mut self, machine: &MachineId) {
-        let line_from = self.line_from(machine);
-        let has_passed = |offer: &Offer| self.lends_until(offer) <= line_from;
-        let over = |o: &&Arc<Offer>| o.machine == *machine && (o.withdrawn || has_passed(o));
-        let mut over: Vec<Arc<Offer>> = self.offers.values().filter(over).cloned().collect();
-        over.sort_unstable_by_key(|offer| offer.revision);
-        let too_many = over.len().saturating_sub(OFFERS_OVER_MAX);
-        let keep_s = self.policy.history_keep_s;
-        let is_old = |o: &Offer| keep_s > 0 && has_passed(o) && o.ends_at() + keep_s <= self.now;
-        let goes = |(at, offer): &(usize, Arc<Offer>)| *at < too_many || is_old(offer);
-        let gone: Vec<OfferId> =
-            over.into_iter().enumerate().filter(goes).map(|(_, o)| o.id.clone()).collect();
-        for id in gone {
-            self.offers.take(&id);
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::schedule::line::Phase;
-    use crate::capacity::registry::{MachineClass, Policy};
-    use crate::scenes::build::*;
-    use crate::replication::command::{Command, Entry};
-    use crate::orders::order::Objective;
     use crate::base::id::PrincipalId;
     use crate::base::refusal::Reason;
+    use crate::capacity::registry::{MachineClass, Policy};
+    use crate::command::{Command, Entry};
+    use crate::orders::order::Objective;
+    use crate::scenes::build::*;
+    use crate::schedule::line::Phase;
 
     const EIGHT: i64 = MONDAY + 8 * HOUR;
 
@@ -296,10 +273,10 @@ mod tests {
         let mut alliance = mills_that_keep(0);
         let id = alliance.book_mill("a", 60, "m1", EIGHT);
         let many = (1_000_000..).map(BookingId::numbered).take(BOOKINGS_OPEN_MAX - 2);
-        many.for_each(|id| alliance.state.open.add(id));
+        many.for_each(|id| alliance.state.orders.open.add(id));
         alliance.state.keep();
         let room = alliance.state.check_room();
-        alliance.state.open.add(BookingId::numbered(999_999));
+        alliance.state.orders.open.add(BookingId::numbered(999_999));
         alliance.state.keep();
         let full = alliance.state.check_room().unwrap_err();
         assert_eq!((room, full.reason, full.value.as_str()), (Ok(()), Reason::TooManyBookings, "100000"));

@@ -2,11 +2,11 @@
 
 use super::enquiries::closed;
 use super::*;
+use crate::ledger::Account;
 use crate::orders::booking::Status;
 use crate::orders::eligibility::eligible;
-use crate::fulfilment::{BookedAnswer, OrderOptions};
-use crate::ledger::Account;
 use crate::orders::lots::Whole;
+use crate::orders::options::{BookedAnswer, OrderOptions};
 use crate::orders::price;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
@@ -159,7 +159,7 @@ impl State {
 
     /// Closes the enquiry whose answer a new booking takes.
     pub(super) fn book_answer(&mut self, id: BookingId) -> Result<(), Refusal> {
-        let Some(answer) = self.bookings.get(&id).and_then(|lot| lot.order.booked_answer()).cloned() else {
+        let Some(answer) = self.bookings().get(&id).and_then(|lot| lot.order.booked_answer()).cloned() else {
             return Ok(());
         };
         let lots = self.lots(&id);

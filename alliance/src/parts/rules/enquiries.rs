@@ -1,10 +1,10 @@
 //! Opening, closing and expiring enquiries.
 
 use super::*;
-use crate::orders::eligibility::eligible;
-use crate::fulfilment::OrderOptions;
-use crate::ledger::Account;
 use crate::capacity::registry::{Machine, MachineClass};
+use crate::ledger::Account;
+use crate::orders::eligibility::eligible;
+use crate::orders::options::OrderOptions;
 use crate::shopfloor::totals::DAY_S;
 use millpool_messages::Message;
 use std::collections::BTreeMap;
@@ -54,7 +54,6 @@ impl State {
     pub fn enquiries_of(&self, account: &Account) -> Vec<&Arc<Enquiry>> {
         let key = |at: i64| (account.clone(), at, String::new());
         self.parts
-            .indexes
             .parties
             .range(key(i64::MIN)..key(i64::MAX))
             .rev()
@@ -64,7 +63,7 @@ impl State {
 
     /// The machines that have open time to come.
     pub(super) fn machines_with_time(&self) -> impl Iterator<Item = &Machine> {
-        self.stations
+        self.stations()
             .values()
             .filter(|station| !station.open.ending_after(self.now).is_empty())
             .map(|station| &*station.machine)
@@ -267,7 +266,7 @@ impl State {
     }
 
     pub(crate) fn expire_enquiries(&mut self) {
-        let due = self.parts.indexes.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
+        let due = self.parts.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
         let due: Vec<Enquiry> = due.filter_map(|(_, id)| Some(Enquiry::clone(self.enquiry(id)?))).collect();
         for mut enquiry in due {
             if enquiry.is_open(self.now) {

@@ -3,7 +3,7 @@
 use super::*;
 use crate::orders::booking::{Booking, Status};
 use crate::orders::details::Details;
-use crate::fulfilment::{MaterialSupply, OrderOptions};
+use crate::orders::options::{MaterialSupply, OrderOptions};
 use crate::orders::order::ROUTE_MAX;
 use crate::parts::library::key;
 use std::collections::BTreeSet;
@@ -139,8 +139,7 @@ impl State {
             return true;
         }
         let first = (buyer.clone(), BookingId::numbered(0), key(buyer, ("", "")));
-        let oldest =
-            self.parts.indexes.unsaved.range(first..).next().filter(|oldest| oldest.0 == *buyer).cloned();
+        let oldest = self.parts.unsaved.range(first..).next().filter(|oldest| oldest.0 == *buyer).cloned();
         oldest.is_some_and(|(_, _, key)| self.parts.take_part(&key).is_some())
     }
 
@@ -151,7 +150,7 @@ impl State {
             .values()
             .filter(|lot| !lot.order.part_name().0.trim().is_empty() && !lot.order.is_slot());
         for lot in named.cloned().collect::<Vec<_>>() {
-            let was = self.bookings.was(&lot.id);
+            let was = self.bookings().was(&lot.id);
             let is_new_order = was.is_none_or(|was| was.status == Status::Held || was.order != lot.order);
             let was_completed = was.is_some_and(|was| was.status == Status::Completed);
             if is_new_order
@@ -202,7 +201,7 @@ impl State {
         else {
             return;
         };
-        let previous = part.previous.and_then(|id| self.bookings.get(&id)).cloned();
+        let previous = part.previous.and_then(|id| self.bookings().get(&id)).cloned();
         let is_valid = |other: &Arc<Booking>| {
             other.status != Status::Cancelled && key(&other.buyer, other.order.part_name()) == part.key()
         };
@@ -230,7 +229,7 @@ impl State {
         part.lots.retain(|made| made.lot != lot.id);
         if lot.status == Status::Completed {
             let stations =
-                lot.steps.iter().filter_map(|step| self.stations.get(&step.place.as_ref()?.machine));
+                lot.steps.iter().filter_map(|step| self.stations().get(&step.place.as_ref()?.machine));
             let plants: BTreeSet<PlantId> = stations.map(|station| station.machine.plant.clone()).collect();
             let pieces = lot.pieces_delivered() as u32;
             part.lots.push(MadeLot {

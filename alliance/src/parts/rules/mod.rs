@@ -4,14 +4,14 @@ mod answers;
 mod enquiries;
 mod library;
 
-use crate::replication::command::{Caller, Reply};
-use crate::orders::details::Drawing;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, PlantId, PrincipalId};
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::command::{Caller, Reply};
+use crate::orders::details::Drawing;
 use crate::orders::order::{Operation, Order};
 use crate::parts::*;
-use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::replication::state::State;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 

@@ -1,12 +1,12 @@
 //! Who holds a token or a session, and with which rights.
 
 use super::{ApiToken, CompanyStatus, Profile};
+use crate::base::id::{PlantId, PrincipalId};
+use crate::capacity::registry::Role;
+use crate::command::Caller;
 use crate::ledger::Account;
 use crate::people::{Duties, Person, Rights};
-use crate::capacity::registry::Role;
-use crate::replication::command::Caller;
-use crate::base::id::{PlantId, PrincipalId};
-use crate::replication::state::State;
+use crate::state::State;
 use std::sync::Arc;
 
 /// Who is behind a call.
@@ -92,9 +92,9 @@ impl State {
     /// The company of a buyer, a member or a plant's agent.
     pub fn company_of(&self, caller: &Caller) -> Option<Account> {
         match caller.role {
-            Role::Agent => {
-                Some(Account::Member(self.plants.get(&PlantId::trusted(caller.id.as_str()))?.member.clone()))
-            }
+            Role::Agent => Some(Account::Member(
+                self.plants().get(&PlantId::trusted(caller.id.as_str()))?.member.clone(),
+            )),
             _ => Account::of(caller),
         }
     }

@@ -1,16 +1,15 @@
 //! Suspending, leaving and linking companies.
 
 use super::{CompanyStatus, Link, Membership};
-use crate::fulfilment::{JobStage, TodoKind};
-use crate::ledger::Account;
-use crate::people::Buyer;
-use crate::base::refusal::{Reason, Refusal, text};
-use crate::capacity::registry::{Principal, Role};
-use crate::orders::booking::{Booking, Status};
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
-use crate::replication::state::State;
+use crate::base::refusal::{Reason, Refusal};
+use crate::capacity::registry::{Principal, Role};
+use crate::command::{Caller, Reply};
+use crate::ledger::Account;
+use crate::orders::booking::Booking;
+use crate::people::Buyer;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -79,18 +78,9 @@ impl State {
     pub fn plant_takes_new_work(&self, plant: &PlantId) -> bool {
         self.all_are_active()
             || self
-                .plants
+                .plants()
                 .get(plant)
                 .is_some_and(|plant| self.takes_new_work(&Account::Member(plant.member.clone())))
-    }
-
-    /// Whether an operation may be placed at a plant. A leaving member keeps the jobs that it has.
-    pub(crate) fn status_admits(&self, lot: BookingId, operation: u32, plant: &PlantId) -> bool {
-        let job = || self.traveller(lot)?.job_of(lot, operation);
-        self.plant_takes_new_work(plant)
-            || job().is_some_and(|job| {
-                job.plant == *plant && self.company_status(&job.account()) == CompanyStatus::Leaving
-            })
     }
 
     /// Refuses a new order of a buyer that is not active.
@@ -111,10 +101,10 @@ impl State {
     /// Whether a buyer or member exists. A buyer may be known only by its token or its bookings.
     pub fn knows_company(&self, account: &Account) -> bool {
         match account {
-            Account::Member(id) => self.members.get(id).is_some(),
+            Account::Member(id) => self.members().get(id).is_some(),
             Account::Buyer(id) => {
-                self.buyers.get(id).is_some()
-                    || self.principals.get(&(Role::Buyer, id.clone())).is_some()
+                self.buyers().get(id).is_some()
+                    || self.principals().get(&(Role::Buyer, id.clone())).is_some()
                     || self.bookings_of(id, BookingId::numbered(0)).next().is_some()
             }
             _ => false,
@@ -126,117 +116,12 @@ impl State {
         std::iter::once(account).chain(self.linked(account)).cloned().collect()
     }
 
-    /// A company's open work on both sides, and what this status would do to it. O(open bookings).
-    pub fn open_work(&self, account: &Account, status: CompanyStatus) -> Vec<OpenWork> {
-        let (sides, mut all) = (self.both_sides(account), Vec::<OpenWork>::new());
-        for lot in self.open_bookings() {
-            if sides.contains(&Account::Buyer(lot.buyer.clone())) {
-                let fate = match status {
-                    CompanyStatus::Active => Fate::Continues,
-                    _ if lot.status == Status::Held => Fate::Cancelled,
-                    CompanyStatus::Suspended => Fate::NeedsOperator,
-                    _ => Fate::Continues,
-                };
-                all.push(OpenWork { lot: lot.clone(), plant: None, operations: Vec::new(), fate });
-            }
-            for (step, k) in lot.steps.iter().zip(0..).filter(|(step, _)| !step.is_finished()) {
-                let placed = step.place.as_ref().and_then(|place| self.stations.get(&place.machine));
-                let plant =
-                    placed.map(|station| &station.machine.plant).or_else(|| self.committed_plant(lot.id, k));
-                let plant = plant.and_then(|id| self.plants.get(id));
-                let Some(plant) =
-                    plant.filter(|plant| sides.contains(&Account::Member(plant.member.clone())))
-                else {
-                    continue;
-                };
-                let (plant, fate) = (Some(plant.id.clone()), self.fate_of_operation(lot, k, status));
-                match all
-                    .last_mut()
-                    .filter(|last| (last.lot.id, &last.plant, last.fate) == (lot.id, &plant, fate))
-                {
-                    Some(last) => last.operations.push(k),
-                    None => all.push(OpenWork { lot: lot.clone(), plant, operations: vec![k], fate }),
-                }
-            }
-        }
-        all
+    /// Makes a company active.
+    pub(crate) fn clear_status(&mut self, account: &Account) {
+        self.access.memberships.take(account);
     }
 
-    fn fate_of_operation(&self, lot: &Booking, k: u32, status: CompanyStatus) -> Fate {
-        let has_begun = lot.steps[k as usize..].iter().any(|step| !step.is_planned());
-        let job = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, k));
-        let is_accepted = job.map_or(lot.status != Status::Held, |job| job.stage >= JobStage::Accepted);
-        match status {
-            CompanyStatus::Active => Fate::Continues,
-            CompanyStatus::Suspended if has_begun => Fate::NeedsOperator,
-            CompanyStatus::Leaving | CompanyStatus::Left if has_begun || is_accepted => Fate::Continues,
-            _ if lot.order.is_slot() => Fate::Cancelled,
-            _ => Fate::Moves,
-        }
-    }
-
-    pub(super) fn set_status(&mut self, membership: &Membership) -> Result<(), Refusal> {
-        let Membership { account, status, reason, .. } = membership;
-        text("reason", reason, 0, 200)?;
-        if !self.knows_company(account) {
-            return Err(Refusal::unknown("account.id", account.id()));
-        }
-        let work = self.open_work(account, *status);
-        if *status == CompanyStatus::Left {
-            self.check_finished(account, &work)?;
-        }
-        let (company, name) = (self.company_name(account), format!("{status:?}").to_lowercase());
-        let news = msg!("event-company-status", "{company} is now {status}", company, status = name);
-        self.alert(&Account::Fee, &news, |alert| alert.text.clone_from(reason));
-        for account in self.both_sides(account) {
-            // Only a company with access gets alerts, and it is to get this one.
-            self.access.memberships.take(&account);
-            self.alert(&account, &news, |alert| alert.text.clone_from(reason));
-            self.store_status(Membership { account, since: self.now, ..membership.clone() })?;
-        }
-        self.both_sides(account).iter().for_each(|side| self.review_enquiries(side));
-        let operator = Caller { role: Role::Operator, id: PrincipalId::trusted("operator") };
-        for OpenWork { lot, operations, fate, .. } in work {
-            match fate {
-                _ if !self.booking(&lot.id)?.is_open() => {}
-                Fate::Moves => self.take_from_plant(lot.id, &operations),
-                Fate::Cancelled => drop(self.cancel(&operator, &lot.id.whole(), "")?),
-                Fate::NeedsOperator => self.note_party_suspended(lot.id),
-                Fate::Continues => {}
-            }
-        }
-        (self.changes.plan, self.plan_revision) = (true, self.revision);
-        Ok(())
-    }
-
-    fn check_finished(&self, account: &Account, work: &[OpenWork]) -> Result<(), Refusal> {
-        let sides = self.both_sides(account);
-        let todos = sides.iter().flat_map(|side| self.todos(side));
-        let owed = todos.filter(|todo| {
-            !todo.is_waiting && matches!(todo.kind, TodoKind::Send | TodoKind::AnswerRejection)
-        });
-        let uninspected = self.travellers().values().filter(|t| {
-            t.todos.iter().any(|todo| todo.kind == TodoKind::InspectParts)
-                && (sides.contains(&t.account())
-                    || t.jobs.iter().any(|job| job.is_current() && sides.contains(&job.account())))
-        });
-        let accepted = work.iter().filter(|work| work.fate == Fate::Continues).map(|work| work.lot.id);
-        let Some(booking) =
-            accepted.chain(owed.map(|todo| todo.lot)).chain(uninspected.map(|t| t.booking)).next()
-        else {
-            return Ok(());
-        };
-        Err(Refusal::new(
-            Reason::WrongStatus,
-            msg!(
-                "company-has-work",
-                "the company still has work, parts that are not accepted or a rejection to answer for {booking}; finish or cancel that first",
-                booking
-            ),
-        ))
-    }
-
-    fn store_status(&mut self, membership: Membership) -> Result<(), Refusal> {
+    pub(crate) fn store_status(&mut self, membership: Membership) -> Result<(), Refusal> {
         let Membership { account, status, .. } = membership.clone();
         let Caller { role, id } = Caller::of_account(&account);
         self.register_buyer(&account, account.id())?;
@@ -247,7 +132,7 @@ impl State {
                 &msg!("session-company-suspended", "one of its companies was suspended"),
             );
         } else if let Some(revoked) =
-            self.principals.get(&(role, id)).filter(|principal| principal.revoked).cloned()
+            self.principals().get(&(role, id)).filter(|principal| principal.revoked).cloned()
         {
             // It would keep the company's people locked out.
             self.revoke_token(&revoked.token_sha256)?;
@@ -261,7 +146,7 @@ impl State {
     /// Stores a buyer that is new, or known only by its token or bookings.
     pub(super) fn register_buyer(&mut self, account: &Account, name: &str) -> Result<(), Refusal> {
         match account {
-            Account::Buyer(id) if self.buyers.get(id).is_none() => {
+            Account::Buyer(id) if self.buyers().get(id).is_none() => {
                 self.put_buyer(Buyer { id: id.clone(), name: name.to_owned() }).map(drop)
             }
             _ => Ok(()),
@@ -285,7 +170,7 @@ impl State {
         let Some(membership) = self.revocation(role, id) else {
             return self.revoke_principal(role, id);
         };
-        let reply = match self.principals.get(&(role, id.clone())) {
+        let reply = match self.principals().get(&(role, id.clone())) {
             Some(_) => self.revoke_principal(role, id)?,
             None => Reply::Principal(Arc::new(Principal {
                 id: id.clone(),
@@ -304,7 +189,7 @@ impl State {
             Some(old) => Membership { status: CompanyStatus::Suspended, ..old },
             None => membership,
         };
-        self.set_status(&membership).map(|()| reply)
+        self.on_status_requested(&membership).map(|()| reply)
     }
 
     /// Gives a principal a token, which reinstates a company that was revoked.
@@ -317,14 +202,14 @@ impl State {
             .and_then(|account| self.membership(&account).cloned())
             .filter(|old| old.is_revoked)
         {
-            self.set_status(&Membership { status: CompanyStatus::Active, ..old })?;
+            self.on_status_requested(&Membership { status: CompanyStatus::Active, ..old })?;
         }
         Ok(reply)
     }
 
     /// Suspends the companies that were revoked in an older format. Their planned work stays.
     pub(crate) fn suspend_revoked(&mut self) {
-        let revoked = self.principals.values().filter(|principal| principal.revoked);
+        let revoked = self.principals().values().filter(|principal| principal.revoked);
         for membership in
             revoked.filter_map(|principal| self.revocation(principal.role, &principal.id)).collect::<Vec<_>>()
         {
@@ -333,7 +218,7 @@ impl State {
     }
 
     pub(super) fn link_company(&mut self, id: &MemberId, buyer: Option<PrincipalId>) -> Result<(), Refusal> {
-        let name = self.members.get(id).ok_or_else(|| Refusal::unknown("member_id", id))?.name.clone();
+        let name = self.members().get(id).ok_or_else(|| Refusal::unknown("member_id", id))?.name.clone();
         let member = Account::Member(id.clone());
         let Some(buyer) = buyer.map(Account::Buyer) else {
             for side in self.both_sides(&member) {

@@ -1,12 +1,12 @@
 //! Changes of profiles and tokens.
 
 use super::{AccessChange, ApiToken, Issuer, Profile};
+use crate::base::format::Format;
+use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::command::{Caller, Reply};
 use crate::ledger::Account;
 use crate::people::{Duties, Person, Rights};
-use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::replication::command::{Caller, Reply};
-use crate::replication::format::Format;
-use crate::replication::state::State;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ impl State {
             }
             AccessChange::PutToken(token) => self.put_token(token)?,
             AccessChange::RevokeToken(sha256) => self.revoke_token(&sha256)?,
-            AccessChange::SetStatus(membership) => self.set_status(&membership)?,
+            AccessChange::SetStatus(membership) => self.on_status_requested(&membership)?,
             AccessChange::Link { member, buyer } => self.link_company(&member, buyer)?,
         }
         Ok(Reply::Stored)
@@ -72,7 +72,8 @@ impl State {
             ));
         }
         let Some(id) = &rights.plant else { return Ok(()) };
-        let own = self.plants.get(id).filter(|plant| account == Some(&Account::Member(plant.member.clone())));
+        let own =
+            self.plants().get(id).filter(|plant| account == Some(&Account::Member(plant.member.clone())));
         own.map(drop).ok_or_else(|| Refusal::unknown("rights.plant_id", id))
     }
 
@@ -112,15 +113,15 @@ impl State {
     pub(super) fn revoke_token(&mut self, sha256: &[u8; 32]) -> Result<(), Refusal> {
         self.access.tokens.take(sha256);
         if let Some(plant) = self.join_ticket(sha256).map(|ticket| ticket.plant.clone()) {
-            self.join_tickets.take(&plant);
+            self.people.join_tickets.take(&plant);
         }
-        let Some((role, id)) = self.tokens.get(sha256).cloned() else { return Ok(()) };
+        let Some((role, id)) = self.people.tokens.get(sha256).cloned() else { return Ok(()) };
         let Some(account) = Account::of(&Caller { role, id: id.clone() }) else {
             return self.revoke_principal(role, &id).map(drop);
         };
         // A company's principal is deleted, because a revoked one locks out its people.
-        self.tokens.take(sha256);
-        self.principals.take(&(role, id));
+        self.people.tokens.take(sha256);
+        self.people.principals.take(&(role, id));
         self.register_buyer(&account, account.id())
     }
 
@@ -141,7 +142,7 @@ impl State {
         let Some(login) = login.filter(|_| self.format >= Format::V17) else { return };
         let is_gone = |hash: &[u8; 32]| {
             self.access.tokens.get(hash).is_none()
-                && self.tokens.get(hash).is_none()
+                && self.people.tokens.get(hash).is_none()
                 && self.join_ticket(hash).is_none()
         };
         for gone in

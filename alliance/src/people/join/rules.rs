@@ -1,30 +1,30 @@
 //! Creating and using join tokens.
 
 use super::{AGENT_TOKEN_S, JoinTicket};
-use crate::capacity::registry::{Principal, Role};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::PrincipalId;
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::command::Reply;
-use crate::replication::state::State;
+use crate::capacity::registry::{Principal, Role};
+use crate::command::Reply;
+use crate::state::State;
 use millpool_messages::{Message, msg};
 
 impl State {
     /// Each plant's latest join token.
     pub fn join_tickets(&self) -> impl Iterator<Item = &JoinTicket> {
-        self.join_tickets.values()
+        self.people.join_tickets.values()
     }
 
     /// The join token with this hash, even if it is used or has expired. O(plants).
     pub fn join_ticket(&self, sha256: &[u8]) -> Option<&JoinTicket> {
-        self.join_tickets.values().find(|ticket| ticket.sha256 == sha256)
+        self.people.join_tickets.values().find(|ticket| ticket.sha256 == sha256)
     }
 
     pub(crate) fn put_join_ticket(&mut self, ticket: JoinTicket) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a join token")?;
         self.plant(&ticket.plant)?;
         self.note_issued(ticket.sha256);
-        self.join_tickets.put(ticket.plant.clone(), ticket);
+        self.people.join_tickets.put(ticket.plant.clone(), ticket);
         Ok(Reply::Stored)
     }
 
@@ -52,7 +52,7 @@ impl State {
             return refuse(msg!("join-token-is-expired", "has expired"));
         }
         self.note_issuer(token_sha256, self.issuer_of(&ticket.sha256).map(str::to_owned));
-        self.join_tickets.put(ticket.plant.clone(), JoinTicket { is_used: true, ..ticket });
+        self.people.join_tickets.put(ticket.plant.clone(), JoinTicket { is_used: true, ..ticket });
         self.put_principal(Principal {
             id,
             role,
@@ -66,9 +66,9 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sample::{Alliance, operator};
-    use crate::replication::command::Command;
     use crate::base::id::PlantId;
+    use crate::command::Command;
+    use crate::sample::{Alliance, operator};
 
     #[test]
     fn a_join_token_works_once_until_it_expires_or_is_replaced_or_revoked() {

@@ -1,20 +1,7 @@
 //! The encoding of the access types. The order of fields and the numbers are part of the storage formats.
 
-use super::{Unset, encode};
-use crate::people::{ApiToken, CompanyStatus, Duties, Issuer, Link, Membership, Profile, Rights, Tables, Totp};
-
-encode! { struct Tables { profiles, tokens, issuers, memberships, links } skip { viewer } }
-
-impl Unset for Tables {
-    fn is_unset(&self) -> bool {
-        let Tables { profiles, tokens, issuers, memberships, links, viewer: _ } = self;
-        profiles.is_empty()
-            && tokens.is_empty()
-            && issuers.is_empty()
-            && memberships.is_empty()
-            && links.is_empty()
-    }
-}
+use crate::base::encoding::encode;
+use crate::people::{ApiToken, CompanyStatus, Duties, Issuer, Link, Membership, Profile, Rights, Totp};
 
 encode! { struct Duties(bits) }
 encode! { struct Rights { duties, plant } }

@@ -1,17 +1,9 @@
 //! The encoding of the fulfilment types. The order of fields and the numbers are part of the storage formats.
 
-use super::{Unset, encode};
-use crate::replication::command::{Event, Happening, Left};
+use crate::base::encoding::encode;
+use crate::command::{Event, Happening, Left};
 use crate::fulfilment::*;
 use crate::orders::nc_program::NcProgram;
-
-encode! { struct Tables { travellers, companies, alerts, hourly } skip { indexes, touched } }
-
-impl Unset for Tables {
-    fn is_unset(&self) -> bool {
-        self.travellers.is_empty() && self.companies.is_empty() && self.hourly.is_empty()
-    }
-}
 
 encode! { struct Position { latitude_e6, longitude_e6 } }
 encode! {

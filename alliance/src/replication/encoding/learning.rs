@@ -1,20 +1,7 @@
 //! The encoding of the learning types. The order of fields and the numbers are part of the storage formats.
 
-use super::{Unset, encode};
+use crate::base::encoding::encode;
 use crate::learning::*;
-
-encode! { struct LearningTables { series, promises, days, plans, refused, hours, cursor } }
-
-impl Unset for LearningTables {
-    fn is_unset(&self) -> bool {
-        // Refused demand and members' hours arrive with a cursor.
-        self.series.is_empty()
-            && self.promises.is_empty()
-            && self.days.is_empty()
-            && self.plans.is_empty()
-            && self.cursor.is_empty()
-    }
-}
 
 encode! { enum SeriesKind { Part = 1, Buyer = 2, Programs = 3, Machine = 4, Pool = 5, Errors = 6 } }
 encode! { struct Sample { lot, operation, pieces, setup_s, run_s, ratio_permille } }

@@ -1,20 +1,7 @@
 //! The encoding of the ledger's types. The order of fields and the numbers are part of the storage formats.
 
-use super::{Unset, encode};
+use crate::base::encoding::encode;
 use crate::ledger::*;
-
-encode! {
-    struct Ledger { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled, charged }
-    later { 140: accounting }
-    skip { committed, finals }
-}
-
-/// A ledger begins with a record.
-impl Unset for Ledger {
-    fn is_unset(&self) -> bool {
-        self.head.is_unset()
-    }
-}
 
 encode! { struct Month(number) }
 encode! { struct Key(bytes) }
@@ -81,14 +68,6 @@ encode! { struct Period { month, first, closed_at, first_seal } }
 encode! { struct Totals { account, month, lines, opening_fen, total_fen, paid_fen, five_axis_s, five_axis_fen, adjusted_fen } }
 encode! { struct Payment { account, reference, entry, received_fen } }
 encode! { struct Dispute { account, entry, reason, opened_at, resolved_at, credit_fen, resolution } }
-
-encode! { struct AccountingTables { hearings, profiles, closings, keys } skip { named, actor } }
-
-impl Unset for AccountingTables {
-    fn is_unset(&self) -> bool {
-        self.is_empty()
-    }
-}
 
 encode! { struct Actor { caller, login, name, token } }
 encode! { struct ChangedField { name, before, after } }

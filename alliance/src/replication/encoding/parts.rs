@@ -1,16 +1,8 @@
 //! The encoding of libraries and enquiries. The order of fields and the numbers are part of the storage formats.
 
-use super::{Unset, encode};
-use crate::fulfilment::BookedAnswer;
-use crate::parts::{AskedPlant, Enquiry, EnquiryStage, MadeLot, Part, Tables};
-
-encode! { struct Tables { library, enquiries } skip { indexes } }
-
-impl Unset for Tables {
-    fn is_unset(&self) -> bool {
-        self.library.is_empty() && self.enquiries.is_empty()
-    }
-}
+use crate::base::encoding::encode;
+use crate::orders::options::BookedAnswer;
+use crate::parts::{AskedPlant, Enquiry, EnquiryStage, MadeLot, Part};
 
 encode! { struct Part { buyer, order, follows, previous, updated_at, lots } }
 encode! { struct MadeLot { lot, plants, pieces, finished_at } }

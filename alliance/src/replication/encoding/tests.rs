@@ -2,12 +2,12 @@
 //!
 //! The scheduler's fixtures pin whole states of every released format.
 
-use super::*;
-use crate::replication::command::Reply;
+use crate::base::encoding::*;
 use crate::base::id::{BookingId, MachineId, SessionId};
-use crate::shopfloor::program::Sha256;
 use crate::capacity::registry::Policy;
-use crate::replication::state::State;
+use crate::command::Reply;
+use crate::shopfloor::program::Sha256;
+use crate::state::State;
 use std::collections::BTreeSet;
 
 fn measured(value: &impl Encode) -> (u64, usize) {

@@ -2,79 +2,44 @@
 //!
 //! The `with` blocks hold fields that formats 14 and 15 encode without a tag. New fields go under `later`.
 
-use super::{Encode, Sink, Unset, checksum, encode};
-use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
+use crate::base::encoding::{Encode, Sink, checksum, encode};
+use crate::base::family::Family;
+use crate::base::format::Format;
+use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::base::restoration::Restoration;
+use crate::base::window::{Window, Windows};
 use crate::capacity::calendar::{Block, Calendar, CalendarDay};
 use crate::capacity::catalogue::{Catalogue, Item, Section};
-use crate::replication::command::{Caller, Disturbed, PlanFigures, Reply};
-use crate::orders::details::{Details, Drawing};
-use crate::documents::{Document, DocumentKey, DocumentKind};
-use crate::base::family::Family;
-use crate::replication::format::Format;
-use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
-use crate::replication::idempotency::{Answer, AnswerKey, Asked};
 use crate::capacity::import::Imported;
-use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::capacity::notice::Notice;
-use crate::notifications::{Cursor, Notification, Topic, Warning};
 use crate::capacity::offer::{Offer, Shift};
+use crate::capacity::planning::Planned;
+use crate::capacity::registry::{
+    Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
+    TransportTariff,
+};
+use crate::command::{Caller, Disturbed, PlanFigures, Reply};
+use crate::documents::{Document, DocumentKey, DocumentKind};
+use crate::notifications::{Cursor, Notification, Topic, Warning};
+use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
+use crate::orders::details::{Details, Drawing};
 use crate::orders::order::{Operation, Order};
+use crate::orders::pieces::Pieces;
+use crate::orders::price::{Carbon, Price};
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Credential, Person};
-use crate::orders::pieces::Pieces;
-use crate::capacity::planning::Planned;
-use crate::orders::price::{Carbon, Price};
+use crate::replication::idempotency::{Answer, AnswerKey, Asked};
+use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::shopfloor::program::Sha256;
-use crate::capacity::registry::{Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size, TransportTariff};
-use crate::shopfloor::remote::{Closed, Interlock, Outcome, RemoteCommand, Session, TakenBack, Verb, Verdict};
-use crate::replication::restoration::Restoration;
-use crate::replication::state::{Agent, Optimisation, Outbox, State};
-use crate::base::table::Table;
+use crate::shopfloor::remote::{
+    Closed, Interlock, Outcome, RemoteCommand, Session, TakenBack, Verb, Verdict,
+};
 use crate::shopfloor::totals::{Grain, Spent, UsageTotals};
 use crate::shopfloor::usage::{Counted, Stretch, UsageTracker};
-use crate::base::window::{Window, Windows};
+use crate::state::{Agent, Optimisation, Outbox};
 use millpool_messages::{Arg, Message};
 
 // The state.
-
-encode! {
-    struct State { now, bookings_given, plan_revision, policy, optimisation }
-    with |sink,
-        members, plants, stations, offers, principals, bookings, agents, answers,
-        format, restorations, sessions_given, sessions, accounts, tallies, silences, format_since,
-    | {
-        // The first eight tables are encoded as a list.
-        sink.word(8);
-        ((members, plants, stations, offers), (principals, bookings, agents, answers)).encode(sink);
-        ((format, restorations, sessions_given, sessions), (accounts, tallies, silences)).encode(sink);
-        if *format >= Format::V15 {
-            format_since.encode(sink);
-        }
-    }
-    later {
-        40: calendars, 50: catalogue, 60: people, 61: buyers, 70: ledger,
-        80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents, 130: access, 100: fulfilment,
-        110: learning,
-        160: parts,
-    }
-    // The revision also moves with entries that change nothing; the rest is derived from the tables.
-    skip {
-        revision, changes, open, over, of_buyer, holds, begun, answers_by_expiry, large_answers, sessions_of,
-        sessions_by_end, open_sessions, tokens, credentials,
-    }
-}
-
-impl<K: Ord + Clone + Encode, V: Clone + Encode> Encode for Table<K, V> {
-    fn encode<S: Sink>(&self, sink: &mut S) {
-        sink.word(self.checksum());
-    }
-}
-
-impl<K: Ord + Clone, V: Clone> Unset for Table<K, V> {
-    fn is_unset(&self) -> bool {
-        self.is_empty()
-    }
-}
 
 encode! { struct Restoration { cluster, revision, state_at, at, reason } }
 encode! { struct Optimisation { committed_revision, figures, moved, at } }

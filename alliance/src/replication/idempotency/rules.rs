@@ -1,23 +1,23 @@
 //! Storing, finding and expiring idempotency records.
 
 use super::*;
-use crate::replication::command::{Caller, Command, Reply, Request};
-use crate::replication::format::Format;
-use crate::replication::injected::{Bug, planted};
+use crate::base::format::Format;
+use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal};
-use crate::replication::state::State;
+use crate::command::{Caller, Command, Reply, Request};
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
 impl State {
     /// How many answers are remembered.
     pub fn answers_len(&self) -> usize {
-        self.answers.len()
+        self.idempotency.answers.len()
     }
 
     /// What the large answers take of the caller who has most, bytes. O(callers who have any).
     pub fn large_answer_bytes(&self) -> usize {
-        self.large_answers.values().copied().max().unwrap_or(0)
+        self.idempotency.large_answers.values().copied().max().unwrap_or(0)
     }
 
     /// The first answer to a request and the revision at which it was done, or the refusal of its id; None if it is new.
@@ -35,7 +35,7 @@ impl State {
         asked: &Asked,
         request: &Request,
     ) -> Option<Result<(Reply, u64), Refusal>> {
-        let answer = self.answers.get(asked)?;
+        let answer = self.idempotency.answers.get(asked)?;
         if answer.fingerprint == request.fingerprint || planted(Bug::AnyBodyAnswered) {
             return Some(Ok((answer.reply.clone(), answer.revision)));
         }
@@ -68,7 +68,7 @@ impl State {
         let is_limited = !is_free && self.format >= Format::V15;
         let expires_at = self.now + self.policy.request_id_keep_s;
         let answer = Answer { fingerprint, revision: self.revision, expires_at, reply };
-        let taken = self.keep_answer(asked, Arc::new(answer));
+        let taken = self.idempotency.keep_answer(asked, Arc::new(answer));
         if let Some(bytes) = taken.filter(|bytes| is_limited && *bytes > LARGE_BYTES_MAX) {
             let keep_s = self.policy.request_id_keep_s;
             let accepted = msg!(
@@ -84,35 +84,23 @@ impl State {
         Ok(())
     }
 
-    /// Puts an answer where it is looked for. If it is large, tells what all its caller's large ones take now, bytes.
-    pub(crate) fn keep_answer(&mut self, asked: Asked, answer: Arc<Answer>) -> Option<usize> {
-        let (caller, bytes) = (&asked.key.caller, answer.large_bytes());
-        let taken = (bytes > 0).then(|| self.large_answers.get(caller).unwrap_or(&0) + bytes);
-        if let Some(taken) = taken {
-            self.large_answers.put(caller.clone(), taken);
-        }
-        self.answers_by_expiry.add((answer.expires_at, answer.revision, asked.clone()));
-        self.answers.put(asked, answer);
-        taken
-    }
-
     /// Forgets the answers whose time is up, and the oldest of those above `most`.
     pub(crate) fn forget_answers(&mut self, most: usize) {
-        while let Some(oldest) = self.answers_by_expiry.first().cloned() {
-            if oldest.0 > self.now && self.answers.len() <= most {
+        while let Some(oldest) = self.idempotency.answers_by_expiry.first().cloned() {
+            if oldest.0 > self.now && self.idempotency.answers.len() <= most {
                 break;
             }
-            self.answers_by_expiry.take(&oldest);
+            self.idempotency.answers_by_expiry.take(&oldest);
             self.forget_answer(&oldest.2);
         }
     }
 
     fn forget_answer(&mut self, asked: &Asked) {
-        let (caller, answer) = (&asked.key.caller, self.answers.take(asked));
-        let Some((taken, answer)) = self.large_answers.get(caller).zip(answer) else { return };
+        let (caller, answer) = (&asked.key.caller, self.idempotency.answers.take(asked));
+        let Some((taken, answer)) = self.idempotency.large_answers.get(caller).zip(answer) else { return };
         match taken - answer.large_bytes() {
-            0 => self.large_answers.take(caller),
-            left => self.large_answers.put(caller.clone(), left),
+            0 => self.idempotency.large_answers.take(caller),
+            left => self.idempotency.large_answers.put(caller.clone(), left),
         }
     }
 }
@@ -120,10 +108,10 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::capacity::registry::{Changeover, Machine, MachineClass};
-    use crate::scenes::build::*;
-    use crate::replication::command::{Entry, Outcome};
     use crate::base::id::PlantId;
+    use crate::capacity::registry::{Changeover, Machine, MachineClass};
+    use crate::command::{Entry, Outcome};
+    use crate::scenes::build::*;
     use std::collections::BTreeSet;
 
     /// Registers `m1` once more, with changeovers between all of so many families.
@@ -182,8 +170,10 @@ mod tests {
         }
         let refusal = ask(&mut alliance, operator(), lend("second")).1.result.unwrap_err();
         assert_eq!(refusal.reason, Reason::TooMuchRemembered);
-        let withdraw =
-            Command::WithdrawOffer { offer: crate::base::id::OfferId::trusted("first"), accept_disturbance: false };
+        let withdraw = Command::WithdrawOffer {
+            offer: crate::base::id::OfferId::trusted("first"),
+            accept_disturbance: false,
+        };
         ask(&mut alliance, operator(), withdraw).1.result.expect("it is taken back");
     }
 
@@ -205,7 +195,7 @@ mod tests {
             alliance.request(id, 7, attach).result.expect("attached");
         }
         alliance.state.forget_answers(3);
-        let remembered = alliance.state.answers.iter().map(|(asked, _)| asked.key.id.as_str());
+        let remembered = alliance.state.idempotency.answers.iter().map(|(asked, _)| asked.key.id.as_str());
         assert_eq!(remembered.collect::<BTreeSet<_>>(), ["a", "d", "e"].into());
     }
 

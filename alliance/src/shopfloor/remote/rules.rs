@@ -1,41 +1,45 @@
 //! Rules for remote sessions: who may open one, see it and send commands in it, and when it ends.
 
-use super::{Asked, COMMANDS_MAX, Closed, INTERLOCKS_MAX, OVERTIME_S, Outcome, RemoteCommand, SESSIONS_MAX, Session, Side, TakenBack, Verb, WORDS_LENGTH_MAX};
-use crate::orders::booking::{Booking, Status};
-use crate::replication::command::{Caller, Reply};
+use super::{
+    Asked, COMMANDS_MAX, Closed, INTERLOCKS_MAX, OVERTIME_S, Outcome, RemoteCommand, SESSIONS_MAX, Session,
+    Side, TakenBack, Verb, WORDS_LENGTH_MAX,
+};
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId, SessionId};
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::capacity::registry::Role;
-use crate::replication::state::State;
 use crate::base::stored_text;
+use crate::capacity::registry::Role;
+use crate::command::{Caller, Reply};
+use crate::orders::booking::{Booking, Status};
+use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
 impl State {
     /// Sessions by number.
     pub fn sessions(&self) -> &crate::base::table::Table<SessionId, Arc<Session>> {
-        &self.sessions
+        &self.shopfloor.sessions
     }
 
     /// A booking's sessions, by number.
     pub fn sessions_of(&self, booking: &BookingId) -> impl Iterator<Item = &Arc<Session>> {
         let booking = *booking;
         let from = (booking, SessionId::numbered(0));
-        self.sessions_of
+        self.shopfloor
+            .sessions_of
             .range(from..)
             .take_while(move |(of, _)| *of == booking)
-            .filter_map(|(_, id)| self.sessions.get(id))
+            .filter_map(|(_, id)| self.sessions().get(id))
     }
 
     /// A plant's open sessions, by machine.
     pub fn open_sessions_of(&self, plant: &PlantId) -> impl Iterator<Item = &Arc<Session>> {
-        let open = self.open_sessions.values().filter_map(|id| self.sessions.get(id));
+        let open = self.shopfloor.open_sessions.values().filter_map(|id| self.sessions().get(id));
         open.filter(move |session| session.plant == *plant)
     }
 
     /// A session, if the caller may see it: its holder, the member whose plant it is, operator and auditor.
     pub fn visible_session(&self, caller: &Caller, id: &SessionId) -> Result<&Arc<Session>, Refusal> {
-        let session = self.sessions.get(id).filter(|session| {
+        let session = self.sessions().get(id).filter(|session| {
             matches!(caller.role, Role::Operator | Role::Auditor) || !self.sides(caller, session).is_empty()
         });
         session.ok_or_else(|| Refusal::unknown("session_id", id))
@@ -43,11 +47,13 @@ impl State {
 
     /// On which sides of a session a caller stands.
     fn sides(&self, caller: &Caller, session: &Session) -> Vec<Side> {
-        let is_member =
-            self.plants.get(&session.plant).is_some_and(|plant| plant.member.as_str() == caller.id.as_str());
+        let is_member = self
+            .plants()
+            .get(&session.plant)
+            .is_some_and(|plant| plant.member.as_str() == caller.id.as_str());
         match caller.role {
             Role::Buyer if caller.id == session.holder => vec![Side::Holder],
-            Role::Member if is_member && self.viewer().cover(Some(&session.plant)) => vec![Side::Plant],
+            Role::Member if is_member && self.ask_reader_covers(&session.plant) => vec![Side::Plant],
             _ => Vec::new(),
         }
     }
@@ -77,7 +83,7 @@ impl State {
             ));
         }
         self.must_be_free(&machine, &booking, operation)?;
-        if let Some(earlier) = self.open_sessions.get(&machine).copied() {
+        if let Some(earlier) = self.shopfloor.open_sessions.get(&machine).copied() {
             self.close(&earlier, &msg!("session-replaced", "another session was opened for the machine"));
         }
         let plant = self.station(&machine)?.machine.plant.clone();
@@ -103,7 +109,7 @@ impl State {
     /// work that was begun, and after which other work was, is not in hand any more, and nobody's to operate.
     fn must_be_free(&self, machine: &MachineId, booking: &Booking, operation: u32) -> Result<(), Refusal> {
         let in_hand = |id: &BookingId, operation| self.last_in_hand(id, operation).is_some();
-        let session = self.open_sessions.get(machine).and_then(|id| self.sessions.get(id));
+        let session = self.shopfloor.open_sessions.get(machine).and_then(|id| self.sessions().get(id));
         let is_operated =
             session.is_some_and(|of| of.holder != booking.buyer && in_hand(&of.booking, of.operation));
         let is_superseded =
@@ -185,14 +191,15 @@ impl State {
 
     /// When the machine is next its member's own; now, if it is.
     fn lent_until(&self, machine: &MachineId) -> i64 {
-        let open = self.stations.get(machine).and_then(|s| s.open.between(self.now, i64::MAX).next());
+        let open = self.stations().get(machine).and_then(|s| s.open.between(self.now, i64::MAX).next());
         open.filter(|window| window.start <= self.now).map_or(self.now, |window| window.end)
     }
 
     /// Other work has begun on a machine at a time: whose session it was until then operates it no more. What is told late
     /// ends no session that was opened since.
     pub(crate) fn hand_over(&mut self, machine: &MachineId, booking: &BookingId, operation: u32, at: i64) {
-        let Some(session) = self.open_sessions.get(machine).and_then(|id| self.sessions.get(id)) else {
+        let Some(session) = self.shopfloor.open_sessions.get(machine).and_then(|id| self.sessions().get(id))
+        else {
             return;
         };
         if (session.booking, session.operation) != (*booking, operation) && session.opened_at <= at {
@@ -286,7 +293,7 @@ impl State {
             taken_back: None,
         });
         let nonce = session.commands.len() as u32;
-        self.log_command(&session, nonce);
+        self.on_remote_command_changed(&session, nonce);
         self.put_session(session);
         Ok(Reply::Remote(*id, nonce))
     }
@@ -300,7 +307,7 @@ impl State {
         outcome: &Outcome,
         taken_back: bool,
     ) -> Result<(), Refusal> {
-        let session = self.sessions.get(id).filter(|session| session.plant == *plant);
+        let session = self.sessions().get(id).filter(|session| session.plant == *plant);
         let mut session = Session::clone(session.ok_or_else(|| Refusal::unknown("session_id", id))?);
         let command = (nonce as usize).checked_sub(1).and_then(|at| session.commands.get_mut(at));
         let command = command.ok_or_else(|| Refusal::unknown("nonce", nonce))?;
@@ -320,7 +327,7 @@ impl State {
                 words: told(&outcome.words),
                 typed_words: typed(&outcome.typed_words),
             });
-            self.log_command(&session, nonce);
+            self.on_remote_command_changed(&session, nonce);
             self.put_session(session);
             return Ok(());
         }
@@ -348,7 +355,7 @@ impl State {
             interlocks,
             ..outcome.clone()
         });
-        self.log_command(&session, nonce);
+        self.on_remote_command_changed(&session, nonce);
         self.put_session(session);
         Ok(())
     }
@@ -375,19 +382,19 @@ impl State {
 
     /// Sessions whose windows are over end.
     pub(crate) fn expire_sessions(&mut self) {
-        while let Some((closes_at, id)) = self.sessions_by_end.first().copied() {
+        while let Some((closes_at, id)) = self.shopfloor.sessions_by_end.first().copied() {
             if closes_at > self.now {
                 break;
             }
             self.close(&id, &msg!("session-window-ended", "the booking's window is over"));
             // Closing removes the key. Removing it here too ends the loop even if the index is wrong.
-            self.sessions_by_end.take(&(closes_at, id));
+            self.shopfloor.sessions_by_end.take(&(closes_at, id));
         }
     }
 
     /// Ends every open session, for a reason that has nothing to do with them.
     pub(crate) fn close_all_sessions(&mut self, because: &Message) {
-        let open: Vec<_> = self.open_sessions.values().copied().collect();
+        let open: Vec<_> = self.shopfloor.open_sessions.values().copied().collect();
         open.iter().for_each(|id| self.close(id, because));
     }
 
@@ -395,14 +402,14 @@ impl State {
     pub(crate) fn forget_sessions(&mut self, booking: &BookingId) {
         let known: Vec<_> = self.sessions_of(booking).map(|session| session.id).collect();
         for id in known {
-            self.sessions.take(&id);
-            self.sessions_of.take(&(*booking, id));
+            self.shopfloor.sessions.take(&id);
+            self.shopfloor.sessions_of.take(&(*booking, id));
         }
     }
 
     /// Ends whatever a principal operates.
     pub(crate) fn close_sessions_held_by(&mut self, holder: &PrincipalId, because: &Message) {
-        let open = self.open_sessions.values().filter_map(|id| self.sessions.get(id));
+        let open = self.shopfloor.open_sessions.values().filter_map(|id| self.sessions().get(id));
         let held: Vec<_> =
             open.filter(|session| session.holder == *holder).map(|session| session.id).collect();
         held.iter().for_each(|id| self.close(id, because));
@@ -410,14 +417,15 @@ impl State {
 
     /// Closes the sessions in which a company is the holder or the plant.
     pub(crate) fn close_sessions_of_company(&mut self, company: &Caller, because: &Message) {
-        let open = self.open_sessions.values().filter(|id| self.visible_session(company, id).is_ok());
+        let open =
+            self.shopfloor.open_sessions.values().filter(|id| self.visible_session(company, id).is_ok());
         for id in open.copied().collect::<Vec<_>>() {
             self.close(&id, because);
         }
     }
 
     fn close(&mut self, id: &SessionId, because: &Message) {
-        if let Some(session) = self.sessions.get(id) {
+        if let Some(session) = self.sessions().get(id) {
             let closed = Some(Closed {
                 at: self.now,
                 because: told(because.english()),
@@ -428,22 +436,13 @@ impl State {
     }
 
     fn put_session(&mut self, session: Session) {
-        if let Some(old) = self.sessions.get(&session.id).filter(|old| old.is_open()) {
-            self.open_sessions.take(&old.machine);
-            self.sessions_by_end.take(&(old.closes_at, old.id));
+        if let Some(old) = self.sessions().get(&session.id).filter(|old| old.is_open()) {
+            self.shopfloor.open_sessions.take(&old.machine);
+            self.shopfloor.sessions_by_end.take(&(old.closes_at, old.id));
         }
-        self.index_session(&session);
+        self.shopfloor.index_session(&session);
         self.changes.sessions.insert(session.id);
-        self.sessions.put(session.id, Arc::new(session));
-    }
-
-    /// Puts a session where it is looked for.
-    pub(crate) fn index_session(&mut self, session: &Session) {
-        self.sessions_of.add((session.booking, session.id));
-        if session.is_open() {
-            self.open_sessions.put(session.machine.clone(), session.id);
-            self.sessions_by_end.add((session.closes_at, session.id));
-        }
+        self.shopfloor.sessions.put(session.id, Arc::new(session));
     }
 }
 

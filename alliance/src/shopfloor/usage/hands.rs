@@ -1,11 +1,11 @@
 //! Attribution of past machine time to operations, for reports that arrive hours late.
 
 use super::{Counted, Operation, Stretch, UsageTracker, remembered};
-use crate::orders::booking::Step;
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::MachineId;
-use crate::replication::state::State;
+use crate::orders::booking::Step;
 use crate::shopfloor::totals::{Grain, Spent};
+use crate::state::State;
 use std::sync::Arc;
 
 impl UsageTracker {
@@ -24,7 +24,7 @@ impl State {
             let step = self.step_of(*was).filter(|step| !step.is_finished());
             step.and_then(Step::started_at).is_some_and(|began| began <= at)
         };
-        let was = self.accounts.get(machine).and_then(|account| account.in_hand_at(at));
+        let was = self.accounts().get(machine).and_then(|account| account.in_hand_at(at));
         let was = was.filter(|was| self.format < Format::V15 || goes_on(was));
         self.turn_over(machine, at, |in_hand| match in_hand {
             Some(later) if in_hand != was => Some(later),
@@ -59,15 +59,15 @@ impl State {
             }
         }
         (account.lately, account.in_hand) = (remembered(lately), in_hand(account.in_hand));
-        self.accounts.put(machine.clone(), Arc::new(account));
+        self.shopfloor.accounts.put(machine.clone(), Arc::new(account));
     }
 
     /// Shifts and days are others from now on: what is counted by the former ones stays as it is.
     pub(crate) fn forget_stretches(&mut self) {
-        let remembering = self.accounts.values().filter(|account| !account.lately.is_empty());
+        let remembering = self.accounts().values().filter(|account| !account.lately.is_empty());
         for account in remembering.cloned().collect::<Vec<_>>() {
             let forgetful = UsageTracker { lately: Arc::default(), ..UsageTracker::clone(&account) };
-            self.accounts.put(account.machine.clone(), Arc::new(forgetful));
+            self.shopfloor.accounts.put(account.machine.clone(), Arc::new(forgetful));
         }
     }
 
@@ -79,13 +79,13 @@ impl State {
         for grain in Grain::ALL {
             for (start, stretch) in account.cut(&self.policy, grain, was, until) {
                 let key = (account.machine.clone(), grain, start);
-                let Some(mut counted) = self.tallies.get(&key).map(|known| Counted::clone(known)) else {
+                let Some(mut counted) = self.tallies().get(&key).map(|known| Counted::clone(known)) else {
                     continue;
                 };
                 for (spent, seconds) in stretch.tally.seconds() {
                     counted.tally.spend_otherwise(spent, Spent { in_hand, ..spent }, seconds);
                 }
-                self.tallies.put(key, Arc::new(counted));
+                self.shopfloor.tallies.put(key, Arc::new(counted));
             }
         }
     }

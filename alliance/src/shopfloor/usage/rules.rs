@@ -1,29 +1,29 @@
 //! Counting rules for machine time.
 
 use super::*;
-use crate::orders::booking::{Progress, Step};
-use crate::replication::command::{Event, Happening};
-use crate::replication::format::Format;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
-use crate::replication::injected::{Bug, planted};
-use crate::schedule::line::MachineState;
-use crate::orders::price;
-use crate::replication::state::State;
+use crate::base::injected::{Bug, planted};
 use crate::base::table::Table;
-use crate::shopfloor::totals::{DAYS_KEEP_S, Grain, UsageTotals};
 use crate::base::window::{LATEST, Window, Windows};
+use crate::command::{Event, Happening};
+use crate::orders::booking::{Progress, Step};
+use crate::orders::price;
+use crate::schedule::line::MachineState;
+use crate::shopfloor::totals::{DAYS_KEEP_S, Grain, UsageTotals};
+use crate::state::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 impl State {
     /// How far each machine's time is counted.
     pub fn accounts(&self) -> &Table<MachineId, Arc<UsageTracker>> {
-        &self.accounts
+        &self.shopfloor.accounts
     }
 
     /// Tallies as far as time is counted.
     pub fn tallies(&self) -> &Table<TallyKey, Arc<Counted>> {
-        &self.tallies
+        &self.shopfloor.tallies
     }
 
     /// A machine's shifts or days that begin in `[from, until)`, the last up to now as it was reported to be last.
@@ -37,15 +37,15 @@ impl State {
         let from = from.max(self.now - grain.keep_s());
         let first = (machine.clone(), grain, from);
         let kept = self
-            .tallies
+            .tallies()
             .from(first)
             .take_while(|((of, at_grain, start), _)| of == machine && *at_grain == grain && *start < until);
         let mut all: BTreeMap<_, _> =
             kept.map(|((_, _, start), counted)| (*start, Counted::clone(counted))).collect();
-        if let (Some(account), Some(station)) = (self.accounts.get(machine), self.stations.get(machine)) {
+        if let (Some(account), Some(station)) = (self.accounts().get(machine), self.stations().get(machine)) {
             // What is known ends where nothing is heard any more.
             let silent =
-                self.silences.get(&station.machine.plant).map_or(self.now, |since| (*since).min(self.now));
+                self.silences().get(&station.machine.plant).map_or(self.now, |since| (*since).min(self.now));
             let since = |from: i64, state| Stretch {
                 since: from.max(account.until),
                 state,
@@ -70,7 +70,7 @@ impl State {
             let (machine, since, until) = (machine.clone(), self.now, self.now);
             Arc::new(UsageTracker { machine, since, until, in_hand, lent, lately })
         };
-        self.accounts.get(machine).cloned().unwrap_or_else(opened)
+        self.accounts().get(machine).cloned().unwrap_or_else(opened)
     }
 
     /// From now on the machine is lent at these times. What was lent before now was lent.
@@ -78,7 +78,9 @@ impl State {
         let account = self.open_account(machine);
         let past = between(&account.lent, account.remembers_from().max(self.now - DAYS_KEEP_S), self.now);
         let lent = joined(past.chain(lent.between(self.now, LATEST)));
-        self.accounts.put(machine.clone(), Arc::new(UsageTracker { lent, ..UsageTracker::clone(&account) }));
+        self.shopfloor
+            .accounts
+            .put(machine.clone(), Arc::new(UsageTracker { lent, ..UsageTracker::clone(&account) }));
     }
 
     /// Counts what has happened to a machine; `before` is the state before it happened.
@@ -104,7 +106,7 @@ impl State {
                 let (machine, began, ended) = (&place.machine.clone(), *began, *ended);
                 // Where the start was never told, it is known now. Format 14 looked whether anything was in hand.
                 let was_untold = match self.format < Format::V15 {
-                    true => self.accounts.get(machine).is_none_or(|account| account.in_hand.is_none()),
+                    true => self.accounts().get(machine).is_none_or(|account| account.in_hand.is_none()),
                     false => before.step_of(done).is_some_and(Step::is_planned),
                 };
                 if was_untold {
@@ -131,7 +133,7 @@ impl State {
     pub(crate) fn count_taken_up(&mut self, (booking, operation): Operation, at: i64) {
         let Some(place) = self.last_in_hand(&booking, operation) else { return };
         let has_none = |account: &Arc<UsageTracker>| account.in_hand.is_none();
-        if self.accounts.get(&place.machine).is_some_and(has_none) {
+        if self.accounts().get(&place.machine).is_some_and(has_none) {
             self.put_in_hand(&place.machine, (booking, operation), at);
         }
     }
@@ -139,7 +141,7 @@ impl State {
     /// Counts a machine's time up to `at`, in which it did what it was last reported to do.
     pub(crate) fn count_until(&mut self, machine: &MachineId, at: i64) {
         let account = self.open_account(machine);
-        let state = self.stations.get(machine).map_or(MachineState::Unknown, |station| station.state);
+        let state = self.stations().get(machine).map_or(MachineState::Unknown, |station| station.state);
         let at = at.min(self.now).max(account.until);
         let stretch = Stretch { since: account.until, state, in_hand: account.in_hand };
         for grain in Grain::ALL {
@@ -157,19 +159,19 @@ impl State {
         if account.lent.first().is_some_and(|window| window.end <= from) {
             account.lent = between(&account.lent, from, i64::MAX).collect();
         }
-        self.accounts.put(machine.clone(), Arc::new(account));
+        self.shopfloor.accounts.put(machine.clone(), Arc::new(account));
     }
 
     /// How far an operation is, and where.
     pub(super) fn step_of(&self, (booking, operation): Operation) -> Option<&Step> {
-        self.bookings.get(&booking)?.steps.get(operation as usize)
+        self.bookings().get(&booking)?.steps.get(operation as usize)
     }
 
     /// What so many pieces of an operation should run on a machine, seconds.
     fn run_s(&self, machine: &MachineId, (booking, operation): Operation, pieces: i64) -> i64 {
         let wanted =
-            self.bookings.get(&booking).and_then(|booking| booking.order.route.get(operation as usize));
-        let station = self.stations.get(machine);
+            self.bookings().get(&booking).and_then(|booking| booking.order.route.get(operation as usize));
+        let station = self.stations().get(machine);
         wanted
             .zip(station)
             .map_or(0, |(wanted, station)| price::reckon(wanted, pieces, &station.machine).run_s)
@@ -185,7 +187,7 @@ impl State {
     }
 
     fn believable(&self, booking: &BookingId, pieces: u32) -> i64 {
-        let ordered = self.bookings.get(booking).map_or(0, |booking| booking.order.quantity);
+        let ordered = self.bookings().get(booking).map_or(0, |booking| booking.order.quantity);
         i64::from(pieces).min(ordered * PIECES_TIMES_MAX)
     }
 
@@ -207,7 +209,8 @@ impl State {
         };
         let (good, scrapped) = (self.believable(&done.0, pieces_good), self.believable(&done.0, scrapped));
         let energy_wh = energy_wh as i64;
-        let plant = self.stations.get(machine).and_then(|station| self.plants.get(&station.machine.plant));
+        let plant =
+            self.stations().get(machine).and_then(|station| self.plants().get(&station.machine.plant));
         let factor = plant.and_then(|plant| self.policy.grid_factor(&plant.grid_region));
         let output = UsageTotals {
             pieces_good: sign * good,
@@ -260,21 +263,21 @@ impl State {
     }
 
     fn add(&mut self, key: TallyKey, end: i64, more: &UsageTotals) {
-        let mut counted = self.tallies.get(&key).map(|known| Counted::clone(known)).unwrap_or_default();
+        let mut counted = self.tallies().get(&key).map(|known| Counted::clone(known)).unwrap_or_default();
         // Where the policy's shifts were longer before, what is counted of this one may be longer than one of now.
         counted.end = counted.end.max(end);
         counted.tally += more;
-        self.tallies.put(key, Arc::new(counted));
+        self.shopfloor.tallies.put(key, Arc::new(counted));
     }
 
     fn forget_tallies(&mut self, machine: &MachineId, grain: Grain) {
         let known_since = self.now - grain.keep_s();
         for _ in 0..FORGOTTEN_MAX {
             let first =
-                self.tallies.from((machine.clone(), grain, i64::MIN)).next().map(|(key, _)| key.clone());
+                self.tallies().from((machine.clone(), grain, i64::MIN)).next().map(|(key, _)| key.clone());
             let over = first.filter(|(of, at_grain, _)| of == machine && *at_grain == grain);
             let Some(over) = over.filter(|(_, _, start)| *start < known_since) else { return };
-            self.tallies.take(&over);
+            self.shopfloor.tallies.take(&over);
         }
     }
 }

@@ -4,14 +4,12 @@
 //! buyers have bookings' ids, agents and watchers have revisions. So none of them is ever given again: also not those that were
 //! given after an earlier restoration from the same backup.
 
-mod rules;
-
 /// Booking ids that a restored alliance leaves out.
 pub const BOOKINGS_SKIPPED: u64 = 1_000_000;
 /// Revisions that a restored alliance leaves out.
 pub const REVISIONS_SKIPPED: u64 = 1_000_000_000;
 /// Booking ids, and revisions, for each second since the Unix epoch at which an alliance is restored: it gives none below.
-const BOOKINGS_A_SECOND: u64 = 100;
+pub(crate) const BOOKINGS_A_SECOND: u64 = 100;
 const REVISIONS_A_SECOND: u64 = 10_000;
 /// Restorations that are remembered; above it the oldest go first.
 pub const RESTORATIONS_MAX: usize = 64;
@@ -39,6 +37,6 @@ pub fn revision_restored(revision: u64, at: i64) -> u64 {
 }
 
 /// At least `least`, and above all that was given after an earlier restoration, if that was no more than so much a second.
-fn above(least: u64, at: i64, a_second: u64) -> u64 {
+pub(crate) fn above(least: u64, at: i64, a_second: u64) -> u64 {
     least.max(u64::try_from(at).unwrap_or(0).saturating_mul(a_second))
 }

@@ -1,24 +1,24 @@
 //! Log entries, commands and their outcomes.
 
+use crate::base::format::Format;
+use crate::base::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
+use crate::base::refusal::Refusal;
+use crate::base::window::Window;
+use crate::capacity::catalogue::Catalogue;
+use crate::capacity::offer::Offer;
+use crate::capacity::planning::{Planned, Planning};
+use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
+use crate::documents::Document;
+use crate::fulfilment::Fulfil;
+use crate::ledger::{Billing, Segment};
+use crate::notifications::Cursor;
 use crate::orders::arrange::{Change, Layout};
 use crate::orders::booking::Booking;
-use crate::capacity::catalogue::Catalogue;
-use crate::documents::Document;
-use crate::replication::format::Format;
-use crate::fulfilment::Fulfil;
-use crate::base::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, SessionId};
-use crate::ledger::{Billing, Segment};
-use crate::schedule::line::MachineState;
-use crate::notifications::Cursor;
-use crate::capacity::offer::Offer;
 use crate::orders::order::{Order, Terms};
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
-use crate::capacity::planning::{Planned, Planning};
-use crate::base::refusal::Refusal;
-use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
+use crate::schedule::line::MachineState;
 use crate::shopfloor::remote;
-use crate::base::window::Window;
 use millpool_messages::Message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

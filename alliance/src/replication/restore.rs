@@ -1,10 +1,10 @@
 //! Rules for restoring a state.
 
-use super::*;
-use crate::replication::format::Format;
-use crate::ledger::{Body, Fork};
+use crate::base::format::Format;
+use crate::base::restoration::*;
+use crate::ledger::Body;
 use crate::shopfloor::remote::SESSIONS_SKIPPED;
-use crate::replication::state::State;
+use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -34,8 +34,7 @@ impl State {
         (self.format, self.format_since) = (Format::NEWEST, self.revision);
         self.resolve_materials();
         self.fall_silent();
-        let fork = Fork { cluster: cluster.to_owned(), size: self.ledger.head.size };
-        Arc::make_mut(&mut self.ledger.forks).push(fork);
+        self.ledger.fork(cluster);
         self.log(Body::Restoration(Arc::new(restoration)));
         if !had_ledger {
             self.begin_ledger();
@@ -48,9 +47,9 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::replication::command::{Caller, Command, Entry};
-    use crate::capacity::registry::Role;
     use crate::base::id::PrincipalId;
+    use crate::capacity::registry::Role;
+    use crate::command::{Caller, Command, Entry};
 
     fn raise(to: Format) -> Entry {
         let caller = Caller { role: Role::Operator, id: PrincipalId::trusted("operator") };

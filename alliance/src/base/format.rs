@@ -6,10 +6,6 @@
 //! Every format from 14 on is read for good. A rule that changed compares the state's format with the named gate that
 //! introduced the change (`self.format >= Format::V15`), never with [`Format::NEWEST`], and the old rule stays.
 
-#[cfg(test)]
-mod pinned;
-mod rules;
-
 /// A format of entries and snapshots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Format(u32);

@@ -1,19 +1,21 @@
 //! Who changed what. After each entry, the rows that it has touched are compared with their old values, so no rule has to log
 //! itself. A request of a kind that is not known here is logged by the name of its RPC.
 
-use super::facts::{Facts, dashed, self};
-use crate::orders::arrange::Change;
-use crate::replication::command::{Caller, Command, Entry, Happening, Outcome};
-use crate::replication::format::Format;
-use crate::fulfilment::Fulfil;
+mod facts;
+
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
-use crate::ledger::*;
-use crate::parts::PartCommand;
-use crate::people::Person;
+use crate::base::table::Table;
 use crate::capacity::planning::Planning;
 use crate::capacity::registry::Role;
-use crate::replication::state::State;
-use crate::base::table::Table;
+use crate::command::{Caller, Command, Entry, Happening};
+use crate::fulfilment::Fulfil;
+use crate::ledger::*;
+use crate::orders::arrange::Change;
+use crate::parts::PartCommand;
+use crate::people::Person;
+use crate::state::State;
+use facts::{Facts, dashed};
 use std::sync::Arc;
 
 /// A row's id, its company and its values.
@@ -89,28 +91,6 @@ fn company_row(account: &Account, facts: Facts) -> Row {
 }
 
 impl State {
-    /// [`State::apply`] for an entry that names the person or token behind its caller.
-    pub fn apply_by(&mut self, revision: u64, entry: &Entry, actor: Option<Actor>) -> Outcome {
-        self.ledger.accounting.named = actor.map(Arc::new);
-        self.apply(revision, entry)
-    }
-
-    /// Who makes the present change. A leader tries entries without their person or token, so no outcome may depend on those.
-    pub(crate) fn actor(&self) -> Option<&Actor> {
-        self.ledger.accounting.actor.as_deref()
-    }
-
-    /// Attributes the records that follow. The alliance's own entries come from an operator, without a request.
-    pub(crate) fn begin_acting(&mut self, Entry { caller, request, command, .. }: &Entry) {
-        if self.format >= Format::V17 && !matches!(command, Command::Tick) {
-            let is_asked = request.is_some() || caller.role != Role::Operator;
-            let unnamed =
-                || Arc::new(Actor::new(caller.clone(), String::new(), String::new(), String::new()));
-            let tables = &mut self.ledger.accounting;
-            tables.actor = tables.named.take().or_else(|| is_asked.then(unnamed));
-        }
-    }
-
     /// Logs what an entry has changed, as far as it has no record of its own kind.
     pub(crate) fn log_changes(&mut self, entry: &Entry) {
         // A booking is logged as its promise.
@@ -125,7 +105,7 @@ impl State {
     }
 
     fn plant_account(&self, plant: &PlantId) -> Option<Account> {
-        self.plants.get(plant).map(|plant| Account::Member(plant.member.clone()))
+        self.plants().get(plant).map(|plant| Account::Member(plant.member.clone()))
     }
 
     fn machine_account(&self, machine: &MachineId) -> Option<Account> {
@@ -140,10 +120,10 @@ impl State {
     }
 
     fn capacity_changes(&self, records: &mut Records) {
-        records.table("plant", &self.plants, |it| {
+        records.table("plant", self.plants(), |it| {
             (it.id.to_string(), Some(Account::Member(it.member.clone())), facts::plant(it))
         });
-        for (id, old, new) in self.stations.changed() {
+        for (id, old, new) in self.stations().changed() {
             let machines = [old, new].map(|station| station.map(|station| &station.machine));
             if machines[0] != machines[1] {
                 let [old, new] = machines.map(|it| {
@@ -153,34 +133,33 @@ impl State {
             }
         }
         // An offer is removed only when it is purged.
-        for (id, old, new) in self.offers.changed().filter(|(.., new)| new.is_some()) {
+        for (id, old, new) in self.offers().changed().filter(|(.., new)| new.is_some()) {
             let [old, new] = [old, new]
                 .map(|it| it.map(|it| (id.to_string(), self.machine_account(&it.machine), facts::offer(it))));
             records.row("offer", old, new);
         }
-        records.table("calendar", &self.calendars, |it| {
+        records.table("calendar", self.capacity.stored().calendars, |it| {
             (it.plant.to_string(), self.plant_account(&it.plant), facts::calendar(it))
         });
-        records.table("hourly", &self.fulfilment.hourly, |it| {
+        records.table("hourly", self.fulfilment.stored().hourly, |it| {
             (it.machine.to_string(), self.machine_account(&it.machine), facts::hourly(it))
         });
     }
 
     fn company_changes(&self, records: &mut Records) {
-        let access = &self.access;
-        records.table("company", &self.members, |it| {
+        let access = self.access.stored();
+        records.table("company", self.members(), |it| {
             company_row(&Account::Member(it.id.clone()), Facts::of("name", &it.name))
         });
-        records.table("company", &self.buyers, |it| {
+        records.table("company", self.buyers(), |it| {
             company_row(&Account::Buyer(it.id.clone()), Facts::of("name", &it.name))
         });
-        records
-            .table("settings", &self.fulfilment.companies, |it| company_row(&it.account, facts::company(it)));
-        records.table("billing-profile", &self.ledger.accounting.profiles, |it| {
+        records.table("settings", self.companies(), |it| company_row(&it.account, facts::company(it)));
+        records.table("billing-profile", self.ledger.stored().accounting.stored().profiles, |it| {
             company_row(&it.account, facts::billing_profile(it))
         });
-        records.table("link", &access.links, |it| company_row(&it.from, Facts::of("company", it.to.id())));
-        records.table("restriction", &access.memberships, |it| {
+        records.table("link", access.links, |it| company_row(&it.from, Facts::of("company", it.to.id())));
+        records.table("restriction", access.memberships, |it| {
             company_row(
                 &it.account,
                 Facts::of("status", dashed(&format!("{:?}", it.status))).and("reason", &it.reason),
@@ -189,7 +168,7 @@ impl State {
         let employer = |person: &Person| self.principal_account(person.role, person.company.as_ref()?);
         // Anyone can apply, so an application is logged only when it is decided.
         for (login, old, new) in
-            self.people.changed().filter(|(.., new)| new.is_none_or(|it| it.company.is_some()))
+            self.people().changed().filter(|(.., new)| new.is_none_or(|it| it.company.is_some()))
         {
             let old = old.filter(|it| it.company.is_some() || new.is_none());
             let [old, new] =
@@ -197,24 +176,24 @@ impl State {
             records.row("person", old, new);
         }
         for (login, old, new) in access.profiles.changed() {
-            if let Some(person) = self.people.get(login) {
+            if let Some(person) = self.people().get(login) {
                 let profiles = [old, new].map(|it| it.cloned().unwrap_or_default());
                 let [old, new] =
                     profiles.map(|it| Some((login.clone(), employer(person), facts::access(&it))));
                 records.row("access", old, new);
             }
         }
-        records.table("token", &self.principals, |it| {
+        records.table("token", self.principals(), |it| {
             (it.id.to_string(), self.principal_account(it.role, &it.id), facts::principal(it))
         });
-        records.table("token", &access.tokens, |it| {
+        records.table("token", access.tokens, |it| {
             (
                 it.name.clone(),
                 Some(it.account.clone()),
                 Facts::of("expires_at", it.expires_at).rights(&it.rights),
             )
         });
-        records.table("join-token", &self.join_tickets, |it| {
+        records.table("join-token", self.people.stored().join_tickets, |it| {
             let facts = Facts::of("expires_at", it.expires_at)
                 .hidden("token", Some(it.sha256))
                 .flag("used", it.is_used);
@@ -226,7 +205,7 @@ impl State {
     fn requested_change(&self, entry: &Entry, records: &mut Records) {
         let (own, none) = (Account::of(&entry.caller), Facts::default());
         let party = |id: &BookingId| {
-            own.clone().or_else(|| Some(Account::Buyer(self.bookings.get(id)?.buyer.clone())))
+            own.clone().or_else(|| Some(Account::Buyer(self.bookings().get(id)?.buyer.clone())))
         };
         match &entry.command {
             Command::Cancel { booking, reason } => {
@@ -243,7 +222,7 @@ impl State {
                 records.step("open-session", booking, party(booking), none)
             }
             Command::CloseSession { session, because } => {
-                let open = self.sessions.get(session);
+                let open = self.sessions().get(session);
                 let readers = [
                     open.map(|it| Account::Buyer(it.holder.clone())),
                     open.and_then(|it| self.plant_account(&it.plant)),
@@ -351,7 +330,7 @@ impl State {
 
     fn billing_change(&self, command: &Billing, records: &mut Records) {
         let ledger = &self.ledger;
-        let find = |entry: u64, account: &Account| ledger.disputes.get(&(entry, account.clone()));
+        let find = |entry: u64, account: &Account| ledger.disputes().get(&(entry, account.clone()));
         match command {
             Billing::Close { month, .. } => records.step("close-month", month, None, Facts::default()),
             Billing::Dispute { account, entry, reason } => {

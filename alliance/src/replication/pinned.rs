@@ -8,15 +8,15 @@ mod modules {
     pub(super) use crate::*;
 }
 
-use super::Format;
-use crate::replication::command::Command;
-use crate::orders::details::Details;
-use crate::fulfilment::Rules;
-use crate::capacity::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
-use crate::scenes::build::*;
-use crate::orders::order::{Objective, Order};
+use crate::base::format::Format;
 use crate::base::refusal::Reason;
-use crate::replication::state::State;
+use crate::capacity::operating_rules::Rules;
+use crate::capacity::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
+use crate::command::Command;
+use crate::orders::details::Details;
+use crate::orders::order::{Objective, Order};
+use crate::scenes::build::*;
+use crate::state::State;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -66,7 +66,7 @@ macro_rules! pinned {
 /// Compares constants with their definitions in the source, because most are private to their modules.
 macro_rules! defined {
     ($($file:literal { $($name:ident = $value:expr),* $(,)? })*) => {$($(
-        let source = include_str!(concat!("../../", $file));
+        let source = include_str!(concat!("../", $file));
         let found = definition(source, stringify!($name)).map(without_spaces);
         assert_eq!(found, Some(without_spaces(stringify!($value))), "{} in {}", stringify!($name), $file);
     )*)*};
@@ -138,7 +138,7 @@ fn the_named_limits_of_format_16_never_change() {
         "ledger/rules/disputes.rs" { OPEN_DISPUTES_MAX = 100 }
         "ledger/rules/mod.rs" { NOTE_LENGTH_MAX = 500 }
         "ledger/rules/upgrade.rs" { EARLIER_MAX = 500 }
-        "ledger/terms.rs" { CREDIT_LIMITS_MAX = 2000 }
+        "capacity/commercial.rs" { CREDIT_LIMITS_MAX = 2000 }
     }
 }
 
@@ -163,8 +163,9 @@ fn the_constants_of_format_17_never_change() {
         "fulfilment/rules/slot_booking.rs" { SEARCH_MAX_S = 31 * DAY_S, MACHINES_MAX = 100, NO_MATERIAL = "-" }
         "fulfilment/rules/timeouts.rs" { EXPIRED_MAX = 256, ENDED_BEFORE_GIVING_UP = 5 }
         "fulfilment/slot.rs" { SLOT_STEP_S = 1800, SLOT_MAX_S = 86_400 }
-        "fulfilment/terms.rs" {
-            MEMBERS_MAX = 200, HOUR_S = 3600, DAY_S = 24 * HOUR_S, DEGREE_M = 111_195, WORKING_MAX_S = 200 * HOUR_S,
+        "orders/options.rs" { MEMBERS_MAX = 200 }
+        "capacity/operating_rules.rs" {
+            HOUR_S = 3600, DAY_S = 24 * HOUR_S, DEGREE_M = 111_195, WORKING_MAX_S = 200 * HOUR_S,
         }
         "fulfilment/traveller.rs" { OVERHEAD = 128 }
         "learning/estimate.rs" {
@@ -175,7 +176,7 @@ fn the_constants_of_format_17_never_change() {
         "learning/record.rs" { HOURS_KEEP_DAYS = 92, PROMISE_DAYS_MAX = 732, PLANS_MAX = 1000 }
         "learning/series.rs" { ONE = 1000, OUTLIER_FACTOR = 4 }
         "learning/tables.rs" { CURSOR = 0 }
-        "ledger/rules/facts.rs" { VALUE_LENGTH_MAX = 1000 }
+        "changelog/facts.rs" { VALUE_LENGTH_MAX = 1000 }
         "ledger/rules/mod.rs" { ROTATIONS_MAX = 32 }
         "ledger/rules/plausibility.rs" {
             RATES_FEN = 500..=500_000, CHANGE_FACTOR = 4, CLASS_FACTOR = 8, ADVANCE_MAX_FEN = 10_000_000,
@@ -214,7 +215,7 @@ fn the_constants_of_format_17_never_change() {
 #[test]
 fn the_catalogue_entries_of_format_17_never_change() {
     let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    let text = include_str!("../../capacity/catalogue/added-17.txt");
+    let text = include_str!("../capacity/catalogue/added-17.txt");
     assert_eq!(text.bytes().fold(0xcbf2_9ce4_8422_2325, fnv), 0x937_348d_9a12_8fb7);
 }
 

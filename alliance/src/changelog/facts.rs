@@ -1,13 +1,13 @@
 //! The values of stored rows that the audit log follows. Their names and texts are part of the storage format.
 
+use crate::base::encoding::{Encode, checksum};
+use crate::base::window::Window;
 use crate::capacity::calendar::{Calendar, format_day};
-use crate::replication::encoding::{Encode, checksum};
+use crate::capacity::offer::{Offer, Shift};
+use crate::capacity::registry::{Machine, Plant, Principal};
 use crate::fulfilment::{Company, HourlyMachine};
 use crate::ledger::{BillingProfile, ChangedField, Dispute};
-use crate::capacity::offer::{Offer, Shift};
 use crate::people::{Person, Profile, Rights};
-use crate::capacity::registry::{Machine, Plant, Principal};
-use crate::base::window::Window;
 
 /// Longest logged value, characters.
 const VALUE_LENGTH_MAX: usize = 1000;

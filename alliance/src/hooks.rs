@@ -1,0 +1,223 @@
+//! The only calls from a subject to a higher layer.
+//!
+//! A subject raises an event (`on_`) or asks a read-only question (`ask_`) in its own terms, and this file says who handles it.
+//! Handlers run at once and in the order written, which is part of the storage formats. Add a hook only if the handler needs
+//! the state in the middle of a command. Otherwise use one of the passes in `replication/apply.rs`.
+
+use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::base::refusal::{Refusal, text};
+use crate::capacity::registry::{Machine, Policy};
+use crate::command::{Caller, Event, Move};
+use crate::fulfilment;
+use crate::ledger::{Account, Body, Rates, Source, Totals};
+use crate::orders::booking::Booking;
+use crate::orders::lots::Whole;
+use crate::orders::order::Order;
+use crate::people::Membership;
+use crate::shopfloor::remote::Session;
+use crate::state::State;
+use millpool_messages::Message;
+
+type Verdict = Result<(), Refusal>;
+
+// Events of capacity, orders and the schedule.
+impl State {
+    /// The policy was replaced.
+    pub(crate) fn on_policy_changed(&mut self) {
+        self.log(Body::Policy(self.policy.clone()));
+    }
+
+    /// A hold has expired and released its time.
+    pub(crate) fn on_hold_expired(&mut self, id: &BookingId) {
+        self.ledger.forget(id);
+    }
+
+    /// A buyer is cancelling a booking, which still has its planned time.
+    pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) {
+        self.charge_cancellation(id);
+    }
+
+    /// A cancellation has ended a running operation.
+    pub(crate) fn on_operation_interrupted(&mut self, id: BookingId, operation: u32) {
+        self.meter_end(id, operation, Source::Interrupted, 0);
+    }
+
+    /// An amendment has taken a booking's lots off their machines, to place `order` instead.
+    pub(crate) fn on_lots_vacated(&mut self, old: Whole<'_>, order: &Order) {
+        self.reopen_for(old, order);
+        self.ledger.reprice(&old.first.id);
+    }
+
+    /// An amendment has placed the new lots. It is refused if its fee exceeds `fee_max_fen`.
+    pub(crate) fn on_lots_replaced(
+        &mut self,
+        before: &State,
+        caller: &Caller,
+        id: &BookingId,
+        fee_max_fen: i64,
+    ) -> Verdict {
+        self.charge_amendment(before, caller, id, fee_max_fen)
+    }
+
+    /// An amendment is complete.
+    pub(crate) fn on_booking_amended(&mut self, old: Whole<'_>, keeps_lots: bool) {
+        self.keep_broken_promise(old);
+        self.note_amendment(old, keeps_lots);
+    }
+
+    /// A closed lot was removed from the state.
+    pub(crate) fn on_booking_purged(&mut self, id: &BookingId) {
+        self.ledger.purge(id);
+        self.fulfilment.purge(id);
+        self.learning.purge(id);
+    }
+
+    /// An optimised plan was committed.
+    pub(crate) fn on_plan_optimised(&mut self) {
+        self.record_plan();
+    }
+}
+
+// Events of the shop floor.
+impl State {
+    /// An agent's event has arrived. The handler applies it, holds it or refuses it.
+    pub(crate) fn on_agent_report(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Verdict {
+        self.take_event(plant, event, later)
+    }
+
+    /// A person's report has arrived. The handler applies it, holds it or refuses it.
+    pub(crate) fn on_manual_report(&mut self, plant: &PlantId, event: &Event, is_confirmed: bool) -> Verdict {
+        self.take_manual_event(plant, event, is_confirmed)
+    }
+
+    /// A report was applied to the plan.
+    pub(crate) fn on_report_applied(&mut self, before: &State, event: &Event) {
+        self.meter(before, event);
+    }
+
+    /// An outage was reported that is already over, and so leaves the plan unchanged.
+    pub(crate) fn on_past_outage_reported(&mut self, event: &Event) {
+        self.meter_outage(event);
+    }
+
+    /// A started operation is about to occupy its machine.
+    pub(crate) fn on_operation_starting(&mut self, machine: &MachineId, at: i64) {
+        self.interrupt_slots(machine, at);
+    }
+
+    /// A remote command was given, or has a new outcome.
+    pub(crate) fn on_remote_command_changed(&mut self, session: &Session, nonce: u32) {
+        self.log_command(session, nonce);
+    }
+}
+
+// Events of the ledger, people and fulfilment.
+impl State {
+    /// An operation's actual times were recorded, corrected or withdrawn.
+    pub(crate) fn on_times_measured(&mut self, id: BookingId, operation: u32) {
+        self.observe_times(id, operation);
+    }
+
+    /// An account's month was closed.
+    pub(crate) fn on_statement_ready(&mut self, totals: &Totals) {
+        self.notify_statement(totals);
+    }
+
+    /// A company must be told of a dispute, or of changed bank details.
+    pub(crate) fn on_billing_notice(
+        &mut self,
+        to: &Account,
+        summary: &Message,
+        booking: Option<BookingId>,
+        text: &str,
+    ) {
+        self.alert(to, summary, |alert| (alert.booking, alert.text) = (booking, text.to_owned()));
+    }
+
+    /// A company's status is to change. The handler stores it and deals with the open work, or refuses.
+    pub(crate) fn on_status_requested(&mut self, membership: &Membership) -> Verdict {
+        self.set_status(membership)
+    }
+
+    /// A company's status or settings have changed.
+    pub(crate) fn on_company_changed(&mut self, account: &Account) {
+        self.review_enquiries(account);
+    }
+}
+
+// Questions of the plan's subjects.
+impl State {
+    /// Refuses a buyer that may not place orders.
+    pub(crate) fn ask_may_order(&self, buyer: &PrincipalId) -> Verdict {
+        self.check_may_order(buyer)
+    }
+
+    /// Refuses moves that break an agreement with a plant or a buyer.
+    pub(crate) fn ask_may_move(&self, moves: &[Move], is_repair: bool) -> Verdict {
+        self.check_job_moves(moves, is_repair)
+    }
+
+    /// Whether an operation may be placed at a plant.
+    pub(crate) fn ask_may_work(&self, lot: &Booking, operation: u32, plant: &PlantId) -> bool {
+        self.may_work(lot, operation, plant)
+    }
+
+    /// Whether the buyer may cancel at any stage, without a fee.
+    pub(crate) fn ask_may_cancel_free(&self, id: BookingId) -> bool {
+        self.awaits_buyer(id)
+    }
+
+    /// The learned spread of actual over planned times, or else the prior.
+    pub(crate) fn ask_time_spread_permille(&self, prior_permille: i64) -> i64 {
+        self.time_spread_permille(prior_permille)
+    }
+
+    /// How long a machine takes, relative to the planned time.
+    pub(crate) fn ask_machine_ratio_permille(&self, machine: &MachineId) -> i64 {
+        self.machine_ratio_permille(machine)
+    }
+
+    /// Whether the rights of this copy's reader cover a plant.
+    pub(crate) fn ask_reader_covers(&self, plant: &PlantId) -> bool {
+        self.viewer().cover(Some(plant))
+    }
+}
+
+// Questions of the ledger and fulfilment.
+impl State {
+    /// Whether the fulfilment rules apply to a booking.
+    pub(crate) fn ask_has_traveller(&self, id: BookingId) -> bool {
+        self.traveller(id).is_some()
+    }
+
+    /// Whether the buyer has lost the credit for a late delivery.
+    pub(crate) fn ask_forfeits_late_credit(&self, id: BookingId) -> bool {
+        self.traveller(id).is_some_and(|traveller| traveller.forfeits_late_credit)
+    }
+
+    /// The setup and run rates of an operation that changes machine, if its pay is agreed.
+    pub(crate) fn ask_agreed_rates(
+        &self,
+        lot: BookingId,
+        operation: u32,
+        old: &Rates,
+        to: &Machine,
+    ) -> Option<(i64, i64)> {
+        self.agreed_rates(lot, operation, old, to)
+    }
+
+    /// The other account of a company that is both a member and a buyer.
+    pub(crate) fn ask_linked_account(&self, account: &Account) -> Option<&Account> {
+        self.linked(account)
+    }
+
+    /// A company's name, or else its id.
+    pub(crate) fn ask_company_name(&self, account: &Account) -> String {
+        self.company_name(account)
+    }
+
+    /// Whether a plant has stated an order's times itself.
+    pub(crate) fn ask_has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
+        self.has_plant_times(order, plant)
+    }
+}

@@ -1,0 +1,205 @@
+//! Applying an entry: time passes, the command runs, and the other subjects follow what it has changed.
+
+use crate::base::refusal::{Refusal, text};
+use crate::base::window::LATEST;
+use crate::command::{Changes, Command, Entry, Outcome, Reply};
+use crate::fulfilment;
+use crate::ledger::Actor;
+use crate::orders::booking::Status;
+use crate::orders::retention::BOOKINGS_OVER_MAX;
+use crate::replication::idempotency::{ANSWERS_MAX, Asked, REQUEST_ID_LENGTH_MAX};
+use crate::state::State;
+
+impl State {
+    /// Applies one entry: all of it, or, if it is refused, only its time. The same entries in the
+    /// same order give the same state on every node.
+    pub fn apply(&mut self, revision: u64, entry: &Entry) -> Outcome {
+        self.attempt(revision, entry).unwrap_or_else(|refusal| {
+            self.enter(revision, entry.at);
+            self.keep();
+            Outcome { result: Err(refusal), revision, changes: std::mem::take(&mut self.changes) }
+        })
+    }
+
+    /// [`State::apply`] for an entry that names the person or token behind its caller.
+    pub fn apply_by(&mut self, revision: u64, entry: &Entry, actor: Option<Actor>) -> Outcome {
+        self.name_actor(actor);
+        self.apply(revision, entry)
+    }
+
+    /// Applies one entry, or refuses it and changes nothing, not even the clock.
+    pub fn attempt(&mut self, revision: u64, entry: &Entry) -> Result<Outcome, Refusal> {
+        let found = self.savepoint();
+        self.enter(revision, entry.at);
+        match self.answer(entry) {
+            Ok((reply, revision)) => {
+                self.keep();
+                Ok(Outcome { result: Ok(reply), revision, changes: std::mem::take(&mut self.changes) })
+            }
+            Err(refusal) => {
+                self.undo(found);
+                Err(refusal)
+            }
+        }
+    }
+
+    fn enter(&mut self, revision: u64, at: i64) {
+        self.revision = revision;
+        self.changes = Changes::default();
+        self.pass_time(at);
+        self.mark_bookings();
+    }
+
+    /// Advances the clock, which never goes back, and expires or purges whatever is due.
+    fn pass_time(&mut self, at: i64) {
+        self.now = self.now.max(at.min(LATEST));
+        self.forget_answers(ANSWERS_MAX);
+        self.expire_holds();
+        self.expire_sessions();
+        self.expire_bills();
+        self.forget_bookings(BOOKINGS_OVER_MAX);
+    }
+
+    /// Runs an entry, unless it repeats a request. Returns the reply, and the revision at which it was first given.
+    fn answer(&mut self, entry: &Entry) -> Result<(Reply, u64), Refusal> {
+        let asked = entry.request.as_ref().map(|request| (Asked::of(&entry.caller, request), request));
+        if let Some(first) = asked.as_ref().and_then(|(asked, request)| self.answer_to(asked, request)) {
+            return first;
+        }
+        let known = self.bookings_given;
+        self.begin_acting(entry);
+        let reply = self.perform(entry)?;
+        self.follow_command(entry, known)?;
+        if let Some((asked, request)) = asked {
+            self.remember(&entry.command, asked, request.fingerprint, reply.clone())?;
+        }
+        // Sealing follows every step that logs a record or can refuse the entry.
+        self.seal_segments();
+        Ok((reply, self.revision))
+    }
+
+    /// The passes after every command. Each compares the changed rows with its own tables, so no rule has to call it.
+    ///
+    /// Their order is part of the storage formats, because it decides the order of audit records and which refusal is given.
+    /// Bookings numbered above `known` are new.
+    fn follow_command(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
+        // 1. Reprice jobs on machines whose rates changed. Later passes use the new rates.
+        self.follow_rates(&entry.command);
+        // 2. Open travellers and release held reports. This can change bookings, so it precedes billing.
+        self.prepare_travellers(&entry.command, known);
+        // 3. Post the difference between each changed booking and its bill, within the buyer's credit.
+        self.settle_changes(known)?;
+        // 4. Book a plant's answer and update part libraries. The credit check for a one-off cost needs the bill.
+        self.follow_parts(known)?;
+        // 5. Derive jobs, transfers, pay and to-do lines from the bookings, bills and enquiries.
+        self.reconcile_travellers();
+        // 6. Count promises kept and missed. The bill says whether an amended promise was already broken.
+        self.record_promises(known);
+        // 7. Log who changed which rows, now that none of them changes again.
+        self.log_changes(entry);
+        // 8. Queue webhook events for the bookings' final status.
+        self.notify_changes(&entry.command);
+        Ok(())
+    }
+
+    fn perform(&mut self, entry: &Entry) -> Result<Reply, Refusal> {
+        if let Some(request) = &entry.request {
+            text("request_id", &request.id, 1, REQUEST_ID_LENGTH_MAX)?;
+        }
+        let caller = &entry.caller;
+        match entry.command.clone() {
+            Command::Tick => {
+                self.expire_travellers();
+                self.expire_enquiries();
+                Ok(Reply::Done)
+            }
+            Command::Fulfil(command) => self.fulfil(caller, *command),
+            Command::Parts(command) => self.change_parts(caller, *command),
+            Command::PutMember { member, expected_revision } => self.put_member(member, expected_revision),
+            Command::PutPlant { plant, expected_revision } => {
+                self.put_plant(caller, plant, expected_revision)
+            }
+            Command::PutMachine { machine, expected_revision } => {
+                self.put_machine(caller, machine, expected_revision)
+            }
+            Command::CreateOffer(offer) => self.create_offer(caller, offer),
+            Command::Planning(command) => self.plan(caller, *command),
+            Command::WithdrawOffer { offer, accept_disturbance } => {
+                self.withdraw_offer(caller, &offer, accept_disturbance)
+            }
+            Command::PutPolicy { policy, expected_revision } => self.put_policy(policy, expected_revision),
+            Command::PutCatalogue { catalogue, expected_revision } => {
+                self.put_catalogue(&catalogue, expected_revision)
+            }
+            Command::PutPrincipal(principal) => self.grant_access(principal),
+            Command::RevokePrincipal { role, id } => self.revoke_access(role, &id),
+            Command::Book { buyer, order, terms, placement, hold_s } => {
+                self.book(buyer, order, &terms, &placement, hold_s)
+            }
+            Command::Arrange { change, layout } => self.arrange(caller, &change, &layout),
+            Command::AcceptShort { booking } => self.accept_short(caller, &booking),
+            Command::Confirm { booking } => self.confirm(caller, &booking),
+            Command::Cancel { booking, reason } => self.cancel(caller, &booking, &reason),
+            Command::CommitPlan { kind, base_revision, moves, figures } => {
+                self.commit_plan(kind, base_revision, &moves, figures)
+            }
+            Command::RaiseFormat { to } => self.raise_format(to),
+            Command::AttachAgent { plant, agent, outbox } => self.attach_agent(plant, agent, outbox),
+            Command::NoteSilence { plant, since } => self.note_silence(plant, since),
+            Command::Report { plant, outbox, events } => self.report(&plant, &outbox, &events),
+            Command::OpenSession { booking, operation } => self.open_session(caller, &booking, operation),
+            Command::CloseSession { session, because } => self.close_session(caller, &session, &because),
+            Command::Operate(asked) => self.operate(caller, &asked),
+            Command::PutPerson(person) => self.put_person(*person),
+            Command::RemovePerson(login) => self.remove_person(&login),
+            Command::Billing(command) => self.bill(caller, *command),
+            Command::PutBuyer(buyer) => self.put_buyer(buyer),
+            Command::PutJoinTicket(ticket) => self.put_join_ticket(ticket),
+            Command::Join { ticket, token } => self.join(&ticket, token),
+            Command::SetWebhooks(names) => self.set_webhooks(&names),
+            Command::AdvanceCursor(cursor) => self.advance_cursor(&cursor),
+            Command::PutDocument(document) => self.put_document(document),
+            Command::Access(change) => self.change_access(*change),
+            Command::RecordDemand(report) => self.record_demand(*report),
+            Command::Warn(bookings) => self.warn(&bookings),
+            Command::ReportManually { machine, what } => self.report_manually(caller, machine, what),
+        }
+    }
+
+    /// When something next changes by itself: a hold expires, a session ends, a step times out, or a booking is forgotten.
+    /// Seconds since the Unix epoch.
+    pub fn next_due(&self) -> Option<i64> {
+        [
+            self.next_expiry(),
+            self.shopfloor.next_timeout(),
+            self.next_forgetting(),
+            self.fulfilment.next_timeout(),
+            self.parts.next_timeout(),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::capacity::registry::MachineClass;
+    use crate::orders::booking::Status;
+    use crate::scenes::build::*;
+    use crate::state::State;
+
+    #[test]
+    fn what_a_booking_was_before_an_entry_is_what_it_was_after_time_had_passed() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        let order = order(vec![operation(MachineClass::Mill, "a", 60)]);
+        let held = alliance.hold(order, &[("m1", MONDAY + 8 * HOUR)], HOUR);
+        let state = &mut alliance.state;
+        state.enter(state.revision + 1, state.now + 2 * HOUR);
+        let was = |state: &State| state.bookings().was(&held).map(|booking| booking.status);
+        assert_eq!(was(state), Some(Status::Expired), "its expiry is not what the entry is about");
+        state.release(&held, Status::Cancelled);
+        assert_eq!(was(state), Some(Status::Expired));
+        assert_eq!(state.bookings().get(&held).map(|booking| booking.status), Some(Status::Cancelled));
+    }
+}
