@@ -5,10 +5,9 @@
 //! the state in the middle of a command. Otherwise use one of the passes in `replication/apply.rs`.
 
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
-use crate::base::refusal::{Refusal, text};
-use crate::capacity::registry::{Machine, Policy};
+use crate::base::refusal::Refusal;
+use crate::capacity::registry::Machine;
 use crate::command::{Caller, Event, Move};
-use crate::fulfilment;
 use crate::ledger::{Account, Body, Rates, Source, Totals};
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;

@@ -13,7 +13,7 @@ pub struct Format(u32);
 impl Format {
     /// The format of a new cluster until its leader has asked the members what they support. It has the rules of format 14,
     /// and its entries are stamped 14, which every release reads.
-    const UNTOLD: Format = Format(1);
+    pub(crate) const UNTOLD: Format = Format(1);
     /// The first format that is kept for good.
     pub const V14: Format = Format(14);
     /// Late reports are counted in their own time, cancelled work stays on record, members and callers have limits.

@@ -1,7 +1,6 @@
 //! The table of documents.
 
 use crate::base::declare::tables;
-use crate::base::table::Table;
 use crate::documents::{Document, DocumentKey};
 use crate::state::Image;
 use std::sync::Arc;

@@ -8,7 +8,7 @@ use super::traveller::Traveller;
 use crate::base::declare::tables;
 use crate::base::encoding::checksum;
 use crate::base::id::{BookingId, MachineId, PlantId};
-use crate::base::table::{Index, Table, Undo};
+use crate::base::table::Index;
 use crate::ledger::Account;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

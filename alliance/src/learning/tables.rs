@@ -5,7 +5,6 @@ use super::series::{Series, SeriesKey};
 use crate::base::declare::tables;
 use crate::base::encoding::checksum;
 use crate::base::id::BookingId;
-use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
 /// The key of the cursor, which is a table's only row so that it is undone like any other.

@@ -2,7 +2,6 @@
 
 use super::{Account, Actor, Key, Month};
 use crate::base::declare::tables;
-use crate::base::table::{Table, Undo};
 use std::sync::Arc;
 
 /// A company's or the alliance's details on statements.

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId};
-use crate::base::table::{Index, Table, Undo};
+use crate::base::table::{Index, Table};
 use std::ops::Range;
 use std::sync::Arc;
 use unicode_normalization::UnicodeNormalization as _;

@@ -1,8 +1,6 @@
 //! The division of an amount by the commercial terms.
 
 use crate::capacity::commercial::WHOLE_BP;
-use millpool_messages::msg;
-use std::collections::BTreeSet;
 
 /// What a buyer pays, and the parts of it that the payee does not get.
 #[derive(Clone, Debug, PartialEq, Eq, Copy, Default)]

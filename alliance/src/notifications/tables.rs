@@ -2,7 +2,6 @@
 
 use crate::base::declare::tables;
 use crate::base::id::BookingId;
-use crate::base::table::Table;
 use crate::notifications::{Cursor, Notification, Warning};
 use crate::state::Image;
 use std::sync::Arc;

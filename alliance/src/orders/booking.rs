@@ -2,6 +2,7 @@
 
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 #[cfg(doc)]
+use crate::base::window::LATEST;
 use crate::base::window::Window;
 use crate::capacity::commercial::CommercialTerms;
 use crate::orders::order::Order;

@@ -1,6 +1,6 @@
 //! An order's options for fulfilment.
 
-use crate::base::id::{MemberId, PlantId};
+use crate::base::id::{MachineId, MemberId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use millpool_messages::msg;
 

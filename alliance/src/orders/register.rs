@@ -2,11 +2,12 @@
 
 use crate::base::id::{BookingId, MachineId, PrincipalId};
 use crate::base::injected::{Bug, planted};
-use crate::base::refusal::Refusal;
+use crate::base::refusal::{Reason, Refusal};
 use crate::base::table::Table;
 use crate::base::window::{LATEST, Window};
 use crate::orders::booking::{Booking, Status, Step};
 use crate::state::State;
+use millpool_messages::msg;
 use std::sync::Arc;
 
 impl State {

@@ -2,7 +2,7 @@
 
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
-use crate::base::table::{Index, Table};
+use crate::base::table::Index;
 use crate::orders::booking::Booking;
 use crate::orders::retention::Over;
 use crate::state::Image;

@@ -4,7 +4,7 @@ use super::enquiry::Enquiry;
 use super::library::{Key, Part};
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, PrincipalId};
-use crate::base::table::{Index, Table, Undo};
+use crate::base::table::Index;
 use crate::ledger::Account;
 use std::sync::Arc;
 

@@ -10,7 +10,6 @@ pub use membership::{Fate, OpenWork};
 use super::{Person, Rights};
 use crate::base::declare::tables;
 use crate::base::id::{MemberId, PrincipalId};
-use crate::base::table::{Table, Undo};
 use crate::ledger::Account;
 use std::sync::Arc;
 

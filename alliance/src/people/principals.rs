@@ -5,7 +5,6 @@ use crate::base::refusal::{Reason, Refusal};
 use crate::base::table::Table;
 use crate::capacity::registry::{Principal, Role};
 use crate::command::Reply;
-use crate::people::Buyer;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
@@ -38,7 +37,7 @@ impl State {
                 msg!("token-in-use", "another principal has this token"),
             ));
         }
-        if let Some(old) = self.principals().get(&key) {
+        if let Some(old) = self.people.principals.get(&key) {
             self.people.tokens.take(&old.token_sha256);
         }
         let principal = Arc::new(principal);

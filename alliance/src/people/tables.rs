@@ -2,7 +2,7 @@
 
 use crate::base::declare::tables;
 use crate::base::id::{PlantId, PrincipalId};
-use crate::base::table::{Index, Table};
+use crate::base::table::Index;
 use crate::capacity::registry::{Principal, Role};
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};

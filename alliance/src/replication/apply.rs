@@ -3,9 +3,7 @@
 use crate::base::refusal::{Refusal, text};
 use crate::base::window::LATEST;
 use crate::command::{Changes, Command, Entry, Outcome, Reply};
-use crate::fulfilment;
 use crate::ledger::Actor;
-use crate::orders::booking::Status;
 use crate::orders::retention::BOOKINGS_OVER_MAX;
 use crate::replication::idempotency::{ANSWERS_MAX, Asked, REQUEST_ID_LENGTH_MAX};
 use crate::state::State;

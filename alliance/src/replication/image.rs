@@ -8,7 +8,7 @@ use crate::capacity::catalogue::Catalogue;
 use crate::capacity::offer::Offer;
 use crate::capacity::registry::{Member, Plant, Policy, Principal};
 use crate::documents::Document;
-use crate::fulfilment::{FulfilmentImage, Tables};
+use crate::fulfilment::FulfilmentImage;
 use crate::learning::LearningImage;
 use crate::ledger::{Ledger, LedgerImage};
 use crate::notifications::{Cursor, Notification, Warning};

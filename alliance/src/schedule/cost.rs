@@ -7,7 +7,6 @@ use crate::capacity::registry::{Machine, Plant};
 use crate::command::Changes;
 use crate::orders::booking::Booking;
 use crate::orders::order::Order;
-use crate::orders::price;
 use crate::orders::price::{self, Carbon, Price};
 use crate::schedule::line::{Occupation, Phase, Station, Use};
 use crate::state::State;

@@ -1,7 +1,7 @@
 //! Purging closed bookings.
 
 use super::*;
-use crate::base::id::{BookingId, OfferId};
+use crate::base::id::BookingId;
 use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal};
 use crate::orders::booking::Booking;
@@ -106,6 +106,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::id::OfferId;
     use crate::base::id::PrincipalId;
     use crate::base::refusal::Reason;
     use crate::capacity::registry::{MachineClass, Policy};

@@ -1,7 +1,7 @@
 //! The table of idempotency records, and its indexes.
 
 use crate::base::declare::tables;
-use crate::base::table::{Index, Table};
+use crate::base::table::Index;
 use crate::command::Caller;
 use crate::replication::idempotency::{Answer, Asked};
 use crate::state::Image;

@@ -436,7 +436,7 @@ impl State {
     }
 
     fn put_session(&mut self, session: Session) {
-        if let Some(old) = self.sessions().get(&session.id).filter(|old| old.is_open()) {
+        if let Some(old) = self.shopfloor.sessions.get(&session.id).filter(|old| old.is_open()) {
             self.shopfloor.open_sessions.take(&old.machine);
             self.shopfloor.sessions_by_end.take(&(old.closes_at, old.id));
         }
