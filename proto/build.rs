@@ -24,16 +24,26 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let descriptors = protox::compile(&files, ["proto"])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
-    let mut paths = String::new();
+    let (mut paths, mut unary) = (String::new(), String::new());
     let public = descriptors.file.iter().filter(|file| file.package() == "millpool.v1");
     for service in public.flat_map(|file| &file.service).filter(|service| !service.name().starts_with("Peer"))
     {
         for method in &service.method {
+            if !method.client_streaming() && !method.server_streaming() {
+                let name = method.name();
+                let types = [method.input_type(), method.output_type()]
+                    .join(", ")
+                    .replace(".millpool.v1.", "crate::v1::");
+                unary += &format!(
+                    "pub const {name}: Unary<{types}> = Unary {{ path: crate::path::{name}, types: PhantomData }};\n"
+                );
+            }
             let (service, method) = (service.name(), method.name());
             paths += &format!("pub const {method}: &str = \"/millpool.v1.{service}/{method}\";\n");
         }
     }
     std::fs::write(out.join("paths.rs"), paths)?;
+    std::fs::write(out.join("unary.rs"), unary)?;
     tonic_prost_build::configure().bytes(".").compile_fds(descriptors)?;
     Ok(())
 }

@@ -7,6 +7,8 @@
 // The field comments of the .proto files become the docs of the generated types.
 #![allow(missing_docs, clippy::all)]
 
+#[doc(hidden)]
+pub mod encoded;
 mod messages;
 
 /// What coordinators keep on disk.

@@ -1,25 +1,16 @@
-//! Unary and watch RPCs as methods of [`Client`], generated from one table of retry class, service, request and
+//! Unary and watch RPCs as methods of [`Client`], generated from one table of retry class, name, request and
 //! response.
 
 use super::retry::{Attempts, Repeat};
 use super::watch::{Follow, Watch};
 use super::{ANSWER_BYTES_MAX, Client, ClientError};
 use futures::future::BoxFuture;
+use millpool_proto::encoded::{self, EncodedCodec, Unary};
 use millpool_proto::v1::{
-    access_service_client::AccessServiceClient, accounting_service_client::AccountingServiceClient,
-    admin_service_client::AdminServiceClient, amendment_service_client::AmendmentServiceClient,
-    audit_service_client::AuditServiceClient, billing_service_client::BillingServiceClient,
-    booking_service_client::BookingServiceClient, capacity_service_client::CapacityServiceClient,
-    catalogue_service_client::CatalogueServiceClient, diagnostics_service_client::DiagnosticsServiceClient,
-    enquiry_service_client::EnquiryServiceClient, fulfilment_service_client::FulfilmentServiceClient,
-    import_mapping_service_client::ImportMappingServiceClient, insight_service_client::InsightServiceClient,
-    join_service_client::JoinServiceClient, learning_service_client::LearningServiceClient,
-    order_list_service_client::OrderListServiceClient, part_library_service_client::PartLibraryServiceClient,
-    people_service_client::PeopleServiceClient, plan_service_client::PlanServiceClient,
-    plant_service_client::PlantServiceClient, proof_service_client::ProofServiceClient,
-    remote_service_client::RemoteServiceClient, shop_floor_service_client::ShopFloorServiceClient,
-    slot_service_client::SlotServiceClient, *,
+    booking_service_client::BookingServiceClient, plan_service_client::PlanServiceClient, *,
 };
+use prost::{Message as _, bytes::Bytes};
+use tonic::codegen::http::uri::PathAndQuery;
 
 /// A request with a request id.
 pub trait Write: Clone {
@@ -100,25 +91,37 @@ fn identified(client: &Client, request: &mut impl Write) -> String {
     id.clone()
 }
 
+/// Sends an encoded request until `read` has decoded a response. It is not generic, so the transport is compiled only once.
+fn call<'a>(
+    attempts: Attempts<'a>,
+    path: &'static str,
+    request: Bytes,
+    read: &'a (dyn Fn(Bytes) -> Result<(), tonic::Status> + Sync),
+) -> BoxFuture<'a, Result<((), usize), ClientError>> {
+    Box::pin(attempts.run(request, move |channel, request| async move {
+        let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX);
+        grpc.ready()
+            .await
+            .map_err(|error| tonic::Status::unknown(format!("Service was not ready: {error}")))?;
+        let response = grpc.unary(request, PathAndQuery::from_static(path), EncodedCodec).await?;
+        read(response.into_inner()).map(tonic::Response::new)
+    }))
+}
+
 macro_rules! methods {
-    ($($(#[$doc:meta])* $kind:ident $service:ident $method:ident $rpc:literal
-        ($request:ty) -> $answer:ty;)*) => {
+    ($($(#[$doc:meta])* $kind:ident $method:ident $rpc:ident($request:ty) -> $answer:ty;)*) => {
         impl Client {$(
             $(#[$doc])*
             pub fn $method(&self, request: $request) -> BoxFuture<'_, Result<$answer, ClientError>> {
                 let (request, request_id, repeat) = methods!(@$kind self request);
-                let attempts = Attempts::new(self, $rpc, repeat, request_id);
-                // Boxed, so that it is compiled here and not in every program that asks.
+                let rpc: Unary<$request, $answer> = encoded::unary::$rpc;
+                let attempts = Attempts::new(self, stringify!($rpc), repeat, request_id);
+                // Boxed, so that it is compiled here and not in every program that calls it.
                 Box::pin(async move {
-                    let answer = attempts
-                        .run(request, |channel, request| async move {
-                            $service::new(channel)
-                                .max_decoding_message_size(ANSWER_BYTES_MAX)
-                                .$method(request)
-                                .await
-                        })
-                        .await?;
-                    Ok(answer.0)
+                    let answer = std::sync::OnceLock::new();
+                    let read = |bytes| encoded::decode(bytes).map(|message| _ = answer.set(message));
+                    call(attempts, rpc.path, request.encode_to_vec().into(), &read).await?;
+                    Ok(answer.into_inner().expect("a successful call has read its response"))
                 })
             }
         )*}
@@ -135,296 +138,255 @@ macro_rules! methods {
 
 methods! {
     /// Asks for options; keeps nothing.
-    read BookingServiceClient quote "Quote" (QuoteRequest) -> QuoteResponse;
+    read quote Quote(QuoteRequest) -> QuoteResponse;
     /// Books, or holds. An empty request id is filled in.
-    write BookingServiceClient book "Book" (BookRequest) -> BookResponse;
+    write book Book(BookRequest) -> BookResponse;
     /// Confirms a hold. An empty request id is filled in.
-    write BookingServiceClient confirm_booking "ConfirmBooking"
-        (ConfirmBookingRequest) -> ConfirmBookingResponse;
+    write confirm_booking ConfirmBooking(ConfirmBookingRequest) -> ConfirmBookingResponse;
     /// One booking.
-    read BookingServiceClient get_booking "GetBooking" (GetBookingRequest) -> GetBookingResponse;
+    read get_booking GetBooking(GetBookingRequest) -> GetBookingResponse;
     /// One page of bookings.
-    read BookingServiceClient list_bookings "ListBookings" (ListBookingsRequest) -> ListBookingsResponse;
+    read list_bookings ListBookings(ListBookingsRequest) -> ListBookingsResponse;
     /// Cancels. An empty request id is filled in.
-    write BookingServiceClient cancel_booking "CancelBooking"
-        (CancelBookingRequest) -> CancelBookingResponse;
+    write cancel_booking CancelBooking(CancelBookingRequest) -> CancelBookingResponse;
     /// Amends a booking, or previews that. An empty request id is filled in.
-    write AmendmentServiceClient amend_booking "AmendBooking" (AmendBookingRequest) -> AmendBookingResponse;
+    write amend_booking AmendBooking(AmendBookingRequest) -> AmendBookingResponse;
     /// Accepts or remakes a short delivery, or previews that. An empty request id is filled in.
-    write AmendmentServiceClient resolve_short_delivery "ResolveShortDelivery"
-        (ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse;
+    write resolve_short_delivery ResolveShortDelivery(ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse;
 
     /// Starts planning a list of orders.
-    read OrderListServiceClient plan_order_list "PlanOrderList"
-        (PlanOrderListRequest) -> PlanOrderListResponse;
+    read plan_order_list PlanOrderList(PlanOrderListRequest) -> PlanOrderListResponse;
     /// A list's progress, and a page of its rows.
-    read OrderListServiceClient get_order_list "GetOrderList"
-        (GetOrderListRequest) -> GetOrderListResponse;
+    read get_order_list GetOrderList(GetOrderListRequest) -> GetOrderListResponse;
     /// The caller's recent lists.
-    read OrderListServiceClient list_order_lists "ListOrderLists"
-        (ListOrderListsRequest) -> ListOrderListsResponse;
+    read list_order_lists ListOrderLists(ListOrderListsRequest) -> ListOrderListsResponse;
     /// Starts booking a planned list.
-    repeatable OrderListServiceClient book_order_list "BookOrderList"
-        (BookOrderListRequest) -> BookOrderListResponse;
+    repeatable book_order_list BookOrderList(BookOrderListRequest) -> BookOrderListResponse;
     /// Stops planning or booking a list.
-    repeatable OrderListServiceClient cancel_order_list "CancelOrderList"
-        (CancelOrderListRequest) -> CancelOrderListResponse;
+    repeatable cancel_order_list CancelOrderList(CancelOrderListRequest) -> CancelOrderListResponse;
     /// A company's saved import mapping.
-    read ImportMappingServiceClient get_import_mapping "GetImportMapping"
-        (GetImportMappingRequest) -> GetImportMappingResponse;
+    read get_import_mapping GetImportMapping(GetImportMappingRequest) -> GetImportMappingResponse;
     /// Saves an import mapping. An empty request id is filled in.
-    write ImportMappingServiceClient put_import_mapping "PutImportMapping"
-        (PutImportMappingRequest) -> PutImportMappingResponse;
+    write put_import_mapping PutImportMapping(PutImportMappingRequest) -> PutImportMappingResponse;
     /// A page of your part library.
-    read PartLibraryServiceClient list_parts "ListParts"
-        (ListPartsRequest) -> ListPartsResponse;
+    read list_parts ListParts(ListPartsRequest) -> ListPartsResponse;
     /// A part of your library.
-    read PartLibraryServiceClient get_part "GetPart"
-        (GetPartRequest) -> GetPartResponse;
+    read get_part GetPart(GetPartRequest) -> GetPartResponse;
     /// Saves a part. An empty request id is filled in.
-    write PartLibraryServiceClient put_part "PutPart"
-        (PutPartRequest) -> PutPartResponse;
+    write put_part PutPart(PutPartRequest) -> PutPartResponse;
     /// Removes a part. An empty request id is filled in.
-    write PartLibraryServiceClient remove_part "RemovePart"
-        (RemovePartRequest) -> RemovePartResponse;
+    write remove_part RemovePart(RemovePartRequest) -> RemovePartResponse;
     /// The plants that can be asked for times.
-    read EnquiryServiceClient list_eligible_plants "ListEligiblePlants"
-        (ListEligiblePlantsRequest) -> ListEligiblePlantsResponse;
+    read list_eligible_plants ListEligiblePlants(ListEligiblePlantsRequest) -> ListEligiblePlantsResponse;
     /// Asks plants for a route and times. An empty request id is filled in.
-    write EnquiryServiceClient open_enquiry "OpenEnquiry"
-        (OpenEnquiryRequest) -> OpenEnquiryResponse;
+    write open_enquiry OpenEnquiry(OpenEnquiryRequest) -> OpenEnquiryResponse;
     /// Answers or declines an enquiry. An empty request id is filled in.
-    write EnquiryServiceClient answer_enquiry "AnswerEnquiry"
-        (AnswerEnquiryRequest) -> AnswerEnquiryResponse;
+    write answer_enquiry AnswerEnquiry(AnswerEnquiryRequest) -> AnswerEnquiryResponse;
     /// Closes an enquiry. An empty request id is filled in.
-    write EnquiryServiceClient close_enquiry "CloseEnquiry"
-        (CloseEnquiryRequest) -> CloseEnquiryResponse;
+    write close_enquiry CloseEnquiry(CloseEnquiryRequest) -> CloseEnquiryResponse;
     /// One enquiry.
-    read EnquiryServiceClient get_enquiry "GetEnquiry"
-        (GetEnquiryRequest) -> GetEnquiryResponse;
+    read get_enquiry GetEnquiry(GetEnquiryRequest) -> GetEnquiryResponse;
     /// A page of your enquiries.
-    read EnquiryServiceClient list_enquiries "ListEnquiries"
-        (ListEnquiriesRequest) -> ListEnquiriesResponse;
+    read list_enquiries ListEnquiries(ListEnquiriesRequest) -> ListEnquiriesResponse;
 
     /// A booking's likely date and confidence.
-    read LearningServiceClient get_forecast "GetForecast" (GetForecastRequest) -> GetForecastResponse;
+    read get_forecast GetForecast(GetForecastRequest) -> GetForecastResponse;
     /// Actual against stated times.
-    read LearningServiceClient get_learned_times "GetLearnedTimes" (GetLearnedTimesRequest) -> GetLearnedTimesResponse;
+    read get_learned_times GetLearnedTimes(GetLearnedTimesRequest) -> GetLearnedTimesResponse;
     /// Achieved against stated confidence.
-    read LearningServiceClient get_promise_history "GetPromiseHistory" (GetPromiseHistoryRequest) -> GetPromiseHistoryResponse;
+    read get_promise_history GetPromiseHistory(GetPromiseHistoryRequest) -> GetPromiseHistoryResponse;
     /// Members' won and lost hours.
-    read LearningServiceClient get_lost_hours "GetLostHours" (GetLostHoursRequest) -> GetLostHoursResponse;
+    read get_lost_hours GetLostHours(GetLostHoursRequest) -> GetLostHoursResponse;
     /// Plan history and refused demand.
-    read InsightServiceClient get_insights "GetInsights" (GetInsightsRequest) -> GetInsightsResponse;
+    read get_insights GetInsights(GetInsightsRequest) -> GetInsightsResponse;
     /// Optimality proofs for parts of the plan.
-    read ProofServiceClient prove_plan "ProvePlan" (ProvePlanRequest) -> ProvePlanResponse;
+    read prove_plan ProvePlan(ProvePlanRequest) -> ProvePlanResponse;
 
     /// Creates or replaces a member. An empty request id is filled in.
-    write CapacityServiceClient put_member "PutMember" (PutMemberRequest) -> PutMemberResponse;
+    write put_member PutMember(PutMemberRequest) -> PutMemberResponse;
     /// One page of members.
-    read CapacityServiceClient list_members "ListMembers" (ListMembersRequest) -> ListMembersResponse;
+    read list_members ListMembers(ListMembersRequest) -> ListMembersResponse;
     /// Creates or replaces a plant. An empty request id is filled in.
-    write CapacityServiceClient put_plant "PutPlant" (PutPlantRequest) -> PutPlantResponse;
+    write put_plant PutPlant(PutPlantRequest) -> PutPlantResponse;
     /// Replaces a plant's join token. It is retried like a read, because only the last token counts.
-    read JoinServiceClient create_join_token "CreateJoinToken" (CreateJoinTokenRequest) -> CreateJoinTokenResponse;
+    read create_join_token CreateJoinToken(CreateJoinTokenRequest) -> CreateJoinTokenResponse;
     /// One page of plants.
-    read CapacityServiceClient list_plants "ListPlants" (ListPlantsRequest) -> ListPlantsResponse;
+    read list_plants ListPlants(ListPlantsRequest) -> ListPlantsResponse;
     /// Creates or replaces a machine. An empty request id is filled in.
-    write CapacityServiceClient put_machine "PutMachine" (PutMachineRequest) -> PutMachineResponse;
+    write put_machine PutMachine(PutMachineRequest) -> PutMachineResponse;
     /// One page of machines.
-    read CapacityServiceClient list_machines "ListMachines" (ListMachinesRequest) -> ListMachinesResponse;
+    read list_machines ListMachines(ListMachinesRequest) -> ListMachinesResponse;
     /// Creates an offer. An empty request id is filled in.
-    write CapacityServiceClient create_offer "CreateOffer" (CreateOfferRequest) -> CreateOfferResponse;
+    write create_offer CreateOffer(CreateOfferRequest) -> CreateOfferResponse;
     /// One page of offers.
-    read CapacityServiceClient list_offers "ListOffers" (ListOffersRequest) -> ListOffersResponse;
+    read list_offers ListOffers(ListOffersRequest) -> ListOffersResponse;
     /// Withdraws an offer, or previews that. An empty request id is filled in.
-    write CapacityServiceClient withdraw_offer "WithdrawOffer"
-        (WithdrawOfferRequest) -> WithdrawOfferResponse;
+    write withdraw_offer WithdrawOffer(WithdrawOfferRequest) -> WithdrawOfferResponse;
 
     /// The names of machine classes, materials and outside steps.
-    read CatalogueServiceClient get_catalogue "GetCatalogue" (GetCatalogueRequest) -> GetCatalogueResponse;
+    read get_catalogue GetCatalogue(GetCatalogueRequest) -> GetCatalogueResponse;
     /// Replaces the catalogue. An empty request id is filled in.
-    write CatalogueServiceClient put_catalogue "PutCatalogue" (PutCatalogueRequest) -> PutCatalogueResponse;
+    write put_catalogue PutCatalogue(PutCatalogueRequest) -> PutCatalogueResponse;
 
     /// A plant's calendar and blocked time.
-    read PlantServiceClient get_calendar "GetCalendar" (GetCalendarRequest) -> GetCalendarResponse;
+    read get_calendar GetCalendar(GetCalendarRequest) -> GetCalendarResponse;
     /// Replaces a plant's calendar, or previews that. An empty request id is filled in.
-    write PlantServiceClient put_calendar "PutCalendar" (PutCalendarRequest) -> PutCalendarResponse;
+    write put_calendar PutCalendar(PutCalendarRequest) -> PutCalendarResponse;
     /// Blocks machine time or gives it back, or previews that. An empty request id is filled in.
-    write PlantServiceClient block_time "BlockTime" (BlockTimeRequest) -> BlockTimeResponse;
+    write block_time BlockTime(BlockTimeRequest) -> BlockTimeResponse;
     /// Imports a plant's machine list, or previews that. An empty request id is filled in.
-    write PlantServiceClient import_machines "ImportMachines"
-        (ImportMachinesRequest) -> ImportMachinesResponse;
+    write import_machines ImportMachines(ImportMachinesRequest) -> ImportMachinesResponse;
 
     /// The plan, or a part of it.
-    read PlanServiceClient get_plan "GetPlan" (GetPlanRequest) -> GetPlanResponse;
+    read get_plan GetPlan(GetPlanRequest) -> GetPlanResponse;
     /// Why a booking is where it is, or why an order finds no place.
-    read PlanServiceClient explain "Explain" (ExplainRequest) -> ExplainResponse;
+    read explain Explain(ExplainRequest) -> ExplainResponse;
     /// What machines did with their time.
-    read PlanServiceClient get_indicators "GetIndicators" (GetIndicatorsRequest) -> GetIndicatorsResponse;
+    read get_indicators GetIndicators(GetIndicatorsRequest) -> GetIndicatorsResponse;
 
     /// Begins a session of remote operation. An empty request id is filled in.
-    write RemoteServiceClient open_session "OpenSession" (OpenSessionRequest) -> OpenSessionResponse;
+    write open_session OpenSession(OpenSessionRequest) -> OpenSessionResponse;
     /// Ends a session. An empty request id is filled in.
-    write RemoteServiceClient close_session "CloseSession" (CloseSessionRequest) -> CloseSessionResponse;
+    write close_session CloseSession(CloseSessionRequest) -> CloseSessionResponse;
     /// Asks something of a machine, and waits for what came of it. An empty request id is filled in.
-    write RemoteServiceClient operate "Operate" (OperateRequest) -> OperateResponse;
+    write operate Operate(OperateRequest) -> OperateResponse;
     /// Hands over a part of a program's content. The same part may be handed over again.
-    read RemoteServiceClient upload_program "UploadProgram" (UploadProgramRequest) -> UploadProgramResponse;
+    read upload_program UploadProgram(UploadProgramRequest) -> UploadProgramResponse;
     /// One session with its commands.
-    read RemoteServiceClient get_session "GetSession" (GetSessionRequest) -> GetSessionResponse;
+    read get_session GetSession(GetSessionRequest) -> GetSessionResponse;
     /// One page of sessions.
-    read RemoteServiceClient list_sessions "ListSessions" (ListSessionsRequest) -> ListSessionsResponse;
+    read list_sessions ListSessions(ListSessionsRequest) -> ListSessionsResponse;
 
     /// One job, as a plant that is assigned to it sees it.
-    read ShopFloorServiceClient get_job "GetJob" (GetJobRequest) -> GetJobResponse;
+    read get_job GetJob(GetJobRequest) -> GetJobResponse;
     /// Reports work by hand. An empty request id is filled in.
-    write ShopFloorServiceClient report_work "ReportWork" (ReportWorkRequest) -> ReportWorkResponse;
+    write report_work ReportWork(ReportWorkRequest) -> ReportWorkResponse;
 
     /// Free hourly slots with their prices.
-    read SlotServiceClient list_slots "ListSlots" (ListSlotsRequest) -> ListSlotsResponse;
+    read list_slots ListSlots(ListSlotsRequest) -> ListSlotsResponse;
     /// Books a machine by the hour. An empty request id is filled in.
-    write SlotServiceClient book_slot "BookSlot" (BookSlotRequest) -> BookSlotResponse;
+    write book_slot BookSlot(BookSlotRequest) -> BookSlotResponse;
     /// The machines that can be booked by the hour.
-    read SlotServiceClient list_hourly_machines "ListHourlyMachines"
-        (ListHourlyMachinesRequest) -> ListHourlyMachinesResponse;
+    read list_hourly_machines ListHourlyMachines(ListHourlyMachinesRequest) -> ListHourlyMachinesResponse;
     /// Opts a machine in or out. An empty request id is filled in.
-    write SlotServiceClient put_hourly_machine "PutHourlyMachine"
-        (PutHourlyMachineRequest) -> PutHourlyMachineResponse;
+    write put_hourly_machine PutHourlyMachine(PutHourlyMachineRequest) -> PutHourlyMachineResponse;
 
     /// One page of a to-do list.
-    read FulfilmentServiceClient list_todos "ListTodos" (ListTodosRequest) -> ListTodosResponse;
+    read list_todos ListTodos(ListTodosRequest) -> ListTodosResponse;
     /// A booking's jobs, transfers and timeline.
-    read FulfilmentServiceClient get_fulfilment "GetFulfilment"
-        (GetFulfilmentRequest) -> GetFulfilmentResponse;
+    read get_fulfilment GetFulfilment(GetFulfilmentRequest) -> GetFulfilmentResponse;
     /// Takes a fulfilment step, or previews it. An empty request id is filled in.
-    write FulfilmentServiceClient act "Act" (ActRequest) -> ActResponse;
+    write act Act(ActRequest) -> ActResponse;
     /// One page of jobs.
-    read FulfilmentServiceClient list_jobs "ListJobs" (ListJobsRequest) -> ListJobsResponse;
+    read list_jobs ListJobs(ListJobsRequest) -> ListJobsResponse;
     /// A company's settings.
-    read FulfilmentServiceClient get_company "GetCompany" (GetCompanyRequest) -> GetCompanyResponse;
+    read get_company GetCompany(GetCompanyRequest) -> GetCompanyResponse;
     /// Replaces a company's settings. An empty request id is filled in.
-    write FulfilmentServiceClient put_company "PutCompany" (PutCompanyRequest) -> PutCompanyResponse;
+    write put_company PutCompany(PutCompanyRequest) -> PutCompanyResponse;
     /// Applies a policy preset. An empty request id is filled in.
-    write FulfilmentServiceClient apply_preset "ApplyPreset" (ApplyPresetRequest) -> ApplyPresetResponse;
+    write apply_preset ApplyPreset(ApplyPresetRequest) -> ApplyPresetResponse;
 
     /// One account's statement for a month.
-    read BillingServiceClient get_statement "GetStatement" (GetStatementRequest) -> GetStatementResponse;
+    read get_statement GetStatement(GetStatementRequest) -> GetStatementResponse;
     /// A booking's charges.
-    read BillingServiceClient get_charges "GetCharges" (GetChargesRequest) -> GetChargesResponse;
+    read get_charges GetCharges(GetChargesRequest) -> GetChargesResponse;
     /// The billing months.
-    read BillingServiceClient list_months "ListMonths" (ListMonthsRequest) -> ListMonthsResponse;
+    read list_months ListMonths(ListMonthsRequest) -> ListMonthsResponse;
     /// Who pays whom for a month.
-    read BillingServiceClient get_settlement "GetSettlement" (GetSettlementRequest) -> GetSettlementResponse;
+    read get_settlement GetSettlement(GetSettlementRequest) -> GetSettlementResponse;
     /// Closes a month. An empty request id is filled in.
-    write BillingServiceClient close_month "CloseMonth" (CloseMonthRequest) -> CloseMonthResponse;
+    write close_month CloseMonth(CloseMonthRequest) -> CloseMonthResponse;
     /// Records a payment. An empty request id is filled in.
-    write BillingServiceClient record_payment "RecordPayment" (RecordPaymentRequest) -> RecordPaymentResponse;
+    write record_payment RecordPayment(RecordPaymentRequest) -> RecordPaymentResponse;
     /// Reverses a payment. An empty request id is filled in.
-    write BillingServiceClient reverse_payment "ReversePayment"
-        (ReversePaymentRequest) -> ReversePaymentResponse;
+    write reverse_payment ReversePayment(ReversePaymentRequest) -> ReversePaymentResponse;
     /// Corrects an operation's times. An empty request id is filled in.
-    write BillingServiceClient correct_usage "CorrectUsage" (CorrectUsageRequest) -> CorrectUsageResponse;
+    write correct_usage CorrectUsage(CorrectUsageRequest) -> CorrectUsageResponse;
     /// Disputes a line. An empty request id is filled in.
-    write BillingServiceClient open_dispute "OpenDispute" (OpenDisputeRequest) -> OpenDisputeResponse;
+    write open_dispute OpenDispute(OpenDisputeRequest) -> OpenDisputeResponse;
     /// Resolves a dispute. An empty request id is filled in.
-    write BillingServiceClient resolve_dispute "ResolveDispute"
-        (ResolveDisputeRequest) -> ResolveDisputeResponse;
+    write resolve_dispute ResolveDispute(ResolveDisputeRequest) -> ResolveDisputeResponse;
     /// Answers a dispute. An empty request id is filled in.
-    write AccountingServiceClient answer_dispute "AnswerDispute"
-        (AnswerDisputeRequest) -> AnswerDisputeResponse;
+    write answer_dispute AnswerDispute(AnswerDisputeRequest) -> AnswerDisputeResponse;
     /// Takes back a ruling. An empty request id is filled in.
-    write AccountingServiceClient reverse_ruling "ReverseRuling"
-        (ReverseRulingRequest) -> ReverseRulingResponse;
+    write reverse_ruling ReverseRuling(ReverseRulingRequest) -> ReverseRulingResponse;
     /// Payment details.
-    read AccountingServiceClient get_billing_profile "GetBillingProfile"
-        (GetBillingProfileRequest) -> GetBillingProfileResponse;
+    read get_billing_profile GetBillingProfile(GetBillingProfileRequest) -> GetBillingProfileResponse;
     /// Replaces payment details. An empty request id is filled in.
-    write AccountingServiceClient put_billing_profile "PutBillingProfile"
-        (PutBillingProfileRequest) -> PutBillingProfileResponse;
+    write put_billing_profile PutBillingProfile(PutBillingProfileRequest) -> PutBillingProfileResponse;
     /// Unpaid balances by age.
-    read AccountingServiceClient get_ageing "GetAgeing"
-        (GetAgeingRequest) -> GetAgeingResponse;
+    read get_ageing GetAgeing(GetAgeingRequest) -> GetAgeingResponse;
     /// Replaces the audit log's signing key. An empty request id is filled in.
-    write AccountingServiceClient rotate_signing_key "RotateSigningKey"
-        (RotateSigningKeyRequest) -> RotateSigningKeyResponse;
+    write rotate_signing_key RotateSigningKey(RotateSigningKeyRequest) -> RotateSigningKeyResponse;
     /// One page of disputes.
-    read BillingServiceClient list_disputes "ListDisputes" (ListDisputesRequest) -> ListDisputesResponse;
+    read list_disputes ListDisputes(ListDisputesRequest) -> ListDisputesResponse;
     /// Bills bookings from before the ledger, or previews that. An empty request id is filled in.
-    write BillingServiceClient bill_earlier_bookings "BillEarlierBookings"
-        (BillEarlierBookingsRequest) -> BillEarlierBookingsResponse;
+    write bill_earlier_bookings BillEarlierBookings(BillEarlierBookingsRequest) -> BillEarlierBookingsResponse;
     /// One page of ledger entries.
-    read BillingServiceClient list_journal "ListJournal" (ListJournalRequest) -> ListJournalResponse;
+    read list_journal ListJournal(ListJournalRequest) -> ListJournalResponse;
     /// A member's income per machine.
-    read BillingServiceClient get_machine_income "GetMachineIncome"
-        (GetMachineIncomeRequest) -> GetMachineIncomeResponse;
+    read get_machine_income GetMachineIncome(GetMachineIncomeRequest) -> GetMachineIncomeResponse;
     /// The cost of sharing against owning.
-    read BillingServiceClient compare_ownership "CompareOwnership"
-        (CompareOwnershipRequest) -> CompareOwnershipResponse;
+    read compare_ownership CompareOwnership(CompareOwnershipRequest) -> CompareOwnershipResponse;
 
     /// The audit log's signed checkpoint.
-    read AuditServiceClient get_checkpoint "GetCheckpoint" (GetCheckpointRequest) -> GetCheckpointResponse;
+    read get_checkpoint GetCheckpoint(GetCheckpointRequest) -> GetCheckpointResponse;
     /// A statement with proofs.
-    read AuditServiceClient export_statement "ExportStatement"
-        (ExportStatementRequest) -> ExportStatementResponse;
+    read export_statement ExportStatement(ExportStatementRequest) -> ExportStatementResponse;
     /// One page of records with proofs.
-    read AuditServiceClient list_audit_records "ListAuditRecords"
-        (ListAuditRecordsRequest) -> ListAuditRecordsResponse;
+    read list_audit_records ListAuditRecords(ListAuditRecordsRequest) -> ListAuditRecordsResponse;
 
     /// Adds a web app user. An empty request id is filled in.
-    write PeopleServiceClient invite_person "InvitePerson" (InvitePersonRequest) -> InvitePersonResponse;
+    write invite_person InvitePerson(InvitePersonRequest) -> InvitePersonResponse;
     /// Creates or renames a buyer company.
-    write PeopleServiceClient put_buyer "PutBuyer" (PutBuyerRequest) -> PutBuyerResponse;
+    write put_buyer PutBuyer(PutBuyerRequest) -> PutBuyerResponse;
     /// Approves, resets, signs out, disables, enables or removes a user. An empty request id is filled in.
-    write PeopleServiceClient update_person "UpdatePerson" (UpdatePersonRequest) -> UpdatePersonResponse;
+    write update_person UpdatePerson(UpdatePersonRequest) -> UpdatePersonResponse;
     /// One page of users.
-    read PeopleServiceClient list_people "ListPeople" (ListPeopleRequest) -> ListPeopleResponse;
+    read list_people ListPeople(ListPeopleRequest) -> ListPeopleResponse;
     /// Sets a user's rights and email address.
-    write AccessServiceClient edit_person "EditPerson" (EditPersonRequest) -> EditPersonResponse;
+    write edit_person EditPerson(EditPersonRequest) -> EditPersonResponse;
     /// Removes a user, and lists the tokens that they made.
-    write AccessServiceClient remove_person "RemovePerson" (RemovePersonRequest) -> RemovePersonResponse;
+    write remove_person RemovePerson(RemovePersonRequest) -> RemovePersonResponse;
     /// Issues a company's API token.
-    write AccessServiceClient create_token "CreateToken" (CreateTokenRequest) -> CreateTokenResponse;
+    write create_token CreateToken(CreateTokenRequest) -> CreateTokenResponse;
     /// One page of tokens.
-    read AccessServiceClient list_tokens "ListTokens" (ListTokensRequest) -> ListTokensResponse;
+    read list_tokens ListTokens(ListTokensRequest) -> ListTokensResponse;
     /// Revokes one token.
-    write AccessServiceClient revoke_token "RevokeToken" (RevokeTokenRequest) -> RevokeTokenResponse;
+    write revoke_token RevokeToken(RevokeTokenRequest) -> RevokeTokenResponse;
     /// One page of companies with their status.
-    read AccessServiceClient list_companies "ListCompanies" (ListCompaniesRequest) -> ListCompaniesResponse;
+    read list_companies ListCompanies(ListCompaniesRequest) -> ListCompaniesResponse;
     /// Changes a company's status, or previews that.
-    write AccessServiceClient set_company_status "SetCompanyStatus" (SetCompanyStatusRequest) -> SetCompanyStatusResponse;
+    write set_company_status SetCompanyStatus(SetCompanyStatusRequest) -> SetCompanyStatusResponse;
     /// Links a member and a buyer.
-    write AccessServiceClient link_company "LinkCompany" (LinkCompanyRequest) -> LinkCompanyResponse;
+    write link_company LinkCompany(LinkCompanyRequest) -> LinkCompanyResponse;
 
     /// What the answering node knows of the cluster.
-    read AdminServiceClient get_status "GetStatus" (GetStatusRequest) -> GetStatusResponse;
+    read get_status GetStatus(GetStatusRequest) -> GetStatusResponse;
     /// The warnings and errors that the nodes already know.
-    read DiagnosticsServiceClient list_findings "ListFindings" (ListFindingsRequest) -> ListFindingsResponse;
+    read list_findings ListFindings(ListFindingsRequest) -> ListFindingsResponse;
     /// Runs every node's checks, which takes up to 30 seconds.
-    read DiagnosticsServiceClient diagnose "Diagnose" (DiagnoseRequest) -> DiagnoseResponse;
+    read diagnose Diagnose(DiagnoseRequest) -> DiagnoseResponse;
     /// The plants' agents.
-    read DiagnosticsServiceClient list_agents "ListAgents" (ListAgentsRequest) -> ListAgentsResponse;
+    read list_agents ListAgents(ListAgentsRequest) -> ListAgentsResponse;
     /// Adds a node. Without a request id: an unknown outcome is not retried.
-    once AdminServiceClient add_node "AddNode" (AddNodeRequest) -> AddNodeResponse;
+    once add_node AddNode(AddNodeRequest) -> AddNodeResponse;
     /// Removes a node. Without a request id: an unknown outcome is not retried.
-    once AdminServiceClient remove_node "RemoveNode" (RemoveNodeRequest) -> RemoveNodeResponse;
+    once remove_node RemoveNode(RemoveNodeRequest) -> RemoveNodeResponse;
     /// Hands leadership over. Without a request id: an unknown outcome is not retried.
-    once AdminServiceClient transfer_leader "TransferLeader"
-        (TransferLeaderRequest) -> TransferLeaderResponse;
+    once transfer_leader TransferLeader(TransferLeaderRequest) -> TransferLeaderResponse;
     /// Writes a snapshot on the answering node.
-    once AdminServiceClient take_snapshot "TakeSnapshot" (TakeSnapshotRequest) -> TakeSnapshotResponse;
+    once take_snapshot TakeSnapshot(TakeSnapshotRequest) -> TakeSnapshotResponse;
     /// Creates a principal, or gives it a new token. An empty request id is filled in.
-    write AdminServiceClient put_principal "PutPrincipal" (PutPrincipalRequest) -> PutPrincipalResponse;
+    write put_principal PutPrincipal(PutPrincipalRequest) -> PutPrincipalResponse;
     /// One page of principals.
-    read AdminServiceClient list_principals "ListPrincipals"
-        (ListPrincipalsRequest) -> ListPrincipalsResponse;
+    read list_principals ListPrincipals(ListPrincipalsRequest) -> ListPrincipalsResponse;
     /// Takes a principal's access away. An empty request id is filled in.
-    write AdminServiceClient revoke_principal "RevokePrincipal"
-        (RevokePrincipalRequest) -> RevokePrincipalResponse;
+    write revoke_principal RevokePrincipal(RevokePrincipalRequest) -> RevokePrincipalResponse;
     /// The alliance's policy.
-    read AdminServiceClient get_policy "GetPolicy" (GetPolicyRequest) -> GetPolicyResponse;
+    read get_policy GetPolicy(GetPolicyRequest) -> GetPolicyResponse;
     /// Replaces the alliance's policy. An empty request id is filled in.
-    write AdminServiceClient put_policy "PutPolicy" (PutPolicyRequest) -> PutPolicyResponse;
+    write put_policy PutPolicy(PutPolicyRequest) -> PutPolicyResponse;
 }
 
 impl Client {

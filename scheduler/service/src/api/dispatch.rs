@@ -51,16 +51,16 @@ impl Operation {
 }
 
 macro_rules! operations {
-    ($($service:ident in $module:ident as $server:ident {$(
+    ($($service:ident in $module:ident {$(
         $name:ident $method:ident($request:ident) -> $response:ident,
             [$($role:ident $(($($duty:ident)|+))?),*], $runs:ident $handlers:tt $(, at |$asked:tt| $target:expr)?;
     )*})*) => {
         use super::dispatch::Operation;
-        use super::{Core, MESSAGE_BYTES_READ_MAX, forward, stream::Answers};
+        use super::{Core, forward, stream::Answers, transport};
         use futures::future::BoxFuture;
         use millpool_alliance::people::Duties;
         use millpool_alliance::registry::Role;
-        use millpool_proto::{path, v1};
+        use millpool_proto::{encoded, path, v1};
         use tonic::{Request, Response, Status, Streaming, service::Routes};
 
         /// Every public RPC.
@@ -75,12 +75,31 @@ macro_rules! operations {
 
         /// Adds every public service to `routes`. [`Core::receive`] must be layered over them.
         pub fn add_services(routes: Routes, core: &Core) -> Routes {
-            routes$(.add_service(v1::$module::$server::new(core.clone()).max_decoding_message_size(MESSAGE_BYTES_READ_MAX)))*
+            const ENDPOINTS: &[(&str, transport::Endpoint)] =
+                &[$($((path::$name, operations!(@endpoint $runs v1::$module::$service::$method)),)*)*];
+            transport::add_routes(routes, core, ENDPOINTS)
         }
 
         $(impl v1::$module::$service for Core {
             $(operations!(@method path::$name, $method, v1::$request, v1::$response, $runs $handlers);)*
         })*
+    };
+
+    (@endpoint stream $method:path) => { operations!(@streaming server_streaming $method) };
+    (@endpoint upload $method:path) => { operations!(@streaming client_streaming $method) };
+    (@endpoint duplex $method:path) => { operations!(@streaming streaming $method) };
+    (@endpoint $unary:ident $method:path) => {
+        |core, request| transport::unary(core, request, |core, request| Box::pin(async move {
+            let (metadata, extensions, bytes) = request.into_parts();
+            let response = $method(&core, Request::from_parts(metadata, extensions, encoded::decode(bytes)?)).await?;
+            Ok(Response::new(prost::Message::encode_to_vec(response.get_ref()).into()))
+        }))
+    };
+    (@streaming $kind:ident $method:path) => {
+        |core, request| Box::pin(async move {
+            let service = tower::service_fn(|request| $method(&core, request));
+            transport::grpc(tonic_prost::ProstCodec::default()).$kind(service, request).await
+        })
     };
 
     (@duty Admin) => { Duties::ADMIN };

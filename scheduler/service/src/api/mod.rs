@@ -55,6 +55,7 @@ mod status;
 mod stream;
 mod tokens;
 mod totp;
+mod transport;
 
 pub use access::{Access, SIDE, TABLE, hash as token_hash};
 pub use dispatch::Operation;

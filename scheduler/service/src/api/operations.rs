@@ -27,11 +27,11 @@ use super::{
 use super::{companies, tokens};
 
 operations! {
-    ProofService in proof_service_server as ProofServiceServer {
+    ProofService in proof_service_server {
         ProvePlan prove_plan(ProvePlanRequest) -> ProvePlanResponse,
             [Member(Planner), Operator, Auditor], local(super::proofs::prove), at |_| Seen;
     }
-    LearningService in learning_service_server as LearningServiceServer {
+    LearningService in learning_service_server {
         GetForecast get_forecast(GetForecastRequest) -> GetForecastResponse,
             [Buyer(Any), Operator, Auditor], local(super::learning::forecast);
         GetLearnedTimes get_learned_times(GetLearnedTimesRequest) -> GetLearnedTimesResponse,
@@ -41,7 +41,7 @@ operations! {
         GetLostHours get_lost_hours(GetLostHoursRequest) -> GetLostHoursResponse,
             [Member(Planner | Finance), Operator, Auditor], leader(super::learning::lost_hours);
     }
-    AccountingService in accounting_service_server as AccountingServiceServer {
+    AccountingService in accounting_service_server {
         AnswerDispute answer_dispute(AnswerDisputeRequest) -> AnswerDisputeResponse,
             [Member(Planner | Finance | Former), Operator], leader(disputes::answer_dispute);
         ReverseRuling reverse_ruling(ReverseRulingRequest) -> ReverseRulingResponse,
@@ -55,7 +55,7 @@ operations! {
         RotateSigningKey rotate_signing_key(RotateSigningKeyRequest) -> RotateSigningKeyResponse,
             [Operator], leader(audit::rotate_signing_key);
     }
-    PartLibraryService in part_library_service_server as PartLibraryServiceServer {
+    PartLibraryService in part_library_service_server {
         ListParts list_parts(ListPartsRequest) -> ListPartsResponse,
             [Buyer(Any), Operator], local(super::parts::library::list);
         GetPart get_part(GetPartRequest) -> GetPartResponse,
@@ -65,7 +65,7 @@ operations! {
         RemovePart remove_part(RemovePartRequest) -> RemovePartResponse,
             [Buyer(Planner), Operator], leader(super::parts::library::remove);
     }
-    EnquiryService in enquiry_service_server as EnquiryServiceServer {
+    EnquiryService in enquiry_service_server {
         ListEligiblePlants list_eligible_plants(ListEligiblePlantsRequest) -> ListEligiblePlantsResponse,
             [Buyer(Planner), Operator], local(super::parts::enquiries::plants);
         OpenEnquiry open_enquiry(OpenEnquiryRequest) -> OpenEnquiryResponse,
@@ -79,7 +79,7 @@ operations! {
         ListEnquiries list_enquiries(ListEnquiriesRequest) -> ListEnquiriesResponse,
             [Buyer(Planner), Member(Planner), Operator], local(super::parts::enquiries::list), at |_| Seen;
     }
-    SlotService in slot_service_server as SlotServiceServer {
+    SlotService in slot_service_server {
         ListSlots list_slots(ListSlotsRequest) -> ListSlotsResponse,
             [Buyer(Planner), Operator], local(super::slots::list);
         BookSlot book_slot(BookSlotRequest) -> BookSlotResponse,
@@ -89,7 +89,7 @@ operations! {
         PutHourlyMachine put_hourly_machine(PutHourlyMachineRequest) -> PutHourlyMachineResponse,
             [Member(Planner), Operator], leader(super::slots::put_machine), at |r| Machine(&r.machine_id);
     }
-    BookingService in booking_service_server as BookingServiceServer {
+    BookingService in booking_service_server {
         Quote quote(QuoteRequest) -> QuoteResponse,
             [Buyer(Planner), Operator], leader_or_local(booking::quote, booking::quote_here);
         Book book(BookRequest) -> BookResponse,
@@ -105,7 +105,7 @@ operations! {
         CancelBooking cancel_booking(CancelBookingRequest) -> CancelBookingResponse,
             [Buyer(Planner), Operator], leader(booking::cancel);
     }
-    OrderListService in order_list_service_server as OrderListServiceServer {
+    OrderListService in order_list_service_server {
         PlanOrderList plan_order_list(PlanOrderListRequest) -> PlanOrderListResponse,
             [Buyer(Planner), Operator], leader(order_list::plan);
         GetOrderList get_order_list(GetOrderListRequest) -> GetOrderListResponse,
@@ -117,19 +117,19 @@ operations! {
         CancelOrderList cancel_order_list(CancelOrderListRequest) -> CancelOrderListResponse,
             [Buyer(Planner), Operator], leader(order_list::cancel);
     }
-    ImportMappingService in import_mapping_service_server as ImportMappingServiceServer {
+    ImportMappingService in import_mapping_service_server {
         GetImportMapping get_import_mapping(GetImportMappingRequest) -> GetImportMappingResponse,
             [Buyer(Planner), Member(Planner), Operator], local(import_mapping::get), at |_| Seen;
         PutImportMapping put_import_mapping(PutImportMappingRequest) -> PutImportMappingResponse,
             [Buyer(Planner), Member(Planner), Operator], leader(import_mapping::put), at |_| Seen;
     }
-    AmendmentService in amendment_service_server as AmendmentServiceServer {
+    AmendmentService in amendment_service_server {
         AmendBooking amend_booking(AmendBookingRequest) -> AmendBookingResponse,
             [Buyer(Planner), Operator], leader(amendment::amend);
         ResolveShortDelivery resolve_short_delivery(ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse,
             [Buyer(Planner), Operator], leader(amendment::resolve);
     }
-    CapacityService in capacity_service_server as CapacityServiceServer {
+    CapacityService in capacity_service_server {
         PutMember put_member(PutMemberRequest) -> PutMemberResponse,
             [Operator], leader(capacity::put_member);
         ListMembers list_members(ListMembersRequest) -> ListMembersResponse,
@@ -149,13 +149,13 @@ operations! {
         WithdrawOffer withdraw_offer(WithdrawOfferRequest) -> WithdrawOfferResponse,
             [Member(Planner), Operator], leader(capacity::withdraw_offer), at |r| Offer(&r.offer_id);
     }
-    CatalogueService in catalogue_service_server as CatalogueServiceServer {
+    CatalogueService in catalogue_service_server {
         GetCatalogue get_catalogue(GetCatalogueRequest) -> GetCatalogueResponse,
             [Buyer(Any | Former), Member(Any | Former), Agent, Operator, Auditor], local(catalogue::get), at |_| Seen;
         PutCatalogue put_catalogue(PutCatalogueRequest) -> PutCatalogueResponse,
             [Operator], leader(catalogue::put);
     }
-    PlantService in plant_service_server as PlantServiceServer {
+    PlantService in plant_service_server {
         GetCalendar get_calendar(GetCalendarRequest) -> GetCalendarResponse,
             [Member(Any), Operator, Auditor], local(plant::get_calendar), at |_| Seen;
         PutCalendar put_calendar(PutCalendarRequest) -> PutCalendarResponse,
@@ -165,7 +165,7 @@ operations! {
         ImportMachines import_machines(ImportMachinesRequest) -> ImportMachinesResponse,
             [Member(Planner), Operator], leader(plant::import_machines), at |r| Plant(&r.plant_id);
     }
-    PlanService in plan_service_server as PlanServiceServer {
+    PlanService in plan_service_server {
         GetPlan get_plan(GetPlanRequest) -> GetPlanResponse,
             [Buyer(Any), Member(Any), Operator, Auditor], local(plan::get_plan), at |_| Seen;
         WatchPlan watch_plan(WatchPlanRequest) -> WatchPlanResponse,
@@ -175,7 +175,7 @@ operations! {
         GetIndicators get_indicators(GetIndicatorsRequest) -> GetIndicatorsResponse,
             [Member(Any), Operator, Auditor], local(indicators::get_indicators), at |_| Seen;
     }
-    RemoteService in remote_service_server as RemoteServiceServer {
+    RemoteService in remote_service_server {
         OpenSession open_session(OpenSessionRequest) -> OpenSessionResponse,
             [Buyer(Planner | Floor)], leader(remote::open);
         CloseSession close_session(CloseSessionRequest) -> CloseSessionResponse,
@@ -189,13 +189,13 @@ operations! {
         ListSessions list_sessions(ListSessionsRequest) -> ListSessionsResponse,
             [Buyer(Any), Member(Any), Operator, Auditor], local(remote::list), at |_| Seen;
     }
-    AgentService in agent_service_server as AgentServiceServer {
+    AgentService in agent_service_server {
         Attach attach(AgentMessage) -> CoordinatorMessage,
             [Agent, Operator], duplex(agent::attach, AttachStream);
         FetchProgram fetch_program(FetchProgramRequest) -> FetchProgramResponse,
             [Agent, Operator], local(programs::fetch);
     }
-    AdminService in admin_service_server as AdminServiceServer {
+    AdminService in admin_service_server {
         GetStatus get_status(GetStatusRequest) -> GetStatusResponse,
             [Buyer(Any | Former), Member(Any | Former), Agent, Operator, Auditor], local(admin::get_status), at |_| Seen;
         AddNode add_node(AddNodeRequest) -> AddNodeResponse,
@@ -219,11 +219,11 @@ operations! {
         PutPolicy put_policy(PutPolicyRequest) -> PutPolicyResponse,
             [Operator], leader(admin::put_policy);
     }
-    ClusterService in cluster_service_server as ClusterServiceServer {
+    ClusterService in cluster_service_server {
         GetLeaderStatus get_leader_status(GetLeaderStatusRequest) -> GetLeaderStatusResponse,
             [Operator, Auditor], leader(admin::get_leader_status);
     }
-    DiagnosticsService in diagnostics_service_server as DiagnosticsServiceServer {
+    DiagnosticsService in diagnostics_service_server {
         ListFindings list_findings(ListFindingsRequest) -> ListFindingsResponse,
             [Operator, Auditor], local(super::diagnostics::list_findings);
         Diagnose diagnose(DiagnoseRequest) -> DiagnoseResponse,
@@ -231,13 +231,13 @@ operations! {
         ListAgents list_agents(ListAgentsRequest) -> ListAgentsResponse,
             [Member(Any), Operator, Auditor], leader(super::diagnostics::agents::list), at |_| Seen;
     }
-    JoinService in join_service_server as JoinServiceServer {
+    JoinService in join_service_server {
         CreateJoinToken create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse,
             [Member(Admin), Operator], leader(join::create_token), at |r| Plant(&r.plant_id);
         Join join(JoinRequest) -> JoinResponse,
             [Agent], leader(join::join);
     }
-    PeopleService in people_service_server as PeopleServiceServer {
+    PeopleService in people_service_server {
         InvitePerson invite_person(InvitePersonRequest) -> InvitePersonResponse,
             [Buyer(Admin), Member(Admin), Operator], leader(people::invite), at |_| Seen;
         UpdatePerson update_person(UpdatePersonRequest) -> UpdatePersonResponse,
@@ -249,7 +249,7 @@ operations! {
         ListBuyers list_buyers(ListBuyersRequest) -> ListBuyersResponse,
             [Operator, Auditor], local(people::list_buyers);
     }
-    AccessService in access_service_server as AccessServiceServer {
+    AccessService in access_service_server {
         EditPerson edit_person(EditPersonRequest) -> EditPersonResponse,
             [Buyer(Admin), Member(Admin), Operator], leader(people::edit), at |_| Seen;
         RemovePerson remove_person(RemovePersonRequest) -> RemovePersonResponse,
@@ -267,7 +267,7 @@ operations! {
         LinkCompany link_company(LinkCompanyRequest) -> LinkCompanyResponse,
             [Operator], leader(companies::link);
     }
-    DrawingService in drawing_service_server as DrawingServiceServer {
+    DrawingService in drawing_service_server {
         UploadDrawing upload_drawing(UploadDrawingRequest) -> UploadDrawingResponse,
             [Buyer(Planner | Floor), Member(Planner | Floor), Operator], upload(drawings::upload), at |_| Seen;
         DownloadDrawing download_drawing(DownloadDrawingRequest) -> DownloadDrawingResponse,
@@ -275,7 +275,7 @@ operations! {
         BackupDrawings backup_drawings(BackupDrawingsRequest) -> BackupDrawingsResponse,
             [Operator], stream(drawings::backup, BackupDrawingsStream);
     }
-    ShopFloorService in shop_floor_service_server as ShopFloorServiceServer {
+    ShopFloorService in shop_floor_service_server {
         GetDispatchList get_dispatch_list(GetDispatchListRequest) -> GetDispatchListResponse,
             [Member(Any), Operator, Auditor], local(shop_floor::get_dispatch_list), at |_| Seen;
         GetJob get_job(GetJobRequest) -> GetJobResponse,
@@ -287,7 +287,7 @@ operations! {
         GetAgentStatus get_agent_status(GetAgentStatusRequest) -> GetAgentStatusResponse,
             [Member(Any), Operator, Auditor], leader(agent_faults::get_status), at |r| Plant(&r.plant_id);
     }
-    FulfilmentService in fulfilment_service_server as FulfilmentServiceServer {
+    FulfilmentService in fulfilment_service_server {
         ListTodos list_todos(ListTodosRequest) -> ListTodosResponse,
             [Buyer(Any), Member(Any), Operator, Auditor], local(lists::todos), at |_| Seen;
         GetFulfilment get_fulfilment(GetFulfilmentRequest) -> GetFulfilmentResponse,
@@ -303,13 +303,13 @@ operations! {
         ApplyPreset apply_preset(ApplyPresetRequest) -> ApplyPresetResponse,
             [Operator], leader(company::apply_preset);
     }
-    InsightService in insight_service_server as InsightServiceServer {
+    InsightService in insight_service_server {
         GetInsights get_insights(GetInsightsRequest) -> GetInsightsResponse,
             [Operator, Auditor], leader(insights::get);
         ExportInstance export_instance(ExportInstanceRequest) -> ExportInstanceResponse,
             [Operator], stream(instance::export, ExportInstanceStream);
     }
-    BillingService in billing_service_server as BillingServiceServer {
+    BillingService in billing_service_server {
         GetStatement get_statement(GetStatementRequest) -> GetStatementResponse,
             [Buyer(Finance | Former), Member(Finance | Former), Operator, Auditor], local(statements::get_statement);
         GetCharges get_charges(GetChargesRequest) -> GetChargesResponse,
@@ -341,7 +341,7 @@ operations! {
         CompareOwnership compare_ownership(CompareOwnershipRequest) -> CompareOwnershipResponse,
             [Buyer(Planner | Finance), Operator, Auditor], local(worth::compare_ownership);
     }
-    AuditService in audit_service_server as AuditServiceServer {
+    AuditService in audit_service_server {
         GetCheckpoint get_checkpoint(GetCheckpointRequest) -> GetCheckpointResponse,
             [Buyer(Planner | Finance | Former), Member(Planner | Finance | Former), Agent, Operator, Auditor], local(audit::get_checkpoint), at |_| Seen;
         ExportStatement export_statement(ExportStatementRequest) -> ExportStatementResponse,

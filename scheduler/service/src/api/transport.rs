@@ -1,0 +1,36 @@
+//! gRPC framing for the rows of `operations.rs`.
+
+use super::{Core, MESSAGE_BYTES_READ_MAX};
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use millpool_proto::encoded::EncodedCodec;
+use tonic::codec::Codec;
+use tonic::server::Grpc;
+use tonic::service::Routes;
+use tonic::{Request, Response, Status};
+
+type HttpRequest = axum::extract::Request;
+type HttpResponse = BoxFuture<'static, axum::http::Response<tonic::body::Body>>;
+
+/// Serves one RPC's HTTP/2 request.
+pub(super) type Endpoint = fn(Core, HttpRequest) -> HttpResponse;
+/// Runs a unary RPC on encoded messages.
+type EncodedHandler = fn(Core, Request<Bytes>) -> BoxFuture<'static, Result<Response<Bytes>, Status>>;
+
+pub(super) fn grpc<C: Codec>(codec: C) -> Grpc<C> {
+    Grpc::new(codec).max_decoding_message_size(MESSAGE_BYTES_READ_MAX)
+}
+
+pub(super) fn unary(core: Core, request: HttpRequest, handler: EncodedHandler) -> HttpResponse {
+    let service = tower::service_fn(move |request| handler(core.clone(), request));
+    Box::pin(async move { grpc(EncodedCodec).unary(service, request).await })
+}
+
+pub(super) fn add_routes(routes: Routes, core: &Core, endpoints: &[(&str, Endpoint)]) -> Routes {
+    let mut router = routes.into_axum_router();
+    for &(path, endpoint) in endpoints {
+        let core = core.clone();
+        router = router.route(path, axum::routing::any(move |request| endpoint(core, request)));
+    }
+    router.into()
+}
