@@ -21,6 +21,10 @@ TESTS := $(WORKSPACE) --tests
 export PROPTEST_RNG_SEED ?= 1
 say = @printf '\n== %s\n'
 
+# Runs the tests that the Cargo arguments $(1) select.
+tests = if $(CARGO) nextest --version >/dev/null 2>&1; then \
+	$(CARGO) nextest run $(1) --cargo-quiet --no-fail-fast --status-level fail --final-status-level flaky; \
+	else $(CARGO) test $(1) --quiet; fi
 # Runs the ignored tests whose names contain $(1).
 ignored = if $(CARGO) nextest --version >/dev/null 2>&1; then $(2) $(CARGO) nextest run $(TESTS) --cargo-quiet --run-ignored only $(1); \
 	else $(2) $(CARGO) test $(TESTS) --quiet -- --ignored $(1); fi
@@ -59,6 +63,13 @@ demo: setup ## An alliance of 23 members in an ordinary week, with the web app; 
 test: setup test-setup fmt shellcheck python-lint features breaking api-lint web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
 	$(say) "All tests passed"
 
+# The crates whose tests start no cluster, browser or other server.
+CHECKED ?= alliance api-lint audit locales messages parts proto scheduler-planner scheduler-store solver tables
+
+check: setup fmt api-lint clippy ## Rust lints, and the tests that need no browser or cluster [CHECKED="alliance solver"]
+	$(say) "Tests without a cluster"
+	@$(call tests,$(filter-out --workspace,$(TESTS)) $(CHECKED:%=--package millpool-%))
+
 test-full: ## The same with the release profile, 200 simulation seeds and the injected-bug suite
 	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test sim sim-bugs
 
@@ -69,7 +80,7 @@ web-setup: web-client
 	@$(INSTALL) chromium fonts-noto-cjk
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
-demo semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
+demo check semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
 web-client: setup
 	@$(NPM) run --silent generate
 
@@ -119,9 +130,7 @@ clippy:
 # The process tests run the built binaries.
 unit: bins-$(TEST_PROFILE)
 	$(say) "Tests"
-	@if $(CARGO) nextest --version >/dev/null 2>&1; then \
-		$(CARGO) nextest run $(TESTS) --cargo-quiet --no-fail-fast --status-level fail --final-status-level flaky; \
-	else $(CARGO) test $(TESTS) --quiet; fi
+	@$(call tests,$(TESTS))
 
 # Fails if no crate has an example.
 doctest:
