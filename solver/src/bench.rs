@@ -1,16 +1,14 @@
 //! Single-step entry points into private solver code, for the criterion benchmarks. Not a stable interface.
 
 use crate::bound::Bound;
-use crate::greedy;
+use crate::model::{Fen, Instance, Tick};
 use crate::place::Placer;
-use crate::search::Search;
-use crate::state::State;
-use crate::{Fen, Instance};
+use crate::search::{Search, State, greedy};
 
 /// How far from hot to cold the iterations are made.
 const HALF_WAY: f64 = 0.5;
 /// Cell length of the bound's network.
-const CELL: crate::Tick = 15;
+const CELL: Tick = 15;
 
 /// One iteration of the search, from a plan that was inserted job by job.
 pub fn iterations(instance: &Instance) -> impl FnMut() + '_ {

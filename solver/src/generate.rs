@@ -1,9 +1,10 @@
 //! Seeded instance generators for benchmarks and tests.
 
-use crate::random::Random;
-use crate::{
-    Calendar, Instance, Job, Machine, Malformed, Mode, Objective, Op, SetupMatrix, Shop, Tick, read_fjs,
+use crate::format::read_fjs;
+use crate::model::{
+    Calendar, Instance, Job, Machine, Malformed, Mode, Objective, Op, SetupMatrix, Shop, Tick,
 };
+use crate::runtime::Random;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};

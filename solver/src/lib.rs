@@ -1,112 +1,66 @@
 //! Millpool's scheduling solver: takes an instance and returns a plan with a proven lower bound.
 //!
-//! The map:
+//! Start at [`solve()`]. `docs/solver.md` describes the methods. Each module imports only those listed before it:
 //!
-//! - [`Instance`], [`Shop`], [`Job`] and their parts (`model`), read and written by `format`; `job_shop` reads benchmark text;
-//! - [`Objective`]: what is minimised, measures and their weights; [`Resource`]: what operations need besides machines;
-//! - [`Calendar`]: when a machine is open; [`Pause`]: where work may stop for a break;
-//!   [`Lines`]: what stands on each machine;
-//! - [`place`]: Pareto-optimal placements of one job while the rest stands still. Quotes,
-//!   construction, repair and search all go through it, and except in quotes it may right-shift other work (`right_shift`);
-//! - [`solve`]: starting plans (`greedy`), search (`state`, `search`, `resequence`), the exact model (`milp`), the lower
-//!   bound (`bound`) and its advice to the search (`guide`), and how they share the time (`run`, `prover`, `warm`);
-//! - [`Exact`]: proofs and repairs for parts of a plan, such as its independent `components`;
-//! - the makespan's own search and proofs, for flexible job shops (`makespan`);
-//! - what machine time is worth by that (`prices`);
-//! - where promises cannot be kept: a smallest set of them that clashes (`conflict`);
-//! - [`explain`]: why a job is refused or late, and what would help;
-//! - [`generate`]: seeded instances for benchmarks and tests;
-//! - [`verify`]: the rules from the format's text alone.
+//! - `model`: [`Instance`], [`Calendar`], [`Objective`] and [`Plan`];
+//! - `verify`: the independent plan checker, [`verify()`];
+//! - `runtime`: [`Options`], the time limit, threads and random numbers;
+//! - `schedule`: the operations on each machine ([`Lines`]) and the resources that they hold;
+//! - `format`: JSON, job shop text and Gantt charts;
+//! - `place`: the Pareto-optimal placements of one job ([`place()`]), for quotes, construction, repair and search;
+//! - `search`: construction, simulated annealing, [`descend`] and [`rebase`];
+//! - `milp`: the exact integer program;
+//! - `bound`: the Lagrangian lower bound, and the [`Prices`] of machine time;
+//! - `makespan`: tabu search and proofs for classic flexible job shops;
+//! - `explain`: why a job is rejected or late, and what would help ([`explain()`]);
+//! - `conflict`: a minimal set of promises that cannot all be kept ([`Conflict`]);
+//! - `solve`: the stages of a solve;
+//! - `exact`: proofs and repairs for parts of a plan ([`Exact`]);
+//! - [`generate`]: seeded instances for benchmarks and tests.
 //!
-//! Invariants. `verify` shares no code with the search. Nothing here knows members, the wire or
-//! consensus: this crate imports no other of the workspace. All times and costs are integers;
-//! [`Instance::check`] bounds them so that no sum overflows. For a seed and an iteration limit the
-//! result is the same on every run.
+//! The verifier shares no code with the search, and this crate imports no other Millpool crate. All times and costs are
+//! integers, which [`Instance::check`] bounds so that no sum overflows. A seed and an iteration limit give the same result on
+//! every run.
 
-mod attendance;
 #[doc(hidden)]
 pub mod bench;
 mod bound;
-mod calendar;
-mod completions;
-mod components;
 mod conflict;
-mod control;
-mod descend;
 mod exact;
 mod explain;
 mod format;
-mod front;
-mod gantt;
 pub mod generate;
-mod greedy;
-mod guide;
-mod job_shop;
-mod lines;
 mod makespan;
 mod milp;
 mod model;
-mod number;
-mod objective;
-mod options;
-mod pause;
 mod place;
-mod plan;
-mod prices;
-mod printable;
-mod prover;
-mod random;
-mod rebase;
-mod rejection;
-mod resequence;
-mod resource;
-mod right_shift;
-mod run;
+mod runtime;
+mod schedule;
 mod search;
 mod solve;
-mod state;
-mod stragglers;
 #[cfg(test)]
 mod tiny;
 mod verify;
-mod warm;
-mod windows;
 
-pub use calendar::Calendar;
+pub use bound::{ClassPrices, Prices};
 pub use conflict::{Conflict, Overload, Short, Shortage};
-pub use control::use_idle_priority;
-pub use descend::{descend, descend_checked};
 pub use exact::{Exact, Proof, ProofStatus};
 pub use explain::{
     Change, Constraint, Ends, Exclusion, Explanation, ModeFate, OpExplained, Outcome, Overtime, Place,
     Relaxation, Relaxed, Unexplained, Verdict, Wait, explain,
 };
-pub use format::{INSTANCE_FORMAT, is_json, read_instance, read_json, write_json};
-pub use gantt::gantt;
-pub use job_shop::{JobShopFile, Layout, read_fjs};
-pub use lines::{Key, Lines, Occupation, Refusal};
+pub use format::{
+    INSTANCE_FORMAT, JobShopFile, Layout, gantt, is_json, printable, read_fjs, read_instance, read_json,
+    write_json,
+};
 pub use milp::{MilpReport, write_mps};
-pub use model::{FEN_MAX, Fixed, Instance, Job, Machine, Malformed, Mode, Op, SetupMatrix, Shop, TICK_MAX};
-pub use objective::Objective;
-pub use options::{Options, Part, Progress};
-pub use pause::{Pause, Pieces};
-pub use place::{Aim, Cost, Placement, Step, place, place_best, place_options};
-pub use plan::{Assignment, Plan, Priced};
-pub use prices::{ClassPrices, Prices};
-pub use printable::printable;
-pub use rebase::rebase;
-pub use resource::{During, Need, Resource};
-pub use solve::{Solution, SolveError, solve, solve_warm};
-pub use stragglers::await_stragglers;
+pub use model::{
+    Assignment, Calendar, During, FEN_MAX, Fen, Fixed, Instance, Job, Machine, Malformed, Mode, Need,
+    Objective, Op, Pause, Pieces, Placement, Plan, Priced, Resource, SetupMatrix, Shop, Step, TICK_MAX, Tick,
+};
+pub use place::{Aim, Cost, place, place_best, place_options};
+pub use runtime::{Options, Part, Progress, await_stragglers, use_idle_priority};
+pub use schedule::{Key, Lines, Occupation, Refusal};
+pub use search::{descend, descend_checked, first_come, rebase};
+pub use solve::{Solution, SolveError, WarmStart, solve, solve_warm};
 pub use verify::{Violation, verify};
-pub use warm::WarmStart;
-
-/// First come, first served: what a plain planner would do. A yardstick, and never the plan.
-pub fn first_come(instance: &Instance) -> Plan {
-    state::State::load(instance, greedy::first_come(instance, &|| false)).plan()
-}
-
-/// A point or span of time, in ticks of the instance.
-pub type Tick = i64;
-/// Money, in fen.
-pub type Fen = i64;

@@ -1,11 +1,12 @@
 //! Small random instances for tests, which use every constraint and can be enumerated.
 
-use crate::random::Random;
-use crate::resource::Span;
-use crate::{
+use crate::model::{
     Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Pause, Pieces,
-    Plan, Resource, SetupMatrix, Shop, Tick, verify,
+    Plan, Resource, SetupMatrix, Shop, Tick,
 };
+use crate::runtime::Random;
+use crate::schedule::Span;
+use crate::verify::verify;
 
 /// Instances of this seed and above also have pieces and minimum waits.
 pub(crate) const PIECES_AND_WAITS: u64 = 1_000_000;

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use super::changeovers::{Changeovers, Groups, members};
 use super::network::{Edge, Lane, Network, Slot, Track, order_by};
-use crate::windows::{Window, rests, windows};
-use crate::{Calendar, Instance, Job, Mode, Op, Tick};
+use crate::model::{Calendar, Instance, Job, Mode, Op, Tick, Window, rests, windows};
 
 /// Limit on slots, of about 100 bytes each.
 const SLOTS_MAX: usize = 12_000_000;

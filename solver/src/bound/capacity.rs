@@ -3,10 +3,11 @@
 //! Open time is cut into blocks, each with a price per tick. Every job takes its cheapest schedule at those prices, and the
 //! prices follow the overload by subgradient steps. They are also where the decomposition's multipliers start.
 
+use super::prices::Prices;
 use super::semiring::PER_FEN;
-use crate::guide::{Guide, Likelihood};
-use crate::windows::{Window, windows};
-use crate::{Fen, Instance, Job, Mode, Op, Prices, Tick};
+use crate::format::DAY;
+use crate::model::{Calendar, Fen, Instance, Job, Mode, Op, Tick, Window, windows};
+use crate::search::{Guide, Likelihood};
 
 /// Long windows are cut into blocks of about this many average operations.
 const BLOCK_OPS: f64 = 4.0;
@@ -154,7 +155,7 @@ impl<'a> Capacity<'a> {
         }
         Some(
             (value / i128::from(PER_FEN)).clamp(0, (Fen::MAX / 2).into()) as Fen
-                + self.instance.makespan_floor(),
+                + super::makespan_floor(self.instance),
         )
     }
 
@@ -238,7 +239,7 @@ impl<'a> Capacity<'a> {
 
     /// The prices by class and day.
     pub(crate) fn prices(&self) -> Prices {
-        let day = (crate::explain::text::DAY / self.instance.tick_seconds).max(1);
+        let day = (DAY / self.instance.tick_seconds).max(1);
         let blocks =
             self.blocks.iter().enumerate().flat_map(|(m, blocks)| blocks.iter().map(move |block| (m, block)));
         let by_day = blocks.flat_map(|(m, block)| {
@@ -268,7 +269,7 @@ impl<'a> Capacity<'a> {
 /// is charged as if it were all in the cheapest, which never overcharges it.
 fn placements<'b>(
     blocks: &'b [Block],
-    calendar: &'b crate::Calendar,
+    calendar: &'b Calendar,
     op: &'b Op,
     mode: &'b Mode,
     from: Tick,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{Fen, Shop, Tick};
+use crate::model::{Fen, Shop, TICK_MAX, Tick};
 
 /// Families beyond this number share a group, within which changeovers are free.
 pub(super) const GROUPS_MAX: usize = 16;
@@ -42,7 +42,7 @@ impl Changeovers {
             groups,
             initial: 0,
             rate: machine.setup_cost_per_tick,
-            ticks: vec![crate::TICK_MAX; groups * groups],
+            ticks: vec![TICK_MAX; groups * groups],
             after_hidden: vec![Tick::MAX; groups],
             longest: 0,
         };

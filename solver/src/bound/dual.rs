@@ -4,7 +4,7 @@ use super::job::{JobPaths, Subproblem};
 use super::machine::MachinePaths;
 use super::network::Network;
 use super::semiring::{Exact, PER_FEN, Semiring, is_feasible};
-use crate::{Fen, Instance};
+use crate::model::{Fen, Instance};
 
 /// The range of step lengths. Longer ones oscillate, because the slots of a path move together.
 const STEP: (f32, f32) = (0.01, 0.08);

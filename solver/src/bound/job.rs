@@ -2,7 +2,7 @@
 
 use super::network::{Lane, Network};
 use super::semiring::{INFEASIBLE, Score, Semiring, is_feasible};
-use crate::{Instance, Tick};
+use crate::model::{Instance, Tick};
 
 /// Buffers of the dynamic program, by slot of the job.
 #[derive(Default)]

@@ -15,15 +15,17 @@ mod dual;
 mod job;
 mod machine;
 mod network;
+mod prices;
 mod saved;
 mod semiring;
 
-use crate::guide::{Guide, Likelihood};
-use crate::milp::Candidates;
-use crate::{Fen, Instance, Job, Prices, Tick};
+use crate::milp::{Candidate, Candidates};
+use crate::model::{Fen, Instance, Job, Op, Tick};
+use crate::search::{Guide, Likelihood};
 pub(crate) use build::cell_length;
 pub(crate) use capacity::Capacity;
 use dual::{Dual, NEGLIGIBLE};
+pub use prices::{ClassPrices, Prices};
 pub(crate) use saved::Multipliers;
 use semiring::Smooth;
 
@@ -66,21 +68,29 @@ pub(crate) struct Bound<'a> {
 fn alone(instance: &Instance, job: &Job) -> Fen {
     let shortest = job.ops.iter().map(|op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0));
     let end = (job.release + shortest.sum::<Tick>()).min(instance.horizon);
-    let kept = crate::search::least_cost(job) + job.tardiness(end);
+    let kept = job.least_cost() + job.tardiness(end);
     job.out_cost().map_or(kept, |out| out.min(kept))
+}
+
+/// A lower bound on the makespan's cost: no promised job ends sooner than it would in an empty shop.
+fn makespan_floor(instance: &Instance) -> Fen {
+    let shortest = |op: &Op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0);
+    let ends = instance.jobs.iter().filter(|job| job.rejection_cost.is_none()).map(|job| {
+        job.ops.iter().enumerate().fold(job.release, |end, (k, op)| end + job.wait_before(k) + shortest(op))
+    });
+    instance.objective.makespan * ends.max().unwrap_or(0).min(instance.horizon)
 }
 
 /// The bound without any competition for machines.
 pub(crate) fn trivial(instance: &Instance) -> Fen {
-    instance.jobs.iter().map(|job| alone(instance, job)).sum::<Fen>() + instance.makespan_floor()
+    instance.jobs.iter().map(|job| alone(instance, job)).sum::<Fen>() + makespan_floor(instance)
 }
 
 /// The instance with the deadlines that every plan keeps if it costs at most `incumbent`. It has the same optimum, and fewer slots.
 pub(crate) fn with_implied_deadlines(instance: &Instance, incumbent: Fen) -> Instance {
     let (mut tight, slack) = (instance.clone(), incumbent - trivial(instance));
     for job in tight.jobs.iter_mut().filter(|job| job.tardiness_weight > 0) {
-        let late =
-            (slack + alone(instance, job) - crate::search::least_cost(job)).max(0) / job.tardiness_weight;
+        let late = (slack + alone(instance, job) - job.least_cost()).max(0) / job.tardiness_weight;
         job.deadline = Some(instance.latest_end(job).min(job.due.saturating_add(late)));
     }
     tight
@@ -144,7 +154,7 @@ impl<'a> Bound<'a> {
     }
 
     pub(crate) fn best(&self) -> Fen {
-        self.best + self.instance.makespan_floor()
+        self.best + makespan_floor(self.instance)
     }
 
     fn temperature(&self) -> f64 {
@@ -241,7 +251,7 @@ impl<'a> Bound<'a> {
         let value =
             self.dual.evaluate(self.instance, semiring::Exact, true, stop)? as f64 / semiring::PER_FEN as f64;
         // The margin covers the rounding of the regrets.
-        let slack = (((incumbent - self.instance.makespan_floor()) as f64 - value) * 1.0001) as f32;
+        let slack = (((incumbent - makespan_floor(self.instance)) as f64 - value) * 1.0001) as f32;
         let Dual { network, job_regrets, machine_regrets, .. } = &self.dual;
         let mut candidates = Candidates::new();
         for (j, job) in self.instance.jobs.iter().enumerate() {
@@ -255,10 +265,7 @@ impl<'a> Bound<'a> {
                         let ends =
                             if is_exact { (end, end + network.cell - 1) } else { (0, self.instance.horizon) };
                         let start_by = network.slots[i].ready_by.into();
-                        candidates
-                            .entry((j, k, lane.mode))
-                            .or_default()
-                            .push(crate::milp::Candidate { start_by, ends });
+                        candidates.entry((j, k, lane.mode)).or_default().push(Candidate { start_by, ends });
                     }
                 }
             }

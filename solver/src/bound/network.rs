@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::changeovers::{Changeovers, Groups};
-use crate::{Fen, Tick};
+use crate::model::{Fen, Tick};
 
 /// A slot as its job sees it.
 #[derive(Clone, Copy, Debug)]

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::dual::Dual;
 use super::network::Lane;
-use crate::{Instance, Tick};
+use crate::model::{Instance, Tick};
 
 /// A lane within its job: operations that follow it, machine id, and which of that machine's lanes it is. Operations are
 /// counted from the end because finished ones leave the job at the front.

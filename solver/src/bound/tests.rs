@@ -3,9 +3,13 @@
 use std::time::Duration;
 
 use super::{Bound, Capacity};
+use crate::format::read_instance;
+use crate::model::{Calendar, Fen, Fixed, Instance, Tick};
 use crate::place::Placer;
-use crate::state::State;
-use crate::{Fen, Fixed, Instance, Options, Tick, greedy, read_instance, solve, tiny};
+use crate::runtime::Options;
+use crate::search::{State, greedy};
+use crate::solve::solve;
+use crate::tiny;
 
 /// The decomposition's cell length; 0 for the capacity relaxation.
 const WAYS: [Tick; 4] = [1, 2, 3, 0];
@@ -196,8 +200,7 @@ fn saved_multipliers_carry_over_to_a_shifted_clock() {
     shifted.jobs.reverse();
     for machine in &mut shifted.shop.machines {
         machine.calendar =
-            crate::Calendar::new(machine.calendar.windows().iter().map(|w| (w.0 + 7, w.1 + 7)).collect())
-                .unwrap();
+            Calendar::new(machine.calendar.windows().iter().map(|w| (w.0 + 7, w.1 + 7)).collect()).unwrap();
     }
     for job in &mut shifted.jobs {
         (job.release, job.due, job.deadline) = (job.release + 7, job.due + 7, job.deadline.map(|t| t + 7));

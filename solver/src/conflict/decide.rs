@@ -3,11 +3,9 @@
 use super::Limits;
 use super::exact::{Answer, Enumeration};
 use super::overload::{self, Overload};
-use crate::greedy;
+use crate::model::{Fixed, Instance, Job, SetupMatrix, Shop, Step, Tick};
 use crate::place::Placer;
-use crate::search::Search;
-use crate::state::State;
-use crate::{Fixed, Instance, Job, SetupMatrix, Shop, Tick};
+use crate::search::{Search, State, greedy};
 
 /// The most operations that are enumerated.
 const ENUMERATED_MAX: usize = 64;
@@ -52,7 +50,7 @@ pub(super) fn decide(instance: &Instance, jobs: &[usize], limits: &Limits<'_>) -
     }
     let (small, machines) = only(instance, jobs);
     let mut kept = inserted(&small, limits);
-    if kept.is_none() && small.jobs.iter().map(|job| job.ops.len()).sum::<usize>() <= ENUMERATED_MAX {
+    if kept.is_none() && small.ops().count() <= ENUMERATED_MAX {
         match Enumeration::decide(&small, limits) {
             // The enumeration knows no resources: what clashes without them clashes with them, and what does not may.
             Answer::Kept(places) => {
@@ -165,7 +163,7 @@ fn searched(small: &Instance, limits: &Limits<'_>) -> Option<Vec<Vec<Fixed>>> {
 }
 
 fn chains(state: &State<'_>) -> Option<Vec<Vec<Fixed>>> {
-    let place = |step: &crate::Step| Fixed { machine: step.machine, start: step.start };
+    let place = |step: &Step| Fixed { machine: step.machine, start: step.start };
     let chain = |j| state.steps_of(j).iter().map(place).collect();
     (state.missing() == 0).then(|| (0..state.instance.jobs.len()).map(chain).collect())
 }

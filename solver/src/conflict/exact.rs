@@ -8,8 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::Limits;
-use crate::windows::{Window, earliest_span, windows};
-use crate::{Fen, Fixed, Instance, Mode, Tick};
+use crate::model::{Fen, Fixed, Instance, Job, Machine, Mode, Tick, Window, earliest_span, windows};
 
 /// Partial plans looked at for one answer.
 const NODES_MAX: usize = 60_000;
@@ -65,12 +64,12 @@ pub(super) struct Enumeration<'a> {
 impl<'a> Enumeration<'a> {
     /// Decides whether all jobs of the instance can be kept.
     pub(super) fn decide(instance: &'a Instance, limits: &'a Limits<'a>) -> Answer {
-        let of_job = |job: &crate::Job| {
+        let of_job = |job: &Job| {
             let latest = job.deadline.unwrap_or(instance.horizon).min(instance.horizon);
             windows(&instance.shop, job, latest)
         };
-        let part = |job: &crate::Job| Part { done: 0, ready: job.release, plant: job.origin, charge: 0 };
-        let line = |m: &crate::Machine| Line { free: 0, family: m.initial_family };
+        let part = |job: &Job| Part { done: 0, ready: job.release, plant: job.origin, charge: 0 };
+        let line = |m: &Machine| Line { free: 0, family: m.initial_family };
         let mut all = Enumeration {
             instance,
             limits,
@@ -202,7 +201,7 @@ impl<'a> Enumeration<'a> {
 /// The last job before this one that differs from it in nothing but its name.
 fn twin(instance: &Instance, j: usize) -> Option<usize> {
     let job = &instance.jobs[j];
-    let alike = |other: &crate::Job| crate::Job { id: job.id.clone(), ..other.clone() } == *job;
+    let alike = |other: &Job| Job { id: job.id.clone(), ..other.clone() } == *job;
     (0..j).rev().find(|&i| alike(&instance.jobs[i]))
 }
 

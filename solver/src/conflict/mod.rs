@@ -22,10 +22,10 @@ use std::time::{Duration, Instant};
 
 pub use overload::{Overload, Short};
 
-use crate::explain::text::{Clock, Money, listed};
 use crate::explain::{Constraint, alone_without};
-use crate::state::{Chain, State};
-use crate::{Fen, Fixed, Instance, Job, Op, Tick};
+use crate::format::{Clock, Money, listed};
+use crate::model::{Chain, Fen, Fixed, Instance, Job, Op, Tick};
+use crate::search::State;
 use decide::{Proof, Verdict, decide, overloaded, usable};
 
 /// The most that finding a conflict may take.
@@ -173,7 +173,7 @@ pub(crate) enum Found {
 /// Looks for a smallest conflict around the jobs that a state has found no place for.
 pub(crate) fn find(state: &State<'_>, missing: &[usize], limits: &Limits<'_>) -> Found {
     let instance = state.instance;
-    let bound: Vec<usize> = (0..instance.jobs.len()).filter(|&j| is_bound(&instance.jobs[j])).collect();
+    let bound: Vec<usize> = (0..instance.jobs.len()).filter(|&j| instance.jobs[j].is_mandatory()).collect();
     let mut best: Option<Set> = None;
     for &job in missing {
         let around = around(instance, job, &bound);
@@ -197,11 +197,6 @@ pub(crate) fn find(state: &State<'_>, missing: &[usize], limits: &Limits<'_>) ->
     }
     let set = best.unwrap_or(Set { jobs: missing.to_vec(), verdict: Verdict::Unknown, minimal: false });
     Found::Conflict(told(instance, set))
-}
-
-/// Promised, or frozen: not to be left out.
-fn is_bound(job: &Job) -> bool {
-    job.rejection_cost.is_none() || job.ops.iter().any(|op| op.fixed.is_some())
 }
 
 /// Jobs, and what is known of them.

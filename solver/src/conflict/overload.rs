@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::Limits;
-use crate::windows::windows;
-use crate::{Instance, Job, Tick};
+use crate::model::{Instance, Job, Tick, windows};
 
 /// Machine sets looked at in one search.
 const SETS_MAX: usize = 128;

@@ -3,10 +3,13 @@
 use super::decide::least_changeovers;
 use super::exact::{Answer, Enumeration};
 use super::*;
+use crate::model::{Calendar, SetupMatrix};
 use crate::place::Placer;
-use crate::random::Random;
+use crate::runtime::Random;
+use crate::search::greedy;
+use crate::tiny;
 use crate::tiny::Appended;
-use crate::{SetupMatrix, greedy, tiny, verify};
+use crate::verify::verify;
 
 /// Whether jobs can be kept, all others left out.
 fn keeps(instance: &Instance, jobs: &[usize]) -> bool {
@@ -265,7 +268,7 @@ fn what_is_short_is_told_in_a_sentence() {
         let mut instance =
             (0..).map(|seed| tiny::instance(seed, 4, 1, 30)).find(|i| i.shop.machines.len() == 1);
         let instance = instance.as_mut().unwrap();
-        instance.shop.machines[0].calendar = crate::Calendar::new(windows.to_vec()).unwrap();
+        instance.shop.machines[0].calendar = Calendar::new(windows.to_vec()).unwrap();
         instance.shop.setups.iter_mut().for_each(|matrix| *matrix = SetupMatrix::free(3));
         for job in &mut instance.jobs {
             (job.rejection_cost, job.budget, job.release, job.origin) = (None, None, 0, None);

@@ -1,8 +1,10 @@
 //! Exact solves against enumeration.
 
 use super::*;
+use crate::model::Fixed;
+use crate::runtime::await_stragglers;
+use crate::search::first_come;
 use crate::tiny::{self, Appended};
-use crate::{Fixed, first_come};
 
 fn unlimited() -> Options {
     Options { time_limit: tiny::UNLIMITED, ..Options::default() }
@@ -78,7 +80,7 @@ fn a_stopped_solve_proves_nothing() {
         let proof = Exact::new(&instance, &plan).unwrap().plant(0, 30, &options).unwrap();
         assert_eq!((proof.status, proof.saving_max), (ProofStatus::Undecided, None));
     }
-    crate::await_stragglers();
+    await_stragglers();
 }
 
 #[test]

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 
 use super::relax::{Case, Constraint};
 use super::{Goal, Outcome, cheapest};
-use crate::place::{Placement, Placer};
-use crate::{Calendar, Fen, Tick};
+use crate::model::{Calendar, Fen, Placement, Tick};
+use crate::place::Placer;
 
 /// How many ways in which others could give up their places are tried.
 const WAYS_MAX: usize = 8;

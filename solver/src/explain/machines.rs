@@ -5,9 +5,8 @@
 //! is said to be ruled out is, and one that is said to be usable may still fail in company.
 
 use super::relax::Case;
-use crate::resource::Span;
-use crate::windows::{Rest, arrival, earliest_span, rests};
-use crate::{Fen, Key, Lines, Mode, Occupation, Step, Tick};
+use crate::model::{Fen, Machine, Mode, Rest, Step, Tick, arrival, earliest_span, rests};
+use crate::schedule::{Key, Lines, Occupation, Span};
 
 /// Why a machine cannot be used for an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -275,13 +274,13 @@ fn place(base: &Case<'_>, k: usize, stands: &Stands<'_>) -> Place {
     Place { machine: machine.id.clone(), start: step.start, end: step.end, wait }
 }
 
-fn open(machine: &crate::Machine, from: Tick, until: Tick) -> Tick {
+fn open(machine: &Machine, from: Tick, until: Tick) -> Tick {
     if until <= from {
         return 0;
     }
     machine.calendar.open_until(until) - machine.calendar.open_until(from)
 }
 
-fn closed(machine: &crate::Machine, from: Tick, until: Tick) -> Tick {
+fn closed(machine: &Machine, from: Tick, until: Tick) -> Tick {
     (until - from).max(0) - open(machine, from, until)
 }

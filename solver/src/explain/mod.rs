@@ -10,16 +10,16 @@
 mod change;
 mod machines;
 mod relax;
-pub(crate) mod text;
+mod text;
 
 pub use change::{Change, Overtime, Relaxation};
 pub use machines::{Exclusion, ModeFate, OpExplained, Place, Wait};
 pub use relax::{Constraint, Relaxed};
 
-use crate::place::{Placement, Placer};
-use crate::plan::chains_of;
-use crate::state::State;
-use crate::{Fen, Instance, Job, Lines, Malformed, Occupation, Plan, Shop, Step, Tick};
+use crate::model::{Fen, Instance, Job, Malformed, Placement, Plan, Shop, Step, Tick};
+use crate::place::Placer;
+use crate::schedule::{Lines, Occupation};
+use crate::search::State;
 use machines::Stands;
 use relax::Case;
 
@@ -160,7 +160,7 @@ pub fn explain(instance: &Instance, plan: &Plan, job: usize) -> Result<Explanati
     instance.check()?;
     let jobs = instance.jobs.len();
     let spec = instance.jobs.get(job).ok_or(Unexplained::UnknownJob { job, jobs })?;
-    let state = State::load(instance, chains_of(instance, plan));
+    let state = State::from_plan(instance, plan);
     let verdict = verdict(&state, job);
     let Taken { stood, lines, leant_on, place } = take_off(state, job);
     let base = Case::new(instance, &lines, spec);

@@ -6,8 +6,9 @@
 use std::borrow::Cow;
 
 use super::{Ends, Verdict};
-use crate::place::{Cost, Placement, Placer, Query};
-use crate::{Calendar, Fen, Instance, Job, Lines, SetupMatrix, Shop, Tick};
+use crate::model::{Calendar, Fen, Instance, Job, Placement, SetupMatrix, Shop, Tick};
+use crate::place::{Cost, Placer, Query};
+use crate::schedule::{Lines, Occupation};
 
 /// What may bind a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -166,7 +167,7 @@ impl<'a> Case<'a> {
     }
 
     /// Clears the machines on which others could be in the way of all but the work named.
-    pub(super) fn keep_on_lines(&mut self, keep: impl Fn(&crate::Occupation) -> bool) {
+    pub(super) fn keep_on_lines(&mut self, keep: impl Fn(&Occupation) -> bool) {
         for m in self.in_the_way() {
             self.lines.to_mut().edit(&self.shop, m, |line| line.retain(|o| keep(o)));
         }

@@ -4,9 +4,12 @@
 //! explanation's own, the job is placed again, and the rules are asked.
 
 use super::*;
+use crate::model::{Assignment, Calendar, Fixed, Objective, Shop, chains_of};
 use crate::place::{Cost, Query, placements};
-use crate::random::Random;
-use crate::{Assignment, Calendar, Fixed, Objective, Shop, greedy, tiny, verify};
+use crate::runtime::Random;
+use crate::search::greedy;
+use crate::tiny;
+use crate::verify::verify;
 
 /// A tiny shop with promised, frozen, rejected and late jobs, and a plan for it.
 fn planned(seed: u64) -> (Instance, Plan) {
@@ -57,7 +60,7 @@ struct Bench {
 
 impl Bench {
     fn new(instance: &Instance, plan: &Plan, job: usize, verdict: Verdict) -> Bench {
-        let state = State::load(instance, chains_of(instance, plan));
+        let state = State::from_plan(instance, plan);
         let Taken { lines, leant_on, place, .. } = take_off(state, job);
         Bench {
             instance: instance.clone(),
@@ -411,7 +414,7 @@ fn a_job_taken_off_leaves_a_plan_that_holds_and_put_back_costs_what_it_did_with_
 fn check_taking_off(first: u64) {
     let (mut taken, mut found) = (0, 0);
     each(first..first + 200, |instance, plan, job, said| {
-        let state = State::load(instance, chains_of(instance, plan));
+        let state = State::from_plan(instance, plan);
         let whole = state.cost();
         if !state.keeps(job) {
             return;

@@ -6,7 +6,7 @@ use super::{
     Change, Constraint, Ends, Exclusion, Explanation, OpExplained, Outcome, Place, Relaxation, Relaxed,
     Verdict,
 };
-use crate::{Fen, Tick};
+use crate::format::{Clock, Money, listed};
 
 impl Display for Explanation {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -50,9 +50,9 @@ impl Explanation {
             return writeln!(f, "With the rest of the plan unchanged, it cannot be scheduled.");
         };
         let Ends { earliest, cheapest } = ends;
-        write!(f, "With the rest of the plan unchanged, it could {}", clock.ends(&earliest))?;
+        write!(f, "With the rest of the plan unchanged, it could {}", ending(clock, &earliest))?;
         if cheapest != earliest {
-            write!(f, " at the earliest, or {} at the lowest cost", clock.ends(&cheapest))?;
+            write!(f, " at the earliest, or {} at the lowest cost", ending(clock, &cheapest))?;
         }
         match (self.verdict, self.as_is_suffices) {
             (Verdict::LeftOut { rejection_cost: Some(_) }, false) => {
@@ -77,9 +77,9 @@ impl Explanation {
             }
             let Some(ends) = &relaxed.ends else { continue };
             let Ends { earliest, cheapest } = ends;
-            write!(f, "  {}, it could {}", without(relaxed.constraint), clock.ends(earliest))?;
+            write!(f, "  {}, it could {}", without(relaxed.constraint), ending(clock, earliest))?;
             if cheapest != earliest {
-                write!(f, ", or {}", clock.ends(cheapest))?;
+                write!(f, ", or {}", ending(clock, cheapest))?;
             }
             writeln!(f, ".")?;
         }
@@ -106,7 +106,7 @@ impl Explanation {
         writeln!(f, "Changes that would be enough, cheapest first:")?;
         for Relaxation { changes, outcome } in &self.relaxations {
             let told: Vec<String> = changes.iter().map(|change| told(change, clock)).collect();
-            writeln!(f, "  {}: it would {}.", told.join(" and "), clock.ends(outcome))?;
+            writeln!(f, "  {}: it would {}.", told.join(" and "), ending(clock, outcome))?;
         }
         Ok(())
     }
@@ -253,61 +253,6 @@ fn counted(n: usize, noun: &str) -> String {
     if n == 1 { format!("1 {noun}") } else { format!("{n} {noun}s") }
 }
 
-pub(crate) fn listed(items: &[&str], last: &str) -> String {
-    match items {
-        [] => String::new(),
-        [one] => (*one).into(),
-        [most @ .., end] => format!("{} {last} {end}", most.join(", ")),
-    }
-}
-
-/// Fen, as people write it.
-pub(crate) struct Money(pub(crate) Fen);
-
-impl Money {
-    /// The yuan without the currency.
-    pub(crate) fn number(&self) -> String {
-        let sign = if self.0 < 0 { "-" } else { "" };
-        format!("{sign}{}.{:02}", self.0.abs() / 100, self.0.abs() % 100)
-    }
-}
-
-impl Display for Money {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{} CNY", self.number())
-    }
-}
-
-/// Turns ticks into times of day.
-#[derive(Clone, Copy)]
-pub(crate) struct Clock {
-    pub(crate) tick_seconds: i64,
-}
-
-pub(crate) const DAY: i64 = 86_400;
-
-impl Clock {
-    /// A point in time, the first day being day 1.
-    pub(crate) fn at(self, tick: Tick) -> String {
-        let s = tick * self.tick_seconds;
-        let (day, s) = (s.div_euclid(DAY) + 1, s.rem_euclid(DAY));
-        let (h, min) = (s / 3600, s % 3600 / 60);
-        match s % 60 {
-            0 => format!("day {day}, {h:02}:{min:02}"),
-            s => format!("day {day}, {h:02}:{min:02}:{s:02}"),
-        }
-    }
-
-    /// A length of time.
-    pub(crate) fn span(self, ticks: Tick) -> String {
-        let s = ticks * self.tick_seconds;
-        let units = [(s / DAY, "d"), (s % DAY / 3600, "h"), (s % 3600 / 60, "min"), (s % 60, "s")];
-        let told: Vec<String> =
-            units.iter().filter(|unit| unit.0 > 0).map(|(n, unit)| format!("{n} {unit}")).collect();
-        if told.is_empty() { "0 s".into() } else { told.join(" ") }
-    }
-
-    fn ends(self, outcome: &Outcome) -> String {
-        format!("end on {} for {}", self.at(outcome.completion), Money(outcome.cost))
-    }
+fn ending(clock: Clock, outcome: &Outcome) -> String {
+    format!("end on {} for {}", clock.at(outcome.completion), Money(outcome.cost))
 }

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use highs::{Col, HighsModelStatus, Model, RowProblem, Sense};
 
 use super::failure::{self, Failure};
-use crate::{Instance, Tick};
+use crate::model::{Instance, Tick};
 
 /// Rounds of cuts on the linear relaxation.
 const ROUNDS_MAX: usize = 20;
@@ -265,10 +265,11 @@ fn in_integers(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::format::read_fjs;
 
     #[test]
     fn machines_that_no_operation_can_use_are_not_in_the_program() {
-        let instance = crate::read_fjs("idle", "2 1000\n1 2 700 5 3 4\n1 1 3 2\n").unwrap();
+        let instance = read_fjs("idle", "2 1000\n1 2 700 5 3 4\n1 1 3 2\n").unwrap();
         let machines: Vec<usize> = loads(&operations(&instance)).iter().map(|cut| cut.machine).collect();
         assert_eq!(machines, [2, 699]);
     }

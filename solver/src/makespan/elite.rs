@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use super::schedule::{Graph, Schedule};
-use crate::random::Random;
-use crate::{Plan, Tick};
+use crate::model::{Plan, Tick};
+use crate::runtime::Random;
 
 /// Schedules kept.
 const SIZE: usize = 10;

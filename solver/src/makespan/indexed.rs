@@ -13,7 +13,7 @@ use highs::{Col, HighsModelStatus, Model, RowProblem, Sense};
 
 use super::bound::{Allowance, Operation};
 use super::failure::{self, Failure};
-use crate::Tick;
+use crate::model::Tick;
 
 /// Programs with more variables, or more places in the machines' rows, than this are not asked.
 const COLUMNS_MAX: i64 = 40_000;

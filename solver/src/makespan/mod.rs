@@ -16,10 +16,9 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
-use crate::control::lower_priority;
 use crate::milp::POLL;
-use crate::random::Random;
-use crate::{Instance, Options, Prices, Progress, Solution, SolveError, Tick, verify};
+use crate::model::{Instance, Job, Objective, Op, Plan, Tick};
+use crate::runtime::{Options, Progress, Random, leave, lower_priority};
 use bound::Allowance;
 use elite::Elite;
 use failure::Failure;
@@ -35,13 +34,41 @@ const PATIENCE: u64 = 2000;
 const PROOF_SHARE: f64 = 0.5;
 const PROOF_SHARE_ALONE: f64 = 0.25;
 
-/// Searches and proves within the options' limits.
+/// Limit on operations times machines. At this size the tabu table takes half a gigabyte.
+const TABU_TABLE_MAX: usize = 1 << 26;
+/// Limit on operations times jobs. Dispatching ranks all jobs for each operation, which at this size takes a second or two.
+const RANKINGS_MAX: usize = 1 << 28;
+
+/// Whether an instance is a classic flexible job shop within the size limits: the objective is the makespan, machines are always
+/// open, and there are no other constraints.
+pub(crate) fn is_flexible_job_shop(instance: &Instance) -> bool {
+    let Instance { shop, jobs, .. } = instance;
+    let longest = |op: &Op| op.modes.iter().map(|mode| mode.duration).max().unwrap_or(0);
+    // An operation of zero duration still starts at an open tick.
+    let has_zero = instance.ops().any(Op::may_take_no_time);
+    let is_free = |op: &Op| op.fixed.is_none() && op.needs == 0 && op.modes.iter().all(|m| m.earliest == 0);
+    let is_plain = |job: &Job| {
+        job.release == 0
+            && (job.deadline, job.rejection_cost, job.budget, job.origin) == (None, None, None, None)
+            && job.ops.iter().enumerate().all(|(k, op)| is_free(op) && job.wait_before(k) == 0)
+    };
+    instance.objective == Objective::MAKESPAN
+        && instance.ops().count().saturating_mul(shop.machines.len()) <= TABU_TABLE_MAX
+        && instance.ops().count().saturating_mul(jobs.len()) <= RANKINGS_MAX
+        && shop.transport.iter().flatten().all(|&ticks| ticks == 0)
+        && shop.setups.iter().all(|matrix| (0..matrix.families()).all(|f| matrix.longest_into(f) == 0))
+        && shop.machines.iter().all(|m| m.calendar.windows() == [(0, instance.horizon)])
+        && instance.ops().map(longest).sum::<Tick>() + Tick::from(has_zero) <= instance.horizon
+        && jobs.iter().all(is_plain)
+}
+
+/// Searches and proves within the options' limits. Returns the plan with its bound, the number of moves and HiGHS's errors.
 pub(crate) fn solve(
     instance: &Instance,
     options: &Options,
     started: Instant,
-    progress: impl FnMut(Progress),
-) -> Result<Solution, SolveError> {
+    progress: &mut dyn FnMut(Progress),
+) -> (Plan, u64, Vec<String>) {
     let graph = Graph::new(instance);
     let given = options.incumbent.as_ref().map(|plan| Schedule::like(&graph, plan));
     let at = |share: f64| started + options.time_limit.mul_f64(share);
@@ -84,25 +111,8 @@ pub(crate) fn solve(
     }
     hunt.proof.stop();
     reporter.look();
-    let bound = hunt.proof.bound();
-    let mut plan = hunt.elite.best_plan(&graph);
-    plan.bound = Some(bound);
-    let priced = verify(instance, &plan).map_err(|v| SolveError::Broken(v[0].to_string()))?;
-    let (cost, elapsed, iterations) =
-        (priced.makespan, started.elapsed(), hunt.moves.load(Ordering::Relaxed));
-    let prices = Prices::default();
-    Ok(Solution {
-        plan,
-        priced,
-        cost,
-        bound,
-        prices,
-        found_by: "tabu",
-        iterations,
-        moved: 0,
-        elapsed,
-        solver_errors: hunt.proof.errors(),
-    })
+    let plan = Plan { bound: Some(hunt.proof.bound()), ..hunt.elite.best_plan(&graph) };
+    (plan, hunt.moves.load(Ordering::Relaxed), hunt.proof.errors())
 }
 
 /// One move a call, from a dispatched start.
@@ -288,14 +298,17 @@ impl UnderWay<'_> {
 
 impl Drop for UnderWay<'_> {
     fn drop(&mut self) {
-        self.thread.take().into_iter().for_each(crate::stragglers::leave);
+        self.thread.take().into_iter().for_each(leave);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Assignment, Plan, Shop, read_instance};
+    use crate::format::{read_fjs, read_instance};
+    use crate::model::{Assignment, Calendar, Shop};
+    use crate::solve::solve;
+    use crate::verify::verify;
     use std::collections::BTreeMap;
     use std::time::Duration;
 
@@ -363,7 +376,7 @@ mod tests {
         for seed in 0..150 {
             let instance = shop(seed, 3, 3, 3);
             let optimum = shortest(&instance);
-            let solution = crate::solve(&instance, &counted(2000), |_| ()).unwrap();
+            let solution = solve(&instance, &counted(2000), |_| ()).unwrap();
             assert!(solution.bound <= optimum, "seed {seed}: bound {} above {optimum}", solution.bound);
             assert!(solution.cost >= optimum, "seed {seed}: {} below the optimum {optimum}", solution.cost);
             found += usize::from(solution.cost == optimum);
@@ -378,11 +391,7 @@ mod tests {
         let modes = instance.jobs.iter_mut().flat_map(|job| &mut job.ops).flat_map(|op| &mut op.modes);
         modes.filter(|_| r.chance(share)).for_each(|mode| mode.duration = 0);
         instance.horizon += 1;
-        instance
-            .shop
-            .machines
-            .iter_mut()
-            .for_each(|m| m.calendar = crate::Calendar::always(instance.horizon));
+        instance.shop.machines.iter_mut().for_each(|m| m.calendar = Calendar::always(instance.horizon));
         instance
     }
 
@@ -390,8 +399,8 @@ mod tests {
     fn shops_with_zero_durations_are_solved_to_their_optimum() {
         for seed in 0..150 {
             let instance = with_zeros(shop(seed, 3, 3, 3), seed);
-            assert!(instance.is_flexible_job_shop());
-            let solution = crate::solve(&instance, &counted(5000), |_| ()).unwrap();
+            assert!(is_flexible_job_shop(&instance));
+            let solution = solve(&instance, &counted(5000), |_| ()).unwrap();
             assert_eq!((solution.cost, solution.solver_errors), (shortest(&instance), vec![]), "seed {seed}");
             assert_eq!(Schedule::like(&Graph::new(&instance), &solution.plan).makespan, solution.cost);
         }
@@ -437,13 +446,13 @@ mod tests {
     fn an_incumbent_is_where_the_search_begins_mended_where_it_must_be() {
         for seed in 0..30 {
             let instance = shop(seed, 4, 3, 3);
-            let found = crate::solve(&instance, &counted(1000), |_| ()).unwrap();
+            let found = solve(&instance, &counted(1000), |_| ()).unwrap();
             let begins = |plan: &Plan| {
                 let mut first = None;
                 let incumbent = Some(plan.clone());
                 let time_limit = Duration::from_millis(20);
                 let options = Options { incumbent, time_limit, ..counted(0) };
-                crate::solve(&instance, &options, |p| {
+                solve(&instance, &options, |p| {
                     first.get_or_insert((p.cost, p.found_by));
                 })
                 .unwrap();
@@ -503,13 +512,13 @@ mod tests {
         let data = std::env::var("MILLPOOL_DATA").expect("set MILLPOOL_DATA to the public data folder");
         let path = format!("{data}/fjsp/mk06.fjs");
         let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-        assert_proof_repeats(&crate::read_fjs("mk06", &text).unwrap());
+        assert_proof_repeats(&read_fjs("mk06", &text).unwrap());
     }
 
     fn assert_proof_repeats(instance: &Instance) {
         let bound = || {
             let options = Options { time_limit: crate::tiny::UNLIMITED, ..counted(100) };
-            let solution = crate::solve(instance, &options, |_| ()).unwrap();
+            let solution = solve(instance, &options, |_| ()).unwrap();
             assert!(solution.solver_errors.is_empty(), "{:?}", solution.solver_errors);
             solution.bound
         };
@@ -522,7 +531,7 @@ mod tests {
         // The proof starts after a share of the time limit, so the limit must be finite.
         let options = Options { threads: 2, time_limit: Duration::from_secs(120), ..Options::default() };
         let mut last = 0;
-        let solution = crate::solve(&instance, &options, |p| last = p.bound).unwrap();
+        let solution = solve(&instance, &options, |p| last = p.bound).unwrap();
         assert_eq!((solution.bound, solution.cost), (last, last));
         assert!(solution.elapsed < options.time_limit, "the limit ended it, not the proof");
     }

@@ -1,7 +1,7 @@
 //! Disjunctive-graph schedule: machine sequences, heads, tails and makespan.
 
-use crate::random::Random;
-use crate::{Assignment, Instance, Plan, Tick};
+use crate::model::{Assignment, Instance, Plan, Tick};
+use crate::runtime::Random;
 
 pub(super) const NONE: u32 = u32::MAX;
 

@@ -13,8 +13,8 @@
 //! worse makespans than the N7 neighbourhood.
 
 use super::schedule::{Graph, NONE, Schedule};
-use crate::Tick;
-use crate::random::Random;
+use crate::model::Tick;
+use crate::runtime::Random;
 
 /// How far tenures vary.
 const TENURE_SPREAD: usize = 12;

@@ -15,8 +15,9 @@ use std::time::Duration;
 use good_lp::SolverModel;
 use highs::{HighsModelStatus, HighsSolutionStatus};
 
-use crate::state::{Chain, State};
-use crate::{Fen, Fixed, Instance, Malformed, Tick};
+use crate::model::{Chain, Fen, Fixed, Instance, Malformed, Tick};
+use crate::runtime::leave;
+use crate::search::State;
 use model::Model;
 pub(crate) use part::Freed;
 use scope::Scope;
@@ -133,7 +134,7 @@ impl Program {
                 .and(result.ok())
                 .unwrap_or_else(|| Err("the HiGHS thread panicked".into()));
         }
-        crate::stragglers::leave(thread);
+        leave(thread);
         Ok(Outcome::default())
     }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use good_lp::{Constraint, Expression, ProblemVariables, Variable, VariableDefinition, constraint, variable};
 
 use super::scope::{Node, Route, Scope};
-use crate::{Fen, Fixed, Instance, Tick};
+use crate::model::{Fen, Fixed, Instance, Tick};
 
 /// A node's variables. Its times are 0 unless it is chosen.
 #[derive(Clone)]

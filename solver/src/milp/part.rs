@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::scope::{Node, Route, Scope};
-use crate::state::State;
-use crate::{Fen, Fixed, Job, Mode, Tick};
+use crate::model::{Fen, Fixed, Job, Mode, Tick};
+use crate::search::State;
 
 /// What a model may change in a plan.
 pub(crate) struct Freed {

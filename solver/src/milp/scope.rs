@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::windows::windows;
-use crate::{Fen, Instance, Job, Tick};
+use crate::model::{Fen, Fixed, Instance, Job, Tick, linked_by, windows};
 
 /// A closed interval of ticks.
 pub(super) type Between = (Tick, Tick);
@@ -40,7 +39,7 @@ pub(super) struct Route {
     /// By operation.
     pub(super) nodes: Vec<Vec<Node>>,
     /// By operation: the machine and start at which it pays no move cost.
-    pub(super) homes: Vec<Option<crate::Fixed>>,
+    pub(super) homes: Vec<Option<Fixed>>,
 }
 
 #[derive(Default)]
@@ -80,7 +79,7 @@ impl Scope {
     /// The whole instance's scope in parts that share no machine.
     pub(super) fn split(self, instance: &Instance) -> Vec<Scope> {
         let machines = |j: usize| self.routes[j].nodes.iter().flatten().map(|node| node.machine);
-        let groups = crate::components::linked_by(instance, machines);
+        let groups = linked_by(instance, machines);
         let mut routes: Vec<Option<Route>> = self.routes.into_iter().map(Some).collect();
         let scope = |jobs: Vec<usize>| Scope {
             routes: jobs.into_iter().filter_map(|j| routes[j].take()).collect(),

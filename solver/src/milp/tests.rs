@@ -3,9 +3,11 @@
 use good_lp::constraint;
 
 use super::*;
-use crate::bound::Bound;
+use crate::bound::{Bound, with_implied_deadlines};
 use crate::place::Placer;
-use crate::{greedy, tiny, verify};
+use crate::search::greedy;
+use crate::tiny;
+use crate::verify::verify;
 
 impl Program {
     fn whole(instance: &Instance, candidates: Option<&Candidates>, cutoff: Fen) -> Option<Program> {
@@ -98,7 +100,7 @@ fn implied_deadlines_keep_the_optimum() {
     for seed in 0..100 {
         let instance = exact_instance(seed, 3, 24);
         let optimum = tiny::optimum(&instance);
-        let tight = crate::bound::with_implied_deadlines(&instance, optimum);
+        let tight = with_implied_deadlines(&instance, optimum);
         for outcome in outcomes(&tight, optimum + 1, 1) {
             assert_eq!(outcome.bound, optimum, "seed {seed}");
         }

@@ -3,6 +3,7 @@
 //! Whoever asks for quotes is given all that are worth telling ([`place`]), whoever books the one that is best for him
 //! ([`place_best`]). [`search`] finds them, for what a [`query`] asks, and gives up early by what the [`rest`] of a route needs.
 
+mod front;
 mod query;
 mod rest;
 mod search;
@@ -12,7 +13,9 @@ mod tests;
 pub(crate) use query::Query;
 pub(crate) use search::Placer;
 
-use crate::{Fen, Job, Lines, Shop, Tick};
+use crate::model::{Fen, Job, Mode, Placement, Shop, Tick};
+use crate::schedule::Lines;
+use front::Front;
 
 /// What a placement's cost counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,37 +27,9 @@ pub enum Cost {
     Charge,
 }
 
-/// One operation's part of a placement.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Step {
-    /// The machine.
-    pub machine: usize,
-    /// Start of its setup.
-    pub start: Tick,
-    /// End of its work.
-    pub end: Tick,
-    /// Its setup.
-    pub setup: Tick,
-}
-
-/// A job's whole chain: none ends sooner, costs less and emits less.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Placement {
-    /// When the last operation ends.
-    pub completion: Tick,
-    /// The cost under the criterion asked for.
-    pub cost: Fen,
-    /// What the job is charged.
-    pub charge: Fen,
-    /// What it emits, grams CO2e; setups under [`Cost::Plan`] only, as the cost has them.
-    pub carbon: i64,
-    /// One step an operation.
-    pub steps: Vec<Step>,
-}
-
 /// The Pareto-optimal (completion, cost, carbon) placements of one job, earliest first.
 pub fn place(shop: &Shop, lines: &Lines, job: &Job, criterion: Cost) -> Vec<Placement> {
-    let emits = |mode: &crate::Mode| {
+    let emits = |mode: &Mode| {
         mode.carbon > 0 || (criterion == Cost::Plan && shop.machines[mode.machine].setup_carbon_per_tick > 0)
     };
     let by_carbon = !shop.transport_carbon.is_empty() || job.ops.iter().flat_map(|op| &op.modes).any(emits);
@@ -77,7 +52,7 @@ pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
         }));
     }
     found.sort_by_key(|p| (p.completion, p.charge, p.carbon));
-    let mut front = crate::front::Front::default();
+    let mut front = Front::default();
     found.retain(|p| front.admits(p.charge, (false, 0), (true, p.carbon)));
     found
 }

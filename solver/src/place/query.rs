@@ -1,8 +1,8 @@
 //! Placement queries: the job, machine schedules, objectives and limits of a search.
 
 use super::{Aim, Cost};
-use crate::right_shift::Standing;
-use crate::{Fen, Fixed, Job, Lines, Op, Shop, Tick};
+use crate::model::{Fen, Fixed, Job, Mode, Op, Shop, Tick};
+use crate::schedule::{Lines, Standing};
 use std::collections::BTreeSet;
 
 /// One call's givens.
@@ -82,13 +82,13 @@ impl<'a> Query<'a> {
     /// A weight of a gram by which of two chains the one that emits less costs less, whatever they are charged; if the
     /// numbers allow it. It looks at every pair of plants between which a part may travel, as the search does.
     pub(super) fn gram_above_any_charge(&self) -> Option<Fen> {
-        let plant = |mode: &crate::Mode| self.shop.machines[mode.machine].plant;
+        let plant = |mode: &Mode| self.shop.machines[mode.machine].plant;
         let mut from: BTreeSet<usize> = self.job.origin.into_iter().collect();
         let (mut charge, mut carbon): (Fen, i64) = (0, 0);
         for op in &self.job.ops {
             let to: BTreeSet<usize> = op.modes.iter().map(plant).collect();
             let trips = || from.iter().flat_map(|from| to.iter().map(move |to| (*from, *to)));
-            let most = |of: fn(&crate::Mode) -> i64| op.modes.iter().map(of).max().unwrap_or(0);
+            let most = |of: fn(&Mode) -> i64| op.modes.iter().map(of).max().unwrap_or(0);
             let fare = trips().map(|(from, to)| self.shop.trip_charge(from, to)).max().unwrap_or(0);
             let fumes = trips().map(|(from, to)| self.shop.trip_carbon(from, to)).max().unwrap_or(0);
             charge = charge.checked_add(most(|mode| mode.charge))?.checked_add(fare)?;
@@ -99,7 +99,7 @@ impl<'a> Query<'a> {
         carbon.checked_add(1)?.checked_mul(weight).filter(|most| *most < Fen::MAX / 4).map(|_| weight)
     }
 
-    pub(super) fn mode_cost(&self, mode: &crate::Mode) -> Fen {
+    pub(super) fn mode_cost(&self, mode: &Mode) -> Fen {
         let cost = match self.criterion {
             Cost::Plan => mode.cost,
             Cost::Charge => mode.charge,
@@ -137,7 +137,7 @@ impl<'a> Query<'a> {
     }
 
     /// The least that doing `op` adds, anywhere.
-    pub(super) fn least(&self, op: &Op, mode: &crate::Mode) -> Fen {
+    pub(super) fn least(&self, op: &Op, mode: &Mode) -> Fen {
         let machine = &self.shop.machines[mode.machine];
         let saved = self.shop.setups[machine.setup].least_increment(op.family);
         self.mode_cost(mode) + saved * self.setup_rate(mode.machine)

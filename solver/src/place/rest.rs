@@ -5,7 +5,7 @@
 //! dear chains too, and a search of the whole plan, which places a job in microseconds, take all plants for one.
 
 use super::Query;
-use crate::{Fen, Mode, Tick};
+use crate::model::{Fen, Mode, Tick};
 
 /// What no chain falls short of, in each measure by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

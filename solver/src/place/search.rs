@@ -21,11 +21,11 @@
 
 mod extend;
 
+use super::front::Front;
 use super::rest::{Least, Rest};
-use super::{Aim, Placement, Query, Step};
-use crate::front::Front;
-use crate::random::Random;
-use crate::{Fen, Tick};
+use super::{Aim, Query};
+use crate::model::{Fen, Placement, Step, Tick};
+use crate::runtime::Random;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NO_PARENT: u32 = u32::MAX;

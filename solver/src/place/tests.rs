@@ -1,14 +1,12 @@
 //! Tests of placement against exhaustive enumeration on small instances.
 
 use super::*;
-use crate::plan::chains_of;
-use crate::random::Random;
-use crate::resource::Span;
-use crate::state::State;
-use crate::{
-    Assignment, Calendar, Instance, Machine, Mode, Objective, Occupation, Op, Plan, SetupMatrix, greedy,
-    tiny, verify,
-};
+use crate::model::{Assignment, Calendar, During, Instance, Machine, Mode, Objective, Op, Plan, SetupMatrix};
+use crate::runtime::Random;
+use crate::schedule::{Occupation, Span};
+use crate::search::{State, greedy};
+use crate::tiny;
+use crate::verify::verify;
 
 /// Every chain at every tick, one operation after another, judged from the rules alone.
 struct Exhaustive<'a> {
@@ -116,7 +114,7 @@ impl Exhaustive<'_> {
             }
             // A follower does not hold a resource for longer than it did.
             let needs = old.map_or(&[][..], |o| self.shop.needs_of(o.needs as usize));
-            if setup > was && needs.iter().any(|need| need.during == crate::During::Setup) {
+            if setup > was && needs.iter().any(|need| need.during == During::Setup) {
                 return None;
             }
             // What a follower gives back is not taken within the same placement.
@@ -308,7 +306,7 @@ fn holds(instance: &Instance, standing: &Plan, placement: &Placement) {
         end: s.end,
     }));
     // What follows may have another setup now.
-    let state = State::load(instance, chains_of(instance, &plan));
+    let state = State::from_plan(instance, &plan);
     assert_eq!(state.missing(), 0);
     verify(instance, &state.plan()).unwrap();
     assert_eq!(state.steps_of(asked), placement.steps);

@@ -1,10 +1,15 @@
 //! Whole solves on small random instances.
 
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use super::*;
-use crate::{Assignment, Calendar, Job, Machine, Mode, Op, SetupMatrix, Shop, Tick, tiny};
-use crate::{Fixed, Part};
+use crate::model::{Assignment, Calendar, Fen, Objective, Plan};
+use crate::place::Placer;
+use crate::runtime::Part;
+use crate::search::State;
+use crate::tiny;
+use crate::verify::verify;
 
 fn counted(iterations: u64, threads: usize) -> Options {
     Options {
@@ -78,8 +83,8 @@ fn check_makespans(first: u64) {
         let mut instance = tiny::rich(seed, 3, 2, 24);
         let makespan = 1 + seed as i64 % 9;
         instance.objective = match seed % 2 {
-            0 => crate::Objective { makespan, ..crate::Objective::MAKESPAN },
-            _ => crate::Objective { makespan, ..crate::Objective::COST },
+            0 => Objective { makespan, ..Objective::MAKESPAN },
+            _ => Objective { makespan, ..Objective::COST },
         };
         instance.jobs.iter_mut().skip(seed as usize % 2).for_each(|job| job.rejection_cost = None);
         let optimum = tiny::optimum(&instance);
@@ -109,59 +114,6 @@ fn a_seed_and_a_limit_give_one_result() {
     for threads in [1, 2] {
         let again = solve(&instance, &counted(5000, threads), |_| ()).unwrap();
         assert_eq!((&again.plan, again.bound), (&one.plan, one.bound));
-    }
-}
-
-#[test]
-fn every_try_is_priced_to_the_fen() {
-    check_tries(0);
-}
-
-#[test]
-fn every_try_is_priced_to_the_fen_with_pieces_and_waits() {
-    check_tries(tiny::PIECES_AND_WAITS);
-}
-
-#[test]
-fn every_try_is_priced_to_the_fen_in_edge_cases() {
-    check_tries(tiny::EDGE_CASES);
-}
-
-fn check_tries(first: u64) {
-    for seed in first..first + 60 {
-        let mut instance = match seed % 3 {
-            0 => tiny::instance(seed, 14, 3, 60),
-            _ => tiny::rich(seed, 14, 3, 60),
-        };
-        instance.jobs.iter_mut().step_by(5).for_each(|job| job.rejection_cost = None);
-        let instance = instance.weighed().unwrap().into_owned();
-        let mut search = Search::new(State::empty(&instance), seed);
-        if seed % 2 == 0 {
-            let order = greedy::insertion_order(&instance);
-            greedy::insert_all(&mut search.state, &mut Placer::default(), &order, &|| false);
-            let incumbent = search.state.plan();
-            search.state.anchor(&incumbent, 5);
-        }
-        for i in 0..1500 {
-            let before = (search.state.weight(), search.state.plan());
-            search.attempt(f64::from(i) / 1500.0);
-            let after = State::load(&instance, chains_of(&instance, &search.state.plan()));
-            assert_eq!(after.cost(), search.state.cost(), "seed {seed}, try {i}");
-            assert_eq!(
-                after.lines.with_ties_sorted(),
-                search.state.lines.with_ties_sorted(),
-                "seed {seed}, try {i}"
-            );
-            if search.state.weight() == before.0 {
-                continue;
-            }
-            let mut plan = search.state.plan();
-            plan.rejected.retain(|&j| instance.jobs[j].rejection_cost.is_some());
-            if search.state.missing() == 0 {
-                let priced = verify(&instance, &plan).unwrap();
-                assert_eq!(priced.objective(instance.objective), search.state.cost());
-            }
-        }
     }
 }
 
@@ -257,90 +209,6 @@ fn a_broken_promise_is_mended_by_moving_others() {
 }
 
 #[test]
-fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
-    let (mut displaced, mut lost, mut moved, mut planned) = (0, 0, 0, 0);
-    // The plans are stored, because a better search packs in more promises and so changes how many can be saved.
-    for (seed, line) in (0..).zip(include_str!("../../tests/data/before-breakdown.jsonl").lines()) {
-        let mut instance = tiny::instance(seed, 110, 6, 400);
-        let mut plan = Plan::default();
-        for (job, op, machine, start, end) in serde_json::from_str::<Vec<_>>(line).unwrap() {
-            plan.assignments.push(Assignment { job, op, machine, start, end });
-        }
-        plan.rejected = (0..110).filter(|&j| plan.assignments.iter().all(|a| a.job != j)).collect();
-        for j in (0..110).filter(|j| !plan.rejected.contains(j)) {
-            instance.jobs[j].rejection_cost = None;
-        }
-        let calendar = &mut instance.shop.machines[0].calendar;
-        let (from, until) = (100, 180);
-        let left = calendar.windows().iter().flat_map(|w| [(w.0, w.1.min(from)), (w.0.max(until), w.1)]);
-        *calendar = Calendar::new(left.filter(|w| w.0 < w.1).collect()).unwrap();
-        let mut state = State::load(&instance, chains_of(&instance, &plan));
-        state.anchor(&plan, 1 << 20);
-        displaced += state.missing();
-        let mut search = Search::new(state, seed);
-        (0..4000).for_each(|_| _ = search.attempt(0.5));
-        lost += search.best_missing();
-        moved += search.best_moved();
-        planned += plan.assignments.len();
-    }
-    // Six and more are lost where broken promises do not go first, or moves are not let go of for them.
-    assert!(displaced > 60 && lost <= 4, "{lost} of {displaced} lost");
-    assert!(2 * planned > 3 * moved, "{moved} moved of {planned}");
-}
-
-/// Five jobs that fill a machine, each as dear to leave out as any job can be, and a promised one as long as all.
-#[test]
-fn a_promise_is_kept_whatever_the_others_cost() {
-    let job = |id: String, duration: Tick, rejection_cost: Option<Fen>| {
-        let op = Op { modes: vec![Mode { machine: 0, duration, ..Mode::default() }], ..Op::default() };
-        Job { id, due: 50, deadline: Some(50), rejection_cost, ops: vec![op], ..Job::default() }
-    };
-    let machine = Machine { calendar: Calendar::always(50), ..Machine::default() };
-    let shop = Shop {
-        plants: vec!["P".into()],
-        transport: vec![vec![0]],
-        transport_cost: vec![vec![0]],
-        setups: vec![SetupMatrix::free(1)],
-        machines: vec![machine],
-        ..Shop::default()
-    };
-    let mut jobs: Vec<Job> = (0..5).map(|i| job(format!("J{i}"), 10, Some(1000))).collect();
-    jobs.push(job("promised".into(), 50, None));
-    let instance = Instance { tick_seconds: 60, horizon: 50, shop, jobs, ..Instance::default() };
-    instance.check().unwrap();
-    let stand = (0..5).map(|i| Some(vec![Fixed { machine: 0, start: 10 * i }]));
-    let mut search = Search::new(State::load(&instance, stand.chain([None]).collect()), 1);
-    assert_eq!((search.best_missing(), search.best_cost()), (1, 0));
-    (0..5000).for_each(|_| _ = search.attempt(0.5));
-    assert_eq!((search.best_missing(), search.best_cost()), (0, 5000));
-}
-
-#[test]
-fn rebasing_delays_the_work_behind_an_overrun_and_nothing_else() {
-    let job = |j: usize| {
-        let op = Op { modes: vec![Mode { machine: 0, duration: 10, ..Mode::default() }], ..Op::default() };
-        Job { id: format!("J{j}"), due: 200, ops: vec![op], ..Job::default() }
-    };
-    let shop = Shop {
-        plants: vec!["P".into()],
-        transport: vec![vec![0]],
-        transport_cost: vec![vec![0]],
-        setups: vec![SetupMatrix::free(1)],
-        machines: vec![Machine { calendar: Calendar::always(200), ..Machine::default() }],
-        ..Shop::default()
-    };
-    let jobs = (0..5).map(job).collect();
-    let mut instance = Instance { tick_seconds: 60, horizon: 200, shop, jobs, ..Instance::default() };
-    instance.jobs[0].ops[0].fixed = Some(Fixed { machine: 0, start: 3 });
-    let plan = |starts: [Tick; 5]| {
-        let assign = |(job, start)| Assignment { job, op: 0, machine: 0, start, end: start + 10 };
-        Plan { assignments: (0..).zip(starts).map(assign).collect(), ..Plan::default() }
-    };
-    let rebased = crate::rebase(&instance, &plan([3, 60, 50, 100, 150]), &plan([0, 10, 20, 100, 150]));
-    assert_eq!(rebased.unwrap().assignments, plan([3, 13, 23, 100, 150]).assignments);
-}
-
-#[test]
 fn a_saving_that_was_not_taken_over_is_kept_for_the_next_solve() {
     let mut kept = 0;
     for seed in 0..20 {
@@ -388,7 +256,7 @@ fn a_hint_is_taken_over_as_far_as_it_fits() {
         late.id = "late".into();
         let mut placer = Placer::default();
         instance.jobs.push(late);
-        let mut state = State::load(&instance, chains_of(&instance, &incumbent));
+        let mut state = State::from_plan(&instance, &incumbent);
         if !state.insert_best(&mut placer, 14, Fen::MAX.into()) {
             continue;
         }
@@ -451,52 +319,6 @@ fn a_constant_added_to_every_cost_does_not_change_the_search() {
         let [plain, raised] =
             [instance, raised].map(|instance| solve(&instance, &options, |_| ()).unwrap().plan);
         assert_eq!(plain.assignments, raised.assignments, "seed {seed}");
-    }
-}
-
-#[test]
-fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
-    let mut improved = 0;
-    for seed in (0..60).chain(tiny::PIECES_AND_WAITS..tiny::PIECES_AND_WAITS + 60) {
-        let instance =
-            if seed % 2 == 0 { tiny::instance(seed, 12, 3, 80) } else { tiny::rich(seed, 12, 3, 80) };
-        let instance = instance.weighed().unwrap();
-        let mut state = State::empty(&instance);
-        greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| {
-            false
-        });
-        let (mut sequences, mut random) =
-            (crate::resequence::Sequences::new(&state, 1000), crate::random::Random::new(seed));
-        for i in 0..400 {
-            sequences.attempt(&mut random, None, if i < 100 { 10 } else { 0 });
-            let plan = State::load(&instance, sequences.chains()).plan();
-            assert_eq!(plan.rejected, state.plan().rejected, "seed {seed}, move {i}");
-            assert_eq!(
-                verify(&instance, &plan).unwrap().objective(instance.objective),
-                sequences.cost(),
-                "seed {seed}"
-            );
-        }
-        improved += usize::from(sequences.cost() < state.cost());
-    }
-    assert!(improved >= 40, "{improved} of 120");
-}
-
-#[test]
-fn a_guided_search_keeps_plans_valid() {
-    for seed in [0, tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 30)
-    {
-        let instance = tiny::rich(seed, 12, 3, 80).weighed().unwrap().into_owned();
-        let mut search = Search::new(State::empty(&instance), seed);
-        let mut bound = crate::bound::Bound::new(&instance, 1, search.best_cost(), &|| false).unwrap();
-        bound.cycle(&|_| Some(0.5), &|| false).unwrap();
-        search.follow(bound.guide(), &|| false);
-        for i in 0..20 {
-            search.advance(20, f64::from(i) / 20.0, &|| false);
-            let priced = verify(&instance, &search.state.plan()).unwrap();
-            assert_eq!(priced.objective(instance.objective), search.state.cost(), "seed {seed}");
-        }
-        assert!(bound.best() <= search.best_cost(), "seed {seed}");
     }
 }
 

@@ -1,9 +1,9 @@
 //! Label extension: one operation in every gap of one machine.
 
 use super::{Label, Placer, merged_history};
+use crate::model::{Fen, Op, Tick};
 use crate::place::Query;
-use crate::resource::Span;
-use crate::{Fen, Key, Occupation, Op, Tick};
+use crate::schedule::{Key, Occupation, Span};
 
 /// A searching placer overlooks one gap in this many, and begins later than it could in as many, so
 /// that it does not always choose the same and leaves room for what comes next.

@@ -1,0 +1,396 @@
+//! The instance model: plants, machines and jobs, and their validation.
+//!
+//! The types mirror the exchange format. All numbers are integers, and [`Instance::check`] bounds
+//! their magnitudes once, so that no arithmetic on a checked instance can overflow.
+
+use super::calendar::Calendar;
+use super::objective::Objective;
+use super::pause::{Pause, Pieces};
+use super::{Fen, TICK_MAX, Tick};
+
+/// Setup times between families on a machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SetupMatrix {
+    families: usize,
+    pub(super) ticks: Vec<Tick>,
+    /// By family: the least that its insertion anywhere adds to a machine's setups. Negative where
+    /// the matrix breaks the triangle inequality, so that an insertion can save setup time.
+    least_increment: Vec<Tick>,
+}
+
+impl SetupMatrix {
+    /// Builds a square matrix; the error says which row is wrong.
+    pub fn new(rows: &[Vec<Tick>]) -> Result<SetupMatrix, String> {
+        let families = rows.len();
+        let mut ticks = Vec::with_capacity(families * families);
+        for (f, row) in rows.iter().enumerate() {
+            if row.len() != families {
+                return Err(format!("row {f} has {} entries, there are {families} families", row.len()));
+            }
+            if let Some(g) = row.iter().position(|t| !(0..=TICK_MAX).contains(t)) {
+                return Err(format!("entry [{f}][{g}] is {}, expected 0 to {TICK_MAX}", row[g]));
+            }
+            ticks.extend_from_slice(row);
+        }
+        let mut matrix = SetupMatrix { families, ticks, least_increment: vec![0; families] };
+        matrix.least_increment = matrix.least_increments();
+        Ok(matrix)
+    }
+
+    /// A matrix in which every changeover is free.
+    pub(crate) fn free(families: usize) -> SetupMatrix {
+        SetupMatrix::without_memory(vec![0; families])
+    }
+
+    /// A matrix in which a changeover depends on the family after it alone.
+    pub(crate) fn without_memory(row: Vec<Tick>) -> SetupMatrix {
+        SetupMatrix { families: row.len(), ticks: row.repeat(row.len()), least_increment: row }
+    }
+
+    /// Whether the family before a changeover makes a difference.
+    pub(crate) fn has_memory(&self) -> bool {
+        self.ticks.chunks(self.families.max(1)).any(|row| row != &self.ticks[..self.families])
+    }
+
+    /// O(families²) where most changeovers from a family take equally long, else up to O(families³).
+    fn least_increments(&self) -> Vec<Tick> {
+        let rows: Vec<&[Tick]> = self.ticks.chunks(self.families.max(1)).collect();
+        let longest: Vec<Tick> = rows.iter().map(|row| row.iter().copied().max().unwrap_or(0)).collect();
+        let of_family = |x: usize| {
+            let others = rows[x].iter().enumerate().filter(|&(g, _)| g != x);
+            let shortest = others.map(|(_, &ticks)| ticks).min().unwrap_or(0);
+            // A free first setup (no initial family) can only make an insertion dearer.
+            let mut least = 0;
+            for (f, row) in rows.iter().enumerate() {
+                // Whatever comes behind `f`, going there by `x` saves no more than this.
+                if f != x && row[x] + shortest - longest[f] < least {
+                    let around = rows[x].iter().zip(*row).map(|(onwards, direct)| row[x] + onwards - direct);
+                    least = around.fold(least, Tick::min);
+                }
+            }
+            least
+        };
+        (0..self.families).map(of_family).collect()
+    }
+
+    /// Number of families.
+    pub fn families(&self) -> usize {
+        self.families
+    }
+
+    /// Ticks to change from `before` (or from nothing, free) to `after`.
+    pub fn ticks(&self, before: Option<usize>, after: usize) -> Tick {
+        before.map_or(0, |f| self.ticks[f * self.families + after])
+    }
+
+    /// The longest changeover into a family.
+    pub(crate) fn longest_into(&self, family: usize) -> Tick {
+        (0..self.families).map(|before| self.ticks(Some(before), family)).max().unwrap_or(0)
+    }
+
+    pub(crate) fn least_increment(&self, family: usize) -> Tick {
+        self.least_increment[family]
+    }
+}
+
+/// A machine: where it stands, when it is open, and its setups.
+///
+/// One that holds several parts at once, on pallets say, is here once a place, under one id: the places do one
+/// operation each at a time, change over each by itself, and are alike in all but `place`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Machine {
+    /// Its name in plans.
+    pub id: String,
+    /// Which of its places this is, counted from 0; `None` for a machine that does one operation at a time.
+    pub place: Option<u32>,
+    /// Its class, for people.
+    pub class: String,
+    /// Index of its plant.
+    pub plant: usize,
+    /// Its open windows.
+    pub calendar: Calendar,
+    /// Which of [`Shop::setups`] holds on it.
+    pub setup: usize,
+    /// Fen for each tick of setup.
+    pub setup_cost_per_tick: Fen,
+    /// Grams CO2e for each tick of setup.
+    pub setup_carbon_per_tick: i64,
+    /// The family it is set up for at the start; `None`: the first setup is free.
+    pub initial_family: Option<usize>,
+}
+
+/// Something that operations need besides their machine, in some alike units.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Resource {
+    /// Its name.
+    pub id: String,
+    /// How many operations may hold one at a time.
+    pub units: u32,
+    /// When it is there.
+    pub calendar: Calendar,
+}
+
+/// For how long an operation holds a unit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum During {
+    /// Its setup: somebody who sets machines up.
+    Setup,
+    /// Its whole occupation: a fixture.
+    Occupation,
+}
+
+/// One unit of a resource that an operation holds.
+///
+/// A splittable operation pauses while the resource is closed, and keeps its unit. Any other needs it open throughout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Need {
+    /// Index of the resource.
+    pub resource: usize,
+    /// For how long.
+    pub during: During,
+}
+
+/// Everything that stands still: plants, ways between them, machines.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Shop {
+    /// Names of the plants; every matrix is in this order.
+    pub plants: Vec<String>,
+    /// Ticks to bring a part from one plant to another.
+    pub transport: Vec<Vec<Tick>>,
+    /// Fen for that trip.
+    pub transport_cost: Vec<Vec<Fen>>,
+    /// Grams CO2e for that trip; none where it has no rows.
+    pub transport_carbon: Vec<Vec<i64>>,
+    /// What that trip counts against a budget, fen; its cost where it has no rows.
+    pub transport_charge: Vec<Vec<Fen>>,
+    /// Setup matrices; machines say which is theirs.
+    pub setups: Vec<SetupMatrix>,
+    /// The machines.
+    pub machines: Vec<Machine>,
+    /// What operations may need besides a machine.
+    pub resources: Vec<Resource>,
+    /// Sets of needs; operations say which is theirs. The first one, if there is any, is empty.
+    pub needs: Vec<Vec<Need>>,
+}
+
+impl Shop {
+    /// Setup ticks on `machine` from the family before (its initial one where `before` is `None`).
+    pub fn setup_ticks(&self, machine: usize, before: Option<usize>, family: usize) -> Tick {
+        let m = &self.machines[machine];
+        self.setups[m.setup].ticks(before.or(m.initial_family), family)
+    }
+
+    /// Whether two families need no changeover between them on `machine`, and the same ones to and from all others.
+    pub(crate) fn interchangeable(&self, machine: usize, f: usize, g: usize) -> bool {
+        let matrix = &self.setups[self.machines[machine].setup];
+        let ticks = |from, to| matrix.ticks(Some(from), to);
+        ticks(f, g) == 0
+            && (0..matrix.families()).all(|h| ticks(f, h) == ticks(g, h) && ticks(h, f) == ticks(h, g))
+    }
+
+    /// A set of needs.
+    pub fn needs_of(&self, set: usize) -> &[Need] {
+        self.needs.get(set).map_or(&[], Vec::as_slice)
+    }
+
+    /// The number of a set of needs, which is added where it is new.
+    pub fn need_set(&mut self, mut needs: Vec<Need>) -> usize {
+        needs.sort_unstable();
+        if self.needs.is_empty() {
+            self.needs.push(Vec::new());
+        }
+        self.needs.iter().position(|set| *set == needs).unwrap_or_else(|| {
+            self.needs.push(needs);
+            self.needs.len() - 1
+        })
+    }
+
+    /// What a trip counts against a budget, fen.
+    pub fn trip_charge(&self, from: usize, to: usize) -> Fen {
+        self.transport_charge.get(from).map_or(self.transport_cost[from][to], |row| row[to])
+    }
+
+    /// Grams CO2e of a trip.
+    pub fn trip_carbon(&self, from: usize, to: usize) -> i64 {
+        self.transport_carbon.get(from).map_or(0, |row| row[to])
+    }
+
+    /// The least setup ticks that `family` ever needs on `machine`, whatever is done before.
+    pub(crate) fn least_setup(&self, machine: usize, family: usize) -> Tick {
+        let families = self.setups[self.machines[machine].setup].families();
+        let before = (0..families).map(Some).chain([None]);
+        before.map(|before| self.setup_ticks(machine, before, family)).min().unwrap_or(0)
+    }
+}
+
+/// One way to do an operation.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Mode {
+    /// Index of the machine.
+    pub machine: usize,
+    /// Open ticks of work, without setup. May be 0.
+    pub duration: Tick,
+    /// What it adds to the plan's cost.
+    pub cost: Fen,
+    /// What it counts against the job's budget.
+    pub charge: Fen,
+    /// Grams CO2e.
+    pub carbon: i64,
+    /// It may not start before this tick.
+    pub earliest: Tick,
+    /// If the operation is splittable: the pieces that its work ends in, which may not be interrupted.
+    pub pieces: Option<Pieces>,
+}
+
+/// A frozen operation stays where it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Fixed {
+    /// Index of the machine.
+    pub machine: usize,
+    /// Its start.
+    pub start: Tick,
+}
+
+/// One operation of a job's route.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Op {
+    /// Its setup family.
+    pub family: usize,
+    /// Whether it may pause while its machine, or a resource that it needs, is closed.
+    pub splittable: bool,
+    /// The ways to do it, at most one a machine.
+    pub modes: Vec<Mode>,
+    /// Where it is frozen, if it is.
+    pub fixed: Option<Fixed>,
+    /// Which of [`Shop::needs`] it has.
+    pub needs: usize,
+    /// Ticks that must pass after its end before the part leaves for the next operation. No effect on a job's last one.
+    pub wait: Tick,
+}
+
+impl Op {
+    /// Where it may pause in one of its modes.
+    #[inline]
+    pub fn pause(&self, mode: &Mode) -> Pause {
+        Pause::new(self.splittable, mode.pieces)
+    }
+
+    /// Whether it has a mode of zero duration.
+    pub(crate) fn may_take_no_time(&self) -> bool {
+        self.modes.iter().any(|mode| mode.duration == 0)
+    }
+
+    /// The mode on `machine`, if there is one.
+    pub fn mode_on(&self, machine: usize) -> Option<&Mode> {
+        self.modes.iter().find(|mode| mode.machine == machine)
+    }
+}
+
+/// A job: operations in sequence, kept whole or rejected whole.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Job {
+    /// Its name in plans.
+    pub id: String,
+    /// No operation begins before this tick.
+    pub release: Tick,
+    /// Lateness counts from here. Negative for a job that is already overdue.
+    pub due: Tick,
+    /// It must end by this tick, if it is kept.
+    pub deadline: Option<Tick>,
+    /// Fen for each tick late.
+    pub tardiness_weight: Fen,
+    /// Fen for being late at all.
+    pub late_cost: Fen,
+    /// Fen for leaving it out; `None`: it is promised and must be kept.
+    pub rejection_cost: Option<Fen>,
+    /// It stands in every plan, and may be gone once one is in force, as a changeover whose work was taken away: no bound counts
+    /// on its cost. Files do not have it.
+    pub may_go: bool,
+    /// The most that modes' charges and transport may come to.
+    pub budget: Option<Fen>,
+    /// The plant where the part lies at release.
+    pub origin: Option<usize>,
+    /// Its operations in sequence.
+    pub ops: Vec<Op>,
+}
+
+/// More than any plan costs, and several of it can be added up: no time beyond the horizon comes to more.
+const UNBEARABLE: Fen = 1 << 60;
+
+impl Job {
+    /// Whether the job is promised or has a frozen operation, so that it must be scheduled.
+    pub(crate) fn is_mandatory(&self) -> bool {
+        self.rejection_cost.is_none() || self.ops.iter().any(|op| op.fixed.is_some())
+    }
+
+    /// The cost of the job's cheapest modes, a lower bound on its cost when scheduled.
+    pub(crate) fn least_cost(&self) -> Fen {
+        self.ops.iter().map(|op| op.modes.iter().map(|mode| mode.cost).min().unwrap_or(0)).sum()
+    }
+
+    /// Fen for leaving it out, as a bound has to see it; `None`: it is kept.
+    pub(crate) fn out_cost(&self) -> Option<Fen> {
+        if self.may_go { Some(0) } else { self.rejection_cost }
+    }
+
+    /// What ending at `end` costs for being late.
+    pub fn tardiness(&self, end: Tick) -> Fen {
+        let late = end - self.due;
+        let cost = || self.tardiness_weight.saturating_mul(late).saturating_add(self.late_cost);
+        if late > 0 { cost().min(UNBEARABLE) } else { 0 }
+    }
+}
+
+/// A shop, the jobs asked of it, and the tick by which everything ends.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Instance {
+    /// Its name.
+    pub name: String,
+    /// Length of a tick in seconds.
+    pub tick_seconds: i64,
+    /// The last tick anything may end at.
+    pub horizon: Tick,
+    /// What is minimised.
+    pub objective: Objective,
+    /// The machines and what lies between them.
+    pub shop: Shop,
+    /// The jobs.
+    pub jobs: Vec<Job>,
+}
+
+impl Instance {
+    /// The tick by which a scheduled job must end.
+    pub(crate) fn latest_end(&self, job: &Job) -> Tick {
+        job.deadline.map_or(self.horizon, |deadline| deadline.min(self.horizon))
+    }
+
+    /// The operations of all jobs.
+    pub(crate) fn ops(&self) -> impl Iterator<Item = &Op> {
+        self.jobs.iter().flat_map(|job| &job.ops)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runtime::Random;
+
+    #[test]
+    fn the_least_increment_is_that_of_all_neighbours() {
+        let mut savings = 0;
+        for seed in 0..300 {
+            let (r, n) = (&mut Random::new(seed), 1 + seed as usize % 9);
+            let usual = 1 + r.below(30) as Tick;
+            let mut entry = || if r.chance(0.6) { usual } else { r.below(40) as Tick };
+            let rows: Vec<Vec<Tick>> = (0..n).map(|_| (0..n).map(|_| entry()).collect()).collect();
+            let matrix = SetupMatrix::new(&rows).unwrap();
+            for x in 0..n {
+                let pairs = (0..n).flat_map(|f| (0..n).map(move |g| (f, g)));
+                let least = pairs.map(|(f, g)| rows[f][x] + rows[x][g] - rows[f][g]).fold(0, Tick::min);
+                assert_eq!(matrix.least_increment(x), least, "seed {seed}, family {x} of {rows:?}");
+                savings += usize::from(least < 0);
+            }
+        }
+        assert!(savings > 100, "{savings}");
+    }
+}

@@ -1,0 +1,49 @@
+//! The problem and its solutions: instances, calendars, objectives and plans, and what follows from an instance alone.
+
+mod calendar;
+mod check;
+mod components;
+mod instance;
+mod objective;
+mod pause;
+mod plan;
+mod precedence;
+mod weighting;
+mod windows;
+
+pub use calendar::Calendar;
+pub(crate) use calendar::finish_pieces;
+pub(crate) use check::twice;
+pub(crate) use components::linked_by;
+pub use instance::{During, Fixed, Instance, Job, Machine, Mode, Need, Op, Resource, SetupMatrix, Shop};
+pub use objective::Objective;
+pub use pause::{Pause, Pieces};
+pub use plan::{Assignment, Placement, Plan, Priced, Step};
+pub(crate) use plan::{Chain, chains_of};
+pub(crate) use windows::{Rest, Window, arrival, earliest_span, rests, windows};
+
+/// A point or span of time, in ticks of the instance.
+pub type Tick = i64;
+/// Money, in fen.
+pub type Fen = i64;
+
+/// No time in an instance lies beyond this tick.
+pub const TICK_MAX: Tick = 1 << 40;
+/// No single cost in an instance is above this.
+pub const FEN_MAX: Fen = 1 << 50;
+
+/// What is wrong with an instance, and where.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{place}: {reason}")]
+pub struct Malformed {
+    /// Where, as a path into the instance (`jobs[3].ops[0]`) or a line of the file.
+    pub place: String,
+    /// Why.
+    pub reason: String,
+}
+
+impl Malformed {
+    pub(crate) fn new(place: impl Into<String>, reason: impl Into<String>) -> Malformed {
+        Malformed { place: place.into(), reason: reason.into() }
+    }
+}

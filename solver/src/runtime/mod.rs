@@ -1,0 +1,11 @@
+//! What every algorithm runs with: options, the time limit, thread priorities and random numbers.
+
+mod control;
+mod options;
+mod random;
+mod stragglers;
+
+pub(crate) use control::{Watch, lower_priority};
+pub use options::{Options, Part, Progress};
+pub use {control::use_idle_priority, stragglers::await_stragglers};
+pub(crate) use {random::Random, stragglers::leave};

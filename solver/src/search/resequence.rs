@@ -1,0 +1,439 @@
+//! Simulated annealing on machine sequences, with moves along the critical paths of late jobs.
+//!
+//! Here a plan is only the order of operations on each machine, and every operation starts as early as that order allows. A
+//! move's effect is propagated through all machines, which removing and reinserting a job cannot do.
+
+use super::completions::Completions;
+use super::guide::Guide;
+use super::state::State;
+use crate::model::{Chain, Fen, Fixed, Instance, Job, Mode, Op, Tick};
+use crate::runtime::Random;
+
+const NONE: usize = usize::MAX;
+/// A move that retimes more operations than this is abandoned.
+const UPDATES_MAX: usize = 2000;
+/// Jobs sampled to find a late one.
+const SAMPLES: usize = 4;
+/// Shares of the moves: those that choose a machine, where there is a choice; those of them that follow the guide; and those
+/// that send another task the opposite way.
+const REASSIGNED: f64 = 0.85;
+const GUIDED: f64 = 0.5;
+const EXCHANGED: f64 = 0.8;
+
+/// What depends on a task's machine and neighbours, but not on their times.
+#[derive(Clone, Copy, Default)]
+struct Terms {
+    /// The wait and the trip after the job's previous operation.
+    lag: Tick,
+    earliest: Tick,
+    setup: Tick,
+    /// Changeover and processing.
+    work: Tick,
+    /// Processing, changeover and the trip to it.
+    cost: Fen,
+    /// Starts that are known to need no pause and to keep the deadline, which spares most calendar lookups.
+    plain_starts: (Tick, Tick),
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Times {
+    start: Tick,
+    end: Tick,
+}
+
+/// A scheduled operation. Those of a job are consecutive.
+struct Task<'a> {
+    job: &'a Job,
+    op: &'a Op,
+    mode: &'a Mode,
+    job_index: usize,
+    op_index: usize,
+    plant: usize,
+    is_first: bool,
+    is_last: bool,
+    is_queued: bool,
+    /// Its neighbours on the machine.
+    previous: usize,
+    next: usize,
+    terms: Terms,
+    times: Times,
+}
+
+impl Task<'_> {
+    fn is_movable(&self) -> bool {
+        self.op.fixed.is_none() && self.op.needs == 0
+    }
+}
+
+/// A task, its new mode, and the task that it is to follow.
+type Move<'a> = (usize, &'a Mode, usize);
+
+pub(crate) struct Sequences<'a> {
+    instance: &'a Instance,
+    tasks: Vec<Task<'a>>,
+    /// By machine: its first task.
+    heads: Vec<usize>,
+    /// The last task of each scheduled job.
+    lasts: Vec<usize>,
+    cost: Fen,
+    recovery: Fen,
+    ends: Completions,
+    /// Tasks to retime, with the earliest last. It is short, so a sorted list beats a heap.
+    queue: Vec<(Tick, usize)>,
+    journal: Vec<(usize, Times)>,
+    terms_journal: Vec<(usize, Terms)>,
+    critical: Vec<usize>,
+}
+
+impl<'a> Sequences<'a> {
+    /// A move is abandoned once it would have to regain more than `recovery` to be kept.
+    pub(crate) fn new(state: &State<'a>, recovery: Fen) -> Sequences<'a> {
+        let instance = state.instance;
+        let mut new = Sequences {
+            instance,
+            tasks: Vec::new(),
+            heads: vec![NONE; instance.shop.machines.len()],
+            lasts: Vec::new(),
+            cost: 0,
+            recovery,
+            ends: Completions::new(instance.jobs.len()),
+            queue: Vec::new(),
+            journal: Vec::new(),
+            terms_journal: Vec::new(),
+            critical: Vec::new(),
+        };
+        let mut firsts = Vec::new();
+        for (job_index, job) in instance.jobs.iter().enumerate() {
+            firsts.push(new.tasks.len());
+            if !state.keeps(job_index) {
+                continue;
+            }
+            for (k, (op, step)) in job.ops.iter().zip(state.steps_of(job_index)).enumerate() {
+                new.tasks.push(Task {
+                    job,
+                    op,
+                    mode: op.mode_on(step.machine).expect("a scheduled operation is in one of its modes"),
+                    job_index,
+                    op_index: k,
+                    plant: instance.shop.machines[step.machine].plant,
+                    is_first: k == 0,
+                    is_last: k + 1 == job.ops.len(),
+                    is_queued: false,
+                    previous: NONE,
+                    next: NONE,
+                    terms: Terms::default(),
+                    times: Times::default(),
+                });
+                let t = new.tasks.len() - 1;
+                new.set(t, Times { start: step.start, end: step.end });
+            }
+            new.lasts.push(new.tasks.len() - 1);
+        }
+        for m in 0..new.heads.len() {
+            for o in state.lines.on(m).iter().rev() {
+                new.link(firsts[o.key.job as usize] + o.key.op as usize, NONE);
+            }
+        }
+        (0..new.tasks.len()).for_each(|t| new.tasks[t].terms = new.terms(t));
+        new.cost = state.cost() - instance.objective.makespan * new.ends.latest();
+        new
+    }
+
+    pub(crate) fn cost(&self) -> Fen {
+        self.cost + self.instance.objective.makespan * self.ends.latest()
+    }
+
+    pub(crate) fn chains(&self) -> Vec<Chain> {
+        let mut chains: Vec<Chain> = vec![None; self.instance.jobs.len()];
+        for task in &self.tasks {
+            chains[task.job_index]
+                .get_or_insert_default()
+                .push(Fixed { machine: task.mode.machine, start: task.times.start });
+        }
+        chains
+    }
+
+    /// Tries one move, and keeps it if it adds at most `slack`. Returns what it adds; `None` if it is infeasible.
+    pub(crate) fn attempt(&mut self, random: &mut Random, guide: Option<&Guide>, slack: Fen) -> Option<Fen> {
+        let first = self.propose(random, guide)?;
+        let second = if self.tasks[first.0].op.modes.len() > 1 && random.chance(EXCHANGED) {
+            self.exchange(first)
+        } else {
+            None
+        };
+        let before = self.cost();
+        let undo = [Some(first), second].map(|step| step.map(|step| self.apply(step)));
+        let moved = undo.map(|step| step.map_or(NONE, |step| step.0));
+        self.journal.clear();
+        self.terms_journal.clear();
+        let is_allowed = |&t: &usize| t == NONE || self.is_acyclic(t) && self.is_within_budget(t);
+        let is_feasible = moved.iter().all(is_allowed)
+            && self.reconnect(undo)
+            && self.propagate(before.saturating_add(slack).saturating_add(self.recovery));
+        let added = is_feasible.then(|| self.cost() - before);
+        if added.is_none_or(|added| added > slack) {
+            self.queue.drain(..).for_each(|(_, t)| self.tasks[t].is_queued = false);
+            while let Some((t, times)) = self.journal.pop() {
+                self.set(t, times);
+            }
+            while let Some((t, terms)) = self.terms_journal.pop() {
+                self.set_terms(t, terms);
+            }
+            undo.into_iter().rev().flatten().for_each(|step| _ = self.apply(step));
+        }
+        added
+    }
+
+    /// The move that sends the task after the new position to the old one.
+    fn exchange(&self, (t, mode, after): Move<'a>) -> Option<Move<'a>> {
+        let (task, u) = (&self.tasks[t], self.successor(mode.machine, after));
+        let other = self.tasks.get(u).filter(|other| other.is_movable() && u != t && u != task.previous)?;
+        Some((u, other.op.mode_on(task.mode.machine)?, task.previous))
+    }
+
+    fn successor(&self, machine: usize, t: usize) -> usize {
+        self.tasks.get(t).map_or(self.heads[machine], |task| task.next)
+    }
+
+    fn propose(&mut self, random: &mut Random, guide: Option<&Guide>) -> Option<Move<'a>> {
+        let t = random.below(self.tasks.len().max(1));
+        let task = self.tasks.get(t)?;
+        if task.op.modes.len() > 1 && task.is_movable() && random.chance(REASSIGNED) {
+            let advice = guide
+                .filter(|_| random.chance(GUIDED))
+                .and_then(|guide| guide.place(task.job_index, task.op_index, random.share()));
+            let mode =
+                &task.op.modes[advice.map_or_else(|| random.below(task.op.modes.len()), |place| place.0)];
+            let ready = self.arrival(t).min(task.times.end);
+            let until = if task.is_last {
+                task.job.due.max(2 * task.times.end - ready)
+            } else {
+                self.tasks[t + 1].times.start
+            };
+            let at = ready + random.below((until - ready) as usize + 1) as Tick;
+            let at = advice
+                .filter(|_| random.chance(0.5))
+                .map_or(at, |place| ready.max(place.1 + mode.duration / 4));
+            let line =
+                std::iter::successors(Some(self.heads[mode.machine]), |&u| Some(self.tasks.get(u)?.next));
+            let earlier = line.take_while(|&u| self.tasks.get(u).is_some_and(|u| u.times.end <= at));
+            return Some((t, mode, earlier.filter(|&u| u != t).last().unwrap_or(NONE)));
+        }
+        let delayed = self.delayed_task(random)?;
+        let is_advanced = self.tasks[delayed].previous == NONE || random.chance(0.5);
+        let t = if is_advanced { delayed } else { self.tasks[delayed].previous };
+        let task = &self.tasks[t];
+        task.is_movable().then_some(())?;
+        let mut after = if is_advanced { self.tasks.get(task.previous)?.previous } else { delayed };
+        while let Some(other) = self.tasks.get(after).filter(|_| random.chance(0.3)) {
+            match (is_advanced, other.next) {
+                (true, _) => after = other.previous,
+                (false, NONE) => break,
+                (false, next) => after = next,
+            }
+        }
+        Some((t, task.mode, after))
+    }
+
+    /// A task that waits for its machine on the critical path of a job, preferably a late one.
+    fn delayed_task(&mut self, random: &mut Random) -> Option<usize> {
+        let mut t = *self.lasts.first()?;
+        for _ in 0..SAMPLES {
+            t = self.lasts[random.below(self.lasts.len())];
+            let Task { job, times, .. } = &self.tasks[t];
+            if job.tardiness(times.end) > 0 || times.end == self.ends.latest() {
+                break;
+            }
+        }
+        self.critical.clear();
+        loop {
+            let task = &self.tasks[t];
+            if self.tasks.get(task.previous).is_some_and(|previous| previous.times.end > self.arrival(t)) {
+                self.critical.push(t);
+                t = task.previous;
+            } else if task.is_first {
+                break;
+            } else {
+                t -= 1;
+            }
+        }
+        Some(match self.critical.len() {
+            0 => random.below(self.tasks.len()),
+            count => self.critical[random.below(count)],
+        })
+    }
+
+    /// Returns the move that undoes it.
+    fn apply(&mut self, (t, mode, after): Move<'a>) -> Move<'a> {
+        let Task { previous, next, mode: old, .. } = self.tasks[t];
+        self.connect(old.machine, previous, next);
+        self.tasks[t].mode = mode;
+        self.tasks[t].plant = self.instance.shop.machines[mode.machine].plant;
+        self.link(t, after);
+        (t, old, previous)
+    }
+
+    fn link(&mut self, t: usize, after: usize) {
+        let machine = self.tasks[t].mode.machine;
+        let next = self.successor(machine, after);
+        self.connect(machine, after, t);
+        self.connect(machine, t, next);
+    }
+
+    fn connect(&mut self, machine: usize, first: usize, second: usize) {
+        *self.tasks.get_mut(first).map_or(&mut self.heads[machine], |first| &mut first.next) = second;
+        if let Some(second) = self.tasks.get_mut(second) {
+            second.previous = first;
+        }
+    }
+
+    /// Whether the times before the move rule out a cycle through the moved task.
+    fn is_acyclic(&self, t: usize) -> bool {
+        let task = &self.tasks[t];
+        let may_reach = |a: usize, b: usize| {
+            a != NONE && b != NONE && (a == b || self.tasks[a].times.end <= self.tasks[b].times.start)
+        };
+        (task.is_last || !may_reach(t + 1, task.previous)) && (task.is_first || !may_reach(task.next, t - 1))
+    }
+
+    fn is_within_budget(&self, t: usize) -> bool {
+        let job = self.tasks[t].job;
+        let charge = |u: usize| {
+            let task = &self.tasks[u];
+            task.mode.charge
+                + self.source(u).map_or(0, |plant| self.instance.shop.trip_charge(plant, task.plant))
+        };
+        job.budget.is_none_or(|budget| {
+            let first = t - self.tasks[t].op_index;
+            (first..first + job.ops.len()).map(charge).sum::<Fen>() <= budget
+        })
+    }
+
+    /// Updates the terms of the tasks that have a new predecessor, and queues them.
+    fn reconnect(&mut self, undo: [Option<Move<'a>>; 2]) -> bool {
+        for (t, ..) in undo.into_iter().flatten() {
+            self.enqueue(
+                t,
+                self.tasks.get(self.tasks[t].previous).map_or(0, |previous| previous.times.start + 1),
+            );
+        }
+        for (moved, old_mode, old_previous) in undo.into_iter().flatten() {
+            let in_job = if self.tasks[moved].is_last { NONE } else { moved + 1 };
+            for t in [moved, in_job, self.tasks[moved].next, self.successor(old_mode.machine, old_previous)] {
+                let Some(&Task { op, terms: old, times, .. }) = self.tasks.get(t) else { continue };
+                let terms = self.terms(t);
+                if op.needs != 0 && terms.setup != old.setup {
+                    return false;
+                }
+                self.terms_journal.push((t, old));
+                self.set_terms(t, terms);
+                self.enqueue(t, times.start);
+            }
+        }
+        true
+    }
+
+    /// Retimes the queued tasks and all that they affect. False if one no longer fits, or the cost reaches `most`.
+    fn propagate(&mut self, most: Fen) -> bool {
+        while let Some((_, t)) = self.queue.pop() {
+            self.tasks[t].is_queued = false;
+            let Some(times) =
+                self.earliest(t).filter(|_| self.journal.len() < UPDATES_MAX && self.cost < most)
+            else {
+                return false;
+            };
+            let Task { times: old, next, is_last, .. } = self.tasks[t];
+            if times != old {
+                self.journal.push((t, old));
+                self.set(t, times);
+                for successor in [next, if is_last { NONE } else { t + 1 }] {
+                    if let Some(task) = self.tasks.get(successor) {
+                        self.enqueue(successor, task.times.start);
+                    }
+                }
+            }
+        }
+        true
+    }
+
+    #[inline]
+    fn enqueue(&mut self, t: usize, rank: Tick) {
+        if !std::mem::replace(&mut self.tasks[t].is_queued, true) {
+            let mut at = self.queue.len();
+            self.queue.push((rank, t));
+            while at > 0 && self.queue[at - 1].0 < rank {
+                self.queue[at] = self.queue[at - 1];
+                at -= 1;
+            }
+            self.queue[at] = (rank, t);
+        }
+    }
+
+    fn set_terms(&mut self, t: usize, terms: Terms) {
+        self.cost += terms.cost - std::mem::replace(&mut self.tasks[t].terms, terms).cost;
+    }
+
+    #[inline]
+    fn set(&mut self, t: usize, times: Times) {
+        let task = &mut self.tasks[t];
+        let old = std::mem::replace(&mut task.times, times);
+        if task.is_last {
+            self.cost += task.job.tardiness(times.end) - task.job.tardiness(old.end);
+            if self.instance.objective.makespan > 0 {
+                self.ends.set(task.job_index, times.end);
+            }
+        }
+    }
+
+    /// The plant that the part comes from.
+    fn source(&self, t: usize) -> Option<usize> {
+        if self.tasks[t].is_first { self.tasks[t].job.origin } else { Some(self.tasks[t - 1].plant) }
+    }
+
+    #[inline]
+    fn arrival(&self, t: usize) -> Tick {
+        let Task { is_first, terms, .. } = &self.tasks[t];
+        if *is_first { terms.earliest } else { terms.earliest.max(self.tasks[t - 1].times.end + terms.lag) }
+    }
+
+    fn earliest(&mut self, t: usize) -> Option<Times> {
+        let Task { job, op, mode, previous, ref terms, times, .. } = self.tasks[t];
+        let from = self.arrival(t).max(self.tasks.get(previous).map_or(0, |previous| previous.times.end));
+        if (terms.plain_starts.0..terms.plain_starts.1).contains(&from) {
+            return Some(Times { start: from, end: from + terms.work });
+        }
+        if op.needs != 0 {
+            // Resources are not tracked here, so work that holds one stays as it is.
+            return (from <= times.start).then_some(times);
+        }
+        let (calendar, deadline) =
+            (&self.instance.shop.machines[mode.machine].calendar, job.deadline.unwrap_or(Tick::MAX));
+        let (start, end) = calendar.earliest(from, terms.work, op.pause(mode), deadline)?;
+        if op.fixed.is_none() && start == from {
+            let (open, close) = calendar.windows()[calendar.window_from(start)];
+            self.tasks[t].terms.plain_starts = (open, close.min(deadline) - terms.work);
+        }
+        op.fixed.is_none_or(|fixed| fixed.start == start).then_some(Times { start, end })
+    }
+
+    fn terms(&self, t: usize) -> Terms {
+        let (shop, task @ &Task { job, op, mode, .. }) = (&self.instance.shop, &self.tasks[t]);
+        let trip = |table: &[Vec<i64>]| self.source(t).map_or(0, |plant| table[plant][task.plant]);
+        let lag = trip(&shop.transport) + if task.is_first { 0 } else { self.tasks[t - 1].op.wait };
+        let setup = shop.setup_ticks(
+            mode.machine,
+            self.tasks.get(task.previous).map(|previous| previous.op.family),
+            op.family,
+        );
+        Terms {
+            lag,
+            earliest: (job.release + lag).max(mode.earliest).max(op.fixed.map_or(0, |fixed| fixed.start)),
+            setup,
+            work: setup + mode.duration,
+            cost: mode.cost
+                + setup * shop.machines[mode.machine].setup_cost_per_tick
+                + trip(&shop.transport_cost),
+            plain_starts: (0, 0),
+        }
+    }
+}

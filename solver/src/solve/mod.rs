@@ -1,0 +1,78 @@
+//! The anytime entry point, from an instance to a verified plan with a lower bound. Each stage has its own file.
+
+mod construct;
+mod improve;
+mod promises;
+mod prover;
+mod solution;
+mod stabilise;
+mod warm;
+
+use std::time::Instant;
+
+use crate::bound::Proof;
+use crate::makespan;
+use crate::model::Instance;
+use crate::runtime::{Options, Progress, Watch, lower_priority};
+pub use solution::{Solution, SolveError};
+pub use warm::WarmStart;
+use {construct::construct, improve::improve, promises::enforce_promises, stabilise::stabilise};
+
+/// Finds a plan and a bound within the options' limits. `progress` is called at each improvement.
+pub fn solve(
+    instance: &Instance,
+    options: &Options,
+    progress: impl FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    let mut warm = WarmStart::single_use();
+    let mut solution = solve_warm(instance, options, &mut warm, progress)?;
+    solution.solver_errors.append(&mut warm.report.errors);
+    Ok(solution)
+}
+
+/// [`solve`] for one of a series of similar instances: it continues from `warm`, and updates it for the next.
+/// The MILP's errors are in [`WarmStart::take_milp_report`].
+pub fn solve_warm(
+    instance: &Instance,
+    options: &Options,
+    warm: &mut WarmStart,
+    mut progress: impl FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    run_stages(instance, options, warm, &mut progress)
+}
+
+fn run_stages(
+    instance: &Instance,
+    options: &Options,
+    warm: &mut WarmStart,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    let watch = Watch { started: Instant::now(), limit: options.time_limit, cancel: &options.cancel };
+    instance.check()?;
+    lower_priority(options);
+    if makespan::is_flexible_job_shop(instance) {
+        return solve_job_shop(instance, options, watch.started, progress);
+    }
+    let weighed = instance.weighed()?;
+    let mut search = construct(&weighed, options, warm, watch, progress)?;
+    let proof = improve(&mut search, options, warm, watch, progress);
+    let solution = enforce_promises(instance, options, &search, proof)?;
+    warm.record_plan(instance, &solution.plan);
+    let solution = stabilise(instance, options, &search, solution)?;
+    Ok(Solution { elapsed: watch.started.elapsed(), ..solution })
+}
+
+fn solve_job_shop(
+    instance: &Instance,
+    options: &Options,
+    started: Instant,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Solution, SolveError> {
+    let (plan, iterations, solver_errors) = makespan::solve(instance, options, started, progress);
+    let proof = Proof { bound: plan.bound.unwrap_or(0), ..Proof::default() };
+    let solution = Solution::verified(instance, plan, proof)?;
+    Ok(Solution { found_by: "tabu", iterations, elapsed: started.elapsed(), solver_errors, ..solution })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,89 @@
+//! The result of a solve.
+
+use std::time::Duration;
+
+use crate::bound::{Prices, Proof};
+use crate::conflict::Conflict;
+use crate::model::{Fen, Instance, Malformed, Plan, Priced};
+use crate::verify::verify;
+
+/// A plan, what it costs, and how much better any plan could be.
+#[derive(Clone, Debug)]
+pub struct Solution {
+    /// The plan, with its objective and bound filled in.
+    pub plan: Plan,
+    /// Its cost in parts.
+    pub priced: Priced,
+    /// Its cost, or its makespan.
+    pub cost: Fen,
+    /// No plan costs less.
+    pub bound: Fen,
+    /// What machine time is worth where the bound comes from.
+    pub prices: Prices,
+    /// What found it.
+    pub found_by: &'static str,
+    /// Search iterations made.
+    pub iterations: u64,
+    /// Operations that stand elsewhere than in the incumbent.
+    pub moved: usize,
+    /// Time taken.
+    pub elapsed: Duration,
+    /// Failures of HiGHS. The plan and the bound are valid all the same.
+    pub solver_errors: Vec<String>,
+}
+
+impl Solution {
+    /// Verifies and prices a plan. The caller fills in the statistics.
+    pub(super) fn verified(instance: &Instance, plan: Plan, proof: Proof) -> Result<Solution, SolveError> {
+        let priced = verify(instance, &plan).map_err(|violations| {
+            let first: Vec<String> = violations.iter().take(3).map(ToString::to_string).collect();
+            SolveError::Broken(first.join("; "))
+        })?;
+        let cost = priced.objective(instance.objective);
+        let bound = proof.bound.min(cost);
+        Ok(Solution {
+            plan: Plan { objective: Some(cost), bound: Some(bound), ..plan },
+            priced,
+            cost,
+            bound,
+            prices: proof.prices,
+            found_by: "",
+            iterations: 0,
+            moved: 0,
+            elapsed: Duration::ZERO,
+            solver_errors: Vec::new(),
+        })
+    }
+
+    /// How far the bound lies below the cost, as a share of the cost.
+    pub fn gap(&self) -> f64 {
+        if self.cost == 0 { 0.0 } else { (self.cost - self.bound) as f64 / self.cost as f64 }
+    }
+}
+
+/// Why there is no plan.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum SolveError {
+    /// The instance is not one.
+    #[error("malformed instance: {0}")]
+    Malformed(#[from] Malformed),
+    /// No plan that keeps these promised jobs was found.
+    #[error("no plan was found that schedules the promised jobs {}: {conflict}", .jobs.join(", "))]
+    Unkeepable {
+        /// Their ids.
+        jobs: Vec<String>,
+        /// A set of promised or frozen jobs, as small as was found, that cannot be kept together.
+        conflict: Box<Conflict>,
+        /// The best plan without them: they are in neither of its lists.
+        plan: Box<Plan>,
+    },
+    /// It was cancelled before every promised job had been given a place.
+    #[error("cancelled before every promised job was scheduled; unscheduled: {missing}")]
+    Cancelled {
+        /// How many had none.
+        missing: usize,
+    },
+    /// The solver's own plan fails the checker; a defect.
+    #[error("internal error: the plan violates a constraint: {0}")]
+    Broken(String),
+}
