@@ -5,7 +5,7 @@ use crate::model::{Fen, Instance, Tick};
 use crate::place::Placer;
 use crate::search::{Search, State, greedy};
 
-/// How far from hot to cold the iterations are made.
+/// The point of the cooling schedule at which the benchmarks run.
 const HALF_WAY: f64 = 0.5;
 /// Cell length of the bound's network.
 const CELL: Tick = 15;

@@ -12,7 +12,7 @@ use rand::{RngExt as _, SeedableRng as _};
 const PLANTS: usize = 23;
 const FAMILIES: usize = 6;
 const DAY: Tick = 1440;
-/// Class, its share of the fleet in thousandths, fen a minute of work and of setup.
+/// Each class's name, its share of the machines in thousandths, and its fen per minute of work and of setup.
 const CLASSES: [(&str, u32, i64, i64); 5] = [
     ("lathe", 194, 180, 120),
     ("mill", 185, 220, 140),

@@ -35,7 +35,7 @@ Exit codes:
   3  a file cannot be read, is malformed, or cannot be written
   4  internal solver error
   5  cancelled by a signal; the best plan so far is written if it schedules every promised job";
-/// As a shell has it for a command that SIGINT has ended.
+/// The shell's exit code for a command ended by SIGINT.
 const KILLED: i32 = 130;
 
 /// Schedule an alliance instance (JSON) or a job shop (text), and prove a lower bound.
@@ -126,7 +126,7 @@ enum Failure {
 }
 
 impl Failure {
-    fn told(self) -> (u8, anyhow::Error) {
+    fn into_parts(self) -> (u8, anyhow::Error) {
         match self {
             Failure::Unkeepable(error) => (1, error),
             Failure::Arguments(error) => (2, error),
@@ -137,7 +137,7 @@ impl Failure {
     }
 }
 
-/// It uses huge pages, which speed up the search of large instances.
+/// mimalloc uses huge pages, which speed up the search of large instances.
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -148,24 +148,24 @@ fn main() -> ExitCode {
         Ok(()) if cancel.load(Ordering::Relaxed) => 5,
         Ok(()) => 0,
         Err(failure) => {
-            let (code, error) = failure.told();
+            let (code, error) = failure.into_parts();
             eprintln!("millpool-solve: {}", command::printable_lines(&format!("{error:#}")));
             code
         }
     };
-    // The `highs` crate cannot interrupt HiGHS, which crashes where the process cleans up under its feet. Nobody waits for what it
-    // still does, so the process ends without cleaning up: all files are closed, and standard output is flushed.
+    // The `highs` crate cannot interrupt HiGHS, which crashes if exit handlers run while it works. Its result is no longer
+    // needed, so the process exits without them. All files are already closed, and standard output is flushed.
     low_level::exit(i32::from(code))
 }
 
-/// The first signal asks the solver to end, the next ends the process.
+/// Installs the signal handlers: the first signal cancels the solve, and the second ends the process.
 fn listen(cancel: &Arc<AtomicBool>) -> Result<(), Failure> {
     let listen = |signal| {
         flag::register_conditional_shutdown(signal, KILLED, cancel.clone())?;
         flag::register(signal, cancel.clone())
     };
-    let heard = [SIGINT, SIGTERM].into_iter().try_for_each(|signal| listen(signal).map(|_| ()));
-    heard.context("cannot install signal handlers").map_err(Failure::Solver)
+    let installed = [SIGINT, SIGTERM].into_iter().try_for_each(|signal| listen(signal).map(|_| ()));
+    installed.context("cannot install signal handlers").map_err(Failure::Solver)
 }
 
 fn run(arguments: &Arguments, cancel: &Arc<AtomicBool>) -> Result<(), Failure> {

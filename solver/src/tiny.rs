@@ -217,8 +217,7 @@ fn op(r: &mut Random, shop: &Shop) -> Op {
     Op { family: r.below(3), splittable: r.chance(0.4), modes, ..Op::default() }
 }
 
-/// The same with all else that an instance may have: measures, carbon, machines of two places, and resources that
-/// operations share.
+/// A random instance that also has objective weights, carbon, a machine with two places and shared resources.
 pub(crate) fn rich(seed: u64, jobs: usize, ops: usize, horizon: Tick) -> Instance {
     let mut instance = instance(seed, jobs, ops, horizon);
     let r = &mut Random::new(!seed);
@@ -279,7 +278,7 @@ fn double(instance: &mut Instance) {
     instance.shop.machines.push(second);
     let (first, second) = (instance.shop.machines.len() - 2, instance.shop.machines.len() - 1);
     for op in instance.jobs.iter_mut().flat_map(|job| &mut job.ops) {
-        // Modes come machine by machine, so the last one's is the last.
+        // Modes are sorted by machine, so the last machine's mode comes last.
         let mode = op.modes.last().filter(|mode| mode.machine == first).cloned();
         op.modes.extend(mode.map(|mode| Mode { machine: second, ..mode }));
     }
@@ -301,9 +300,9 @@ pub(crate) fn optimum(instance: &Instance) -> Fen {
     best
 }
 
-/// A plan under construction: operations appended one by one, each as early as the last one on its machine, its part
-/// and its resources allow, without a thought saved. For a regular objective no other plan is better, and whatever
-/// can be kept can be kept that way: in a plan's own order of starts no operation comes later than it does there.
+/// Enumerates semi-active schedules without pruning: each operation is appended as early as its machine, part and resources
+/// allow. Appending a feasible plan's operations in order of start delays none, so this finds a feasible plan if there is
+/// one, and an optimum of any regular objective.
 pub(crate) struct Appended<'a> {
     instance: &'a Instance,
     assignments: Vec<Assignment>,
@@ -312,7 +311,7 @@ pub(crate) struct Appended<'a> {
 }
 
 impl Appended<'_> {
-    /// Shows every plan that keeps just these jobs, until one is what was looked for.
+    /// Calls `found` with each plan of exactly these jobs, until it returns true.
     pub(crate) fn each(instance: &Instance, jobs: &[usize], found: &mut dyn FnMut(&Plan) -> bool) -> bool {
         let mut all = Appended { instance, assignments: Vec::new(), taken: Vec::new() };
         all.append(jobs, &mut vec![0; instance.jobs.len()], found)

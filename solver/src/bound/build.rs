@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::changeovers::{Changeovers, Groups, members};
 use super::network::{Edge, Lane, Network, Slot, Track, order_by};
-use crate::model::{Calendar, Instance, Job, Mode, Op, Tick, Window, rests, windows};
+use crate::model::{Calendar, Instance, Job, Mode, Op, Tick, Window, tails, windows};
 
 /// Limit on slots, of about 100 bytes each.
 const SLOTS_MAX: usize = 12_000_000;
@@ -120,7 +120,7 @@ impl Builder<'_> {
     fn add_job(&mut self, job: &Job) -> Option<()> {
         let shop = &self.instance.shop;
         let last = self.instance.latest_end(job);
-        let (windows, rests) = (windows(shop, job, last), job.budget.map(|_| rests(shop, job, last)));
+        let (windows, tails) = (windows(shop, job, last), job.budget.map(|_| tails(shop, job, last)));
         let first_op = self.network.ops.len();
         for (k, op) in job.ops.iter().enumerate() {
             let first_lane = self.network.lanes.len();
@@ -141,7 +141,7 @@ impl Builder<'_> {
                         plant: shop.machines[mode.machine].plant,
                         cost: mode.cost,
                         charge_until: window.charge,
-                        charge_from: rests.as_ref().map_or(0, |rests| rests[k][i].charge),
+                        charge_from: tails.as_ref().map_or(0, |tails| tails[k][i].charge),
                         slots,
                     }));
                 }

@@ -126,13 +126,13 @@ impl<'a> Capacity<'a> {
         let mut value: i128 = 0;
         for (j, job) in self.instance.jobs.iter().enumerate() {
             (j % 16 != 0 || !stop()).then_some(())?;
-            let out = scaled(job.out_cost().unwrap_or(COST_MAX));
+            let out = scaled(job.relaxed_rejection_cost().unwrap_or(COST_MAX));
             // A limit just above the last cost prunes most labels.
             let guess = (self.costs[j] + self.costs[j] / 8).min(out);
             let mut best =
                 self.cheapest(j, guess).or_else(|| (guess < out).then(|| self.cheapest(j, out))?);
             // With a promised job that fits nowhere there is no plan, and any bound is valid.
-            self.costs[j] = best.map_or(job.out_cost().map_or(0, scaled), |label| label.cost);
+            self.costs[j] = best.map_or(job.relaxed_rejection_cost().map_or(0, scaled), |label| label.cost);
             value += i128::from(self.costs[j]);
             let sample = &mut self.samples[j][self.passes % SAMPLES];
             sample.clear();

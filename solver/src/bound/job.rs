@@ -47,7 +47,7 @@ impl JobPaths {
         self.running.resize(range.len(), 0);
         self.before.clear();
         self.before.resize(range.len(), INFEASIBLE);
-        let mut total = job.out_cost().map_or(INFEASIBLE, |cost| -semiring.score(cost as f64));
+        let mut total = job.relaxed_rejection_cost().map_or(INFEASIBLE, |cost| -semiring.score(cost as f64));
         for k in 0..job.ops.len() {
             let is_last = k + 1 == job.ops.len();
             for lane in network.lanes(j, k) {

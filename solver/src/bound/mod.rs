@@ -69,7 +69,7 @@ fn alone(instance: &Instance, job: &Job) -> Fen {
     let shortest = job.ops.iter().map(|op| op.modes.iter().map(|mode| mode.duration).min().unwrap_or(0));
     let end = (job.release + shortest.sum::<Tick>()).min(instance.horizon);
     let kept = job.least_cost() + job.tardiness(end);
-    job.out_cost().map_or(kept, |out| out.min(kept))
+    job.relaxed_rejection_cost().map_or(kept, |out| out.min(kept))
 }
 
 /// A lower bound on the makespan's cost: no promised job ends sooner than it would in an empty shop.

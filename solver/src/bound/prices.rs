@@ -6,35 +6,34 @@ use std::fmt::{Display, Formatter, Result};
 use crate::format::{DAY, Money};
 use crate::model::{Fen, Instance, Tick};
 
-/// Days that stand beside one another where prices are printed.
-const DAYS_A_ROW: usize = 7;
+/// Days per row of the printed table.
+const DAYS_PER_ROW: usize = 7;
 
-/// Most days of which the prices are told: a century.
+/// The longest horizon that is priced: a century.
 const DAYS_MAX: usize = 36_525;
 
-/// What an hour of machine time is worth at the margin, by class of machines and day.
+/// The marginal value of an hour of machine time, by machine class and day.
 ///
-/// They are the dual prices of the relaxation that the bound comes from (multipliers of machine time, Lagrangian
-/// relaxation), each the mean over the hours that a class offers on a day: near them, an hour more would save about
-/// as much, and an hour less would cost as much. Where a class has hours to spare it is nothing. They are as good as
-/// the bound: far from its best they are rough.
+/// Each price is the mean of the Lagrangian multipliers of machine time over a class's open hours on a day. One more hour
+/// would save about that much, and one less would cost as much. A class with spare hours has a price of 0. The prices are
+/// rough until the bound has converged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Prices {
-    /// By class, in the order of their names. Empty where nothing was priced: a flexible job shop, or no time.
+    /// The prices by class, sorted by name. Empty for a flexible job shop, or if the time ran out.
     pub classes: Vec<ClassPrices>,
 }
 
 /// The prices of one class of machines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClassPrices {
-    /// The class, as the machines have it.
+    /// The name of the machine class.
     pub class: String,
-    /// By day from the first: fen an hour, or what the objective is in; `None` where no machine of it is open.
+    /// By day: fen, or units of the objective, per hour. `None` if no machine of the class is open.
     pub hourly: Vec<Option<Fen>>,
 }
 
 impl Prices {
-    /// From what machines offer: machine, tick, how many ticks there, and the price of each.
+    /// Averages `offers`, each a machine, a time, a number of open ticks and their price per tick.
     pub(crate) fn new(instance: &Instance, offers: impl Iterator<Item = (usize, Tick, f64, f64)>) -> Prices {
         let day = |tick: Tick| (tick * instance.tick_seconds / DAY) as usize;
         let days = day((instance.horizon - 1).max(0)) + 1;
@@ -47,9 +46,9 @@ impl Prices {
             let sum = &mut sums.entry(class).or_insert_with(|| vec![(0.0, 0.0); days])[day(tick)];
             *sum = (sum.0 + ticks, sum.1 + ticks * price);
         }
-        let an_hour = 3600.0 / instance.tick_seconds as f64;
+        let hour = 3600.0 / instance.tick_seconds as f64;
         let hourly =
-            |&(ticks, worth): &(f64, f64)| (ticks > 0.0).then(|| (worth / ticks * an_hour).round() as Fen);
+            |&(ticks, worth): &(f64, f64)| (ticks > 0.0).then(|| (worth / ticks * hour).round() as Fen);
         let of_class = |(class, sums): (&str, Vec<(f64, f64)>)| ClassPrices {
             class: class.to_owned(),
             hourly: sums.iter().map(hourly).collect(),
@@ -57,28 +56,28 @@ impl Prices {
         Prices { classes: sums.into_iter().map(of_class).collect() }
     }
 
-    /// Those of some classes alone.
+    /// The prices of the selected classes.
     pub fn of(&self, class: impl Fn(&str) -> bool) -> Prices {
         Prices { classes: self.classes.iter().filter(|c| class(&c.class)).cloned().collect() }
     }
 }
 
-/// A table: a row a class, a column a day, a week beside one another.
+/// A table for each week, with a row per class and a column per day.
 impl Display for Prices {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let width = self.classes.iter().map(|c| c.class.len()).max().unwrap_or(0).max("day".len());
         let days = self.classes.iter().map(|c| c.hourly.len()).max().unwrap_or(0);
-        for first in (0..days).step_by(DAYS_A_ROW) {
-            let row = first..(first + DAYS_A_ROW).min(days);
+        for first in (0..days).step_by(DAYS_PER_ROW) {
+            let row = first..(first + DAYS_PER_ROW).min(days);
             write!(f, "{:width$}", "day")?;
             row.clone().try_for_each(|day| write!(f, " {:>10}", day + 1))?;
             writeln!(f)?;
             for ClassPrices { class, hourly } in &self.classes {
                 write!(f, "{class:width$}")?;
                 for day in row.clone() {
-                    let told =
+                    let cell =
                         hourly.get(day).copied().flatten().map_or("-".into(), |fen| Money(fen).number());
-                    write!(f, " {told:>10}")?;
+                    write!(f, " {cell:>10}")?;
                 }
                 writeln!(f)?;
             }
@@ -96,8 +95,8 @@ mod tests {
     use crate::runtime::Options;
     use crate::solve::solve;
 
-    /// Twenty jobs of an hour want one machine that has ten, and leaving out the n-th costs n x 1000 fen; another
-    /// class has an hour of work for all day.
+    /// Twenty one-hour jobs compete for a machine with ten hours, and rejecting the n-th costs n x 1000 fen. Another class
+    /// is open all day for one hour of work.
     #[test]
     fn an_hour_is_worth_what_the_next_job_would_save() {
         let job = |id: usize, machine: usize, out: i64| {
@@ -133,7 +132,8 @@ mod tests {
             assert_eq!((lathe.class.as_str(), mill.class.as_str()), ("lathe", "mill"));
             assert_eq!(lathe.hourly, [Some(0), Some(0)]);
             let [Some(scarce), None] = mill.hourly[..] else { panic!("{mill:?}") };
-            // The dual may be anything between the tenth and the eleventh; the steps come within a fifth of it.
+            // Any price between the tenth and the eleventh job's rejection cost is optimal. The ascent comes within 20 % of
+            // that range.
             assert!((8_000..=13_200).contains(&scarce), "threads {threads}: {scarce} fen an hour");
         }
     }

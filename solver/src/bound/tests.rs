@@ -166,7 +166,7 @@ fn check_bounds(first: u64) {
             }
         }
         let optimum = tiny::optimum(&instance);
-        let instance = instance.weighed().unwrap();
+        let instance = instance.weighted().unwrap();
         for (w, way) in WAYS.into_iter().enumerate() {
             // Steps that aim above the optimum, so that nothing but the proof holds them back.
             let Some(best) = proven(&instance, way, 2 * optimum.min(1 << 40) + 100) else { continue };

@@ -93,7 +93,7 @@ pub(super) fn least_changeovers(shop: &mut Shop) {
     for (m, machine) in shop.machines.iter().enumerate() {
         let families = shop.setups[machine.setup].families();
         let row = (0..families).map(|family| shop.least_setup(m, family)).collect();
-        setups.push(SetupMatrix::without_memory(row));
+        setups.push(SetupMatrix::sequence_independent(row));
     }
     shop.setups = setups;
     for (m, machine) in shop.machines.iter_mut().enumerate() {

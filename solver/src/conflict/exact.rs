@@ -147,7 +147,7 @@ impl<'a> Enumeration<'a> {
         line.free = way.end;
         // Without memory any family will do, and partial plans compare; with none the next changeover would be free.
         let matrix = &self.instance.shop.setups[self.instance.shop.machines[way.machine].setup];
-        line.family = Some(if matrix.has_memory() { op.family } else { 0 });
+        line.family = Some(if matrix.is_sequence_dependent() { op.family } else { 0 });
         let done = self.parts[way.job].done + 1;
         self.parts[way.job] = Part { done, ready: way.end, plant, charge: way.charge };
         self.places[way.job].push(Fixed { machine: way.machine, start: way.start });

@@ -12,7 +12,7 @@ use crate::tiny::Appended;
 use crate::verify::verify;
 
 /// Whether jobs can be kept, all others left out.
-fn keeps(instance: &Instance, jobs: &[usize]) -> bool {
+fn is_feasible(instance: &Instance, jobs: &[usize]) -> bool {
     let mut others = instance.clone();
     for j in (0..instance.jobs.len()).filter(|j| !jobs.contains(j)) {
         others.jobs[j].rejection_cost = Some(0);
@@ -31,7 +31,7 @@ fn promised(seed: u64) -> Instance {
 fn promised_with_resources(seed: u64) -> Instance {
     let mut instance = tiny::rich(seed, 4, 2, 22);
     settle(&mut instance, seed);
-    instance.weighed().unwrap().into_owned()
+    instance.weighted().unwrap().into_owned()
 }
 
 /// Promises and freezes, and makes time short.
@@ -63,7 +63,7 @@ fn unlimited(cancel: &AtomicBool) -> Limits<'_> {
 fn found(instance: &Instance) -> Option<Found> {
     let mut state = State::load(instance, greedy::frozen_chains(instance));
     greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(instance), &|| false);
-    let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.keeps(j)).collect();
+    let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.contains(j)).collect();
     (!missing.is_empty()).then(|| find(&state, &missing, &unlimited(&AtomicBool::new(false))))
 }
 
@@ -86,28 +86,28 @@ fn check_conflicts(seeds: std::ops::Range<u64>) {
             None => {}
             Some(Found::Kept(chains)) => {
                 kept += 1;
-                assert!(keeps(&instance, &all), "seed {seed}: a plan was found");
+                assert!(is_feasible(&instance, &all), "seed {seed}: a plan was found");
                 let state = State::load(&instance, chains);
                 assert_eq!(state.missing(), 0, "seed {seed}: it holds");
                 verify(&instance, &state.plan()).unwrap();
             }
             Some(Found::Conflict(conflict)) => {
                 let jobs = &conflict.jobs;
-                assert!(!keeps(&instance, &all), "seed {seed}: the promises clash");
+                assert!(!is_feasible(&instance, &all), "seed {seed}: the promises clash");
                 assert!(conflict.proven, "seed {seed}: {conflict}");
-                assert!(!keeps(&instance, jobs), "seed {seed}: {conflict}");
+                assert!(!is_feasible(&instance, jobs), "seed {seed}: {conflict}");
                 if conflict.in_any_company {
                     everywhere += 1;
                     let bits = |set: &[usize]| set.iter().fold(0u32, |bits, j| bits | 1 << j);
                     for more in (0..1u32 << all.len()).filter(|more| more & bits(jobs) == bits(jobs)) {
                         let more: Vec<usize> = all.iter().copied().filter(|j| more & (1 << j) != 0).collect();
-                        assert!(!keeps(&instance, &more), "seed {seed}: {conflict}, but {more:?}");
+                        assert!(!is_feasible(&instance, &more), "seed {seed}: {conflict}, but {more:?}");
                     }
                 }
                 assert!(conflict.minimal, "seed {seed}: {conflict}");
                 for job in jobs {
                     let rest: Vec<usize> = jobs.iter().copied().filter(|j| j != job).collect();
-                    assert!(keeps(&instance, &rest), "seed {seed}: {conflict}, and without {job}");
+                    assert!(is_feasible(&instance, &rest), "seed {seed}: {conflict}, and without {job}");
                 }
                 sizes[jobs.len()] += 1;
                 overloads += usize::from(counted_anew(&instance, &conflict));
@@ -127,7 +127,7 @@ fn the_enumeration_keeps_what_the_checker_keeps() {
         let r = &mut Random::new(!seed);
         let shop = &mut instance.shop;
         for matrix in &mut shop.setups {
-            *matrix = SetupMatrix::without_memory((0..3).map(|_| r.below(4) as Tick).collect());
+            *matrix = SetupMatrix::sequence_independent((0..3).map(|_| r.below(4) as Tick).collect());
         }
         let mut charge = |fen: &Fen| if *fen == 0 { 0 } else { [0, 100][r.below(2)] };
         shop.transport_charge =
@@ -141,7 +141,7 @@ fn the_enumeration_keeps_what_the_checker_keeps() {
                 kept += 1;
             }
             Answer::Impossible => {
-                assert!(!keeps(&instance, &all), "seed {seed}: a plan keeps them");
+                assert!(!is_feasible(&instance, &all), "seed {seed}: a plan keeps them");
                 impossible += 1;
             }
             Answer::Open => panic!("seed {seed}: four jobs are few"),
@@ -164,9 +164,9 @@ fn with_resources_what_is_proven_is_so_and_the_rest_is_not_claimed() {
             }
             Some(Found::Conflict(conflict)) => {
                 let jobs = &conflict.jobs;
-                assert!(!conflict.proven || !keeps(&instance, jobs), "seed {seed}: {conflict}");
+                assert!(!conflict.proven || !is_feasible(&instance, jobs), "seed {seed}: {conflict}");
                 let spared = |job: &usize| jobs.iter().copied().filter(|j| j != job).collect::<Vec<_>>();
-                let minimal = jobs.iter().all(|job| keeps(&instance, &spared(job)));
+                let minimal = jobs.iter().all(|job| is_feasible(&instance, &spared(job)));
                 assert!(!conflict.minimal || minimal, "seed {seed}: {conflict}");
                 *(if conflict.proven { &mut proven } else { &mut open }) += 1;
             }
@@ -203,7 +203,7 @@ fn an_overload_holds_in_any_company() {
         overloads += 1;
         // Another's work before an operation may save it any changeover but the least: they still clash.
         least_changeovers(&mut instance.shop);
-        assert!(!keeps(&instance, &conflict.jobs), "seed {seed}: {conflict}");
+        assert!(!is_feasible(&instance, &conflict.jobs), "seed {seed}: {conflict}");
     }
     assert!(overloads > 5, "{overloads} overloads");
 }
@@ -228,7 +228,7 @@ fn a_cancelled_search_claims_nothing() {
     let instance = (0..).map(promised).find(|i| matches!(found(i), Some(Found::Conflict(_)))).unwrap();
     let mut state = State::load(&instance, greedy::frozen_chains(&instance));
     greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| false);
-    let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.keeps(j)).collect();
+    let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.contains(j)).collect();
     match find(&state, &missing, &unlimited(&AtomicBool::new(true))) {
         Found::Conflict(conflict) => {
             assert!(!conflict.proven && !conflict.minimal);

@@ -9,7 +9,9 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use crate::milp::{Freed, Outcome, Program};
-use crate::model::{Assignment, Fen, Instance, Job, Malformed, Plan, Tick, chains_of, linked_by, windows};
+use crate::model::{
+    Assignment, Fen, Instance, Job, Malformed, Plan, Tick, chains_of, connected_components, windows,
+};
 use crate::runtime::Options;
 use crate::search::State;
 use crate::solve::solve;
@@ -93,7 +95,7 @@ impl<'a> Exact<'a> {
         let priced =
             verify(instance, plan).map_err(|violations| Malformed::new("plan", violations[0].to_string()))?;
         Ok(Exact {
-            instance: instance.weighed()?,
+            instance: instance.weighted()?,
             plan: plan.clone(),
             cost: priced.objective(instance.objective),
         })
@@ -119,14 +121,14 @@ impl<'a> Exact<'a> {
         let jobs: BTreeSet<usize> = ahead.iter().map(|a| a.job).collect();
         let free = self.unfrozen(|a| jobs.contains(&a.job))?;
         let last = free.iter().map(|a| a.end).fold(end, Tick::max);
-        // As much time again for the work that gives way. Distant deadlines would only enlarge the model.
+        // Double the horizon for the displaced work. Distant deadlines would only enlarge the model.
         Some(self.solve_part(free, 2 * last + 1, Some((job, deadline)), options))
     }
 
     /// The groups of jobs that compete with no others, smallest first.
     pub fn components(&self) -> Vec<Vec<usize>> {
         let instance = &*self.instance;
-        linked_by(instance, |j| self.machines(j, instance.latest_end(&instance.jobs[j])))
+        connected_components(instance, |j| self.machines(j, instance.latest_end(&instance.jobs[j])))
     }
 
     /// Solves one of the [`Exact::components`] with search, bound and integer program; `None` if none of its assignments can move.
@@ -206,7 +208,7 @@ impl<'a> Exact<'a> {
         }
         let mut state = State::from_plan(&self.instance, &self.plan);
         // Loading may reorder operations of zero duration, and the proof would then be about another plan.
-        if state.cost() != self.cost || !freed.ops.iter().all(|&(j, _)| state.keeps(j)) {
+        if state.cost() != self.cost || !freed.ops.iter().all(|&(j, _)| state.contains(j)) {
             return proof.concluded(started);
         }
         state.anchor(options.incumbent.as_ref().unwrap_or(&self.plan), options.stability);
@@ -238,7 +240,7 @@ impl<'a> Exact<'a> {
     }
 }
 
-/// The plan with the model's solution, if that holds and achieves what was asked.
+/// The plan with the model's solution, if that is feasible and meets the goal.
 fn improved<'a>(state: &State<'a>, freed: &Freed, outcome: Outcome) -> Option<State<'a>> {
     (!outcome.chains.is_empty()).then_some(())?;
     let (instance, plan) = (state.instance, state.plan());
@@ -249,12 +251,12 @@ fn improved<'a>(state: &State<'a>, freed: &Freed, outcome: Outcome) -> Option<St
     found.anchor_like(state);
     let is_allowed = |a: &Assignment| {
         let start = found.steps_of(a.job)[a.op].start;
-        found.keeps(a.job)
+        found.contains(a.job)
             && if freed.ops.contains(&(a.job, a.op)) { start < freed.until } else { start == a.start }
     };
     let achieves = match freed.expedited {
         Some((job, deadline)) => found.steps_of(job).iter().all(|step| step.end <= deadline),
-        None => found.weight() < state.weight(),
+        None => found.score() < state.score(),
     };
     (achieves && plan.assignments.iter().all(is_allowed)).then_some(found)
 }

@@ -5,7 +5,7 @@
 //! is said to be ruled out is, and one that is said to be usable may still fail in company.
 
 use super::relax::Case;
-use crate::model::{Fen, Machine, Mode, Rest, Step, Tick, arrival, earliest_span, rests};
+use crate::model::{Fen, Machine, Mode, Step, Tail, Tick, arrival, earliest_span, tails};
 use crate::schedule::{Key, Lines, Occupation, Span};
 
 /// Why a machine cannot be used for an operation.
@@ -105,7 +105,7 @@ pub(super) struct Stands<'a> {
 
 /// Judges every mode of every operation; `latest` is when the job has to end to be of use.
 pub(super) fn explain_ops(base: &Case<'_>, latest: Tick, stands: Option<&Stands<'_>>) -> Vec<OpExplained> {
-    let rests = rests(&base.shop, &base.job, latest);
+    let tails = tails(&base.shop, &base.job, latest);
     let mut alone: Reached = Vec::new();
     let mut among: Reached = Vec::new();
     let mut explained = Vec::new();
@@ -114,7 +114,7 @@ pub(super) fn explain_ops(base: &Case<'_>, latest: Tick, stands: Option<&Stands<
         let arrival = |machine, before: &Reached| arrival(&base.shop, &base.job, k, machine, before);
         let mut modes = Vec::new();
         for (i, mode) in op.modes.iter().enumerate() {
-            let judged = Judged { base, k, mode, rest: rests[k][i] };
+            let judged = Judged { base, k, mode, rest: tails[k][i] };
             let fate = judged.fate(arrival(mode.machine, &alone), arrival(mode.machine, &among));
             modes.push(ModeFate { machine: mode.machine, excluded: fate.excluded });
             next_alone.push(fate.alone);
@@ -143,7 +143,7 @@ struct Judged<'c, 'a> {
     base: &'c Case<'a>,
     k: usize,
     mode: &'c Mode,
-    rest: Rest,
+    rest: Tail,
 }
 
 impl Judged<'_, '_> {

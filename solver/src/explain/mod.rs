@@ -198,7 +198,7 @@ pub(crate) fn alone_without(instance: &Instance, job: &Job, constraint: Constrai
 fn verdict(state: &State<'_>, job: usize) -> Verdict {
     let spec = &state.instance.jobs[job];
     let completion = state.steps_of(job).last().map_or(0, |step| step.end);
-    match state.keeps(job) {
+    match state.contains(job) {
         false => Verdict::LeftOut { rejection_cost: spec.rejection_cost },
         true if completion > spec.due => Verdict::Late { completion, due: spec.due },
         true => Verdict::InTime { completion, due: spec.due },
@@ -233,16 +233,16 @@ struct Taken {
 /// time that the job leaves, as late as it goes; where it goes nowhere, it is taken to stand as it is.
 fn take_off(mut state: State<'_>, job: usize) -> Taken {
     let stood = state.lines.clone();
-    if !state.keeps(job) {
+    if !state.contains(job) {
         return Taken { lines: stood.clone(), stood, leant_on: false, place: None };
     }
     let steps = state.steps_of(job).to_vec();
-    let (alone, emitted) = (state.column_cost(job), carbon(&state, job));
-    state.mark();
+    let (alone, emitted) = (state.job_cost(job), carbon(&state, job));
+    state.checkpoint();
     let mut removed = Vec::new();
-    let leant_on = !(state.lift(job, &mut removed) && removed.len() == 1);
+    let leant_on = !(state.force_remove(job, &mut removed) && removed.len() == 1);
     if leant_on {
-        state.undo();
+        state.rollback();
         for step in &steps {
             state
                 .lines

@@ -416,7 +416,7 @@ fn check_taking_off(first: u64) {
     each(first..first + 200, |instance, plan, job, said| {
         let state = State::from_plan(instance, plan);
         let whole = state.cost();
-        if !state.keeps(job) {
+        if !state.contains(job) {
             return;
         }
         let Taken { lines, leant_on, place, stood } = take_off(state, job);

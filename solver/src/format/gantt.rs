@@ -15,9 +15,9 @@ const TOP: f64 = 92.0;
 const BOTTOM: f64 = 64.0;
 const CHART_WIDTH: f64 = 1320.0;
 const GROUP_HEAD: f64 = 24.0;
-/// Rows beyond this many are drawn low, so that three hundred machines still make one picture.
+/// With more machines the rows are shorter, so that 300 still fit in one picture.
 const TALL_ROWS_MAX: usize = 40;
-/// What a day's name takes at the top.
+/// Width of a day's label on the axis.
 const DAY_WIDTH: f64 = 44.0;
 /// A bar narrower than this many pixels carries no label.
 const LABEL_WIDTH_MIN: f64 = 30.0;
@@ -34,7 +34,7 @@ struct Chart<'a> {
     height: f64,
 }
 
-/// Draws a plan that keeps the rules; what the plan claims of cost and bound goes into the title.
+/// Draws a feasible plan. The subtitle shows its claimed cost and bound.
 pub fn gantt(instance: &Instance, plan: &Plan) -> String {
     let mut chart = Chart::lay_out(instance, plan);
     chart.open(plan);
@@ -63,7 +63,7 @@ fn grouped(n: i64) -> String {
     out
 }
 
-/// Colours far apart for neighbouring numbers: the golden angle around the wheel, at three strengths.
+/// A job's colour. Hues advance by the golden angle and cycle through three shades, so consecutive jobs look distinct.
 fn colour(job: usize) -> String {
     let hue = (job as f64 * 137.508) % 360.0;
     let (saturation, lightness) = [(52, 68), (46, 58), (60, 76)][job % 3];
@@ -212,7 +212,8 @@ impl<'a> Chart<'a> {
         }
     }
 
-    /// Day marks where a tick is a part of a day and the chart spans days; round tick counts else.
+    /// Draws the time axis: in days if a tick is shorter than a day and the chart is longer, and otherwise in round numbers
+    /// of ticks.
     fn axis(&mut self) {
         let day = 86_400 / self.instance.tick_seconds;
         let by_day = !self.instance.objective.is_makespan() && day > 1 && self.to - self.from > day;

@@ -1,7 +1,7 @@
 //! The exchange formats: instances and plans as JSON.
 //!
-//! Readers refuse what is malformed with its place and the reason, and never panic: every file is
-//! taken to be hostile. The structs here are the wire's shape; [`crate::Instance`] is the solver's.
+//! The readers treat every file as untrusted: they report the location and cause of an error, and never panic. The `Wire`
+//! structs mirror the JSON, and are converted to and from [`Instance`] and [`Plan`].
 
 use std::collections::BTreeMap;
 
@@ -277,12 +277,12 @@ pub fn read_json(text: &str) -> Result<Instance, Malformed> {
     Ok(instance)
 }
 
-/// Where the machines of a file stand in the instance, which has each place of a machine apart: by machine, the
-/// first of its places, and how many it has.
+/// Maps the file's machines to the instance's, which has one machine per place. Each entry is the first index and the number
+/// of places.
 struct Places(Vec<(usize, usize)>);
 
 impl Places {
-    /// The instance's machines for the file's one.
+    /// The instance's machines for one machine of the file.
     fn of(&self, machine: usize) -> Result<std::ops::Range<usize>, Malformed> {
         let known = self.0.get(machine).map(|&(first, count)| first..first + count);
         known.ok_or_else(|| {
@@ -388,7 +388,7 @@ fn op_from_wire(op: WireOp, shop: &mut Shop, places: &Places) -> Result<Op, Malf
     })
 }
 
-/// Writes an alliance instance; [`read_json`] gives it back.
+/// Writes an alliance instance in the format that [`read_json`] reads.
 pub fn write_json(instance: &Instance) -> String {
     let rows = |matrix: &SetupMatrix| -> Vec<Vec<Tick>> {
         let n = matrix.families();
@@ -456,11 +456,11 @@ fn job_to_wire(job: &Job, shop: &Shop, index: &[usize]) -> WireJob {
         During::Occupation => WireDuring::Occupation,
     };
     let need = |need: &Need| WireNeed { resource: need.resource, during: during(need.during) };
-    let one_a_machine = |mode: &&Mode| shop.machines[mode.machine].place.unwrap_or(0) == 0;
+    let is_first_place = |mode: &&Mode| shop.machines[mode.machine].place.unwrap_or(0) == 0;
     let op = |op: &Op| WireOp {
         family: op.family,
         splittable: op.splittable,
-        modes: op.modes.iter().filter(one_a_machine).map(mode).collect(),
+        modes: op.modes.iter().filter(is_first_place).map(mode).collect(),
         fixed: op.fixed.map(|f| WireFixed {
             machine: index[f.machine],
             place: shop.machines[f.machine].place,

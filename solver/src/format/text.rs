@@ -13,7 +13,7 @@ pub(crate) fn listed(items: &[&str], last: &str) -> String {
     }
 }
 
-/// Fen, as people write it.
+/// An amount in fen, displayed in CNY.
 pub(crate) struct Money(pub(crate) Fen);
 
 impl Money {
@@ -54,8 +54,8 @@ impl Clock {
     pub(crate) fn span(self, ticks: Tick) -> String {
         let s = ticks * self.tick_seconds;
         let units = [(s / DAY, "d"), (s % DAY / 3600, "h"), (s % 3600 / 60, "min"), (s % 60, "s")];
-        let told: Vec<String> =
+        let parts: Vec<String> =
             units.iter().filter(|unit| unit.0 > 0).map(|(n, unit)| format!("{n} {unit}")).collect();
-        if told.is_empty() { "0 s".into() } else { told.join(" ") }
+        if parts.is_empty() { "0 s".into() } else { parts.join(" ") }
     }
 }

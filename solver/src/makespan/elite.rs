@@ -70,7 +70,7 @@ impl Elite {
         }
         let one = random.below(SIZE);
         let other = (one + 1 + random.below(SIZE - 1)) % SIZE;
-        let share = 0.3 + 0.4 * random.share();
+        let share = 0.3 + 0.4 * random.uniform();
         Schedule::between(graph, &kept.members[one], &kept.members[other], share, random)
     }
 

@@ -1,9 +1,8 @@
 //! Makespan solver for flexible job shops, whose machines are always open.
 //!
-//! Each thread searches by itself (`tabu`) from one start after another. The first starts are dispatched, each
-//! later one lies between two schedules of the elite that all threads share (`elite`): path relinking. A lower
-//! bound is proven beside, from the assignment alone (`bound`) and, where that is small, with every tick told
-//! apart (`indexed`); where it meets the makespan, the search is over.
+//! Each thread runs its own tabu search (`tabu`) with restarts. The first starts come from dispatching, and later ones from
+//! path relinking between two schedules of a shared pool (`elite`). The lower bound comes from an assignment model (`bound`)
+//! and, if that is small enough, a time-indexed model (`indexed`). The search ends when the bound meets the makespan.
 
 mod bound;
 mod elite;
@@ -18,19 +17,19 @@ use std::time::Instant;
 
 use crate::milp::POLL;
 use crate::model::{Instance, Job, Objective, Op, Plan, Tick};
-use crate::runtime::{Options, Progress, Random, leave, lower_priority};
+use crate::runtime::{Options, Progress, Random, detach, lower_priority};
 use bound::Allowance;
 use elite::Elite;
 use failure::Failure;
 use schedule::{Graph, Schedule};
 use tabu::Tabu;
 
-/// Moves between two looks at the clock.
-const MOVES_PER_LOOK: u64 = 16;
+/// Moves between two checks of the clock.
+const MOVES_PER_CHECK: u64 = 16;
 /// Moves without a new best until a search begins from another start.
 /// Restarts after 1,500 to 3,000 moves do far better than long runs.
 const PATIENCE: u64 = 2000;
-/// The share of the time that proving may take: of one thread's, or of the second's.
+/// The share of the time limit at which the proof ends: with several threads, and with one.
 const PROOF_SHARE: f64 = 0.5;
 const PROOF_SHARE_ALONE: f64 = 0.25;
 
@@ -72,7 +71,7 @@ pub(crate) fn solve(
     let graph = Graph::new(instance);
     let given = options.incumbent.as_ref().map(|plan| Schedule::like(&graph, plan));
     let at = |share: f64| started + options.time_limit.mul_f64(share);
-    let hunt = Hunt {
+    let shared = Shared {
         graph: &graph,
         elite: Elite::default(),
         first: Mutex::new(given),
@@ -83,39 +82,39 @@ pub(crate) fn solve(
         seed: options.seed,
     };
     let start = if options.incumbent.is_some() { "incumbent" } else { "dispatch" };
-    let mut reporter = Reporter { hunt: &hunt, started, start, shown: None, progress };
-    let mut first = Searcher::new(&hunt, 0);
+    let mut reporter = Reporter { shared: &shared, started, start, shown: None, progress };
+    let mut first = Searcher::new(&shared, 0);
     if options.iterations.is_some() {
-        first.search(hunt.until, || reporter.look());
-        hunt.proof.start(hunt.elite.best(), hunt.until).wait();
+        first.search(shared.until, || reporter.look());
+        shared.proof.start(shared.elite.best(), shared.until).wait();
     } else if options.threads >= 2 {
         // A little search first gives the proof a makespan to aim below.
         first.search(at(0.03), || reporter.look());
-        let proof = hunt.proof.start(hunt.elite.best(), at(PROOF_SHARE));
+        let proof = shared.proof.start(shared.elite.best(), at(PROOF_SHARE));
         std::thread::scope(|scope| {
             for number in 1..options.threads as u64 {
-                let (hunt, proof) = (&hunt, (number == 1).then_some(&proof));
+                let (shared, proof) = (&shared, (number == 1).then_some(&proof));
                 scope.spawn(move || {
                     lower_priority(options);
-                    proof.into_iter().for_each(UnderWay::wait);
-                    Searcher::new(hunt, number).search(hunt.until, || ());
+                    proof.into_iter().for_each(RunningProof::wait);
+                    Searcher::new(shared, number).search(shared.until, || ());
                 });
             }
-            first.search(hunt.until, || reporter.look());
-            hunt.proof.stop();
+            first.search(shared.until, || reporter.look());
+            shared.proof.stop();
         });
     } else {
         first.search(at(0.1), || reporter.look());
-        hunt.proof.start(hunt.elite.best(), at(PROOF_SHARE_ALONE)).wait();
-        first.search(hunt.until, || reporter.look());
+        shared.proof.start(shared.elite.best(), at(PROOF_SHARE_ALONE)).wait();
+        first.search(shared.until, || reporter.look());
     }
-    hunt.proof.stop();
+    shared.proof.stop();
     reporter.look();
-    let plan = Plan { bound: Some(hunt.proof.bound()), ..hunt.elite.best_plan(&graph) };
-    (plan, hunt.moves.load(Ordering::Relaxed), hunt.proof.errors())
+    let plan = Plan { bound: Some(shared.proof.bound()), ..shared.elite.best_plan(&graph) };
+    (plan, shared.moves.load(Ordering::Relaxed), shared.proof.errors())
 }
 
-/// One move a call, from a dispatched start.
+/// A closure that makes one tabu move per call, from a dispatched schedule.
 pub(crate) fn moves(instance: &Instance) -> impl FnMut() + use<> {
     let graph = Graph::new(instance);
     let mut random = Random::new(1);
@@ -126,21 +125,21 @@ pub(crate) fn moves(instance: &Instance) -> impl FnMut() + use<> {
     }
 }
 
-/// What all threads of a solve share.
-struct Hunt<'a> {
+/// The state that all threads of a solve share.
+struct Shared<'a> {
     graph: &'a Graph,
     elite: Elite,
-    /// Where the first search begins, if that is given.
+    /// The incumbent schedule, from which the first search starts.
     first: Mutex<Option<Schedule>>,
     proof: Proof,
-    /// Made by all threads.
+    /// Moves made by all threads.
     moves: AtomicU64,
     limit: u64,
     until: Instant,
     seed: u64,
 }
 
-impl Hunt<'_> {
+impl Shared<'_> {
     fn is_over(&self, until: Instant) -> bool {
         self.proof.is_cancelled()
             || self.elite.best() <= self.proof.bound()
@@ -151,21 +150,21 @@ impl Hunt<'_> {
 
 /// One thread's search.
 struct Searcher<'a> {
-    hunt: &'a Hunt<'a>,
+    shared: &'a Shared<'a>,
     random: Random,
     tabu: Option<Tabu>,
-    /// Its moves that all threads' count has.
+    /// Moves already added to the shared count.
     counted: u64,
 }
 
 impl<'a> Searcher<'a> {
-    fn new(hunt: &'a Hunt<'a>, number: u64) -> Searcher<'a> {
-        Searcher { hunt, random: Random::new(hunt.seed ^ (number << 32)), tabu: None, counted: 0 }
+    fn new(shared: &'a Shared<'a>, number: u64) -> Searcher<'a> {
+        Searcher { shared, random: Random::new(shared.seed ^ (number << 32)), tabu: None, counted: 0 }
     }
 
-    /// From one start to the next, until the time or the moves are up, or nothing shorter can be.
+    /// Searches with restarts, until the time or move limit is reached or the makespan is proven optimal.
     fn search(&mut self, until: Instant, mut look: impl FnMut()) {
-        let Hunt { graph, elite, moves, first, .. } = self.hunt;
+        let Shared { graph, elite, moves, first, .. } = self.shared;
         let mut tabu = self.tabu.take().unwrap_or_else(|| {
             let given = first.lock().ok().and_then(|mut first| first.take());
             let start = given.unwrap_or_else(|| elite.start(graph, &mut self.random));
@@ -173,11 +172,11 @@ impl<'a> Searcher<'a> {
         });
         elite.offer(graph, &tabu.best);
         loop {
-            if tabu.moves.is_multiple_of(MOVES_PER_LOOK) {
+            if tabu.moves.is_multiple_of(MOVES_PER_CHECK) {
                 moves.fetch_add(tabu.moves - self.counted, Ordering::Relaxed);
                 self.counted = tabu.moves;
                 look();
-                if self.hunt.is_over(until) {
+                if self.shared.is_over(until) {
                     break;
                 }
             }
@@ -193,11 +192,11 @@ impl<'a> Searcher<'a> {
     }
 }
 
-/// Tells of each shorter makespan and better bound.
+/// Reports each improvement of the makespan or the bound.
 struct Reporter<'a, P> {
-    hunt: &'a Hunt<'a>,
+    shared: &'a Shared<'a>,
     started: Instant,
-    /// What the first schedule comes from.
+    /// The method that gave the first schedule.
     start: &'static str,
     shown: Option<(Tick, Tick)>,
     progress: P,
@@ -205,19 +204,19 @@ struct Reporter<'a, P> {
 
 impl<P: FnMut(Progress)> Reporter<'_, P> {
     fn look(&mut self) {
-        let (cost, bound) = (self.hunt.elite.best(), self.hunt.proof.bound());
+        let (cost, bound) = (self.shared.elite.best(), self.shared.proof.bound());
         if cost == Tick::MAX || self.shown == Some((cost, bound)) {
             return;
         }
         let found_by = if self.shown.is_some() { "tabu" } else { self.start };
         self.shown = Some((cost, bound));
-        let (elapsed, iterations) = (self.started.elapsed(), self.hunt.moves.load(Ordering::Relaxed));
+        let (elapsed, iterations) = (self.started.elapsed(), self.shared.moves.load(Ordering::Relaxed));
         (self.progress)(Progress { elapsed, cost, missing: 0, bound, iterations, found_by });
     }
 }
 
-/// A makespan's bound, proven on a thread of its own. The `highs` crate cannot interrupt HiGHS, so the thread is
-/// left to its own time limit when nobody wants its answer any more.
+/// The lower bound, proven on its own thread. The `highs` crate cannot interrupt HiGHS, so a stopped proof runs on until its
+/// time limit.
 struct Proof {
     instance: Arc<Instance>,
     options: Options,
@@ -226,8 +225,8 @@ struct Proof {
     errors: Arc<Mutex<Vec<String>>>,
 }
 
-/// A proof under way.
-struct UnderWay<'a> {
+/// A running proof.
+struct RunningProof<'a> {
     proof: &'a Proof,
     thread: Option<std::thread::JoinHandle<()>>,
 }
@@ -259,7 +258,7 @@ impl Proof {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    fn start(&self, incumbent: Tick, until: Instant) -> UnderWay<'_> {
+    fn start(&self, incumbent: Tick, until: Instant) -> RunningProof<'_> {
         let allowed = Allowance { until, counted: self.options.iterations.is_some() };
         let (instance, options) = (self.instance.clone(), self.options.clone());
         let (bound, stop, errors) = (self.bound.clone(), self.stop.clone(), self.errors.clone());
@@ -281,12 +280,12 @@ impl Proof {
                 report(proven.unwrap_or_else(|failure| record("time-indexed model", failure)));
             }
         });
-        UnderWay { proof: self, thread: Some(thread) }
+        RunningProof { proof: self, thread: Some(thread) }
     }
 }
 
-impl UnderWay<'_> {
-    /// Until it is done, or nobody wants it any more.
+impl RunningProof<'_> {
+    /// Waits until the proof ends, is stopped or is cancelled.
     fn wait(&self) {
         let running = || self.thread.as_ref().is_some_and(|thread| !thread.is_finished());
         let wanted = || !self.proof.is_cancelled() && !self.proof.stop.load(Ordering::Relaxed);
@@ -296,9 +295,9 @@ impl UnderWay<'_> {
     }
 }
 
-impl Drop for UnderWay<'_> {
+impl Drop for RunningProof<'_> {
     fn drop(&mut self) {
-        self.thread.take().into_iter().for_each(leave);
+        self.thread.take().into_iter().for_each(detach);
     }
 }
 

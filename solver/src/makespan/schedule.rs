@@ -134,7 +134,7 @@ impl Schedule {
         let jobs = graph.base.len() - 1;
         let mut rank = |fronts: &Fronts, job: usize| {
             let rest = behind[fronts.next[job] as usize];
-            let spread = (noise * rest as f64 * random.share()) as Tick;
+            let spread = (noise * rest as f64 * random.uniform()) as Tick;
             (rest + spread - fronts.ready[job] / 2, random.next())
         };
         let next = |fronts: &Fronts| {

@@ -16,7 +16,7 @@ use good_lp::SolverModel;
 use highs::{HighsModelStatus, HighsSolutionStatus};
 
 use crate::model::{Chain, Fen, Fixed, Instance, Malformed, Tick};
-use crate::runtime::leave;
+use crate::runtime::detach;
 use crate::search::State;
 use model::Model;
 pub(crate) use part::Freed;
@@ -50,7 +50,7 @@ pub struct MilpReport {
 /// The whole instance as a mixed-integer program, in free MPS format.
 pub fn write_mps(instance: &Instance) -> Result<String, Malformed> {
     instance.check()?;
-    let instance = instance.weighed()?;
+    let instance = instance.weighted()?;
     let scope =
         Scope::whole(&instance, None, WRITTEN_ARCS_MAX / 10).filter(|scope| scope.arcs() <= WRITTEN_ARCS_MAX);
     let scope = scope.ok_or_else(|| {
@@ -134,7 +134,7 @@ impl Program {
                 .and(result.ok())
                 .unwrap_or_else(|| Err("the HiGHS thread panicked".into()));
         }
-        leave(thread);
+        detach(thread);
         Ok(Outcome::default())
     }
 

@@ -31,18 +31,19 @@ impl Freed {
             jobs.extend(sequenced.iter().map(|o| o.key.job as usize));
             closes.insert(machine, rest.first().map_or(Tick::MAX, |o| o.start));
         }
-        let end = |j: usize| state.steps_of(j).last().filter(|_| state.keeps(j)).map_or(0, |step| step.end);
+        let end =
+            |j: usize| state.steps_of(j).last().filter(|_| state.contains(j)).map_or(0, |step| step.end);
         let makespan = (0..instance.jobs.len()).filter(|j| !jobs.contains(j)).map(end).max().unwrap_or(0);
         let mut objective =
             instance.objective.makespan * jobs.iter().map(|&j| end(j)).fold(makespan, Tick::max);
         for &j in &jobs {
-            let places = state.homes(j).iter().zip(state.steps_of(j));
+            let places = state.anchors_of(j).iter().zip(state.steps_of(j));
             let moved =
                 places.filter(|(home, s)| home.is_some_and(|h| (h.machine, h.start) != (s.machine, s.start)));
-            objective += state.column_cost(j) + state.stay_weight() * moved.count() as Fen;
+            objective += state.job_cost(j) + state.move_penalty() * moved.count() as Fen;
         }
         let routes = jobs.into_iter().map(|j| self.route(state, j, &closes)).collect();
-        (Scope { routes, move_cost: state.stay_weight(), makespan }, objective)
+        (Scope { routes, move_cost: state.move_penalty(), makespan }, objective)
     }
 
     fn deadline(&self, j: usize) -> Option<Tick> {
@@ -91,6 +92,6 @@ impl Freed {
                 charge: op.modes[0].charge,
             }];
         }
-        Route { job: j, rejection_cost: None, nodes, homes: state.homes(j).to_vec() }
+        Route { job: j, rejection_cost: None, nodes, homes: state.anchors_of(j).to_vec() }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::model::{Fen, Fixed, Instance, Job, Tick, linked_by, windows};
+use crate::model::{Fen, Fixed, Instance, Job, Tick, connected_components, windows};
 
 /// A closed interval of ticks.
 pub(super) type Between = (Tick, Tick);
@@ -71,7 +71,12 @@ impl Scope {
                 count += nodes.len();
             }
             (count <= nodes_max).then_some(())?;
-            scope.routes.push(Route { job: j, rejection_cost: job.out_cost(), nodes, homes: Vec::new() });
+            scope.routes.push(Route {
+                job: j,
+                rejection_cost: job.relaxed_rejection_cost(),
+                nodes,
+                homes: Vec::new(),
+            });
         }
         Some(scope)
     }
@@ -79,7 +84,7 @@ impl Scope {
     /// The whole instance's scope in parts that share no machine.
     pub(super) fn split(self, instance: &Instance) -> Vec<Scope> {
         let machines = |j: usize| self.routes[j].nodes.iter().flatten().map(|node| node.machine);
-        let groups = linked_by(instance, machines);
+        let groups = connected_components(instance, machines);
         let mut routes: Vec<Option<Route>> = self.routes.into_iter().map(Some).collect();
         let scope = |jobs: Vec<usize>| Scope {
             routes: jobs.into_iter().filter_map(|j| routes[j].take()).collect(),

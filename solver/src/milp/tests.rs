@@ -27,7 +27,7 @@ fn first_plan(instance: &Instance) -> State<'_> {
 
 /// An instance with everything that the model is exact for. In every third, an operation is frozen.
 fn exact_instance(seed: u64, jobs: usize, horizon: Tick) -> Instance {
-    let mut instance = tiny::rich(seed, jobs, 2, horizon).weighed().unwrap().into_owned();
+    let mut instance = tiny::rich(seed, jobs, 2, horizon).weighted().unwrap().into_owned();
     for (i, op) in instance.jobs.iter_mut().flat_map(|job| &mut job.ops).enumerate() {
         (op.needs, op.wait) = (0, i as Tick % 3);
     }
@@ -114,7 +114,7 @@ fn implied_deadlines_keep_the_optimum() {
 fn pieces_resources_and_zero_durations_are_validly_relaxed() {
     let mut tight = 0;
     for seed in [tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 100) {
-        let instance = tiny::rich(seed, 3, 2, 24).weighed().unwrap().into_owned();
+        let instance = tiny::rich(seed, 3, 2, 24).weighted().unwrap().into_owned();
         let optimum = tiny::optimum(&instance);
         for outcome in outcomes(&instance, optimum + 1, 1 + seed as Tick % 2) {
             assert!(outcome.bound <= optimum, "seed {seed}: {} above {optimum}", outcome.bound);

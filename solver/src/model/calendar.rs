@@ -1,7 +1,6 @@
 //! Machine calendars: open windows.
 //!
-//! A calendar is a list of open windows with the open time that lies before each, so that the end of
-//! an occupation is found by bisection however many closed spells it bridges.
+//! A calendar stores prefix sums of open time, so binary search finds the end of an occupation however many breaks it spans.
 
 use super::pause::{PER_TICK_MAX, Pause, Pieces};
 use super::{TICK_MAX, Tick};
@@ -12,7 +11,7 @@ pub struct Calendar {
     windows: Vec<(Tick, Tick)>,
     /// `open_before[i]`: open ticks before window `i`; one entry more than there are windows.
     open_before: Vec<Tick>,
-    /// For every `1 << shift` ticks, the first window that closes after they begin: where to bisect.
+    /// For each bucket of `1 << shift` ticks: the first window that closes after its start. This narrows the binary search.
     index: Vec<u32>,
     shift: u32,
     teardowns: Vec<Tick>,
@@ -83,7 +82,7 @@ impl Calendar {
             .unwrap_or(Tick::MAX)
     }
 
-    /// Open without a pause over `[0, horizon)`.
+    /// A calendar that is open throughout `[0, horizon)`.
     pub fn always(horizon: Tick) -> Calendar {
         Calendar::indexed(vec![(0, horizon)], vec![0, horizon])
     }
@@ -122,9 +121,9 @@ impl Calendar {
         first + self.windows[first..last].partition_point(|w| w.1 <= t)
     }
 
-    /// Where an occupation of `work` open ticks that begins at `start` ends, `None` if it may not
-    /// begin there: the machine is closed, or closes too early for work that may not pause, or a teardown or the
-    /// calendar's end comes first. For `pause`, `true` means anywhere and `false` never.
+    /// The end of an occupation of `work` open ticks from `start`. `None` if the machine is closed then, closes too early
+    /// for work that may not pause, or a teardown or the calendar's end comes first. For `pause`, `true` means anywhere and
+    /// `false` never.
     pub fn finish(&self, start: Tick, work: Tick, pause: impl Into<Pause>) -> Option<Tick> {
         let i = self.window_from(start);
         let &(open, close) = self.windows.get(i)?;
@@ -186,7 +185,7 @@ impl Calendar {
             if work <= close - start {
                 return Some((start, start + work));
             }
-            // Work that may pause takes the first start there is: no later one ends sooner.
+            // Work that may pause takes the first possible start, because no later start ends sooner.
             let end = match pause {
                 Pause::Never => continue,
                 Pause::Anywhere => self.finish_anywhere(i, start, work)?,

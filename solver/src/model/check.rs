@@ -7,10 +7,10 @@ use super::instance::{Instance, Job, Machine, Mode, Op, SetupMatrix};
 use super::pause::{PER_TICK_MAX, Pieces};
 use super::{FEN_MAX, Fen, Malformed, TICK_MAX, Tick};
 
-/// Jobs times the dearest imaginable job stays below this.
+/// Limit on the number of jobs times the highest possible cost of a job.
 const TOTAL_MAX: i128 = 1 << 58;
 
-/// `place` is written out only where it is wrong: a large instance has some hundred thousand of them.
+/// Checks a range. `place` is formatted only on failure, because a large instance has hundreds of thousands of values.
 #[inline]
 fn within(place: impl Display, name: &str, value: i64, least: i64, most: i64) -> Result<(), Malformed> {
     if (least..=most).contains(&value) {
@@ -27,7 +27,7 @@ fn index(place: impl Display, name: &str, value: usize, len: usize) -> Result<()
     refuse(place, format_args!("{name} {value} does not exist, there are {len}"))
 }
 
-/// Apart from what asks for it a million times, which then is small enough to stand inline.
+/// Builds the error out of line, so that the checks, which run a million times, stay small enough to inline.
 #[cold]
 fn refuse(place: impl Display, reason: std::fmt::Arguments) -> Result<(), Malformed> {
     Err(Malformed::new(place.to_string(), reason.to_string()))
@@ -49,9 +49,9 @@ fn check_pieces(place: impl Display, pieces: Pieces, duration: Tick) -> Result<(
     )
 }
 
-/// A machine that has two modes, and where the second stands.
-pub(crate) fn twice(modes: &[Mode]) -> Option<(usize, usize)> {
-    // In order, as they mostly are, none has.
+/// A machine that appears in two modes, and the index of the second.
+pub(crate) fn duplicate_machine(modes: &[Mode]) -> Option<(usize, usize)> {
+    // Modes are usually strictly sorted, which rules out duplicates.
     if modes.is_sorted_by(|a, b| a.machine < b.machine) {
         return None;
     }
@@ -67,7 +67,7 @@ impl Instance {
         within("tick_seconds", "it", self.tick_seconds, 1, 1 << 20)?;
         within("horizon", "it", self.horizon, 0, TICK_MAX)?;
         self.objective.check()?;
-        self.check_ways()?;
+        self.check_transport()?;
         self.check_machines()?;
         self.check_resources()?;
         let mut ids = HashSet::new();
@@ -77,7 +77,7 @@ impl Instance {
                 return Err(Malformed::new(format!("jobs[{j}].id"), format!("\"{}\" is used twice", job.id)));
             }
         }
-        if self.dearest_job() * (self.jobs.len() as i128) >= TOTAL_MAX
+        if self.max_job_cost() * (self.jobs.len() as i128) >= TOTAL_MAX
             || u32::try_from(self.jobs.len()).is_err()
         {
             return Err(Malformed::new("jobs", "their total cost overflows a 64-bit integer"));
@@ -85,16 +85,16 @@ impl Instance {
         Ok(())
     }
 
-    /// The most any one job could cost, kept or rejected, with room for a follower's setups.
-    fn dearest_job(&self) -> i128 {
+    /// An upper bound on the cost of any one job, scheduled or rejected, including its successors' changeovers.
+    fn max_job_cost(&self) -> i128 {
         let trips = self.shop.transport_cost.iter().chain(&self.shop.transport_carbon);
         let trip = trips.flatten().copied().max().unwrap_or(0);
         let longest = |matrix: &SetupMatrix| matrix.ticks.iter().copied().max().unwrap_or(0);
         let setups: Vec<Tick> = self.shop.setups.iter().map(longest).collect();
-        self.jobs.iter().map(|job| self.dearest(job, trip, &setups)).max().unwrap_or(0)
+        self.jobs.iter().map(|job| self.max_cost(job, trip, &setups)).max().unwrap_or(0)
     }
 
-    fn dearest(&self, job: &Job, trip: Fen, setups: &[Tick]) -> i128 {
+    fn max_cost(&self, job: &Job, trip: Fen, setups: &[Tick]) -> i128 {
         let mut total = job.rejection_cost.unwrap_or(0) as i128;
         total += self.objective.makespan as i128 * self.horizon as i128 + job.late_cost as i128;
         total += job.tardiness_weight as i128 * (self.horizon - job.due).max(0) as i128;
@@ -110,15 +110,15 @@ impl Instance {
         total
     }
 
-    fn check_ways(&self) -> Result<(), Malformed> {
+    fn check_transport(&self) -> Result<(), Malformed> {
         let n = self.shop.plants.len();
-        let ways = [
+        let matrices = [
             ("transport", &self.shop.transport, TICK_MAX),
             ("transport_cost", &self.shop.transport_cost, FEN_MAX),
             ("transport_charge", &self.shop.transport_charge, FEN_MAX),
             ("transport_carbon", &self.shop.transport_carbon, FEN_MAX),
         ];
-        for (name, rows, most) in ways {
+        for (name, rows, most) in matrices {
             let is_optional = ["transport_charge", "transport_carbon"].contains(&name);
             if is_optional && rows.is_empty() {
                 continue;
@@ -237,7 +237,7 @@ impl Instance {
             }
         }
         within(".wait", "it", op.wait, 0, TICK_MAX)?;
-        if let Some((machine, i)) = twice(&op.modes) {
+        if let Some((machine, i)) = duplicate_machine(&op.modes) {
             return Err(Malformed::new(format!(".modes[{i}]"), format!("machine {machine} has two modes")));
         }
         self.check_places(op)?;
@@ -252,7 +252,7 @@ impl Instance {
         Ok(())
     }
 
-    /// An operation that one place of a machine may do, every place of it may do alike.
+    /// Checks that an operation has the same mode on every place of a machine.
     fn check_places(&self, op: &Op) -> Result<(), Malformed> {
         let machines = &self.shop.machines;
         for (i, mode) in op.modes.iter().enumerate() {
@@ -271,8 +271,8 @@ impl Instance {
         Ok(())
     }
 
-    /// Refuses a promised job's operation that fits no window of any of its machines, even without setup. The
-    /// readers ask this of a file; a live plan may hold such an operation after a breakdown.
+    /// Refuses a promised job's operation that fits no window of any of its machines, even without setup. Only the file
+    /// readers call this, because a live plan may contain such an operation after a breakdown.
     pub fn check_fits(&self) -> Result<(), Malformed> {
         for (j, job) in self.jobs.iter().enumerate().filter(|(_, job)| job.rejection_cost.is_none()) {
             for (k, op) in job.ops.iter().enumerate() {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::instance::Instance;
 
 /// The components, given the machines that each job can use; smallest first. A makespan joins all jobs.
-pub(crate) fn linked_by<M: IntoIterator<Item = usize>>(
+pub(crate) fn connected_components<M: IntoIterator<Item = usize>>(
     instance: &Instance,
     machines: impl Fn(usize) -> M,
 ) -> Vec<Vec<usize>> {

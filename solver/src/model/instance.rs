@@ -1,4 +1,4 @@
-//! The instance model: plants, machines and jobs, and their validation.
+//! The instance: plants, machines, resources and jobs.
 //!
 //! The types mirror the exchange format. All numbers are integers, and [`Instance::check`] bounds
 //! their magnitudes once, so that no arithmetic on a checked instance can overflow.
@@ -13,8 +13,8 @@ use super::{Fen, TICK_MAX, Tick};
 pub struct SetupMatrix {
     families: usize,
     pub(super) ticks: Vec<Tick>,
-    /// By family: the least that its insertion anywhere adds to a machine's setups. Negative where
-    /// the matrix breaks the triangle inequality, so that an insertion can save setup time.
+    /// By family: a lower bound on the setup time that inserting it adds to a machine. Negative if the matrix violates the
+    /// triangle inequality, so that an insertion can save setup time.
     least_increment: Vec<Tick>,
 }
 
@@ -39,16 +39,16 @@ impl SetupMatrix {
 
     /// A matrix in which every changeover is free.
     pub(crate) fn free(families: usize) -> SetupMatrix {
-        SetupMatrix::without_memory(vec![0; families])
+        SetupMatrix::sequence_independent(vec![0; families])
     }
 
-    /// A matrix in which a changeover depends on the family after it alone.
-    pub(crate) fn without_memory(row: Vec<Tick>) -> SetupMatrix {
+    /// A sequence-independent matrix: a changeover depends only on the next family.
+    pub(crate) fn sequence_independent(row: Vec<Tick>) -> SetupMatrix {
         SetupMatrix { families: row.len(), ticks: row.repeat(row.len()), least_increment: row }
     }
 
-    /// Whether the family before a changeover makes a difference.
-    pub(crate) fn has_memory(&self) -> bool {
+    /// Whether a changeover depends on the previous family.
+    pub(crate) fn is_sequence_dependent(&self) -> bool {
         self.ticks.chunks(self.families.max(1)).any(|row| row != &self.ticks[..self.families])
     }
 
@@ -59,10 +59,10 @@ impl SetupMatrix {
         let of_family = |x: usize| {
             let others = rows[x].iter().enumerate().filter(|&(g, _)| g != x);
             let shortest = others.map(|(_, &ticks)| ticks).min().unwrap_or(0);
-            // A free first setup (no initial family) can only make an insertion dearer.
+            // A free first setup (no initial family) can only make an insertion more expensive.
             let mut least = 0;
             for (f, row) in rows.iter().enumerate() {
-                // Whatever comes behind `f`, going there by `x` saves no more than this.
+                // Inserting `x` between `f` and any successor saves at most this much.
                 if f != x && row[x] + shortest - longest[f] < least {
                     let around = rows[x].iter().zip(*row).map(|(onwards, direct)| row[x] + onwards - direct);
                     least = around.fold(least, Tick::min);
@@ -78,7 +78,7 @@ impl SetupMatrix {
         self.families
     }
 
-    /// Ticks to change from `before` (or from nothing, free) to `after`.
+    /// Ticks to change from `before` to `after`; 0 if there is no previous family.
     pub fn ticks(&self, before: Option<usize>, after: usize) -> Tick {
         before.map_or(0, |f| self.ticks[f * self.families + after])
     }
@@ -93,23 +93,23 @@ impl SetupMatrix {
     }
 }
 
-/// A machine: where it stands, when it is open, and its setups.
+/// A machine with its plant, calendar and setups.
 ///
-/// One that holds several parts at once, on pallets say, is here once a place, under one id: the places do one
-/// operation each at a time, change over each by itself, and are alike in all but `place`.
+/// A machine that holds several parts at once, for example on pallets, has one entry per place, all with the same id. Each
+/// place runs one operation at a time and has its own changeovers. The entries differ only in `place`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Machine {
     /// Its name in plans.
     pub id: String,
     /// Which of its places this is, counted from 0; `None` for a machine that does one operation at a time.
     pub place: Option<u32>,
-    /// Its class, for people.
+    /// Its class, for display.
     pub class: String,
     /// Index of its plant.
     pub plant: usize,
     /// Its open windows.
     pub calendar: Calendar,
-    /// Which of [`Shop::setups`] holds on it.
+    /// Index of its matrix in [`Shop::setups`].
     pub setup: usize,
     /// Fen for each tick of setup.
     pub setup_cost_per_tick: Fen,
@@ -119,23 +119,23 @@ pub struct Machine {
     pub initial_family: Option<usize>,
 }
 
-/// Something that operations need besides their machine, in some alike units.
+/// A secondary resource with identical units, which operations need besides their machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Resource {
     /// Its name.
     pub id: String,
-    /// How many operations may hold one at a time.
+    /// Number of units. An operation holds one.
     pub units: u32,
-    /// When it is there.
+    /// When it is available.
     pub calendar: Calendar,
 }
 
 /// For how long an operation holds a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum During {
-    /// Its setup: somebody who sets machines up.
+    /// During its setup only, as with a machine setter.
     Setup,
-    /// Its whole occupation: a fixture.
+    /// During its whole occupation, as with a fixture.
     Occupation,
 }
 
@@ -146,11 +146,11 @@ pub enum During {
 pub struct Need {
     /// Index of the resource.
     pub resource: usize,
-    /// For how long.
+    /// How long the unit is held.
     pub during: During,
 }
 
-/// Everything that stands still: plants, ways between them, machines.
+/// The fixed part of an instance: plants, transport between them, machines and resources.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Shop {
     /// Names of the plants; every matrix is in this order.
@@ -159,17 +159,17 @@ pub struct Shop {
     pub transport: Vec<Vec<Tick>>,
     /// Fen for that trip.
     pub transport_cost: Vec<Vec<Fen>>,
-    /// Grams CO2e for that trip; none where it has no rows.
+    /// Grams CO2e for that trip; 0 if the matrix is empty.
     pub transport_carbon: Vec<Vec<i64>>,
-    /// What that trip counts against a budget, fen; its cost where it has no rows.
+    /// Fen charged to a budget for that trip; its cost if the matrix is empty.
     pub transport_charge: Vec<Vec<Fen>>,
-    /// Setup matrices; machines say which is theirs.
+    /// Setup matrices, indexed by [`Machine::setup`].
     pub setups: Vec<SetupMatrix>,
     /// The machines.
     pub machines: Vec<Machine>,
-    /// What operations may need besides a machine.
+    /// The secondary resources.
     pub resources: Vec<Resource>,
-    /// Sets of needs; operations say which is theirs. The first one, if there is any, is empty.
+    /// Sets of needs, indexed by [`Op::needs`]. The first set, if there is one, is empty.
     pub needs: Vec<Vec<Need>>,
 }
 
@@ -193,7 +193,7 @@ impl Shop {
         self.needs.get(set).map_or(&[], Vec::as_slice)
     }
 
-    /// The number of a set of needs, which is added where it is new.
+    /// The index of a set of needs. A new set is added.
     pub fn need_set(&mut self, mut needs: Vec<Need>) -> usize {
         needs.sort_unstable();
         if self.needs.is_empty() {
@@ -205,7 +205,7 @@ impl Shop {
         })
     }
 
-    /// What a trip counts against a budget, fen.
+    /// Fen charged to a budget for a trip.
     pub fn trip_charge(&self, from: usize, to: usize) -> Fen {
         self.transport_charge.get(from).map_or(self.transport_cost[from][to], |row| row[to])
     }
@@ -215,7 +215,7 @@ impl Shop {
         self.transport_carbon.get(from).map_or(0, |row| row[to])
     }
 
-    /// The least setup ticks that `family` ever needs on `machine`, whatever is done before.
+    /// The shortest changeover into `family` on `machine`, over all predecessors.
     pub(crate) fn least_setup(&self, machine: usize, family: usize) -> Tick {
         let families = self.setups[self.machines[machine].setup].families();
         let before = (0..families).map(Some).chain([None]);
@@ -223,7 +223,7 @@ impl Shop {
     }
 }
 
-/// One way to do an operation.
+/// An eligible machine for an operation, with the duration and cost there.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mode {
     /// Index of the machine.
@@ -232,7 +232,7 @@ pub struct Mode {
     pub duration: Tick,
     /// What it adds to the plan's cost.
     pub cost: Fen,
-    /// What it counts against the job's budget.
+    /// Fen charged to the job's budget.
     pub charge: Fen,
     /// Grams CO2e.
     pub carbon: i64,
@@ -242,7 +242,7 @@ pub struct Mode {
     pub pieces: Option<Pieces>,
 }
 
-/// A frozen operation stays where it is.
+/// The machine and start of a frozen operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fixed {
     /// Index of the machine.
@@ -258,11 +258,11 @@ pub struct Op {
     pub family: usize,
     /// Whether it may pause while its machine, or a resource that it needs, is closed.
     pub splittable: bool,
-    /// The ways to do it, at most one a machine.
+    /// Its modes, at most one per machine.
     pub modes: Vec<Mode>,
-    /// Where it is frozen, if it is.
+    /// Its machine and start, if it is frozen.
     pub fixed: Option<Fixed>,
-    /// Which of [`Shop::needs`] it has.
+    /// Index of its set in [`Shop::needs`].
     pub needs: usize,
     /// Ticks that must pass after its end before the part leaves for the next operation. No effect on a job's last one.
     pub wait: Tick,
@@ -286,7 +286,7 @@ impl Op {
     }
 }
 
-/// A job: operations in sequence, kept whole or rejected whole.
+/// A job: operations in sequence, which are all scheduled or all rejected.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Job {
     /// Its name in plans.
@@ -295,18 +295,18 @@ pub struct Job {
     pub release: Tick,
     /// Lateness counts from here. Negative for a job that is already overdue.
     pub due: Tick,
-    /// It must end by this tick, if it is kept.
+    /// It must end by this tick, if it is scheduled.
     pub deadline: Option<Tick>,
     /// Fen for each tick late.
     pub tardiness_weight: Fen,
     /// Fen for being late at all.
     pub late_cost: Fen,
-    /// Fen for leaving it out; `None`: it is promised and must be kept.
+    /// Fen for rejecting it; `None` if it is promised and must be scheduled.
     pub rejection_cost: Option<Fen>,
-    /// It stands in every plan, and may be gone once one is in force, as a changeover whose work was taken away: no bound counts
-    /// on its cost. Files do not have it.
+    /// Whether the job is in every plan but may disappear once a plan is committed, like the changeover of cancelled work.
+    /// Bounds therefore ignore its cost. The file format has no such field.
     pub may_go: bool,
-    /// The most that modes' charges and transport may come to.
+    /// Limit on the sum of its modes' and trips' charges.
     pub budget: Option<Fen>,
     /// The plant where the part lies at release.
     pub origin: Option<usize>,
@@ -314,8 +314,9 @@ pub struct Job {
     pub ops: Vec<Op>,
 }
 
-/// More than any plan costs, and several of it can be added up: no time beyond the horizon comes to more.
-const UNBEARABLE: Fen = 1 << 60;
+/// Cap on a job's tardiness cost, for ends beyond the horizon. It exceeds any plan's cost, and several can be summed without
+/// overflow.
+const TARDINESS_MAX: Fen = 1 << 60;
 
 impl Job {
     /// Whether the job is promised or has a frozen operation, so that it must be scheduled.
@@ -328,31 +329,31 @@ impl Job {
         self.ops.iter().map(|op| op.modes.iter().map(|mode| mode.cost).min().unwrap_or(0)).sum()
     }
 
-    /// Fen for leaving it out, as a bound has to see it; `None`: it is kept.
-    pub(crate) fn out_cost(&self) -> Option<Fen> {
+    /// The rejection cost that a lower bound must assume; `None` if the job must be scheduled.
+    pub(crate) fn relaxed_rejection_cost(&self) -> Option<Fen> {
         if self.may_go { Some(0) } else { self.rejection_cost }
     }
 
-    /// What ending at `end` costs for being late.
+    /// The tardiness cost of ending at `end`.
     pub fn tardiness(&self, end: Tick) -> Fen {
         let late = end - self.due;
         let cost = || self.tardiness_weight.saturating_mul(late).saturating_add(self.late_cost);
-        if late > 0 { cost().min(UNBEARABLE) } else { 0 }
+        if late > 0 { cost().min(TARDINESS_MAX) } else { 0 }
     }
 }
 
-/// A shop, the jobs asked of it, and the tick by which everything ends.
+/// A scheduling problem: a shop, its jobs, a horizon and an objective.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Instance {
     /// Its name.
     pub name: String,
     /// Length of a tick in seconds.
     pub tick_seconds: i64,
-    /// The last tick anything may end at.
+    /// The latest end of any operation.
     pub horizon: Tick,
     /// What is minimised.
     pub objective: Objective,
-    /// The machines and what lies between them.
+    /// The plants, machines and resources.
     pub shop: Shop,
     /// The jobs.
     pub jobs: Vec<Job>,

@@ -13,14 +13,14 @@ mod windows;
 
 pub use calendar::Calendar;
 pub(crate) use calendar::finish_pieces;
-pub(crate) use check::twice;
-pub(crate) use components::linked_by;
+pub(crate) use check::duplicate_machine;
+pub(crate) use components::connected_components;
 pub use instance::{During, Fixed, Instance, Job, Machine, Mode, Need, Op, Resource, SetupMatrix, Shop};
 pub use objective::Objective;
 pub use pause::{Pause, Pieces};
 pub use plan::{Assignment, Placement, Plan, Priced, Step};
 pub(crate) use plan::{Chain, chains_of};
-pub(crate) use windows::{Rest, Window, arrival, earliest_span, rests, windows};
+pub(crate) use windows::{Tail, Window, arrival, earliest_span, tails, windows};
 
 /// A point or span of time, in ticks of the instance.
 pub type Tick = i64;
@@ -32,13 +32,13 @@ pub const TICK_MAX: Tick = 1 << 40;
 /// No single cost in an instance is above this.
 pub const FEN_MAX: Fen = 1 << 50;
 
-/// What is wrong with an instance, and where.
+/// An error in an instance, and its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{place}: {reason}")]
 pub struct Malformed {
-    /// Where, as a path into the instance (`jobs[3].ops[0]`) or a line of the file.
+    /// The location: a path into the instance (`jobs[3].ops[0]`) or a line of the file.
     pub place: String,
-    /// Why.
+    /// The cause.
     pub reason: String,
 }
 

@@ -1,8 +1,4 @@
-//! The objective: weighted measures, and an instance with the weights applied.
-//!
-//! Most measures are sums over operations, changeovers, trips and jobs. [`Instance::weighed`] works their weights
-//! into the costs there, so that the search, the master and the bound know one cost only. The makespan is no such
-//! sum; its weight stays, and whoever prices a plan adds it.
+//! The objective: a weighted sum of measures.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,32 +7,31 @@ use serde::{Deserialize, Serialize};
 
 use super::Malformed;
 
-/// The weight of each measure. The objective is their weighted sum, and the least is the best.
+/// The weight of each measure. The solver minimises the weighted sum.
 ///
-/// What moves against an incumbent weigh is no part of the instance: [`crate::Options::stability`]. Where weights are
-/// read, those that are not named are 0, but a rejection costs what the instance says: else the best plan would be
-/// none.
+/// The move penalty is not part of the instance; see [`crate::Options::stability`]. When weights are parsed, omitted ones
+/// are 0, except that `rejection` is 1. Otherwise the best plan would reject every job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default = "Objective::none", deny_unknown_fields)]
 pub struct Objective {
-    /// Of each fen of processing, setups and transport.
+    /// Weight per fen of processing, setups and transport.
     pub cost: i64,
-    /// Of each fen for being late.
+    /// Weight per fen of tardiness cost.
     pub tardiness: i64,
-    /// Of each fen for leaving a job out.
+    /// Weight per fen of rejection cost.
     pub rejection: i64,
-    /// Of each tick until the last kept job ends.
+    /// Weight per tick until the last scheduled job ends.
     pub makespan: i64,
-    /// Of each tick of setup.
+    /// Weight per tick of setup.
     pub setup: i64,
-    /// Of each kept job that ends after it is due.
+    /// Weight per late job.
     pub late: i64,
-    /// Of each gram CO2e.
+    /// Weight per gram of CO2e.
     pub carbon: i64,
 }
 
 impl Objective {
-    /// The cost of the alliance's plan in fen: what an instance asks for that says nothing else.
+    /// The plan's cost in fen. This is the default.
     pub const COST: Objective =
         Objective { cost: 1, tardiness: 1, rejection: 1, makespan: 0, setup: 0, late: 0, carbon: 0 };
     /// The tick at which the last operation ends: the classical flexible job shop.
@@ -44,17 +39,17 @@ impl Objective {
     /// No weight is above this.
     pub const WEIGHT_MAX: i64 = 1 << 20;
 
-    /// Nothing but rejections.
+    /// The objective that counts only rejections.
     fn none() -> Objective {
         Objective { cost: 0, tardiness: 0, ..Objective::COST }
     }
 
-    /// Whether nothing but the makespan and rejections counts.
+    /// Whether only the makespan and rejections count.
     pub fn is_makespan(&self) -> bool {
         self.makespan > 0 && Objective { makespan: 1, rejection: 1, ..*self } == Objective::MAKESPAN
     }
 
-    /// By name, in the order of [`crate::Priced::measures`].
+    /// The weights with their names, in the order of [`crate::Priced::measures`].
     pub fn weights(&self) -> [(&'static str, i64); 7] {
         [
             ("cost", self.cost),
@@ -87,9 +82,9 @@ impl Default for Objective {
 
 impl fmt::Display for Objective {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let told = self.weights().into_iter().filter(|w| w.1 != 0);
-        let told: Vec<String> = told.map(|(name, weight)| format!("{name}={weight}")).collect();
-        f.write_str(&told.join(","))
+        let terms = self.weights().into_iter().filter(|w| w.1 != 0);
+        let terms: Vec<String> = terms.map(|(name, weight)| format!("{name}={weight}")).collect();
+        f.write_str(&terms.join(","))
     }
 }
 
@@ -134,8 +129,8 @@ mod tests {
         }
         assert_eq!("makespan=1".parse(), Ok(Objective::MAKESPAN));
         for wrong in ["", "cost", "cost=-1", "cost=1048577", "price=1", "cost=1;late=2"] {
-            let told = wrong.parse::<Objective>().unwrap_err();
-            assert!(told.contains("is not a weight; expected NAME=WEIGHT, with a NAME of cost,"), "{told}");
+            let terms = wrong.parse::<Objective>().unwrap_err();
+            assert!(terms.contains("is not a weight; expected NAME=WEIGHT, with a NAME of cost,"), "{terms}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A plan: where and when each operation runs, and which jobs are left out.
+//! Plans: the machine and times of each operation, and the rejected jobs.
 
 use super::instance::{Fixed, Instance};
 use super::objective::Objective;
@@ -13,7 +13,7 @@ pub struct Assignment {
     pub op: usize,
     /// Index of the machine.
     pub machine: usize,
-    /// When its setup, or its work where there is none, begins.
+    /// The start of its setup, or of its work if it has no setup.
     pub start: Tick,
     /// When it is done.
     pub end: Tick,
@@ -26,7 +26,7 @@ pub struct Plan {
     pub assignments: Vec<Assignment>,
     /// Indices of the rejected jobs.
     pub rejected: Vec<usize>,
-    /// What it is said to cost.
+    /// Its claimed objective value.
     pub objective: Option<Fen>,
     /// A lower bound on what any plan costs.
     pub bound: Option<Fen>,
@@ -45,7 +45,7 @@ pub struct Step {
     pub setup: Tick,
 }
 
-/// A job's whole chain: none ends sooner, costs less and emits less.
+/// A schedule for one job that is Pareto-optimal in completion, cost and carbon.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Placement {
     /// When the last operation ends.
@@ -54,24 +54,24 @@ pub struct Placement {
     pub cost: Fen,
     /// What the job is charged.
     pub charge: Fen,
-    /// What it emits, grams CO2e; setups under [`Cost::Plan`] only, as the cost has them.
+    /// Its emissions in grams CO2e. Like the cost, they include setups only under [`crate::Cost::Plan`].
     pub carbon: i64,
-    /// One step an operation.
+    /// One step per operation.
     pub steps: Vec<Step>,
 }
 
 /// The cost of a plan in its parts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Priced {
-    /// Modes.
+    /// Cost of the chosen modes.
     pub processing: Fen,
-    /// Setups.
+    /// Cost of changeovers.
     pub setup: Fen,
-    /// Trips between plants.
+    /// Cost of trips between plants.
     pub transport: Fen,
-    /// Being late.
+    /// Cost of late jobs.
     pub tardiness: Fen,
-    /// Jobs left out.
+    /// Cost of rejected jobs.
     pub rejection: Fen,
     /// Ticks of setup.
     pub setup_ticks: Tick,
@@ -79,17 +79,17 @@ pub struct Priced {
     pub carbon: i64,
     /// The last end.
     pub makespan: Tick,
-    /// Jobs kept.
+    /// Number of scheduled jobs.
     pub accepted: usize,
     /// Jobs that end after they are due.
     pub late: usize,
 }
 
 impl Priced {
-    /// All parts together.
+    /// The total cost.
     pub fn total(&self) -> Fen {
         let parts = [self.processing, self.setup, self.transport, self.tardiness, self.rejection];
-        // A plan that is refused may end so late that nobody can pay for it.
+        // An invalid plan may end so late that the sum would overflow.
         parts.into_iter().fold(0, Fen::saturating_add)
     }
 
@@ -106,16 +106,16 @@ impl Priced {
         ]
     }
 
-    /// What the instance asks to minimise.
+    /// The objective value under the given weights.
     pub fn objective(&self, objective: Objective) -> Fen {
         objective.weights().iter().zip(self.measures()).map(|((_, weight), measure)| weight * measure).sum()
     }
 }
 
-/// A job's places, one an operation; `None` for a job that is left out.
+/// The machine and start of each of a job's operations; `None` for an unscheduled job.
 pub(crate) type Chain = Option<Vec<Fixed>>;
 
-/// The places of a plan's whole jobs; frozen operations where they are frozen.
+/// The chain of each job that a plan assigns completely. A frozen operation's fixed slot overrides the plan.
 pub(crate) fn chains_of(instance: &Instance, plan: &Plan) -> Vec<Chain> {
     let mut places: Vec<Vec<Option<Fixed>>> =
         instance.jobs.iter().map(|job| vec![None; job.ops.len()]).collect();

@@ -10,19 +10,19 @@ use super::objective::Objective;
 use super::{Fen, Malformed};
 
 impl Instance {
-    /// The instance with every weight but the makespan's worked into its costs: there, [`Objective::COST`] and the
-    /// makespan's weight give each plan the same objective as here. What counts against budgets stays in fen.
-    pub(crate) fn weighed(&self) -> Result<Cow<'_, Instance>, Malformed> {
+    /// An equivalent instance whose costs include every weight except the makespan's. Each plan has the same objective value
+    /// in both. Budgets and charges stay in fen.
+    pub(crate) fn weighted(&self) -> Result<Cow<'_, Instance>, Malformed> {
         let weights = self.objective;
         if (Objective { makespan: 0, ..weights }) == Objective::COST {
             return Ok(Cow::Borrowed(self));
         }
-        let mut weighed = self.clone();
-        weighed.objective = Objective { makespan: weights.makespan, ..Objective::COST };
+        let mut weighted = self.clone();
+        weighted.objective = Objective { makespan: weights.makespan, ..Objective::COST };
         let sum = |terms: &[(i64, i64)]| -> Fen {
             terms.iter().map(|&(weight, value)| weight.saturating_mul(value)).fold(0, Fen::saturating_add)
         };
-        let shop = &mut weighed.shop;
+        let shop = &mut weighted.shop;
         for machine in &mut shop.machines {
             let (fen, grams) = (machine.setup_cost_per_tick, machine.setup_carbon_per_tick);
             machine.setup_cost_per_tick =
@@ -37,7 +37,7 @@ impl Instance {
                 *fen = sum(&[(weights.cost, *fen), (weights.carbon, grams)]);
             }
         }
-        for job in &mut weighed.jobs {
+        for job in &mut weighted.jobs {
             job.late_cost = sum(&[(weights.tardiness, job.late_cost), (weights.late, 1)]);
             job.tardiness_weight = sum(&[(weights.tardiness, job.tardiness_weight)]);
             job.rejection_cost = job.rejection_cost.map(|fen| sum(&[(weights.rejection, fen)]));
@@ -46,8 +46,8 @@ impl Instance {
             }
         }
         let too_large = |e: Malformed| Malformed::new(e.place, format!("{}, including its weight", e.reason));
-        weighed.check().map_err(too_large)?;
-        Ok(Cow::Owned(weighed))
+        weighted.check().map_err(too_large)?;
+        Ok(Cow::Owned(weighted))
     }
 }
 
@@ -60,7 +60,7 @@ mod tests {
         let mut instance = crate::tiny::instance(1, 3, 2, 24);
         instance.jobs[0].tardiness_weight = FEN_MAX;
         instance.objective.tardiness = 2;
-        let told = instance.weighed().unwrap_err().to_string();
-        assert!(told.contains("tardiness_weight") && told.contains("including its weight"), "{told}");
+        let error = instance.weighted().unwrap_err().to_string();
+        assert!(error.contains("tardiness_weight") && error.contains("including its weight"), "{error}");
     }
 }

@@ -1,54 +1,54 @@
 //! Time windows of operations, independent of the rest of the plan.
 //!
-//! Bounds on empty lines without changeovers: nothing that a plan can do lies outside of them. Calendars,
-//! waits, travel, release, deadline, budget, notice and frozen operations all count; resources do not.
+//! The windows assume an empty shop without changeovers, so every feasible plan lies inside them. They account for
+//! calendars, waits, transport, releases, deadlines, budgets, notice periods and frozen operations, but not for resources.
 
 use super::instance::{Job, Mode, Op, Shop};
 use super::{Fen, Tick};
 
-/// What the operations behind one ask of it, on one of its machines.
+/// The limits that the rest of the route puts on an operation in one mode.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Rest {
-    /// The latest that it may begin for the rest to be done; `None`: never.
+pub(crate) struct Tail {
+    /// The latest start that lets the route finish in time; `None` if there is none.
     pub(crate) latest_start: Option<Tick>,
-    /// The latest that it may end.
+    /// The latest end.
     pub(crate) latest_end: Tick,
-    /// The least that it and all that follows is charged.
+    /// A lower bound on the charge of this operation and all later ones.
     pub(crate) charge: Fen,
 }
 
 /// When an operation can run on one of its machines.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Window {
-    /// It begins no earlier.
+    /// The earliest start.
     pub(crate) start: Tick,
-    /// It ends no earlier.
+    /// The earliest end.
     pub(crate) end: Tick,
-    /// It ends no later.
+    /// The latest end.
     pub(crate) latest_end: Tick,
-    /// What is charged at least, up to its end.
+    /// A lower bound on the charge up to and including this operation.
     pub(crate) charge: Fen,
 }
 
-/// Backwards over the operations, by operation and mode; the job has to end by `latest`.
-pub(crate) fn rests(shop: &Shop, job: &Job, latest: Tick) -> Vec<Vec<Rest>> {
-    let mut all: Vec<Vec<Rest>> = vec![Vec::new(); job.ops.len()];
+/// The backward pass: the tail of each operation and mode, for a job that must end by `latest`.
+pub(crate) fn tails(shop: &Shop, job: &Job, latest: Tick) -> Vec<Vec<Tail>> {
+    let mut all: Vec<Vec<Tail>> = vec![Vec::new(); job.ops.len()];
     for (k, op) in job.ops.iter().enumerate().rev() {
         let of_mode = |mode: &Mode| {
             let here = shop.machines[mode.machine].plant;
-            let mut rest = Rest { latest_end: latest, charge: mode.charge, ..Rest::default() };
+            let mut tail = Tail { latest_end: latest, charge: mode.charge, ..Tail::default() };
             if let Some(next) = job.ops.get(k + 1) {
                 let there = |i: usize| shop.machines[next.modes[i].machine].plant;
                 let starts = all[k + 1].iter().enumerate();
                 let starts = starts
                     .filter_map(|(i, r)| Some(r.latest_start? - shop.transport[here][there(i)] - op.wait));
-                rest.latest_end = starts.max().unwrap_or(-1);
+                tail.latest_end = starts.max().unwrap_or(-1);
                 let charges = all[k + 1].iter().enumerate();
                 let charges = charges.map(|(i, r)| r.charge + shop.trip_charge(here, there(i)));
-                rest.charge += charges.min().unwrap_or(0);
+                tail.charge += charges.min().unwrap_or(0);
             }
-            rest.latest_start = latest_start(shop, op, mode, rest.latest_end);
-            rest
+            tail.latest_start = latest_start(shop, op, mode, tail.latest_end);
+            tail
         };
         all[k] = op.modes.iter().map(of_mode).collect();
     }
@@ -64,8 +64,7 @@ fn latest_start(shop: &Shop, op: &Op, mode: &Mode, end_max: Tick) -> Option<Tick
     calendar.latest(mode.duration, op.pause(mode), end_max).map(|(start, _)| start)
 }
 
-/// The earliest that an operation can run on a machine for whoever is there from a tick on, and that ends by
-/// another.
+/// The earliest start and end of an operation in a mode, between `from` and `end_max`.
 pub(crate) fn earliest_span(
     shop: &Shop,
     op: &Op,
@@ -78,12 +77,12 @@ pub(crate) fn earliest_span(
         return calendar.earliest(from, mode.duration, op.pause(mode), end_max);
     };
     let end = calendar.finish(fixed.start, mode.duration, op.pause(mode))?;
-    let goes = fixed.machine == mode.machine && from <= fixed.start && end <= end_max;
-    goes.then_some((fixed.start, end))
+    let fits = fixed.machine == mode.machine && from <= fixed.start && end <= end_max;
+    fits.then_some((fixed.start, end))
 }
 
-/// When the part can be at a machine for operation `k`, and what that is charged at least, given the ends
-/// and charges of the operation before by mode. `None`: never.
+/// Lower bounds on the time and the charge at which the part reaches a machine for operation `k`. `before` has the previous
+/// operation's end and charge by mode. `None` if the machine cannot be reached.
 pub(crate) fn arrival(
     shop: &Shop,
     job: &Job,
@@ -96,31 +95,31 @@ pub(crate) fn arrival(
         let charge = job.origin.map_or(0, |origin| shop.trip_charge(origin, there));
         return Some((job.ready_at(shop, k, None, there), charge));
     }
-    let ways = job.ops[k - 1].modes.iter().zip(before).filter_map(|(mode, reached)| {
+    let arrivals = job.ops[k - 1].modes.iter().zip(before).filter_map(|(mode, reached)| {
         let (end, charge) = (*reached)?;
         let here = shop.machines[mode.machine].plant;
         Some((job.ready_at(shop, k, Some((end, here)), there), charge + shop.trip_charge(here, there)))
     });
-    // The earliest and the cheapest may be different ways: both are bounds.
-    ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)))
+    // The two minima may come from different modes. Each is still a lower bound.
+    arrivals.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)))
 }
 
-/// By operation and mode; `None`: the mode cannot be part of any plan that keeps the job.
+/// The time window of each operation and mode; `None` for a mode that no feasible plan uses.
 pub(crate) fn windows(shop: &Shop, job: &Job, latest: Tick) -> Vec<Vec<Option<Window>>> {
-    let rests = rests(shop, job, latest);
+    let tails = tails(shop, job, latest);
     let mut all: Vec<Vec<Option<Window>>> = Vec::with_capacity(job.ops.len());
     for (k, op) in job.ops.iter().enumerate() {
         let before: Vec<_> = all.last().into_iter().flatten().map(|w| w.map(|w| (w.end, w.charge))).collect();
-        let of_mode = |(mode, rest): (&Mode, &Rest)| {
+        let of_mode = |(mode, tail): (&Mode, &Tail)| {
             let (arrives, charge) = arrival(shop, job, k, mode.machine, &before)?;
-            if job.budget.is_some_and(|budget| charge + rest.charge > budget) {
+            if job.budget.is_some_and(|budget| charge + tail.charge > budget) {
                 return None;
             }
             let from = arrives.max(mode.earliest);
-            let (start, end) = earliest_span(shop, op, mode, from, rest.latest_end)?;
-            Some(Window { start, end, latest_end: rest.latest_end, charge: charge + mode.charge })
+            let (start, end) = earliest_span(shop, op, mode, from, tail.latest_end)?;
+            Some(Window { start, end, latest_end: tail.latest_end, charge: charge + mode.charge })
         };
-        all.push(op.modes.iter().zip(&rests[k]).map(of_mode).collect());
+        all.push(op.modes.iter().zip(&tails[k]).map(of_mode).collect());
     }
     all
 }

@@ -2,10 +2,10 @@
 
 use crate::model::Fen;
 
-/// Which of those that come in the order of their time are better than all before them in something.
+/// A Pareto filter for candidates that arrive in order of time.
 #[derive(Debug, Default)]
 pub(crate) struct Front {
-    /// By cost: no two of these are as good as each other in all.
+    /// The cost, charge and carbon of the non-dominated candidates, sorted by cost.
     kept: Vec<(Fen, Fen, i64)>,
 }
 
@@ -14,8 +14,8 @@ impl Front {
         self.kept.clear();
     }
 
-    /// Whether none before is as cheap and, where it counts, charged as little and as green. O(log kept) where at
-    /// most one of these counts, else O(kept).
+    /// Adds a candidate unless an earlier one dominates it, and returns whether it was added. Charge and carbon count only
+    /// if their flags are set. The test is linear if both count, and otherwise logarithmic.
     pub(crate) fn admits(
         &mut self,
         cost: Fen,
@@ -35,18 +35,18 @@ impl Front {
         let carbon = if by_carbon { carbon } else { 0 };
         let at = self.kept.partition_point(|k| k.0 <= cost);
         let as_good = |k: &(Fen, Fen, i64)| k.1 <= charge && k.2 <= carbon;
-        // With one measure beside the cost, the dearest of the cheaper ones is the best of them in it.
-        let beaten = match both {
+        // With one measure besides cost, the most expensive of the cheaper entries is the best in that measure.
+        let dominated = match both {
             true => self.kept[..at].iter().any(as_good),
             false => at.checked_sub(1).is_some_and(|i| as_good(&self.kept[i])),
         };
-        if !beaten {
+        if !dominated {
             let worse = |k: &&(Fen, Fen, i64)| charge <= k.1 && carbon <= k.2;
             let first =
                 at - self.kept[..at].iter().rev().take_while(|k| k.0 == cost).take_while(worse).count();
             let beats = if both { 0 } else { self.kept[at..].iter().take_while(worse).count() };
             self.kept.splice(first..at + beats, [(cost, charge, carbon)]);
         }
-        !beaten
+        !dominated
     }
 }

@@ -1,7 +1,7 @@
 //! Job placement: the Pareto-optimal schedules for one job with the rest of the plan fixed.
 //!
-//! Whoever asks for quotes is given all that are worth telling ([`place`]), whoever books the one that is best for him
-//! ([`place_best`]). [`search`] finds them, for what a [`query`] asks, and gives up early by what the [`rest`] of a route needs.
+//! Quotes use the whole Pareto front ([`place`]), and bookings the best placement for one aim ([`place_best`]). [`search`]
+//! finds the placements for a [`query`], and prunes with lower bounds on the [`rest`] of the route.
 
 mod front;
 mod query;
@@ -20,8 +20,7 @@ use front::Front;
 /// What a placement's cost counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cost {
-    /// What the plan's cost grows by: modes, setups with the change of the follower's, transport,
-    /// tardiness.
+    /// The increase in the plan's cost: modes, transport, tardiness and setups, including the change in the successor's.
     Plan,
     /// What the buyer is charged: the modes' charges and transport.
     Charge,
@@ -39,7 +38,7 @@ pub fn place(shop: &Shop, lines: &Lines, job: &Job, criterion: Cost) -> Vec<Plac
 /// Placements to offer a buyer, earliest first: the best for each [`Aim`], and trade-offs between completion and charge. On a
 /// long route this is several times faster than [`place`], but a trade-off that returns to a machine may be missed.
 pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
-    let placer = &mut Placer::with_room();
+    let placer = &mut Placer::preallocated();
     let aims = [Aim::Soonest, Aim::Cheapest, Aim::Greenest];
     let mut found: Vec<Placement> =
         aims.into_iter().filter_map(|aim| best(placer, shop, lines, job, aim)).collect();
@@ -57,19 +56,19 @@ pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
     found
 }
 
-/// What a single placement is to be first of all; what else it is decides among equals.
+/// The primary criterion for a single placement. The others break ties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Aim {
-    /// Done as soon as can be, then cheap.
+    /// Earliest completion, then lowest cost.
     Soonest,
-    /// As cheap as can be, then soon.
+    /// Lowest cost, then earliest completion.
     Cheapest,
-    /// As green as can be, then cheap, then soon.
+    /// Lowest emissions, then lowest cost, then earliest completion.
     Greenest,
 }
 
 impl Aim {
-    /// By what placements compare, where the cost has what they emit in it if that is to count.
+    /// The sort key of a placement. For [`Aim::Greenest`], `cost` includes the weighted emissions.
     fn of(self, end: Tick, cost: Fen) -> (i64, i64) {
         match self {
             Aim::Soonest => (end, cost),
@@ -78,10 +77,10 @@ impl Aim {
     }
 }
 
-/// The placement of one job that is best for whoever is charged for it, by its aim: as [`place`] has it among others, but
-/// sooner found. What a first chain comes to, which takes what seems best at each operation, bounds the search of all.
+/// The buyer's best placement for an aim. It is one of the results of [`place`], but is found faster, because a greedy pass
+/// first gives a bound for the full search.
 pub fn place_best(shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
-    best(&mut Placer::with_room(), shop, lines, job, aim)
+    best(&mut Placer::preallocated(), shop, lines, job, aim)
 }
 
 fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
@@ -89,7 +88,7 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     if aim == Aim::Greenest {
         match all.gram_above_any_charge() {
             Some(weight) => all.fen_per_gram = weight,
-            // Numbers so large that they cannot be added up: the front has the greenest, too.
+            // The weighted sum would overflow, so take the greenest placement from the full front.
             None => {
                 let front = place(shop, lines, job, Cost::Charge);
                 return front.into_iter().min_by_key(|p| (p.carbon, p.cost));
@@ -98,17 +97,17 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     }
     let first = match job.ops.len() {
         0 | 1 => None,
-        _ => placer.best(&Query { narrow: true, ..all }, aim),
+        _ => placer.best(&Query { is_greedy: true, ..all }, aim),
     };
     let first = first.map(|at| placer.placement(at));
-    let to_match = first.as_ref().map_or(all.to_match, |first| aim.of(first.completion, first.cost));
-    // A search that has to leave something out may miss what the first one has found.
-    let best = placer.best(&Query { to_match, ..all }, aim).map(|at| placer.placement(at)).or(first);
+    let cutoff = first.as_ref().map_or(all.cutoff, |first| aim.of(first.completion, first.cost));
+    // A truncated search may miss the greedy placement.
+    let best = placer.best(&Query { cutoff, ..all }, aim).map(|at| placer.placement(at)).or(first);
     best.map(|p| Placement { cost: p.charge, ..p })
 }
 
 pub(crate) fn placements(query: &Query<'_>) -> Vec<Placement> {
-    let mut placer = Placer::with_room();
+    let mut placer = Placer::preallocated();
     placer.search(query);
     placer.finals.iter().map(|&label| placer.placement(label)).collect()
 }

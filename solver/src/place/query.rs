@@ -2,10 +2,10 @@
 
 use super::{Aim, Cost};
 use crate::model::{Fen, Fixed, Job, Mode, Op, Shop, Tick};
-use crate::schedule::{Lines, Standing};
+use crate::schedule::{Lines, Shifter};
 use std::collections::BTreeSet;
 
-/// One call's givens.
+/// The input of one placement search.
 pub(crate) struct Query<'a> {
     pub(crate) shop: &'a Shop,
     pub(crate) lines: &'a Lines,
@@ -13,28 +13,28 @@ pub(crate) struct Query<'a> {
     pub(crate) criterion: Cost,
     /// Only placements cheaper than this are of interest.
     pub(crate) limit: Fen,
-    /// Only the placement that is best by this is of interest, if anything is said.
+    /// If set, only the best placement for this aim is wanted.
     pub(crate) aim: Option<Aim>,
-    /// Only what is no worse than this by the aim is of interest, as [`Aim::of`] has it.
-    pub(crate) to_match: (i64, i64),
-    /// Whether each operation only goes on from where the one before, with the least that the rest needs, is best by the aim.
-    pub(crate) narrow: bool,
-    /// What a gram of what is emitted adds to the cost.
+    /// Placements whose [`Aim::of`] key exceeds this are pruned.
+    pub(crate) cutoff: (i64, i64),
+    /// Whether the search is greedy: each layer keeps only the label with the best lower bound for the aim.
+    pub(crate) is_greedy: bool,
+    /// The cost of a gram of CO2e.
     pub(crate) fen_per_gram: Fen,
-    /// Where the operations stood before, and what moving each costs.
-    pub(crate) stay: Option<(&'a [Option<Fixed>], Fen)>,
-    /// What each tick of the makespan weighs, and the makespan without the job.
+    /// Each operation's slot in the incumbent, and the penalty for moving it.
+    pub(crate) anchor: Option<(&'a [Option<Fixed>], Fen)>,
+    /// The makespan's weight, and the makespan without the job.
     pub(crate) makespan: (Fen, Tick),
-    /// Whether a greener placement is of interest that is neither sooner nor cheaper.
+    /// Whether carbon is a Pareto criterion.
     pub(crate) by_carbon: bool,
     /// Whether labels are always compared regardless of the machines that they have visited.
     pub(crate) is_coarse: bool,
-    /// The plan on the lines, where what stands may make way.
-    pub(crate) standing: Option<Standing<'a>>,
+    /// If set, planned work may be shifted right.
+    pub(crate) shifter: Option<Shifter<'a>>,
 }
 
 impl<'a> Query<'a> {
-    /// Every placement that is sooner or cheaper.
+    /// A query for the Pareto front of completion and cost.
     pub(crate) fn new(shop: &'a Shop, lines: &'a Lines, job: &'a Job, criterion: Cost) -> Query<'a> {
         Query {
             shop,
@@ -43,30 +43,29 @@ impl<'a> Query<'a> {
             criterion,
             limit: Fen::MAX,
             aim: None,
-            to_match: (i64::MAX, i64::MAX),
-            narrow: false,
+            cutoff: (i64::MAX, i64::MAX),
+            is_greedy: false,
             fen_per_gram: 0,
-            stay: None,
+            anchor: None,
             makespan: (0, 0),
             by_carbon: false,
-            standing: None,
+            shifter: None,
             is_coarse: false,
         }
     }
 
-    /// Whether labels are told apart by what they are charged, besides time and cost.
+    /// Whether dominance compares the charge, besides time and cost.
     pub(super) fn by_charge(&self) -> bool {
         self.job.budget.is_some() && (self.criterion == Cost::Plan || self.fen_per_gram > 0)
     }
 
-    /// Whether what a step costs depends on its machine alone, so that on each the soonest is the best.
+    /// Whether a step's cost depends only on its machine, so that the earliest gap of each machine is its best.
     pub(super) fn pays_by_machine(&self) -> bool {
-        self.criterion == Cost::Charge && self.stay.is_none()
+        self.criterion == Cost::Charge && self.anchor.is_none()
     }
 
-    /// Where an operation may have to be tried for each chain that comes to it: in every gap, or only in the first of a
-    /// machine that takes it.
-    pub(super) fn rooms(&self, k: usize) -> usize {
+    /// The number of gaps to try for operation `k` per label: all of them, or only the first feasible one of each machine.
+    pub(super) fn gap_count(&self, k: usize) -> usize {
         let modes = &self.job.ops[k].modes;
         match k + 1 == self.job.ops.len() && self.pays_by_machine() {
             true => modes.len(),
@@ -74,13 +73,13 @@ impl<'a> Query<'a> {
         }
     }
 
-    /// Whether labels are told apart by time and cost alone.
+    /// Whether dominance compares only time and cost.
     pub(super) fn is_plain(&self) -> bool {
         !self.by_charge() && !self.by_carbon
     }
 
-    /// A weight of a gram by which of two chains the one that emits less costs less, whatever they are charged; if the
-    /// numbers allow it. It looks at every pair of plants between which a part may travel, as the search does.
+    /// A cost per gram that outweighs any difference in charge; `None` if sums could overflow. Like the search, it considers
+    /// every pair of plants between which the part may travel.
     pub(super) fn gram_above_any_charge(&self) -> Option<Fen> {
         let plant = |mode: &Mode| self.shop.machines[mode.machine].plant;
         let mut from: BTreeSet<usize> = self.job.origin.into_iter().collect();
@@ -90,9 +89,9 @@ impl<'a> Query<'a> {
             let trips = || from.iter().flat_map(|from| to.iter().map(move |to| (*from, *to)));
             let most = |of: fn(&Mode) -> i64| op.modes.iter().map(of).max().unwrap_or(0);
             let fare = trips().map(|(from, to)| self.shop.trip_charge(from, to)).max().unwrap_or(0);
-            let fumes = trips().map(|(from, to)| self.shop.trip_carbon(from, to)).max().unwrap_or(0);
+            let grams = trips().map(|(from, to)| self.shop.trip_carbon(from, to)).max().unwrap_or(0);
             charge = charge.checked_add(most(|mode| mode.charge))?.checked_add(fare)?;
-            carbon = carbon.checked_add(most(|mode| mode.carbon))?.checked_add(fumes)?;
+            carbon = carbon.checked_add(most(|mode| mode.carbon))?.checked_add(grams)?;
             from = to;
         }
         let weight = charge.checked_add(1)?;
@@ -136,7 +135,7 @@ impl<'a> Query<'a> {
         }
     }
 
-    /// The least that doing `op` adds, anywhere.
+    /// A lower bound on the cost that `op` adds in a mode, in any gap.
     pub(super) fn least(&self, op: &Op, mode: &Mode) -> Fen {
         let machine = &self.shop.machines[mode.machine];
         let saved = self.shop.setups[machine.setup].least_increment(op.family);

@@ -1,13 +1,14 @@
 //! Lower bounds on the remaining time, cost and charge of a route, for pruning.
 //!
-//! A search for one placement, or a coarse one, has it by plant, trips included: a shortest path backwards over plants, in
-//! O(modes x plants). Without the trips nearly every chain of a long route stays hopeful until its end. Full fronts, which have the
-//! dear chains too, and a search of the whole plan, which places a job in microseconds, take all plants for one.
+//! A search for one placement, or a coarse one, computes them by plant with trips included: a backward shortest path over
+//! plants, in O(modes x plants). Without trips, almost no label of a long route is pruned before its end. Other searches
+//! treat all plants as one: a full front needs the expensive labels too, and the plan search must place a job in
+//! microseconds.
 
 use super::Query;
 use crate::model::{Fen, Mode, Tick};
 
-/// What no chain falls short of, in each measure by itself.
+/// Independent lower bounds on time, cost and charge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Least {
     pub(super) time: Tick,
@@ -16,12 +17,12 @@ pub(super) struct Least {
 }
 
 impl Least {
-    /// Of this and then that.
+    /// The bounds for two steps in sequence.
     fn and(self, then: Least) -> Least {
         Least { time: self.time + then.time, cost: self.cost + then.cost, charge: self.charge + then.charge }
     }
 
-    /// Of this or else that.
+    /// The bounds for a choice between two steps.
     fn or(self, other: Least) -> Least {
         Least {
             time: self.time.min(other.time),
@@ -34,21 +35,21 @@ impl Least {
 /// Lower bounds for one job.
 #[derive(Debug, Default)]
 pub(super) struct Rest {
-    /// Plants that are told apart.
+    /// Number of plants that are distinguished.
     plants: usize,
-    /// By operation and then by plant: what the operations behind it need.
+    /// By operation and plant: the bounds for the later operations.
     behind: Vec<Least>,
-    /// By plant: what the operation at hand and those behind it need, where it can be done.
+    /// By eligible plant: the bounds for the current operation and the later ones.
     from: Vec<Option<Least>>,
 }
 
 impl Rest {
-    /// What the operations behind `k` need, where `k` is done at `plant`.
+    /// The bounds for the operations after `k`, if `k` runs at `plant`.
     pub(super) fn behind(&self, k: usize, plant: usize) -> Least {
         self.behind[k * self.plants + plant % self.plants]
     }
 
-    pub(super) fn reckon(&mut self, query: &Query<'_>) {
+    pub(super) fn compute(&mut self, query: &Query<'_>) {
         let (shop, ops) = (query.shop, &query.job.ops);
         let by_plant = (query.aim.is_some() || query.is_coarse) && ops.len() > 1;
         self.plants = if by_plant { shop.transport.len().max(1) } else { 1 };
@@ -72,7 +73,7 @@ impl Rest {
                 let known = &mut self.from[plant(mode)];
                 *known = Some(known.map_or(with, |known| known.or(with)));
             }
-            // Only trips that the part may make: of others nobody has seen to it that their costs can be added up.
+            // Only possible trips are priced, because the others have not been checked for overflow.
             let mut done = None;
             for here in ops[k - 1].modes.iter().map(plant) {
                 if done.replace(here) == Some(here) {

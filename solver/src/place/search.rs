@@ -1,23 +1,20 @@
 //! Labelling search for the placements of one job.
 //!
-//! A label-setting shortest path. Layer `k` holds labels for "operations up to `k` are placed": the
-//! machine and gap of operation `k`, when it ends, what the chain costs so far. A label is extended
-//! to every gap of every machine that may do the next operation, at the earliest start the gap
-//! allows and at which whatever else it needs is free: within a gap the setups on both sides are given, so later
-//! is never better. A search may also have the gap's followers make way (`right_shift`). Of labels that stand at the same
-//! plant, one that is neither earlier nor cheaper is dropped; a quote also keeps what is greener, and a search under a
-//! budget what is charged less.
+//! This is a label-setting shortest path. A label in layer `k` is a placement of the operations up to `k`: the machine, gap
+//! and end of operation `k`, and the cost so far. It is extended to every gap of every machine that is eligible for the next
+//! operation, at the earliest start with free resources. Within a gap both adjacent setups are fixed, so a later start is
+//! never better. The plan search may also shift the gap's successors right. Labels at the same plant are filtered by
+//! dominance in time and cost. A quote also compares carbon, and a search under a budget compares the charge.
 //!
-//! One subtlety makes the search exact where a job comes back to a machine: an operation put into
-//! the same gap behind its own predecessor sees that one's family, not the plan's. Labels therefore
-//! carry a history of the gaps that later operations may come back to, and are compared only with
-//! labels of the same history; and an operation that would delay the follower is kept, as pending,
-//! where a later operation of the same job may still come between the two.
+//! A job may return to a machine. If two of its operations share a gap, the second's setup depends on the first's family. To
+//! stay exact, a label carries a history of the gaps that later operations may return to, and is compared only with labels
+//! of the same history. An operation that would delay the gap's successor is kept as pending if a later operation of the job
+//! may still come between the two.
 //!
-//! There are as many histories as ways through the machines, so that is exact only as long as a layer comes to
-//! [`TRIES_MAX`] tries. From there on labels are compared whatever their histories. And where a long route leaves
-//! more labels than [`LABELS_MAX`] that are each better in something, as quotes by time, price and carbon may, only
-//! some are gone on from. Every placement found is still one, with its setups as they are, but a better one may be missed.
+//! There is a history for each route through the machines, so histories are merged once a layer would exceed
+//! [`EXTENSIONS_MAX`] extensions. A layer of more than [`LABELS_MAX`] non-dominated labels, as in quotes by time, price and
+//! carbon on a long route, is thinned. Every placement found is still feasible and has exact setups, but a better one may be
+//! missed.
 
 mod extend;
 
@@ -29,12 +26,11 @@ use crate::runtime::Random;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NO_PARENT: u32 = u32::MAX;
-/// Labels that most searches of one job make do with.
+/// Initial capacity for labels, which is enough for most searches.
 const LABELS: usize = 512;
-/// Tries that a layer may come to with histories apart, or after labels were left out: some ten milliseconds.
-const TRIES_MAX: usize = 100_000;
-/// Labels that a layer may have where histories are not merged: more than six operations on hundreds of machines each
-/// come to.
+/// Most label extensions in a layer with separate histories, or after thinning: about ten milliseconds.
+const EXTENSIONS_MAX: usize = 100_000;
+/// Most labels in a layer unless histories are merged. Six operations with hundreds of machines each stay below it.
 const LABELS_MAX: usize = 10_000;
 #[derive(Clone, Copy, Debug)]
 struct Label {
@@ -55,7 +51,7 @@ struct Label {
     delays: bool,
 }
 
-/// A label of the layer before, brought to the plant of the machine at hand.
+/// A label of the previous layer, after transport to the current plant.
 #[derive(Clone, Copy, Debug)]
 struct Arrival {
     at: Tick,
@@ -67,7 +63,7 @@ struct Arrival {
     pending: u16,
 }
 
-/// The history of a label where histories are merged: what still delays a follower is no match for what does not.
+/// A label's history after merging. A label that still delays a successor must not dominate one that does not.
 fn merged_history(pending: u16) -> u32 {
     u32::from(pending > 0)
 }
@@ -81,19 +77,19 @@ pub(crate) struct Placer {
     front: Front,
     modes: Vec<(u32, u32)>,
     rest: Rest,
-    /// What the operations behind the one at hand need, from the plant at hand.
+    /// Lower bounds for the remaining operations, from the current plant.
     ahead: Least,
     revisited: Vec<bool>,
-    /// By arrival: whether the machine at hand has taken it.
+    /// By arrival: whether it needs no further gap of the current machine.
     placed: Vec<bool>,
-    /// Labels that beat most others: the soonest, the cheapest and the greenest so far that the next one is compared with.
+    /// The earliest, cheapest and greenest comparable labels so far, which dominate most others.
     best: Vec<Label>,
-    /// What a chain must come to by the aim: the query's, and less once something is found.
-    to_match: (i64, i64),
+    /// The cutoff on the aim's key. It starts as the query's, and tightens as placements are found.
+    cutoff: (i64, i64),
     histories: BTreeMap<(u32, u32, u32, u32), u32>,
     /// Whether histories are no longer kept apart, as there were too many.
     merged: bool,
-    /// Whether nothing is left out, however long that takes.
+    /// Disables merging and thinning.
     #[cfg(test)]
     pub(super) unlimited: bool,
     /// Decides which gaps to overlook.
@@ -103,18 +99,18 @@ pub(crate) struct Placer {
 }
 
 impl Placer {
-    pub(super) fn with_room() -> Placer {
+    pub(super) fn preallocated() -> Placer {
         let (labels, fresh) = (Vec::with_capacity(LABELS), Vec::with_capacity(LABELS));
         Placer { labels, fresh, ..Placer::default() }
     }
 
-    /// How many labels there was room for: more than the largest layer had.
+    /// The capacity of the label buffers, an upper bound on the largest layer.
     #[cfg(test)]
     pub(super) fn room(&self) -> usize {
         self.labels.capacity() + self.fresh.capacity()
     }
 
-    /// Searches, and answers with the placement that is best by an aim.
+    /// Searches, and returns the label of the best placement for an aim.
     pub(super) fn best(&mut self, query: &Query<'_>, aim: Aim) -> Option<u32> {
         self.search(query);
         let by = |&at: &u32| aim.of(self.labels[at as usize].end, self.labels[at as usize].cost);
@@ -154,18 +150,18 @@ impl Placer {
             }
             let last = k + 1 == job.ops.len();
             self.drop_dominated(query, last);
-            if let Some(aim) = query.aim.filter(|_| query.narrow) {
+            if let Some(aim) = query.aim.filter(|_| query.is_greedy) {
                 let at_best = |l: &&Label| {
                     let rest = self.rest.behind(k, l.plant as usize);
                     aim.of(l.end + rest.time, l.cost + rest.cost)
                 };
-                // What still delays a follower may lead nowhere.
+                // A label that still delays a successor may have no feasible extension.
                 let best = self.fresh.iter().filter(|l| l.pending == 0).min_by_key(at_best).copied();
                 self.fresh.clear();
                 self.fresh.extend(best);
             }
             if !last {
-                self.limit_tries(query, k + 1);
+                self.limit_extensions(query, k + 1);
             }
             layer = self.labels.len()..self.labels.len() + self.fresh.len();
             self.labels.append(&mut self.fresh);
@@ -204,9 +200,9 @@ impl Placer {
         self.finals.clear();
         self.histories.clear();
         self.merged = false;
-        self.to_match = query.to_match;
+        self.cutoff = query.cutoff;
         let ops = &query.job.ops;
-        self.rest.reckon(query);
+        self.rest.compute(query);
         self.revisited.clear();
         for (k, op) in ops.iter().enumerate() {
             let later = |machine| ops[k + 1..].iter().any(|other| other.mode_on(machine).is_some());
@@ -214,27 +210,27 @@ impl Placer {
         }
     }
 
-    /// Sees to it that operation `next` does not come to too many tries.
-    fn limit_tries(&mut self, query: &Query<'_>, next: usize) {
+    /// Merges histories and thins the labels, to limit the extensions for operation `next`.
+    fn limit_extensions(&mut self, query: &Query<'_>, next: usize) {
         #[cfg(test)]
         if self.unlimited {
             return;
         }
         let apart = !self.histories.is_empty() && !self.merged;
-        if apart && (query.is_coarse || self.fresh.len() * query.rooms(next) > TRIES_MAX) {
+        if apart && (query.is_coarse || self.fresh.len() * query.gap_count(next) > EXTENSIONS_MAX) {
             self.merged = true;
             self.revisited.fill(false);
             self.fresh.iter_mut().for_each(|l| l.history = merged_history(l.pending));
             self.drop_dominated(query, false);
         }
-        let most = (TRIES_MAX / query.job.ops[next].modes.len().max(1)).max(1);
+        let most = (EXTENSIONS_MAX / query.job.ops[next].modes.len().max(1)).max(1);
         let room = if self.merged { most } else { LABELS_MAX };
         if self.fresh.len() > room {
             self.thin(self.fresh.len().div_ceil(most));
         }
     }
 
-    /// Keeps one label in so many, and at each plant the soonest and what is least in any other measure.
+    /// Keeps one label in `one_in`, and at each plant the best in each measure.
     fn thin(&mut self, one_in: usize) {
         let mut kept = Vec::new();
         for alike in self.fresh.chunk_by(|a, b| (a.plant, a.history) == (b.plant, b.history)) {
@@ -256,7 +252,7 @@ impl Placer {
             }
         }
         match query.aim {
-            // Once the cheapest has taken it, no other needs to be looked at.
+            // Cheapest first, so that the first feasible machine prunes the others.
             Some(Aim::Cheapest | Aim::Greenest) if query.job.ops.len() == 1 => {
                 self.modes
                     .sort_unstable_by_key(|&(plant, i)| (query.mode_cost(&op.modes[i as usize]), plant, i));

@@ -294,9 +294,9 @@ fn long_way_round(classes: &[usize], route: &[usize], filled: usize) -> Instance
 }
 
 /// Whether a placement of the last job goes with what stands, and ends when it says.
-fn holds(instance: &Instance, standing: &Plan, placement: &Placement) {
+fn holds(instance: &Instance, shifter: &Plan, placement: &Placement) {
     let asked = instance.jobs.len() - 1;
-    let mut plan = standing.clone();
+    let mut plan = shifter.clone();
     plan.rejected.clear();
     plan.assignments.extend(placement.steps.iter().enumerate().map(|(op, s)| Assignment {
         job: asked,
@@ -336,7 +336,7 @@ fn a_job_that_comes_back_to_its_machines_again_and_again_is_placed_with_few_labe
     for (classes, route, filled) in scenes {
         let instance = long_way_round(classes, route, filled);
         let (mut state, job) = asked(&instance);
-        let (shop, standing) = (&instance.shop, state.plan());
+        let (shop, shifter) = (&instance.shop, state.plan());
         let few =
             |placer: &Placer| assert!(placer.room() < 400_000, "{classes:?} {route:?}: {}", placer.room());
         for criterion in [Cost::Charge, Cost::Plan] {
@@ -345,10 +345,10 @@ fn a_job_that_comes_back_to_its_machines_again_and_again_is_placed_with_few_labe
             let placements = found(&mut placer, &query);
             few(&placer);
             assert!(!placements.is_empty());
-            placements.iter().step_by(1 + placements.len() / 5).for_each(|p| holds(&instance, &standing, p));
+            placements.iter().step_by(1 + placements.len() / 5).for_each(|p| holds(&instance, &shifter, p));
         }
         for aim in [Aim::Soonest, Aim::Cheapest, Aim::Greenest] {
-            holds(&instance, &standing, &place_best(shop, &state.lines, job, aim).unwrap());
+            holds(&instance, &shifter, &place_best(shop, &state.lines, job, aim).unwrap());
         }
         let mut placer = Placer::default();
         assert!(state.insert_best(&mut placer, instance.jobs.len() - 1, Fen::MAX.into()));
@@ -409,7 +409,7 @@ fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
     let (state, job) = asked(&instance);
     let query = Query::new(&instance.shop, &state.lines, job, Cost::Charge);
     let mut rest = rest::Rest::default();
-    rest.reckon(&Query { aim: Some(Aim::Soonest), ..query });
+    rest.compute(&Query { aim: Some(Aim::Soonest), ..query });
     // Each machine has a plant of its number, and a trip costs what it takes.
     let trip = |from: usize, to: usize| instance.shop.transport[from][to];
     for plant in 0..2 {

@@ -1,4 +1,4 @@
-//! What the threads of a solve have in common: the time limit, the best results and their priority.
+//! The time limit, cancellation and thread priority.
 
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -8,13 +8,13 @@ use super::options::Options;
 
 /// The time limit and the cancellation flag.
 #[derive(Clone, Copy)]
-pub(crate) struct Watch<'a> {
+pub(crate) struct Timer<'a> {
     pub(crate) started: Instant,
     pub(crate) limit: Duration,
     pub(crate) cancel: &'a AtomicBool,
 }
 
-impl Watch<'_> {
+impl Timer<'_> {
     /// The share of the time that is used up.
     pub(crate) fn share(&self) -> f64 {
         self.started.elapsed().as_secs_f64() / self.limit.as_secs_f64().max(1e-9)

@@ -5,7 +5,7 @@ mod options;
 mod random;
 mod stragglers;
 
-pub(crate) use control::{Watch, lower_priority};
+pub(crate) use control::{Timer, lower_priority};
 pub use options::{Options, Part, Progress};
 pub use {control::use_idle_priority, stragglers::await_stragglers};
-pub(crate) use {random::Random, stragglers::leave};
+pub(crate) use {random::Random, stragglers::detach};

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::model::{Fen, Plan};
 
-/// How to solve.
+/// The limits and settings of a solve.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// Wall-clock limit.
@@ -17,28 +17,28 @@ pub struct Options {
     pub threads: usize,
     /// Seed of the search.
     pub seed: u64,
-    /// A plan to start from. What of it no longer holds is repaired.
+    /// A plan to start from. Its infeasible parts are repaired.
     pub incumbent: Option<Plan>,
-    /// A plan that was found for the same shop a moment ago. As much of it as goes with the rest of the
-    /// incumbent is taken over before the search begins.
+    /// A recent plan for the same shop. Its assignments are adopted before the search, as far as they are compatible with
+    /// the rest of the incumbent.
     pub hint: Option<Plan>,
-    /// What moving an operation against the incumbent weighs, in fen.
+    /// The penalty in fen for each operation that differs from the incumbent.
     pub stability: Fen,
-    /// What moving an operation against the incumbent must save at least, in fen. The search is free to move it for less, unless
-    /// that weighs as much, and in the end it goes back.
+    /// The minimum saving in fen for each operation that differs from the incumbent. The search itself pays only
+    /// `stability`; a last stage reverts the moves that save less than this.
     pub worth: Fen,
     /// Set from outside to stop early.
     pub cancel: Arc<AtomicBool>,
     /// Run the solver's threads at the lowest scheduling priority.
     pub idle_priority: bool,
-    /// A part to do without, to see what it is good for. Flexible job shops have no such parts.
+    /// A part to disable, for ablation. It has no effect on flexible job shops.
     pub without: Option<Part>,
 }
 
-/// A part of the solver that others can do without.
+/// A part of the solver that can be disabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Removing and reinserting, under annealing.
+    /// Ruin and recreate with simulated annealing.
     Search,
     /// The mixed-integer program in HiGHS.
     Master,
@@ -74,19 +74,19 @@ impl Default for Options {
     }
 }
 
-/// Where a solve stands.
+/// A progress report of a solve.
 #[derive(Clone, Copy, Debug)]
 pub struct Progress {
     /// Time since the start.
     pub elapsed: Duration,
     /// Cost of the best plan so far.
     pub cost: Fen,
-    /// Promised jobs that it leaves out; it is no plan before there are none.
+    /// Promised jobs that the best plan lacks. It is feasible only if this is 0.
     pub missing: usize,
     /// The bound so far.
     pub bound: Fen,
     /// Search iterations so far.
     pub iterations: u64,
-    /// What found the best plan.
+    /// The method that found the best plan.
     pub found_by: &'static str,
 }

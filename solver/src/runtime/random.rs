@@ -17,18 +17,23 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// Below `n`, which is positive.
+    /// A uniform integer in `0..n`. `n` must be positive.
     pub(crate) fn below(&mut self, n: usize) -> usize {
         ((u128::from(self.next()) * n as u128) >> 64) as usize
     }
 
-    /// In `[0, 1)`.
-    pub(crate) fn share(&mut self) -> f64 {
+    /// A uniform number in `[0, 1)`.
+    pub(crate) fn uniform(&mut self) -> f64 {
         (self.next() >> 11) as f64 / (1u64 << 53) as f64
     }
 
-    pub(crate) fn chance(&mut self, share: f64) -> bool {
-        self.share() < share
+    /// An exponential variate with mean 1. Times a temperature, it is the increase in cost that annealing accepts.
+    pub(crate) fn exponential(&mut self) -> f64 {
+        -self.uniform().max(1e-12).ln()
+    }
+
+    pub(crate) fn chance(&mut self, probability: f64) -> bool {
+        self.uniform() < probability
     }
 
     #[cfg(test)]

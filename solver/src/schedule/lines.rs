@@ -1,8 +1,8 @@
 //! Machine schedules: the operations on each machine, their resource use, and the rule for editing them.
 //!
-//! An occupation's setup depends on the family before it, so whatever is put in front of it or taken
-//! away changes it. The rule: a follower keeps its start, its setup and end are computed anew, and
-//! an edit is admissible only where its end does not grow. Nothing downstream ever has to move.
+//! A line is one machine's sequence of occupations. A setup depends on the previous family, so an insertion or removal
+//! changes the successor's setup. The successor keeps its start, and its setup and end are recomputed. The edit is allowed
+//! only if that end is no later, so nothing downstream has to move.
 
 use super::span::Span;
 use super::usage::Usage;
@@ -19,10 +19,10 @@ pub struct Key {
     pub op: u32,
 }
 
-/// An operation's stay on a machine.
+/// The interval in which an operation occupies a machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Occupation {
-    /// When it begins, setup first.
+    /// The start of its setup.
     pub start: Tick,
     /// When it is done.
     pub end: Tick,
@@ -32,7 +32,7 @@ pub struct Occupation {
     pub work: Tick,
     /// Its setup family.
     pub family: u32,
-    /// Whose it is.
+    /// The operation.
     pub key: Key,
     /// Whether it may pause while the machine is closed.
     pub splittable: bool,
@@ -40,12 +40,12 @@ pub struct Occupation {
     pub pieces: Option<Pieces>,
     /// Whether it is frozen.
     pub fixed: bool,
-    /// Which of [`Shop::needs`] it has.
+    /// Index of its set in [`Shop::needs`].
     pub needs: u32,
 }
 
 impl Occupation {
-    /// An operation where a step puts it.
+    /// The occupation of an operation at a step.
     pub(crate) fn of(op: &Op, key: Key, step: Step) -> Occupation {
         let mode = op.mode_on(step.machine);
         Occupation {
@@ -106,7 +106,7 @@ pub enum Refusal {
     Overlaps {
         /// The machine.
         machine: usize,
-        /// What is in the way.
+        /// The operation that it overlaps.
         by: Key,
     },
     /// It cannot start there: the machine is closed, or closes too early.
@@ -122,20 +122,20 @@ pub enum Refusal {
     Delays {
         /// The machine.
         machine: usize,
-        /// What would end later.
+        /// The operation that would end later.
         follower: Key,
     },
-    /// A resource that it needs is taken, or away.
+    /// A resource that it needs is fully used or closed.
     #[error("operation {op} of job {job} lacks a resource on machine {machine}", job = .key.job, op = .key.op)]
     Lacks {
         /// The machine.
         machine: usize,
-        /// What lacks it.
+        /// The operation that needs the resource.
         key: Key,
     },
 }
 
-/// Gaps of a line of which the widest is known.
+/// Gaps per block of a [`GapIndex`].
 const BLOCK: usize = 16;
 
 /// The live plan's occupations, machine by machine, each list sorted by start.
@@ -143,24 +143,24 @@ const BLOCK: usize = 16;
 pub struct Lines {
     lines: Vec<Vec<Occupation>>,
     usage: Usage,
-    widest: Vec<Widest>,
+    widest: Vec<GapIndex>,
 }
 
-/// Of every [`BLOCK`] gaps of a line the most open time that one has, so that who looks for room passes by what is full.
-/// Nothing, and so no help, where a line was edited since it was set: who edits much looks little.
+/// The longest open time of any gap in each block of a line, so that placement can skip full blocks. An edit empties the
+/// index instead of updating it, because callers that edit often scan little.
 #[derive(Clone, Debug, Default)]
-struct Widest(Vec<Tick>);
+struct GapIndex(Vec<Tick>);
 
-/// Derived from the line, if it is there at all.
-impl PartialEq for Widest {
+/// The index is an optional cache, so it does not affect equality.
+impl PartialEq for GapIndex {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Widest {}
+impl Eq for GapIndex {}
 
-impl Widest {
+impl GapIndex {
     fn of(line: &[Occupation], calendar: &Calendar) -> Self {
         let open = |i: usize| {
             let from = i.checked_sub(1).map_or(0, |before| line[before].end);
@@ -172,7 +172,7 @@ impl Widest {
         };
         let blocks = (0..=line.len()).step_by(BLOCK);
         let widest = |first| (first..line.len().min(first + BLOCK - 1) + 1).map(open).max();
-        Widest(blocks.filter_map(widest).collect())
+        GapIndex(blocks.filter_map(widest).collect())
     }
 }
 
@@ -183,11 +183,11 @@ impl Lines {
         Lines {
             lines: vec![Vec::new(); machines],
             usage: Usage::new(shop),
-            widest: vec![Widest::default(); machines],
+            widest: vec![GapIndex::default(); machines],
         }
     }
 
-    /// The lines of a plan that keeps the rules; the job index of an assignment becomes its handle.
+    /// The lines of a feasible plan. Each job's index becomes its handle.
     pub fn from_plan(instance: &Instance, plan: &Plan) -> Result<Lines, Refusal> {
         let mut lines = Lines::new(&instance.shop);
         for a in &plan.assignments {
@@ -197,20 +197,20 @@ impl Lines {
         for m in 0..lines.lines.len() {
             lines.lines[m].sort_by_key(|o| (o.start, o.end));
             for at in 0..lines.lines[m].len() {
-                lines.lines[m][at] = lines.refreshed(&instance.shop, m, at)?;
-                lines.stands_clear(m, at)?;
+                lines.lines[m][at] = lines.recomputed(&instance.shop, m, at)?;
+                lines.check_overlap(m, at)?;
                 lines.hold_if_free(&instance.shop, m, at)?;
             }
         }
         Ok(lines)
     }
 
-    /// What stands on a machine.
+    /// A machine's occupations, sorted by start.
     pub fn on(&self, machine: usize) -> &[Occupation] {
         &self.lines[machine]
     }
 
-    /// The first gap from `gap` on, by the index of what stands behind it, that may have so much open time.
+    /// The first gap from `gap` on that may have `least` open ticks. A gap has the index of the occupation after it.
     pub(crate) fn gap_from(&self, machine: usize, mut gap: usize, least: Tick) -> usize {
         let widest = &self.widest[machine].0;
         while widest.get(gap / BLOCK).is_some_and(|widest| *widest < least) {
@@ -219,23 +219,23 @@ impl Lines {
         gap
     }
 
-    /// A machine's line, to be edited.
+    /// A machine's line for editing. The caller must keep the resource usage up to date.
     pub(crate) fn line_mut(&mut self, machine: usize) -> &mut Vec<Occupation> {
         self.widest[machine].0.clear();
         &mut self.lines[machine]
     }
 
-    /// What stands first on a machine between two times.
+    /// The first occupation of a machine that overlaps an interval.
     pub(crate) fn first_within(&self, (machine, from, until): (usize, Tick, Tick)) -> Option<&Occupation> {
         let line = &self.lines[machine];
         line.get(line.partition_point(|o| o.end <= from)).filter(|o| o.start < until)
     }
 
-    /// Replaces what stands on a machine. The caller answers for it: sorted by start, every setup and
-    /// end as the rule has them, and a unit there of all that it needs.
+    /// Replaces a machine's occupations. The caller must ensure that they are sorted by start, that their setups and ends
+    /// are correct, and that their resources are available.
     pub fn set(&mut self, shop: &Shop, machine: usize, line: Vec<Occupation>) {
         self.edit(shop, machine, |was| *was = line);
-        self.widest[machine] = Widest::of(&self.lines[machine], &shop.machines[machine].calendar);
+        self.widest[machine] = GapIndex::of(&self.lines[machine], &shop.machines[machine].calendar);
     }
 
     /// Number of machines.
@@ -243,8 +243,8 @@ impl Lines {
         self.lines.len()
     }
 
-    /// Puts a job's whole chain in, or nothing. Returns the followers whose setup changed (their
-    /// starts stand, their ends may have come earlier), each with its machine.
+    /// Inserts all of a job's operations, or none. Returns the successors whose setup changed, each with its machine. They
+    /// keep their starts and may end earlier.
     pub fn insert(
         &mut self,
         shop: &Shop,
@@ -259,11 +259,11 @@ impl Lines {
             let at = self.lines[machine].partition_point(|o| (o.start, o.end) < (step.start, step.end));
             self.line_mut(machine).insert(at, occupation);
         }
-        self.settle(shop, &before, handle)
+        self.recompute(shop, &before, handle)
     }
 
-    /// The machines named as they are, and the usage; what stands on them takes no resource any more.
-    fn snapshot(&mut self, shop: &Shop, machines: impl IntoIterator<Item = usize>) -> Before {
+    /// Saves some machines' lines and the resource usage, then releases the resources that those lines hold.
+    fn snapshot(&mut self, shop: &Shop, machines: impl IntoIterator<Item = usize>) -> Snapshot {
         let mut touched: Vec<usize> = machines.into_iter().collect();
         touched.sort_unstable();
         touched.dedup();
@@ -278,16 +278,16 @@ impl Lines {
         }
     }
 
-    /// Recomputes the machines in `before`; puts them back as they were where a rule is broken.
-    fn settle(
+    /// Recomputes the saved machines' lines, and restores them if a constraint is violated.
+    fn recompute(
         &mut self,
         shop: &Shop,
-        (before, usage): &Before,
+        (before, usage): &Snapshot,
         new: u32,
     ) -> Result<Vec<(usize, Occupation)>, Refusal> {
         let mut changed = Vec::new();
         for (m, old) in before {
-            if let Err(refusal) = self.settle_machine(shop, *m, old, new, &mut changed) {
+            if let Err(refusal) = self.recompute_line(shop, *m, old, new, &mut changed) {
                 for (m, old) in before {
                     self.line_mut(*m).clone_from(old);
                 }
@@ -298,7 +298,7 @@ impl Lines {
         Ok(changed)
     }
 
-    fn settle_machine(
+    fn recompute_line(
         &mut self,
         shop: &Shop,
         m: usize,
@@ -308,9 +308,9 @@ impl Lines {
     ) -> Result<(), Refusal> {
         let mut olds = old.iter().peekable();
         for at in 0..self.lines[m].len() {
-            let (key, fresh) = (self.lines[m][at].key, self.refreshed(shop, m, at)?);
+            let (key, fresh) = (self.lines[m][at].key, self.recomputed(shop, m, at)?);
             self.lines[m][at] = fresh;
-            self.stands_clear(m, at)?;
+            self.check_overlap(m, at)?;
             self.hold_if_free(shop, m, at)?;
             if key.job == new {
                 continue;
@@ -328,7 +328,7 @@ impl Lines {
         Ok(())
     }
 
-    fn stands_clear(&self, m: usize, at: usize) -> Result<(), Refusal> {
+    fn check_overlap(&self, m: usize, at: usize) -> Result<(), Refusal> {
         match at.checked_sub(1).map(|i| self.lines[m][i]) {
             Some(before) if before.end > self.lines[m][at].start => {
                 Err(Refusal::Overlaps { machine: m, by: before.key })
@@ -337,8 +337,8 @@ impl Lines {
         }
     }
 
-    /// The occupation at a position with its setup and end as the rule has them.
-    pub(crate) fn refreshed(&self, shop: &Shop, m: usize, at: usize) -> Result<Occupation, Refusal> {
+    /// The occupation at a position, with its setup and end recomputed from its predecessor.
+    pub(crate) fn recomputed(&self, shop: &Shop, m: usize, at: usize) -> Result<Occupation, Refusal> {
         let line = &self.lines[m];
         let mut o = line[at];
         let before = at.checked_sub(1).map(|i| line[i].family as usize);
@@ -347,19 +347,19 @@ impl Lines {
         Ok(o)
     }
 
-    /// Puts an occupation at a position of a machine's line. The caller answers for it, as in [`Lines::set`].
+    /// Inserts an occupation at a position. The requirements of [`Lines::set`] apply.
     pub(crate) fn put(&mut self, shop: &Shop, machine: usize, at: usize, occupation: Occupation) {
         self.line_mut(machine).insert(at, occupation);
         self.hold(shop, machine, at);
     }
 
-    /// Takes the occupation at a position off.
+    /// Removes the occupation at a position.
     pub(crate) fn take(&mut self, shop: &Shop, machine: usize, at: usize) -> Occupation {
         self.release(shop, machine, at);
         self.line_mut(machine).remove(at)
     }
 
-    /// Writes the occupation at a position anew.
+    /// Replaces the occupation at a position.
     pub(crate) fn write(&mut self, shop: &Shop, machine: usize, at: usize, occupation: Occupation) {
         self.release(shop, machine, at);
         self.line_mut(machine)[at] = occupation;
@@ -375,7 +375,7 @@ impl Lines {
         }
     }
 
-    /// Has the occupation at a position take its resources, if a unit of each is free.
+    /// Acquires the resources of the occupation at a position, if a unit of each is free.
     pub(crate) fn hold_if_free(&mut self, shop: &Shop, machine: usize, at: usize) -> Result<(), Refusal> {
         let o = self.lines[machine][at];
         if o.needs != 0 && self.usage.obstacle(shop, &o.span(machine), (o.start, o.end)).is_some() {
@@ -385,19 +385,19 @@ impl Lines {
         Ok(())
     }
 
-    /// Has the occupation at a position take its resources.
+    /// Acquires the resources of the occupation at a position, without a check.
     pub(crate) fn hold(&mut self, shop: &Shop, machine: usize, at: usize) {
         let o = self.lines[machine][at];
         if o.needs != 0 {
-            self.usage.take(shop, &o.span(machine), (o.start, o.end));
+            self.usage.acquire(shop, &o.span(machine), (o.start, o.end));
         }
     }
 
-    /// Has it give them back.
+    /// Releases the resources of the occupation at a position.
     pub(crate) fn release(&mut self, shop: &Shop, machine: usize, at: usize) {
         let o = self.lines[machine][at];
         if o.needs != 0 {
-            self.usage.give_back(shop, &o.span(machine), (o.start, o.end));
+            self.usage.release(shop, &o.span(machine), (o.start, o.end));
         }
     }
 
@@ -412,14 +412,14 @@ impl Lines {
         sorted
     }
 
-    /// What is taken of the resources.
+    /// The usage profiles of the resources.
     pub(crate) fn usage(&self) -> &Usage {
         &self.usage
     }
 }
 
-/// Lines as they were, by machine, and the usage.
-type Before = (Vec<(usize, Vec<Occupation>)>, Usage);
+/// Saved lines, each with its machine, and the saved resource usage.
+type Snapshot = (Vec<(usize, Vec<Occupation>)>, Usage);
 
 /// An assignment's occupation, its setup not yet computed.
 pub(crate) fn raw_occupation(job: &Job, a: &Assignment) -> Occupation {

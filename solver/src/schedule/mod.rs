@@ -7,4 +7,4 @@ mod span;
 mod usage;
 
 pub use lines::{Key, Lines, Occupation, Refusal};
-pub(crate) use {lines::raw_occupation, right_shift::Standing, span::Span, usage::Usage};
+pub(crate) use {lines::raw_occupation, right_shift::Shifter, span::Span, usage::Usage};

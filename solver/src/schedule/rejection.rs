@@ -11,7 +11,7 @@ impl Plan {
     pub fn rejection_reasons(&self, instance: &Instance) -> BTreeMap<String, String> {
         let (shop, usage) = (&instance.shop, &Usage::new(&instance.shop));
         let reason = |job| {
-            let obstacle = |with_setups| Alone { shop, usage, job, with_setups }.check().err();
+            let obstacle = |with_setups| EmptyShop { shop, usage, job, with_setups }.check().err();
             obstacle(false).or_else(|| obstacle(true).map(|reason| format!("with changeovers, {reason}")))
         };
         let jobs = self.rejected.iter().filter_map(|&j| instance.jobs.get(j));
@@ -20,7 +20,7 @@ impl Plan {
 }
 
 /// One job in an empty shop.
-struct Alone<'a> {
+struct EmptyShop<'a> {
     shop: &'a Shop,
     usage: &'a Usage,
     job: &'a Job,
@@ -35,10 +35,10 @@ fn least(a: Least, b: Least) -> Least {
     (a.0.min(b.0), a.1.min(b.1))
 }
 
-impl Alone<'_> {
+impl EmptyShop<'_> {
     /// Follows the route forwards, in O(modes x plants), and reports the first constraint that no choice of machines meets.
     fn check(&self) -> Result<(), String> {
-        let Alone { shop, job, .. } = *self;
+        let EmptyShop { shop, job, .. } = *self;
         let mut by_plant = BTreeMap::from([(job.origin, (job.release, 0))]);
         let mut visited = vec![false; shop.machines.len()];
         for (k, op) in job.ops.iter().enumerate() {
@@ -65,7 +65,7 @@ impl Alone<'_> {
             }
             if next.is_empty() {
                 let spans: Vec<Span> = op.modes.iter().map(span).collect();
-                return Err(format!("ops[{k}] {}", self.misfit(op, &spans, ready)));
+                return Err(format!("ops[{k}] {}", self.infeasibility(op, &spans, ready)));
             }
             op.modes.iter().for_each(|mode| visited[mode.machine] = true);
             by_plant = next;
@@ -89,7 +89,7 @@ impl Alone<'_> {
     }
 
     /// Why an operation that is ready at a tick runs on none of its machines.
-    fn misfit(&self, op: &Op, spans: &[Span], ready: Tick) -> String {
+    fn infeasibility(&self, op: &Op, spans: &[Span], ready: Tick) -> String {
         if let Some(fixed) = op.fixed {
             return format!("cannot run where it is fixed, from tick {}", fixed.start);
         }

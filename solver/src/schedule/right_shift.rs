@@ -1,33 +1,32 @@
 //! Right-shift insertion: later operations on a machine move later to make space for a new one.
 //!
-//! A search may delay what is planned; a quote may not. An occupation yields as long as it ends before its
-//! job's next operation has to leave and by its job's deadline, all other machines standing still, and
-//! whatever it runs into yields in its turn, a few occupations deep. Only ever to the right, so that the
-//! ways made for several operations of one job never contradict each other.
+//! The search may delay planned work; a quote may not. Other machines stay fixed, so a shifted operation must still meet its
+//! job's next operation and deadline. It shifts its own successors in turn, up to [`DEPTH_MAX`]. Operations only move later,
+//! so the shifts for several operations of one job never conflict.
 
 use super::lines::{Lines, Occupation};
 use crate::model::{Fen, Fixed, Instance, Step, Tick};
 
-/// Occupations that make way for one operation at most. Neither 2 nor 8 gives better plans.
+/// Most occupations shifted for one insertion. Neither 2 nor 8 gives better plans.
 const DEPTH_MAX: usize = 4;
 
-/// A plan as it stands.
+/// A read-only view of a plan that evaluates right shifts.
 #[derive(Clone, Copy)]
-pub(crate) struct Standing<'a> {
+pub(crate) struct Shifter<'a> {
     pub(crate) instance: &'a Instance,
     pub(crate) lines: &'a Lines,
     /// First index of each job's steps.
     pub(crate) base: &'a [u32],
     pub(crate) steps: &'a [Step],
-    /// Where the operations stood before, if that matters, and what moving each weighs.
-    pub(crate) stay: Option<(&'a [Option<Fixed>], Fen)>,
+    /// Each operation's slot in the incumbent and the penalty for moving it, if moves are penalised.
+    pub(crate) anchor: Option<(&'a [Option<Fixed>], Fen)>,
 }
 
-impl Standing<'_> {
-    /// What the plan's cost grows by where the occupations from position `at` on stand behind one of `family`
-    /// that ends at `end`, `None` where they cannot. `moved` is told of each that changes, in order.
+impl Shifter<'_> {
+    /// The added cost of making the occupations from position `at` on follow one of `family` that ends at `end`; `None` if
+    /// that is infeasible. `moved` receives each changed occupation, in order.
     #[inline]
-    pub(crate) fn make_way(
+    pub(crate) fn shift_right(
         &self,
         machine: usize,
         at: usize,
@@ -68,28 +67,28 @@ impl Standing<'_> {
         Some(cost)
     }
 
-    /// What beginning at `start` instead of where it stands weighs more.
+    /// The change in the move penalty if an occupation starts at `start`.
     fn move_cost(&self, machine: usize, o: &Occupation, start: Tick) -> Fen {
-        let stay = self.stay.and_then(|(stays, weight)| {
-            let stay = stays[(self.base[o.key.job as usize] + o.key.op) as usize];
-            stay.filter(|stay| stay.machine == machine).map(|stay| (stay.start, weight))
+        let anchor = self.anchor.and_then(|(anchors, weight)| {
+            let anchor = anchors[(self.base[o.key.job as usize] + o.key.op) as usize];
+            anchor.filter(|anchor| anchor.machine == machine).map(|anchor| (anchor.start, weight))
         });
-        let Some((stay, weight)) = stay else { return 0 };
-        weight * (i64::from(start != stay) - i64::from(o.start != stay))
+        let Some((anchor, weight)) = anchor else { return 0 };
+        weight * (i64::from(start != anchor) - i64::from(o.start != anchor))
     }
 
-    /// The least that it costs to have an occupation begin at `free` or later, `None` where it must not.
-    pub(crate) fn least_way(&self, machine: usize, o: &Occupation, free: Tick) -> Option<Fen> {
+    /// A lower bound on the cost of delaying an occupation until `free`; `None` if it cannot be delayed that far.
+    pub(crate) fn min_shift_cost(&self, machine: usize, o: &Occupation, free: Tick) -> Option<Fen> {
         let end = free + o.work;
         if o.fixed || o.needs != 0 || end > self.latest_end(machine, o) {
             return None;
         }
         let job = &self.instance.jobs[o.key.job as usize];
-        let ends_it = o.key.op as usize + 1 == job.ops.len();
-        Some(if ends_it { job.tardiness(end) - job.tardiness(o.end) } else { 0 })
+        let is_last = o.key.op as usize + 1 == job.ops.len();
+        Some(if is_last { job.tardiness(end) - job.tardiness(o.end) } else { 0 })
     }
 
-    /// The latest that an occupation may end for its job's sake.
+    /// The latest end that the job's next operation, or its deadline, allows.
     pub(crate) fn latest_end(&self, machine: usize, o: &Occupation) -> Tick {
         let (job, shop) = (&self.instance.jobs[o.key.job as usize], &self.instance.shop);
         if o.key.op as usize + 1 == job.ops.len() {
@@ -109,23 +108,23 @@ mod tests {
     use crate::tiny;
     use crate::verify::verify;
 
-    /// A plan of all jobs but one: what each way of putting that one in was said to cost, and what it costs.
+    /// Compares the predicted and the actual cost of each placement of the last job.
     #[test]
-    fn what_makes_way_is_priced_before_it_moves() {
-        check_ways(0);
+    fn a_right_shift_is_priced_in_advance() {
+        check_shifts(0);
     }
 
     #[test]
-    fn what_makes_way_is_priced_before_it_moves_with_pieces_and_waits() {
-        check_ways(tiny::PIECES_AND_WAITS);
+    fn a_right_shift_is_priced_in_advance_with_pieces_and_waits() {
+        check_shifts(tiny::PIECES_AND_WAITS);
     }
 
     #[test]
-    fn what_makes_way_is_priced_before_it_moves_in_edge_cases() {
-        check_ways(tiny::EDGE_CASES);
+    fn a_right_shift_is_priced_in_advance_in_edge_cases() {
+        check_shifts(tiny::EDGE_CASES);
     }
 
-    fn check_ways(first: u64) {
+    fn check_shifts(first: u64) {
         let (mut ways, mut cheaper, mut exact) = (0, 0, 0);
         for seed in first..first + 2200 {
             let mut instance = match seed % 2 {
@@ -133,10 +132,10 @@ mod tests {
                 _ => tiny::rich(seed, 10, 3, 60),
             };
             instance.objective.makespan = 0;
-            let mut instance = instance.weighed().unwrap().into_owned();
+            let mut instance = instance.weighted().unwrap().into_owned();
             let order: Vec<usize> = (0..9).collect();
             if seed % 5 < 2 {
-                // Two that come early are frozen where they stand.
+                // Freeze the first two jobs where they are planned.
                 let mut state = State::load(&instance, greedy::frozen_chains(&instance));
                 greedy::insert_all(&mut state, &mut Placer::default(), &order, &|| false);
                 for a in state.plan().assignments.iter().filter(|a| a.job < 2) {
@@ -149,32 +148,33 @@ mod tests {
                 let plan: Plan = state.plan();
                 state.anchor(&plan, 7);
             }
-            if state.keeps(9) {
+            if state.contains(9) {
                 continue;
             }
             let mut placer = Placer::default();
             state.find(&mut placer, 9, i128::MAX);
-            let said: Vec<Fen> = placer.finals.iter().map(|&label| placer.placement(label).cost).collect();
-            for (&label, said) in placer.finals.iter().zip(&said) {
-                let before = (state.weight(), state.plan());
-                state.mark();
+            let predicted: Vec<Fen> =
+                placer.finals.iter().map(|&label| placer.placement(label).cost).collect();
+            for (&label, predicted) in placer.finals.iter().zip(&predicted) {
+                let before = (state.score(), state.plan());
+                state.checkpoint();
                 state.insert(&placer, 9, label);
-                let costs = state.weight() - before.0 + state.absence(9);
-                assert!(costs <= i128::from(*said), "seed {seed}: {costs} where {said} was said");
-                exact += usize::from(costs == i128::from(*said));
+                let costs = state.score() - before.0 + state.rejection_penalty(9);
+                assert!(costs <= i128::from(*predicted), "seed {seed}: {costs} where {predicted} was said");
+                exact += usize::from(costs == i128::from(*predicted));
                 ways += 1;
                 let mut plan = state.plan();
                 plan.rejected.retain(|&j| instance.jobs[j].rejection_cost.is_some());
                 if state.missing() == 0 {
                     verify(&instance, &plan).unwrap();
                 }
-                state.undo();
-                assert_eq!((state.weight(), state.plan()), before, "seed {seed}");
+                state.rollback();
+                assert_eq!((state.score(), state.plan()), before, "seed {seed}");
             }
             let still = place(&instance.shop, &state.lines, &instance.jobs[9], Cost::Plan);
             let still = still.iter().map(|placement| placement.cost).min();
             if !state.is_anchored() {
-                let least = said.iter().copied().min();
+                let least = predicted.iter().copied().min();
                 assert!(still.is_none_or(|still| least.is_some_and(|least| least <= still)), "seed {seed}");
                 cheaper += usize::from(least < still || still.is_none() && least.is_some());
             }

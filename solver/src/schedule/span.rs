@@ -1,16 +1,16 @@
-//! Timing of attended work: a splittable operation that needs resources.
+//! The start and end of an occupation, given the calendars of its machine and resources.
 //!
-//! It runs only while its machine and the resources that it needs at that moment are all open. The changeover needs every
-//! resource, and the work after it only those held for the whole occupation. The calendars are intersected lazily, so the cost is
-//! linear in the windows crossed.
+//! Attended work is a splittable operation that needs resources. It runs only while its machine and the resources that it
+//! needs at that moment are all open. The changeover needs every resource, and the work after it only those held for the
+//! whole occupation. The calendars are intersected lazily, so the cost is linear in the windows crossed.
 
 use crate::model::{Calendar, During, Mode, Op, Pause, Shop, Tick, finish_pieces};
 
-/// An occupation to be, or one that is: where, with what needs, and of what length.
+/// An occupation without a start: its machine, resource needs, durations and pause rule.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Span {
     pub(crate) machine: usize,
-    /// Which of [`Shop::needs`].
+    /// Index of its set in [`Shop::needs`].
     pub(crate) needs: usize,
     pub(crate) setup: Tick,
     pub(crate) work: Tick,
@@ -24,7 +24,7 @@ impl Span {
         Span { machine: mode.machine, needs: op.needs, setup, work: mode.duration, pause: op.pause(mode) }
     }
 
-    /// What it holds when it occupies its machine over `[start, end)`: resource, from, until.
+    /// The resources that it holds while it occupies its machine over `[start, end)`, as `(resource, from, until)`.
     pub(super) fn held<'s>(
         &self,
         shop: &'s Shop,

@@ -1,12 +1,12 @@
-//! Secondary resources (fixtures, operators, gauges) and their usage profiles.
+//! Usage profiles of secondary resources: fixtures, operators and gauges.
 
 use super::span::Span;
 use crate::model::{Calendar, Pause, Shop, Tick};
 
-/// How many units of each resource are taken when.
+/// The units of each resource in use over time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Usage {
-    /// By resource: sorted times, and the units taken from each on until the next.
+    /// By resource: a step function, as sorted breakpoints with the units in use from each.
     levels: Vec<Vec<(Tick, u32)>>,
 }
 
@@ -15,22 +15,22 @@ impl Usage {
         Usage { levels: vec![Vec::new(); shop.resources.len()] }
     }
 
-    /// Takes what a span holds.
-    pub(crate) fn take(&mut self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) {
+    /// Acquires the resources that a span holds.
+    pub(crate) fn acquire(&mut self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) {
         for (resource, from, until) in span.held(shop, start, end) {
             change(&mut self.levels[resource], from, until, |level| level + 1);
         }
     }
 
-    /// Gives back what a span holds.
-    pub(crate) fn give_back(&mut self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) {
+    /// Releases the resources that a span holds.
+    pub(crate) fn release(&mut self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) {
         for (resource, from, until) in span.held(shop, start, end) {
             change(&mut self.levels[resource], from, until, |level| level.saturating_sub(1));
         }
     }
 
-    /// The earliest `(start, end)` at or after `from` that ends by `latest`, the machine being open and every
-    /// resource there with a unit to spare. Later starts never end sooner.
+    /// The earliest `(start, end)` between `from` and `latest` at which the machine is open and each resource has a free
+    /// unit. A later start never ends sooner.
     pub(crate) fn earliest(
         &self,
         shop: &Shop,
@@ -50,23 +50,24 @@ impl Usage {
         }
     }
 
-    /// The end of an occupation that begins at `start`, if it may.
+    /// The end of an occupation from `start`; `None` if it cannot start then.
     pub(crate) fn end_at(&self, shop: &Shop, span: &Span, start: Tick) -> Option<Tick> {
         let end = span.finish(shop, start)?;
         (span.needs == 0 || self.obstacle(shop, span, (start, end)).is_none()).then_some(end)
     }
 
-    /// Where a resource is away or taken, the next start at which that obstacle may be gone.
+    /// If a resource is closed or fully used in the interval: the next start worth trying.
     pub(crate) fn obstacle(&self, shop: &Shop, span: &Span, (start, end): (Tick, Tick)) -> Option<Tick> {
         span.held(shop, start, end).find_map(|(r, from, until)| {
             let resource = &shop.resources[r];
-            let away = if span.is_attended() { None } else { open_from(&resource.calendar, from, until) };
-            away.or_else(|| free_from(&self.levels[r], resource.units, from, until))
+            let closed = if span.is_attended() { None } else { open_from(&resource.calendar, from, until) };
+            closed.or_else(|| free_from(&self.levels[r], resource.units, from, until))
         })
     }
 }
 
-/// Unless the resource is open throughout `[from, until)`: when it next is for that long, or `Tick::MAX / 2` if never.
+/// `None` if the resource is open throughout `[from, until)`. Otherwise the next time that it is open for that long, or
+/// `Tick::MAX / 2` if never.
 fn open_from(resource: &Calendar, from: Tick, until: Tick) -> Option<Tick> {
     let next = resource.earliest(from, until - from, Pause::Never, Tick::MAX);
     Some(next.map_or(Tick::MAX / 2, |found| found.0)).filter(|&start| start > from)
@@ -84,10 +85,10 @@ fn free_from(levels: &[(Tick, u32)], units: u32, from: Tick, until: Tick) -> Opt
     Some(free.map_or(Tick::MAX / 2, |l| l.0))
 }
 
-/// Changes the level over `[from, until)`. Equal neighbours are one, so that equal usage is equal.
+/// Changes the level over `[from, until)`. Equal adjacent levels are merged, so that equal profiles compare equal.
 fn change(levels: &mut Vec<(Tick, u32)>, from: Tick, until: Tick, to: impl Fn(u32) -> u32) {
-    let first = cut(levels, from);
-    let last = cut(levels, until);
+    let first = breakpoint(levels, from);
+    let last = breakpoint(levels, until);
     levels[first..last].iter_mut().for_each(|l| l.1 = to(l.1));
     for i in [last, first] {
         let before = i.checked_sub(1).map_or(0, |i| levels[i].1);
@@ -97,8 +98,8 @@ fn change(levels: &mut Vec<(Tick, u32)>, from: Tick, until: Tick, to: impl Fn(u3
     }
 }
 
-/// Index of the entry at a time, which is made where there is none.
-fn cut(levels: &mut Vec<(Tick, u32)>, at: Tick) -> usize {
+/// The index of the breakpoint at a time, which is inserted if necessary.
+fn breakpoint(levels: &mut Vec<(Tick, u32)>, at: Tick) -> usize {
     let i = levels.partition_point(|l| l.0 < at);
     if levels.get(i).is_none_or(|l| l.0 != at) {
         let level = i.checked_sub(1).map_or(0, |i| levels[i].1);

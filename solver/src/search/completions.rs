@@ -2,7 +2,7 @@
 
 use crate::model::Tick;
 
-/// When the kept jobs end, and the latest of it: a tree of maxima, O(log jobs) a change.
+/// The completion times of the scheduled jobs, in a segment tree of maxima. An update takes O(log jobs).
 #[derive(Clone, Debug)]
 pub(crate) struct Completions {
     /// The root is at 1, the children of `i` at `2 i` and `2 i + 1`, the jobs in the last half.

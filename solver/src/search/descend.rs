@@ -25,9 +25,9 @@ pub fn descend(
             format!("job {job} does not exist, there are {}", instance.jobs.len()),
         ));
     }
-    let instance = instance.weighed()?;
+    let instance = instance.weighted()?;
     let mut state = State::from_plan(&instance, plan);
-    state.mark();
+    state.checkpoint();
     state.shift_left();
     let mut search = Search::new(state, seed);
     for phase in 0..PHASES {
@@ -52,7 +52,7 @@ pub fn descend_checked(
     approve: &mut dyn FnMut(&[Assignment]) -> bool,
 ) -> Result<Plan, Malformed> {
     instance.check()?;
-    let instance = instance.weighed()?;
+    let instance = instance.weighted()?;
     let mut state = State::from_plan(&instance, plan);
     // A reinserted job that gains nothing returns to its place.
     state.anchor(&state.plan(), 1);

@@ -5,24 +5,23 @@ use crate::model::{Chain, Fen, Fixed, Instance, Job, Mode, Op, Plan, Step, Tick}
 use crate::place::Placer;
 use crate::schedule::{Key, Lines, Occupation, Span};
 
-/// Jobs between two looks at whether to stop.
-const JOBS_PER_LOOK: usize = 16;
+/// Jobs inserted between two calls of `stop`.
+const JOBS_PER_CHECK: usize = 16;
 
-/// First come, first served: what a plain planner would do. A yardstick, and never the plan.
+/// The first-come, first-served plan, as a baseline for comparisons.
 pub fn first_come(instance: &Instance) -> Plan {
     State::load(instance, first_come_chains(instance, &|| false)).plan()
 }
 
-/// The plain planner's baseline: each job by release, each operation where it alone is cheapest, in
-/// gaps whose follower's setup stays as it is. Chains as places, `None` for a rejected job, and for all that
-/// come after it is told to `stop`.
+/// Schedules jobs in order of release. Each operation takes its own cheapest gap among those that leave the successor's
+/// setup unchanged. Rejected jobs, and all that remain when `stop` returns true, have no chain.
 pub(crate) fn first_come_chains(instance: &Instance, stop: &dyn Fn() -> bool) -> Vec<Chain> {
     let mut lines = Lines::new(&instance.shop);
     let mut chains = vec![None; instance.jobs.len()];
     let mut order: Vec<usize> = (0..instance.jobs.len()).collect();
     order.sort_by_key(|&j| (instance.jobs[j].release, instance.jobs[j].due));
     for (i, j) in order.into_iter().enumerate() {
-        if i.is_multiple_of(JOBS_PER_LOOK) && stop() {
+        if i.is_multiple_of(JOBS_PER_CHECK) && stop() {
             break;
         }
         let job = &instance.jobs[j];
@@ -39,8 +38,8 @@ pub(crate) fn first_come_chains(instance: &Instance, stop: &dyn Fn() -> bool) ->
             chain.push(Fixed { machine, start });
             (ready, at, total) = (end, Some(instance.shop.machines[machine].plant), total + cost);
         }
-        let whole = chain.len() == job.ops.len() && job.deadline.is_none_or(|d| ready <= d);
-        if whole && job.rejection_cost.is_none_or(|out| 2 * total <= 3 * out) {
+        let is_feasible = chain.len() == job.ops.len() && job.deadline.is_none_or(|d| ready <= d);
+        if is_feasible && job.rejection_cost.is_none_or(|penalty| 2 * total <= 3 * penalty) {
             chains[j] = Some(chain);
         } else {
             put.into_iter().rev().for_each(|(machine, at)| _ = lines.take(&instance.shop, machine, at));
@@ -92,7 +91,7 @@ fn first_slot(instance: &Instance, lines: &Lines, op: &Op, mode: &Mode, from: Ti
     None
 }
 
-/// Inserts every absent job in the order given, each where it adds least to the plan, until told to `stop`.
+/// Inserts each unscheduled job at its cheapest placement, in the given order, until `stop` returns true.
 pub(crate) fn insert_all(
     state: &mut State<'_>,
     placer: &mut Placer,
@@ -100,17 +99,17 @@ pub(crate) fn insert_all(
     stop: &dyn Fn() -> bool,
 ) {
     for (i, &j) in order.iter().enumerate() {
-        if i.is_multiple_of(JOBS_PER_LOOK) && stop() {
+        if i.is_multiple_of(JOBS_PER_CHECK) && stop() {
             return;
         }
-        if !state.keeps(j) {
-            state.insert_best(placer, j, state.absence(j));
+        if !state.contains(j) {
+            state.insert_best(placer, j, state.rejection_penalty(j));
         }
     }
 }
 
 /// How many jobs of the insertion order are frozen or promised.
-pub(crate) fn must_keep(instance: &Instance, order: &[usize]) -> usize {
+pub(crate) fn mandatory_count(instance: &Instance, order: &[usize]) -> usize {
     order.partition_point(|&j| instance.jobs[j].is_mandatory())
 }
 
@@ -125,7 +124,7 @@ pub(crate) fn insertion_order(instance: &Instance) -> Vec<usize> {
     order
 }
 
-/// The places of jobs whose every operation is frozen.
+/// The chains of the jobs whose operations are all frozen.
 pub(crate) fn frozen_chains(instance: &Instance) -> Vec<Chain> {
     instance.jobs.iter().map(|job| job.ops.iter().map(|op| op.fixed).collect()).collect()
 }

@@ -1,7 +1,7 @@
 //! Steers the search by the relaxation's solution: which jobs it accepts, and where and when it runs them.
 
 use super::greedy;
-use super::state::{State, Weight};
+use super::state::{Score, State};
 use crate::model::{Fen, Instance, Job, Mode, Tick};
 use crate::place::Placer;
 
@@ -53,7 +53,8 @@ fn quantiles<const N: usize>(slots: &[Likelihood]) -> [&Likelihood; N] {
 }
 
 impl Guide {
-    /// `likelihoods` lists those of a job's operation. `unit` is the scale of the surcharges, in fen.
+    /// Builds a guide. `likelihoods` lists the likely slots for a job and operation. `unit` is the scale of the surcharges,
+    /// in fen.
     pub(crate) fn new(
         instance: &Instance,
         unit: f64,
@@ -130,7 +131,7 @@ impl Guide {
         placer: &mut Placer,
         job: usize,
         quantile: usize,
-        limit: Weight,
+        limit: Score,
     ) -> bool {
         let advice = &mut self.jobs[job];
         for (mode, starts) in advice.job.ops.iter_mut().flat_map(|op| &mut op.modes).zip(&advice.starts) {
@@ -157,8 +158,9 @@ impl Guide {
             )
         });
         for &j in order.iter().take_while(|_| !stop()) {
-            let (limit, is_promised) = (state.absence(j), instance.jobs[j].rejection_cost.is_none());
-            if state.keeps(j) || self.acceptance(j) < 0.3 && !is_promised {
+            let (limit, is_promised) =
+                (state.rejection_penalty(j), instance.jobs[j].rejection_cost.is_none());
+            if state.contains(j) || self.acceptance(j) < 0.3 && !is_promised {
                 continue;
             }
             if !self.insert(&mut state, placer, j, 0, limit) {

@@ -10,7 +10,7 @@ mod phases;
 mod ruin;
 
 use super::guide::{Guide, QUANTILES};
-use super::state::{State, Weight};
+use super::state::{Score, State};
 use crate::model::{Assignment, Chain, Fen, Fixed, Instance, Job, Plan, Step};
 use crate::place::Placer;
 use crate::runtime::Random;
@@ -19,42 +19,43 @@ use crate::runtime::Random;
 const GUIDED: f64 = 0.7;
 /// Share of the iterations that reinsert promised jobs by deadline, the order that most often fits them all.
 const BY_DEADLINE: f64 = 0.6;
-/// Broken promises have the iterations to themselves for so many rounds, if they stay broken; each begins at the best plan.
-const RESCUE_ROUNDS: u64 = 5;
-/// Tries of a round.
-const RESCUE_ITERATIONS: u64 = 20_000;
-/// How many moves such a try may come to add, as the annealing allows cost, and after how many iterations in vain. At
-/// once it would move much that need not move.
-const RESCUE_MOVES: f64 = 6.0;
-const RESCUE_WARMS: u64 = 4_000;
+/// Rounds without progress after which iterations no longer work only on broken promises. Each round starts from the best
+/// plan.
+const REPAIR_ROUNDS: u64 = 5;
+/// Iterations per repair round.
+const REPAIR_ITERATIONS: u64 = 20_000;
+/// The mean number of extra moves that a repair iteration may accept, like a temperature, and the failed iterations over
+/// which it rises to that. Allowing them all at once would move many operations needlessly.
+const REPAIR_MOVES: f64 = 6.0;
+const REPAIR_RAMP: u64 = 4_000;
 /// Fewest iterations between two left shifts of the whole plan.
 const ITERATIONS_PER_SHIFT: u64 = 4096;
 
-/// The best plan met: chains, cost and weight.
+/// The best plan so far.
 #[derive(Clone, Debug)]
 pub(crate) struct Best {
-    weight: Weight,
+    score: Score,
     cost: Fen,
     missing: i64,
     moved: i64,
     steps: Vec<Step>,
-    kept: Vec<bool>,
+    scheduled: Vec<bool>,
 }
 
 impl Best {
     fn of(state: &State<'_>) -> Best {
         Best {
-            weight: state.weight(),
+            score: state.score(),
             cost: state.cost(),
             missing: state.missing(),
             moved: state.moved(),
             steps: state.all_steps().to_vec(),
-            kept: state.all_kept().to_vec(),
+            scheduled: state.all_scheduled().to_vec(),
         }
     }
 }
 
-/// The search: a plan under change, the best plan met, and buffers.
+/// The search: its current plan, its best plan and reusable buffers.
 pub(crate) struct Search<'a> {
     instance: &'a Instance,
     pub(crate) state: State<'a>,
@@ -80,11 +81,11 @@ pub(crate) struct Search<'a> {
     removed: Vec<u32>,
     /// The removed job that is reinserted first.
     favoured: Option<u32>,
-    waiting: Vec<(Weight, u32)>,
+    waiting: Vec<(Score, u32)>,
     found_by: &'static str,
     pub(crate) iterations: u64,
-    /// The try that mended a broken promise last.
-    mended_at: u64,
+    /// The last iteration that repaired a broken promise.
+    repaired_at: u64,
 }
 
 impl<'a> Search<'a> {
@@ -121,48 +122,48 @@ impl<'a> Search<'a> {
             waiting: Vec::new(),
             found_by: "search",
             iterations: 0,
-            mended_at: 0,
+            repaired_at: 0,
         };
-        search.look_for_broken();
+        search.update_broken();
         search
     }
 
-    fn look_for_broken(&mut self) {
+    fn update_broken(&mut self) {
         if self.state.missing() == 0 && self.broken.is_empty() {
             return;
         }
         let (state, jobs) = (&self.state, &self.instance.jobs);
-        let is_broken = |j: &u32| jobs[*j as usize].rejection_cost.is_none() && !state.keeps(*j as usize);
+        let is_broken = |j: &u32| jobs[*j as usize].rejection_cost.is_none() && !state.contains(*j as usize);
         self.broken.clear();
         self.broken.extend((0..jobs.len() as u32).filter(is_broken));
     }
 
-    /// One try; `progress` runs from 0 to 1 over the whole search. True where the best plan improved.
+    /// One iteration. `progress` runs from 0 to 1 over the cooling schedule. Returns whether the best plan improved.
     pub(crate) fn attempt(&mut self, progress: f64) -> bool {
         self.iterations += 1;
         if self.instance.jobs.is_empty() {
             return false;
         }
-        if !self.broken.is_empty() && (self.iterations - self.mended_at).is_multiple_of(RESCUE_ITERATIONS) {
+        if !self.broken.is_empty() && (self.iterations - self.repaired_at).is_multiple_of(REPAIR_ITERATIONS) {
             self.return_to_best();
         }
-        let heat = self.temperature(progress);
-        self.state.mark();
+        let temperature = self.temperature(progress);
+        self.state.checkpoint();
         let between_shifts = ITERATIONS_PER_SHIFT.max(self.instance.jobs.len() as u64 / 2);
         if self.iterations.is_multiple_of(between_shifts) && !self.state.is_anchored() {
             self.state.shift_left();
             return self.accept();
         }
-        let before = self.state.weight();
-        let mut slack = -heat * self.random.share().max(1e-12).ln();
-        if let Some(moves) = self.rescue() {
-            slack -= moves * self.state.stay_weight() as f64 * self.random.share().max(1e-12).ln();
+        let before = self.state.score();
+        let mut slack = temperature * self.random.exponential();
+        if let Some(moves) = self.repair_moves() {
+            slack += moves * self.state.move_penalty() as f64 * self.random.exponential();
         }
-        let threshold = before + slack as Weight;
+        let threshold = before + slack as Score;
         self.removed.clear();
-        let done = self.ruin() && self.recreate(threshold, heat);
-        if !done || self.state.weight() >= threshold.max(before + 1) {
-            self.state.undo();
+        let done = self.ruin() && self.recreate(threshold, temperature);
+        if !done || self.state.score() >= threshold.max(before + 1) {
+            self.state.rollback();
             return false;
         }
         self.accept()
@@ -170,41 +171,41 @@ impl<'a> Search<'a> {
 
     /// One iteration from the best plan. It is kept if it gains at least `gain_min` and `approve` accepts the moved operations.
     pub(crate) fn attempt_checked(&mut self, gain_min: Fen, approve: impl FnOnce(&[Assignment]) -> bool) {
-        self.state.mark();
+        self.state.checkpoint();
         self.removed.clear();
-        let threshold = self.state.weight() - Weight::from(gain_min) + 1;
+        let threshold = self.state.score() - Score::from(gain_min) + 1;
         let is_better = self.ruin()
             && self.recreate(threshold, 0.0)
-            && self.state.weight() < threshold
-            && self.state.all_kept() == self.best.kept;
-        if !is_better || !approve(&self.state.moves_since_mark()) {
-            return self.state.undo();
+            && self.state.score() < threshold
+            && self.state.all_scheduled() == self.best.scheduled;
+        if !is_better || !approve(&self.state.pending_moves()) {
+            return self.state.rollback();
         }
-        self.state.anchor(&self.state.plan(), self.state.stay_weight());
+        self.state.anchor(&self.state.plan(), self.state.move_penalty());
         self.accept();
     }
 
     fn accept(&mut self) -> bool {
-        self.look_for_broken();
+        self.update_broken();
         for job in self.state.touched() {
             if !std::mem::replace(&mut self.is_dirty[job as usize], true) {
                 self.dirty.push(job);
             }
         }
-        if self.state.weight() >= self.best.weight {
+        if self.state.score() >= self.best.score {
             return false;
         }
         if self.state.missing() < self.best.missing {
-            self.mended_at = self.iterations;
+            self.repaired_at = self.iterations;
         }
-        self.best.weight = self.state.weight();
+        self.best.score = self.state.score();
         self.best.cost = self.state.cost();
         self.best.missing = self.state.missing();
         self.best.moved = self.state.moved();
         for &job in &self.dirty {
             let j = job as usize;
             self.is_dirty[j] = false;
-            self.best.kept[j] = self.state.keeps(j);
+            self.best.scheduled[j] = self.state.contains(j);
             self.best.steps[self.state.flat_range(j)].copy_from_slice(self.state.steps_of(j));
         }
         self.dirty.clear();
@@ -212,12 +213,12 @@ impl<'a> Search<'a> {
         true
     }
 
-    /// Goes on from the best plan.
+    /// Continues from the best plan.
     pub(crate) fn return_to_best(&mut self) {
         self.state = self.best_state();
         self.dirty.clear();
         self.is_dirty.fill(false);
-        self.look_for_broken();
+        self.update_broken();
     }
 
     /// What the best plan costs.
@@ -230,30 +231,31 @@ impl<'a> Search<'a> {
         self.best.missing as usize
     }
 
-    /// Operations that the best plan has elsewhere than the incumbent.
+    /// Number of operations that differ between the best plan and the incumbent.
     pub(crate) fn best_moved(&self) -> usize {
         self.best.moved as usize
     }
 
     /// The best plan itself.
     pub(crate) fn best_plan(&self) -> Plan {
-        self.state.plan_of(&self.best.steps, &self.best.kept)
+        self.state.plan_of(&self.best.steps, &self.best.scheduled)
     }
 
-    /// What found the best plan.
+    /// The method that found the best plan.
     pub(crate) fn found_by(&self) -> &'static str {
         self.found_by
     }
 
-    pub(crate) fn best_weight(&self) -> Weight {
-        self.best.weight
+    pub(crate) fn best_score(&self) -> Score {
+        self.best.score
     }
 
     /// The best plan's chains.
     pub(crate) fn best_chains(&self) -> Vec<Chain> {
         let chain = |j: usize| {
             let place = |s: &Step| Fixed { machine: s.machine, start: s.start };
-            self.best.kept[j].then(|| self.best.steps[self.state.flat_range(j)].iter().map(place).collect())
+            self.best.scheduled[j]
+                .then(|| self.best.steps[self.state.flat_range(j)].iter().map(place).collect())
         };
         (0..self.instance.jobs.len()).map(chain).collect()
     }
@@ -265,52 +267,52 @@ impl<'a> Search<'a> {
         best
     }
 
-    /// While promises are broken and have the iterations to themselves: the moves that a try may add.
-    fn rescue(&self) -> Option<f64> {
-        let vain = self.iterations - self.mended_at;
-        let rescues = !self.broken.is_empty() && vain < RESCUE_ROUNDS * RESCUE_ITERATIONS;
-        rescues.then(|| RESCUE_MOVES * ((vain % RESCUE_ITERATIONS) as f64 / RESCUE_WARMS as f64).min(1.0))
+    /// The mean number of extra moves that an iteration may accept; `None` unless the search is repairing broken promises.
+    fn repair_moves(&self) -> Option<f64> {
+        let failed = self.iterations - self.repaired_at;
+        let is_active = !self.broken.is_empty() && failed < REPAIR_ROUNDS * REPAIR_ITERATIONS;
+        is_active.then(|| REPAIR_MOVES * ((failed % REPAIR_ITERATIONS) as f64 / REPAIR_RAMP as f64).min(1.0))
     }
 
-    /// Puts what is out back in, in one of a few orders. False as soon as the plan cannot come in
-    /// under the threshold any more.
-    fn recreate(&mut self, threshold: Weight, heat: f64) -> bool {
+    /// Reinserts the removed jobs in one of several orders. Returns false as soon as the score cannot fall below
+    /// `threshold`.
+    fn recreate(&mut self, threshold: Score, temperature: f64) -> bool {
         let order = self.random.below(5);
-        let is_bound = |&job: &u32| {
+        let has_deadline = |&job: &u32| {
             let spec = &self.instance.jobs[job as usize];
             spec.rejection_cost.is_none() && spec.deadline.is_some()
         };
-        let by_deadline = self.removed.iter().all(is_bound) && self.random.chance(BY_DEADLINE);
+        let by_deadline = self.removed.iter().all(has_deadline) && self.random.chance(BY_DEADLINE);
         let is_guided = self.guide.is_some() && self.random.chance(GUIDED);
-        let promises_first = self.rescue().is_some();
+        let promises_first = self.repair_moves().is_some();
         for i in 0..self.removed.len() {
             let job = self.removed[i];
             let spec = &self.instance.jobs[job as usize];
             let rank = match order {
-                _ if promises_first && self.broken.contains(&job) => Weight::MIN,
-                _ if self.favoured == Some(job) => Weight::MIN,
+                _ if promises_first && self.broken.contains(&job) => Score::MIN,
+                _ if self.favoured == Some(job) => Score::MIN,
                 _ if by_deadline => self.instance.latest_end(spec).into(),
                 0 => spec.due.into(),
                 1 => spec.release.into(),
-                2 => Weight::from(-spec.tardiness_weight),
-                3 => Weight::from(self.least[job as usize]) - self.state.absence(job as usize),
-                _ => self.random.below(1 << 30) as Weight,
+                2 => Score::from(-spec.tardiness_weight),
+                3 => Score::from(self.least[job as usize]) - self.state.rejection_penalty(job as usize),
+                _ => self.random.below(1 << 30) as Score,
             };
             self.waiting.push((rank, job));
         }
         self.waiting.sort_unstable();
         self.waiting.dedup_by_key(|w| w.1);
-        let mut hope: Weight = self.waiting.iter().map(|w| self.gain(w.1)).sum();
+        let mut gain_left: Score = self.waiting.iter().map(|w| self.gain(w.1)).sum();
         for i in 0..self.waiting.len() {
             let job = self.waiting[i].1;
-            hope -= self.gain(job);
-            if self.state.keeps(job as usize) {
+            gain_left -= self.gain(job);
+            if self.state.contains(job as usize) {
                 continue;
             }
-            let absence = self.state.absence(job as usize);
-            let allowed = threshold - self.state.weight() + absence + hope;
-            let noise = (-heat * self.random.share().max(1e-12).ln()) as Weight;
-            let limit = allowed.min(absence + noise);
+            let penalty = self.state.rejection_penalty(job as usize);
+            let allowed = threshold - self.state.score() + penalty + gain_left;
+            let noise = (temperature * self.random.exponential()) as Score;
+            let limit = allowed.min(penalty + noise);
             match self.guide.as_mut().filter(|_| is_guided) {
                 Some(guide) => {
                     let quantile = self.random.below(QUANTILES).min(self.random.below(QUANTILES));
@@ -322,15 +324,15 @@ impl<'a> Search<'a> {
                 }
                 None => _ = self.state.insert_best(&mut self.placer, job as usize, limit),
             }
-            if self.state.weight() - hope >= threshold {
+            if self.state.score() - gain_left >= threshold {
                 return false;
             }
         }
         true
     }
 
-    /// The most that putting a job in could gain.
-    fn gain(&self, job: u32) -> Weight {
-        (self.state.absence(job as usize) - Weight::from(self.least[job as usize])).max(0)
+    /// An upper bound on the gain from inserting a job.
+    fn gain(&self, job: u32) -> Score {
+        (self.state.rejection_penalty(job as usize) - Score::from(self.least[job as usize])).max(0)
     }
 }

@@ -10,7 +10,7 @@ use crate::place::Placer;
 const PASSES_MAX: usize = 48;
 /// Iterations of local search for each reinserted job in a pass.
 const ITERATIONS_PER_JOB: usize = 40;
-/// Around more reinserted jobs, so short a search gains nothing.
+/// Most reinserted jobs for which the local search runs. With more, so short a search gains nothing.
 const SEARCHED_JOBS_MAX: usize = 16;
 /// Limit on all iterations times the modes of an average job: some tens of milliseconds.
 const EFFORT_MAX: usize = 25_000;
@@ -31,16 +31,16 @@ pub(crate) fn rebase_until(
     target: &Plan,
     stop: &dyn Fn() -> bool,
 ) -> Option<Plan> {
-    let homes = chains_of(instance, current);
+    let originals = chains_of(instance, current);
     let mut sequence = current.assignments.clone();
     sequence.sort_unstable_by_key(|a| (a.machine, a.start));
     let order = greedy::insertion_order(instance);
-    let promised = &order[..greedy::must_keep(instance, &order)];
+    let promised = &order[..greedy::mandatory_count(instance, &order)];
     let mut failures = vec![0; instance.jobs.len()];
     let mut chains = chains_of(instance, target);
     // Starting work earlier makes more room than only delaying it, but moves nearly every job.
-    let moves_most =
-        2 * chains.iter().zip(&homes).filter(|(chain, home)| chain != home).count() > homes.len();
+    let moves_most = 2 * chains.iter().zip(&originals).filter(|(chain, original)| chain != original).count()
+        > originals.len();
     let retime = if moves_most { State::retimed } else { State::delayed };
     let mut placer = Placer::default();
     let modes: usize = instance.ops().map(|op| op.modes.len()).sum();
@@ -49,7 +49,7 @@ pub(crate) fn rebase_until(
         // Dropping a job can lengthen the next changeover, and in a tight plan that would drop one job after another.
         let retimed = State::load(instance, retime(instance, chains.clone()));
         let mut state = std::cmp::min_by_key(State::load(instance, chains), retimed, State::missing);
-        let displaced: Vec<usize> = promised.iter().copied().filter(|&job| !state.keeps(job)).collect();
+        let displaced: Vec<usize> = promised.iter().copied().filter(|&job| !state.contains(job)).collect();
         greedy::insert_all(&mut state, &mut placer, &order, &|| false);
         let iterations = (ITERATIONS_PER_JOB * displaced.len()).min(iterations_left / 3);
         if iterations > 0 && displaced.len() <= SEARCHED_JOBS_MAX {
@@ -59,22 +59,22 @@ pub(crate) fn rebase_until(
             state = search.state;
         }
         let plan = state.plan();
-        if promised.iter().all(|&job| state.keeps(job)) {
+        if promised.iter().all(|&job| state.contains(job)) {
             return Some(plan);
         }
-        promised.iter().filter(|&&job| !state.keeps(job)).for_each(|&job| failures[job] += 1);
-        chains = restore(instance, &plan, &sequence, &homes, &failures);
+        promised.iter().filter(|&&job| !state.contains(job)).for_each(|&job| failures[job] += 1);
+        chains = restore(instance, &plan, &sequence, &originals, &failures);
     }
     None
 }
 
-/// The chains of `plan`, with every job that has failed back at home and the jobs in their way removed. `sequence` holds the home
-/// assignments, sorted by machine and start.
+/// The chains of `plan`, with each failed job back in its original slots and the jobs that overlap them removed. `sequence`
+/// holds the original assignments, sorted by machine and start.
 fn restore(
     instance: &Instance,
     plan: &Plan,
     sequence: &[Assignment],
-    homes: &[Chain],
+    originals: &[Chain],
     failures: &[usize],
 ) -> Vec<Chain> {
     let mut is_restored = vec![false; instance.jobs.len()];
@@ -96,7 +96,7 @@ fn restore(
         }
     }
     for job in (0..chains.len()).filter(|&job| is_restored[job]) {
-        chains[job].clone_from(&homes[job]);
+        chains[job].clone_from(&originals[job]);
     }
     chains
 }

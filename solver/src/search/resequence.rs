@@ -20,7 +20,7 @@ const REASSIGNED: f64 = 0.85;
 const GUIDED: f64 = 0.5;
 const EXCHANGED: f64 = 0.8;
 
-/// What depends on a task's machine and neighbours, but not on their times.
+/// A task's lags, durations and cost, which depend on its machine and neighbours but not on their times.
 #[derive(Clone, Copy, Default)]
 struct Terms {
     /// The wait and the trip after the job's previous operation.
@@ -105,7 +105,7 @@ impl<'a> Sequences<'a> {
         let mut firsts = Vec::new();
         for (job_index, job) in instance.jobs.iter().enumerate() {
             firsts.push(new.tasks.len());
-            if !state.keeps(job_index) {
+            if !state.contains(job_index) {
                 continue;
             }
             for (k, (op, step)) in job.ops.iter().zip(state.steps_of(job_index)).enumerate() {
@@ -201,7 +201,7 @@ impl<'a> Sequences<'a> {
         if task.op.modes.len() > 1 && task.is_movable() && random.chance(REASSIGNED) {
             let advice = guide
                 .filter(|_| random.chance(GUIDED))
-                .and_then(|guide| guide.place(task.job_index, task.op_index, random.share()));
+                .and_then(|guide| guide.place(task.job_index, task.op_index, random.uniform()));
             let mode =
                 &task.op.modes[advice.map_or_else(|| random.below(task.op.modes.len()), |place| place.0)];
             let ready = self.arrival(t).min(task.times.end);
@@ -263,7 +263,7 @@ impl<'a> Sequences<'a> {
         })
     }
 
-    /// Returns the move that undoes it.
+    /// Applies a move and returns its inverse.
     fn apply(&mut self, (t, mode, after): Move<'a>) -> Move<'a> {
         let Task { previous, next, mode: old, .. } = self.tasks[t];
         self.connect(old.machine, previous, next);

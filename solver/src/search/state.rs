@@ -1,23 +1,22 @@
 //! Search state: machine schedules, job placements and the incrementally maintained cost.
 //!
-//! Every change is journalled, so that a try that does not please is undone by walking back. The
-//! placer judges a chain with everything else standing still; here the change is carried out, with
-//! what it does to followers, and priced to the fen.
+//! Every change is journalled, so that a rejected move can be rolled back. The placer evaluates a placement with all else
+//! fixed. The state applies it, updates the successors and keeps the cost exact.
 
 mod load;
 
 use super::completions::Completions;
 use crate::model::{Assignment, Fen, Fixed, Instance, Job, Plan, Step, Tick};
 use crate::place::{Aim, Cost, Placer, Query};
-use crate::schedule::{Key, Lines, Occupation, Span, Standing};
+use crate::schedule::{Key, Lines, Occupation, Shifter, Span};
 
-/// What a plan is judged by: its cost in fen, moves, and broken promises, of which each is worth more than all else.
-pub(crate) type Weight = i128;
+/// The penalised cost of a plan: its cost in fen plus penalties for moves and broken promises.
+pub(crate) type Score = i128;
 
-/// What a broken promise weighs: more than all jobs may cost (`Instance::check`) and all moves may weigh.
-const PROMISE: Weight = 1 << 64;
-/// The most that a move may weigh; what all operations of a plan may weigh then stays below 2^62.
-const STAY_WEIGHT_MAX: Fen = 1 << 30;
+/// The penalty for a broken promise. It exceeds all job costs (see `Instance::check`) and move penalties together.
+const BROKEN_PROMISE: Score = 1 << 64;
+/// The highest penalty per move, which keeps a plan's total below 2^62.
+const MOVE_PENALTY_MAX: Fen = 1 << 30;
 
 #[derive(Clone, Copy, Debug)]
 enum Undo {
@@ -25,10 +24,10 @@ enum Undo {
     Removed { machine: u32, at: u32, was: Occupation },
     Changed { machine: u32, at: u32, was: Occupation },
     Step { job: u32, flat: u32, was: Step },
-    Kept { job: u32, was: bool },
+    Scheduled { job: u32, was: bool },
 }
 
-/// A plan under change.
+/// An editable plan. An operation's anchor is its machine and start in the incumbent; leaving it counts as a move.
 #[derive(Clone, Debug)]
 pub(crate) struct State<'a> {
     pub(crate) instance: &'a Instance,
@@ -36,25 +35,25 @@ pub(crate) struct State<'a> {
     /// First flat index of each job's operations.
     base: Vec<u32>,
     steps: Vec<Step>,
-    kept: Vec<bool>,
+    scheduled: Vec<bool>,
     /// Modes, setups, transport, tardiness and rejections, as the format prices them.
     cost: Fen,
-    /// When the kept jobs end, where the makespan counts.
+    /// The jobs' completion times, tracked only if the makespan has a weight.
     ends: Completions,
     /// Promised jobs that are not in the plan.
     missing: i64,
-    stays: Vec<Option<Fixed>>,
-    stay_weight: Fen,
+    anchors: Vec<Option<Fixed>>,
+    move_penalty: Fen,
     moved: i64,
     journal: Vec<Undo>,
-    at_mark: (Fen, i64, i64),
+    saved_totals: (Fen, i64, i64),
     cascade: Vec<u32>,
-    /// What makes way, while it does.
-    moving: Vec<Occupation>,
+    /// Buffer for the occupations of a right shift.
+    shifted: Vec<Occupation>,
 }
 
 impl<'a> State<'a> {
-    /// Every job rejected.
+    /// A state in which no job is scheduled.
     pub(crate) fn empty(instance: &'a Instance) -> State<'a> {
         let mut base = Vec::with_capacity(instance.jobs.len() + 1);
         let mut flat = 0u32;
@@ -69,46 +68,46 @@ impl<'a> State<'a> {
             lines: Lines::new(&instance.shop),
             base,
             steps: vec![Step::default(); flat as usize],
-            kept: vec![false; instance.jobs.len()],
+            scheduled: vec![false; instance.jobs.len()],
             cost: instance.jobs.iter().filter_map(|job| job.rejection_cost).sum(),
             ends: Completions::new(if instance.objective.makespan > 0 { instance.jobs.len() } else { 0 }),
             missing,
-            stays: Vec::new(),
-            stay_weight: 0,
+            anchors: Vec::new(),
+            move_penalty: 0,
             moved: 0,
             journal: Vec::new(),
-            at_mark: (0, 0, 0),
+            saved_totals: (0, 0, 0),
             cascade: Vec::new(),
-            moving: Vec::new(),
+            shifted: Vec::new(),
         }
     }
 
-    /// Sets where operations stood, and what moving each weighs in [`State::weight`].
-    pub(crate) fn anchor(&mut self, incumbent: &Plan, weight: Fen) {
-        self.stays = vec![None; self.steps.len()];
-        self.stay_weight = weight.clamp(0, STAY_WEIGHT_MAX);
+    /// Anchors the operations to `incumbent`, with a penalty in [`State::score`] for each move.
+    pub(crate) fn anchor(&mut self, incumbent: &Plan, penalty: Fen) {
+        self.anchors = vec![None; self.steps.len()];
+        self.move_penalty = penalty.clamp(0, MOVE_PENALTY_MAX);
         for a in &incumbent.assignments {
             if self.instance.jobs.get(a.job).is_some_and(|job| a.op < job.ops.len()) {
                 let flat = self.base[a.job] as usize + a.op;
-                self.stays[flat] = Some(Fixed { machine: a.machine, start: a.start });
+                self.anchors[flat] = Some(Fixed { machine: a.machine, start: a.start });
             }
         }
         self.count_all_moves();
     }
 
-    /// Weighs moves as another state of the same instance does.
+    /// Copies the anchors and the move penalty from another state of the same instance.
     pub(crate) fn anchor_like(&mut self, other: &State<'_>) {
-        self.stays.clone_from(&other.stays);
-        self.stay_weight = other.stay_weight;
+        self.anchors.clone_from(&other.anchors);
+        self.move_penalty = other.move_penalty;
         self.count_all_moves();
     }
 
     fn count_all_moves(&mut self) {
         self.moved = 0;
-        for j in 0..self.kept.len() {
+        for j in 0..self.scheduled.len() {
             for flat in self.base[j]..self.base[j + 1] {
-                let had_place = self.stays.get(flat as usize).is_some_and(Option::is_some);
-                self.moved += if self.kept[j] { self.is_moved(flat) } else { i64::from(had_place) };
+                let had_place = self.anchors.get(flat as usize).is_some_and(Option::is_some);
+                self.moved += if self.scheduled[j] { self.is_moved(flat) } else { i64::from(had_place) };
             }
         }
     }
@@ -121,43 +120,43 @@ impl<'a> State<'a> {
         self.missing
     }
 
-    /// Whether an operation of a job stands elsewhere than before, where that matters.
+    /// Whether moves are penalised and one of a job's operations has left its anchor.
     pub(crate) fn has_moved(&self, job: usize) -> bool {
         let is_moved = |flat| self.is_moved(flat) != 0;
-        self.is_anchored() && self.kept[job] && (self.base[job]..self.base[job + 1]).any(is_moved)
+        self.is_anchored() && self.scheduled[job] && (self.base[job]..self.base[job + 1]).any(is_moved)
     }
 
-    /// Machine, start and end of where an operation stood before, but for its changeover.
-    pub(crate) fn home(&self, job: usize, op: usize) -> Option<(usize, Tick, Tick)> {
-        let stay = self.stays.get(self.base[job] as usize + op).copied().flatten()?;
+    /// The machine, start and end of an operation at its anchor, without a changeover.
+    pub(crate) fn anchor_slot(&self, job: usize, op: usize) -> Option<(usize, Tick, Tick)> {
+        let anchor = self.anchors.get(self.base[job] as usize + op).copied().flatten()?;
         let op = &self.instance.jobs[job].ops[op];
-        let mode = op.mode_on(stay.machine)?;
-        let end = Span::of(op, mode, 0).finish(&self.instance.shop, stay.start)?;
-        Some((stay.machine, stay.start, end))
+        let mode = op.mode_on(anchor.machine)?;
+        let end = Span::of(op, mode, 0).finish(&self.instance.shop, anchor.start)?;
+        Some((anchor.machine, anchor.start, end))
     }
 
     /// Where a job's operations were in the incumbent; empty unless moves have a cost.
-    pub(crate) fn homes(&self, job: usize) -> &[Option<Fixed>] {
-        if self.is_anchored() { &self.stays[self.flat_range(job)] } else { &[] }
+    pub(crate) fn anchors_of(&self, job: usize) -> &[Option<Fixed>] {
+        if self.is_anchored() { &self.anchors[self.flat_range(job)] } else { &[] }
     }
 
-    /// What a moved operation weighs.
-    pub(crate) fn stay_weight(&self) -> Fen {
-        self.stay_weight
+    /// The penalty for each moved operation.
+    pub(crate) fn move_penalty(&self) -> Fen {
+        self.move_penalty
     }
 
     pub(crate) fn moved(&self) -> i64 {
         self.moved
     }
 
-    /// What the search minimises.
-    pub(crate) fn weight(&self) -> Weight {
-        let moves = Weight::from(self.moved) * Weight::from(self.stay_weight);
-        Weight::from(self.missing) * PROMISE + Weight::from(self.cost()) + moves
+    /// The value that the search minimises.
+    pub(crate) fn score(&self) -> Score {
+        let moves = Score::from(self.moved) * Score::from(self.move_penalty);
+        Score::from(self.missing) * BROKEN_PROMISE + Score::from(self.cost()) + moves
     }
 
-    pub(crate) fn keeps(&self, job: usize) -> bool {
-        self.kept[job]
+    pub(crate) fn contains(&self, job: usize) -> bool {
+        self.scheduled[job]
     }
 
     pub(crate) fn steps_of(&self, job: usize) -> &[Step] {
@@ -165,14 +164,14 @@ impl<'a> State<'a> {
     }
 
     pub(crate) fn plan(&self) -> Plan {
-        self.plan_of(&self.steps, &self.kept)
+        self.plan_of(&self.steps, &self.scheduled)
     }
 
-    /// The plan that has these steps of the jobs kept.
-    pub(crate) fn plan_of(&self, steps: &[Step], kept: &[bool]) -> Plan {
+    /// The plan for a saved copy of the steps and the jobs' scheduled flags.
+    pub(crate) fn plan_of(&self, steps: &[Step], scheduled: &[bool]) -> Plan {
         let mut plan = Plan::default();
-        for (j, &kept) in kept.iter().enumerate() {
-            if !kept {
+        for (j, &scheduled) in scheduled.iter().enumerate() {
+            if !scheduled {
                 plan.rejected.push(j);
                 continue;
             }
@@ -183,14 +182,14 @@ impl<'a> State<'a> {
         plan
     }
 
-    /// From here on changes can be undone.
-    pub(crate) fn mark(&mut self) {
+    /// Sets the checkpoint that [`State::rollback`] returns to.
+    pub(crate) fn checkpoint(&mut self) {
         self.journal.clear();
-        self.at_mark = (self.cost, self.missing, self.moved);
+        self.saved_totals = (self.cost, self.missing, self.moved);
     }
 
-    /// Back to the mark.
-    pub(crate) fn undo(&mut self) {
+    /// Undoes all changes since the checkpoint.
+    pub(crate) fn rollback(&mut self) {
         while let Some(entry) = self.journal.pop() {
             match entry {
                 Undo::Inserted { machine, at } => {
@@ -204,32 +203,32 @@ impl<'a> State<'a> {
                 }
                 Undo::Step { job, flat, was } => {
                     self.steps[flat as usize] = was;
-                    self.note_end(job as usize);
+                    self.update_completion(job as usize);
                 }
-                Undo::Kept { job, was } => {
-                    self.kept[job as usize] = was;
-                    self.note_end(job as usize);
+                Undo::Scheduled { job, was } => {
+                    self.scheduled[job as usize] = was;
+                    self.update_completion(job as usize);
                 }
             }
         }
-        (self.cost, self.missing, self.moved) = self.at_mark;
+        (self.cost, self.missing, self.moved) = self.saved_totals;
     }
 
-    /// The jobs changed since the mark, some more than once.
+    /// The jobs changed since the checkpoint, with duplicates.
     pub(crate) fn touched(&self) -> impl Iterator<Item = u32> + '_ {
         self.journal.iter().filter_map(|entry| match entry {
-            Undo::Step { job, .. } | Undo::Kept { job, .. } => Some(*job),
+            Undo::Step { job, .. } | Undo::Scheduled { job, .. } => Some(*job),
             _ => None,
         })
     }
 
-    /// The operations that have left their anchors, among the jobs changed since the mark.
-    pub(crate) fn moves_since_mark(&self) -> Vec<Assignment> {
+    /// The operations that have left their anchors, among the jobs changed since the checkpoint.
+    pub(crate) fn pending_moves(&self) -> Vec<Assignment> {
         let jobs: std::collections::BTreeSet<usize> = self.touched().map(|job| job as usize).collect();
         let mut moves = Vec::new();
-        for job in jobs.into_iter().filter(|&job| self.keeps(job)) {
+        for job in jobs.into_iter().filter(|&job| self.contains(job)) {
             for (op, &Step { machine, start, end, .. }) in self.steps_of(job).iter().enumerate() {
-                if self.homes(job)[op] != Some(Fixed { machine, start }) {
+                if self.anchors_of(job)[op] != Some(Fixed { machine, start }) {
                     moves.push(Assignment { job, op, machine, start, end });
                 }
             }
@@ -241,87 +240,87 @@ impl<'a> State<'a> {
         &self.steps
     }
 
-    pub(crate) fn all_kept(&self) -> &[bool] {
-        &self.kept
+    pub(crate) fn all_scheduled(&self) -> &[bool] {
+        &self.scheduled
     }
 
-    /// Where a job's operations stand among all.
+    /// The indices of a job's operations in the flat arrays.
     pub(crate) fn flat_range(&self, job: usize) -> std::ops::Range<usize> {
         self.base[job] as usize..self.base[job + 1] as usize
     }
 
-    /// Whether moves against an incumbent are weighed.
+    /// Whether moves are penalised.
     pub(crate) fn is_anchored(&self) -> bool {
-        self.stay_weight > 0 && !self.stays.is_empty()
+        self.move_penalty > 0 && !self.anchors.is_empty()
     }
 
-    /// What leaving the job out weighs.
-    pub(crate) fn absence(&self, job: usize) -> Weight {
-        self.instance.jobs[job].rejection_cost.map_or(PROMISE, Weight::from)
+    /// The penalty for not scheduling a job.
+    pub(crate) fn rejection_penalty(&self, job: usize) -> Score {
+        self.instance.jobs[job].rejection_cost.map_or(BROKEN_PROMISE, Score::from)
     }
 
-    /// Puts a job where it adds least, if that is less than `limit`. Returns whether the job is in.
-    pub(crate) fn insert_best(&mut self, placer: &mut Placer, job: usize, limit: Weight) -> bool {
+    /// Inserts a job at its cheapest placement, if that adds less than `limit`. Returns whether it was inserted.
+    pub(crate) fn insert_best(&mut self, placer: &mut Placer, job: usize, limit: Score) -> bool {
         self.find(placer, job, limit);
         placer.cheapest().map(|label| self.insert(placer, job, label)).is_some()
     }
 
-    /// Runs the placer for a job, for placements that weigh less than `limit`.
-    pub(crate) fn find(&self, placer: &mut Placer, job: usize, limit: Weight) {
+    /// Runs the placer for a job's placements that add less than `limit`.
+    pub(crate) fn find(&self, placer: &mut Placer, job: usize, limit: Score) {
         self.find_as(placer, job, &self.instance.jobs[job], limit);
     }
 
     /// The same for a copy of the job with fewer, later or more expensive modes.
-    pub(crate) fn find_as(&self, placer: &mut Placer, job: usize, copy: &Job, limit: Weight) {
-        let stay = self.is_anchored().then(|| (self.homes(job), self.stay_weight));
+    pub(crate) fn find_as(&self, placer: &mut Placer, job: usize, copy: &Job, limit: Score) {
+        let anchor = self.is_anchored().then(|| (self.anchors_of(job), self.move_penalty));
         let instance = &self.instance;
         let aim = placer.is_blinking().then_some(Aim::Cheapest);
         placer.search(&Query {
             limit: limit.min(Fen::MAX.into()) as Fen,
-            stay,
+            anchor,
             aim,
             makespan: (instance.objective.makespan, self.ends.latest()),
-            standing: (instance.objective.makespan == 0).then(|| self.standing()),
+            shifter: (instance.objective.makespan == 0).then(|| self.shifter()),
             ..Query::new(&instance.shop, &self.lines, copy, Cost::Plan)
         });
     }
 
-    /// Carries out a placement that the placer has just found.
+    /// Applies a placement that the placer has just found.
     pub(crate) fn insert(&mut self, placer: &Placer, job: usize, label: u32) {
         let mut k = self.instance.jobs[job].ops.len();
         for step in placer.steps_reversed(label) {
             k -= 1;
             self.insert_step(job, k, step);
         }
-        self.keep(job);
-        // The job's own operations first have their final neighbours now; then whoever follows them.
+        self.set_scheduled(job);
+        // Successors are shifted only now, when all of the job's operations have their final neighbours.
         for k in 0..self.instance.jobs[job].ops.len() {
             let step = self.steps[self.base[job] as usize + k];
             let at = self.position(step.machine, step.start, job, k);
             let next = self.lines.on(step.machine).get(at + 1).copied();
             if next.is_some_and(|next| next.key.job != job as u32) {
                 let family = self.instance.jobs[job].ops[k].family;
-                self.make_way(step.machine, at + 1, family, step.end);
+                self.shift_right(step.machine, at + 1, family, step.end);
             }
         }
     }
 
-    /// Moves the occupations from a position on to stand behind one of `family` that ends at `end`.
-    fn make_way(&mut self, machine: usize, at: usize, family: usize, end: Tick) {
-        let mut moved = std::mem::take(&mut self.moving);
-        let way = self.standing().make_way(machine, at, family, end, |o| moved.push(o));
-        assert!(way.is_some(), "the placer has seen to it");
+    /// Shifts the occupations from position `at` on, so that they follow one of `family` that ends at `end`.
+    fn shift_right(&mut self, machine: usize, at: usize, family: usize, end: Tick) {
+        let mut moved = std::mem::take(&mut self.shifted);
+        let added = self.shifter().shift_right(machine, at, family, end, |o| moved.push(o));
+        assert!(added.is_some(), "the placer has checked this shift");
         let rate = self.instance.shop.machines[machine].setup_cost_per_tick;
         for (at, o) in (at..).zip(moved.drain(..)) {
             self.cost += (o.setup - self.lines.on(machine)[at].setup) * rate;
             self.change(machine, at, o);
         }
-        self.moving = moved;
+        self.shifted = moved;
     }
 
-    fn standing(&self) -> Standing<'_> {
-        let stay = self.is_anchored().then_some((&*self.stays, self.stay_weight));
-        Standing { instance: self.instance, lines: &self.lines, base: &self.base, steps: &self.steps, stay }
+    fn shifter(&self) -> Shifter<'_> {
+        let anchor = self.is_anchored().then_some((&*self.anchors, self.move_penalty));
+        Shifter { instance: self.instance, lines: &self.lines, base: &self.base, steps: &self.steps, anchor }
     }
 
     fn insert_step(&mut self, job: usize, k: usize, step: Step) {
@@ -335,24 +334,24 @@ impl<'a> State<'a> {
         self.cost += self.step_cost(job, k, step);
     }
 
-    fn keep(&mut self, job: usize) {
-        self.journal.push(Undo::Kept { job: job as u32, was: false });
-        self.kept[job] = true;
-        self.note_end(job);
-        self.count_absence(job, -1);
-        self.cost += self.chain_cost(job);
+    fn set_scheduled(&mut self, job: usize) {
+        self.journal.push(Undo::Scheduled { job: job as u32, was: false });
+        self.scheduled[job] = true;
+        self.update_completion(job);
+        self.count_rejection(job, -1);
+        self.cost += self.route_cost(job);
         self.count_moves(job, 1);
     }
 
-    /// Brings a job's end up to date, where ends count.
-    fn note_end(&mut self, job: usize) {
+    /// Updates a job's completion time, if the makespan has a weight.
+    fn update_completion(&mut self, job: usize) {
         if self.instance.objective.makespan > 0 {
             let end = self.steps_of(job).last().map_or(0, |step| step.end);
-            self.ends.set(job, if self.kept[job] { end } else { 0 });
+            self.ends.set(job, if self.scheduled[job] { end } else { 0 });
         }
     }
 
-    fn count_absence(&mut self, job: usize, sign: i64) {
+    fn count_rejection(&mut self, job: usize, sign: i64) {
         match self.instance.jobs[job].rejection_cost {
             Some(cost) => self.cost += sign * cost,
             None => self.missing += sign,
@@ -360,10 +359,10 @@ impl<'a> State<'a> {
     }
 
     fn count_moves(&mut self, job: usize, sign: i64) {
-        if !self.stays.is_empty() {
-            // An absent job's operations count as moved already.
+        if !self.anchors.is_empty() {
+            // An unscheduled job's operations already count as moved.
             let stayed: i64 = (self.base[job]..self.base[job + 1])
-                .map(|flat| i64::from(self.stays[flat as usize].is_some()) - self.is_moved(flat))
+                .map(|flat| i64::from(self.anchors[flat as usize].is_some()) - self.is_moved(flat))
                 .sum();
             self.moved -= sign * stayed;
         }
@@ -371,12 +370,12 @@ impl<'a> State<'a> {
 
     fn is_moved(&self, flat: u32) -> i64 {
         let step = &self.steps[flat as usize];
-        let stay = self.stays.get(flat as usize).copied().flatten();
-        i64::from(stay.is_some_and(|s| (s.machine, s.start) != (step.machine, step.start)))
+        let anchor = self.anchors.get(flat as usize).copied().flatten();
+        i64::from(anchor.is_some_and(|s| (s.machine, s.start) != (step.machine, step.start)))
     }
 
-    /// A kept job's transport and tardiness.
-    fn chain_cost(&self, job: usize) -> Fen {
+    /// A scheduled job's transport and tardiness cost.
+    fn route_cost(&self, job: usize) -> Fen {
         let spec = &self.instance.jobs[job];
         let shop = &self.instance.shop;
         let mut at = spec.origin;
@@ -390,9 +389,9 @@ impl<'a> State<'a> {
         cost + spec.tardiness(end)
     }
 
-    /// What a kept job's chain costs where it stands, its setups included.
-    pub(crate) fn column_cost(&self, job: usize) -> Fen {
-        self.chain_cost(job) + self.machine_cost(job)
+    /// A scheduled job's total cost, including its changeovers.
+    pub(crate) fn job_cost(&self, job: usize) -> Fen {
+        self.route_cost(job) + self.machine_cost(job)
     }
 
     /// A job's processing and changeover cost.
@@ -408,7 +407,7 @@ impl<'a> State<'a> {
     /// The plan's cost by job. The first job's includes the makespan.
     pub(crate) fn job_costs(&self) -> Vec<Fen> {
         let cost = |(j, job): (usize, &Job)| {
-            let own = if self.kept[j] { self.column_cost(j) } else { job.rejection_cost.unwrap_or(0) };
+            let own = if self.scheduled[j] { self.job_cost(j) } else { job.rejection_cost.unwrap_or(0) };
             own + if j == 0 { self.cost() - self.cost } else { 0 }
         };
         self.instance.jobs.iter().enumerate().map(cost).collect()
@@ -428,23 +427,23 @@ impl<'a> State<'a> {
         first + tied.position(|o| o.key == key).expect("steps and lines agree")
     }
 
-    /// Takes a job out, and with it whatever cannot stand without it. False where frozen work stands
-    /// in the way: the caller must undo.
+    /// Removes a job and every job that becomes infeasible without it. Returns false if one of them is frozen; the caller
+    /// must then roll back.
     pub(crate) fn remove(&mut self, job: usize, removed: &mut Vec<u32>) -> bool {
-        !(self.keeps(job) && self.is_frozen(job)) && self.lift(job, removed)
+        !(self.contains(job) && self.is_frozen(job)) && self.force_remove(job, removed)
     }
 
-    /// The same for a job that may itself be frozen: whoever lifts it knows that it comes back.
-    pub(crate) fn lift(&mut self, job: usize, removed: &mut Vec<u32>) -> bool {
+    /// Like [`State::remove`], but the job itself may be frozen. The caller must treat its removal as temporary.
+    pub(crate) fn force_remove(&mut self, job: usize, removed: &mut Vec<u32>) -> bool {
         self.cascade.clear();
         self.cascade.push(job as u32);
         while let Some(next) = self.cascade.pop() {
-            if self.kept[next as usize] {
+            if self.scheduled[next as usize] {
                 if next as usize != job && self.is_frozen(next as usize) {
                     return false;
                 }
                 removed.push(next);
-                self.take_out(next as usize);
+                self.unschedule(next as usize);
             }
         }
         true
@@ -455,38 +454,38 @@ impl<'a> State<'a> {
         self.instance.jobs[job].ops.iter().any(|op| op.fixed.is_some())
     }
 
-    fn take_out(&mut self, job: usize) {
+    fn unschedule(&mut self, job: usize) {
         self.count_moves(job, -1);
-        self.cost -= self.chain_cost(job);
-        self.count_absence(job, 1);
-        self.journal.push(Undo::Kept { job: job as u32, was: true });
-        self.kept[job] = false;
-        self.note_end(job);
+        self.cost -= self.route_cost(job);
+        self.count_rejection(job, 1);
+        self.journal.push(Undo::Scheduled { job: job as u32, was: true });
+        self.scheduled[job] = false;
+        self.update_completion(job);
         for k in (0..self.instance.jobs[job].ops.len()).rev() {
             let step = self.steps[self.base[job] as usize + k];
             let at = self.position(step.machine, step.start, job, k);
             let was = self.lines.take(&self.instance.shop, step.machine, at);
             self.journal.push(Undo::Removed { machine: step.machine as u32, at: at as u32, was });
             self.cost -= self.step_cost(job, k, Step { setup: was.setup, ..step });
-            if at < self.lines.on(step.machine).len() && !self.settle_follower(step.machine, at) {
+            if at < self.lines.on(step.machine).len() && !self.update_setup(step.machine, at) {
                 let follower = self.lines.on(step.machine)[at].key.job;
                 self.cascade.push(follower);
             }
         }
     }
 
-    /// Gives the occupation at a position the setup that its predecessor now asks for. Where that is
-    /// longer, it begins earlier if it can, or ends later if nothing behind it minds. False where
-    /// neither goes: its job must be taken out.
-    fn settle_follower(&mut self, machine: usize, at: usize) -> bool {
+    /// Updates the setup of the occupation at a position after its predecessor changed. With a longer setup it starts
+    /// earlier if possible, or else ends later if that delays nothing. Returns false if neither works, so that its job must
+    /// be removed.
+    fn update_setup(&mut self, machine: usize, at: usize) -> bool {
         let o = self.lines.on(machine)[at];
         let before = at.checked_sub(1).map(|i| self.lines.on(machine)[i]);
         let family = before.map(|b| b.family as usize);
         let setup = self.instance.shop.setup_ticks(machine, family, o.family as usize);
-        if setup == o.setup || !self.kept[o.key.job as usize] {
+        if setup == o.setup || !self.scheduled[o.key.job as usize] {
             return true;
         }
-        // What it holds itself is not in its way.
+        // Release its resources first, so that it does not block itself.
         self.lines.release(&self.instance.shop, machine, at);
         let span = self.new_span(machine, at, &o, setup);
         self.lines.hold(&self.instance.shop, machine, at);
@@ -497,22 +496,22 @@ impl<'a> State<'a> {
         true
     }
 
-    /// When the occupation would begin and end with another setup.
+    /// The start and end of an occupation with a different setup.
     fn new_span(&self, machine: usize, at: usize, o: &Occupation, setup: Tick) -> Option<(Tick, Tick)> {
         let (shop, usage) = (&self.instance.shop, self.lines.usage());
         let span = Occupation { setup, ..*o }.span(machine);
         if !o.fixed && setup > o.setup {
-            let earlier = usage.earliest(shop, &span, self.may_start(machine, at), o.end);
+            let earlier = usage.earliest(shop, &span, self.earliest_start(machine, at), o.end);
             if earlier.is_some() {
                 return earlier;
             }
         }
         let end = usage.end_at(shop, &span, o.start)?;
-        (end <= self.must_end(machine, at)).then_some((o.start, end))
+        (end <= self.latest_end(machine, at)).then_some((o.start, end))
     }
 
-    /// The earliest that the occupation at a position may begin, its neighbours standing still.
-    fn may_start(&self, machine: usize, at: usize) -> Tick {
+    /// The earliest start of the occupation at a position, with its neighbours fixed.
+    fn earliest_start(&self, machine: usize, at: usize) -> Tick {
         let line = self.lines.on(machine);
         let (o, shop) = (&line[at], &self.instance.shop);
         let (j, k) = (o.key.job as usize, o.key.op as usize);
@@ -525,14 +524,14 @@ impl<'a> State<'a> {
         arrival.max(free).max(earliest)
     }
 
-    /// The latest that the occupation at a position may end, its neighbours standing still.
-    fn must_end(&self, machine: usize, at: usize) -> Tick {
+    /// The latest end of the occupation at a position, with its neighbours fixed.
+    fn latest_end(&self, machine: usize, at: usize) -> Tick {
         let line = self.lines.on(machine);
         let free_until = line.get(at + 1).map_or(Tick::MAX, |o| o.start);
-        free_until.min(self.standing().latest_end(machine, &line[at]))
+        free_until.min(self.shifter().latest_end(machine, &line[at]))
     }
 
-    /// Writes an occupation of a kept job anew, in the same place of the order.
+    /// Replaces a scheduled job's occupation, at the same position in the sequence.
     fn change(&mut self, machine: usize, at: usize, new: Occupation) {
         let was = self.lines.on(machine)[at];
         let (j, k) = (was.key.job as usize, was.key.op as usize);
@@ -542,7 +541,7 @@ impl<'a> State<'a> {
         let moved = self.is_moved(flat);
         self.set_step(j, flat, Step { machine, start: new.start, end: new.end, setup: new.setup });
         self.moved += self.is_moved(flat) - moved;
-        self.note_end(j);
+        self.update_completion(j);
         let job = &self.instance.jobs[j];
         if k + 1 == job.ops.len() {
             self.cost += job.tardiness(new.end) - job.tardiness(was.end);
@@ -561,7 +560,7 @@ impl<'a> State<'a> {
         for (_, m, at) in order {
             let (m, at) = (m as usize, at as usize);
             let o = self.lines.on(m)[at];
-            let from = self.may_start(m, at);
+            let from = self.earliest_start(m, at);
             if o.fixed || from >= o.start {
                 continue;
             }

@@ -12,28 +12,28 @@ use crate::tiny;
 use crate::verify::verify;
 
 #[test]
-fn every_try_is_priced_to_the_fen() {
-    check_tries(0);
+fn every_iteration_is_priced_to_the_fen() {
+    check_iterations(0);
 }
 
 #[test]
-fn every_try_is_priced_to_the_fen_with_pieces_and_waits() {
-    check_tries(tiny::PIECES_AND_WAITS);
+fn every_iteration_is_priced_to_the_fen_with_pieces_and_waits() {
+    check_iterations(tiny::PIECES_AND_WAITS);
 }
 
 #[test]
-fn every_try_is_priced_to_the_fen_in_edge_cases() {
-    check_tries(tiny::EDGE_CASES);
+fn every_iteration_is_priced_to_the_fen_in_edge_cases() {
+    check_iterations(tiny::EDGE_CASES);
 }
 
-fn check_tries(first: u64) {
+fn check_iterations(first: u64) {
     for seed in first..first + 60 {
         let mut instance = match seed % 3 {
             0 => tiny::instance(seed, 14, 3, 60),
             _ => tiny::rich(seed, 14, 3, 60),
         };
         instance.jobs.iter_mut().step_by(5).for_each(|job| job.rejection_cost = None);
-        let instance = instance.weighed().unwrap().into_owned();
+        let instance = instance.weighted().unwrap().into_owned();
         let mut search = Search::new(State::empty(&instance), seed);
         if seed % 2 == 0 {
             let order = greedy::insertion_order(&instance);
@@ -42,7 +42,7 @@ fn check_tries(first: u64) {
             search.state.anchor(&incumbent, 5);
         }
         for i in 0..1500 {
-            let before = (search.state.weight(), search.state.plan());
+            let before = (search.state.score(), search.state.plan());
             search.attempt(f64::from(i) / 1500.0);
             let after = State::from_plan(&instance, &search.state.plan());
             assert_eq!(after.cost(), search.state.cost(), "seed {seed}, try {i}");
@@ -51,7 +51,7 @@ fn check_tries(first: u64) {
                 search.state.lines.with_ties_sorted(),
                 "seed {seed}, try {i}"
             );
-            if search.state.weight() == before.0 {
+            if search.state.score() == before.0 {
                 continue;
             }
             let mut plan = search.state.plan();
@@ -91,12 +91,12 @@ fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
         moved += search.best_moved();
         planned += plan.assignments.len();
     }
-    // Six and more are lost where broken promises do not go first, or moves are not let go of for them.
+    // At least six are lost if broken promises do not come first, or if their repair is allowed no extra moves.
     assert!(displaced > 60 && lost <= 4, "{lost} of {displaced} lost");
     assert!(2 * planned > 3 * moved, "{moved} moved of {planned}");
 }
 
-/// Five jobs that fill a machine, each as dear to leave out as any job can be, and a promised one as long as all.
+/// Five jobs with a high rejection cost fill a machine, and a promised job needs all of its time.
 #[test]
 fn a_promise_is_kept_whatever_the_others_cost() {
     let job = |id: String, duration: Tick, rejection_cost: Option<Fen>| {
@@ -154,7 +154,7 @@ fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
     for seed in (0..60).chain(tiny::PIECES_AND_WAITS..tiny::PIECES_AND_WAITS + 60) {
         let instance =
             if seed % 2 == 0 { tiny::instance(seed, 12, 3, 80) } else { tiny::rich(seed, 12, 3, 80) };
-        let instance = instance.weighed().unwrap();
+        let instance = instance.weighted().unwrap();
         let mut state = State::empty(&instance);
         greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| {
             false
@@ -179,7 +179,7 @@ fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
 fn a_guided_search_keeps_plans_valid() {
     for seed in [0, tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 30)
     {
-        let instance = tiny::rich(seed, 12, 3, 80).weighed().unwrap().into_owned();
+        let instance = tiny::rich(seed, 12, 3, 80).weighted().unwrap().into_owned();
         let mut search = Search::new(State::empty(&instance), seed);
         let mut bound = Bound::new(&instance, 1, search.best_cost(), &|| false).unwrap();
         bound.cycle(&|_| Some(0.5), &|| false).unwrap();

@@ -1,4 +1,4 @@
-//! Run control: how search, bound and MILP share threads and time.
+//! The second stage of a solve: search, bound and MILP, and how they share threads and time.
 //!
 //! The bound goes first on one thread, or runs beside the search on two, and hands the search a guide. If the instance's
 //! independent components are small, the MILP then solves each of them.
@@ -13,10 +13,10 @@ use super::warm::WarmStart;
 use crate::bound::{self, Proof};
 use crate::milp::Outcome;
 use crate::model::{Fen, Instance};
-use crate::runtime::{Options, Progress, Watch, lower_priority};
+use crate::runtime::{Options, Progress, Timer, lower_priority};
 use crate::search::Search;
 
-/// Search iterations between two looks at the clock.
+/// Search iterations between two checks of the clock.
 const BATCH: u64 = 32;
 /// Time between two progress reports.
 const REPORT_EVERY: Duration = Duration::from_millis(40);
@@ -33,7 +33,7 @@ const BOUND_SHARE: f64 = 0.35;
 struct Run<'a, 'r> {
     instance: &'a Instance,
     options: &'r Options,
-    watch: Watch<'r>,
+    timer: Timer<'r>,
     search: &'r mut Search<'a>,
     warm: &'r mut WarmStart,
     shared: &'r Shared,
@@ -47,7 +47,7 @@ pub(super) fn improve(
     search: &mut Search<'_>,
     options: &Options,
     warm: &mut WarmStart,
-    watch: Watch<'_>,
+    timer: Timer<'_>,
     progress: &mut dyn FnMut(Progress),
 ) -> Proof {
     let instance = search.state.instance;
@@ -62,10 +62,10 @@ pub(super) fn improve(
     let (sender, findings) = mpsc::channel();
     let mut multipliers = std::mem::take(&mut warm.multipliers);
     let saved = (!warm.is_single_use).then_some((&mut multipliers, warm.origin));
-    let prover = Prover { instance, options, watch, shared, findings: sender, saved };
-    let before = search.best_weight();
+    let prover = Prover { instance, options, timer, shared, findings: sender, saved };
+    let before = search.best_score();
     let mut run =
-        Run { instance, options, watch, search, warm, shared, findings, progress, reported: watch.started };
+        Run { instance, options, timer, search, warm, shared, findings, progress, reported: timer.started };
     run.publish();
     let prices = match (options.iterations, options.threads) {
         (Some(iterations), _) => {
@@ -95,20 +95,20 @@ pub(super) fn improve(
     run.report();
     warm.multipliers = multipliers;
     if !warm.is_single_use && search.iterations > 0 {
-        warm.record_search(instance, search.best_weight() < before);
+        warm.record_search(instance, search.best_score() < before);
     }
     Proof { bound: shared.bound.load(Relaxed), prices }
 }
 
 impl Run<'_, '_> {
     fn is_done(&self) -> bool {
-        self.watch.is_over() || self.search.best_weight() <= self.shared.bound.load(Relaxed).into()
+        self.timer.is_over() || self.search.best_score() <= self.shared.bound.load(Relaxed).into()
     }
 
     fn report(&mut self) {
         self.reported = Instant::now();
         (self.progress)(Progress {
-            elapsed: self.watch.started.elapsed(),
+            elapsed: self.timer.started.elapsed(),
             cost: self.search.best_cost(),
             missing: self.search.best_missing(),
             bound: self.shared.bound.load(Relaxed).min(self.search.best_cost()),
@@ -122,7 +122,7 @@ impl Run<'_, '_> {
         while let Ok(finding) = self.findings.try_recv() {
             match finding {
                 Finding::Guide(_) if self.is_done() => {}
-                Finding::Guide(guide) => self.search.follow(guide, &|| self.watch.is_over()),
+                Finding::Guide(guide) => self.search.follow(guide, &|| self.timer.is_over()),
                 Finding::Milp(result) => self.apply(result),
             }
         }
@@ -162,10 +162,10 @@ impl Run<'_, '_> {
         let start = self.warm.search_start(self.instance);
         for left in (1..=rounds).rev().filter(|_| self.options.searches()) {
             let (first, length) = (self.search.iterations, (iterations - self.search.iterations) / left);
-            while self.search.iterations < first + length && !self.watch.is_over() {
+            while self.search.iterations < first + length && !self.timer.is_over() {
                 let done = self.search.iterations - first;
                 let progress = start + (1.0 - start) * done as f64 / length as f64;
-                self.search.advance(BATCH.min(length - done), progress, &|| self.watch.is_over());
+                self.search.advance(BATCH.min(length - done), progress, &|| self.timer.is_over());
             }
             if left > 1 {
                 self.search.return_to_best();
@@ -191,11 +191,11 @@ impl Run<'_, '_> {
 
     /// One round of cooling from `start`. It ends after a number of iterations per job, or at a share of the time.
     fn anneal(&mut self, start: f64, per_job: u64, until: f64) {
-        let (first, began) = (self.search.work(), self.watch.share());
+        let (first, began) = (self.search.work(), self.timer.share());
         let length = (per_job * self.instance.jobs.len().max(1) as u64) as f64;
         loop {
             self.exchange();
-            let by_time = (self.watch.share() - began) / (until - began).max(1e-9);
+            let by_time = (self.timer.share() - began) / (until - began).max(1e-9);
             let done = by_time.max((self.search.work() - first) as f64 / length);
             if done >= 1.0 || self.is_done() {
                 break;
@@ -204,7 +204,7 @@ impl Run<'_, '_> {
             let expected =
                 (self.search.work() - first + 1) as f64 / done.max(1e-9) / self.instance.jobs.len() as f64;
             let start = start.max(((AMPLE / expected).ln() / 6.0).min(0.7));
-            self.search.advance(BATCH, start + (1.0 - start) * done, &|| self.watch.is_over());
+            self.search.advance(BATCH, start + (1.0 - start) * done, &|| self.timer.is_over());
         }
         if !self.is_done() {
             self.search.return_to_best();

@@ -13,7 +13,7 @@ use std::time::Instant;
 use crate::bound::Proof;
 use crate::makespan;
 use crate::model::Instance;
-use crate::runtime::{Options, Progress, Watch, lower_priority};
+use crate::runtime::{Options, Progress, Timer, lower_priority};
 pub use solution::{Solution, SolveError};
 pub use warm::WarmStart;
 use {construct::construct, improve::improve, promises::enforce_promises, stabilise::stabilise};
@@ -47,19 +47,19 @@ fn run_stages(
     warm: &mut WarmStart,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Solution, SolveError> {
-    let watch = Watch { started: Instant::now(), limit: options.time_limit, cancel: &options.cancel };
+    let timer = Timer { started: Instant::now(), limit: options.time_limit, cancel: &options.cancel };
     instance.check()?;
     lower_priority(options);
     if makespan::is_flexible_job_shop(instance) {
-        return solve_job_shop(instance, options, watch.started, progress);
+        return solve_job_shop(instance, options, timer.started, progress);
     }
-    let weighed = instance.weighed()?;
-    let mut search = construct(&weighed, options, warm, watch, progress)?;
-    let proof = improve(&mut search, options, warm, watch, progress);
+    let weighted = instance.weighted()?;
+    let mut search = construct(&weighted, options, warm, timer, progress)?;
+    let proof = improve(&mut search, options, warm, timer, progress);
     let solution = enforce_promises(instance, options, &search, proof)?;
     warm.record_plan(instance, &solution.plan);
     let solution = stabilise(instance, options, &search, solution)?;
-    Ok(Solution { elapsed: watch.started.elapsed(), ..solution })
+    Ok(Solution { elapsed: timer.started.elapsed(), ..solution })
 }
 
 fn solve_job_shop(

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use crate::bound::{self, Bound, Capacity, Multipliers, Prices};
 use crate::milp::{Outcome, Program};
-use crate::model::{Fen, Instance, Job, Tick, linked_by};
-use crate::runtime::{Options, Part, Watch};
+use crate::model::{Fen, Instance, Job, Tick, connected_components};
+use crate::runtime::{Options, Part, Timer};
 use crate::search::Guide;
 
 /// Most operations of a component that is solved exactly.
@@ -43,18 +43,18 @@ pub(super) fn is_small(instance: &Instance) -> bool {
     let most = if instance.jobs.iter().all(is_promised) { PROMISED_OPS_MAX } else { SMALL_OPS_MAX };
     let machines = |j: usize| instance.jobs[j].ops.iter().flat_map(|op| &op.modes).map(|mode| mode.machine);
     let fits = |jobs: &Vec<usize>| jobs.iter().map(|&j| instance.jobs[j].ops.len()).sum::<usize>() <= most;
-    instance.ops().count() <= TOTAL_OPS_MAX && linked_by(instance, machines).iter().all(fits)
+    instance.ops().count() <= TOTAL_OPS_MAX && connected_components(instance, machines).iter().all(fits)
 }
 
 #[derive(Clone, Copy)]
 pub(super) enum Effort {
-    /// In proportion to a search of so many iterations, and repeatable. The MILP is left out.
+    /// Repeatable work, in proportion to this number of search iterations. The MILP is skipped.
     Iterations(u64),
     /// Until these shares of the time limit.
     Time { bound_until: f64, milp_until: f64 },
 }
 
-/// What the searching and the proving thread share.
+/// The state that the search and the prover share.
 pub(super) struct Shared {
     /// The cost of the best plan.
     pub(super) incumbent: AtomicI64,
@@ -68,7 +68,7 @@ pub(super) struct Shared {
     pub(super) is_finished: AtomicBool,
 }
 
-/// What the prover hands to the search.
+/// A result that the prover sends to the search.
 pub(super) enum Finding {
     Guide(Guide),
     Milp(Result<Outcome, String>),
@@ -77,7 +77,7 @@ pub(super) enum Finding {
 pub(super) struct Prover<'a> {
     pub(super) instance: &'a Instance,
     pub(super) options: &'a Options,
-    pub(super) watch: Watch<'a>,
+    pub(super) timer: Timer<'a>,
     pub(super) shared: &'a Shared,
     pub(super) findings: Sender<Finding>,
     /// Multipliers to start from and to replace, and the absolute time of tick 0.
@@ -108,7 +108,7 @@ impl<'a> Prover<'a> {
         let capacity = self.price_capacity(incumbent, until);
         let bound = capacity.as_ref().and_then(|capacity| self.decompose(capacity, incumbent, effort, until));
         if let (Some(bound), Some((multipliers, origin)), false) =
-            (&bound, &mut self.saved, self.watch.is_cancelled())
+            (&bound, &mut self.saved, self.timer.is_cancelled())
         {
             **multipliers = bound.save(*origin);
         }
@@ -119,7 +119,7 @@ impl<'a> Prover<'a> {
     }
 
     fn must_stop(&self) -> bool {
-        self.watch.is_over() || self.shared.is_finished.load(Relaxed)
+        self.timer.is_over() || self.shared.is_finished.load(Relaxed)
     }
 
     fn is_proven(&self) -> bool {
@@ -131,15 +131,15 @@ impl<'a> Prover<'a> {
         self.findings.send(finding).expect("the run outlives the prover");
     }
 
-    /// The share that has passed of the time between two shares of the limit.
+    /// The elapsed fraction of the interval between two shares of the time limit.
     fn elapsed(&self, from: f64, until: f64) -> f64 {
-        (self.watch.share() - from) / (until - from).max(1e-12)
+        (self.timer.share() - from) / (until - from).max(1e-12)
     }
 
     fn advise(&self, guide: impl FnOnce() -> Guide) {
         if self.options.iterations.is_none()
             && self.options.searches()
-            && self.watch.share() < 1.0 - GUIDE_EVERY
+            && self.timer.share() < 1.0 - GUIDE_EVERY
         {
             self.send(Finding::Guide(guide()));
         }
@@ -148,13 +148,13 @@ impl<'a> Prover<'a> {
     fn price_capacity(&self, incumbent: Fen, until: f64) -> Option<Capacity<'a>> {
         (self.options.without != Some(Part::Bound)).then_some(())?;
         // The prices are wanted even if the search ends early.
-        let stop = || self.watch.is_over();
+        let stop = || self.timer.is_over();
         let mut capacity = Capacity::new(self.instance, incumbent, &stop)?;
         let advise = |capacity: &Capacity<'_>| {
             let gap = (incumbent - self.shared.bound.load(Relaxed)).max(0);
             self.advise(|| capacity.guide(gap as f64 / self.instance.ops().count().max(1) as f64));
         };
-        let (began, mut is_awaited) = (self.watch.share(), self.options.threads > 1);
+        let (began, mut is_awaited) = (self.timer.share(), self.options.threads > 1);
         for pass in 1..=CAPACITY.0 {
             let progress = (self.elapsed(began, until) / CAPACITY.1).max(pass as f64 / CAPACITY.0 as f64);
             self.shared.bound.fetch_max(capacity.pass(progress, &stop)?, Relaxed);
@@ -162,7 +162,7 @@ impl<'a> Prover<'a> {
                 break;
             }
             // The search starts again from the first guide's plan, so that should not come late.
-            if self.watch.share() > GUIDE_EVERY && std::mem::take(&mut is_awaited) {
+            if self.timer.share() > GUIDE_EVERY && std::mem::take(&mut is_awaited) {
                 advise(&capacity);
             }
         }
@@ -184,15 +184,15 @@ impl<'a> Prover<'a> {
             }
             // Multipliers lose much of their value when the cells change, so a series does not size them by the time that is left.
             Effort::Time { .. } if self.saved.is_some() => {
-                ((SERIES.0 * until * self.watch.limit.as_secs_f64() * SLOTS_PER_SECOND) as usize, SERIES.1)
+                ((SERIES.0 * until * self.timer.limit.as_secs_f64() * SLOTS_PER_SECOND) as usize, SERIES.1)
             }
             Effort::Time { .. } => {
-                ((self.watch.until(until).as_secs_f64() * SLOTS_PER_SECOND) as usize, 100 + 5 * ops)
+                ((self.timer.until(until).as_secs_f64() * SLOTS_PER_SECOND) as usize, 100 + 5 * ops)
             }
         };
-        let is_late = || self.must_stop() || self.is_proven() || self.watch.share() > until;
+        let is_late = || self.must_stop() || self.is_proven() || self.timer.share() > until;
         let cell = bound::cell_length(self.instance, slots.max(SLOTS_MIN), &is_late)?;
-        let before = self.watch.share();
+        let before = self.timer.share();
         let mut bound = Bound::new(self.instance, cell, incumbent, &is_late)?;
         self.shared.bound.fetch_max(bound.best(), Relaxed);
         bound.start_from(capacity);
@@ -200,7 +200,7 @@ impl<'a> Prover<'a> {
             bound.resume(multipliers, *origin);
         }
         // The last evaluation takes less time than building the network did.
-        let began = self.watch.share();
+        let began = self.timer.share();
         let until = until.min(if until.is_finite() { 1.0 - 1.5 * (began - before) } else { until });
         let schedule = |done: usize| {
             let (by_time, by_passes) = (self.elapsed(began, until), done as f64 / passes as f64);
@@ -211,8 +211,8 @@ impl<'a> Prover<'a> {
         while !self.is_proven() && bound.cycle(&schedule, &|| self.must_stop()).is_some() {
             self.shared.bound.fetch_max(bound.best(), Relaxed);
             let is_last = schedule(bound.passes).is_none();
-            if is_last || self.options.threads > 1 && self.watch.share() > advised_at + GUIDE_EVERY {
-                advised_at = self.watch.share();
+            if is_last || self.options.threads > 1 && self.timer.share() > advised_at + GUIDE_EVERY {
+                advised_at = self.timer.share();
                 self.advise(|| bound.guide());
             }
             if is_last {
@@ -233,7 +233,7 @@ impl<'a> Prover<'a> {
         let longest = if self.options.idle_priority { BACKGROUND_LIMIT } else { Duration::MAX };
         let mut proven = 0;
         for program in Program::components(self.instance, candidates.as_ref(), &costs) {
-            let limit = self.watch.until(until).min(longest);
+            let limit = self.timer.until(until).min(longest);
             if limit.is_zero() || stop() {
                 break;
             }

@@ -7,7 +7,7 @@ use crate::conflict::Conflict;
 use crate::model::{Fen, Instance, Malformed, Plan, Priced};
 use crate::verify::verify;
 
-/// A plan, what it costs, and how much better any plan could be.
+/// A verified plan with its cost and a lower bound.
 #[derive(Clone, Debug)]
 pub struct Solution {
     /// The plan, with its objective and bound filled in.
@@ -18,13 +18,13 @@ pub struct Solution {
     pub cost: Fen,
     /// No plan costs less.
     pub bound: Fen,
-    /// What machine time is worth where the bound comes from.
+    /// The shadow prices of machine time, from the bound's relaxation.
     pub prices: Prices,
-    /// What found it.
+    /// The method that found the plan.
     pub found_by: &'static str,
     /// Search iterations made.
     pub iterations: u64,
-    /// Operations that stand elsewhere than in the incumbent.
+    /// Number of operations whose machine or start differs from the incumbent's.
     pub moved: usize,
     /// Time taken.
     pub elapsed: Duration,
@@ -64,7 +64,7 @@ impl Solution {
 /// Why there is no plan.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum SolveError {
-    /// The instance is not one.
+    /// The instance is invalid.
     #[error("malformed instance: {0}")]
     Malformed(#[from] Malformed),
     /// No plan that keeps these promised jobs was found.
@@ -72,15 +72,15 @@ pub enum SolveError {
     Unkeepable {
         /// Their ids.
         jobs: Vec<String>,
-        /// A set of promised or frozen jobs, as small as was found, that cannot be kept together.
+        /// The smallest set found of promised or frozen jobs that cannot all be scheduled.
         conflict: Box<Conflict>,
-        /// The best plan without them: they are in neither of its lists.
+        /// The best plan without those jobs, which it lists neither as assigned nor as rejected.
         plan: Box<Plan>,
     },
-    /// It was cancelled before every promised job had been given a place.
+    /// The solve was cancelled before every promised job was scheduled.
     #[error("cancelled before every promised job was scheduled; unscheduled: {missing}")]
     Cancelled {
-        /// How many had none.
+        /// Number of unscheduled promised jobs.
         missing: usize,
     },
     /// The solver's own plan fails the checker; a defect.

@@ -5,7 +5,7 @@ use std::time::Instant;
 use super::solution::{Solution, SolveError};
 use crate::bound::Proof;
 use crate::model::Instance;
-use crate::runtime::{Options, Watch};
+use crate::runtime::{Options, Timer};
 use crate::search::{Search, State};
 
 /// Search iterations for each moved operation, to return it to its old slot or make its move pay.
@@ -26,15 +26,15 @@ pub(super) fn stabilise(
     best.anchor(incumbent, options.worth);
     unmoved.anchor(incumbent, options.worth);
 
-    let watch = Watch { started: Instant::now(), limit: options.time_limit / 10, cancel: &options.cancel };
+    let timer = Timer { started: Instant::now(), limit: options.time_limit / 10, cancel: &options.cancel };
     let mut search = Search::new(best, options.seed);
-    search.calibrate(&|| watch.is_cancelled());
+    search.calibrate(&|| timer.is_cancelled());
     let most = options.iterations.map_or(u64::MAX, |count| count / 2);
     let iterations = most.min(ITERATIONS_PER_MOVE * solution.moved as u64);
-    for _ in (0..iterations).take_while(|_| options.iterations.is_some() || !watch.is_over()) {
+    for _ in (0..iterations).take_while(|_| options.iterations.is_some() || !timer.is_over()) {
         search.attempt(1.0);
     }
-    if unmoved.weight() <= search.best_weight() {
+    if unmoved.score() <= search.best_score() {
         search = Search::new(unmoved, options.seed);
     }
 

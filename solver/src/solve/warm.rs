@@ -1,4 +1,4 @@
-//! What one solve hands to the next solve of a changing instance.
+//! Warm starts: the state carried between solves of a changing instance.
 
 use std::collections::{HashMap, HashSet};
 
@@ -42,7 +42,7 @@ impl WarmStart {
         std::mem::take(&mut self.report)
     }
 
-    /// Keeps the search's best plan, so that savings which are not taken over, being too small or in conflict, can add up.
+    /// Records the best plan, so that savings add up even if they were too small to commit or were in conflict.
     pub(super) fn record_plan(&mut self, instance: &Instance, plan: &Plan) {
         if self.is_single_use {
             return;
@@ -81,7 +81,8 @@ impl WarmStart {
         self.resume_at * (known as f64 / instance.jobs.len().max(1) as f64).powi(2)
     }
 
-    /// A search that did not improve the plan either melted it or was stuck, so the next ones try other temperatures.
+    /// Sets the next starting temperature. A search without improvement was either too hot or stuck, so the next tries
+    /// another.
     pub(super) fn record_search(&mut self, instance: &Instance, has_improved: bool) {
         let next = self.resume_at + if has_improved { 0.0 } else { COOLING };
         self.resume_at = if next > RESUME_MAX { COOLING } else { next.max(COOLING) };

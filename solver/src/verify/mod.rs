@@ -1,7 +1,7 @@
 //! The plan verifier: an independent implementation of the exchange format's constraints.
 //!
-//! Nothing here is shared with the search, not even the calendar's bisection: a mistake there must
-//! not be able to hide here. Slow and plain on purpose.
+//! The verifier shares no code with the search, not even the calendar's binary search, so that one bug cannot affect both.
+//! It favours simplicity over speed.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -13,9 +13,9 @@ use crate::model::{Assignment, During, Instance, Pieces, Plan, Priced, TICK_MAX,
 pub struct Violation {
     /// Index of the job concerned, if it is one job.
     pub job: Option<usize>,
-    /// Which operation of it, if it is one.
+    /// Index of the operation concerned, if it is one operation.
     pub op: Option<usize>,
-    /// What is wrong, with names.
+    /// A description that names the jobs and machines.
     pub what: String,
 }
 
@@ -126,8 +126,8 @@ pub fn verify(instance: &Instance, plan: &Plan) -> Result<Priced, Vec<Violation>
         placed: instance.jobs.iter().map(|job| vec![None; job.ops.len()]).collect(),
         rejected: vec![false; instance.jobs.len()],
     };
-    checker.take_rejections(plan);
-    checker.take_lines(plan);
+    checker.check_rejections(plan);
+    checker.check_lines(plan);
     for r in 0..instance.shop.resources.len() {
         checker.check_resource(r);
     }
@@ -142,7 +142,7 @@ pub fn verify(instance: &Instance, plan: &Plan) -> Result<Priced, Vec<Violation>
 }
 
 impl Checker<'_> {
-    fn breach(&mut self, job: Option<usize>, op: Option<usize>, what: impl Into<String>) {
+    fn report(&mut self, job: Option<usize>, op: Option<usize>, what: impl Into<String>) {
         let name = job.and_then(|j| self.instance.jobs.get(j)).map(|job| job.id.as_str()).unwrap_or("");
         let what = match (job, op) {
             (Some(_), Some(k)) => format!("{name}/{k}: {}", what.into()),
@@ -152,40 +152,40 @@ impl Checker<'_> {
         self.violations.push(Violation { job, op, what });
     }
 
-    fn take_rejections(&mut self, plan: &Plan) {
+    fn check_rejections(&mut self, plan: &Plan) {
         for &j in &plan.rejected {
             let Some(job) = self.instance.jobs.get(j) else {
-                self.breach(None, None, format!("unknown rejected job {j}"));
+                self.report(None, None, format!("unknown rejected job {j}"));
                 continue;
             };
             if self.rejected[j] {
-                self.breach(Some(j), None, "rejected twice");
+                self.report(Some(j), None, "rejected twice");
                 continue;
             }
             self.rejected[j] = true;
             match job.rejection_cost {
                 Some(cost) => self.priced.rejection += cost,
-                None => self.breach(Some(j), None, "promised, and may not be rejected"),
+                None => self.report(Some(j), None, "promised, and may not be rejected"),
             }
         }
     }
 
-    fn take_lines(&mut self, plan: &Plan) {
-        // Each with its family, as fetching that in the order of the lines would take longer than all the rest.
+    fn check_lines(&mut self, plan: &Plan) {
+        // Each assignment carries its family, because looking that up in machine order would dominate the run time.
         let mut lines: Vec<Vec<(Assignment, usize)>> = vec![Vec::new(); self.instance.shop.machines.len()];
         for a in &plan.assignments {
             let known = self.instance.jobs.get(a.job).is_some_and(|job| a.op < job.ops.len());
             let in_time = (0..=TICK_MAX).contains(&a.start) && (0..=TICK_MAX).contains(&a.end);
             if !in_time {
-                self.breach(None, None, format!("{}/{} has a time out of range", a.job, a.op));
+                self.report(None, None, format!("{}/{} has a time out of range", a.job, a.op));
             } else if !known || a.machine >= lines.len() {
                 let machine = self.instance.shop.machines.get(a.machine);
                 let job = self.instance.jobs.get(a.job).map_or(a.job.to_string(), |job| job.id.clone());
                 let machine = machine.map_or(a.machine.to_string(), |machine| machine.id.clone());
                 let what = format!("unknown operation or machine: {job}/{} on {machine}", a.op);
-                self.breach(None, None, what);
+                self.report(None, None, what);
             } else if self.placed[a.job][a.op].is_some() {
-                self.breach(Some(a.job), Some(a.op), "assigned twice");
+                self.report(Some(a.job), Some(a.op), "assigned twice");
             } else {
                 self.placed[a.job][a.op] = Some((*a, 0));
                 lines[a.machine].push((*a, self.instance.jobs[a.job].ops[a.op].family));
@@ -205,10 +205,10 @@ impl Checker<'_> {
         for &(a, next) in line {
             if free_from.is_some_and(|free| a.start < free) {
                 let what = format!("overlaps its predecessor on {}", machine.id);
-                self.breach(Some(a.job), Some(a.op), what);
+                self.report(Some(a.job), Some(a.op), what);
             }
             if next >= matrix.families() {
-                self.breach(Some(a.job), Some(a.op), format!("{} does not support its family", machine.id));
+                self.report(Some(a.job), Some(a.op), format!("{} does not support its family", machine.id));
                 continue;
             }
             let setup = matrix.ticks(family, next);
@@ -244,12 +244,12 @@ impl Checker<'_> {
             let at_once = held.iter().take_while(|h| h.0 <= from).filter(|h| h.1 > from).count();
             if at_once > resource.units as usize {
                 let what = format!("is one of {at_once} that hold {} at {from}", resource.id);
-                self.breach(Some(j), Some(k), what);
+                self.report(Some(j), Some(k), what);
             }
             let is_open = resource.calendar.windows().iter().any(|w| w.0 <= from && until <= w.1);
             if !is_open && !instance.jobs[j].ops[k].splittable {
                 let what = format!("needs {} over [{from}, {until}), which is unavailable", resource.id);
-                self.breach(Some(j), Some(k), what);
+                self.report(Some(j), Some(k), what);
             }
         }
     }
@@ -259,12 +259,12 @@ impl Checker<'_> {
         let placed = std::mem::take(&mut self.placed[j]);
         if self.rejected[j] {
             if placed.iter().any(Option::is_some) {
-                self.breach(Some(j), None, "both rejected and assigned");
+                self.report(Some(j), None, "both rejected and assigned");
             }
             return;
         }
         if placed.iter().any(Option::is_none) {
-            self.breach(Some(j), None, "neither fully scheduled nor rejected");
+            self.report(Some(j), None, "neither fully scheduled nor rejected");
             return;
         }
         let mut at = job.origin;
@@ -285,7 +285,7 @@ impl Checker<'_> {
             }
             if a.start < ready {
                 let what = format!("starts at {}, its part arrives at {ready}", a.start);
-                self.breach(Some(j), Some(k), what);
+                self.report(Some(j), Some(k), what);
             }
             charge += self.check_assignment(&a, setup);
             (at, ready) = (Some(there), a.end);
@@ -293,10 +293,10 @@ impl Checker<'_> {
         self.priced.accepted += 1;
         self.priced.makespan = self.priced.makespan.max(ready);
         if let Some(deadline) = job.deadline.filter(|&d| ready > d) {
-            self.breach(Some(j), None, format!("ends at {ready}, after its deadline {deadline}"));
+            self.report(Some(j), None, format!("ends at {ready}, after its deadline {deadline}"));
         }
         if let Some(budget) = job.budget.filter(|&b| charge > b) {
-            self.breach(Some(j), None, format!("is charged {charge}, its budget is {budget}"));
+            self.report(Some(j), None, format!("is charged {charge}, its budget is {budget}"));
         }
         if ready > job.due {
             self.priced.late += 1;
@@ -310,15 +310,15 @@ impl Checker<'_> {
         let op = &self.instance.jobs[a.job].ops[a.op];
         let machine = &self.instance.shop.machines[a.machine];
         let Some(mode) = op.modes.iter().find(|mode| mode.machine == a.machine) else {
-            self.breach(Some(a.job), Some(a.op), format!("may not run on {}", machine.id));
+            self.report(Some(a.job), Some(a.op), format!("may not run on {}", machine.id));
             return 0;
         };
         if op.fixed.is_some_and(|f| f.machine != a.machine || f.start != a.start) {
-            self.breach(Some(a.job), Some(a.op), "is frozen and was moved");
+            self.report(Some(a.job), Some(a.op), "is frozen and was moved");
         }
         if a.start < mode.earliest {
             let what = format!("starts at {}, before {} on {}", a.start, mode.earliest, machine.id);
-            self.breach(Some(a.job), Some(a.op), what);
+            self.report(Some(a.job), Some(a.op), what);
         }
         let (windows, work) = (&*working_windows(self.instance, a, setup), setup + mode.duration);
         let want = match mode.pieces {
@@ -327,16 +327,16 @@ impl Checker<'_> {
         };
         if want != Some(a.end) {
             let what = format!("ends at {}, its work from {} ends at {want:?}", a.end, a.start);
-            self.breach(Some(a.job), Some(a.op), what);
+            self.report(Some(a.job), Some(a.op), what);
         }
         if let Some(tick) = machine.calendar.teardowns().iter().find(|&&tick| a.start < tick && tick < a.end)
         {
             let what = format!("pauses across the teardown of {} at {tick}", machine.id);
-            self.breach(Some(a.job), Some(a.op), what);
+            self.report(Some(a.job), Some(a.op), what);
         }
         if a.end > self.instance.horizon {
             let what = format!("ends at {}, after the horizon {}", a.end, self.instance.horizon);
-            self.breach(Some(a.job), Some(a.op), what);
+            self.report(Some(a.job), Some(a.op), what);
         }
         self.priced.processing += mode.cost;
         self.priced.carbon += mode.carbon;
@@ -349,10 +349,10 @@ impl Checker<'_> {
         }
         let objective = self.priced.objective(self.instance.objective);
         if let Some(claimed) = plan.objective.filter(|&claimed| claimed != objective) {
-            self.breach(None, None, format!("the claimed objective {claimed} is not {objective}"));
+            self.report(None, None, format!("the claimed objective {claimed} is not {objective}"));
         }
         if let Some(bound) = plan.bound.filter(|&bound| bound > objective) {
-            self.breach(None, None, format!("the claimed bound {bound} is above the cost {objective}"));
+            self.report(None, None, format!("the claimed bound {bound} is above the cost {objective}"));
         }
     }
 }
@@ -387,7 +387,7 @@ mod tests {
         (instance, plan)
     }
 
-    /// Something small, and often wrong, done to a plan.
+    /// Makes a small random change to a plan, which often invalidates it.
     fn spoil(plan: &mut Plan, r: &mut Random, machines: usize) {
         if plan.assignments.is_empty() {
             return;

@@ -6,7 +6,7 @@ use std::ops::{Range, RangeInclusive};
 use super::Layout;
 use super::section::{Row, Section};
 use crate::format::number::whole;
-use crate::model::{Malformed, Mode, Op, TICK_MAX, Tick, twice};
+use crate::model::{Malformed, Mode, Op, TICK_MAX, Tick, duplicate_machine};
 
 /// The most jobs, and the most machines.
 const COUNT_MAX: i64 = 1 << 20;
@@ -119,7 +119,7 @@ impl Reader<'_> {
         let mode =
             |_| Ok(Mode { machine: self.machine(name)?, duration: self.duration(name)?, ..Mode::default() });
         let modes: Vec<Mode> = (0..count).map(mode).collect::<Result<_, Malformed>>()?;
-        match twice(&modes) {
+        match duplicate_machine(&modes) {
             Some((machine, _)) => Err(self.error(format!("{name} lists machine {machine} twice"))),
             None => Ok(Op { modes, ..Op::default() }),
         }

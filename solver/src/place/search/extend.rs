@@ -5,11 +5,11 @@ use crate::model::{Fen, Op, Tick};
 use crate::place::Query;
 use crate::schedule::{Key, Occupation, Span};
 
-/// A searching placer overlooks one gap in this many, and begins later than it could in as many, so
-/// that it does not always choose the same and leaves room for what comes next.
+/// A blinking placer skips one gap in this many, and delays the start in another. This varies its choices and leaves space
+/// for later insertions.
 const BLINK_ONE_IN: usize = 40;
 
-/// What surrounds a gap, as the operation to be put there sees it.
+/// A gap on a machine, with the setups that inserting the operation would cause.
 struct Gap {
     index: usize,
     open: Tick,
@@ -19,12 +19,12 @@ struct Gap {
     follower_change: Tick,
     /// Whether the follower would end later with that setup.
     delays: bool,
-    /// Whether the follower may make way.
+    /// Whether the follower may be shifted right.
     yields: bool,
 }
 
-/// The index of the first occupation that starts after a time. It is looked for from the front, where most work is put: a
-/// bisection of the whole line would touch memory that nobody else needs.
+/// The index of the first occupation that starts after a time. The search gallops from the front, where most work is placed,
+/// because a binary search of the whole line would touch cold memory.
 fn first_behind(line: &[Occupation], time: Tick) -> usize {
     let mut end = 1;
     while line.get(end - 1).is_some_and(|o| o.start <= time) {
@@ -53,14 +53,14 @@ impl Placer {
             self.overlook_dominated(query, mode.machine, last);
         }
         let least_cost = self.arrivals.iter().map(|a| a.cost).min().unwrap_or(0) + query.least(op, mode);
-        if self.hopeless(query, first + mode.duration, least_cost) {
+        if self.can_prune(query, first + mode.duration, least_cost) {
             return;
         }
         // Work of zero duration also fits before what starts at that very tick.
         let mut next = first_behind(line, first - Tick::from(mode.duration == 0));
         let mut earliest = Tick::MIN;
         loop {
-            let gap = match query.standing {
+            let gap = match query.shifter {
                 None => query.lines.gap_from(mode.machine, next, mode.duration),
                 Some(_) => next,
             };
@@ -71,11 +71,11 @@ impl Placer {
             let open = gap.checked_sub(1).map_or(0, |i| line[i].end);
             let close = line.get(gap).map_or(Tick::MAX, |o| o.start);
             let from = open.max(first);
-            if self.hopeless(query, from + mode.duration, least_cost) {
+            if self.can_prune(query, from + mode.duration, least_cost) {
                 return;
             }
             // The calendar rules out most gaps, and is cheaper to look at than their followers.
-            if query.standing.is_some() && !op.splittable && earliest < from {
+            if query.shifter.is_some() && !op.splittable && earliest < from {
                 let calendar = &query.shop.machines[mode.machine].calendar;
                 let Some((start, _)) = calendar.earliest(from, mode.duration, false, Tick::MAX) else {
                     return;
@@ -84,7 +84,7 @@ impl Placer {
             }
             let until = from.max(earliest) + mode.duration;
             if close < earliest
-                || close < until && !self.may_yield(query, (mode.machine, gap), until, least_cost)
+                || close < until && !self.may_shift(query, (mode.machine, gap), until, least_cost)
             {
                 continue;
             }
@@ -96,9 +96,8 @@ impl Placer {
         }
     }
 
-    /// Before a machine is searched for the last operation, or with histories merged: what another arrival is as good
-    /// as in all adds nothing there, unless the job itself stands on that machine already; nor does, in the end, what
-    /// still delays a follower elsewhere.
+    /// Skips arrivals for the last operation, or with merged histories. Unless the job already uses this machine, an arrival
+    /// is skipped if it is dominated, or if this is the last operation and it still delays a follower elsewhere.
     fn overlook_dominated(&mut self, query: &Query<'_>, machine: usize, last: bool) {
         let (by_charge, by_carbon) = (query.by_charge(), query.by_carbon);
         self.front.clear();
@@ -115,8 +114,7 @@ impl Placer {
         }
     }
 
-    /// How much later than it could the operation is to begin in the gap at hand; `None`: not there
-    /// at all. Only a searching placer blinks.
+    /// A random delay for the start in the current gap, or `None` to skip the gap. Always 0 unless the placer blinks.
     fn blink(&mut self, duration: Tick) -> Option<Tick> {
         let Some(random) = &mut self.blinks else { return Some(0) };
         match random.below(BLINK_ONE_IN) {
@@ -126,20 +124,20 @@ impl Placer {
         }
     }
 
-    /// Whether ending the operation at hand at `end` or later, at `cost` or more, can no longer matter.
-    fn hopeless(&self, query: &Query<'_>, end: Tick, cost: Fen) -> bool {
+    /// Whether a label that ends at `end` or later and costs at least `cost` can be pruned.
+    fn can_prune(&self, query: &Query<'_>, end: Tick, cost: Fen) -> bool {
         let done = end + self.ahead.time;
         let total = cost + self.ahead.cost + query.tardiness(done);
         total >= query.limit
-            || query.aim.is_some_and(|aim| aim.of(done, total) > self.to_match)
+            || query.aim.is_some_and(|aim| aim.of(done, total) > self.cutoff)
             || query.job.deadline.is_some_and(|deadline| done > deadline)
     }
 
-    /// Whether what stands behind a gap could make way until a time, at a cost that leaves hope.
-    fn may_yield(&self, query: &Query<'_>, (machine, gap): (usize, usize), until: Tick, cost: Fen) -> bool {
-        let follower = query.standing.zip(query.lines.on(machine).get(gap));
-        let way = follower.and_then(|(standing, o)| standing.least_way(machine, o, until));
-        way.is_some_and(|way| !self.hopeless(query, until, cost + way))
+    /// Whether a gap's follower could be delayed to `until`, at a cost that is not pruned.
+    fn may_shift(&self, query: &Query<'_>, (machine, gap): (usize, usize), until: Tick, cost: Fen) -> bool {
+        let follower = query.shifter.zip(query.lines.on(machine).get(gap));
+        let way = follower.and_then(|(shifter, o)| shifter.min_shift_cost(machine, o, until));
+        way.is_some_and(|way| !self.can_prune(query, until, cost + way))
     }
 
     fn gap(&self, query: &Query<'_>, op: &Op, machine: usize, index: usize, own: Option<u32>) -> Gap {
@@ -174,7 +172,7 @@ impl Placer {
         let mode_base: usize = query.job.ops[..k].iter().map(|o| o.modes.len()).sum();
         let revisited = self.revisited[mode_base + mode_index];
         let alone = !revisited && self.histories.is_empty() && op.fixed.is_none();
-        let yields = alone && query.standing.is_some() && index < query.lines.on(machine).len();
+        let yields = alone && query.shifter.is_some() && index < query.lines.on(machine).len();
         let gap = Gap { open, yields, ..self.gap(query, op, machine, index, None) };
         let last_start = gap.close - op.modes[mode_index].duration.min(1);
         if self.histories.is_empty() {
@@ -183,7 +181,7 @@ impl Placer {
             }
             // What a buyer is charged does not depend on the gap: the first that takes an arrival is the best for it.
             let first_is_best = alone && !yields && query.pays_by_machine();
-            // Whoever is there when the gap opens starts together: the last of them is the cheapest.
+            // All arrivals before the gap opens start at the same time, and the last of them is the cheapest.
             let ready = self.arrivals.partition_point(|a| a.at <= gap.open);
             let skip = if query.is_plain() { ready.saturating_sub(1) } else { 0 };
             for i in skip..self.arrivals.len() {
@@ -230,15 +228,15 @@ impl Placer {
         self.chain(label).find(stands_there)
     }
 
-    /// The family that own operation leaves, whether it delays the follower, and by how much it has
-    /// changed the follower's setup already.
+    /// For the job's own operation in a gap: its family, whether it delays the follower, and its change to the follower's
+    /// setup.
     fn own_follower(&self, query: &Query<'_>, own: u32, machine: usize, gap: usize) -> (u32, bool, Tick) {
         let op = &query.job.ops[self.chain(own).count() - 1];
         let change = self.gap(query, op, machine, gap, None).follower_change;
         (op.family as u32, self.labels[own as usize].delays, change)
     }
 
-    /// Labels of one arrival in one gap. Says whether it fits in, however little that may be worth.
+    /// Extends one arrival into one gap. Returns whether it fits, even if its label is pruned.
     #[allow(clippy::too_many_arguments)]
     fn push(
         &mut self,
@@ -266,10 +264,10 @@ impl Placer {
         let work = mode.duration;
         let rate = query.setup_rate(mode.machine);
         let cost = arrival.cost + query.mode_cost(mode) + (gap.setup + follower_step) * rate;
-        if self.hopeless(query, from + work, cost) {
+        if self.can_prune(query, from + work, cost) {
             return true;
         }
-        if self.hopeless(query, from + gap.setup + work, cost) {
+        if self.can_prune(query, from + gap.setup + work, cost) {
             return false;
         }
         let pending = arrival.pending + u16::from(delays) - relieved;
@@ -292,10 +290,10 @@ impl Placer {
         };
         let last = k + 1 == query.job.ops.len();
         let comparable = last || (!revisited && label.history == 0);
-        if comparable && !gap.yields && query.stay.is_none() && op.fixed.is_none() {
-            // Beaten even without a setup and never interrupted: so is every later gap of the machine.
+        if comparable && !gap.yields && query.anchor.is_none() && op.fixed.is_none() {
+            // If it is dominated even without a setup or a pause, so is every later gap of the machine.
             let tardiness = if last { query.tardiness(from + work) } else { 0 };
-            if self.is_beaten(query, &Label { end: from + work, cost: cost + tardiness, ..label }) {
+            if self.is_dominated(query, &Label { end: from + work, cost: cost + tardiness, ..label }) {
                 return true;
             }
         }
@@ -313,14 +311,15 @@ impl Placer {
             None => usage.earliest(shop, &wanted, from, latest),
             Some(fixed) => at(fixed.start),
         };
-        let stay = query.stay.and_then(|(stays, weight)| stays[k].map(|stay| (stay, weight)));
-        let Some((stay, weight)) = stay else {
-            return self.file(query, k, label, span, gap, revisited);
+        let anchor = query.anchor.and_then(|(anchors, weight)| anchors[k].map(|anchor| (anchor, weight)));
+        let Some((anchor, weight)) = anchor else {
+            return self.add_label(query, k, label, span, gap, revisited);
         };
-        let moved = span.filter(|s| (mode.machine, s.0) != (stay.machine, stay.start));
-        let fits = self.file(query, k, Label { cost: label.cost + weight, ..label }, moved, gap, revisited);
-        if stay.machine == mode.machine {
-            return self.file(query, k, label, at(stay.start), gap, revisited) || fits;
+        let moved = span.filter(|s| (mode.machine, s.0) != (anchor.machine, anchor.start));
+        let fits =
+            self.add_label(query, k, Label { cost: label.cost + weight, ..label }, moved, gap, revisited);
+        if anchor.machine == mode.machine {
+            return self.add_label(query, k, label, at(anchor.start), gap, revisited) || fits;
         }
         fits
     }
@@ -336,8 +335,8 @@ impl Placer {
         before.map(|o| o.free_for(query.shop, machine, ops[k].family, 0)).max().unwrap_or(0)
     }
 
-    /// Files a label with its span; where that needs it, the followers make way.
-    fn file(
+    /// Adds a label with its start and end, and prices a right shift of the followers if it needs one.
+    fn add_label(
         &mut self,
         query: &Query<'_>,
         k: usize,
@@ -357,20 +356,19 @@ impl Placer {
                 return false;
             }
         }
-        let Some(standing) = query.standing.filter(|_| gap.yields && (label.delays || end > gap.close))
-        else {
+        let Some(shifter) = query.shifter.filter(|_| gap.yields && (label.delays || end > gap.close)) else {
             return self.push_label(query, k, label, (start, end), gap, revisited);
         };
         let cost = label.cost - gap.follower_change * query.setup_rate(machine);
-        if start > gap.close || self.hopeless(query, end, cost) {
+        if start > gap.close || self.can_prune(query, end, cost) {
             return false;
         }
-        let Some(way) = standing.make_way(machine, gap.index, op.family, end, |_| ()) else { return false };
+        let Some(way) = shifter.shift_right(machine, gap.index, op.family, end, |_| ()) else { return false };
         let label = Label { cost: cost + way, pending: 0, delays: false, ..label };
         self.push_label(query, k, label, (start, end), &Gap { close: Tick::MAX, ..*gap }, false)
     }
 
-    /// Files a label with its span, if it ends in time and may still matter. Says whether it ends in time.
+    /// Adds a label with its start and end, unless it is pruned. Returns whether it fits the gap.
     fn push_label(
         &mut self,
         query: &Query<'_>,
@@ -385,7 +383,7 @@ impl Placer {
         }
         (label.start, label.end) = (start, end);
         let over = query.job.budget.is_some_and(|budget| label.charge + self.ahead.charge > budget);
-        if over || self.hopeless(query, end, label.cost) {
+        if over || self.can_prune(query, end, label.cost) {
             return true;
         }
         let last = k + 1 == query.job.ops.len();
@@ -402,27 +400,27 @@ impl Placer {
         if comes_back {
             label.history = self.history(label.history, k, label.machine as usize, gap.index);
         } else if last || label.history == 0 {
-            if self.is_beaten(query, &label) {
+            if self.is_dominated(query, &label) {
                 return true;
             }
             self.note_best(&label);
         }
         self.fresh.push(label);
         if let Some(aim) = query.aim.filter(|_| last) {
-            self.to_match = self.to_match.min(aim.of(label.end, label.cost));
+            self.cutoff = self.cutoff.min(aim.of(label.end, label.cost));
         }
         true
     }
 
     /// Whether a later operation of the job fits in what is left of a gap.
     fn may_come_back(&self, query: &Query<'_>, k: usize, machine: usize, left: Tick) -> bool {
-        // Where followers may make way, there may be more room than it seems.
+        // A right shift may widen the gap.
         let later = query.job.ops[k + 1..].iter().filter_map(|op| op.mode_on(machine));
-        query.standing.is_some() || later.map(|mode| mode.duration).min().is_some_and(|least| least <= left)
+        query.shifter.is_some() || later.map(|mode| mode.duration).min().is_some_and(|least| least <= left)
     }
 
-    /// Whether one of the best labels so far is as good in all: most are, and need not be sorted among the others.
-    fn is_beaten(&self, query: &Query<'_>, label: &Label) -> bool {
+    /// Whether one of the best labels so far dominates this one. That holds for most labels, and saves sorting them.
+    fn is_dominated(&self, query: &Query<'_>, label: &Label) -> bool {
         let (by_charge, by_carbon) = (query.by_charge(), query.by_carbon);
         // Of equals, the one that sorting would put first.
         let whole = |l: &Label| (l.end, l.cost, l.charge, l.carbon);

@@ -1,5 +1,5 @@
-//! What the search does between removing and reinserting: it sets its temperature, resequences, and takes over plans from
-//! the relaxation and the MILP.
+//! The phases between iterations: calibrating the temperature, resequencing, and adopting plans from the relaxation and the
+//! MILP.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use super::{Best, Search};
 use crate::model::{Chain, Fen, Job};
 use crate::search::guide::Guide;
 use crate::search::resequence::Sequences;
-use crate::search::state::{State, Weight};
+use crate::search::state::{Score, State};
 
 /// The first and the last temperature, relative to the typical cost difference.
 const TEMPERATURES: (f64, f64) = (1.0, 0.03);
@@ -21,7 +21,7 @@ const MOVES_PER_ITERATION: u64 = 40;
 const COPIED_JOBS_MAX: usize = 100;
 
 impl<'a> Search<'a> {
-    /// Names what found the starting plan.
+    /// Records the method that found the initial plan.
     pub(crate) fn started_by(self, found_by: &'static str) -> Search<'a> {
         Search { found_by, ..self }
     }
@@ -74,14 +74,14 @@ impl<'a> Search<'a> {
         let (cost, missing) = (self.state.cost(), self.state.missing());
         let (mut differences, mut failures) = (Vec::new(), 0);
         for _ in (0..(TRIALS.0 * self.instance.jobs.len()).min(TRIALS.1)).take_while(|_| !stop()) {
-            self.state.mark();
+            self.state.checkpoint();
             self.removed.clear();
-            if self.ruin() && self.recreate(Weight::MAX / 2, 0.0) {
+            if self.ruin() && self.recreate(Score::MAX / 2, 0.0) {
                 failures += usize::from(self.state.missing() > missing);
                 differences
                     .extend((self.state.missing() == missing).then(|| (self.state.cost() - cost).abs()));
             }
-            self.state.undo();
+            self.state.rollback();
         }
         differences.retain(|&difference| difference > 0);
         differences.sort_unstable();
@@ -96,7 +96,7 @@ impl<'a> Search<'a> {
     fn avoidable_cost(&self) -> Fen {
         let least = |(j, job): (usize, &Job)| match job.rejection_cost {
             Some(cost) => cost.min(self.least[j]),
-            None => self.least[j] * Fen::from(self.state.keeps(j)),
+            None => self.least[j] * Fen::from(self.state.contains(j)),
         };
         self.state.cost() - self.instance.jobs.iter().enumerate().map(least).sum::<Fen>()
     }
@@ -104,7 +104,7 @@ impl<'a> Search<'a> {
     /// The share of the avoidable cost that comes from ending late.
     fn delay_share(&self) -> f64 {
         let (mut tardiness, mut makespan) = (0, 0);
-        for (j, job) in self.instance.jobs.iter().enumerate().filter(|(j, _)| self.state.keeps(*j)) {
+        for (j, job) in self.instance.jobs.iter().enumerate().filter(|(j, _)| self.state.contains(*j)) {
             let end = self.state.steps_of(j)[job.ops.len() - 1].end;
             (tardiness, makespan) = (tardiness + job.tardiness(end), end.max(makespan));
         }
@@ -113,14 +113,14 @@ impl<'a> Search<'a> {
 
     pub(crate) fn resequence(&mut self, moves: u64, progress: f64, stop: &dyn Fn() -> bool) {
         let temperature = self.temperature(progress);
-        self.state.mark();
+        self.state.checkpoint();
         self.state.shift_left();
         self.accept();
         let recovery = (1.5 * self.temperature(0.0)) as Fen;
         let mut sequences = Sequences::new(&self.state, recovery);
         let (mut best_cost, mut best) = (self.best.cost, None);
         for _ in (0..moves).take_while(|i| i % 256 != 0 || !stop()) {
-            let slack = -temperature * self.random.share().max(1e-12).ln();
+            let slack = temperature * self.random.exponential();
             sequences.attempt(&mut self.random, self.guide.as_ref(), slack as Fen);
             if sequences.cost() < best_cost && self.instance.jobs.len() <= COPIED_JOBS_MAX {
                 (best_cost, best) = (sequences.cost(), Some(sequences.chains()));
@@ -139,7 +139,7 @@ impl<'a> Search<'a> {
         if !self.state.is_anchored() && self.guide.is_none() {
             let mut rounded = guide.round(self.instance, stop);
             rounded.anchor_like(&self.state);
-            if rounded.weight() < self.state.weight() && self.keeps_frozen_jobs(&rounded) {
+            if rounded.score() < self.state.score() && self.keeps_frozen_jobs(&rounded) {
                 self.continue_from(rounded, "relaxation");
             }
         }
@@ -153,8 +153,8 @@ impl<'a> Search<'a> {
         // The model relaxes pieces and resources, so its times may not hold although its sequences do.
         let retimed = State::retimed(self.instance, chains.clone());
         let best =
-            [retimed, chains].into_iter().filter_map(|chains| self.load(chains)).min_by_key(State::weight);
-        best.filter(|state| state.weight() < self.best.weight)
+            [retimed, chains].into_iter().filter_map(|chains| self.load(chains)).min_by_key(State::score);
+        best.filter(|state| state.score() < self.best.score)
             .map(|state| self.continue_from(state, "master"))
             .is_some()
     }
@@ -166,16 +166,17 @@ impl<'a> Search<'a> {
     }
 
     fn keeps_frozen_jobs(&self, other: &State<'_>) -> bool {
-        (0..self.instance.jobs.len()).all(|j| other.keeps(j) || !self.state.keeps(j) || !other.is_frozen(j))
+        (0..self.instance.jobs.len())
+            .all(|j| other.contains(j) || !self.state.contains(j) || !other.is_frozen(j))
     }
 
     fn continue_from(&mut self, state: State<'a>, found_by: &'static str) {
-        if state.weight() < self.best.weight {
+        if state.score() < self.best.score {
             (self.best, self.found_by) = (Best::of(&state), found_by);
         }
         self.state = state;
         self.dirty = (0..self.instance.jobs.len() as u32).collect();
         self.is_dirty.fill(true);
-        self.look_for_broken();
+        self.update_broken();
     }
 }

@@ -1,38 +1,37 @@
 //! Plan repair: builds a valid plan from placements that may conflict.
 //!
-//! Makes a plan out of chains that may not go together: lays each operation where it is said to stand, and leaves out
-//! what breaks a rule or stands in another's way.
+//! Each operation is put at its given machine and start. Jobs that violate a constraint or overlap another job are dropped.
 
 use super::State;
 use crate::model::{Assignment, Chain, Instance, Plan, Step, Tick, chains_of};
 use crate::schedule::{Occupation, Span, Usage, raw_occupation};
 
-/// A job that does not go where it is laid: a machine is closed for it, or another's work is in its way.
+/// An operation that cannot run at its given start: its machine or a resource is unavailable, or it overlaps `early`.
 struct Clash {
     machine: usize,
-    late: Laid,
-    early: Option<Laid>,
+    late: Occupant,
+    early: Option<Occupant>,
 }
 
 #[derive(Clone, Copy)]
-struct Laid {
+struct Occupant {
     job: usize,
     fixed: bool,
 }
 
-impl Laid {
-    fn of(o: &Occupation) -> Laid {
-        Laid { job: o.key.job as usize, fixed: o.fixed }
+impl Occupant {
+    fn of(o: &Occupation) -> Occupant {
+        Occupant { job: o.key.job as usize, fixed: o.fixed }
     }
 }
 
 impl<'a> State<'a> {
-    /// What holds of the chains given, each operation where it says: setups and ends are computed
-    /// anew, and a job that breaks a rule, or stands in the way of frozen work, is left out.
+    /// The feasible part of `chains`. Starts are kept, and setups and ends are recomputed. A job that violates a constraint
+    /// or overlaps frozen work is dropped.
     pub(crate) fn load(instance: &'a Instance, mut chains: Vec<Chain>) -> State<'a> {
         loop {
             let mut state = State::empty(instance);
-            let clashes = state.lay(&chains);
+            let clashes = state.fill_lines(&chains);
             let mut offenders: Vec<usize> = clashes
                 .iter()
                 .map(|clash| match clash.early {
@@ -42,7 +41,7 @@ impl<'a> State<'a> {
                 .collect();
             offenders.extend(state.broken_chains(&chains));
             if offenders.is_empty() {
-                state.admit_all(&chains);
+                state.schedule_all(&chains);
                 return state;
             }
             offenders.into_iter().for_each(|j| chains[j] = None);
@@ -54,51 +53,56 @@ impl<'a> State<'a> {
         State::load(instance, chains_of(instance, plan))
     }
 
-    /// As much of the chains `wanted` as goes with what else `stands`, which holds as a whole: what is in the
-    /// way, or breaks a rule, stays where it stands.
-    pub(crate) fn fitted(instance: &'a Instance, stands: &[Chain], mut wanted: Vec<Chain>) -> State<'a> {
-        let mut moved: Vec<usize> = (0..stands.len()).filter(|&j| wanted[j] != stands[j]).collect();
+    /// Adopts as many `wanted` chains as are compatible with the feasible `current` ones. A job whose wanted chain causes a
+    /// violation keeps its current chain.
+    pub(crate) fn with_hint(instance: &'a Instance, current: &[Chain], mut wanted: Vec<Chain>) -> State<'a> {
+        let mut moved: Vec<usize> = (0..current.len()).filter(|&j| wanted[j] != current[j]).collect();
         while !moved.is_empty() {
             let mut state = State::empty(instance);
-            let clashes = state.lay(&wanted);
+            let clashes = state.fill_lines(&wanted);
             let broken: Vec<usize> = state.broken_chains(&wanted).collect();
             if clashes.is_empty() && broken.is_empty() {
-                state.admit_all(&wanted);
+                state.schedule_all(&wanted);
                 return state;
             }
             let is_moved = |j: &usize| moved.binary_search(j).is_ok();
-            let in_the_way = clashes.iter().filter_map(|clash| {
-                [Some(clash.late), clash.early].into_iter().flatten().map(|laid| laid.job).find(is_moved)
+            let blocking = clashes.iter().filter_map(|clash| {
+                [Some(clash.late), clash.early]
+                    .into_iter()
+                    .flatten()
+                    .map(|occupant| occupant.job)
+                    .find(is_moved)
             });
-            let mut back: Vec<usize> = in_the_way.chain(broken.iter().copied().filter(is_moved)).collect();
+            let mut back: Vec<usize> = blocking.chain(broken.iter().copied().filter(is_moved)).collect();
             if back.is_empty() {
-                // A changeover hurts what stands: it has another neighbour now, or lacks the one it had.
-                let hurt = clashes
+                // An unmoved job became infeasible because its predecessor, and so its changeover, changed. Revert the moves
+                // on its machines.
+                let affected = clashes
                     .iter()
                     .map(|clash| clash.machine)
-                    .chain(broken.iter().flat_map(|&j| stands[j].iter().flatten().map(|at| at.machine)));
-                let hurt: Vec<usize> = hurt.collect();
-                let touches = |chain: &Chain| chain.iter().flatten().any(|at| hurt.contains(&at.machine));
-                back.extend(moved.iter().copied().filter(|&j| touches(&wanted[j]) || touches(&stands[j])));
+                    .chain(broken.iter().flat_map(|&j| current[j].iter().flatten().map(|at| at.machine)));
+                let affected: Vec<usize> = affected.collect();
+                let touches = |chain: &Chain| chain.iter().flatten().any(|at| affected.contains(&at.machine));
+                back.extend(moved.iter().copied().filter(|&j| touches(&wanted[j]) || touches(&current[j])));
             }
             if back.is_empty() {
                 break;
             }
-            back.iter().for_each(|&j| wanted[j].clone_from(&stands[j]));
+            back.iter().for_each(|&j| wanted[j].clone_from(&current[j]));
             moved.retain(|j| !back.contains(j));
         }
-        State::load(instance, stands.to_vec())
+        State::load(instance, current.to_vec())
     }
 
-    /// The jobs whose steps, as they lie, break their own rules.
+    /// The jobs whose steps violate the job's own constraints.
     fn broken_chains<'c>(&'c self, chains: &'c [Chain]) -> impl Iterator<Item = usize> + 'c {
-        (0..chains.len()).filter(|&j| chains[j].is_some() && !self.chain_holds(j))
+        (0..chains.len()).filter(|&j| chains[j].is_some() && !self.is_feasible(j))
     }
 
-    fn admit_all(&mut self, chains: &[Chain]) {
+    fn schedule_all(&mut self, chains: &[Chain]) {
         for job in (0..chains.len()).filter(|&job| chains[job].is_some()) {
             self.cost += self.machine_cost(job);
-            self.keep(job);
+            self.set_scheduled(job);
         }
         self.journal.clear();
     }
@@ -147,9 +151,8 @@ impl<'a> State<'a> {
         }
     }
 
-    /// Puts raw occupations on the lines and computes their setups and ends. Returns those that overlap
-    /// another, or for which a machine is closed.
-    fn lay(&mut self, chains: &[Chain]) -> Vec<Clash> {
+    /// Fills the lines and computes setups and ends. Returns the operations that overlap or cannot run.
+    fn fill_lines(&mut self, chains: &[Chain]) -> Vec<Clash> {
         let mut clashes = Vec::new();
         for (j, chain) in chains.iter().enumerate() {
             for (k, at) in chain.iter().flatten().enumerate() {
@@ -161,8 +164,8 @@ impl<'a> State<'a> {
         for m in 0..self.lines.machines() {
             self.lines.line_mut(m).sort_by_key(|o| (o.start, o.work > 0, !o.fixed, o.key));
             for at in 0..self.lines.on(m).len() {
-                let Ok(o) = self.lines.refreshed(&self.instance.shop, m, at) else {
-                    let late = Laid::of(&self.lines.on(m)[at]);
+                let Ok(o) = self.lines.recomputed(&self.instance.shop, m, at) else {
+                    let late = Occupant::of(&self.lines.on(m)[at]);
                     clashes.push(Clash { machine: m, late, early: None });
                     continue;
                 };
@@ -172,17 +175,17 @@ impl<'a> State<'a> {
                 let before = at.checked_sub(1).map(|i| self.lines.on(m)[i]);
                 let free = |b: &Occupation| b.free_for(&self.instance.shop, m, o.family as usize, o.work);
                 if let Some(before) = before.filter(|before| free(before) > o.start) {
-                    let (late, early) = (Laid::of(&o), Some(Laid::of(&before)));
+                    let (late, early) = (Occupant::of(&o), Some(Occupant::of(&before)));
                     clashes.push(Clash { machine: m, late, early });
                 }
             }
         }
-        self.lay_needs(&mut clashes);
+        self.acquire_resources(&mut clashes);
         clashes
     }
 
-    /// Has what is laid take its resources, frozen work first, then by start; tells of what finds none.
-    fn lay_needs(&mut self, clashes: &mut Vec<Clash>) {
+    /// Acquires resources, for frozen work first and then by start. An operation that gets none is added to `clashes`.
+    fn acquire_resources(&mut self, clashes: &mut Vec<Clash>) {
         if self.instance.shop.resources.is_empty() {
             return;
         }
@@ -194,14 +197,14 @@ impl<'a> State<'a> {
         order.sort_unstable();
         for (_, _, m, at) in order {
             if self.lines.hold_if_free(&self.instance.shop, m, at).is_err() {
-                let late = Laid::of(&self.lines.on(m)[at]);
+                let late = Occupant::of(&self.lines.on(m)[at]);
                 clashes.push(Clash { machine: m, late, early: None });
             }
         }
     }
 
-    /// Whether a job's steps keep the job's own rules.
-    fn chain_holds(&self, j: usize) -> bool {
+    /// Whether a job's steps satisfy the job's own constraints.
+    fn is_feasible(&self, j: usize) -> bool {
         let (job, shop) = (&self.instance.jobs[j], &self.instance.shop);
         let (mut at, mut end, mut charge) = (job.origin, job.release, 0);
         for (k, (op, step)) in job.ops.iter().zip(self.steps_of(j)).enumerate() {
@@ -220,8 +223,8 @@ impl<'a> State<'a> {
     }
 }
 
-/// The earliest that an operation can run behind the last one on its machine; `was`, where it is
-/// frozen. `None` where that is too late. It takes its resources.
+/// The earliest start and end of an operation after `last` on its machine, whose resources it then acquires. A frozen
+/// operation starts at `was`. `None` if it does not fit in time.
 fn first_span(
     instance: &Instance,
     usage: &mut Usage,
@@ -242,6 +245,6 @@ fn first_span(
         Some(_) => (was, usage.end_at(shop, &span, was).filter(|_| from <= was)?),
         None => usage.earliest(shop, &span, from, latest)?,
     };
-    usage.take(shop, &span, found);
+    usage.acquire(shop, &span, found);
     Some(found)
 }
