@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use super::schedule::{Graph, Schedule};
-use crate::random::Random;
-use crate::{Plan, Tick};
+use crate::model::{Plan, Tick};
+use crate::runtime::Random;
 
 /// Schedules kept.
 const SIZE: usize = 10;
@@ -70,7 +70,7 @@ impl Elite {
         }
         let one = random.below(SIZE);
         let other = (one + 1 + random.below(SIZE - 1)) % SIZE;
-        let share = 0.3 + 0.4 * random.share();
+        let share = 0.3 + 0.4 * random.uniform();
         Schedule::between(graph, &kept.members[one], &kept.members[other], share, random)
     }
 

@@ -1,9 +1,8 @@
 //! Makespan solver for flexible job shops, whose machines are always open.
 //!
-//! Each thread searches by itself (`tabu`) from one start after another. The first starts are dispatched, each
-//! later one lies between two schedules of the elite that all threads share (`elite`): path relinking. A lower
-//! bound is proven beside, from the assignment alone (`bound`) and, where that is small, with every tick told
-//! apart (`indexed`); where it meets the makespan, the search is over.
+//! Each thread runs its own tabu search (`tabu`) with restarts. The first starts come from dispatching, and later ones from
+//! path relinking between two schedules of a shared pool (`elite`). The lower bound comes from an assignment model (`bound`)
+//! and, if that is small enough, a time-indexed model (`indexed`). The search ends when the bound meets the makespan.
 
 mod bound;
 mod elite;
@@ -16,36 +15,63 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
-use crate::control::lower_priority;
 use crate::milp::POLL;
-use crate::random::Random;
-use crate::{Instance, Options, Prices, Progress, Solution, SolveError, Tick, verify};
+use crate::model::{Instance, Job, Objective, Op, Plan, Tick};
+use crate::runtime::{Options, Progress, Random, detach, lower_priority};
 use bound::Allowance;
 use elite::Elite;
 use failure::Failure;
 use schedule::{Graph, Schedule};
 use tabu::Tabu;
 
-/// Moves between two looks at the clock.
-const MOVES_PER_LOOK: u64 = 16;
+/// Moves between two checks of the clock.
+const MOVES_PER_CHECK: u64 = 16;
 /// Moves without a new best until a search begins from another start.
 /// Restarts after 1,500 to 3,000 moves do far better than long runs.
 const PATIENCE: u64 = 2000;
-/// The share of the time that proving may take: of one thread's, or of the second's.
+/// The share of the time limit at which the proof ends: with several threads, and with one.
 const PROOF_SHARE: f64 = 0.5;
 const PROOF_SHARE_ALONE: f64 = 0.25;
 
-/// Searches and proves within the options' limits.
+/// Limit on operations times machines. At this size the tabu table takes half a gigabyte.
+const TABU_TABLE_MAX: usize = 1 << 26;
+/// Limit on operations times jobs. Dispatching ranks all jobs for each operation, which at this size takes a second or two.
+const RANKINGS_MAX: usize = 1 << 28;
+
+/// Whether an instance is a classic flexible job shop within the size limits: the objective is the makespan, machines are always
+/// open, and there are no other constraints.
+pub(crate) fn is_flexible_job_shop(instance: &Instance) -> bool {
+    let Instance { shop, jobs, .. } = instance;
+    let longest = |op: &Op| op.modes.iter().map(|mode| mode.duration).max().unwrap_or(0);
+    // An operation of zero duration still starts at an open tick.
+    let has_zero = instance.ops().any(Op::may_take_no_time);
+    let is_free = |op: &Op| op.fixed.is_none() && op.needs == 0 && op.modes.iter().all(|m| m.earliest == 0);
+    let is_plain = |job: &Job| {
+        job.release == 0
+            && (job.deadline, job.rejection_cost, job.budget, job.origin) == (None, None, None, None)
+            && job.ops.iter().enumerate().all(|(k, op)| is_free(op) && job.wait_before(k) == 0)
+    };
+    instance.objective == Objective::MAKESPAN
+        && instance.ops().count().saturating_mul(shop.machines.len()) <= TABU_TABLE_MAX
+        && instance.ops().count().saturating_mul(jobs.len()) <= RANKINGS_MAX
+        && shop.transport.iter().flatten().all(|&ticks| ticks == 0)
+        && shop.setups.iter().all(|matrix| (0..matrix.families()).all(|f| matrix.longest_into(f) == 0))
+        && shop.machines.iter().all(|m| m.calendar.windows() == [(0, instance.horizon)])
+        && instance.ops().map(longest).sum::<Tick>() + Tick::from(has_zero) <= instance.horizon
+        && jobs.iter().all(is_plain)
+}
+
+/// Searches and proves within the options' limits. Returns the plan with its bound, the number of moves and HiGHS's errors.
 pub(crate) fn solve(
     instance: &Instance,
     options: &Options,
     started: Instant,
-    progress: impl FnMut(Progress),
-) -> Result<Solution, SolveError> {
+    progress: &mut dyn FnMut(Progress),
+) -> (Plan, u64, Vec<String>) {
     let graph = Graph::new(instance);
     let given = options.incumbent.as_ref().map(|plan| Schedule::like(&graph, plan));
     let at = |share: f64| started + options.time_limit.mul_f64(share);
-    let hunt = Hunt {
+    let shared = Shared {
         graph: &graph,
         elite: Elite::default(),
         first: Mutex::new(given),
@@ -56,56 +82,39 @@ pub(crate) fn solve(
         seed: options.seed,
     };
     let start = if options.incumbent.is_some() { "incumbent" } else { "dispatch" };
-    let mut reporter = Reporter { hunt: &hunt, started, start, shown: None, progress };
-    let mut first = Searcher::new(&hunt, 0);
+    let mut reporter = Reporter { shared: &shared, started, start, shown: None, progress };
+    let mut first = Searcher::new(&shared, 0);
     if options.iterations.is_some() {
-        first.search(hunt.until, || reporter.look());
-        hunt.proof.start(hunt.elite.best(), hunt.until).wait();
+        first.search(shared.until, || reporter.look());
+        shared.proof.start(shared.elite.best(), shared.until).wait();
     } else if options.threads >= 2 {
         // A little search first gives the proof a makespan to aim below.
         first.search(at(0.03), || reporter.look());
-        let proof = hunt.proof.start(hunt.elite.best(), at(PROOF_SHARE));
+        let proof = shared.proof.start(shared.elite.best(), at(PROOF_SHARE));
         std::thread::scope(|scope| {
             for number in 1..options.threads as u64 {
-                let (hunt, proof) = (&hunt, (number == 1).then_some(&proof));
+                let (shared, proof) = (&shared, (number == 1).then_some(&proof));
                 scope.spawn(move || {
                     lower_priority(options);
-                    proof.into_iter().for_each(UnderWay::wait);
-                    Searcher::new(hunt, number).search(hunt.until, || ());
+                    proof.into_iter().for_each(RunningProof::wait);
+                    Searcher::new(shared, number).search(shared.until, || ());
                 });
             }
-            first.search(hunt.until, || reporter.look());
-            hunt.proof.stop();
+            first.search(shared.until, || reporter.look());
+            shared.proof.stop();
         });
     } else {
         first.search(at(0.1), || reporter.look());
-        hunt.proof.start(hunt.elite.best(), at(PROOF_SHARE_ALONE)).wait();
-        first.search(hunt.until, || reporter.look());
+        shared.proof.start(shared.elite.best(), at(PROOF_SHARE_ALONE)).wait();
+        first.search(shared.until, || reporter.look());
     }
-    hunt.proof.stop();
+    shared.proof.stop();
     reporter.look();
-    let bound = hunt.proof.bound();
-    let mut plan = hunt.elite.best_plan(&graph);
-    plan.bound = Some(bound);
-    let priced = verify(instance, &plan).map_err(|v| SolveError::Broken(v[0].to_string()))?;
-    let (cost, elapsed, iterations) =
-        (priced.makespan, started.elapsed(), hunt.moves.load(Ordering::Relaxed));
-    let prices = Prices::default();
-    Ok(Solution {
-        plan,
-        priced,
-        cost,
-        bound,
-        prices,
-        found_by: "tabu",
-        iterations,
-        moved: 0,
-        elapsed,
-        solver_errors: hunt.proof.errors(),
-    })
+    let plan = Plan { bound: Some(shared.proof.bound()), ..shared.elite.best_plan(&graph) };
+    (plan, shared.moves.load(Ordering::Relaxed), shared.proof.errors())
 }
 
-/// One move a call, from a dispatched start.
+/// A closure that makes one tabu move per call, from a dispatched schedule.
 pub(crate) fn moves(instance: &Instance) -> impl FnMut() + use<> {
     let graph = Graph::new(instance);
     let mut random = Random::new(1);
@@ -116,21 +125,21 @@ pub(crate) fn moves(instance: &Instance) -> impl FnMut() + use<> {
     }
 }
 
-/// What all threads of a solve share.
-struct Hunt<'a> {
+/// The state that all threads of a solve share.
+struct Shared<'a> {
     graph: &'a Graph,
     elite: Elite,
-    /// Where the first search begins, if that is given.
+    /// The incumbent schedule, from which the first search starts.
     first: Mutex<Option<Schedule>>,
     proof: Proof,
-    /// Made by all threads.
+    /// Moves made by all threads.
     moves: AtomicU64,
     limit: u64,
     until: Instant,
     seed: u64,
 }
 
-impl Hunt<'_> {
+impl Shared<'_> {
     fn is_over(&self, until: Instant) -> bool {
         self.proof.is_cancelled()
             || self.elite.best() <= self.proof.bound()
@@ -141,21 +150,21 @@ impl Hunt<'_> {
 
 /// One thread's search.
 struct Searcher<'a> {
-    hunt: &'a Hunt<'a>,
+    shared: &'a Shared<'a>,
     random: Random,
     tabu: Option<Tabu>,
-    /// Its moves that all threads' count has.
+    /// Moves already added to the shared count.
     counted: u64,
 }
 
 impl<'a> Searcher<'a> {
-    fn new(hunt: &'a Hunt<'a>, number: u64) -> Searcher<'a> {
-        Searcher { hunt, random: Random::new(hunt.seed ^ (number << 32)), tabu: None, counted: 0 }
+    fn new(shared: &'a Shared<'a>, number: u64) -> Searcher<'a> {
+        Searcher { shared, random: Random::new(shared.seed ^ (number << 32)), tabu: None, counted: 0 }
     }
 
-    /// From one start to the next, until the time or the moves are up, or nothing shorter can be.
+    /// Searches with restarts, until the time or move limit is reached or the makespan is proven optimal.
     fn search(&mut self, until: Instant, mut look: impl FnMut()) {
-        let Hunt { graph, elite, moves, first, .. } = self.hunt;
+        let Shared { graph, elite, moves, first, .. } = self.shared;
         let mut tabu = self.tabu.take().unwrap_or_else(|| {
             let given = first.lock().ok().and_then(|mut first| first.take());
             let start = given.unwrap_or_else(|| elite.start(graph, &mut self.random));
@@ -163,11 +172,11 @@ impl<'a> Searcher<'a> {
         });
         elite.offer(graph, &tabu.best);
         loop {
-            if tabu.moves.is_multiple_of(MOVES_PER_LOOK) {
+            if tabu.moves.is_multiple_of(MOVES_PER_CHECK) {
                 moves.fetch_add(tabu.moves - self.counted, Ordering::Relaxed);
                 self.counted = tabu.moves;
                 look();
-                if self.hunt.is_over(until) {
+                if self.shared.is_over(until) {
                     break;
                 }
             }
@@ -183,11 +192,11 @@ impl<'a> Searcher<'a> {
     }
 }
 
-/// Tells of each shorter makespan and better bound.
+/// Reports each improvement of the makespan or the bound.
 struct Reporter<'a, P> {
-    hunt: &'a Hunt<'a>,
+    shared: &'a Shared<'a>,
     started: Instant,
-    /// What the first schedule comes from.
+    /// The method that gave the first schedule.
     start: &'static str,
     shown: Option<(Tick, Tick)>,
     progress: P,
@@ -195,19 +204,19 @@ struct Reporter<'a, P> {
 
 impl<P: FnMut(Progress)> Reporter<'_, P> {
     fn look(&mut self) {
-        let (cost, bound) = (self.hunt.elite.best(), self.hunt.proof.bound());
+        let (cost, bound) = (self.shared.elite.best(), self.shared.proof.bound());
         if cost == Tick::MAX || self.shown == Some((cost, bound)) {
             return;
         }
         let found_by = if self.shown.is_some() { "tabu" } else { self.start };
         self.shown = Some((cost, bound));
-        let (elapsed, iterations) = (self.started.elapsed(), self.hunt.moves.load(Ordering::Relaxed));
+        let (elapsed, iterations) = (self.started.elapsed(), self.shared.moves.load(Ordering::Relaxed));
         (self.progress)(Progress { elapsed, cost, missing: 0, bound, iterations, found_by });
     }
 }
 
-/// A makespan's bound, proven on a thread of its own. The `highs` crate cannot interrupt HiGHS, so the thread is
-/// left to its own time limit when nobody wants its answer any more.
+/// The lower bound, proven on its own thread. The `highs` crate cannot interrupt HiGHS, so a stopped proof runs on until its
+/// time limit.
 struct Proof {
     instance: Arc<Instance>,
     options: Options,
@@ -216,8 +225,8 @@ struct Proof {
     errors: Arc<Mutex<Vec<String>>>,
 }
 
-/// A proof under way.
-struct UnderWay<'a> {
+/// A running proof.
+struct RunningProof<'a> {
     proof: &'a Proof,
     thread: Option<std::thread::JoinHandle<()>>,
 }
@@ -249,7 +258,7 @@ impl Proof {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    fn start(&self, incumbent: Tick, until: Instant) -> UnderWay<'_> {
+    fn start(&self, incumbent: Tick, until: Instant) -> RunningProof<'_> {
         let allowed = Allowance { until, counted: self.options.iterations.is_some() };
         let (instance, options) = (self.instance.clone(), self.options.clone());
         let (bound, stop, errors) = (self.bound.clone(), self.stop.clone(), self.errors.clone());
@@ -271,12 +280,12 @@ impl Proof {
                 report(proven.unwrap_or_else(|failure| record("time-indexed model", failure)));
             }
         });
-        UnderWay { proof: self, thread: Some(thread) }
+        RunningProof { proof: self, thread: Some(thread) }
     }
 }
 
-impl UnderWay<'_> {
-    /// Until it is done, or nobody wants it any more.
+impl RunningProof<'_> {
+    /// Waits until the proof ends, is stopped or is cancelled.
     fn wait(&self) {
         let running = || self.thread.as_ref().is_some_and(|thread| !thread.is_finished());
         let wanted = || !self.proof.is_cancelled() && !self.proof.stop.load(Ordering::Relaxed);
@@ -286,16 +295,19 @@ impl UnderWay<'_> {
     }
 }
 
-impl Drop for UnderWay<'_> {
+impl Drop for RunningProof<'_> {
     fn drop(&mut self) {
-        self.thread.take().into_iter().for_each(crate::stragglers::leave);
+        self.thread.take().into_iter().for_each(detach);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Assignment, Plan, Shop, read_instance};
+    use crate::format::{read_fjs, read_instance};
+    use crate::model::{Assignment, Calendar, Shop};
+    use crate::solve::solve;
+    use crate::verify::verify;
     use std::collections::BTreeMap;
     use std::time::Duration;
 
@@ -363,7 +375,7 @@ mod tests {
         for seed in 0..150 {
             let instance = shop(seed, 3, 3, 3);
             let optimum = shortest(&instance);
-            let solution = crate::solve(&instance, &counted(2000), |_| ()).unwrap();
+            let solution = solve(&instance, &counted(2000), |_| ()).unwrap();
             assert!(solution.bound <= optimum, "seed {seed}: bound {} above {optimum}", solution.bound);
             assert!(solution.cost >= optimum, "seed {seed}: {} below the optimum {optimum}", solution.cost);
             found += usize::from(solution.cost == optimum);
@@ -378,11 +390,7 @@ mod tests {
         let modes = instance.jobs.iter_mut().flat_map(|job| &mut job.ops).flat_map(|op| &mut op.modes);
         modes.filter(|_| r.chance(share)).for_each(|mode| mode.duration = 0);
         instance.horizon += 1;
-        instance
-            .shop
-            .machines
-            .iter_mut()
-            .for_each(|m| m.calendar = crate::Calendar::always(instance.horizon));
+        instance.shop.machines.iter_mut().for_each(|m| m.calendar = Calendar::always(instance.horizon));
         instance
     }
 
@@ -390,8 +398,8 @@ mod tests {
     fn shops_with_zero_durations_are_solved_to_their_optimum() {
         for seed in 0..150 {
             let instance = with_zeros(shop(seed, 3, 3, 3), seed);
-            assert!(instance.is_flexible_job_shop());
-            let solution = crate::solve(&instance, &counted(5000), |_| ()).unwrap();
+            assert!(is_flexible_job_shop(&instance));
+            let solution = solve(&instance, &counted(5000), |_| ()).unwrap();
             assert_eq!((solution.cost, solution.solver_errors), (shortest(&instance), vec![]), "seed {seed}");
             assert_eq!(Schedule::like(&Graph::new(&instance), &solution.plan).makespan, solution.cost);
         }
@@ -437,13 +445,13 @@ mod tests {
     fn an_incumbent_is_where_the_search_begins_mended_where_it_must_be() {
         for seed in 0..30 {
             let instance = shop(seed, 4, 3, 3);
-            let found = crate::solve(&instance, &counted(1000), |_| ()).unwrap();
+            let found = solve(&instance, &counted(1000), |_| ()).unwrap();
             let begins = |plan: &Plan| {
                 let mut first = None;
                 let incumbent = Some(plan.clone());
                 let time_limit = Duration::from_millis(20);
                 let options = Options { incumbent, time_limit, ..counted(0) };
-                crate::solve(&instance, &options, |p| {
+                solve(&instance, &options, |p| {
                     first.get_or_insert((p.cost, p.found_by));
                 })
                 .unwrap();
@@ -503,13 +511,13 @@ mod tests {
         let data = std::env::var("MILLPOOL_DATA").expect("set MILLPOOL_DATA to the public data folder");
         let path = format!("{data}/fjsp/mk06.fjs");
         let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-        assert_proof_repeats(&crate::read_fjs("mk06", &text).unwrap());
+        assert_proof_repeats(&read_fjs("mk06", &text).unwrap());
     }
 
     fn assert_proof_repeats(instance: &Instance) {
         let bound = || {
             let options = Options { time_limit: crate::tiny::UNLIMITED, ..counted(100) };
-            let solution = crate::solve(instance, &options, |_| ()).unwrap();
+            let solution = solve(instance, &options, |_| ()).unwrap();
             assert!(solution.solver_errors.is_empty(), "{:?}", solution.solver_errors);
             solution.bound
         };
@@ -522,7 +530,7 @@ mod tests {
         // The proof starts after a share of the time limit, so the limit must be finite.
         let options = Options { threads: 2, time_limit: Duration::from_secs(120), ..Options::default() };
         let mut last = 0;
-        let solution = crate::solve(&instance, &options, |p| last = p.bound).unwrap();
+        let solution = solve(&instance, &options, |p| last = p.bound).unwrap();
         assert_eq!((solution.bound, solution.cost), (last, last));
         assert!(solution.elapsed < options.time_limit, "the limit ended it, not the proof");
     }

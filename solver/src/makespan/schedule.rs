@@ -1,7 +1,7 @@
 //! Disjunctive-graph schedule: machine sequences, heads, tails and makespan.
 
-use crate::random::Random;
-use crate::{Assignment, Instance, Plan, Tick};
+use crate::model::{Assignment, Instance, Plan, Tick};
+use crate::runtime::Random;
 
 pub(super) const NONE: u32 = u32::MAX;
 
@@ -134,7 +134,7 @@ impl Schedule {
         let jobs = graph.base.len() - 1;
         let mut rank = |fronts: &Fronts, job: usize| {
             let rest = behind[fronts.next[job] as usize];
-            let spread = (noise * rest as f64 * random.share()) as Tick;
+            let spread = (noise * rest as f64 * random.uniform()) as Tick;
             (rest + spread - fronts.ready[job] / 2, random.next())
         };
         let next = |fronts: &Fronts| {

@@ -15,8 +15,9 @@ use std::time::Duration;
 use good_lp::SolverModel;
 use highs::{HighsModelStatus, HighsSolutionStatus};
 
-use crate::state::{Chain, State};
-use crate::{Fen, Fixed, Instance, Malformed, Tick};
+use crate::model::{Chain, Fen, Fixed, Instance, Malformed, Tick};
+use crate::runtime::detach;
+use crate::search::State;
 use model::Model;
 pub(crate) use part::Freed;
 use scope::Scope;
@@ -49,7 +50,7 @@ pub struct MilpReport {
 /// The whole instance as a mixed-integer program, in free MPS format.
 pub fn write_mps(instance: &Instance) -> Result<String, Malformed> {
     instance.check()?;
-    let instance = instance.weighed()?;
+    let instance = instance.weighted()?;
     let scope =
         Scope::whole(&instance, None, WRITTEN_ARCS_MAX / 10).filter(|scope| scope.arcs() <= WRITTEN_ARCS_MAX);
     let scope = scope.ok_or_else(|| {
@@ -133,7 +134,7 @@ impl Program {
                 .and(result.ok())
                 .unwrap_or_else(|| Err("the HiGHS thread panicked".into()));
         }
-        crate::stragglers::leave(thread);
+        detach(thread);
         Ok(Outcome::default())
     }
 

@@ -1,8 +1,9 @@
 //! Job placement: the Pareto-optimal schedules for one job with the rest of the plan fixed.
 //!
-//! Whoever asks for quotes is given all that are worth telling ([`place`]), whoever books the one that is best for him
-//! ([`place_best`]). [`search`] finds them, for what a [`query`] asks, and gives up early by what the [`rest`] of a route needs.
+//! Quotes use the whole Pareto front ([`place`]), and bookings the best placement for one aim ([`place_best`]). [`search`]
+//! finds the placements for a [`query`], and prunes with lower bounds on the [`rest`] of the route.
 
+mod front;
 mod query;
 mod rest;
 mod search;
@@ -12,49 +13,22 @@ mod tests;
 pub(crate) use query::Query;
 pub(crate) use search::Placer;
 
-use crate::{Fen, Job, Lines, Shop, Tick};
+use crate::model::{Fen, Job, Mode, Placement, Shop, Tick};
+use crate::schedule::Lines;
+use front::Front;
 
 /// What a placement's cost counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cost {
-    /// What the plan's cost grows by: modes, setups with the change of the follower's, transport,
-    /// tardiness.
+    /// The increase in the plan's cost: modes, transport, tardiness and setups, including the change in the successor's.
     Plan,
     /// What the buyer is charged: the modes' charges and transport.
     Charge,
 }
 
-/// One operation's part of a placement.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Step {
-    /// The machine.
-    pub machine: usize,
-    /// Start of its setup.
-    pub start: Tick,
-    /// End of its work.
-    pub end: Tick,
-    /// Its setup.
-    pub setup: Tick,
-}
-
-/// A job's whole chain: none ends sooner, costs less and emits less.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Placement {
-    /// When the last operation ends.
-    pub completion: Tick,
-    /// The cost under the criterion asked for.
-    pub cost: Fen,
-    /// What the job is charged.
-    pub charge: Fen,
-    /// What it emits, grams CO2e; setups under [`Cost::Plan`] only, as the cost has them.
-    pub carbon: i64,
-    /// One step an operation.
-    pub steps: Vec<Step>,
-}
-
 /// The Pareto-optimal (completion, cost, carbon) placements of one job, earliest first.
 pub fn place(shop: &Shop, lines: &Lines, job: &Job, criterion: Cost) -> Vec<Placement> {
-    let emits = |mode: &crate::Mode| {
+    let emits = |mode: &Mode| {
         mode.carbon > 0 || (criterion == Cost::Plan && shop.machines[mode.machine].setup_carbon_per_tick > 0)
     };
     let by_carbon = !shop.transport_carbon.is_empty() || job.ops.iter().flat_map(|op| &op.modes).any(emits);
@@ -64,7 +38,7 @@ pub fn place(shop: &Shop, lines: &Lines, job: &Job, criterion: Cost) -> Vec<Plac
 /// Placements to offer a buyer, earliest first: the best for each [`Aim`], and trade-offs between completion and charge. On a
 /// long route this is several times faster than [`place`], but a trade-off that returns to a machine may be missed.
 pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
-    let placer = &mut Placer::with_room();
+    let placer = &mut Placer::preallocated();
     let aims = [Aim::Soonest, Aim::Cheapest, Aim::Greenest];
     let mut found: Vec<Placement> =
         aims.into_iter().filter_map(|aim| best(placer, shop, lines, job, aim)).collect();
@@ -77,24 +51,24 @@ pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
         }));
     }
     found.sort_by_key(|p| (p.completion, p.charge, p.carbon));
-    let mut front = crate::front::Front::default();
+    let mut front = Front::default();
     found.retain(|p| front.admits(p.charge, (false, 0), (true, p.carbon)));
     found
 }
 
-/// What a single placement is to be first of all; what else it is decides among equals.
+/// The primary criterion for a single placement. The others break ties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Aim {
-    /// Done as soon as can be, then cheap.
+    /// Earliest completion, then lowest cost.
     Soonest,
-    /// As cheap as can be, then soon.
+    /// Lowest cost, then earliest completion.
     Cheapest,
-    /// As green as can be, then cheap, then soon.
+    /// Lowest emissions, then lowest cost, then earliest completion.
     Greenest,
 }
 
 impl Aim {
-    /// By what placements compare, where the cost has what they emit in it if that is to count.
+    /// The sort key of a placement. For [`Aim::Greenest`], `cost` includes the weighted emissions.
     fn of(self, end: Tick, cost: Fen) -> (i64, i64) {
         match self {
             Aim::Soonest => (end, cost),
@@ -103,10 +77,10 @@ impl Aim {
     }
 }
 
-/// The placement of one job that is best for whoever is charged for it, by its aim: as [`place`] has it among others, but
-/// sooner found. What a first chain comes to, which takes what seems best at each operation, bounds the search of all.
+/// The buyer's best placement for an aim. It is one of the results of [`place`], but is found faster, because a greedy pass
+/// first gives a bound for the full search.
 pub fn place_best(shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
-    best(&mut Placer::with_room(), shop, lines, job, aim)
+    best(&mut Placer::preallocated(), shop, lines, job, aim)
 }
 
 fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
@@ -114,7 +88,7 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     if aim == Aim::Greenest {
         match all.gram_above_any_charge() {
             Some(weight) => all.fen_per_gram = weight,
-            // Numbers so large that they cannot be added up: the front has the greenest, too.
+            // The weighted sum would overflow, so take the greenest placement from the full front.
             None => {
                 let front = place(shop, lines, job, Cost::Charge);
                 return front.into_iter().min_by_key(|p| (p.carbon, p.cost));
@@ -123,17 +97,17 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     }
     let first = match job.ops.len() {
         0 | 1 => None,
-        _ => placer.best(&Query { narrow: true, ..all }, aim),
+        _ => placer.best(&Query { is_greedy: true, ..all }, aim),
     };
     let first = first.map(|at| placer.placement(at));
-    let to_match = first.as_ref().map_or(all.to_match, |first| aim.of(first.completion, first.cost));
-    // A search that has to leave something out may miss what the first one has found.
-    let best = placer.best(&Query { to_match, ..all }, aim).map(|at| placer.placement(at)).or(first);
+    let cutoff = first.as_ref().map_or(all.cutoff, |first| aim.of(first.completion, first.cost));
+    // A truncated search may miss the greedy placement.
+    let best = placer.best(&Query { cutoff, ..all }, aim).map(|at| placer.placement(at)).or(first);
     best.map(|p| Placement { cost: p.charge, ..p })
 }
 
 pub(crate) fn placements(query: &Query<'_>) -> Vec<Placement> {
-    let mut placer = Placer::with_room();
+    let mut placer = Placer::preallocated();
     placer.search(query);
     placer.finals.iter().map(|&label| placer.placement(label)).collect()
 }

@@ -1,14 +1,12 @@
 //! Tests of placement against exhaustive enumeration on small instances.
 
 use super::*;
-use crate::plan::chains_of;
-use crate::random::Random;
-use crate::resource::Span;
-use crate::state::State;
-use crate::{
-    Assignment, Calendar, Instance, Machine, Mode, Objective, Occupation, Op, Plan, SetupMatrix, greedy,
-    tiny, verify,
-};
+use crate::model::{Assignment, Calendar, During, Instance, Machine, Mode, Objective, Op, Plan, SetupMatrix};
+use crate::runtime::Random;
+use crate::schedule::{Occupation, Span};
+use crate::search::{State, greedy};
+use crate::tiny;
+use crate::verify::verify;
 
 /// Every chain at every tick, one operation after another, judged from the rules alone.
 struct Exhaustive<'a> {
@@ -116,7 +114,7 @@ impl Exhaustive<'_> {
             }
             // A follower does not hold a resource for longer than it did.
             let needs = old.map_or(&[][..], |o| self.shop.needs_of(o.needs as usize));
-            if setup > was && needs.iter().any(|need| need.during == crate::During::Setup) {
+            if setup > was && needs.iter().any(|need| need.during == During::Setup) {
                 return None;
             }
             // What a follower gives back is not taken within the same placement.
@@ -296,9 +294,9 @@ fn long_way_round(classes: &[usize], route: &[usize], filled: usize) -> Instance
 }
 
 /// Whether a placement of the last job goes with what stands, and ends when it says.
-fn holds(instance: &Instance, standing: &Plan, placement: &Placement) {
+fn holds(instance: &Instance, shifter: &Plan, placement: &Placement) {
     let asked = instance.jobs.len() - 1;
-    let mut plan = standing.clone();
+    let mut plan = shifter.clone();
     plan.rejected.clear();
     plan.assignments.extend(placement.steps.iter().enumerate().map(|(op, s)| Assignment {
         job: asked,
@@ -308,7 +306,7 @@ fn holds(instance: &Instance, standing: &Plan, placement: &Placement) {
         end: s.end,
     }));
     // What follows may have another setup now.
-    let state = State::load(instance, chains_of(instance, &plan));
+    let state = State::from_plan(instance, &plan);
     assert_eq!(state.missing(), 0);
     verify(instance, &state.plan()).unwrap();
     assert_eq!(state.steps_of(asked), placement.steps);
@@ -338,7 +336,7 @@ fn a_job_that_comes_back_to_its_machines_again_and_again_is_placed_with_few_labe
     for (classes, route, filled) in scenes {
         let instance = long_way_round(classes, route, filled);
         let (mut state, job) = asked(&instance);
-        let (shop, standing) = (&instance.shop, state.plan());
+        let (shop, shifter) = (&instance.shop, state.plan());
         let few =
             |placer: &Placer| assert!(placer.room() < 400_000, "{classes:?} {route:?}: {}", placer.room());
         for criterion in [Cost::Charge, Cost::Plan] {
@@ -347,10 +345,10 @@ fn a_job_that_comes_back_to_its_machines_again_and_again_is_placed_with_few_labe
             let placements = found(&mut placer, &query);
             few(&placer);
             assert!(!placements.is_empty());
-            placements.iter().step_by(1 + placements.len() / 5).for_each(|p| holds(&instance, &standing, p));
+            placements.iter().step_by(1 + placements.len() / 5).for_each(|p| holds(&instance, &shifter, p));
         }
         for aim in [Aim::Soonest, Aim::Cheapest, Aim::Greenest] {
-            holds(&instance, &standing, &place_best(shop, &state.lines, job, aim).unwrap());
+            holds(&instance, &shifter, &place_best(shop, &state.lines, job, aim).unwrap());
         }
         let mut placer = Placer::default();
         assert!(state.insert_best(&mut placer, instance.jobs.len() - 1, Fen::MAX.into()));
@@ -411,7 +409,7 @@ fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
     let (state, job) = asked(&instance);
     let query = Query::new(&instance.shop, &state.lines, job, Cost::Charge);
     let mut rest = rest::Rest::default();
-    rest.reckon(&Query { aim: Some(Aim::Soonest), ..query });
+    rest.compute(&Query { aim: Some(Aim::Soonest), ..query });
     // Each machine has a plant of its number, and a trip costs what it takes.
     let trip = |from: usize, to: usize| instance.shop.transport[from][to];
     for plant in 0..2 {
