@@ -109,6 +109,11 @@ pub fn share(part: i64, whole: i64) -> String {
     format!("{sign}{}.{} %", permille / 10, permille % 10)
 }
 
+/// The gap between a cost and its bound, as a share of the cost.
+pub(crate) fn gap(cost_fen: i64, bound_fen: i64) -> String {
+    if cost_fen == bound_fen { "0.0 %".to_owned() } else { share(cost_fen - bound_fen, cost_fen) }
+}
+
 /// A time in the clock's zone, RFC 3339 without seconds where they are 0: "2026-11-28 17:00+08:00",
 /// "2026-11-28 09:00Z". A dash for 0.
 pub fn time(seconds: i64, clock: &Clock) -> String {

@@ -5,8 +5,7 @@
 //! Open time is white, closed time shaded; changeover is the dark beginning of a bar; frozen work is
 //! hatched, running work outlined, finished work pale. Hovering over a bar tells its particulars.
 
-use crate::commands::status::gap;
-use crate::display;
+use crate::display::{self, gap};
 use crate::parse::Clock;
 use crate::svg::{Canvas, escaped, fitting};
 use jiff::{Timestamp, ZonedDateTime};

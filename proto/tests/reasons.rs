@@ -9,7 +9,7 @@ use std::path::Path;
 /// A file, how its lines that name a reason begin, and what stands before the name.
 const SOURCES: [(&str, &str, &str); 2] = [
     ("alliance/src/base/refusal.rs", "Reason::", "=> \""),
-    ("scheduler/service/src/api/status.rs", "pub const ", ": &str = \""),
+    ("scheduler/service/src/status.rs", "pub const ", ": &str = \""),
 ];
 
 /// The names in the contract.

@@ -308,5 +308,5 @@ pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
 
 /// The gap between a cost and its bound, as a share of the cost.
 pub fn gap(cost_fen: i64, bound_fen: i64) -> String {
-    if cost_fen == bound_fen { "0.0 %".to_owned() } else { display::share(cost_fen - bound_fen, cost_fen) }
+    display::gap(cost_fen, bound_fen)
 }

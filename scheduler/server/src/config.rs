@@ -14,7 +14,7 @@ pub use flags::{Act, Flags};
 pub use web::{Drawings, Oidc, Web};
 
 use crate::consensus::{self, Addresses, StartError};
-use crate::init::Invitation;
+use crate::invitation::Invitation;
 use millpool_alliance::Format;
 use millpool_metrics::otlp;
 use std::net::SocketAddr;

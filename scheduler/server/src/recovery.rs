@@ -7,16 +7,16 @@
 
 use crate::config::{Config, Drawings};
 use crate::consensus::{self, Addresses, DecodeError, StartError, StateMachine as _, Storage};
+use crate::durable::write_parts;
 use crate::replica::Replica;
 use crate::stores::drawing_store;
 use futures::future::BoxFuture;
 use millpool_alliance::restoration::{RESTORATION_REASON_LENGTH_MAX, revision_restored};
 use millpool_alliance::{Format, State};
 use millpool_scheduler_service::drawings::referenced;
-use std::fs::{File, OpenOptions};
-use std::io::{self, Write as _};
+use std::fs::File;
+use std::io;
 use std::net::SocketAddr;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
 /// Why nothing was done.
@@ -268,28 +268,6 @@ fn addresses(config: &Config) -> Result<Addresses, Failed> {
         ))),
         None => Ok(Addresses { peers: config.peer_address.clone(), public: config.public_address.clone() }),
     }
-}
-
-/// Writes a file that must not be there yet, durably with its name, for its owner's eyes only.
-pub(crate) fn write_new(path: &Path, parts: &[bytes::Bytes]) -> io::Result<()> {
-    write_parts(path, parts.iter().cloned().map(Ok))
-}
-
-fn write_parts(path: &Path, mut parts: impl Iterator<Item = io::Result<bytes::Bytes>>) -> io::Result<()> {
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
-    let written = parts.try_for_each(|part| file.write_all(&part?)).and_then(|()| file.sync_all());
-    let written = written.and_then(|()| sync_name(path));
-    if written.is_err() {
-        // Half a backup is worse than none.
-        let _ = std::fs::remove_file(path);
-    }
-    written
-}
-
-/// Lets a file's name survive a power failure.
-pub(crate) fn sync_name(path: &Path) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    File::open(folder)?.sync_all()
 }
 
 #[cfg(test)]

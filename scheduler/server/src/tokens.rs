@@ -2,7 +2,7 @@
 
 use crate::api::{self, Core};
 use crate::config::Config;
-use crate::recovery;
+use crate::durable;
 use millpool_alliance::command::Command;
 use millpool_alliance::registry::{Principal, Role};
 use millpool_alliance::{PrincipalId, State};
@@ -112,9 +112,9 @@ fn make_token(file: &Path) -> io::Result<String> {
     if unfinished.try_exists()? {
         std::fs::remove_file(&unfinished)?;
     }
-    recovery::write_new(&unfinished, &[format!("{token}\n").into()])?;
+    durable::write_new(&unfinished, &[format!("{token}\n").into()])?;
     std::fs::rename(&unfinished, file)?;
-    recovery::sync_name(file)?;
+    durable::sync_name(file)?;
     tracing::info!(file = %file.display(), "created the first operator's token");
     Ok(token)
 }

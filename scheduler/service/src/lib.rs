@@ -4,6 +4,7 @@ pub mod api;
 #[doc(hidden)]
 pub mod checks;
 pub mod drawings;
+mod status;
 pub mod today;
 pub mod watch;
 

@@ -1,7 +1,7 @@
 //! Decimal and thousands separators.
 
 use crate::header::Header;
-use crate::workbook::Row;
+use crate::sheet::Row;
 use millpool_messages::msg;
 
 /// What a sheet's unambiguous numbers show about its decimal separator.

@@ -4,10 +4,10 @@ use crate::cell::Record;
 use crate::columns::Field;
 use crate::decimals::in_number;
 use crate::problem::Source;
+use crate::sheet::CellKind;
 use crate::text::excerpt;
 use crate::units::{Dimension, Per, Unit};
 use crate::values::{self, Rounding};
-use crate::workbook::CellKind;
 use millpool_messages::msg;
 
 impl Record<'_> {

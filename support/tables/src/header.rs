@@ -1,9 +1,9 @@
 //! Finding a sheet's header, and the field and unit of each column.
 
 use crate::columns::{Field, Kind};
+use crate::sheet::{Cell, HEADER_ROWS_MAX, Row, Sheet};
 use crate::text::{excerpt, fold, key};
 use crate::units::{Per, Unit, is_unit};
-use crate::workbook::{Cell, HEADER_ROWS_MAX, Row, Sheet};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::LazyLock;
 

@@ -32,6 +32,7 @@ mod price_units;
 mod problem;
 mod review;
 mod selection;
+mod sheet;
 mod step_names;
 mod table;
 pub mod templates;

@@ -189,7 +189,7 @@ impl Reader<'_> {
     /// The class's name for a request, or `skip`.
     fn class(&self, record: &Record, is_new: bool) -> Option<String> {
         // A name such as 数控车床 can stand in for the class.
-        let is_telling = |name: &crate::workbook::Cell| {
+        let is_telling = |name: &crate::sheet::Cell| {
             self.names.recognise(&name.text).0 != Match::Unknown
                 || !(record.has_column(Field::Class) || record.fill(Field::Class))
         };

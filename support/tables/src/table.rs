@@ -6,8 +6,9 @@ use crate::findings::Findings;
 use crate::header::Header;
 use crate::layout;
 use crate::problem::{Finding, Source, ignored_columns};
+use crate::sheet::{Row, Sheet};
 use crate::text::{fold, key};
-use crate::workbook::{ROWS_MAX, Row, Sheet, Workbook, too_many_rows};
+use crate::workbook::{ROWS_MAX, Workbook, too_many_rows};
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::Catalogue;
 use std::sync::Arc;
@@ -67,7 +68,7 @@ fn read_sheet<'a>(
             .filter(|column| column.fixed.is_none())
             .filter_map(|column| row.cell(column.index))
             .peekable();
-        let is_title = |cell: &crate::workbook::Cell| {
+        let is_title = |cell: &crate::sheet::Cell| {
             titles.iter().filter_map(|row| row.cell(cell.column)).any(|title| title.text == cell.text)
         };
         if cells.peek().is_none() || cells.all(is_title) {
@@ -98,7 +99,7 @@ fn is_footer(row: &Row) -> bool {
         "notes:", "```",
     ];
     let is_word =
-        |cell: &&crate::workbook::Cell| !cell.merged && !cell.text.starts_with(|c: char| c.is_ascii_digit());
+        |cell: &&crate::sheet::Cell| !cell.merged && !cell.text.starts_with(|c: char| c.is_ascii_digit());
     row.cells.iter().find(is_word).is_some_and(|cell| {
         let (text, is_first) = (
             fold(&cell.text),

@@ -1,7 +1,7 @@
 //! An issued certificate, and the file that keeps it across restarts.
 
 use crate::config::AcmeSettings;
-use crate::recovery::sync_name;
+use crate::durable::sync_name;
 use crate::tls;
 use anyhow::Context as _;
 use rustls::sign::CertifiedKey;

@@ -3,7 +3,7 @@
 use super::store::{BackupStore, key};
 use crate::config::Config;
 use crate::replica::Replica;
-use crate::{consensus, recovery, stores};
+use crate::{consensus, durable, stores};
 use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::BoxFuture;
 use millpool_scheduler_service::drawings::referenced;
@@ -59,7 +59,7 @@ pub fn fetch<'a>(config: &'a Config, name: Option<&'a str>, to: &'a Path) -> Box
             tokio::fs::write(format!("{folder}/{}", drawing.sha256), content).await.context(folder)?;
             found += 1;
         }
-        recovery::write_new(to, &[bytes]).with_context(|| format!("cannot write {}", to.display()))?;
+        durable::write_new(to, &[bytes]).with_context(|| format!("cannot write {}", to.display()))?;
         let (bookings, drawings) = (taken.state.0.bookings().len(), wanted.len());
         Ok(format!(
             "{} is {name}: revision {}, {bookings} bookings, {found} of {drawings} drawings.",

@@ -112,7 +112,7 @@ impl clap::Args for Drill {
 pub enum Act {
     /// Certificates and settings.
     #[command(flatten)]
-    Setup(crate::init::Setup),
+    Setup(crate::setup::Setup),
     /// Print a shell completion script
     Completions {
         /// The shell

@@ -1,28 +1,10 @@
 //! `deploy`: installs and starts the nodes, over SSH or on this host.
 
 use super::{Host, Manifest, node_folder, quoted};
+use crate::setup::Deploy;
 use anyhow::{Context as _, Result, ensure};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
-
-/// The arguments of `deploy`.
-#[derive(clap::Args, Clone, Debug)]
-pub struct Deploy {
-    /// The folder that init created
-    folder: PathBuf,
-    /// The Debian package of millpool-scheduler, unless the hosts have it already
-    #[arg(long, value_name = "FILE")]
-    package: Option<PathBuf>,
-    /// The SSH user; any but root needs sudo without a password
-    #[arg(long, value_name = "NAME", default_value = "root")]
-    user: String,
-    /// Install the node on this host, without SSH; run it with sudo
-    #[arg(long, conflicts_with = "user")]
-    local: bool,
-    /// Only this node
-    #[arg(long, value_name = "ID")]
-    node: Option<usize>,
-}
 
 impl Deploy {
     pub(super) fn run(&self) -> Result<String> {

@@ -1,7 +1,7 @@
 //! Authentication by token or session, and authorisation by the table of operations.
 
 use super::status::{failed_with, reasons, refused};
-use super::{OPERATIONS, Operation, operator};
+use super::{Operation, operator};
 use crate::replica::Replica;
 use millpool_alliance::command::Caller;
 use millpool_alliance::people::{Duties, Identity, Rights};
@@ -20,17 +20,6 @@ pub(super) const SESSION_PREFIX: &str = "mps_";
 pub(super) const TOKEN_PREFIX: &str = "mpt_";
 /// The header that says whether a person of a company with both sides acts as `member` or as `buyer`.
 pub const SIDE: &str = "millpool-side";
-
-/// The path and the roles of every operation.
-pub const TABLE: [(&str, &[Role]); OPERATIONS.len()] = {
-    let mut table: [(&str, &[Role]); OPERATIONS.len()] = [("", &[]); OPERATIONS.len()];
-    let mut row = 0;
-    while row < table.len() {
-        table[row] = (OPERATIONS[row].path, OPERATIONS[row].roles);
-        row += 1;
-    }
-    table
-};
 
 /// Tells callers by their tokens.
 #[derive(Clone, Copy, Debug)]
@@ -263,6 +252,7 @@ fn unauthenticated(message: Message) -> Status {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::TABLE;
     use millpool_alliance::registry::Principal;
     use millpool_alliance::{Command, Entry};
     use prost::Message as _;

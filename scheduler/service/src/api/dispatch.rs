@@ -1,61 +1,11 @@
-//! The macro that turns the table in `operations.rs` into gRPC services and [`Operation`] rows.
-
-use super::Core;
-use super::plant_limit::Target;
-use bytes::Bytes;
-use futures::future::BoxFuture;
-use millpool_alliance::Caller;
-use millpool_alliance::people::Duties;
-use millpool_alliance::registry::Role;
-use std::any::Any;
-use tonic::Status;
-
-/// Runs a forwarded request: encoded request in, encoded response out.
-pub(super) type Forwardable = fn(Core, Caller, Bytes) -> BoxFuture<'static, Result<Vec<u8>, Status>>;
-
-/// Finds what a decoded request is about.
-pub(super) type FindTarget = for<'a> fn(&'a (dyn Any + 'static)) -> Option<Target<'a>>;
-
-/// A public RPC.
-#[derive(Clone, Copy)]
-pub struct Operation {
-    /// `/package.Service/Method`.
-    pub path: &'static str,
-    /// The roles that may call it.
-    pub roles: &'static [Role],
-    /// The client sends a stream of requests.
-    pub streams_requests: bool,
-    /// Its handler, if it runs on the leader.
-    pub(super) on_leader: Option<Forwardable>,
-    /// For each of `roles`, the duties that may call it.
-    pub(super) duties: &'static [Duties],
-    /// None if it is refused to those who are limited to one plant.
-    pub(super) target: Option<FindTarget>,
-}
-
-impl Operation {
-    /// The duties in a company of this role that may call it; None if the role may not. Only buyers and members have duties.
-    pub fn duties_of(&self, role: Role) -> Option<Duties> {
-        self.roles.iter().position(|listed| *listed == role).map(|at| self.duties[at])
-    }
-
-    /// Whether someone who is limited to one plant may call it for that plant.
-    pub fn serves_one_plant(&self) -> bool {
-        self.target.is_some()
-    }
-
-    /// The operation with this path.
-    pub fn of(path: &str) -> Option<&'static Operation> {
-        super::OPERATIONS.iter().find(|operation| operation.path == path)
-    }
-}
+//! The macro that turns the table in `operations.rs` into gRPC services and [`super::Operation`] rows.
 
 macro_rules! operations {
     ($($service:ident in $module:ident as $server:ident {$(
         $name:ident $method:ident($request:ident) -> $response:ident,
             [$($role:ident $(($($duty:ident)|+))?),*], $runs:ident $handlers:tt $(, at |$asked:tt| $target:expr)?;
     )*})*) => {
-        use super::dispatch::Operation;
+        use super::row::Operation;
         use super::{Core, MESSAGE_BYTES_READ_MAX, forward, stream::Answers};
         use futures::future::BoxFuture;
         use millpool_alliance::people::Duties;

@@ -48,29 +48,29 @@ mod proofs;
 mod quota;
 mod remote;
 mod routing;
+mod row;
 mod shop_floor;
 mod sign_in;
 mod slots;
-mod status;
 mod stream;
 mod tokens;
 mod totp;
 
-pub use access::{Access, SIDE, TABLE, hash as token_hash};
-pub use dispatch::Operation;
+pub use crate::status::{DOMAIN, failed, failed_with, reason, reasons, refused};
+pub use access::{Access, SIDE, hash as token_hash};
 pub use forward::Forwarded;
 #[doc(hidden)]
 pub use list_length::{SCHEMA, check_lists};
 pub use millpool_proto::path;
 pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
-pub use operations::{OPERATIONS, add_services};
+pub use operations::{OPERATIONS, TABLE, add_services};
 pub use people::ALLIANCE;
 #[doc(hidden)]
 pub use quota::MemoryQuotas as Held;
 pub use quota::{HELD_MAX, MemoryQuotas};
+pub use row::Operation;
 pub use sign_in::{NewSession, ResetMail, VerifiedIdentity};
-pub use status::{DOMAIN, failed, failed_with, reason, reasons, refused};
 
 use crate::checks::Checks;
 use crate::clock::Clock;
@@ -80,6 +80,7 @@ use crate::injected::{Bug, planted};
 use crate::planner::{self, Quotes};
 use crate::records::Records;
 use crate::replica::Replica;
+use crate::status;
 use crate::watch::History;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::encoding::checksum;

@@ -18,7 +18,7 @@
 use super::billing::{audit, disputes, months, postings, statements, worth};
 use super::dispatch::operations;
 use super::fulfilment::{company, lists, steps};
-use super::plant_limit::Target::*;
+use super::row::Target::*;
 use super::{
     admin, agent, agent_faults, amendment, booking, booking_watch, capacity, catalogue, drawings,
     import_mapping, indicators, insights, instance, join, order_list, people, plan, plant, programs, remote,
@@ -348,5 +348,23 @@ operations! {
             [Buyer(Finance | Former), Member(Finance | Former), Operator, Auditor], local(audit::export_statement);
         ListAuditRecords list_audit_records(ListAuditRecordsRequest) -> ListAuditRecordsResponse,
             [Buyer(Finance | Former), Member(Finance | Former), Operator, Auditor], local(audit::list_audit_records);
+    }
+}
+
+/// The path and the roles of every operation.
+pub const TABLE: [(&str, &[Role]); OPERATIONS.len()] = {
+    let mut table: [(&str, &[Role]); OPERATIONS.len()] = [("", &[]); OPERATIONS.len()];
+    let mut row = 0;
+    while row < table.len() {
+        table[row] = (OPERATIONS[row].path, OPERATIONS[row].roles);
+        row += 1;
+    }
+    table
+};
+
+impl Operation {
+    /// The operation with this path.
+    pub fn of(path: &str) -> Option<&'static Operation> {
+        OPERATIONS.iter().find(|operation| operation.path == path)
     }
 }

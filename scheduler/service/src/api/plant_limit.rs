@@ -2,29 +2,13 @@
 //!
 //! The state machine knows only the company, so requests are checked here. Reads are limited by `State::seen_with`.
 
+use super::row::Target;
 use super::status::refused;
 use super::{Core, Operation};
 use millpool_alliance::{BookingId, Caller, MachineId, OfferId, PlantId, Reason, Refusal, SessionId, State};
 use millpool_messages::msg;
-use millpool_proto::v1;
 use std::any::Any;
 use tonic::Status;
-
-/// What a request is about.
-pub(super) enum Target<'a> {
-    /// Whatever the caller sees: the handler applies the limit, or shows nothing that is one plant's.
-    Seen,
-    Plant(&'a str),
-    Machine(&'a str),
-    Machines(&'a [String]),
-    /// A machine that may be new, or move between plants.
-    Placed(Option<&'a v1::Machine>),
-    Offer(&'a str),
-    Session(&'a str),
-    /// A booking and a subject of its fulfilment.
-    Subject(&'a str, u32),
-    Usage(&'a v1::CorrectUsageRequest),
-}
 
 impl Target<'_> {
     /// None if it does not exist.

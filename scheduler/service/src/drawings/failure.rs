@@ -1,6 +1,6 @@
 //! What a client is told when the store fails.
 
-use crate::api::{failed_with, reasons};
+use crate::status::{failed_with, reasons};
 use millpool_messages::{List, Message, msg};
 use std::error::Error;
 use std::fmt::Display;

@@ -16,7 +16,7 @@ pub use location::{Bucket, Location};
 pub use transport::upload_timeout;
 pub use writer::write_object;
 
-use crate::api::{failed_with, reasons, refused};
+use crate::status::{failed_with, reasons, refused};
 use bytes::Bytes;
 use failure::{unavailable, uncopied, unwritten};
 use futures::stream::BoxStream;

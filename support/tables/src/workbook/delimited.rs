@@ -1,6 +1,7 @@
 //! CSV with any usual separator.
 
-use super::{Budget, Cell, HEADER_ROWS_MAX, Row, Sheet, trimmed};
+use super::{Budget, trimmed};
+use crate::sheet::{Cell, HEADER_ROWS_MAX, Row, Sheet};
 use crate::write::looks_like_formula;
 use crate::{header, text};
 use millpool_messages::msg;

@@ -1,7 +1,8 @@
 //! xlsx and xls.
 
 use super::marks::{self, Marks};
-use super::{Budget, CELLS_MAX, Cell, CellKind, Row, Sheet, UNPACKED_BYTES_MAX, too_large_unpacked, trimmed};
+use super::{Budget, CELLS_MAX, UNPACKED_BYTES_MAX, too_large_unpacked, trimmed};
+use crate::sheet::{Cell, CellKind, Row, Sheet};
 use crate::text::excerpt;
 use calamine::{
     Data, Dimensions, ExcelDateTime, Reader as _, SheetType, SheetVisible, Xls, XlsError, XlsOptions, Xlsx,

@@ -3,7 +3,8 @@
 pub(super) mod xls;
 pub(super) mod xlsx;
 
-use super::{CELLS_MAX, CellKind, Sheet, trimmed};
+use super::{CELLS_MAX, trimmed};
+use crate::sheet::{CellKind, Sheet};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -38,7 +39,7 @@ impl Marks {
     }
 
     /// Applies the marks to a cell, before it is copied into a merged range.
-    pub fn apply_to_cell(&self, row: u32, cell: &mut super::Cell) {
+    pub fn apply_to_cell(&self, row: u32, cell: &mut crate::sheet::Cell) {
         let Some((style, runs)) = self.cells.get(&(row, cell.column)) else { return };
         cell.struck = style.struck;
         if style.hours_minutes && cell.kind == CellKind::Text {

@@ -19,7 +19,7 @@ pub struct Invitation {
 }
 
 impl Invitation {
-    pub(super) fn setting(login: &str, secret: &str, now: i64) -> String {
+    pub(crate) fn setting(login: &str, secret: &str, now: i64) -> String {
         format!("{login}:{}:{}", now + VALID_S, BASE64_STANDARD.encode(api::token_hash(secret)))
     }
 
