@@ -1,12 +1,15 @@
 //! Explain: why a booking is late or an order does not fit, and what would help. It runs the same search with
 //! one constraint relaxed at a time.
 
+mod trial;
+
+pub(crate) use trial::with_search;
+
 use super::notes;
 use super::pool::Pool;
-use super::proposal;
 use super::quote::{self, Candidate};
+use super::view::View;
 use super::wording::duration;
-use millpool_alliance::command::Caller;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::totals::MEMBERS_MIN;
 use millpool_alliance::{Booking, Objective, Obstacle, Order, PlantId, Refusal, State, Terms, eligibility};
@@ -48,6 +51,7 @@ pub struct Explanation {
 
 /// Explains a booking or an order without naming any other party.
 pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explanation, Refusal> {
+    let state = View::of(state);
     let mut explanation = Explanation::default();
     let lots = match question {
         Question::Booking(booking) => state.lots(&booking.id),
@@ -84,7 +88,7 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     for k in 0..order.route.len() {
         explanation.obstacles.extend(state.obstacles(order, k));
     }
-    let options = quote::candidates(state, pool, order, &terms());
+    let options = quote::all_options(state, pool, order, &terms());
     let mut reasons = Vec::new();
     let status = match booking {
         Some(booking) => status(state, booking, &mut reasons),
@@ -102,58 +106,13 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     Ok(explanation)
 }
 
-/// Adds what sub-lots or moving other work would achieve for an order or a booking that is late.
-pub(super) fn with_search(
-    state: &State,
-    caller: &Caller,
-    question: &Question,
-    mut explanation: Explanation,
-) -> Explanation {
-    match question {
-        Question::Order(order) => {
-            let Ok(quoted) = proposal::quote(state, caller, order) else { return explanation };
-            let split = quoted.options.first().and_then(|(option, _)| notes::split(&option.sub_lots));
-            let found: Vec<String> = split.into_iter().chain(quoted.notes).map(|note| note.text).collect();
-            explanation.reasons.splice(0..0, found);
-        }
-        Question::Booking(booking) => {
-            let lots = state.lots(&booking.id);
-            let Some(whole) = Whole::of(&lots) else { return explanation };
-            let Some(end) = whole.completes_at().filter(|end| *end > booking.order.due) else {
-                return explanation;
-            };
-            let free = Arc::new(Order { machines_max: millpool_alliance::order::LOTS_MAX, ..whole.order() });
-            let amended = proposal::amendment(state, caller, booking.id, free, &Terms::default());
-            let found = amended.map(|amended| Candidate::of_lots(&amended.lots));
-            if let Some(found) = found.ok().filter(|found| found.completes_at < end) {
-                let what = match found.sub_lots.len() {
-                    0 => msg!("relax-reschedule", "an amendment that reschedules it"),
-                    count => msg!(
-                        "relax-split",
-                        "machines_max: an amendment that splits it into {count} sub-lots",
-                        count
-                    ),
-                };
-                let (completes_at, price_fen) = measures(&found);
-                explanation.relaxations.push(Relaxation {
-                    what: what.into_sentence(),
-                    completes_at,
-                    price_fen,
-                });
-                explanation.relaxations.sort_by_key(|r| (r.price_fen, r.completes_at));
-            }
-        }
-    }
-    explanation
-}
-
 /// An option's completion, Unix seconds, and price, fen.
 fn measures(option: &Candidate) -> (i64, i64) {
     (option.completes_at, option.price.total_fen())
 }
 
 /// Describes a booking's status, and returns its completion and price.
-fn status(state: &State, booking: &Booking, reasons: &mut Vec<Message>) -> Option<(i64, i64)> {
+fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Option<(i64, i64)> {
     for d in booking.disturbances.iter().rev().take(3) {
         reasons.push(msg!(
             "explain-displaced",
@@ -203,7 +162,7 @@ fn status(state: &State, booking: &Booking, reasons: &mut Vec<Message>) -> Optio
 }
 
 /// How long each step waits for its machine after its part is there, seconds.
-fn waits(state: &State, booking: &Booking) -> Vec<(usize, i64)> {
+fn waits(state: View<'_>, booking: &Booking) -> Vec<(usize, i64)> {
     let mut ready = booking.ready_at().max(booking.created_at);
     let mut found = Vec::new();
     let mut before = None;
@@ -244,7 +203,7 @@ fn fits(order: &Order, options: &Result<Vec<Candidate>, Refusal>) -> Option<Mess
 
 /// Describes the route's scarcest machine class with its utilisation, and the lead time on an empty pool. It does so only if
 /// enough members have eligible machines that nobody can infer how much, or when, another lends.
-fn bottleneck(state: &State, pool: &Pool, order: &Order, reasons: &mut Vec<Message>) {
+fn bottleneck(state: View<'_>, pool: &Pool, order: &Order, reasons: &mut Vec<Message>) {
     let until = order.deadline.unwrap_or(order.due).max(state.now() + 1);
     let mut are_many = true;
     let scarcest = order
@@ -286,9 +245,9 @@ fn bottleneck(state: &State, pool: &Pool, order: &Order, reasons: &mut Vec<Messa
 }
 
 /// How long the order takes from its release if it had the pool to itself, seconds.
-fn ideal_s(pool: &Pool, state: &State, order: &Order) -> Option<i64> {
+fn ideal_s(pool: &Pool, state: View<'_>, order: &Order) -> Option<i64> {
     let order = Order { deadline: None, budget_fen: None, ..order.clone() };
-    let job = pool.job_of_order(state, &order, &terms()).ok()?;
+    let job = pool.order_job(state, &order, &terms()).ok()?;
     let empty = solver::Lines::new(&pool.shop);
     let first = solver::place(&pool.shop, &empty, &job, solver::Cost::Charge).into_iter().next()?;
     Some(pool.second(first.completion) + order.final_wait_s() - order.release.max(state.now()))
@@ -299,7 +258,7 @@ fn terms() -> Terms {
 }
 
 /// Tries one relaxation at a time, and keeps those with an option that no option in `baseline` dominates.
-fn relax(state: &State, pool: &Pool, order: &Order, baseline: &[(i64, i64)], found: &mut Vec<Relaxation>) {
+fn relax(state: View<'_>, pool: &Pool, order: &Order, baseline: &[(i64, i64)], found: &mut Vec<Relaxation>) {
     let mut attempts: Vec<(Message, Order)> = Vec::new();
     if order.deadline.is_some() {
         attempts.push((msg!("relax-deadline", "deadline_s"), Order { deadline: None, ..order.clone() }));
@@ -328,7 +287,7 @@ fn relax(state: &State, pool: &Pool, order: &Order, baseline: &[(i64, i64)], fou
         with("splittable", |op| (op.splittable, op.between_pieces) = (true, false));
     }
     for (what, relaxed) in attempts {
-        let Ok(options) = quote::candidates(state, pool, &relaxed, &terms()) else { continue };
+        let Ok(options) = quote::all_options(state, pool, &relaxed, &terms()) else { continue };
         let is_gain = |(at, fen): &(i64, i64)| baseline.iter().all(|known| *at < known.0 || *fen < known.1);
         if let Some((completes_at, price_fen)) = options.iter().map(measures).find(is_gain) {
             found.push(Relaxation { what: what.into_sentence(), completes_at, price_fen });

@@ -2,6 +2,7 @@
 
 use super::failure::Failure;
 use super::notes::{Note, advised};
+use super::view::View;
 use millpool_alliance::learning::SeriesKind;
 use millpool_alliance::{Order, PrincipalId, Reason, State};
 use millpool_messages::msg;
@@ -13,6 +14,7 @@ const OPERATIONS_MIN: usize = 3;
 
 /// The notes for a new order. Their figures come from the buyer's own work only.
 pub fn learned_notes(state: &State, buyer: &PrincipalId, order: &Order) -> Vec<Note> {
+    let state = View::of(state);
     let overrun =
         |permille: i64| Some((permille - 995) / 10).filter(|percent| *percent >= OVERRUN_MIN_PERCENT);
     let of_part = |k: usize| {

@@ -4,6 +4,7 @@
 //! conflict. A booking is placed on the solver's model of that state, applied to it, and submitted. The live state refuses what
 //! the log would refuse, but the log decides: if it refuses the placement, the booking is placed again within its terms.
 //!
+//! - `view`: the queries of the state that searches may use; `reachable`: whether plants can be told of a change in time;
 //! - [`pool`]: the solver's model of the state; [`quote`]: options; [`repair`]: rescheduling displaced work;
 //! - [`optimise`]: open work as the solver's problem, and its plan as moves; `background`: the optimiser's rounds;
 //! - [`arrange`]: sub-lots and rush orders; [`proposal`]: their entries, and amendments; `slow`: where those searches run;
@@ -42,6 +43,7 @@ mod live;
 mod local_quotes;
 mod preference;
 mod queue;
+mod reachable;
 mod remainder;
 mod request;
 mod reserve;
@@ -49,6 +51,7 @@ mod slow;
 #[cfg(test)]
 mod tests;
 mod turns;
+mod view;
 mod wording;
 mod worker;
 
@@ -498,7 +501,7 @@ impl Planner {
         let live = self.drained().await?;
         let undisturbed = live.state.plan_revision() == improvement.plan_revision;
         let mut moves = improvement.moves;
-        live::check_untouched(&live.state, &disconnected.in_term(live.term), &moves)?;
+        reachable::check_untouched(view::View::of(&live.state), &disconnected.in_term(live.term), &moves)?;
         if planted(Bug::PlanSpoilt) {
             moves.iter_mut().for_each(|m| m.start -= 3600);
         }

@@ -1,18 +1,20 @@
 //! The live state: the applied state plus in-flight proposals, and the pool derived from it.
 
 use super::arrange::one_lot;
-use super::pool::{Pool, takes_work_from};
+use super::pool::Pool;
 use super::quote::{self, Quoted};
+use super::reachable::{check_untouched, takes};
 use super::repair;
 use super::request::{BookingRequest, Write};
+use super::view::View;
 use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::fulfilment::{Fulfil, Unplaced};
 use millpool_alliance::planning::Planning;
 use millpool_alliance::refusal::within;
 use millpool_alliance::rules::HOLD_MAX_S;
 use millpool_alliance::{
-    Booking, BookingId, Command, Entry, MachineId, Move, Order, Outcome, PlanFigures, PlanKind, PlantId,
-    Reason, Refusal, State,
+    Booking, BookingId, Command, Entry, Move, Order, Outcome, PlanFigures, PlanKind, PlantId, Reason,
+    Refusal, State,
 };
 use millpool_messages::msg;
 use std::collections::BTreeSet;
@@ -71,7 +73,11 @@ impl Live {
         let moves = matches!(&entry.command, Command::CommitPlan { moves, .. } if !moves.is_empty());
         if moves
             && improved.saved_fen(&self.state, &outcome.changes) <= 0
-            && !super::optimise::restores_promise(&self.state, &improved, &outcome.changes)
+            && !super::optimise::restores_promise(
+                View::of(&self.state),
+                View::of(&improved),
+                &outcome.changes,
+            )
         {
             return Err(Refusal::new(
                 Reason::PlanOutdated,
@@ -174,8 +180,8 @@ impl Live {
         let silent = self.state.silences().iter().map(|(plant, _)| plant);
         let offline = silent.chain(disconnected).cloned().collect();
         let confirmed = self.state.as_of(self.state.now().max(entry.at) + hold_s);
-        let holds = check_untouched(&self.state, &offline, &layout.moves).is_ok()
-            && layout.lots.iter().all(|lot| takes(&confirmed, &lot.placement));
+        let holds = check_untouched(View::of(&self.state), &offline, &layout.moves).is_ok()
+            && layout.lots.iter().all(|lot| takes(View::of(&confirmed), &lot.placement));
         match holds || self.state.answered(&entry.caller, entry.request.as_ref()).is_some() {
             true => Ok(()),
             false => Err(Refusal::new(
@@ -232,7 +238,7 @@ impl Live {
         let now = self.state.now().max(at);
         let confirmed_at = now + wanted.hold_s;
         let quoted = wanted.quoted.as_ref().filter(|_| write.placement_retries == 0);
-        if let Some(quoted) = quoted.filter(|seats| takes(&self.state.as_of(confirmed_at), seats))
+        if let Some(quoted) = quoted.filter(|seats| takes(View::of(&self.state.as_of(confirmed_at)), seats))
             && let Ok(entry) = self.accept(write.entry(at, wanted.at(quoted.clone())))
         {
             return Ok(entry);
@@ -242,7 +248,7 @@ impl Live {
         let best = quote::best(&self.state.as_of(confirmed_at), self.pool(), &wanted.order, &wanted.terms)
             .map_err(|refusal| after_hold(refusal, wanted.hold_s))?;
         if write.on_time_only
-            && best.completes_at > quote::on_time_by(&self.state, &wanted.order, &wanted.terms)
+            && best.completes_at > quote::on_time_by(View::of(&self.state), &wanted.order, &wanted.terms)
         {
             return Err(Refusal::new(
                 Reason::LaterThanTerms,
@@ -289,7 +295,8 @@ impl Live {
     fn repair(&mut self, booking: &Booking, at: i64, disconnected: &BTreeSet<PlantId>) -> Option<Entry> {
         let state = self.state.as_of(at).without_word_of(disconnected);
         let mut excess_fen = None;
-        let Some(moves) = repair::moves_within_limit(&state, self.pool(), booking, &mut excess_fen) else {
+        let Some(moves) = repair::moves_within_limit(View::of(&state), self.pool(), booking, &mut excess_fen)
+        else {
             // The buyer is told, and decides.
             let unplaced = Some(Unplaced { lot: booking.id, extra_fen: excess_fen.unwrap_or(0) })
                 .filter(|lot| state.is_news(lot))?;
@@ -309,39 +316,6 @@ impl Live {
         }
         helps
     }
-}
-
-/// Refuses an optimised plan that takes work from one of these plants, or gives it some.
-pub(super) fn check_untouched(
-    state: &State,
-    plants: &BTreeSet<PlantId>,
-    moves: &[Move],
-) -> Result<(), Refusal> {
-    let stands_on = |m: &Move| {
-        let step = state.bookings().get(&m.booking)?.steps.get(m.operation as usize)?;
-        Some(&step.place.as_ref()?.machine)
-    };
-    let mut machines = moves.iter().flat_map(|m| stands_on(m).into_iter().chain([&m.machine]));
-    let plant = |machine| state.stations().get(machine).map(|station| &station.machine.plant);
-    match machines.find_map(|machine| plant(machine).filter(|plant| plants.contains(*plant))) {
-        None => Ok(()),
-        Some(plant) => {
-            let message = msg!(
-                "plan-plant-offline",
-                "{plant} is offline and keeps working from its last dispatch list",
-                plant
-            );
-            Err(Refusal::new(Reason::PlanOutdated, message))
-        }
-    }
-}
-
-/// Whether new work may start at all of these machines and times.
-pub(super) fn takes(state: &State, seats: &[(MachineId, i64)]) -> bool {
-    let takes = |(machine, start): &(MachineId, i64)| {
-        state.stations().get(machine).is_some_and(|station| *start >= takes_work_from(state, station))
-    };
-    seats.iter().all(takes)
 }
 
 /// Adds to a refusal that the hold delays the start.

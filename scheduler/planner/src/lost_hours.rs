@@ -1,6 +1,7 @@
 //! Why each member did not get the work that was just booked. The leader reviews new bookings in the background, so booking
 //! waits for none of this.
 
+use crate::view::View;
 use millpool_alliance::learning::{MemberHours, ReviewCursor};
 use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::totals::Grain;
@@ -48,6 +49,7 @@ impl Outcome {
 
 /// Reviews the next bookings after `cursor`, and advances it.
 pub fn review(state: &State, cursor: &mut ReviewCursor) -> Vec<MemberHours> {
+    let state = View::of(state);
     let held = std::mem::take(&mut cursor.held);
     let new = state.bookings().from(BookingId::numbered(cursor.last_booking + 1)).map(|(_, lot)| lot);
     let (mut rows, mut pairs) = (BTreeMap::<_, (i64, i64)>::new(), 0);
@@ -102,7 +104,7 @@ pub fn review(state: &State, cursor: &mut ReviewCursor) -> Vec<MemberHours> {
 
 /// The outcome of each member's best machine for one operation. A member that the buyer excluded learns nothing of the work.
 fn outcomes<'a>(
-    state: &'a State,
+    state: View<'a>,
     lot: &Booking,
     k: usize,
     spare_s: i64,

@@ -1,6 +1,5 @@
 //! Notes on quotes and bookings: what a buyer should know beyond date and price.
 
-use super::arrange::Fit;
 use super::wording::duration;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{Objective, Order, Refusal, Terms};
@@ -83,21 +82,6 @@ pub(super) fn moved_other_work() -> Note {
         "To meet the date, booking it moves other work within that work's promises."
     );
     Note::new("MOVED_OTHER_WORK", text)
-}
-
-pub(super) fn split_would_help(order: &Order, fit: &Fit) -> Note {
-    let result = match fit.completes_at - order.due {
-        ..=0 => msg!("note-split-on-time", "meet the due date"),
-        late_s => msg!("note-split-late", "complete it {late} after the due date", late = duration(late_s)),
-    };
-    let (lots, fen) = (fit.layout.lots.len(), fit.price_fen);
-    let text = msg!(
-        "note-split-would-help",
-        "Splitting it into {lots} sub-lots would {result}, for {yuan} CNY: allow that with --machines-max {lots} \
-         (order.machines_max).",
-        lots, result, yuan = format!("{}.{:02}", fen / 100, fen % 100); fen
-    );
-    Note::new("SPLIT_WOULD_HELP", text)
 }
 
 /// The refusal, followed by the advice if there is any.

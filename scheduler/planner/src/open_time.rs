@@ -1,31 +1,33 @@
 //! An operation against the open time of the machines that can do it, whatever is booked there: whether it needs pauses, and why
 //! it does not fit.
 
-use super::pool::takes_work_from;
+use super::pool::new_work_from;
+use super::view::View;
 use super::wording::duration;
 use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::window::{LATEST, ceil_tick};
 use millpool_alliance::{BookingId, Order, State, Window, eligibility, price};
 use millpool_messages::{Message, msg};
 
-fn eligible<'a>(state: &'a State, order: &'a Order, k: usize) -> impl Iterator<Item = &'a Station> {
+fn eligible<'a>(state: View<'a>, order: &'a Order, k: usize) -> impl Iterator<Item = &'a Station> {
     let stations = state.stations().values().map(|station| &**station);
     stations.filter(move |station| eligibility::eligible(order, &order.route[k], &station.machine))
 }
 
 /// The windows in which a machine can take the order, up to `until`.
 fn windows<'a>(
-    state: &State,
+    state: View<'_>,
     station: &'a Station,
     order: &Order,
     until: i64,
 ) -> impl Iterator<Item = Window> + 'a {
-    let from = takes_work_from(state, station).max(order.ready_at(state.now()));
+    let from = new_work_from(state, station).max(order.ready_at(state.now()));
     station.open.between(ceil_tick(from), until)
 }
 
 /// Whether operation `k` of a checked order, with the longest changeover before it, fits no open window before the due date.
 pub fn needs_pauses(state: &State, order: &Order, k: usize) -> bool {
+    let state = View::of(state);
     let operation = &*order.planned(k);
     let fits_by = |until: i64| {
         eligible(state, order, k).any(|station| {
@@ -44,7 +46,7 @@ pub fn needs_pauses(state: &State, order: &Order, k: usize) -> bool {
 }
 
 /// Why an operation fits on no machine even if nothing else is booked, and what would help; None if each operation fits.
-pub(super) fn shortage(state: &State, order: &Order) -> Option<Message> {
+pub(super) fn shortage(state: View<'_>, order: &Order) -> Option<Message> {
     (0..order.route.len()).find_map(|k| {
         let cause = shortage_of(state, order, k)?;
         Some(msg!(
@@ -57,7 +59,7 @@ pub(super) fn shortage(state: &State, order: &Order) -> Option<Message> {
     })
 }
 
-fn shortage_of(state: &State, order: &Order, k: usize) -> Option<Message> {
+fn shortage_of(state: View<'_>, order: &Order, k: usize) -> Option<Message> {
     let operation = &*order.planned(k);
     let (mut work_s, mut piece_s, mut longest_s, mut total_s) = (i64::MAX, i64::MAX, 0, 0);
     let mut meets_own_work = false;

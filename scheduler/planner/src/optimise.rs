@@ -20,6 +20,7 @@ pub use proofs::{Proof, Proofs};
 pub use solver::ProofStatus;
 
 use super::pool::{Freedom, Pool};
+use super::view::View;
 use millpool_alliance::command::Changes;
 use millpool_alliance::{Booking, BookingId, Move, PlanFigures, State, TICK_S};
 use millpool_solver as solver;
@@ -72,11 +73,15 @@ impl Problem {
     /// The problem of moving what is not frozen. `state` has the clock of the time by which the result will
     /// be committed, so that nothing freezes meanwhile. None if nothing can move.
     pub fn of(state: &State) -> Option<Problem> {
+        Self::if_movable(View::of(state))
+    }
+
+    fn if_movable(state: View<'_>) -> Option<Problem> {
         Some(Problem::build(state)).filter(|problem| problem.movable() > 0)
     }
 
-    fn build(state: &State) -> Problem {
-        let pool = Pool::build(state, state.now());
+    fn build(state: View<'_>) -> Problem {
+        let pool = Pool::new(state, state.now());
         let (mut cost_before_fen, mut overdue_fen) = (0, 0);
         let (mut jobs, mut late) = (Vec::new(), Vec::new());
         let mut work = Vec::new();
@@ -84,9 +89,9 @@ impl Problem {
         for booking in state.open_bookings() {
             // A displaced booking is left to the repair, so its other steps are fixed. So are steps that a plant has skipped.
             let whole = booking.completes_at().is_some();
-            let job = pool.job_of_booking(state, booking, Freedom::Unfrozen).filter(|_| whole);
+            let job = pool.booking_job(state, booking, Freedom::Unfrozen).filter(|_| whole);
             let first = job.as_ref().map_or(booking.steps.len(), |(first, _)| *first);
-            for kept in pool.kept_steps(state, booking, first) {
+            for kept in pool.fixed_steps(state, booking, first) {
                 cost_before_fen += kept.cost_fen;
                 incumbent.assignments.push(solver::Assignment { job: work.len(), ..kept.assignment });
                 jobs.push((booking.id, kept.operation));
@@ -254,9 +259,9 @@ impl Problem {
 }
 
 /// Whether a booking that was late `before` these changes keeps its promise `after` them. That justifies moves at any cost.
-pub(crate) fn restores_promise(before: &State, after: &State, changes: &Changes) -> bool {
+pub(crate) fn restores_promise(before: View<'_>, after: View<'_>, changes: &Changes) -> bool {
     let lateness_s =
-        |state: &State, id: &BookingId| state.bookings().get(id).and_then(|booking| booking.lateness_s());
+        |state: View<'_>, id: &BookingId| state.bookings().get(id).and_then(|booking| booking.lateness_s());
     changes.bookings.keys().any(|id| lateness_s(before, id) > Some(0) && lateness_s(after, id) == Some(0))
 }
 

@@ -10,8 +10,10 @@ mod notice;
 #[cfg(test)]
 mod own_work_tests;
 
+pub(crate) use jobs::new_work_from;
 pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
 
+use crate::view::View;
 use millpool_alliance::digest::Fold;
 use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::pieces::Pieces;
@@ -61,7 +63,7 @@ pub struct Pool {
 }
 
 /// The revisions of the policy and of every plant.
-fn revisions(state: &State) -> Vec<u64> {
+fn revisions(state: View<'_>) -> Vec<u64> {
     let plants = state.plants().values().map(|plant| plant.revision);
     std::iter::once(state.policy().revision).chain(plants).collect()
 }
@@ -69,6 +71,10 @@ fn revisions(state: &State) -> Vec<u64> {
 impl Pool {
     /// The pool of `state`, seen from `from` on. O(machines × families² + occupations).
     pub fn build(state: &State, from: i64) -> Pool {
+        Self::new(View::of(state), from)
+    }
+
+    pub(crate) fn new(state: View<'_>, from: i64) -> Pool {
         let stations: Vec<Arc<Station>> = state.stations().values().cloned().collect();
         // Work without a family has the first index, which is also that of any family that no machine has.
         let mut families = Families::from_iter([(String::new(), 0)]);
@@ -109,6 +115,10 @@ impl Pool {
 
     /// Reloads a machine's schedule and windows from `state`. The registry must be unchanged.
     pub fn refresh(&mut self, state: &State, machine: &MachineId) {
+        self.reload(View::of(state), machine)
+    }
+
+    pub(crate) fn reload(&mut self, state: View<'_>, machine: &MachineId) {
         if let (Some(&m), Some(station)) = (self.index.get(machine), state.stations().get(machine)) {
             self.replace(m, station.clone());
         }
@@ -116,6 +126,7 @@ impl Pool {
 
     /// Whether machines, plants and policy themselves are still those of `state`.
     pub fn same_registry(&self, state: &State) -> bool {
+        let state = View::of(state);
         self.revisions == revisions(state)
             && self.stations.len() == state.stations().len()
             && self
@@ -127,12 +138,14 @@ impl Pool {
 
     /// Whether every machine is as in `state`.
     pub fn is_of(&self, state: &State) -> bool {
+        let stations = View::of(state).stations().values();
         self.same_registry(state)
-            && self.stations.iter().zip(state.stations().values()).all(|(mine, its)| Arc::ptr_eq(mine, its))
+            && self.stations.iter().zip(stations).all(|(mine, its)| Arc::ptr_eq(mine, its))
     }
 
     /// Reloads every machine that differs from `state`.
     pub fn catch_up(&mut self, state: &State) {
+        let state = View::of(state);
         for (m, station) in state.stations().values().enumerate() {
             if !Arc::ptr_eq(&self.stations[m], station) {
                 self.replace(m, station.clone());
@@ -312,14 +325,14 @@ fn working(
 }
 
 /// Emissions per kWh at a station, mg CO2e; 0 without a grid factor, as in a quote.
-fn mg_per_kwh(state: &State, station: &Station) -> u32 {
+fn mg_per_kwh(state: View<'_>, station: &Station) -> u32 {
     let plant = state.plants().get(&station.machine.plant);
     let factor = plant.and_then(|plant| state.policy().grid_factor(&plant.grid_region));
     factor.map_or(0, |factor| factor.mg_per_kwh)
 }
 
 fn shop(
-    state: &State,
+    state: View<'_>,
     stations: &[Arc<Station>],
     plants: &BTreeMap<PlantId, usize>,
     families: &Families,

@@ -1,7 +1,8 @@
 //! A repeat order prefers the plants that have made its part, because they have its fixture and program.
 
 use crate::pool::Pool;
-use millpool_alliance::{Order, State};
+use crate::view::View;
+use millpool_alliance::Order;
 use millpool_solver as solver;
 use std::sync::Arc;
 
@@ -14,7 +15,7 @@ pub(crate) fn with_premium(fen: i64) -> i64 {
 }
 
 /// An order without its preference, and the same for the preferred plants alone; None if it prefers none.
-pub(crate) fn alternatives(state: &State, order: &Order) -> Option<(Order, Order)> {
+pub(crate) fn alternatives(state: View<'_>, order: &Order) -> Option<(Order, Order)> {
     let preferred = Some(order.preferred_plants()).filter(|plants| !plants.is_empty())?;
     let mut anywhere = order.clone();
     Arc::make_mut(anywhere.options.as_mut()?).preferred_plants.clear();

@@ -6,6 +6,8 @@ use super::pool::Pool;
 use super::quote::{self, Candidate, Quoted};
 use super::request::BookingRequest;
 use super::reserve;
+use super::view::View;
+use super::wording::duration;
 use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::Caller;
 use millpool_alliance::lots::Whole;
@@ -107,7 +109,22 @@ pub(super) fn search_in(
     let fit = arrange::best(planned, pool, order, terms, &|layout| is_valid(state, caller, change, layout));
     let may_help = fit.as_ref().map_or_else(arrange::may_overcome, |_| true);
     let split = may_help.then(|| arrange::if_split(planned, pool, order, terms, fit.as_ref().ok())).flatten();
-    Searched { fit, advice: split.map(|split| notes::split_would_help(order, &split)) }
+    Searched { fit, advice: split.map(|split| split_would_help(order, &split)) }
+}
+
+fn split_would_help(order: &Order, fit: &Fit) -> Note {
+    let result = match fit.completes_at - order.due {
+        ..=0 => msg!("note-split-on-time", "meet the due date"),
+        late_s => msg!("note-split-late", "complete it {late} after the due date", late = duration(late_s)),
+    };
+    let (lots, fen) = (fit.layout.lots.len(), fit.price_fen);
+    let text = msg!(
+        "note-split-would-help",
+        "Splitting it into {lots} sub-lots would {result}, for {yuan} CNY: allow that with --machines-max {lots} \
+         (order.machines_max).",
+        lots, result, yuan = format!("{}.{:02}", fen / 100, fen % 100); fen
+    );
+    Note::new("SPLIT_WOULD_HELP", text)
 }
 
 /// Whether `state` accepts a layout, and the work that moves for it leaves all reserves.
@@ -117,7 +134,7 @@ pub fn is_valid(state: &State, caller: &Caller, change: &Change, layout: &Layout
     let entry = Entry { at: state.now(), caller: caller.clone(), request: None, command };
     let mut after = state.clone();
     match after.attempt(state.revision() + 1, &entry).and_then(|outcome| outcome.result) {
-        Ok(_) => reserve::spenders(state, &after, &layout.moves).is_empty(),
+        Ok(_) => reserve::spenders(View::of(state), View::of(&after), &layout.moves).is_empty(),
         // A lack of credit is reported as such when the layout is committed, not as a lack of capacity.
         Err(refusal) => refusal.reason == Reason::CreditLimit,
     }
@@ -176,7 +193,7 @@ pub fn quote(state: &State, caller: &Caller, order: &Order) -> Result<Quoted, Re
     mark(Objective::Greenest, |option| option.carbon.total_g());
     let notes =
         (!fit.layout.moves.is_empty()).then(notes::moved_other_work).into_iter().chain(advice).collect();
-    Ok(Quoted { notes, ..quote::promised(state, &order, options, state.now()) })
+    Ok(Quoted { notes, ..quote::promised(View::of(state), &order, options, state.now()) })
 }
 
 /// An amendment. Work stays where it is if only dates and limits change and it still meets them, or if it may have begun;
@@ -234,7 +251,7 @@ pub fn amendment(
     let kept = kept
         .and_then(Result::ok)
         .filter(|_| lots.len() as i64 <= order.lots_max().max(whole.first.order.lots_max()));
-    let on_time_by = quote::on_time_by(state, &order, terms);
+    let on_time_by = quote::on_time_by(View::of(state), &order, terms);
     // With the same dates the old promise stands, whatever is left of its reserve.
     let has_same_dates = (whole.first.order.due, whole.first.order.deadline) == (order.due, order.deadline);
     let kept_by = if has_same_dates { order.due } else { on_time_by };

@@ -5,6 +5,7 @@ use super::open_time;
 use super::pool::Pool;
 use super::preference;
 use super::reserve;
+use super::view::View;
 use millpool_alliance::forecast::Forecast;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::price::{Carbon, Price};
@@ -43,6 +44,10 @@ impl Candidate {
     /// When it is expected to be complete, allowing for overruns.
     #[doc(hidden)]
     pub fn forecast(&self, state: &State, order: &Order) -> Forecast {
+        self.forecast_in(View::of(state), order)
+    }
+
+    fn forecast_in(&self, state: View<'_>, order: &Order) -> Forecast {
         let times = self.ends.iter().zip(&self.changeovers_s);
         let places = self.seats.iter().cloned().zip(times);
         let places = places.map(|((machine, start), (&end, &changeover_s))| Place {
@@ -87,9 +92,11 @@ pub struct Quoted {
 
 /// What is offered for `order` at `now`, seconds since the Unix epoch: at most [`OPTIONS_MAX`].
 pub fn quoted(state: &State, pool: &Pool, order: &Order, now: i64) -> Result<Quoted, Refusal> {
+    let state = View::of(state);
     let now = state.now().max(now);
     // New work starts after the time that its entry would have, which is later than the last entry's.
-    let state = &state.as_of(now);
+    let later = state.as_of(now);
+    let state = later.view();
     state.check_order(order)?;
     let mut found =
         priced(state, pool, order, shortlist(ways(state, pool, order, &Terms::default(), !is_long(order))?))?;
@@ -110,20 +117,20 @@ pub fn quoted(state: &State, pool: &Pool, order: &Order, now: i64) -> Result<Quo
 
 /// What a booking without a quote would get, if the cheapest option is not promised on time. With room for overruns it may end
 /// later than the other options, and yet be promised sooner.
-fn safer(state: &State, pool: &Pool, order: &Order, options: &[Candidate]) -> Option<Candidate> {
+fn safer(state: View<'_>, pool: &Pool, order: &Order, options: &[Candidate]) -> Option<Candidate> {
     state.service_level_bp()?;
     let cheapest = options.iter().min_by_key(|option| option.price.total_fen())?;
-    let is_late = cheapest.forecast(state, order).safe_at > order.due;
-    is_late.then(|| best(state, pool, order, &Terms::default()).ok())?
+    let is_late = cheapest.forecast_in(state, order).safe_at > order.due;
+    is_late.then(|| best_option(state, pool, order, &Terms::default()).ok())?
 }
 
 /// Options with what each would be promised.
-pub(super) fn promised(state: &State, order: &Order, found: Vec<Candidate>, now: i64) -> Quoted {
+pub(super) fn promised(state: View<'_>, order: &Order, found: Vec<Candidate>, now: i64) -> Quoted {
     let promised = |c: Candidate| {
         let fastest = c.best_for.contains(&Objective::Fastest);
         let objective = if fastest { Objective::Fastest } else { Objective::Cheapest };
         let by =
-            state.promise_for(order, &Terms { objective, ..Terms::default() }, &c.forecast(state, order));
+            state.promise_for(order, &Terms { objective, ..Terms::default() }, &c.forecast_in(state, order));
         (c, by)
     };
     Quoted { now, options: found.into_iter().map(promised).collect(), notes: Vec::new() }
@@ -142,19 +149,28 @@ pub fn candidates(
     order: &Order,
     terms: &Terms,
 ) -> Result<Vec<Candidate>, Refusal> {
+    all_options(View::of(state), pool, order, terms)
+}
+
+pub(crate) fn all_options(
+    state: View<'_>,
+    pool: &Pool,
+    order: &Order,
+    terms: &Terms,
+) -> Result<Vec<Candidate>, Refusal> {
     priced(state, pool, order, ways(state, pool, order, terms, true)?)
 }
 
 /// The latest completion for which `order` is promised by its due time. A promise adds the policy's slack, unless a deadline
 /// or the terms cap it.
-pub(crate) fn on_time_by(state: &State, order: &Order, terms: &Terms) -> i64 {
+pub(crate) fn on_time_by(state: View<'_>, order: &Order, terms: &Terms) -> i64 {
     let cap = [order.deadline, terms.promised_by].into_iter().flatten().min();
     cap.filter(|cap| *cap <= order.due).unwrap_or(order.due - state.policy().promise_slack_s)
 }
 
 /// Whether work that completes then is promised by its due time, with the whole reserve if the policy has a service level.
 pub(crate) fn is_on_time(
-    state: &State,
+    state: View<'_>,
     order: &Order,
     terms: &Terms,
     completes_at: i64,
@@ -179,12 +195,21 @@ pub(crate) fn aim(objective: Objective) -> solver::Aim {
 /// promise that the terms ask for; else the soonest. Under a service level, the price is weighed against the promised
 /// tardiness instead. It is faster than listing all options.
 pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<Candidate, Refusal> {
+    best_option(View::of(state), pool, order, terms)
+}
+
+pub(crate) fn best_option(
+    state: View<'_>,
+    pool: &Pool,
+    order: &Order,
+    terms: &Terms,
+) -> Result<Candidate, Refusal> {
     if let Some(preferred) = preferred(state, pool, order, terms) {
         return Ok(preferred);
     }
-    let job = pool.job_of_order(state, order, terms)?;
+    let job = pool.order_job(state, order, terms)?;
     let search = |job: &solver::Job, aim| {
-        pool.within_notice(state, job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
+        pool.with_notice(state, job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
     };
     let aim = aim(terms.objective);
     let by = |limit: i64| {
@@ -204,12 +229,13 @@ pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<
 }
 
 /// The cheapest option at the order's preferred plants, unless it is too dear, or late where others would be sooner.
-fn preferred(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Option<Candidate> {
+fn preferred(state: View<'_>, pool: &Pool, order: &Order, terms: &Terms) -> Option<Candidate> {
     let (anywhere, narrowed) =
         preference::alternatives(state, order).filter(|_| terms.objective == Objective::Cheapest)?;
-    let (own, other) = (best(state, pool, &narrowed, terms).ok()?, best(state, pool, &anywhere, terms).ok()?);
+    let (own, other) =
+        (best_option(state, pool, &narrowed, terms).ok()?, best_option(state, pool, &anywhere, terms).ok()?);
     let is_soon_enough = own.completes_at <= other.completes_at
-        || is_on_time(state, order, terms, own.completes_at, || own.forecast(state, order));
+        || is_on_time(state, order, terms, own.completes_at, || own.forecast_in(state, order));
     (is_soon_enough && own.price.total_fen() <= preference::with_premium(other.price.total_fen()))
         .then_some(own)
 }
@@ -217,14 +243,14 @@ fn preferred(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Option
 /// Every undominated placement of `order` within `terms`: at least one, else the refusal says why.
 /// Unless `is_complete`, those that are only greener are left out, except the greenest.
 fn ways(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     order: &Order,
     terms: &Terms,
     is_complete: bool,
 ) -> Result<Vec<Way>, Refusal> {
-    let job = pool.job_of_order(state, order, terms)?;
-    let found = pool.within_notice(state, &job, |job| match is_complete {
+    let job = pool.order_job(state, order, terms)?;
+    let found = pool.with_notice(state, &job, |job| match is_complete {
         true => solver::place(&pool.shop, &pool.lines, job, solver::Cost::Charge),
         false => solver::place_options(&pool.shop, &pool.lines, job),
     });
@@ -255,12 +281,12 @@ fn shortlist(ways: Vec<Way>) -> Vec<Way> {
     ways.into_iter().enumerate().filter(|(i, _)| chosen.contains(i)).map(|(_, way)| way).collect()
 }
 
-fn priced(state: &State, pool: &Pool, order: &Order, ways: Vec<Way>) -> Result<Vec<Candidate>, Refusal> {
+fn priced(state: View<'_>, pool: &Pool, order: &Order, ways: Vec<Way>) -> Result<Vec<Candidate>, Refusal> {
     ways.into_iter().map(|way| candidate(state, pool, order, way)).collect()
 }
 
 fn candidate(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     order: &Order,
     (placement, best_for): Way,
@@ -287,11 +313,11 @@ fn mark(ways: &mut [Way], objective: Objective, by: impl Fn(&solver::Placement) 
 }
 
 /// The refusal when machines are eligible but nothing fits. It names the deadline, the budget, both, or the open time.
-fn nothing_fits(state: &State, pool: &Pool, order: &Order, terms: &Terms, job: &solver::Job) -> Refusal {
+fn nothing_fits(state: View<'_>, pool: &Pool, order: &Order, terms: &Terms, job: &solver::Job) -> Refusal {
     // Each search finds one placement. Finding all would block the planner a hundred times as long.
     let best = |deadline, budget, aim| {
         let job = solver::Job { deadline, budget, ..job.clone() };
-        pool.within_notice(state, &job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
+        pool.with_notice(state, &job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
     };
     let completion = |placement: &solver::Placement| pool.second(placement.completion) + order.final_wait_s();
     let latest = tighter(("order.deadline_s", order.deadline), ("terms.promised_by_s", terms.promised_by));

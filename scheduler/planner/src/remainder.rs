@@ -1,12 +1,13 @@
 //! The part of a booking's job that a repair or a rush order places again.
 
 use super::pool::Pool;
-use millpool_alliance::{Booking, State};
+use super::view::View;
+use millpool_alliance::Booking;
 use millpool_solver as solver;
 
 /// The rest of a job after the operations that stay. It is released when the last of them ends, at that plant.
 pub(crate) fn after_kept(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     booking: &Booking,
     from: usize,

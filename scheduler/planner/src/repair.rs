@@ -8,11 +8,10 @@ use super::arrange;
 use super::pool::{Freedom, Pool};
 use super::remainder::after_kept;
 use super::reserve::{self, FORECASTS_MAX, cheapest_few};
+use super::view::View;
 use millpool_alliance::line::Station;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{
-    Booking, BookingId, Command, Entry, MachineId, Move, PlanFigures, PlanKind, State, Status, Step,
-};
+use millpool_alliance::{Booking, BookingId, MachineId, Move, PlanKind, State, Status, Step};
 use millpool_solver as solver;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -28,43 +27,49 @@ const TOLERATED_BP: u32 = 200;
 
 /// Whether a booking is at risk or has a stranded step, and still has a step that can move.
 pub fn is_needed(state: &State, booking: &Booking) -> bool {
+    needs_repair(View::of(state), booking)
+}
+
+fn needs_repair(state: View<'_>, booking: &Booking) -> bool {
     let can_move = !booking.order.is_slot() && booking.steps.last().is_some_and(|s| s.is_planned());
     can_move && (booking.at_risk() || booking.steps.iter().any(|step| is_stranded(state, booking, step)))
 }
 
 /// The bookings that a repair may help, the most urgent promise first.
 pub fn backlog(state: &State) -> Vec<BookingId> {
+    let state = View::of(state);
     let mut found: Vec<_> =
-        state.open_bookings().filter(|b| is_needed(state, b)).map(|b| (b.promise.by, b.id)).collect();
+        state.open_bookings().filter(|b| needs_repair(state, b)).map(|b| (b.promise.by, b.id)).collect();
     found.sort();
     found.into_iter().map(|(_, id)| id).collect()
 }
 
 /// Whether a step is past its planned start without having started.
-fn is_due(state: &State, step: &Step) -> bool {
+fn is_due(state: View<'_>, step: &Step) -> bool {
     step.is_planned() && step.place.as_ref().is_some_and(|place| place.start <= state.now())
 }
 
 /// Whether a step is known to be stranded. An offline plant may have made what is on its dispatch list.
-fn is_stranded(state: &State, booking: &Booking, step: &Step) -> bool {
+fn is_stranded(state: View<'_>, booking: &Booking, step: &Step) -> bool {
     state.stranded_by(booking, step).is_some() && !state.is_listed_in_silence(booking, step)
 }
 
 /// Whether a hold is planned at an offline plant. Held work is on no dispatch list, so the plant would not learn of its
 /// confirmation.
 pub fn is_held_offline(state: &State, booking: &Booking) -> bool {
+    let state = View::of(state);
     booking.status == Status::Held && booking.steps.iter().any(|step| state.silent_since(step).is_some())
 }
 
 /// Reschedules `booking` from its first step that is displaced, stranded, or held at an offline plant. If it has none but is
 /// late, it reschedules the steps after those that are already due or that an offline plant may make. None if no time is free.
 pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Move>> {
-    moves_within_limit(state, pool, booking, &mut None)
+    moves_within_limit(View::of(state), pool, booking, &mut None)
 }
 
 /// [`moves`], which also finds the least amount by which a placement exceeded the limit for stand-ins.
 pub(super) fn moves_within_limit(
-    state: &State,
+    state: View<'_>,
     pool: &mut Pool,
     booking: &Booking,
     excess_fen: &mut Option<i64>,
@@ -100,23 +105,17 @@ pub(super) fn moves_within_limit(
 /// A repair for which other work gives way, if that lowers the sum of cost and risk against the repair of the booking `alone`.
 /// Otherwise displaced work would queue behind everything that was booked after it.
 fn ahead_of_others(
-    state: &State,
+    state: View<'_>,
     pool: &mut Pool,
     booking: &Booking,
     from: usize,
     alone: &[Move],
 ) -> Option<Vec<Move>> {
     let level = state.service_level_bp()?;
-    let after = |moves: &[Move]| {
-        let (base_revision, figures) = (state.revision(), PlanFigures::default());
-        let command =
-            Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves: moves.to_vec(), figures };
-        let (mut after, entry) =
-            (state.clone(), Entry { at: state.now(), caller: crate::operator(), request: None, command });
-        after.attempt(base_revision + 1, &entry).is_ok().then_some(after)
-    };
-    let queued =
-        after(alone).filter(|queued| reserve::confidence(queued, &booking.id) + TOLERATED_BP < level)?;
+    let after = |moves: &[Move]| state.after_moves(PlanKind::Repair, moves).ok();
+    let (queued, _) = after(alone)?;
+    let queued = Some(queued.view())
+        .filter(|&queued| reserve::confidence(queued, &booking.id) + TOLERATED_BP < level)?;
     let end = queued.bookings().get(&booking.id)?.steps.last()?.place.as_ref()?.end;
     let job = solver::Job {
         deadline: Some(pool.tick(booking.work_due().min(end - LESS_LATE_S)).max(0)),
@@ -124,18 +123,18 @@ fn ahead_of_others(
         ..job_of(state, pool, booking, from..booking.steps.len())?
     };
     let gain = |moves: Vec<Move>| {
-        let pushed = after(&moves)?;
-        let behind = moves.iter().flat_map(|m| reserve::affected(&pushed, m));
+        let (pushed, _) = after(&moves)?;
+        let behind = moves.iter().flat_map(|m| reserve::affected(pushed.view(), m));
         let lots: BTreeSet<BookingId> =
-            behind.chain(alone.iter().flat_map(|m| reserve::affected(&queued, m))).collect();
-        let fen = |after: &State, moves: &[Move]| {
+            behind.chain(alone.iter().flat_map(|m| reserve::affected(queued, m))).collect();
+        let fen = |after: View<'_>, moves: &[Move]| {
             let of_lot = |lot: &Booking| {
                 after.cost_of(lot, 0) + reserve::risk_fen(state, level - reserve::confidence(after, &lot.id))
             };
             let lots = lots.iter().filter_map(|id| after.bookings().get(id));
             lots.map(|lot| of_lot(lot)).sum::<i64>() + reserve::plant_changes_fen(state, moves)
         };
-        Some((fen(&queued, alone) - fen(&pushed, &moves), moves))
+        Some((fen(queued, alone) - fen(pushed.view(), &moves), moves))
     };
     let jobs: Vec<_> = [Keep::Nothing, Keep::All]
         .into_iter()
@@ -147,7 +146,7 @@ fn ahead_of_others(
 }
 
 /// Whether the buyer has agreed to a new date, which the repair will set.
-fn awaits_promise(state: &State, booking: &Booking) -> bool {
+fn awaits_promise(state: View<'_>, booking: &Booking) -> bool {
     let lot =
         state.traveller(booking.id).and_then(|traveller| traveller.lots.get(usize::from(booking.id.lot())));
     lot.is_some_and(|lot| lot.repromise_by != 0)
@@ -155,7 +154,7 @@ fn awaits_promise(state: &State, booking: &Booking) -> bool {
 
 /// Reschedules some steps, with all others fixed.
 fn moves_of(
-    state: &State,
+    state: View<'_>,
     pool: &mut Pool,
     booking: &Booking,
     steps: Range<usize>,
@@ -164,13 +163,13 @@ fn moves_of(
     let lifted = lift(state, pool, booking, steps.clone());
     let found = place(state, pool, booking, steps, excess_fen);
     for machine in lifted {
-        pool.refresh(state, &machine);
+        pool.reload(state, &machine);
     }
     found
 }
 
 /// Takes those of `steps` that are planned out of the pool, so that they can be placed together.
-fn lift(state: &State, pool: &mut Pool, booking: &Booking, steps: Range<usize>) -> BTreeSet<MachineId> {
+fn lift(state: View<'_>, pool: &mut Pool, booking: &Booking, steps: Range<usize>) -> BTreeSet<MachineId> {
     let mut lifted: BTreeMap<MachineId, Station> = BTreeMap::new();
     for k in steps {
         let step = &booking.steps[k];
@@ -190,7 +189,7 @@ fn lift(state: &State, pool: &mut Pool, booking: &Booking, steps: Range<usize>) 
 }
 
 /// Some steps of a booking as a job that may go anywhere.
-fn job_of(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) -> Option<solver::Job> {
+fn job_of(state: View<'_>, pool: &Pool, booking: &Booking, steps: Range<usize>) -> Option<solver::Job> {
     let from = steps.start;
     let mut bare = booking.clone();
     for step in bare.steps[steps.clone()].iter_mut().filter(|step| step.is_planned()) {
@@ -203,7 +202,7 @@ fn job_of(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) ->
         // Its plant knows the work.
         step.left.extend(stood.map(|station| station.machine.plant.clone()));
     }
-    let (first, mut job) = pool.job_of_booking(state, &bare, Freedom::All)?;
+    let (first, mut job) = pool.booking_job(state, &bare, Freedom::All)?;
     // Steps before `from` that are planned keep their places.
     let kept = from.checked_sub(first)?;
     job.ops.truncate(steps.end - first);
@@ -214,7 +213,7 @@ fn job_of(state: &State, pool: &Pool, booking: &Booking, steps: Range<usize>) ->
 }
 
 fn place(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     booking: &Booking,
     steps: Range<usize>,
@@ -227,7 +226,7 @@ fn place(
     job.deadline = Some(pool.tick(next.map_or(booking.work_due(), |next| next.start)).max(0));
     // A stranded step counts as displaced.
     let stands = booking.steps[from..].iter().all(|s| s.place.is_some() && !is_stranded(state, booking, s));
-    job.budget = pool.budget_left(state, booking, from).filter(|_| stands);
+    job.budget = pool.budget_from(state, booking, from).filter(|_| stands);
     let moves = |placement: &solver::Placement| -> Vec<Move> {
         let seats = (from as u32..).zip(pool.seats(placement));
         seats
@@ -310,7 +309,7 @@ enum Keep {
 }
 
 /// The searches of a repair in order of preference, each with whether it may break the promise.
-fn attempts(state: &State, booking: &Booking) -> &'static [(Keep, bool)] {
+fn attempts(state: View<'_>, booking: &Booking) -> &'static [(Keep, bool)] {
     use Keep::*;
     match state.traveller(booking.id).and_then(|traveller| traveller.lots.get(usize::from(booking.id.lot())))
     {
@@ -327,7 +326,7 @@ fn attempts(state: &State, booking: &Booking) -> &'static [(Keep, bool)] {
 
 /// The job of the steps from `from` on, with some tied to their plants; None if one cannot stay there.
 fn keeping(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     booking: &Booking,
     from: usize,

@@ -7,10 +7,11 @@
 mod tests;
 
 use super::pool::Pool;
+use super::view::View;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::forecast::{AHEAD, Forecast};
 use millpool_alliance::line::Occupation;
-use millpool_alliance::{Booking, BookingId, MachineId, Move, Order, Place, State, TICK_S, Terms};
+use millpool_alliance::{Booking, BookingId, MachineId, Move, Order, Place, TICK_S, Terms};
 use millpool_solver::{self as solver, Aim, Job, Placement};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -26,7 +27,7 @@ const BROKEN_PROMISE_HOURS: i64 = 200;
 pub(crate) const FORECASTS_MAX: usize = 16;
 
 /// The rooms for overruns that are tried, in thousandths of each operation's time.
-pub(crate) fn rooms(state: &State) -> impl Iterator<Item = i64> + use<> {
+pub(crate) fn rooms(state: View<'_>) -> impl Iterator<Item = i64> + use<> {
     let spread = state.forecast_spread_permille();
     ROOMS_PERCENT.into_iter().map(move |percent| spread * percent / 100)
 }
@@ -84,7 +85,7 @@ fn limit(order: &Order, terms: &Terms) -> i64 {
 /// The best placement by `aim` that is safe by the due time. Failing that, the least sum of price and promised tardiness, or
 /// the likeliest to meet a limit that cuts the reserve. None if nothing fits.
 pub(crate) fn choose(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     order: &Order,
     terms: &Terms,
@@ -94,7 +95,7 @@ pub(crate) fn choose(
     let (target, limit) = (target(order, terms), limit(order, terms));
     let search = |room, deadline: Option<solver::Tick>, aim| {
         let best = |job: &Job| {
-            pool.within_notice(state, job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim))
+            pool.with_notice(state, job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim))
         };
         with_room(pool, &Job { deadline, ..job.clone() }, room, solver::Cost::Charge, best).pop()
     };
@@ -151,14 +152,14 @@ struct Rank {
 }
 
 /// What a loss of confidence below the service level weighs against cost, fen.
-pub(crate) fn risk_fen(state: &State, lost_bp: u32) -> i64 {
+pub(crate) fn risk_fen(state: View<'_>, lost_bp: u32) -> i64 {
     (state.policy().tardiness_fen_per_minute * 60 * BROKEN_PROMISE_HOURS).saturating_mul(lost_bp.into())
         / 10_000
 }
 
 /// The place of an operation that starts at a seat, behind the work that stands before it in `state`.
 fn place_at(
-    state: &State,
+    state: View<'_>,
     order: &Order,
     k: usize,
     quantity: i64,
@@ -179,7 +180,7 @@ fn place_at(
 }
 
 /// The forecast for the new lots of a layout. Their changeovers are estimates if other work moves.
-pub(crate) fn of_layout(state: &State, order: &Order, layout: &Layout) -> Forecast {
+pub(crate) fn of_layout(state: View<'_>, order: &Order, layout: &Layout) -> Forecast {
     let places = layout.lots.iter().flat_map(|lot| {
         lot.placement
             .iter()
@@ -191,7 +192,7 @@ pub(crate) fn of_layout(state: &State, order: &Order, layout: &Layout) -> Foreca
 
 /// The confidence in a lot's promise if its operations from index `from` on had these steps, basis points.
 pub(crate) fn confidence_at(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     lot: &Booking,
     from: usize,
@@ -206,18 +207,18 @@ pub(crate) fn confidence_at(
 }
 
 /// The confidence in a lot's promise, basis points.
-pub(crate) fn confidence(state: &State, id: &BookingId) -> u32 {
+pub(crate) fn confidence(state: View<'_>, id: &BookingId) -> u32 {
     state.bookings().get(id).map_or(0, |lot| state.confidence_bp(std::slice::from_ref(lot), lot.promise.by))
 }
 
 /// Whether a lot's promise is less certain `after` a change, and below the service level.
-fn is_weakened(before: &State, after: &State, id: &BookingId) -> bool {
+fn is_weakened(before: View<'_>, after: View<'_>, id: &BookingId) -> bool {
     let now = confidence(after, id);
     Some(now) < after.service_level_bp() && now < confidence(before, id)
 }
 
 /// The lot of a move that `state` has made, and those that it can delay on its machine.
-pub(crate) fn affected<'a>(state: &'a State, m: &Move) -> impl Iterator<Item = BookingId> + use<'a> {
+pub(crate) fn affected<'a>(state: View<'a>, m: &Move) -> impl Iterator<Item = BookingId> + use<'a> {
     let line = state.stations().get(&m.machine).map_or(&[][..], |station| &station.line);
     let from_it = &line[line.partition_point(|o| o.start < m.start)..];
     from_it.iter().filter_map(Occupation::operation).take(1 + AHEAD).map(|(id, _)| id)
@@ -225,7 +226,7 @@ pub(crate) fn affected<'a>(state: &'a State, m: &Move) -> impl Iterator<Item = B
 
 /// The risk to a lot's promise and to those behind it if its operations from index `from` on had these steps, fen.
 pub(crate) fn risk_at_fen(
-    state: &State,
+    state: View<'_>,
     pool: &Pool,
     lot: &Booking,
     from: usize,
@@ -238,7 +239,7 @@ pub(crate) fn risk_at_fen(
 }
 
 /// The lots whose `moves` use up a reserve: their own, or that of the work behind them.
-pub(crate) fn spenders(before: &State, after: &State, moves: &[Move]) -> BTreeSet<BookingId> {
+pub(crate) fn spenders(before: View<'_>, after: View<'_>, moves: &[Move]) -> BTreeSet<BookingId> {
     if after.service_level_bp().is_none() {
         return BTreeSet::new();
     }
@@ -253,7 +254,7 @@ pub(crate) fn spenders(before: &State, after: &State, moves: &[Move]) -> BTreeSe
 }
 
 /// What the policy charges for those of `moves` that take a job to another plant, fen.
-pub(crate) fn plant_changes_fen(state: &State, moves: &[Move]) -> i64 {
+pub(crate) fn plant_changes_fen(state: View<'_>, moves: &[Move]) -> i64 {
     let changes_plant = |m: &&Move| {
         let job = state.traveller(m.booking).and_then(|traveller| traveller.job_of(m.booking, m.operation));
         job.zip(state.stations().get(&m.machine)).is_some_and(|(job, to)| job.plant != to.machine.plant)

@@ -1,25 +1,26 @@
 //! A scratch copy of the plan, on which lots are placed one after another.
 
 use crate::pool::Pool;
+use crate::view::View;
 use millpool_alliance::line::{Occupation, Station};
-use millpool_alliance::{BookingId, MachineId, Order, State};
+use millpool_alliance::{BookingId, MachineId, Order};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The pool with edits that are undone by [`Draft::reset`], and when the draft is dropped.
 pub(crate) struct Draft<'a> {
-    pub(crate) state: &'a State,
+    pub(crate) state: View<'a>,
     pub(crate) pool: &'a mut Pool,
     edited: BTreeMap<MachineId, Station>,
 }
 
 impl<'a> Draft<'a> {
-    pub(crate) fn new(state: &'a State, pool: &'a mut Pool) -> Self {
+    pub(crate) fn new(state: View<'a>, pool: &'a mut Pool) -> Self {
         Draft { state, pool, edited: BTreeMap::new() }
     }
 
     pub(crate) fn reset(&mut self) {
         for machine in std::mem::take(&mut self.edited).keys() {
-            self.pool.refresh(self.state, machine);
+            self.pool.reload(self.state, machine);
         }
     }
 

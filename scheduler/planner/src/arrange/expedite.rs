@@ -5,7 +5,8 @@ use super::rush::Chain;
 use super::{Draft, Search};
 use crate::pool::Pool;
 use crate::reserve;
-use millpool_alliance::{Booking, BookingId, Move, State, Terms};
+use crate::view::View;
+use millpool_alliance::{Booking, BookingId, Move, Terms};
 use millpool_solver::{self as solver, Job};
 
 /// Most rounds of one chain. Repairs run on the planner's thread.
@@ -13,7 +14,7 @@ const ROUNDS_MAX: usize = 12;
 
 /// Plans in which `job`, the operations of `lot` from index `from` on, meets its deadline and other work keeps its promises.
 pub(crate) fn expedite(
-    state: &State,
+    state: View<'_>,
     pool: &mut Pool,
     lot: &Booking,
     from: usize,

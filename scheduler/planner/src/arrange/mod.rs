@@ -10,6 +10,7 @@ mod rush;
 mod split;
 
 use super::pool::Pool;
+use super::view::View;
 use super::{quote, reserve};
 pub(crate) use draft::Draft;
 pub(crate) use expedite::expedite;
@@ -31,7 +32,7 @@ pub struct Fit {
 
 impl Fit {
     /// Whether it is promised by its due time, reserve included.
-    pub(crate) fn is_on_time(&self, state: &State, order: &Order, terms: &Terms) -> bool {
+    pub(crate) fn is_on_time(&self, state: View<'_>, order: &Order, terms: &Terms) -> bool {
         quote::is_on_time(state, order, terms, self.completes_at, || {
             reserve::of_layout(state, order, &self.layout)
         })
@@ -62,7 +63,8 @@ pub fn best(
     terms: &Terms,
     is_valid: &dyn Fn(&Layout) -> bool,
 ) -> Result<Fit, Refusal> {
-    let plain = quote::best(state, pool, order, terms).map(|plain| Fit {
+    let state = View::of(state);
+    let plain = quote::best_option(state, pool, order, terms).map(|plain| Fit {
         completes_at: plain.completes_at,
         price_fen: plain.price.total_fen(),
         layout: one_lot(order, plain.seats),
@@ -151,7 +153,7 @@ impl Search<'_> {
     fn lot(&self, quantity: i64, target: Option<i64>) -> Option<NewLot> {
         let order = self.order.lot_of(quantity);
         let terms = Terms { promised_by: target, ..self.terms.clone() };
-        let job = self.draft.pool.job_of_order(self.draft.state, &order, &terms).ok()?;
+        let job = self.draft.pool.order_job(self.draft.state, &order, &terms).ok()?;
         Some(NewLot { order, job })
     }
 

@@ -5,7 +5,7 @@
 //! A booking that cannot go back even then is pinned where it is, and the set starts again.
 
 use super::{Fit, NewLot, Search};
-use crate::pool::{Freedom, takes_work_from};
+use crate::pool::{Freedom, new_work_from};
 use crate::remainder::after_kept;
 use crate::reserve;
 use millpool_alliance::line::{Occupation, Station};
@@ -119,13 +119,13 @@ impl Search<'_> {
     /// A booking's operations from index `from` on, within its promise and price; None if one of them cannot move.
     pub(super) fn job_from(&self, booking: &Booking, from: usize) -> Option<solver::Job> {
         let (state, pool) = (self.draft.state, &*self.draft.pool);
-        let (first, job) = pool.job_of_booking(state, booking, Freedom::Unfrozen)?;
+        let (first, job) = pool.booking_job(state, booking, Freedom::Unfrozen)?;
         let job = match from.checked_sub(first)? {
             0 => job,
             kept => after_kept(state, pool, booking, from, job, kept)?,
         };
         let is_free = job.ops.iter().all(|op| op.fixed.is_none());
-        is_free.then(|| solver::Job { budget: pool.budget_left(state, booking, from), ..job })
+        is_free.then(|| solver::Job { budget: pool.budget_from(state, booking, from), ..job })
     }
 
     /// The operations that stand where `job` would go if all movable work were gone. If none does, their changeovers are in
@@ -163,7 +163,7 @@ impl Search<'_> {
     /// Whether an occupation may make way for a job that is due at `until`. A changeover without work goes with its follower.
     fn is_movable(&self, station: &Station, o: &Occupation, chain: &Chain, until: i64) -> bool {
         let state = self.draft.state;
-        if o.start < state.frozen_until(station).max(takes_work_from(state, station)) {
+        if o.start < state.frozen_until(station).max(new_work_from(state, station)) {
             return false;
         }
         let Some((id, operation)) = o.operation() else { return true };

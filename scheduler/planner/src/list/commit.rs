@@ -1,5 +1,6 @@
 //! Runs a list's searches off the planner's thread, and submits its bookings in turn with other callers' requests.
 
+use super::trial::Base;
 use super::trial::is_about_placement;
 use super::{Booked, Control, Item, ListPlan, Search};
 use crate::consensus::Offload;
@@ -99,6 +100,7 @@ impl Handle {
         work: impl FnOnce(&Search) -> ListPlan + Send + 'static,
     ) -> Result<ListPlan, Failure> {
         let is_exact = self.offload == Offload::Threads;
+        let state = Base::new(state);
         let search = Search { state, caller: caller.clone(), booked, control: control.clone(), is_exact };
         match self.offload {
             Offload::Inline => Ok(work(&search)),

@@ -26,7 +26,7 @@ enum Late {
 
 /// Of several schedules, the one with the fewest late jobs and the one with the least tardiness.
 pub(super) fn best(search: &Search, pool: &mut Pool, problem: &Problem<'_>) -> [Schedule; 2] {
-    let all = Builder { search, problem, draft: Draft::new(&search.state, pool) }.candidates();
+    let all = Builder { search, problem, draft: Draft::new(search.state.view(), pool) }.candidates();
     [all.iter().min_by_key(|s| problem.score(s)), all.iter().min_by_key(|s| problem.tardiness(s))]
         .map(|best| best.expect("there are at least two candidates").clone())
 }

@@ -21,13 +21,13 @@ use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{BookingId, Command, Order, Refusal, State, Terms};
+use millpool_alliance::{BookingId, Command, Order, Refusal, Terms};
 use problem::Problem;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicU32};
-use trial::Trial;
+use trial::{Base, Trial};
 
 /// One order of a list.
 #[derive(Clone, Debug)]
@@ -163,7 +163,7 @@ impl Control {
 
 /// The context of one search.
 struct Search {
-    state: State,
+    state: Base,
     caller: Caller,
     booked: Booked,
     control: Control,
@@ -201,7 +201,10 @@ impl Search {
     fn delayed(&self, items: &[Item]) -> Option<Vec<Item>> {
         let places = items.iter().flat_map(|item| &item.layout.lots).flat_map(|lot| &lot.placement);
         let overdue = places.filter_map(|(machine, start)| {
-            Some(ceil_tick(self.state.earliest_start(self.state.stations().get(machine)?)) - start)
+            Some(
+                ceil_tick(self.state.view().earliest_start(self.state.view().stations().get(machine)?))
+                    - start,
+            )
         });
         let delay_s = overdue.max().filter(|delay_s| *delay_s > 0)?;
         let mut items = items.to_vec();
@@ -221,8 +224,8 @@ impl Search {
             let order = &item.order;
             (order.due, order.release, order.reference.clone(), checksum(order), item.request.id.clone())
         });
-        let mut pool = Pool::build(&self.state, self.state.now());
-        let problem = Problem::new(&self.state, &pool, &items);
+        let mut pool = Pool::new(self.state.view(), self.state.view().now());
+        let problem = Problem::new(self.state.view(), &pool, &items);
         let first = construct::best(self, &mut pool, &problem);
         let (improved, is_optimal) = improve::run(self, &pool, &problem, first.clone());
         let (plan, is_as_scheduled) = Trial::new(self).follow(&problem, &improved);

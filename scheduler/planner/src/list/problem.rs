@@ -2,8 +2,9 @@
 
 use super::Item;
 use crate::pool::Pool;
+use crate::view::View;
 use crate::{quote, reserve};
-use millpool_alliance::{Objective, Order, State, Terms};
+use millpool_alliance::{Objective, Order, Terms};
 use millpool_solver::{self as solver, Tick};
 
 pub(super) struct Problem<'a> {
@@ -44,7 +45,7 @@ impl Schedule {
 }
 
 impl<'a> Problem<'a> {
-    pub(super) fn new(state: &State, pool: &Pool, items: &'a [Item]) -> Self {
+    pub(super) fn new(state: View<'_>, pool: &Pool, items: &'a [Item]) -> Self {
         let objective = items.first().map_or(Objective::Cheapest, |item| item.terms.objective);
         let mut problem = Problem { jobs: Vec::new(), others: Vec::new(), objective };
         let empty = solver::Lines::new(&pool.shop);
@@ -79,9 +80,9 @@ impl<'a> Problem<'a> {
 }
 
 impl<'a> ListJob<'a> {
-    fn new(state: &State, pool: &Pool, empty: &solver::Lines, item: &'a Item) -> Option<Self> {
+    fn new(state: View<'_>, pool: &Pool, empty: &solver::Lines, item: &'a Item) -> Option<Self> {
         state.check_order(&item.order).ok()?;
-        let mut job = pool.job_of_order(state, &item.order, &item.terms).ok()?;
+        let mut job = pool.order_job(state, &item.order, &item.terms).ok()?;
         // A previewed promise is a deadline, and should keep its reserve too.
         let wanted =
             Order { due: item.terms.promised_by.unwrap_or(item.order.due), ..Order::clone(&item.order) };

@@ -14,7 +14,7 @@ fn with_reserve(mut alliance: Alliance) -> Alliance {
 
 fn search(alliance: &Alliance, is_exact: bool) -> Search {
     Search {
-        state: alliance.state.clone(),
+        state: Base::new(alliance.state.clone()),
         caller: buyer("bo"),
         booked: Booked::new(),
         control: Control::default(),

@@ -4,12 +4,13 @@
 use super::problem::{Problem, Schedule};
 use super::{Booked, Item, ListPlan, Planned, Search};
 use crate::arrange::{self, one_lot};
-use crate::live::{check_untouched, takes};
 use crate::notes::{self, Note};
 use crate::pool::Pool;
 use crate::proposal::{self, Searched};
 use crate::quote::{self, Candidate};
+use crate::reachable::{check_untouched, takes};
 use crate::reserve;
+use crate::view::View;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{BookingId, Entry, Reason, Refusal, State};
@@ -41,6 +42,19 @@ pub(super) fn is_about_placement(refusal: &Refusal) -> bool {
         )
 }
 
+/// The state from which every trial of a search starts. The rest of the search sees only its view.
+pub(super) struct Base(State);
+
+impl Base {
+    pub(super) fn new(state: State) -> Self {
+        Base(state)
+    }
+
+    pub(super) fn view(&self) -> View<'_> {
+        View::of(&self.0)
+    }
+}
+
 pub(super) struct Trial<'a> {
     search: &'a Search,
     state: State,
@@ -59,8 +73,8 @@ impl<'a> Trial<'a> {
     pub(super) fn new(search: &'a Search) -> Self {
         Trial {
             search,
-            state: search.state.clone(),
-            pool: Pool::build(&search.state, search.state.now()),
+            state: search.state.0.clone(),
+            pool: Pool::build(&search.state.0, search.state.0.now()),
             booked: search.booked.clone(),
             rows: BTreeMap::new(),
             plan: ListPlan::default(),
@@ -102,7 +116,8 @@ impl<'a> Trial<'a> {
             let mut item = Item { layout: one_lot(order, seats.collect()), ..listed.item.clone() };
             let completes_at = pool.second(end) + order.final_wait_s();
             let forecast = || self.state.forecast_order(order, &reserve::places(pool, &schedule.steps[j]));
-            let is_on_time = quote::is_on_time(&self.state, order, &item.terms, completes_at, forecast);
+            let is_on_time =
+                quote::is_on_time(View::of(&self.state), order, &item.terms, completes_at, forecast);
             // Under a service level, the list's own work ahead of it may still lengthen its reserve.
             if is_on_time && self.state.service_level_bp().is_none() {
                 // It may end a changeover later until its predecessor is booked, which must not delay its promise.
@@ -140,8 +155,8 @@ impl<'a> Trial<'a> {
     fn try_layout(&mut self, item: &Item, advice: Option<&Note>) -> bool {
         let offline = self.state.silences().iter().map(|(plant, _)| plant.clone()).collect();
         let layout = item.layout_after(&self.booked).filter(|layout| {
-            layout.lots.iter().all(|lot| takes(&self.state, &lot.placement))
-                && check_untouched(&self.state, &offline, &layout.moves).is_ok()
+            layout.lots.iter().all(|lot| takes(View::of(&self.state), &lot.placement))
+                && check_untouched(View::of(&self.state), &offline, &layout.moves).is_ok()
         });
         layout.is_some_and(|layout| self.book(item, layout, advice).is_ok())
     }
@@ -175,7 +190,7 @@ impl<'a> Trial<'a> {
             proposal::search_in(&mut self.pool, state, state, caller, &item.change(caller), order, terms);
         let helps = fit.as_ref().is_ok_and(|fit| {
             let is_sooner = !fit.is_plain() && scheduled.is_none_or(|end| fit.completes_at < end);
-            is_sooner || fit.is_on_time(state, order, terms)
+            is_sooner || fit.is_on_time(View::of(state), order, terms)
         });
         // A success earns another attempt, so that a list which needs other work to move is not cut short.
         *failures_left += usize::from(helps && scheduled.is_some());

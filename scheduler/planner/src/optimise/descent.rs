@@ -5,7 +5,8 @@
 
 use super::trial::{Tried, try_group};
 use super::{Problem, SAVING_MIN_FEN};
-use millpool_alliance::{Move, State};
+use crate::view::Scratch;
+use millpool_alliance::Move;
 use millpool_solver as solver;
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -17,7 +18,7 @@ const EFFORT_MAX: usize = 200_000;
 const TRIALS_MAX: usize = 1000;
 
 /// Groups of moves that improve `state` one after the other and leave all reserves.
-pub(super) fn steps(problem: &Problem, mut state: State, seed: u64) -> Vec<Vec<Move>> {
+pub(super) fn steps(problem: &Problem, mut state: Scratch, seed: u64) -> Vec<Vec<Move>> {
     let Problem { instance, incumbent, .. } = problem;
     let modes: usize = instance.jobs.iter().flat_map(|job| &job.ops).map(|op| op.modes.len()).sum();
     let jobs = instance.jobs.len();
@@ -30,7 +31,7 @@ pub(super) fn steps(problem: &Problem, mut state: State, seed: u64) -> Vec<Vec<M
         }
         trials.set(tried.len());
         let moves: Vec<Move> = moved.iter().filter_map(|a| problem.move_to(a)).collect();
-        match try_group(&state, &moves) {
+        match try_group(state.view(), &moves) {
             Ok(Tried { after, is_worthwhile: true, spenders, .. }) if spenders.is_empty() => {
                 state = after;
                 steps.push(moves);

@@ -1,6 +1,7 @@
 //! Export of the live problem in the solver's file formats.
 
 use super::Problem;
+use crate::view::View;
 use millpool_alliance::State;
 use millpool_solver as solver;
 
@@ -25,7 +26,7 @@ pub struct Export {
 impl Export {
     /// Exports `state`, even if nothing in it can move.
     pub fn of(state: &State) -> Export {
-        let problem = Problem::build(state);
+        let problem = Problem::build(View::of(state));
         let cost_fen = problem.cost_before_fen - problem.overdue_fen;
         let plan = solver::Plan { objective: Some(cost_fen), ..problem.incumbent.clone() };
         Export {

@@ -1,8 +1,9 @@
 //! Committing a search result to a plan that has changed in the meantime.
 
-use super::trial::{Tried, entry, try_group};
+use super::trial::{Tried, try_group};
 use super::{Improvement, MOVES_PER_ENTRY, Problem, descent};
-use millpool_alliance::{Command, Move, PlanFigures, State};
+use crate::view::{Scratch, View};
+use millpool_alliance::{Move, PlanFigures, State};
 use std::collections::VecDeque;
 
 /// Small groups share a log entry up to this many moves. The planner answers no quote while it checks an entry.
@@ -60,23 +61,26 @@ impl Pending {
             self.batch_moves /= 2;
             self.queue.extend(self.proposed.drain(..));
         }
-        let mut state = state.clone();
         // Holds expire first, so that their cost is not taken for a saving.
-        state.apply(state.revision() + 1, &entry(&state, Command::Tick));
+        let current = View::of(state).after_tick();
         loop {
-            let saved_fen = self.fill_batch(state.clone());
+            let saved_fen = self.fill_batch(current.clone());
             if !self.proposed.is_empty() {
                 return Some(self.improvement(self.proposed.concat(), saved_fen));
             }
-            let at_commit = state.as_of(state.now() + ready_in_s);
+            let at_commit = current.view().as_of(current.view().now() + ready_in_s);
             if self.has_descended {
                 return None;
             } else if !self.conflicting.is_empty() && self.rebases < REBASES_MAX {
                 self.rebases += 1;
-                self.queue = Problem::of(&at_commit)?.rebase(&std::mem::take(&mut self.conflicting)).into();
+                self.queue = Problem::if_movable(at_commit.view())?
+                    .rebase(&std::mem::take(&mut self.conflicting))
+                    .into();
             } else if self.has_met_reserves {
                 self.has_descended = true;
-                self.queue = descent::steps(&Problem::of(&at_commit)?, state.clone(), self.seed).into();
+                self.queue =
+                    descent::steps(&Problem::if_movable(at_commit.view())?, current.clone(), self.seed)
+                        .into();
             } else {
                 return None;
             }
@@ -95,7 +99,7 @@ impl Pending {
     }
 
     /// Moves groups from the queue into the proposal, and returns their saving, fen.
-    fn fill_batch(&mut self, mut state: State) -> i64 {
+    fn fill_batch(&mut self, mut state: Scratch) -> i64 {
         let (mut moves, mut total_fen) = (0, 0);
         while let Some(group) = self.queue.pop_front() {
             // The steps of a descent can move a booking again, and one entry must not.
@@ -107,7 +111,7 @@ impl Pending {
             if group.len() > MOVES_PER_ENTRY {
                 continue;
             }
-            match try_group(&state, &group) {
+            match try_group(state.view(), &group) {
                 Ok(Tried { spenders, .. }) if !spenders.is_empty() => {
                     self.has_met_reserves = true;
                     self.conflicting.extend(group.into_iter().filter(|m| !spenders.contains(&m.booking)));

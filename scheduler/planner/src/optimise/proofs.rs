@@ -2,6 +2,7 @@
 
 use super::Problem;
 use super::exact::PART_LIMIT;
+use crate::view::View;
 use millpool_alliance::{PlantId, State};
 use millpool_solver as solver;
 use std::collections::BTreeSet;
@@ -50,6 +51,7 @@ impl Proofs {
         with_components: bool,
         mut budget: Duration,
     ) -> Proofs {
+        let state = View::of(state);
         let problem = Problem::build(state);
         let mut proofs = Proofs {
             until: problem.pool.second(problem.day_end),

@@ -215,7 +215,7 @@ fn a_descent_saves_in_a_busy_pool_and_leaves_every_reserve() {
         );
     }
     let before = alliance.state.clone();
-    for step in descent::steps(&Problem::of(&before).unwrap(), before.clone(), 1) {
+    for step in descent::steps(&Problem::of(&before).unwrap(), View::of(&before).as_of(before.now()), 1) {
         let cost_fen = alliance.state.cost_fen();
         alliance.plan(PlanKind::Optimisation, step).unwrap();
         assert!(alliance.state.cost_fen() <= cost_fen - SAVING_MIN_FEN);
@@ -224,7 +224,8 @@ fn a_descent_saves_in_a_busy_pool_and_leaves_every_reserve() {
     assert!((4..ids.len()).contains(&moved), "{moved}");
     for id in &ids {
         assert!(
-            crate::reserve::confidence(&alliance.state, id) >= crate::reserve::confidence(&before, id),
+            crate::reserve::confidence(View::of(&alliance.state), id)
+                >= crate::reserve::confidence(View::of(&before), id),
             "{id}"
         );
     }

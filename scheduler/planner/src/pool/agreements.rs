@@ -1,7 +1,8 @@
 //! What the fulfilment rules mean for an operation's modes: excluded companies, offered jobs, reviews and material.
 
 use super::Pool;
-use millpool_alliance::{Booking, Order, PlantId, Reason, Refusal, State};
+use crate::view::View;
+use millpool_alliance::{Booking, Order, PlantId, Reason, Refusal};
 use millpool_messages::msg;
 use millpool_solver::Mode;
 
@@ -13,7 +14,7 @@ impl Pool {
     /// Restricts the modes of a new order's operation; refused if none is left.
     pub(super) fn restrict_new(
         &self,
-        state: &State,
+        state: View<'_>,
         order: &Order,
         k: usize,
         modes: &mut Vec<Mode>,
@@ -82,7 +83,7 @@ impl Pool {
     /// Restricts the modes of a booked operation. A move `by_choice` is one that no disturbance forces.
     pub(super) fn restrict_booked(
         &self,
-        state: &State,
+        state: View<'_>,
         lot: &Booking,
         k: usize,
         by_choice: bool,
@@ -91,7 +92,7 @@ impl Pool {
         let (traveller, order, now) = (state.traveller(lot.id), &lot.order, state.now());
         if traveller.is_none()
             && order.options.is_none()
-            && state.companies().is_empty()
+            && !state.has_company_settings()
             && state.all_are_active()
         {
             return;

@@ -2,6 +2,7 @@
 //! fixed.
 
 use super::{Pool, in_ticks};
+use crate::view::View;
 use crate::wording::requirement;
 use millpool_alliance::line::{Down, Phase, Station, Use};
 use millpool_alliance::pieces::Pieces;
@@ -38,12 +39,21 @@ pub struct Kept {
 impl Pool {
     /// A new order as a job. Refused if no machine can do one of its operations.
     pub fn job_of_order(&self, state: &State, order: &Order, terms: &Terms) -> Result<solver::Job, Refusal> {
+        self.order_job(View::of(state), order, terms)
+    }
+
+    pub(crate) fn order_job(
+        &self,
+        state: View<'_>,
+        order: &Order,
+        terms: &Terms,
+    ) -> Result<solver::Job, Refusal> {
         let ops: Result<Vec<solver::Op>, Refusal> = order
             .route
             .iter()
             .enumerate()
             .map(|(k, operation)| {
-                let mut modes = self.modes(order, k, |s| takes_work_from(state, s));
+                let mut modes = self.modes(order, k, |s| new_work_from(state, s));
                 if modes.is_empty() {
                     return Err(no_eligible_machine(state, order, k));
                 }
@@ -84,6 +94,15 @@ impl Pool {
         booking: &Booking,
         freedom: Freedom,
     ) -> Option<(usize, solver::Job)> {
+        self.booking_job(View::of(state), booking, freedom)
+    }
+
+    pub(crate) fn booking_job(
+        &self,
+        state: View<'_>,
+        booking: &Booking,
+        freedom: Freedom,
+    ) -> Option<(usize, solver::Job)> {
         let begun = |s: &Step| !s.is_planned() || s.place.as_ref().is_some_and(|p| p.start < self.from);
         let first = booking.steps.iter().rposition(begun).map_or(0, |last| last + 1);
         // A slot never moves, so it is one of the kept steps.
@@ -113,7 +132,7 @@ impl Pool {
                 deadline: latest_end(state, booking).map(|by| self.work_by(&booking.order, by)),
                 tardiness_weight: state.policy().tardiness_fen_per_minute,
                 rejection_cost: None,
-                budget: self.budget_left(state, booking, first),
+                budget: self.budget_from(state, booking, first),
                 origin: origin.and_then(|s| self.plants.get(&s.machine.plant)).copied(),
                 ops,
                 ..solver::Job::default()
@@ -123,6 +142,10 @@ impl Pool {
 
     /// The planned steps among a booking's first `count`, which belong to no job, each as a fixed job.
     pub fn kept_steps(&self, state: &State, booking: &Booking, count: usize) -> Vec<Kept> {
+        self.fixed_steps(View::of(state), booking, count)
+    }
+
+    pub(crate) fn fixed_steps(&self, state: View<'_>, booking: &Booking, count: usize) -> Vec<Kept> {
         let kept = |k: usize| {
             let step = &booking.steps[k];
             let place = step.place.as_ref().filter(|p| step.is_planned() && p.start >= self.from)?;
@@ -183,7 +206,13 @@ impl Pool {
     }
 
     /// A step with its allowed modes; None if it has none.
-    fn op_of_step(&self, state: &State, booking: &Booking, k: usize, freedom: Freedom) -> Option<solver::Op> {
+    fn op_of_step(
+        &self,
+        state: View<'_>,
+        booking: &Booking,
+        k: usize,
+        freedom: Freedom,
+    ) -> Option<solver::Op> {
         let (operation, step) = (&booking.order.route[k], &booking.steps[k]);
         // A hold can be confirmed until it expires, so its plants may learn of it only then.
         let hold_left_s = (booking.hold_expires_at - state.now()).max(0);
@@ -231,7 +260,7 @@ impl Pool {
     /// `agreements` does the same for the material of a first step.
     fn follow_part(
         &self,
-        state: &State,
+        state: View<'_>,
         booking: &Booking,
         k: usize,
         freedom: Freedom,
@@ -254,7 +283,7 @@ impl Pool {
 
     /// If a booking now costs more than promised, after a rate increase or a forced repair, optimisation moves its work only to
     /// where it is paid in full. No member should get less than its rate because of another's price.
-    fn keep_paid(&self, state: &State, booking: &Booking, first: usize, ops: &mut [solver::Op]) {
+    fn keep_paid(&self, state: View<'_>, booking: &Booking, first: usize, ops: &mut [solver::Op]) {
         let unpaid = state.price_as_placed(booking).map_or(0, |now| now - booking.promise.price.total_fen());
         if unpaid <= 0 {
             return;
@@ -351,6 +380,10 @@ impl Pool {
     /// The promised price that is left for the operations from `first` on. A displaced booking has no limit: the pool must
     /// reschedule it, and the buyer pays at most the promised price anyway.
     pub fn budget_left(&self, state: &State, booking: &Booking, first: usize) -> Option<i64> {
+        self.budget_from(View::of(state), booking, first)
+    }
+
+    pub(crate) fn budget_from(&self, state: View<'_>, booking: &Booking, first: usize) -> Option<i64> {
         let mut left = state.price_as_placed(booking)?.max(booking.promise.price.total_fen());
         for (k, operation) in booking.order.route.iter().enumerate().take(first) {
             let machine = &booking.steps[k].place.as_ref()?.machine;
@@ -379,14 +412,14 @@ impl Pool {
 const OUTAGE_EXPIRY_S: i64 = 2 * 3600;
 
 /// Whether a machine's plant is offline, and so receives no changes to the plan.
-fn is_offline(state: &State, station: &Station) -> bool {
+fn is_offline(state: View<'_>, station: &Station) -> bool {
     state.silences().get(&station.machine.plant).is_some()
 }
 
 /// When a machine is expected to be available for more work, Unix seconds; never while its plant is offline. Outages are
 /// extended an hour at a time, so a machine that has been down for a day gets no work for a day after its expected return. An
 /// outage that is no longer extended has ended: its agent has lost track of it, for example on a new computer.
-pub(super) fn available_from(state: &State, station: &Station) -> i64 {
+pub(super) fn available_from(state: View<'_>, station: &Station) -> i64 {
     let back = |down: &Down| down.until + (state.now() - down.since);
     let down = station.down.as_ref().filter(|down| state.now() < down.until + OUTAGE_EXPIRY_S);
     if is_offline(state, station) { LATEST } else { down.map_or(0, back) }
@@ -394,11 +427,16 @@ pub(super) fn available_from(state: &State, station: &Station) -> i64 {
 
 /// The earliest start of new work on a machine, Unix seconds.
 pub fn takes_work_from(state: &State, station: &Station) -> i64 {
+    new_work_from(View::of(state), station)
+}
+
+pub(crate) fn new_work_from(state: View<'_>, station: &Station) -> i64 {
     state.earliest_start(station).max(available_from(state, station))
 }
 
 /// How long before it starts new work in `window` has to be booked, seconds.
 pub fn booked_ahead_s(state: &State, station: &Station, window: Window) -> i64 {
+    let state = View::of(state);
     let notice_s = state.policy().lead_s.max(station.notice_for_s(window));
     notice_s.max(available_from(state, station) - state.now())
 }
@@ -406,7 +444,7 @@ pub fn booked_ahead_s(state: &State, station: &Station, window: Window) -> i64 {
 /// The latest end that optimisation may give a booking, or its current end if that is later; None while a step is unscheduled.
 /// A quarter of a flat reserve stays unused, or a single tool change would break the promise. Under a service level another place
 /// needs another reserve, so this is an estimate, and the moves are checked against their forecast.
-fn latest_end(state: &State, booking: &Booking) -> Option<i64> {
+fn latest_end(state: View<'_>, booking: &Booking) -> Option<i64> {
     let slack_s = state.policy().promise_slack_s;
     let unused_s = match state.service_level_bp() {
         Some(_) => slack_s.midpoint(state.forecast(&[booking.clone().into()])?.reserve_s()),
@@ -421,7 +459,7 @@ fn charge(costed: &Reckoned) -> i64 {
 }
 
 /// The refusal of an operation that no machine can do: which requirement excludes which machines.
-fn no_eligible_machine(state: &State, order: &Order, index: usize) -> Refusal {
+fn no_eligible_machine(state: View<'_>, order: &Order, index: usize) -> Refusal {
     let machines = || state.stations().values().map(|s| &*s.machine);
     // If a machine is eligible, the cause is that it is not lent, whatever excludes the others.
     let is_any_eligible =

@@ -5,7 +5,8 @@
 //! first such gap, and repeats with a later start for every step that runs into time that is too soon.
 
 use super::Pool;
-use super::jobs::{available_from, takes_work_from};
+use super::jobs::{available_from, new_work_from};
+use crate::view::View;
 use millpool_alliance::line::Station;
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{State, TICK_S, Window, Windows};
@@ -19,6 +20,15 @@ impl Pool {
     pub fn within_notice<F: IntoIterator<Item = solver::Placement>>(
         &self,
         state: &State,
+        job: &solver::Job,
+        search: impl Fn(&solver::Job) -> F,
+    ) -> Vec<solver::Placement> {
+        self.with_notice(View::of(state), job, search)
+    }
+
+    pub(crate) fn with_notice<F: IntoIterator<Item = solver::Placement>>(
+        &self,
+        state: View<'_>,
         job: &solver::Job,
         search: impl Fn(&solver::Job) -> F,
     ) -> Vec<solver::Placement> {
@@ -45,14 +55,14 @@ impl Pool {
     }
 
     /// The job with starts before the end of the notice periods; None if no machine has room there.
-    fn sooner(&self, state: &State, job: &solver::Job) -> Option<solver::Job> {
+    fn sooner(&self, state: View<'_>, job: &solver::Job) -> Option<solver::Job> {
         let mut sooner: Option<solver::Job> = None;
         for (k, op) in job.ops.iter().enumerate() {
             for (at, mode) in op.modes.iter().enumerate() {
                 let station = &self.stations[mode.machine];
                 // A start that is late for another reason than notice stays as it is.
                 if station.notices.is_empty()
-                    || mode.earliest > self.tick(ceil_tick(takes_work_from(state, station)))
+                    || mode.earliest > self.tick(ceil_tick(new_work_from(state, station)))
                 {
                     continue;
                 }
@@ -68,7 +78,7 @@ impl Pool {
 
     /// The start of the first gap at or after `from` that has enough open time for `mode`, between planned work and time
     /// that is too soon.
-    fn first_gap(&self, state: &State, mode: &solver::Mode, from: i64) -> solver::Tick {
+    fn first_gap(&self, state: View<'_>, mode: &solver::Mode, from: i64) -> solver::Tick {
         let station: &Station = &self.stations[mode.machine];
         let clear_from = ceil_tick(station.notice_ends(state.now()).max(from));
         let near = station.line.iter().map(|o| o.window()).take_while(|w| w.start < clear_from);

@@ -1,0 +1,143 @@
+//! What planning may read of the state.
+//!
+//! Searches take a [`View`], and try moves on a [`Scratch`] copy. Neither gives the [`State`] back, so the list below is all that
+//! they depend on. Released functions take a `&State`, and only wrap it or pass it on. The test `planner_view` in
+//! `testing/api-lint` checks this, and lists the modules that hold the whole state.
+
+use millpool_alliance::command::Changes;
+use millpool_alliance::forecast::Forecast;
+use millpool_alliance::fulfilment::{Rules, Stop, Traveller};
+use millpool_alliance::learning::{MeasuredTimes, Series, SeriesKind};
+use millpool_alliance::line::Station;
+use millpool_alliance::price::{Carbon, Price, Trip};
+use millpool_alliance::registry::{Machine, Plant, Policy};
+use millpool_alliance::table::Table;
+use millpool_alliance::{
+    Booking, BookingId, Command, Entry, Format, MachineId, Move, Obstacle, Operation, Order, Outcome, Place,
+    PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
+};
+use std::sync::Arc;
+
+/// A reference to the state that offers only the queries of planning.
+#[derive(Clone, Copy)]
+pub(crate) struct View<'a>(&'a State);
+
+/// A copy of the state at another time, or after a trial entry.
+#[derive(Clone)]
+pub(crate) struct Scratch(State);
+
+/// Forwards each query to the state's method of the same name.
+macro_rules! queries {
+    ($(fn $name:ident($($argument:ident: $kind:ty),*) -> $result:ty;)*) => {$(
+        #[inline]
+        pub(crate) fn $name(self, $($argument: $kind),*) -> $result {
+            self.0.$name($($argument),*)
+        }
+    )*};
+}
+
+impl<'a> View<'a> {
+    pub(crate) fn of(state: &'a State) -> Self {
+        View(state)
+    }
+
+    queries! {
+        // The log.
+        fn now() -> i64;
+        fn revision() -> u64;
+        fn plan_revision() -> u64;
+        fn format() -> Format;
+
+        // Capacity.
+        fn policy() -> &'a Policy;
+        fn plants() -> &'a Table<PlantId, Arc<Plant>>;
+        fn plant_name(plant: &PlantId) -> String;
+        fn all_are_active() -> bool;
+        fn plant_takes_new_work(plant: &PlantId) -> bool;
+        fn stations() -> &'a Table<MachineId, Arc<Station>>;
+        fn first_start(station: &Station) -> i64;
+        fn earliest_start(station: &Station) -> i64;
+        fn frozen_until(station: &Station) -> i64;
+        fn trip(from: &MachineId, to: &MachineId) -> Trip;
+
+        // Orders and prices.
+        fn bookings() -> &'a Table<BookingId, Arc<Booking>>;
+        fn open_bookings() -> impl Iterator<Item = &'a Arc<Booking>>;
+        fn lots(id: &BookingId) -> Vec<Arc<Booking>>;
+        fn check_order(order: &Order) -> Result<(), Refusal>;
+        fn obstacles(order: &Order, operation: usize) -> Vec<Obstacle>;
+        fn price(order: &Order, machines: &[MachineId]) -> Result<(Price, Carbon), Refusal>;
+        fn price_as_placed(lot: &Booking) -> Option<i64>;
+        fn cost_of(lot: &Booking, first: usize) -> i64;
+
+        // Forecasts and learned times.
+        fn service_level_bp() -> Option<u32>;
+        fn forecast_spread_permille() -> i64;
+        fn forecast(lots: &[Arc<Booking>]) -> Option<Forecast>;
+        fn forecast_order(order: &Order, places: &[Place]) -> Forecast;
+        fn confidence_bp(lots: &[Arc<Booking>], by: i64) -> u32;
+        fn harm_bp(places: &[Place], own: Option<BookingId>) -> u32;
+        fn promise_for(order: &Order, terms: &Terms, forecast: &Forecast) -> i64;
+        fn time_series(kind: SeriesKind, owner: &str) -> Option<&'a Series>;
+        fn measured_times(buyer: &PrincipalId, part: &str, k: usize, stated: &Operation) -> Option<MeasuredTimes>;
+
+        // Offline plants and stranded work.
+        fn silences() -> &'a Table<PlantId, i64>;
+        fn silent_since(step: &Step) -> Option<i64>;
+        fn is_listed_in_silence(lot: &Booking, step: &Step) -> bool;
+        fn stranded_by(lot: &Booking, step: &Step) -> Option<&'a str>;
+
+        // Agreements between buyers and plants.
+        fn fulfilment_rules() -> &'a Rules;
+        fn traveller(lot: BookingId) -> Option<&'a Arc<Traveller>>;
+        fn location(traveller: &Traveller, lot: &Booking) -> Stop;
+        fn answering_plant(order: &Order) -> Option<&PlantId>;
+        fn order_admits(order: &Order, plant: &PlantId) -> bool;
+        fn may_work(lot: &Booking, operation: u32, plant: &PlantId) -> bool;
+        fn committed_plant(lot: BookingId, operation: u32) -> Option<&'a PlantId>;
+        fn review_ends(order: &Order, machine: &Machine) -> Option<i64>;
+        fn material_arrives(order: &Order, from: i64) -> i64;
+        fn stand_in_excess_fen(lot: &Booking, moves: &[Move]) -> i64;
+    }
+
+    /// Whether any company has settings of its own, which may exclude plants.
+    pub(crate) fn has_company_settings(self) -> bool {
+        !self.0.companies().is_empty()
+    }
+
+    /// How much less the plan costs than it did `before` these changes.
+    pub(crate) fn saved_fen(self, before: View<'_>, changes: &Changes) -> i64 {
+        self.0.saved_fen(before.0, changes)
+    }
+
+    /// A copy whose clock has advanced to `now`.
+    pub(crate) fn as_of(self, now: i64) -> Scratch {
+        Scratch(self.0.as_of(now))
+    }
+
+    fn entry(self, command: Command) -> Entry {
+        Entry { at: self.now(), caller: crate::operator(), request: None, command }
+    }
+
+    /// A copy in which everything that is due has expired.
+    pub(crate) fn after_tick(self) -> Scratch {
+        let mut after = self.0.clone();
+        after.apply(self.revision() + 1, &self.entry(Command::Tick));
+        Scratch(after)
+    }
+
+    /// A copy in which these moves are committed.
+    pub(crate) fn after_moves(self, kind: PlanKind, moves: &[Move]) -> Result<(Scratch, Outcome), Refusal> {
+        let (base_revision, figures) = (self.revision(), PlanFigures::default());
+        let command = Command::CommitPlan { kind, base_revision, moves: moves.to_vec(), figures };
+        let mut after = self.0.clone();
+        let outcome = after.attempt(base_revision + 1, &self.entry(command))?;
+        Ok((Scratch(after), outcome))
+    }
+}
+
+impl Scratch {
+    pub(crate) fn view(&self) -> View<'_> {
+        View(&self.0)
+    }
+}
