@@ -1,32 +1,7 @@
 //! The invariants of ARCHITECTURE.md that a machine can check.
 
-mod cycles;
-
+use crate::repository::{read, rust_files, workspace};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-
-fn workspace() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
-}
-
-/// The Rust files under `dir`, without integration tests and examples.
-fn rust_files(dir: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(dir).expect("a source folder") {
-        let path = entry.expect("an entry").path();
-        if path.is_dir() {
-            if !["tests", "examples"]
-                .iter()
-                .any(|folder| dir.join("Cargo.toml").exists() && path.ends_with(folder))
-            {
-                found.extend(rust_files(&path));
-            }
-        } else if path.extension().is_some_and(|e| e == "rs") {
-            found.push(path);
-        }
-    }
-    found
-}
 
 /// Lines of code (not comments) in `folder` that contain `word`, outside the folders in `but`.
 fn lines_with(folder: &str, word: &str, but: &[&str]) -> Vec<String> {
@@ -34,11 +9,11 @@ fn lines_with(folder: &str, word: &str, but: &[&str]) -> Vec<String> {
     assert!(!files.is_empty(), "{folder} has no source files");
     let mut found = Vec::new();
     for file in files {
-        let name = file.display().to_string();
+        let name = file.strip_prefix(workspace()).unwrap().display().to_string();
         if but.iter().any(|b| name.contains(b)) {
             continue;
         }
-        let text = std::fs::read_to_string(&file).expect("a source file");
+        let text = read(&file);
         let code = text.lines().filter(|l| !l.trim_start().starts_with("//") && l.contains(word));
         found.extend(code.map(|l| format!("{name}: {l}")));
     }
@@ -46,7 +21,7 @@ fn lines_with(folder: &str, word: &str, but: &[&str]) -> Vec<String> {
 }
 
 fn dependencies(folder: &str) -> String {
-    let manifest = std::fs::read_to_string(workspace().join(folder).join("Cargo.toml")).expect("a manifest");
+    let manifest = read(&workspace().join(folder).join("Cargo.toml"));
     let section = manifest.split("[dependencies]").nth(1).expect("dependencies");
     section.split("\n[").next().expect("the section").to_owned()
 }
@@ -95,7 +70,7 @@ fn metrics_used(folder: &str) -> BTreeSet<String> {
     let mut used = BTreeSet::new();
     // Log targets look like metric names.
     for file in files.into_iter().filter(|file| !file.ends_with("logging.rs")) {
-        let text = std::fs::read_to_string(&file).expect("a source file");
+        let text = read(&file);
         // Skip the table of descriptions, but not the code after it.
         let text =
             if file.ends_with("metrics.rs") { text.split("\n];").nth(1).unwrap_or_default() } else { &text };
@@ -110,17 +85,17 @@ fn metrics_used(folder: &str) -> BTreeSet<String> {
     used
 }
 
-/// Every metric that the code updates stands in its program's table, and nothing else does. The agent's are read as text:
-/// nothing of a coordinator knows the agent.
+/// A program's table of metrics lists exactly those that its code updates.
 #[test]
 fn metrics_are_described() {
-    let described = millpool_scheduler::metrics::METRICS.iter().map(|m| m.0.to_owned()).collect();
-    assert_eq!(metrics_used("scheduler"), described);
-    let file = workspace().join("node-agent/runtime/src/metrics.rs");
-    let text = std::fs::read_to_string(file).expect("the agent's metrics");
-    let table = text.split("\n];").next().expect("a table");
-    let rows = table.split("\"millpool_").skip(1).filter_map(|rest| rest.split('"').next());
-    assert_eq!(metrics_used("node-agent"), rows.map(|name| format!("millpool_{name}")).collect());
+    for (program, library) in [("scheduler", "server"), ("node-agent", "runtime")] {
+        let text = read(&workspace().join(format!("{program}/{library}/src/metrics.rs")));
+        let table = text.split("\n];").next().expect("a table");
+        let rows = table.split("\"millpool_").skip(1).filter_map(|rest| rest.split('"').next());
+        let described: BTreeSet<_> = rows.map(|name| format!("millpool_{name}")).collect();
+        assert!(!described.is_empty(), "{program}");
+        assert_eq!(metrics_used(program), described);
+    }
 }
 
 #[test]
@@ -164,15 +139,15 @@ fn one_way_to_a_machine() {
 fn types_do_not_know_the_state() {
     let rules = ["rules.rs", "lending.rs", "offer_id.rs", "cancellation.rs", "tests.rs"];
     for folder in ["base", "capacity", "orders", "people"] {
-        let uses = lines_with(&format!("alliance/src/{folder}"), "crate::state::State", &rules);
+        let uses = lines_with(&format!("alliance/src/{folder}"), "state::State", &rules);
         assert_eq!(uses, Vec::<String>::new());
     }
-    assert!(!lines_with("alliance/src/orders", "crate::state::State", &[]).is_empty());
+    assert!(!lines_with("alliance/src/orders", "state::State", &[]).is_empty());
 }
 
 /// No build of the whole workspace turns injected bugs on; the coordinator's `main.rs` would not compile with them.
 #[test]
 fn injected_bugs_are_opt_in() {
-    const { assert!(!millpool_scheduler::injected::ENABLED) };
+    assert_eq!(lines_with("scheduler/src", "assert!(!millpool_scheduler::injected::ENABLED", &[]).len(), 1);
     assert!(!dependencies("testing/sim").contains("planted"));
 }
