@@ -1,8 +1,9 @@
 //! Registry commands: members, plants, machines, offers and the policy.
 
 use crate::base::format::Format;
-use crate::base::id::{BookingId, MachineId, OfferId, PlantId};
+use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::base::table::Table;
 use crate::base::window::{LATEST, Window, Windows, floor_tick};
 use crate::capacity::notice;
 use crate::capacity::offer::{self, Offer};
@@ -480,6 +481,33 @@ impl State {
         for id in gone {
             self.capacity.offers.take(&id);
         }
+    }
+
+    /// Members by id.
+    pub fn members(&self) -> &Table<MemberId, Arc<Member>> {
+        &self.capacity.members
+    }
+
+    /// Refuses a list with an unknown member, which would exclude nobody.
+    pub(crate) fn check_members(&self, field: &str, members: &[MemberId]) -> Result<(), Refusal> {
+        members
+            .iter()
+            .find(|id| self.members().get(*id).is_none())
+            .map_or(Ok(()), |id| Err(Refusal::unknown(field, id)))
+    }
+
+    /// Plants by id.
+    pub fn plants(&self) -> &Table<PlantId, Arc<Plant>> {
+        &self.capacity.plants
+    }
+
+    pub(crate) fn plant(&self, id: &PlantId) -> Result<&Arc<Plant>, Refusal> {
+        self.plants().get(id).ok_or_else(|| Refusal::unknown("plant_id", id))
+    }
+
+    /// Offers by id.
+    pub fn offers(&self) -> &Table<OfferId, Arc<Offer>> {
+        &self.capacity.offers
     }
 }
 
