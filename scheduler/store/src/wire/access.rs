@@ -1,11 +1,11 @@
 //! Protobuf mapping of rights, profiles, API tokens and memberships.
 
-use super::mapped::{Mapped, map, structs, variants};
-use super::{people, required, unknown_enum};
+use super::convert::{boxed, present};
+use super::{Mapped, required, unknown_enum};
 use millpool_alliance::Refusal;
 use millpool_alliance::people::{
-    AccessChange, AccessImage, ApiToken, CompanyStatus, Duties, Fate, Issuer, Link, Membership, Profile,
-    Rights, Totp,
+    AccessChange, AccessImage, ApiToken, CompanyStatus, Duties, Fate, Issuer, Link, Membership, Person,
+    Profile, Rights, Totp,
 };
 use millpool_proto::state::v1::{self as pb, access_change::Change};
 use millpool_proto::v1::{self, Duty};
@@ -29,7 +29,25 @@ structs! {
 variants!(CompanyStatus => v1::CompanyStatus { Active, Suspended, Leaving, Left });
 variants!(Fate => v1::WorkFate { Continues, Moves, Cancelled, NeedsOperator });
 map!(message "rights", Rights => v1::Rights, |own| rights(own), |wire| read_rights(wire));
-map!(AccessChange => pb::AccessChange, |own| pb::AccessChange { change: Some(change(own)) }, |wire| read_change(wire));
+
+oneof! {
+    mod change, "command", AccessChange => Change {
+        PutPerson(person, profile) => pb::PutProfile { person as person, profile },
+        RemovePerson(login, tokens) => pb::RemoveWithTokens { login, tokens },
+        Link => pb::LinkCompany { member: member_id, buyer: buyer_id },
+        PutToken, RevokeToken, SetStatus,
+    }
+}
+map! {
+    AccessChange => pb::AccessChange,
+    |own| pb::AccessChange { change: change::wire(own) },
+    |wire| change::read(wire.change)
+}
+map! {
+    mod person, Box<Person> => Option<pb::Person>,
+    |own| present::wire(&**own),
+    |wire| boxed::read(required("person", wire)?)
+}
 
 fn rights(rights: &Rights) -> v1::Rights {
     let held = DUTIES.into_iter().filter(|(own, _)| rights.duties.intersects(*own));
@@ -47,40 +65,4 @@ fn read_rights(wire: v1::Rights) -> Result<Rights, Refusal> {
             .0);
     }
     Ok(Rights::new(duties, Mapped::read(wire.plant_id)?))
-}
-
-fn change(change: &AccessChange) -> Change {
-    match change {
-        AccessChange::PutPerson(person, profile) => Change::PutPerson(pb::PutProfile {
-            person: Some(people::stored(person)),
-            profile: profile.wire(),
-        }),
-        AccessChange::RemovePerson(login, tokens) => {
-            Change::RemovePerson(pb::RemoveWithTokens { login: login.clone(), tokens: tokens.wire() })
-        }
-        AccessChange::PutToken(token) => Change::PutToken(token.wire()),
-        AccessChange::RevokeToken(sha256) => Change::RevokeToken(sha256.wire()),
-        AccessChange::SetStatus(membership) => Change::SetStatus(membership.wire()),
-        AccessChange::Link { member, buyer } => {
-            Change::Link(pb::LinkCompany { member_id: member.wire(), buyer_id: buyer.wire() })
-        }
-    }
-}
-
-fn read_change(wire: pb::AccessChange) -> Result<AccessChange, Refusal> {
-    Ok(match required("command", wire.change)? {
-        Change::PutPerson(put) => AccessChange::PutPerson(
-            Box::new(people::read_stored(required("person", put.person)?)?),
-            Mapped::read(put.profile)?,
-        ),
-        Change::RemovePerson(remove) => {
-            AccessChange::RemovePerson(remove.login, Mapped::read(remove.tokens)?)
-        }
-        Change::PutToken(token) => AccessChange::PutToken(Mapped::read(token)?),
-        Change::RevokeToken(sha256) => AccessChange::RevokeToken(Mapped::read(sha256)?),
-        Change::SetStatus(membership) => AccessChange::SetStatus(Mapped::read(membership)?),
-        Change::Link(link) => {
-            AccessChange::Link { member: Mapped::read(link.member_id)?, buyer: Mapped::read(link.buyer_id)? }
-        }
-    })
 }

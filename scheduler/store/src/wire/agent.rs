@@ -1,139 +1,74 @@
 //! Protobuf mapping of agents' events and dispatch lists.
 
-use super::registry::{machine_state, power, read_machine_state, window};
-use super::{narrow, remote, required};
+use super::convert::{present, tolerant, unsigned};
+use super::registry::{power, window};
+use super::{Mapped, narrow};
 use crate::injected::{Bug, planted};
 use millpool_alliance::command::{Event, Happening, Left};
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::{BookingId, MachineId, PlantId, Refusal, State, price};
-use millpool_proto::v1;
+use millpool_alliance::{PlantId, Refusal, State, price};
+use millpool_proto::v1::{self, agent_event::What};
 
-/// Reads an event.
-pub fn read_event(e: v1::AgentEvent) -> Result<Event, Refusal> {
-    use v1::agent_event::What;
-    let what = match required("event.what", e.what)? {
-        What::StateChanged(s) => Happening::State(read_machine_state(s.state)),
-        What::OperationStarted(o) => {
-            Happening::Started { booking: BookingId::parse(&o.booking_id)?, operation: o.operation }
-        }
-        What::OperationProgress(o) => Happening::Progress {
-            booking: BookingId::parse(&o.booking_id)?,
-            operation: o.operation,
-            pieces_good: o.pieces_good,
-            expected_end: o.expected_end_s,
-            left: (o.left_at_s != 0).then_some(Left { at: o.left_at_s, work_s: o.left_s }),
+structs! { mod report, Event => v1::AgentEvent { seq, at & what: at_ms & what as timed, machine: machine_id } }
+map!(message "event", Event => v1::AgentEvent, |own| report::wire(own), |wire| report::read(wire));
+
+oneof! {
+    mod happening, "event.what", Happening => What {
+        State(state): StateChanged => v1::StateChanged { state },
+        Started: OperationStarted => v1::OperationStarted { booking: booking_id, operation },
+        Progress: OperationProgress => v1::OperationProgress {
+            booking: booking_id, operation, pieces_good, expected_end: expected_end_s,
+            left: left_at_s & left_s as left,
         },
-        What::OperationFinished(o) => Happening::Finished {
-            booking: BookingId::parse(&o.booking_id)?,
-            operation: o.operation,
-            pieces_good: o.pieces_good,
-            pieces_scrapped: o.pieces_scrapped,
-            measured_s: o.measured_s.into(),
-            energy_wh: o.energy_wh,
-            energy_measured: o.energy_measured,
-            by_hand: o.by_hand,
+        Finished: OperationFinished => v1::OperationFinished {
+            booking: booking_id, operation, pieces_good, pieces_scrapped, measured_s as unsigned, energy_wh,
+            energy_measured, by_hand,
         },
-        What::OperationScrapped(o) => Happening::Scrapped {
-            booking: BookingId::parse(&o.booking_id)?,
-            operation: o.operation,
-            pieces_scrapped: o.pieces_scrapped,
-            reason: o.reason,
+        Scrapped: OperationScrapped => v1::OperationScrapped {
+            booking: booking_id, operation, pieces_scrapped, reason,
         },
-        What::MachineDown(d) => Happening::Down {
-            reason: d.reason,
-            typed_reason: d.typed_reason.and_then(|typed| typed.to_message()),
-            expected_until: d.expected_until_s,
-            is_over: d.is_over,
+        Down: MachineDown => v1::MachineDown {
+            reason, typed_reason as tolerant, expected_until: expected_until_s, is_over,
         },
-        What::MachineUp(_) => Happening::Up,
-        What::RemoteAnswered(a) => {
-            let taken_back = a.taken_back;
-            let (session, nonce, outcome) = remote::read_answered(a)?;
-            Happening::Operated { session, nonce, outcome, taken_back }
-        }
-        What::EvidenceGap(g) => {
-            Happening::Gap { seconds: g.until_ms.saturating_sub(g.from_ms).max(0) / 1000 }
-        }
-    };
-    Ok(Event { seq: e.seq, at: e.at_ms.div_euclid(1000), machine: MachineId::parse(&e.machine_id)?, what })
+        Up: MachineUp => v1::MachineUp {},
+        Operated: RemoteAnswered => v1::RemoteAnswered {
+            outcome as present("remote_answered.outcome"), session: session_id, nonce, taken_back,
+        },
+        Gap: EvidenceGap => v1::EvidenceGap { seconds: from_ms & until_ms as length; reason },
+    }
 }
 
-/// An event as the log keeps it.
-pub fn event(e: &Event) -> v1::AgentEvent {
-    use v1::agent_event::What;
-    let what = match &e.what {
-        Happening::State(s) => What::StateChanged(v1::StateChanged { state: machine_state(*s).into() }),
-        Happening::Started { booking, operation } => What::OperationStarted(v1::OperationStarted {
-            booking_id: booking.to_string(),
-            operation: *operation,
-        }),
-        Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
-            What::OperationProgress(v1::OperationProgress {
-                booking_id: booking.to_string(),
-                operation: *operation,
-                pieces_good: *pieces_good,
-                expected_end_s: *expected_end,
-                left_s: left.map_or(0, |left| left.work_s),
-                left_at_s: left.map_or(0, |left| left.at),
-            })
+map! {
+    mod left, Option<Left> => (i64, i64),
+    |own| own.map_or((0, 0), |left| (left.at, left.work_s)),
+    |(at, work_s)| Ok((at != 0).then_some(Left { at, work_s }))
+}
+
+// The log keeps only a gap's length; the operator is told its times and reason when it arrives.
+map! {
+    mod length, i64 => (i64, i64),
+    |seconds| (0, seconds.saturating_mul(1000)),
+    |(from_ms, until_ms)| Ok(until_ms.saturating_sub(from_ms).max(0) / 1000)
+}
+
+// An event's time and content. A gap is moved so that it ends at that time.
+map! {
+    mod timed, i64, Happening => (i64, Option<What>),
+    |at, own| {
+        let (at_ms, mut what) = (at.saturating_mul(1000), happening::wire(own));
+        if let (Happening::Gap { seconds }, Some(What::EvidenceGap(gap))) = (own, &mut what) {
+            (gap.from_ms, gap.until_ms) = ((at - seconds).saturating_mul(1000), at_ms);
         }
-        Happening::Finished {
-            booking,
-            operation,
-            pieces_good,
-            pieces_scrapped,
-            measured_s,
-            energy_wh,
-            energy_measured,
-            by_hand,
-        } => What::OperationFinished(v1::OperationFinished {
-            booking_id: booking.to_string(),
-            operation: *operation,
-            pieces_good: *pieces_good,
-            pieces_scrapped: *pieces_scrapped,
-            measured_s: narrow(*measured_s),
-            energy_wh: *energy_wh,
-            energy_measured: *energy_measured,
-            by_hand: *by_hand,
-        }),
-        Happening::Scrapped { booking, operation, pieces_scrapped, reason } => {
-            What::OperationScrapped(v1::OperationScrapped {
-                booking_id: booking.to_string(),
-                operation: *operation,
-                pieces_scrapped: *pieces_scrapped,
-                reason: reason.clone(),
-            })
-        }
-        Happening::Down { reason, typed_reason, expected_until, is_over } => {
-            What::MachineDown(v1::MachineDown {
-                typed_reason: typed_reason.as_ref().map(Into::into),
-                reason: reason.clone(),
-                expected_until_s: *expected_until,
-                is_over: *is_over,
-            })
-        }
-        Happening::Up => What::MachineUp(v1::MachineUp {}),
-        Happening::Operated { session, nonce, outcome, taken_back } => {
-            What::RemoteAnswered(v1::RemoteAnswered {
-                session_id: session.to_string(),
-                nonce: *nonce,
-                outcome: Some(remote::outcome(outcome)),
-                taken_back: *taken_back,
-            })
-        }
-        // The log keeps its length: times and reason are told to the operator as it comes in.
-        Happening::Gap { seconds } => What::EvidenceGap(v1::EvidenceGap {
-            from_ms: (e.at - seconds).saturating_mul(1000),
-            until_ms: e.at.saturating_mul(1000),
-            reason: String::new(),
-        }),
-    };
-    v1::AgentEvent {
-        seq: e.seq,
-        at_ms: e.at.saturating_mul(1000),
-        machine_id: e.machine.to_string(),
-        what: Some(what),
-    }
+        (at_ms, what)
+    },
+    |(at_ms, what)| Ok((at_ms.div_euclid(1000), happening::read(what)?))
+}
+
+functions! {
+    /// Reads an event.
+    pub fn read_event(v1::AgentEvent) -> Result<Event, Refusal>;
+    /// An event as the log keeps it.
+    pub fn event(&Event) -> v1::AgentEvent;
 }
 
 /// A plant's work: what is planned and in hand on its machines, and what other work was begun after.

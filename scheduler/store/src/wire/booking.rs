@@ -1,118 +1,99 @@
 //! Terms, bookings, prices and refusals' obstacles.
 
-use super::Mapped as _;
-use super::{narrow, nonzero, required, unknown_enum};
+use super::convert::{optional, or_default, present, span, tolerant};
+use super::order::booked;
+use super::{Mapped, narrow, unknown_enum};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
 use millpool_alliance::price::{Carbon, Price};
 use millpool_alliance::{
-    Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, Progress, Promise, Refusal, State, Status,
-    Step,
+    Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, Place, Progress, Promise, Refusal, State,
+    Status, Step,
 };
-use millpool_proto::v1;
+use millpool_proto::{state::v1 as pb, v1};
 
 pub use super::order::{drawing, order, read_order};
 
-/// An objective on the wire.
-pub fn objective(o: Objective) -> v1::Objective {
-    match o {
-        Objective::Cheapest => v1::Objective::Cheapest,
-        Objective::Fastest => v1::Objective::Fastest,
-        Objective::Greenest => v1::Objective::Greenest,
+structs! {
+    Terms => v1::Terms { objective, promised_by: promised_by_s as optional, price_max_fen as optional }
+    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen }
+    Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g }
+    Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
+    Disturbance => v1::Disturbance {
+        kind, at: at_s, machine: machine_id as unchecked, operation, reason, typed_reason as tolerant,
+    }
+    Place => pb::Place { start & end: window as span("place.window"), machine: machine_id, changeover_s }
+    Step => pb::Step {
+        progress: state & started_at_s & finished_at_s & pieces_good & measured_s & energy_wh & energy_measured
+            as progress,
+        place, pieces_scrapped, left: left_plant_ids, listed_at: listed_at_s, unlisted,
+    }
+    Booking => pb::Booking {
+        id, buyer, order as booked("booking.order"), status, steps, promise as present("booking.promise"),
+        hold_expires_at: hold_expires_at_s, disturbances, created_at: created_at_s, revision, over_at: over_at_s,
+        is_split, is_remake, accepted_short, amended_at: amended_at_s, terms, is_greenest,
     }
 }
 
-/// Terms on the wire.
-pub fn terms(t: &Terms) -> v1::Terms {
-    v1::Terms {
-        objective: objective(t.objective).into(),
-        promised_by_s: t.promised_by.unwrap_or(0),
-        price_max_fen: t.price_max_fen.unwrap_or(0),
+variants! {
+    Objective => v1::Objective { Cheapest, Fastest, Greenest },
+    |other| match other {
+        0 => Ok(Objective::Cheapest),
+        _ => Err(unknown_enum("terms.objective", other, "cheapest, fastest or greenest")),
     }
+}
+variants! {
+    Status => v1::BookingStatus { Held, Confirmed, Completed, Cancelled, Expired },
+    |other| Err(unknown_enum("status", other, "held, confirmed, completed, cancelled or expired"))
+}
+variants! {
+    DisturbanceKind => v1::DisturbanceKind { Breakdown, Overrun, Scrap, OfferWithdrawn, LatePart },
+    |other| Err(unknown_enum("disturbance.kind", other, "a known kind"))
+}
+
+map!(mod unchecked, MachineId => String, |own| own.wire(), |text| Ok(MachineId::trusted(&text)));
+map! {
+    mod progress, Progress => (i32, i64, i64, u32, i64, u64, bool),
+    |own| {
+        let state = operation_state(own).into();
+        match *own {
+            Progress::Planned => (state, 0, 0, 0, 0, 0, false),
+            Progress::Running { started_at, pieces_good } => (state, started_at, 0, pieces_good, 0, 0, false),
+            Progress::Finished { started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured } => {
+                (state, started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured)
+            }
+        }
+    },
+    |(state, started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured)| match state.try_into() {
+        Ok(v1::OperationState::Planned) => Ok(Progress::Planned),
+        Ok(v1::OperationState::Running) => Ok(Progress::Running { started_at, pieces_good }),
+        Ok(v1::OperationState::Finished) => {
+            Ok(Progress::Finished { started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured })
+        }
+        Err(_) => Err(unknown_enum("step.state", state, "planned, running or finished")),
+    }
+}
+
+functions! {
+    /// An objective on the wire.
+    pub fn objective(Objective) -> v1::Objective;
+    /// Terms on the wire.
+    pub fn terms(&Terms) -> v1::Terms;
+    /// A price on the wire.
+    pub fn price(&Price) -> v1::Price;
+    /// Carbon on the wire.
+    pub fn carbon(&Carbon) -> v1::Carbon;
+    /// A promise on the wire.
+    pub fn promise(&Promise) -> v1::Promise;
+    /// A booking's status on the wire.
+    pub fn status(Status) -> v1::BookingStatus;
+    /// Reads a status that must be one.
+    pub fn read_status(i32) -> Result<Status, Refusal>;
 }
 
 /// Reads terms; none are the cheapest at any price.
 pub fn read_terms(t: Option<v1::Terms>) -> Result<Terms, Refusal> {
-    let t = t.unwrap_or_default();
-    let objective = match v1::Objective::try_from(t.objective) {
-        Ok(v1::Objective::Unspecified | v1::Objective::Cheapest) => Objective::Cheapest,
-        Ok(v1::Objective::Fastest) => Objective::Fastest,
-        Ok(v1::Objective::Greenest) => Objective::Greenest,
-        Err(_) => {
-            return Err(unknown_enum("terms.objective", t.objective, "cheapest, fastest or greenest"));
-        }
-    };
-    Ok(Terms { objective, promised_by: nonzero(t.promised_by_s), price_max_fen: nonzero(t.price_max_fen) })
-}
-
-/// A price on the wire.
-pub fn price(p: &Price) -> v1::Price {
-    v1::Price {
-        processing_fen: p.processing_fen,
-        setup_fen: p.setup_fen,
-        transport_fen: p.transport_fen,
-        total_fen: p.total_fen(),
-    }
-}
-
-/// Carbon on the wire.
-pub fn carbon(c: &Carbon) -> v1::Carbon {
-    v1::Carbon {
-        machine_g: c.machine_g,
-        transport_g: c.transport_g,
-        total_g: c.total_g(),
-        energy_wh: c.energy_wh,
-        grid_factors: c.grid_factors.clone(),
-    }
-}
-
-/// A promise on the wire.
-pub fn promise(p: &Promise) -> v1::Promise {
-    v1::Promise { by_s: p.by, price: Some(price(&p.price)), carbon: Some(carbon(&p.carbon)) }
-}
-
-pub(super) fn read_promise(p: v1::Promise) -> Result<Promise, Refusal> {
-    let price = required("promise.price", p.price)?;
-    let carbon = required("promise.carbon", p.carbon)?;
-    Ok(Promise {
-        by: p.by_s,
-        price: Price {
-            processing_fen: price.processing_fen,
-            setup_fen: price.setup_fen,
-            transport_fen: price.transport_fen,
-        },
-        carbon: Carbon {
-            machine_g: carbon.machine_g,
-            transport_g: carbon.transport_g,
-            energy_wh: carbon.energy_wh,
-            grid_factors: carbon.grid_factors,
-        },
-    })
-}
-
-/// A booking's status on the wire.
-pub fn status(s: Status) -> v1::BookingStatus {
-    match s {
-        Status::Held => v1::BookingStatus::Held,
-        Status::Confirmed => v1::BookingStatus::Confirmed,
-        Status::Completed => v1::BookingStatus::Completed,
-        Status::Cancelled => v1::BookingStatus::Cancelled,
-        Status::Expired => v1::BookingStatus::Expired,
-    }
-}
-
-/// Reads a status that must be one.
-pub fn read_status(value: i32) -> Result<Status, Refusal> {
-    Ok(match v1::BookingStatus::try_from(value) {
-        Ok(v1::BookingStatus::Held) => Status::Held,
-        Ok(v1::BookingStatus::Confirmed) => Status::Confirmed,
-        Ok(v1::BookingStatus::Completed) => Status::Completed,
-        Ok(v1::BookingStatus::Cancelled) => Status::Cancelled,
-        Ok(v1::BookingStatus::Expired) => Status::Expired,
-        _ => {
-            return Err(unknown_enum("status", value, "held, confirmed, completed, cancelled or expired"));
-        }
-    })
+    or_default::read(t)
 }
 
 /// How far a step is, on the wire.
@@ -177,7 +158,7 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     }
     for lot in &whole.lots[1..] {
         shown.assignments.extend((0..lot.steps.len()).filter_map(|k| lot_assignment(state, lot, k)));
-        shown.disturbances.extend(lot.disturbances.iter().map(disturbance));
+        shown.disturbances.extend(lot.disturbances.iter().map(Mapped::<v1::Disturbance>::wire));
         shown.revision = shown.revision.max(lot.revision);
     }
     shown.disturbances.sort_by_key(|d| d.at_s);
@@ -218,50 +199,13 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         promise: Some(promise(&b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
-        disturbances: b.disturbances.iter().map(disturbance).collect(),
+        disturbances: b.disturbances.wire(),
         at_risk: b.at_risk(),
         created_at_s: b.created_at,
         revision: b.revision,
         delivery: None,
         charged_fen: None,
     }
-}
-
-pub(super) fn disturbance(d: &Disturbance) -> v1::Disturbance {
-    let kind = match d.kind {
-        DisturbanceKind::Breakdown => v1::DisturbanceKind::Breakdown,
-        DisturbanceKind::Overrun => v1::DisturbanceKind::Overrun,
-        DisturbanceKind::Scrap => v1::DisturbanceKind::Scrap,
-        DisturbanceKind::OfferWithdrawn => v1::DisturbanceKind::OfferWithdrawn,
-        DisturbanceKind::LatePart => v1::DisturbanceKind::LatePart,
-    };
-    v1::Disturbance {
-        kind: kind.into(),
-        at_s: d.at,
-        machine_id: d.machine.to_string(),
-        operation: d.operation,
-        reason: d.reason.clone(),
-        typed_reason: d.typed_reason.as_ref().map(Into::into),
-    }
-}
-
-pub(super) fn read_disturbance(d: v1::Disturbance) -> Result<Disturbance, Refusal> {
-    let kind = match v1::DisturbanceKind::try_from(d.kind) {
-        Ok(v1::DisturbanceKind::Breakdown) => DisturbanceKind::Breakdown,
-        Ok(v1::DisturbanceKind::Overrun) => DisturbanceKind::Overrun,
-        Ok(v1::DisturbanceKind::Scrap) => DisturbanceKind::Scrap,
-        Ok(v1::DisturbanceKind::OfferWithdrawn) => DisturbanceKind::OfferWithdrawn,
-        Ok(v1::DisturbanceKind::LatePart) => DisturbanceKind::LatePart,
-        _ => return Err(unknown_enum("disturbance.kind", d.kind, "a known kind")),
-    };
-    Ok(Disturbance {
-        kind,
-        at: d.at_s,
-        machine: MachineId::trusted(&d.machine_id),
-        operation: d.operation,
-        reason: d.reason,
-        typed_reason: d.typed_reason.and_then(|typed| typed.to_message()),
-    })
 }
 
 /// An obstacle on the wire.

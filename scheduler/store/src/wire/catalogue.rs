@@ -1,40 +1,45 @@
 //! The catalogue, and machine classes by id.
 
-use super::unknown_enum;
+use super::{Mapped, unknown_enum};
 use millpool_alliance::Refusal;
 use millpool_alliance::catalogue::{Catalogue, Item, NAME_LENGTH_MAX, Section};
 use millpool_alliance::refusal::text;
 use millpool_alliance::registry::MachineClass;
 use millpool_proto::v1;
+use std::fmt::Display;
 
-/// The catalogue on the wire.
-pub fn catalogue(c: &Catalogue) -> v1::Catalogue {
-    let entry = |i: &Item| v1::CatalogueEntry {
-        id: i.id.clone(),
-        aliases: i.aliases.clone(),
-        group: i.group.clone(),
-    };
-    let entries = |section: &Section| section.items().iter().map(entry).collect();
-    v1::Catalogue {
-        classes: entries(&c.classes),
-        materials: entries(&c.materials),
-        outside_steps: entries(&c.outside_steps),
-        revision: c.revision,
+structs! {
+    Item => v1::CatalogueEntry { id, aliases, group }
+    Catalogue => v1::Catalogue { classes, materials, outside_steps, revision }
+}
+map! {
+    Section => Vec<v1::CatalogueEntry>,
+    |own| own.items().iter().map(Mapped::wire).collect(),
+    |wire| Vec::<Item>::read(wire).map(Section::from)
+}
+
+// A class with its `class_name`, which must be a catalogue id already: ids stay in memory for good, so the API
+// resolves a client's text first.
+map! {
+    mod named_class(field: &dyn Display), MachineClass => (i32, String),
+    |own| (class(*own).into(), class_name(*own)),
+    |(number, id)| {
+        if number != i32::from(v1::MachineClass::Other) {
+            return read_built_in(field, number);
+        }
+        text(format_args!("{field}_name"), &id, 1, NAME_LENGTH_MAX)?;
+        Ok(MachineClass::of_id(&id))
     }
+}
+
+functions! {
+    /// The catalogue on the wire.
+    pub fn catalogue(&Catalogue) -> v1::Catalogue;
 }
 
 /// Reads the catalogue.
 pub fn read_catalogue(c: v1::Catalogue) -> Catalogue {
-    let section = |entries: Vec<v1::CatalogueEntry>| {
-        let items = entries.into_iter().map(|e| Item { id: e.id, aliases: e.aliases, group: e.group });
-        Section::from(items.collect::<Vec<_>>())
-    };
-    Catalogue {
-        classes: section(c.classes),
-        materials: section(c.materials),
-        outside_steps: section(c.outside_steps),
-        revision: c.revision,
-    }
+    Catalogue::read(c).expect("a catalogue has only texts and numbers, which are never refused")
 }
 
 /// The `class_name` field beside a class: its id, unless it is built in.
@@ -43,16 +48,6 @@ pub fn class_name(class: MachineClass) -> String {
         MachineClass::Other(id) => id.to_owned(),
         _ => String::new(),
     }
-}
-
-/// Reads a class with its `class_name`, which must be a catalogue id already: ids stay in memory for good, so the API
-/// resolves a client's text first.
-pub(super) fn read_named_class(field: &str, class: i32, id: &str) -> Result<MachineClass, Refusal> {
-    if class != i32::from(v1::MachineClass::Other) {
-        return read_class(field, class);
-    }
-    text(format_args!("{field}_name"), id, 1, NAME_LENGTH_MAX)?;
-    Ok(MachineClass::of_id(id))
 }
 
 /// A machine class on the wire.
@@ -69,12 +64,12 @@ pub fn class(c: MachineClass) -> v1::MachineClass {
 
 /// Reads a machine class.
 pub fn read_class(field: &str, value: i32) -> Result<MachineClass, Refusal> {
-    Ok(match v1::MachineClass::try_from(value) {
-        Ok(v1::MachineClass::Lathe) => MachineClass::Lathe,
-        Ok(v1::MachineClass::Mill) => MachineClass::Mill,
-        Ok(v1::MachineClass::FiveAxis) => MachineClass::FiveAxis,
-        Ok(v1::MachineClass::Grinder) => MachineClass::Grinder,
-        Ok(v1::MachineClass::Cmm) => MachineClass::Cmm,
-        _ => return Err(unknown_enum(field, value, "lathe, mill, five-axis, grinder or cmm")),
-    })
+    read_built_in(&field, value)
+}
+
+fn read_built_in(field: &dyn Display, number: i32) -> Result<MachineClass, Refusal> {
+    let found = MachineClass::BUILT_IN.iter().find(|own| class(**own) as i32 == number);
+    found
+        .copied()
+        .ok_or_else(|| unknown_enum(&field.to_string(), number, "lathe, mill, five-axis, grinder or cmm"))
 }

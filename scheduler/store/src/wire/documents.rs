@@ -1,8 +1,7 @@
 //! Protobuf mapping of documents.
 
-use super::mapped::{Mapped, map};
-use super::registry::{caller, read_caller};
-use super::{required, unknown_enum};
+use super::convert::present;
+use super::{Mapped, unknown_enum};
 use millpool_alliance::Refusal;
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
 use millpool_proto::state::v1::{self as pb, document::Kind};
@@ -15,7 +14,7 @@ map!(Document => pb::Document, |own| write(own), |wire| read(wire));
 fn write(Document { key, content, .. }: &Document) -> pb::Document {
     pb::Document {
         kind: KINDS.iter().find(|(own, _)| *own == key.kind).expect("every kind is listed").1.into(),
-        owner: Some(caller(&key.owner)),
+        owner: present::wire(&key.owner),
         name: key.name.clone(),
         part: key.part,
         content: content.clone().into(),
@@ -26,6 +25,6 @@ fn read(wire: pb::Document) -> Result<Document, Refusal> {
     let kind = KINDS.iter().find(|(_, kind)| *kind == wire.kind());
     let kind =
         kind.ok_or_else(|| unknown_enum("document.kind", wire.kind, "import mapping or order list"))?.0;
-    let owner = read_caller(&required("document.owner", wire.owner)?)?;
+    let owner = present::read(wire.owner, "document.owner")?;
     Ok(Document::new(DocumentKey::new(kind, owner, wire.name, wire.part), wire.content.to_vec()))
 }

@@ -1,9 +1,8 @@
 //! Fulfilment records and commands as messages.
 
-use super::mapped::{Mapped, map, structs, variants};
-use super::{agent, arrange, required};
+use super::convert::or_default;
+use super::{Mapped, required};
 use millpool_alliance::Refusal;
-use millpool_alliance::command::Event;
 use millpool_alliance::fulfilment::*;
 use millpool_messages::Message;
 use millpool_proto::state::v1::{self as pb, fulfil::Command};
@@ -115,12 +114,12 @@ enums! {
     }
 }
 
-map! { message "event", Event => v1::AgentEvent, |own| agent::event(own), |wire| agent::read_event(wire) }
+map! { Fulfil => pb::Fulfil, |own| command(own), |wire| read_command(wire) }
 map! { message "message", Message => v1::TypedMessage, |own| own.into(), |wire| required("message", wire.to_message()) }
 
-pub(super) fn command(command: &Fulfil) -> pb::Fulfil {
+fn command(command: &Fulfil) -> pb::Fulfil {
     let (command, layout) = match command {
-        Fulfil::Act(act, layout) => (Command::Act(act.wire()), Some(arrange::layout(layout))),
+        Fulfil::Act(act, layout) => (Command::Act(act.wire()), or_default::wire(layout)),
         Fulfil::PutCompany(company) => (Command::PutCompany(company.wire()), None),
         Fulfil::Report(report) => (Command::Report(report.wire()), None),
         Fulfil::Unplaced(unplaced) => (Command::Unplaced(unplaced.wire()), None),
@@ -131,11 +130,9 @@ pub(super) fn command(command: &Fulfil) -> pb::Fulfil {
     pb::Fulfil { command: Some(command), layout }
 }
 
-pub(super) fn read_command(wire: pb::Fulfil) -> Result<Fulfil, Refusal> {
+fn read_command(wire: pb::Fulfil) -> Result<Fulfil, Refusal> {
     Ok(match required("fulfil.command", wire.command)? {
-        Command::Act(act) => {
-            Fulfil::Act(Mapped::read(act)?, arrange::read_layout(wire.layout.unwrap_or_default())?)
-        }
+        Command::Act(act) => Fulfil::Act(Mapped::read(act)?, or_default::read(wire.layout)?),
         Command::PutCompany(company) => Fulfil::PutCompany(Mapped::read(company)?),
         Command::Report(report) => Fulfil::Report(Mapped::read(report)?),
         Command::Unplaced(unplaced) => Fulfil::Unplaced(Mapped::read(unplaced)?),

@@ -1,6 +1,6 @@
 //! Learned times and histories as messages.
 
-use super::mapped::{Mapped, map, structs, variants};
+use super::Mapped;
 use millpool_alliance::Refusal;
 use millpool_alliance::learning::*;
 use millpool_proto::state::v1 as pb;

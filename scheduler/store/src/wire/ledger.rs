@@ -1,12 +1,12 @@
 //! The ledger's types as messages. Audit leaves hash these encodings, so the mapping of an existing value must never change.
 
-use super::mapped::{Mapped, map, structs, variants};
-use super::{registry, remote, required, restoration, unknown_enum};
+use super::convert::bytes_32;
+use super::{Mapped, registry, remote, unknown_enum};
 use millpool_alliance::ledger::ownership::Assumptions;
 use millpool_alliance::ledger::*;
 use millpool_alliance::registry::GridFactor;
 use millpool_alliance::remote::RemoteCommand;
-use millpool_alliance::{Caller, Reason, Refusal, Window};
+use millpool_alliance::{Caller, Reason, Refusal, Restoration, Window};
 use millpool_messages::msg;
 use millpool_proto::state::v1::{self as pb, billing::Command, record_body::Body as Stored};
 use millpool_proto::v1::{self, AccountKind};
@@ -81,6 +81,7 @@ structs! {
     DatedPayment => pb::DatedPayment { payment, value_date }
     DisputeAnswer => pb::DisputeAnswer { entry, text }
     RulingReversal => pb::RulingReversal { account, entry, credit, reason }
+    Restoration => v1::Restoration { cluster: cluster_id, revision, state_at: state_at_s, at: at_s, reason }
     Assumptions => v1::OwnershipAssumptions {
         purchase_fen, life_years, residual_bp, interest_bp, maintenance_bp, fixed_fen_per_year,
         running_fen_per_hour,
@@ -96,16 +97,39 @@ variants! {
     }
 }
 
+oneof! { mod body, "record.body", Body => Stored { Entry, Change, Seal, Promise, Command, Policy, Restoration, } }
+oneof! {
+    mod command, "billing.command", Billing => Command {
+        SetKey, Pay, Correct, Resolve,
+        Close => v1::CloseMonthRequest { month, early; request_id },
+        ReversePayment => v1::ReversePaymentRequest { account, reference, reason; request_id },
+        Dispute => pb::Dispute { account, entry, reason; opened_at_s, resolved_at_s, credit_fen, resolution },
+        BillEarlier { since }: BillSinceS => since,
+        Accounting(AccountingCommand::PayOn(payment)): PayOn => payment,
+        Accounting(AccountingCommand::Answer(answer)): Answer => answer,
+        Accounting(AccountingCommand::ReverseRuling(reversal)): ReverseRuling => reversal,
+        Accounting(AccountingCommand::PutProfile(profile)): PutProfile => profile,
+        Accounting(AccountingCommand::RotateKey(key)): RotateKey => key,
+    }
+}
+
+map! { Billing => pb::Billing, |own| pb::Billing { command: command::wire(own) }, |wire| command::read(wire.command) }
 map! { message "account", Account => v1::Account, |own| account(own), |wire| read_account(wire) }
-map! { message "record.body", Body => pb::RecordBody, |own| body(own), |wire| read_body(wire) }
 map! { Actor => v1::Actor, |own| actor(own), |wire| read_actor(wire) }
 map! {
-    message "key", Key => pb::Key, |own| pb::Key { secret: own.0.to_vec().into() }, |wire| read_key(&wire.secret)
+    message "record.body", Body => pb::RecordBody,
+    |own| pb::RecordBody { body: body::wire(own) },
+    |wire| body::read(wire.body)
+}
+map! {
+    message "key", Key => pb::Key,
+    |own| pb::Key { secret: bytes_32::wire(&own.0) },
+    |wire| bytes_32::read(wire.secret, "key (bytes)").map(Key)
 }
 map! {
     message "command", (u32, RemoteCommand) => v1::RemoteCommand,
     |(nonce, command)| remote::command(command, *nonce),
-    |wire| Ok((wire.nonce, remote::read_command(wire)?))
+    |wire| Ok((wire.nonce, Mapped::read(wire)?))
 }
 
 fn actor(actor: &Actor) -> v1::Actor {
@@ -115,17 +139,6 @@ fn actor(actor: &Actor) -> v1::Actor {
 
 fn read_actor(v1::Actor { role, id, login, name, token }: v1::Actor) -> Result<Actor, Refusal> {
     Ok(Actor::new(Caller { role: registry::read_role(role)?, id: Mapped::read(id)? }, login, name, token))
-}
-
-fn read_key(secret: &[u8]) -> Result<Key, Refusal> {
-    secret.try_into().map(Key).map_err(|_| {
-        Refusal::of_field(
-            Reason::InvalidField,
-            "key (bytes)",
-            secret.len(),
-            msg!("accepted-exactly", "{count}", count = 32),
-        )
-    })
 }
 
 fn account(account: &Account) -> v1::Account {
@@ -171,95 +184,6 @@ fn read_account(account: v1::Account) -> Result<Account, Refusal> {
         AccountKind::Fee => Account::Fee,
         AccountKind::Tax => Account::Tax,
         AccountKind::Bank => Account::Bank,
-    })
-}
-
-fn body(body: &Body) -> pb::RecordBody {
-    let body = match body {
-        Body::Entry(entry) => Stored::Entry(entry.wire()),
-        Body::Change(change) => Stored::Change(change.wire()),
-        Body::Seal(seal) => Stored::Seal(seal.wire()),
-        Body::Promise(promise) => Stored::Promise(promise.wire()),
-        Body::Command(command) => Stored::Command(command.wire()),
-        Body::Policy(policy) => Stored::Policy(registry::policy(policy)),
-        Body::Restoration(restoration) => Stored::Restoration(restoration::restoration(restoration)),
-    };
-    pb::RecordBody { body: Some(body) }
-}
-
-fn read_body(body: pb::RecordBody) -> Result<Body, Refusal> {
-    Ok(match required("record.body", body.body)? {
-        Stored::Entry(entry) => Body::Entry(Mapped::read(entry)?),
-        Stored::Change(change) => Body::Change(Mapped::read(change)?),
-        Stored::Seal(seal) => Body::Seal(Mapped::read(seal)?),
-        Stored::Promise(promise) => Body::Promise(Mapped::read(promise)?),
-        Stored::Command(command) => Body::Command(Mapped::read(command)?),
-        Stored::Policy(policy) => Body::Policy(registry::read_policy(policy)?.into()),
-        Stored::Restoration(restoration) => {
-            Body::Restoration(restoration::read_restoration(restoration).into())
-        }
-    })
-}
-
-pub(super) fn command(command: &Billing) -> pb::Billing {
-    let request_id = String::new();
-    let command = match command.clone() {
-        Billing::SetKey(key) => Command::SetKey(key.wire()),
-        Billing::Close { month, early } => {
-            Command::Close(v1::CloseMonthRequest { request_id, month: month.wire(), early })
-        }
-        Billing::Pay(payment) => Command::Pay(payment.wire()),
-        Billing::ReversePayment { account, reference, reason } => {
-            Command::ReversePayment(v1::ReversePaymentRequest {
-                request_id,
-                account: account.wire(),
-                reference,
-                reason,
-            })
-        }
-        Billing::Correct(correction) => Command::Correct(correction.wire()),
-        Billing::Dispute { account, entry, reason } => Command::Dispute(pb::Dispute {
-            account: account.wire(),
-            entry: entry.wire(),
-            reason,
-            ..Default::default()
-        }),
-        Billing::Resolve(resolution) => Command::Resolve(resolution.wire()),
-        Billing::BillEarlier { since } => Command::BillSinceS(since),
-        Billing::Accounting(AccountingCommand::PayOn(payment)) => Command::PayOn(payment.wire()),
-        Billing::Accounting(AccountingCommand::Answer(answer)) => Command::Answer(answer.wire()),
-        Billing::Accounting(AccountingCommand::ReverseRuling(reversal)) => {
-            Command::ReverseRuling(reversal.wire())
-        }
-        Billing::Accounting(AccountingCommand::PutProfile(profile)) => Command::PutProfile(profile.wire()),
-        Billing::Accounting(AccountingCommand::RotateKey(key)) => Command::RotateKey(key.wire()),
-    };
-    pb::Billing { command: Some(command) }
-}
-
-pub(super) fn read_command(command: pb::Billing) -> Result<Billing, Refusal> {
-    Ok(match required("billing.command", command.command)? {
-        Command::SetKey(key) => Billing::SetKey(Mapped::read(key)?),
-        Command::Close(close) => Billing::Close { month: Mapped::read(close.month)?, early: close.early },
-        Command::Pay(payment) => Billing::Pay(Mapped::read(payment)?),
-        Command::ReversePayment(v1::ReversePaymentRequest { account, reference, reason, .. }) => {
-            Billing::ReversePayment { account: Mapped::read(account)?, reference, reason }
-        }
-        Command::Correct(correction) => Billing::Correct(Mapped::read(correction)?),
-        Command::Dispute(pb::Dispute { account, entry, reason, .. }) => {
-            Billing::Dispute { account: Mapped::read(account)?, entry: Mapped::read(entry)?, reason }
-        }
-        Command::Resolve(resolution) => Billing::Resolve(Mapped::read(resolution)?),
-        Command::BillSinceS(since) => Billing::BillEarlier { since },
-        Command::PayOn(payment) => Billing::Accounting(AccountingCommand::PayOn(Mapped::read(payment)?)),
-        Command::Answer(answer) => Billing::Accounting(AccountingCommand::Answer(Mapped::read(answer)?)),
-        Command::ReverseRuling(reversal) => {
-            Billing::Accounting(AccountingCommand::ReverseRuling(Mapped::read(reversal)?))
-        }
-        Command::PutProfile(profile) => {
-            Billing::Accounting(AccountingCommand::PutProfile(Mapped::read(profile)?))
-        }
-        Command::RotateKey(key) => Billing::Accounting(AccountingCommand::RotateKey(Mapped::read(key)?)),
     })
 }
 

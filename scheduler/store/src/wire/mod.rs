@@ -3,13 +3,20 @@
 //! Reading checks form (ids, enumerations, presence) and names the field that is wrong; meaning is checked
 //! by `alliance` itself. The same functions serve the API, the log and the snapshots, so that there is one
 //! mapping of each type.
+//!
+//! A table names each field once and generates both directions. `macros.rs` describes the notation.
+
+#[macro_use]
+mod macros;
 
 mod access;
 pub mod agent;
+mod answer;
 mod arrange;
 pub mod booking;
 pub mod catalogue;
 pub mod command;
+mod convert;
 mod documents;
 mod fulfilment;
 mod join;
@@ -20,13 +27,14 @@ mod notifications;
 mod order;
 mod parts;
 pub mod people;
-mod placement;
 pub mod planning;
 pub mod registry;
 pub mod remote;
-mod restoration;
 pub mod snapshot;
+mod station;
 pub mod tally;
+#[cfg(test)]
+mod tests;
 
 pub use mapped::Mapped;
 

@@ -1,6 +1,6 @@
 //! The outbox for webhooks, as messages.
 
-use super::mapped::{Mapped, map, structs, variants};
+use super::Mapped;
 use millpool_alliance::Refusal;
 use millpool_alliance::notifications::{Cursor, Notification, Topic, Warning};
 use millpool_proto::state::v1 as pb;

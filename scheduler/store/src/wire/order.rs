@@ -1,45 +1,41 @@
 //! Orders. One table maps their fields in both directions; the modules below it convert fields whose types differ.
 
-use super::catalogue::{class, class_name, read_named_class};
-use super::mapped::{Mapped, map, structs};
-use super::{narrow, nonzero, registry, required, unknown_enum};
+use super::catalogue::named_class;
+use super::convert::{optional, or_default, present, unsigned};
+use super::{Mapped, narrow, required, unknown_enum};
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::fulfilment::OrderOptions;
 use millpool_alliance::nc_program::NcProgram;
 use millpool_alliance::program::Sha256;
-use millpool_alliance::registry::Size;
-use millpool_alliance::{Operation, Order, PlantId, Refusal};
-use millpool_proto::v1;
-use std::collections::BTreeSet;
+use millpool_alliance::{Operation, Order, Refusal};
+use millpool_proto::v1::{self, PauseRule};
 use std::sync::Arc;
 
 structs! {
     Order => v1::Order {
-        reference, quantity as unsigned, material, material_ids, route as route, size as size, mass_g,
-        release: release_s, due: due_s, deadline: deadline_s as optional, budget_fen as optional,
-        excluded_plants as plants, machines_max, wait_before_s as unsigned, outside_step_before, details as details, options as options,
+        reference, quantity as unsigned, material, material_ids, route as route, size as present("order.size"),
+        mass_g, release: release_s, due: due_s, deadline: deadline_s as optional, budget_fen as optional,
+        excluded_plants, machines_max, wait_before_s as unsigned, outside_step_before, details as details,
+        options as options,
     }
-    NcProgram => v1::NcProgram { operation, name, cycle_ms, travel as travel }
-    Details => v1::OrderDetails { drawings as drawings, contact_name, contact_phone, delivery_address, note, part, line, diameter_mm, part_revision }
+    NcProgram => v1::NcProgram { operation, name, cycle_ms, travel as or_default }
+    Details => v1::OrderDetails {
+        drawings as drawings, contact_name, contact_phone, delivery_address, note, part, line, diameter_mm,
+        part_revision,
+    }
 }
+structs! {
+    mod operation(index: usize), Operation => v1::Operation {
+        splittable & between_pieces: splittable & pause as pause(index),
+        class: class & class_name as named_class(&format_args!("order.route[{index}].class")),
+        axes_min, tolerance_um, certificates, setup_family, setup_s as unsigned,
+        run_s_per_piece & run_ms_per_piece as run_time, run_s_per_lot as unsigned, wait_s as unsigned, outside_step,
+    }
+}
+structs! { mod file(field: &str), Drawing => v1::Drawing { sha256 as sha256(field), name, bytes } }
 
-map!(mod unsigned, i64 => u32, |own| narrow(*own), |wire| Ok(wire.into()));
-map!(mod optional, Option<i64> => i64, |own| own.unwrap_or(0), |wire| Ok(nonzero(wire)));
-map! {
-    mod size, Size => Option<v1::Size>,
-    |own| Some(registry::size(own)),
-    |wire| required("order.size", wire).map(registry::read_size)
-}
-map! {
-    mod travel, Size => Option<v1::Size>,
-    |own| Some(registry::size(own)),
-    |wire| Ok(registry::read_size(wire.unwrap_or_default()))
-}
-map! {
-    mod plants, BTreeSet<PlantId> => Vec<String>,
-    |own| own.iter().map(ToString::to_string).collect(),
-    |wire| wire.iter().map(|id| PlantId::parse(id)).collect()
-}
+map!(mod sha256(field: &str), Sha256 => String, |own| own.to_string(), |text| Sha256::parse(field, &text));
+map!(message "file", Drawing => v1::Drawing, |own| file::wire(own), |wire| file::read(wire, "files.sha256"));
 map! {
     mod details, Option<Arc<Details>> => Option<v1::OrderDetails>,
     |own| own.wire(),
@@ -51,19 +47,52 @@ map! {
     |wire| Mapped::read(wire.filter(|options| *options != v1::OrderOptions::default()))
 }
 map! {
-    message "file", Drawing => v1::Drawing,
-    |own| drawing(own),
-    |wire| Ok(Drawing { sha256: Sha256::parse("files.sha256", &wire.sha256)?, name: wire.name, bytes: wire.bytes })
-}
-map! {
     mod route, Vec<Operation> => Vec<v1::Operation>,
-    |own| own.iter().map(operation).collect(),
-    |wire| wire.into_iter().enumerate().map(|(index, step)| read_operation(index, step)).collect()
+    |own| own.iter().map(operation::wire).collect(),
+    |wire| wire.into_iter().enumerate().map(|(index, step)| operation::read(step, index)).collect()
 }
 map! {
     mod drawings, Vec<Drawing> => Vec<v1::Drawing>,
-    |own| own.iter().map(drawing).collect(),
-    |wire| wire.into_iter().enumerate().map(|(index, file)| read_drawing(index, file)).collect()
+    |own| own.wire(),
+    |wire| {
+        let read = |(index, file)| file::read(file, &format!("order.details.drawings[{index}].sha256"));
+        wire.into_iter().enumerate().map(read).collect()
+    }
+}
+map! {
+    mod pause(index: usize), bool, bool => (bool, i32),
+    // Left unset for the other two rules, so that a client which knows only `splittable` can edit it.
+    |splittable, between_pieces| {
+        (*splittable, if *between_pieces { PauseRule::BetweenPieces } else { PauseRule::Unspecified }.into())
+    },
+    |(splittable, pause)| match PauseRule::try_from(pause) {
+        Ok(PauseRule::Unspecified) => Ok((splittable, false)),
+        // The API decides on the automatic rule once it has the order.
+        Ok(PauseRule::Never | PauseRule::Automatic) => Ok((false, false)),
+        Ok(PauseRule::BetweenPieces) => Ok((true, true)),
+        Ok(PauseRule::Anywhere) => Ok((true, false)),
+        Err(_) => {
+            let accepted = "never, between pieces, anywhere or automatic";
+            Err(unknown_enum(&format!("order.route[{index}].pause"), pause, accepted))
+        }
+    }
+}
+
+// Milliseconds take precedence over seconds, and are kept only if they are not a whole number of seconds.
+map! {
+    mod run_time, i64, i64 => (u32, u32),
+    |seconds, ms| (narrow(*seconds), narrow(*ms)),
+    |(seconds, ms)| Ok(match ms {
+        0 => (seconds.into(), 0),
+        ms => (ms.div_ceil(1000).into(), if ms % 1000 == 0 { 0 } else { ms.into() }),
+    })
+}
+
+// The order of a booking. Unlike the plain mapping, it adjusts the last setup as `order` describes.
+map! {
+    mod booked(field: &str), Arc<Order> => Option<v1::Order>,
+    |own| Some(order(own)),
+    |wire| read_order(required(field, wire)?).map(Arc::new)
 }
 
 /// An order on the wire, where the last setup leaves out the time for first-article approval, so that it can be ordered again.
@@ -84,66 +113,7 @@ pub fn read_order(order: v1::Order) -> Result<Order, Refusal> {
     Ok(order)
 }
 
-/// A drawing on the wire.
-pub fn drawing(d: &Drawing) -> v1::Drawing {
-    v1::Drawing { sha256: d.sha256.to_string(), name: d.name.clone(), bytes: d.bytes }
-}
-
-fn read_drawing(index: usize, d: v1::Drawing) -> Result<Drawing, Refusal> {
-    let sha256 = Sha256::parse(&format!("order.details.drawings[{index}].sha256"), &d.sha256)?;
-    Ok(Drawing { sha256, name: d.name, bytes: d.bytes })
-}
-
-fn operation(o: &Operation) -> v1::Operation {
-    v1::Operation {
-        class: class(o.class).into(),
-        class_name: class_name(o.class),
-        axes_min: o.axes_min,
-        tolerance_um: o.tolerance_um,
-        certificates: o.certificates.iter().cloned().collect(),
-        setup_family: o.setup_family.clone(),
-        setup_s: narrow(o.setup_s),
-        run_s_per_piece: narrow(o.run_s_per_piece),
-        splittable: o.splittable,
-        // Left unset for the other two rules, so that a client which knows only `splittable` can edit it.
-        pause: if o.between_pieces { v1::PauseRule::BetweenPieces } else { v1::PauseRule::Unspecified }
-            .into(),
-        run_ms_per_piece: narrow(o.run_ms_per_piece),
-        run_s_per_lot: narrow(o.run_s_per_lot),
-        wait_s: narrow(o.wait_s),
-        outside_step: o.outside_step.clone(),
-    }
-}
-
-fn read_operation(index: usize, o: v1::Operation) -> Result<Operation, Refusal> {
-    let (splittable, between_pieces) = match v1::PauseRule::try_from(o.pause) {
-        Ok(v1::PauseRule::Unspecified) => (o.splittable, false),
-        // The API decides on the automatic rule once it has the order.
-        Ok(v1::PauseRule::Never | v1::PauseRule::Automatic) => (false, false),
-        Ok(v1::PauseRule::BetweenPieces) => (true, true),
-        Ok(v1::PauseRule::Anywhere) => (true, false),
-        Err(_) => {
-            let accepted = "never, between pieces, anywhere or automatic";
-            return Err(unknown_enum(&format!("order.route[{index}].pause"), o.pause, accepted));
-        }
-    };
-    let (run_s_per_piece, run_ms_per_piece) = match o.run_ms_per_piece {
-        0 => (o.run_s_per_piece, 0),
-        ms => (ms.div_ceil(1000), if ms % 1000 == 0 { 0 } else { ms }),
-    };
-    Ok(Operation {
-        class: read_named_class(&format!("order.route[{index}].class"), o.class, &o.class_name)?,
-        axes_min: o.axes_min,
-        tolerance_um: o.tolerance_um,
-        certificates: o.certificates.into_iter().collect(),
-        setup_family: o.setup_family,
-        setup_s: o.setup_s.into(),
-        run_s_per_piece: run_s_per_piece.into(),
-        splittable,
-        between_pieces,
-        run_ms_per_piece: run_ms_per_piece.into(),
-        run_s_per_lot: o.run_s_per_lot.into(),
-        wait_s: o.wait_s.into(),
-        outside_step: o.outside_step,
-    })
+functions! {
+    /// A drawing on the wire.
+    pub fn drawing(&Drawing) -> v1::Drawing;
 }

@@ -1,7 +1,6 @@
 //! Libraries and enquiries as messages.
 
-use super::mapped::{Mapped, map, structs, variants};
-use super::required;
+use super::Mapped;
 use millpool_alliance::Refusal;
 use millpool_alliance::fulfilment::BookedAnswer;
 use millpool_alliance::parts::*;
@@ -22,22 +21,9 @@ structs! {
 
 variants! { EnquiryStage => v1::EnquiryStage { Asked, Answered, Declined, Unanswered, Booked } }
 
+oneof! { mod command, "parts.command", PartCommand => Command { Save, Remove, Ask, Answer, Close, } }
 map! {
     PartCommand => pb::PartCommand,
-    |own| pb::PartCommand {
-        command: Some(match own {
-            PartCommand::Save(order) => Command::Save(order.wire()),
-            PartCommand::Remove(name) => Command::Remove(name.wire()),
-            PartCommand::Ask(new) => Command::Ask(new.wire()),
-            PartCommand::Answer(answer) => Command::Answer(answer.wire()),
-            PartCommand::Close(id) => Command::Close(id.clone()),
-        }),
-    },
-    |wire| Ok(match required("parts.command", wire.command)? {
-        Command::Save(order) => PartCommand::Save(Mapped::read(order)?),
-        Command::Remove(name) => PartCommand::Remove(Mapped::read(name)?),
-        Command::Ask(new) => PartCommand::Ask(Mapped::read(new)?),
-        Command::Answer(answer) => PartCommand::Answer(Mapped::read(answer)?),
-        Command::Close(id) => PartCommand::Close(id),
-    })
+    |own| pb::PartCommand { command: command::wire(own) },
+    |wire| command::read(wire.command)
 }

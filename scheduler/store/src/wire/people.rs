@@ -1,12 +1,34 @@
 //! People and buyer companies.
 
-use super::mapped::Mapped as _;
-use super::registry::{read_role, role};
+use super::Mapped;
+use super::convert::bytes_32;
+use super::registry::role;
 use millpool_alliance::people::{Buyer, Credential, Person};
 use millpool_alliance::registry::Role;
-use millpool_alliance::{MemberId, PrincipalId, Reason, Refusal, State};
-use millpool_messages::msg;
+use millpool_alliance::{MemberId, PrincipalId, Refusal, State};
 use millpool_proto::{state::v1 as stored, v1};
+
+structs! {
+    Credential => stored::Credential { sha256 as bytes_32("credential.sha256 (bytes)"), expires_at: expires_at_s }
+    Person => stored::Person {
+        login, name, role, company: company_id, company_name, application_note, disabled, password_hash,
+        oidc_subject, invitation, invitation_request_id, sessions, created_at: created_at_s,
+        signed_in_at: signed_in_at_s, revision,
+    }
+    Buyer => v1::Buyer { id as buyer_id, name }
+}
+map!(mod buyer_id, PrincipalId => String, |own| own.wire(), |text| read_company("buyer.id", &text));
+
+functions! {
+    /// A person as the log and snapshots keep them.
+    pub fn stored(&Person) -> stored::Person;
+    /// The inverse of [`stored`].
+    pub fn read_stored(stored::Person) -> Result<Person, Refusal>;
+    /// A buyer on the wire.
+    pub fn buyer(&Buyer) -> v1::Buyer;
+    /// Reads a buyer.
+    pub fn read_buyer(v1::Buyer) -> Result<Buyer, Refusal>;
+}
 
 /// A person as the API shows them: without any hash.
 pub fn person(state: &State, p: &Person, now: i64) -> v1::Person {
@@ -31,7 +53,7 @@ pub fn person(state: &State, p: &Person, now: i64) -> v1::Person {
         login: p.login.clone(),
         name: p.name.clone(),
         role: role(p.role).into(),
-        company_id: company_id(p),
+        company_id: p.company.wire(),
         company_name: company_name.unwrap_or(&p.company_name).clone(),
         status: status.into(),
         application_note: p.application_note.clone(),
@@ -40,73 +62,6 @@ pub fn person(state: &State, p: &Person, now: i64) -> v1::Person {
         sessions: p.sessions.iter().filter(|session| session.expires_at > now).count() as u32,
         invitation_expires_at_s: p.invitation.map(|open| open.expires_at).filter(|at| *at > now).unwrap_or(0),
     }
-}
-
-fn company_id(p: &Person) -> String {
-    p.company.as_ref().map(ToString::to_string).unwrap_or_default()
-}
-
-/// A person as the log and snapshots keep them.
-pub fn stored(p: &Person) -> stored::Person {
-    let credential =
-        |c: &Credential| stored::Credential { sha256: c.sha256.to_vec().into(), expires_at_s: c.expires_at };
-    stored::Person {
-        login: p.login.clone(),
-        name: p.name.clone(),
-        role: role(p.role).into(),
-        company_id: company_id(p),
-        company_name: p.company_name.clone(),
-        application_note: p.application_note.clone(),
-        disabled: p.disabled,
-        password_hash: p.password_hash.clone(),
-        oidc_subject: p.oidc_subject.clone(),
-        invitation: p.invitation.as_ref().map(credential),
-        invitation_request_id: p.invitation_request_id.clone(),
-        sessions: p.sessions.iter().map(credential).collect(),
-        created_at_s: p.created_at,
-        signed_in_at_s: p.signed_in_at,
-        revision: p.revision,
-    }
-}
-
-/// The inverse of [`stored`].
-pub fn read_stored(p: stored::Person) -> Result<Person, Refusal> {
-    let credential = |c: stored::Credential| match c.sha256[..].try_into() {
-        Ok(sha256) => Ok(Credential { sha256, expires_at: c.expires_at_s }),
-        Err(_) => Err(Refusal::of_field(
-            Reason::InvalidField,
-            "credential.sha256 (bytes)",
-            c.sha256.len(),
-            msg!("accepted-exactly", "{count}", count = 32),
-        )),
-    };
-    Ok(Person {
-        login: p.login,
-        name: p.name,
-        role: read_role(p.role)?,
-        company: (!p.company_id.is_empty()).then(|| PrincipalId::parse(&p.company_id)).transpose()?,
-        company_name: p.company_name,
-        application_note: p.application_note,
-        disabled: p.disabled,
-        password_hash: p.password_hash,
-        oidc_subject: p.oidc_subject,
-        invitation: p.invitation.map(credential).transpose()?,
-        invitation_request_id: p.invitation_request_id,
-        sessions: p.sessions.into_iter().map(credential).collect::<Result<_, _>>()?,
-        created_at: p.created_at_s,
-        signed_in_at: p.signed_in_at_s,
-        revision: p.revision,
-    })
-}
-
-/// A buyer on the wire.
-pub fn buyer(b: &Buyer) -> v1::Buyer {
-    v1::Buyer { id: b.id.to_string(), name: b.name.clone() }
-}
-
-/// Reads a buyer.
-pub fn read_buyer(b: v1::Buyer) -> Result<Buyer, Refusal> {
-    Ok(Buyer { id: read_company("buyer.id", &b.id)?, name: b.name })
 }
 
 /// Reads a company's id from `field`.

@@ -1,75 +1,63 @@
 //! Calendars, blocked time, machine imports and notice periods.
 
-use super::registry::{self, read_shift, read_window, read_windows, shift, window};
-use super::{narrow, required, unknown_enum};
+use super::convert::{check_window, or_default, present, windows};
+use super::{Mapped, narrow, registry, required, unknown_enum};
 use millpool_alliance::calendar::{Block, Calendar, CalendarDay, format_day, parse_day};
 use millpool_alliance::import::{Import, Imported, Row};
 use millpool_alliance::notice::Notice;
 use millpool_alliance::planning::{Blocking, Planned, Planning};
 use millpool_alliance::zone::ZoneOffsets;
-use millpool_alliance::{MachineId, PlantId, Refusal};
+use millpool_alliance::{MachineId, PlantId, Refusal, Window};
 use millpool_proto::state::v1::{self as pb, planning::Command as Wire};
 use millpool_proto::v1;
-use std::sync::Arc;
 
-/// A calendar on the wire, without blocks.
-pub fn calendar(c: &Calendar) -> v1::Calendar {
-    let day = |d: &CalendarDay| v1::CalendarDay {
-        date: format_day(d.day),
-        works_as_weekday: d.works_as,
-        name: d.name.clone(),
-    };
-    v1::Calendar {
-        plant_id: c.plant.to_string(),
-        shifts: c.shifts.iter().map(shift).collect(),
-        days: c.days.iter().map(day).collect(),
-        revision: c.revision,
-        blocks: Vec::new(),
+structs! {
+    CalendarDay => v1::CalendarDay { day: date as date, works_as: works_as_weekday, name }
+    Calendar => v1::Calendar { plant: plant_id, shifts, days, revision; blocks }
+    Block => v1::Block { window as blocked, reason; machine_id }
+    Blocking => v1::BlockTimeRequest {
+        machines: machine_ids, windows, reason, unblock, accept_disturbance; request_id, preview
+    }
+    Notice => pb::Notice { notice_s, open as windows("notice.open") }
+    (window: Window, offset_s: i64) => pb::ZoneSpan { window as or_default, offset_s }
+    ZoneOffsets => pb::ZoneOffsets { name, spans }
+    (machine: MachineId, outcome: Imported) => v1::ImportResult {
+        outcome, machine: machine_id; field, message, typed_message
+    }
+    Planned => pb::Planned { calendar, imported, disturbed }
+}
+
+variants! {
+    Imported => v1::ImportOutcome { Created, Updated, Unchanged },
+    |other| Err(unknown_enum("imported.outcome", other, "created, updated or unchanged"))
+}
+
+map!(Planning => pb::Planning, |own| command(own), |wire| read_command(wire));
+map!(mod date, i64 => String, |day| format_day(*day), |text| parse_day("calendar.days.date", &text));
+map! {
+    mod blocked, Window => Option<v1::Window>,
+    |own| own.wire(),
+    |wire| {
+        let window = required("block.window", wire)?;
+        check_window("block.window", &window)?;
+        Window::read(window)
     }
 }
 
-/// Reads a calendar, and ignores its blocks.
-pub fn read_calendar(c: v1::Calendar) -> Result<Calendar, Refusal> {
-    let day = |d: v1::CalendarDay| {
-        let day = parse_day("calendar.days.date", &d.date)?;
-        Ok(CalendarDay { day, works_as: d.works_as_weekday, name: d.name })
-    };
-    Ok(Calendar {
-        plant: PlantId::parse(&c.plant_id)?,
-        shifts: c.shifts.into_iter().map(read_shift).collect(),
-        days: c.days.into_iter().map(day).collect::<Result<_, Refusal>>()?,
-        revision: c.revision,
-    })
+functions! {
+    /// A calendar on the wire, without blocks.
+    pub fn calendar(&Calendar) -> v1::Calendar;
+    /// Reads a calendar, and ignores its blocks.
+    pub fn read_calendar(v1::Calendar) -> Result<Calendar, Refusal>;
+    /// Reads a request to block time.
+    pub fn read_blocking(v1::BlockTimeRequest) -> Result<Blocking, Refusal>;
+    /// The result of an accepted row on the wire.
+    pub fn imported(&(MachineId, Imported)) -> v1::ImportResult;
 }
 
 /// A machine's block on the wire.
 pub fn block(machine: &MachineId, b: &Block) -> v1::Block {
-    v1::Block { machine_id: machine.to_string(), window: Some(window(&b.window)), reason: b.reason.clone() }
-}
-
-pub(super) fn read_block(b: v1::Block) -> Result<Block, Refusal> {
-    let window = required("block.window", b.window)?;
-    read_windows("block.window", &[window])?;
-    Ok(Block { window: read_window(&window), reason: b.reason })
-}
-
-pub(super) fn notice(n: &Notice) -> pb::Notice {
-    pb::Notice { notice_s: n.notice_s, open: n.open.iter().map(window).collect() }
-}
-
-pub(super) fn read_notice(n: pb::Notice) -> Result<Notice, Refusal> {
-    Ok(Notice { notice_s: n.notice_s, open: read_windows("notice.open", &n.open)? })
-}
-
-/// Reads a request to block time.
-pub fn read_blocking(r: v1::BlockTimeRequest) -> Result<Blocking, Refusal> {
-    Ok(Blocking {
-        machines: r.machine_ids.iter().map(|id| MachineId::parse(id)).collect::<Result<_, _>>()?,
-        windows: r.windows.iter().map(read_window).collect(),
-        reason: r.reason,
-        unblock: r.unblock,
-        accept_disturbance: r.accept_disturbance,
-    })
+    v1::Block { machine_id: machine.wire(), ..b.wire() }
 }
 
 /// Reads a row of a plant's machine list; `read_machine` reads its machine.
@@ -82,7 +70,7 @@ pub fn read_row(
     let is_lent = r.lend_plant_shifts || !r.shifts.is_empty();
     Ok(Row {
         machine: read_machine(machine)?,
-        shifts: is_lent.then(|| r.shifts.into_iter().map(read_shift).collect()),
+        shifts: is_lent.then(|| Mapped::read(r.shifts)).transpose()?,
         notice_s: r.notice_s.into(),
     })
 }
@@ -90,13 +78,14 @@ pub fn read_row(
 fn row(r: &Row) -> v1::ImportedMachine {
     v1::ImportedMachine {
         machine: Some(v1::Machine { plant_id: String::new(), ..registry::machine(&r.machine) }),
-        shifts: r.shifts.iter().flatten().map(shift).collect(),
+        shifts: r.shifts.iter().flatten().map(Mapped::wire).collect(),
         lend_plant_shifts: r.shifts.as_ref().is_some_and(Vec::is_empty),
         notice_s: narrow(r.notice_s),
     }
 }
 
-pub(super) fn command(c: &Planning) -> pb::Planning {
+/// Writes a command. Its zone is stored beside the `oneof`, so `oneof!` does not fit.
+fn command(c: &Planning) -> pb::Planning {
     let (zone, command) = match c {
         Planning::Lend { offer, zone } => (Some(zone), Wire::Lend(registry::offer(offer))),
         Planning::PutCalendar { calendar: c, expected_revision, zone, accept_disturbance } => {
@@ -108,17 +97,7 @@ pub(super) fn command(c: &Planning) -> pb::Planning {
             };
             (Some(zone), Wire::PutCalendar(request))
         }
-        Planning::Block(b) => {
-            let request = v1::BlockTimeRequest {
-                machine_ids: b.machines.iter().map(MachineId::to_string).collect(),
-                windows: b.windows.iter().map(window).collect(),
-                reason: b.reason.clone(),
-                unblock: b.unblock,
-                accept_disturbance: b.accept_disturbance,
-                ..Default::default()
-            };
-            (None, Wire::Block(request))
-        }
+        Planning::Block(blocking) => (None, Wire::Block(blocking.wire())),
         Planning::Import(import) => {
             let request = v1::ImportMachinesRequest {
                 plant_id: import.plant.to_string(),
@@ -130,24 +109,15 @@ pub(super) fn command(c: &Planning) -> pb::Planning {
         }
         Planning::Roll { plant, zone } => (Some(zone), Wire::RollPlantId(plant.to_string())),
     };
-    let zone = zone.map(|zone| {
-        let spans = zone
-            .spans
-            .iter()
-            .map(|(w, offset_s)| pb::ZoneSpan { window: Some(window(w)), offset_s: *offset_s });
-        pb::ZoneOffsets { name: zone.name.clone(), spans: spans.collect() }
-    });
-    pb::Planning { zone, command: Some(command) }
+    pb::Planning { zone: zone.map(Mapped::wire), command: Some(command) }
 }
 
-pub(super) fn read_command(p: pb::Planning) -> Result<Planning, Refusal> {
-    let pb::ZoneOffsets { name, spans } = p.zone.unwrap_or_default();
-    let spans = spans.iter().map(|span| (read_window(&span.window.unwrap_or_default()), span.offset_s));
-    let zone = ZoneOffsets { name, spans: spans.collect() };
+fn read_command(p: pb::Planning) -> Result<Planning, Refusal> {
+    let zone = or_default::read(p.zone)?;
     Ok(match required("planning.command", p.command)? {
         Wire::Lend(offer) => Planning::Lend { offer: registry::read_offer(offer)?, zone },
         Wire::PutCalendar(r) => Planning::PutCalendar {
-            calendar: read_calendar(required("calendar", r.calendar)?)?,
+            calendar: present::read(r.calendar, "calendar")?,
             expected_revision: r.expected_revision,
             zone,
             accept_disturbance: r.accept_disturbance,
@@ -160,41 +130,5 @@ pub(super) fn read_command(p: pb::Planning) -> Result<Planning, Refusal> {
             Planning::Import(Import { plant, rows, zone, accept_disturbance: r.accept_disturbance })
         }
         Wire::RollPlantId(plant) => Planning::Roll { plant: PlantId::parse(&plant)?, zone },
-    })
-}
-
-/// The result of an accepted row on the wire.
-pub fn imported((machine, imported): &(MachineId, Imported)) -> v1::ImportResult {
-    let outcome = match imported {
-        Imported::Created => v1::ImportOutcome::Created,
-        Imported::Updated => v1::ImportOutcome::Updated,
-        Imported::Unchanged => v1::ImportOutcome::Unchanged,
-    };
-    v1::ImportResult { machine_id: machine.to_string(), outcome: outcome.into(), ..Default::default() }
-}
-
-fn read_imported(r: v1::ImportResult) -> Result<(MachineId, Imported), Refusal> {
-    let imported = match v1::ImportOutcome::try_from(r.outcome) {
-        Ok(v1::ImportOutcome::Created) => Imported::Created,
-        Ok(v1::ImportOutcome::Updated) => Imported::Updated,
-        Ok(v1::ImportOutcome::Unchanged) => Imported::Unchanged,
-        _ => return Err(unknown_enum("imported.outcome", r.outcome, "created, updated or unchanged")),
-    };
-    Ok((MachineId::parse(&r.machine_id)?, imported))
-}
-
-pub(super) fn planned(p: &Planned) -> pb::Planned {
-    pb::Planned {
-        calendar: p.calendar.as_deref().map(calendar),
-        imported: p.imported.iter().map(imported).collect(),
-        disturbed: p.disturbed.iter().map(registry::disturbed).collect(),
-    }
-}
-
-pub(super) fn read_planned(p: pb::Planned) -> Result<Planned, Refusal> {
-    Ok(Planned {
-        calendar: p.calendar.map(read_calendar).transpose()?.map(Arc::new),
-        imported: p.imported.into_iter().map(read_imported).collect::<Result<_, _>>()?,
-        disturbed: p.disturbed.into_iter().map(registry::read_disturbed).collect::<Result<_, _>>()?,
     })
 }
