@@ -20,11 +20,11 @@
 //! | 7 | `documents` | import mappings and order lists |
 //! | 8 | `notifications` | the outbox for webhooks |
 //! | 9 | `changelog` | audit records of who changed what |
-//! | 10 | `replication` | applying entries, snapshots, the state hash, upgrades, idempotency records |
+//! | 10 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
 //!
-//! The four subjects of layer 1 edit one plan, and call each other. Three files are shared by all layers above `base`:
-//! `state.rs` holds the tables, `command.rs` defines entries and replies, and `hooks.rs` has the only calls to a higher layer.
-//! Start reading at `replication/apply.rs`.
+//! The four subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
+//! `state` holds, snapshots and rolls back the tables, `command` defines entries and replies, and `hooks` has the only calls
+//! to a higher layer. Start reading at `replication/apply.rs`.
 //!
 //! A subject's tables are private to it. A file that defines stored types does not know [`State`]; the rules that use those
 //! types are in `NAME/rules.rs`, or in a file of their own. Public paths are flat, as in `millpool_alliance::order`, but

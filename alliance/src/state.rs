@@ -1,9 +1,10 @@
 //! The replicated state: the values that every subject reads, and each subject's tables. Only [`State::apply`] changes it.
 
+mod image;
 mod undo;
 
-pub use crate::replication::image::Image;
 pub use crate::shopfloor::agent::{Agent, OUTBOXES_MAX, Outbox};
+pub use image::Image;
 
 use crate::base::encoding::checksum;
 use crate::base::format::Format;

@@ -1,7 +1,5 @@
 //! Importing a plant's machine list: every row is stored as by `PutMachine`, and lent by one standing offer.
 
-mod rules;
-
 use crate::base::id::PlantId;
 use crate::base::refusal::Refusal;
 use crate::capacity::offer::Shift;

@@ -1,5 +1,6 @@
 //! A plant planner's commands: offers that follow the plant's calendar, the calendar itself, and blocked time.
 
+mod import_rules;
 mod rules;
 
 use crate::base::id::{MachineId, PlantId};

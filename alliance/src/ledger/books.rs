@@ -2,7 +2,7 @@
 
 use super::{
     Account, AccountingImage, AccountingTables, Bill, Hearing, Key, LedgerEntry, Month, Record, SigningKey,
-    Slot,
+    Slot, Totals,
 };
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId};
@@ -44,36 +44,6 @@ pub struct Period {
     pub closed_at: Option<i64>,
     /// Index of the first of its seals, which follow in the order of their accounts.
     pub first_seal: u64,
-}
-
-/// An account's month, with the signs of a statement.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Totals {
-    /// The account.
-    pub account: Account,
-    /// The month.
-    pub month: Month,
-    /// Number of lines.
-    pub lines: u64,
-    /// Balance before the month.
-    pub opening_fen: i64,
-    /// Charges or income.
-    pub total_fen: i64,
-    /// Payments.
-    pub paid_fen: i64,
-    /// Charged time on five-axis machines.
-    pub five_axis_s: i64,
-    /// The part of the total that is for this time.
-    pub five_axis_fen: i64,
-    /// The part of the total that is credits, refunds and corrections.
-    pub adjusted_fen: i64,
-}
-
-impl Totals {
-    /// Balance after the month.
-    pub fn closing_fen(&self) -> i64 {
-        self.opening_fen.saturating_add(self.total_fen).saturating_sub(self.paid_fen)
-    }
 }
 
 /// The sum of a buyer's lines for one booking. Unlike the bill, it is kept until the booking is purged.

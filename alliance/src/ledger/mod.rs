@@ -24,12 +24,12 @@ pub use crate::capacity::commercial::{
 pub use bill::{
     Bill, BrokenPromise, CORRECTABLE_S, Charge, LotBill, Owner, Posted, Rates, Slot, Usage, Work,
 };
-pub use books::{BookingTotal, Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period, Totals};
+pub use books::{BookingTotal, Dispute, Fork, Head, Ledger, LedgerImage, Payment, Period};
 pub use command::{Billing, Correction, NewPayment, Resolution};
 pub use month::Month;
 pub use record::{
     Account, Body, Commanded, Evidence, Item, Key, Kind, LedgerEntry, Posting, Promised, Record,
-    SEGMENT_RECORDS, Segment, Source,
+    SEGMENT_RECORDS, Segment, Source, Totals,
 };
 pub use rules::Auditor;
 pub(crate) use rules::check;

@@ -1,6 +1,6 @@
 //! Records of the audit log. Each is self-contained, because its booking may be purged.
 
-use super::{Actor, ChangeRecord, CommercialTerms, Month, Split, Totals};
+use super::{Actor, ChangeRecord, CommercialTerms, Month, Split};
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId, SessionId};
 use crate::base::restoration::Restoration;
 use crate::capacity::registry::{GridFactor, Policy, Role};
@@ -367,4 +367,34 @@ pub struct Segment {
     pub key: Key,
     /// The records.
     pub records: Vec<Record>,
+}
+
+/// An account's month, with the signs of a statement.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Totals {
+    /// The account.
+    pub account: Account,
+    /// The month.
+    pub month: Month,
+    /// Number of lines.
+    pub lines: u64,
+    /// Balance before the month.
+    pub opening_fen: i64,
+    /// Charges or income.
+    pub total_fen: i64,
+    /// Payments.
+    pub paid_fen: i64,
+    /// Charged time on five-axis machines.
+    pub five_axis_s: i64,
+    /// The part of the total that is for this time.
+    pub five_axis_fen: i64,
+    /// The part of the total that is credits, refunds and corrections.
+    pub adjusted_fen: i64,
+}
+
+impl Totals {
+    /// Balance after the month.
+    pub fn closing_fen(&self) -> i64 {
+        self.opening_fen.saturating_add(self.total_fen).saturating_sub(self.paid_fen)
+    }
 }

@@ -1,9 +1,9 @@
-//! The top layer, which knows every subject: applying entries, snapshots, hashing, upgrades and idempotency.
+//! The top layer, which knows every subject: applying entries, hashing, upgrades, restores and idempotency.
 
 mod apply;
 mod encoding;
 pub mod idempotency;
-pub(crate) mod image;
+
 pub mod invariants;
 #[cfg(test)]
 mod pinned;

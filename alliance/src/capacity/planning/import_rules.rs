@@ -1,10 +1,10 @@
 //! Rules for a machine import.
 
-use super::*;
 use crate::base::id::{ID_LENGTH_MAX, MachineId, OfferId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{Windows, floor_tick};
 use crate::capacity::calendar::Calendar;
+use crate::capacity::import::*;
 use crate::capacity::offer::{NOTICE_MAX_S, OFFER_WINDOWS_MAX, Offer};
 use crate::capacity::planning::Planned;
 use crate::capacity::registry::Machine;
