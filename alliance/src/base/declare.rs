@@ -75,12 +75,13 @@ macro_rules! tables {
         /// A read-only view of the stored tables, for the state hash and the change log.
         pub(crate) struct Stored<'a> {
             $(pub(crate) $table: &'a $crate::base::table::Table<$key, $value>,)*
+            $($(#[allow(dead_code, reason = "the hash may skip it")] pub(crate) $field: &'a $field_type,)*)?
             $($(pub(crate) $nested: &'a $nested_type,)*)?
         }
 
         impl $name {
             pub(crate) fn stored(&self) -> Stored<'_> {
-                Stored { $($table: &self.$table,)* $($($nested: &self.$nested,)*)? }
+                Stored { $($table: &self.$table,)* $($($field: &self.$field,)*)? $($($nested: &self.$nested,)*)? }
             }
 
             /// Adds these tables' rows to a snapshot.

@@ -23,7 +23,7 @@ pub struct Price {
 impl Price {
     /// The sum, fen.
     pub fn total_fen(&self) -> i64 {
-        self.processing_fen + self.setup_fen + self.transport_fen
+        self.processing_fen.saturating_add(self.setup_fen).saturating_add(self.transport_fen)
     }
 }
 
@@ -43,7 +43,7 @@ pub struct Carbon {
 impl Carbon {
     /// The sum, g CO2e.
     pub fn total_g(&self) -> i64 {
-        self.machine_g + self.transport_g
+        self.machine_g.saturating_add(self.transport_g)
     }
 }
 

@@ -76,7 +76,8 @@ impl State {
         Ok((reply, self.revision))
     }
 
-    /// The passes after every command. Each compares the changed rows with its own tables, so no rule has to call it.
+    /// The passes after every command. They follow the rows that it has changed, so no rule has to call them. Passes 1, 2, 7
+    /// and 8 also match on the command, so check them when you add one.
     ///
     /// Their order is part of the storage formats, because it decides the order of audit records and which refusal is given.
     /// Bookings numbered above `known` are new.

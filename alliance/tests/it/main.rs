@@ -9,6 +9,7 @@ mod scenes;
 mod calendars;
 mod delays;
 mod fulfilment;
+mod images;
 mod layers;
 mod lending;
 mod lost;

@@ -1,11 +1,10 @@
 //! Calls to this node's gRPC services, without a socket.
 
 use crate::error::internal;
-use bytes::{Buf as _, BufMut as _, Bytes};
-use millpool_proto::v1;
+use bytes::Bytes;
+use millpool_proto::{encoded::EncodedCodec, v1};
 use prost::Message;
 use tonic::client::Grpc;
-use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::MetadataMap;
 use tonic::service::Routes;
@@ -24,7 +23,10 @@ impl Backend {
         let mut client = Grpc::new(self.0.clone()).max_decoding_message_size(usize::MAX);
         client.ready().await.map_err(internal)?;
         let request = Request::from_parts(metadata.clone(), Extensions::new(), request);
-        Ok(client.server_streaming(request, PathAndQuery::from_static(path), Encoded).await?.into_inner())
+        Ok(client
+            .server_streaming(request, PathAndQuery::from_static(path), EncodedCodec)
+            .await?
+            .into_inner())
     }
 
     /// The same for a unary RPC.
@@ -68,43 +70,5 @@ impl Backend {
             }
             token = next;
         }
-    }
-}
-
-/// The codec of messages that are encoded already.
-#[derive(Clone, Copy)]
-struct Encoded;
-
-impl Codec for Encoded {
-    type Encode = Bytes;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Encoded
-    }
-
-    fn decoder(&mut self) -> Self {
-        Encoded
-    }
-}
-
-impl Encoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn encode(&mut self, message: Bytes, to: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        to.put(message);
-        Ok(())
-    }
-}
-
-impl Decoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(from.copy_to_bytes(from.remaining())))
     }
 }

@@ -342,7 +342,7 @@ static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
 /// The services of the public API, and what tells of them.
 pub fn services(core: &Core) -> Routes {
     let routes = api::add_services(REFLECTION.clone(), core);
-    routes.into_axum_router().layer(from_fn_with_state(core.clone(), received)).into()
+    Routes::from(routes.into_axum_router().layer(from_fn_with_state(core.clone(), received))).prepare()
 }
 
 async fn received(Shared(core): Shared<Core>, request: axum::extract::Request, next: Next) -> Response {

@@ -2,7 +2,7 @@
 //!
 //! A new table goes under an unused tag, and encodes to nothing while it is empty.
 
-use crate::base::encoding::{Encode, Sink, TAG, Unset, encode, later};
+use crate::base::encoding::{Encode, Sink, TAG, Unset, assert_distinct, encode, later};
 use crate::base::format::Format;
 use crate::base::table::Table;
 use crate::ledger::Ledger;
@@ -12,6 +12,20 @@ use crate::{
     capacity, documents, fulfilment, learning, ledger, notifications, orders, parts, people, schedule,
     shopfloor,
 };
+
+/// Writes `later` fields. With `=> [..]`, several tables share a tag, and are written unless all the listed ones are empty.
+macro_rules! tagged {
+    (@one $sink:ident $tag:literal $value:expr) => { later($tag, $value, $sink) };
+    (@one $sink:ident $tag:literal $value:expr, $($deciding:expr),+) => {
+        if !($(Unset::is_unset($deciding))&&+) {
+            (TAG | $tag, $value).encode($sink);
+        }
+    };
+    ($sink:ident, $($tag:literal: $value:expr $(=> [$($deciding:expr),+])?),* $(,)?) => {
+        const { assert_distinct(&[$($tag),*]) };
+        $(tagged!(@one $sink $tag $value $($(, $deciding)+)?);)*
+    };
+}
 
 encode! {
     struct State { now, bookings_given, plan_revision, policy, optimisation }
@@ -24,6 +38,10 @@ encode! {
         let schedule::tables::Stored { stations } = schedule.stored();
         let shopfloor::tables::Stored { agents, sessions, accounts, tallies, silences } = shopfloor.stored();
         let people::tables::Stored { principals, people, buyers, join_tickets } = people.stored();
+        let people::access::Stored { profiles, tokens, issuers, memberships, links, viewer: _ } = access.stored();
+        let fulfilment::Stored { travellers, companies, alerts, hourly } = fulfilment.stored();
+        let parts::Stored { library, enquiries } = parts.stored();
+        let learning::Stored { series, promises, days, plans, refused, hours, cursor } = learning.stored();
         let notifications::Stored { notifications, cursors, warnings } = notifications.stored();
         let documents::Stored { documents } = documents.stored();
         let idempotency::Stored { answers } = idempotency.stored();
@@ -35,27 +53,17 @@ encode! {
         if *format >= Format::V15 {
             format_since.encode(sink);
         }
-        later(40, calendars, sink);
-        later(50, catalogue, sink);
-        later(60, people, sink);
-        later(61, buyers, sink);
-        // A ledger begins with a record.
-        group(70, ledger, &[&ledger.head()], sink);
-        later(80, join_tickets, sink);
-        later(81, notifications, sink);
-        later(82, cursors, sink);
-        later(83, warnings, sink);
-        later(90, documents, sink);
-
-        let people::access::Stored { profiles, tokens, issuers, memberships, links } = access.stored();
-        group(130, ((profiles, tokens, issuers), (memberships, links)), &[profiles, tokens, issuers, memberships, links], sink);
-        let fulfilment::Stored { travellers, companies, alerts, hourly } = fulfilment.stored();
-        group(100, (travellers, companies, alerts, hourly), &[travellers, companies, hourly], sink);
-        // Refused demand and members' hours arrive with a cursor.
-        let learning::Stored { series, promises, days, plans, refused, hours, cursor } = learning.stored();
-        group(110, ((series, promises, days, plans), (refused, hours, cursor)), &[series, promises, days, plans, cursor], sink);
-        let parts::Stored { library, enquiries } = parts.stored();
-        group(160, (library, enquiries), &[library, enquiries], sink);
+        tagged! { sink,
+            40: calendars, 50: catalogue, 60: people, 61: buyers,
+            // A ledger begins with a record.
+            70: ledger => [&ledger.head()],
+            80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,
+            130: ((profiles, tokens, issuers), (memberships, links)) => [profiles, tokens, issuers, memberships, links],
+            100: (travellers, companies, alerts, hourly) => [travellers, companies, hourly],
+            // Refused demand and members' hours arrive with a cursor.
+            110: ((series, promises, days, plans), (refused, hours, cursor)) => [series, promises, days, plans, cursor],
+            160: (library, enquiries) => [library, enquiries],
+        }
     }
     // The revision also moves with entries that change nothing.
     skip { revision, changes }
@@ -64,18 +72,11 @@ encode! {
 impl Encode for Ledger {
     #[rustfmt::skip]
     fn encode<S: Sink>(&self, sink: &mut S) {
-        let ledger::Stored { tail, periods, totals, bills, slots, payments, disputes, unbilled, charged, accounting } = self.stored();
-        ((self.head(), self.forks(), tail, periods), (totals, bills, slots, payments), (disputes, unbilled, charged)).encode(sink);
+        let ledger::Stored { head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled, charged, accounting } =
+            self.stored();
+        ((head, forks, tail, periods), (totals, bills, slots, payments), (disputes, unbilled, charged)).encode(sink);
         let ledger::StoredAccounting { hearings, profiles, closings, keys } = accounting.stored();
-        group(140, (hearings, profiles, closings, keys), &[hearings, profiles, closings, keys], sink);
-    }
-}
-
-/// Writes several tables under one tag, unless all of `deciding` are empty.
-fn group(tag: u64, tables: impl Encode, deciding: &[&dyn Unset], sink: &mut impl Sink) {
-    if !deciding.iter().all(|table| table.is_unset()) {
-        sink.word(TAG | tag);
-        tables.encode(sink);
+        tagged! { sink, 140: (hearings, profiles, closings, keys) => [hearings, profiles, closings, keys] }
     }
 }
 

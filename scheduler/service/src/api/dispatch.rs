@@ -41,13 +41,13 @@ macro_rules! operations {
     (@endpoint $unary:ident $method:path) => {
         |core, request| transport::unary(core, request, |core, request| Box::pin(async move {
             let (metadata, extensions, bytes) = request.into_parts();
-            let response = $method(&core, Request::from_parts(metadata, extensions, encoded::decode(bytes)?)).await?;
-            Ok(Response::new(prost::Message::encode_to_vec(response.get_ref()).into()))
+            let response = $method(&*core, Request::from_parts(metadata, extensions, encoded::decode(bytes)?)).await?;
+            Ok(response.map(|message| prost::Message::encode_to_vec(&message).into()))
         }))
     };
     (@streaming $kind:ident $method:path) => {
         |core, request| Box::pin(async move {
-            let service = tower::service_fn(|request| $method(&core, request));
+            let service = tower::service_fn(|request| $method(&*core, request));
             transport::grpc(tonic_prost::ProstCodec::default()).$kind(service, request).await
         })
     };

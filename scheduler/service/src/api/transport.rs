@@ -4,6 +4,7 @@ use super::{Core, MESSAGE_BYTES_READ_MAX};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use millpool_proto::encoded::EncodedCodec;
+use std::sync::Arc;
 use tonic::codec::Codec;
 use tonic::server::Grpc;
 use tonic::service::Routes;
@@ -13,21 +14,21 @@ type HttpRequest = axum::extract::Request;
 type HttpResponse = BoxFuture<'static, axum::http::Response<tonic::body::Body>>;
 
 /// Serves one RPC's HTTP/2 request.
-pub(super) type Endpoint = fn(Core, HttpRequest) -> HttpResponse;
+pub(super) type Endpoint = fn(Arc<Core>, HttpRequest) -> HttpResponse;
 /// Runs a unary RPC on encoded messages.
-type EncodedHandler = fn(Core, Request<Bytes>) -> BoxFuture<'static, Result<Response<Bytes>, Status>>;
+type EncodedHandler = fn(Arc<Core>, Request<Bytes>) -> BoxFuture<'static, Result<Response<Bytes>, Status>>;
 
 pub(super) fn grpc<C: Codec>(codec: C) -> Grpc<C> {
     Grpc::new(codec).max_decoding_message_size(MESSAGE_BYTES_READ_MAX)
 }
 
-pub(super) fn unary(core: Core, request: HttpRequest, handler: EncodedHandler) -> HttpResponse {
+pub(super) fn unary(core: Arc<Core>, request: HttpRequest, handler: EncodedHandler) -> HttpResponse {
     let service = tower::service_fn(move |request| handler(core.clone(), request));
     Box::pin(async move { grpc(EncodedCodec).unary(service, request).await })
 }
 
 pub(super) fn add_routes(routes: Routes, core: &Core, endpoints: &[(&str, Endpoint)]) -> Routes {
-    let mut router = routes.into_axum_router();
+    let (mut router, core) = (routes.into_axum_router(), Arc::new(core.clone()));
     for &(path, endpoint) in endpoints {
         let core = core.clone();
         router = router.route(path, axum::routing::any(move |request| endpoint(core, request)));
