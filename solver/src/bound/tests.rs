@@ -1,7 +1,5 @@
 //! Tests that no lower bound exceeds the cost of a plan.
 
-use std::time::Duration;
-
 use super::{Bound, Capacity};
 use crate::format::read_instance;
 use crate::model::{Calendar, Fen, Fixed, Instance, Tick};
@@ -250,6 +248,6 @@ fn frozen_work_behind_a_changeover_does_not_lift_the_bound_above_the_plan() {
         let best = proven(&instance, way, 1000);
         assert!(best.is_some_and(|best| best <= 30), "the only plan costs 30, the bound is {best:?}");
     }
-    let options = Options { iterations: Some(10), time_limit: Duration::from_secs(60), ..Options::default() };
+    let options = Options { iterations: Some(10), time_limit: tiny::UNLIMITED, ..Options::default() };
     assert_eq!(solve(&instance, &options, |_| ()).unwrap().cost, 30);
 }

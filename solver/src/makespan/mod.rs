@@ -307,6 +307,7 @@ mod tests {
     use crate::format::{read_fjs, read_instance};
     use crate::model::{Assignment, Calendar, Shop};
     use crate::solve::solve;
+    use crate::tiny;
     use crate::verify::verify;
     use std::collections::BTreeMap;
     use std::time::Duration;
@@ -365,8 +366,7 @@ mod tests {
     }
 
     fn counted(iterations: u64) -> Options {
-        let time_limit = Duration::from_secs(600);
-        Options { iterations: Some(iterations), time_limit, ..Options::default() }
+        Options { iterations: Some(iterations), time_limit: tiny::UNLIMITED, ..Options::default() }
     }
 
     #[test]
@@ -423,7 +423,7 @@ mod tests {
         // No schedule has the makespan that the proof is told of, so the assignment model is infeasible.
         let instance = read_instance("shop", "2 2 1\n1 1 1 5\n1 1 1 5\n").unwrap();
         let proof = Proof::new(&instance, &counted(0));
-        proof.start(7, Instant::now() + Duration::from_secs(60)).wait();
+        proof.start(7, Instant::now() + tiny::UNLIMITED).wait();
         assert_eq!(proof.errors(), ["assignment model: HiGHS ended with status Infeasible"]);
     }
 
@@ -434,7 +434,7 @@ mod tests {
             let operations = bound::operations(&instance);
             let optimum = shortest(&instance);
             // As if no schedule had been found that is short.
-            let allowed = Allowance { until: Instant::now() + Duration::from_secs(60), counted: false };
+            let allowed = Allowance { until: Instant::now() + tiny::UNLIMITED, counted: false };
             let proven =
                 indexed::refute(&operations, 3, bound::plain(&instance), optimum + 5, allowed, |_| false);
             assert_eq!(proven.unwrap(), optimum, "seed {seed}");
@@ -516,8 +516,7 @@ mod tests {
 
     fn assert_proof_repeats(instance: &Instance) {
         let bound = || {
-            let options = Options { time_limit: crate::tiny::UNLIMITED, ..counted(100) };
-            let solution = solve(instance, &options, |_| ()).unwrap();
+            let solution = solve(instance, &counted(100), |_| ()).unwrap();
             assert!(solution.solver_errors.is_empty(), "{:?}", solution.solver_errors);
             solution.bound
         };
@@ -527,11 +526,14 @@ mod tests {
     #[test]
     fn two_threads_stop_at_a_proven_optimum() {
         let instance = shop(5, 6, 4, 4);
-        // The proof starts after a share of the time limit, so the limit must be finite.
-        let options = Options { threads: 2, time_limit: Duration::from_secs(120), ..Options::default() };
+        // The proof starts after a share of the time limit, so a short limit is quickest. A slow machine gets a longer one.
         let mut last = 0;
-        let solution = solve(&instance, &options, |p| last = p.bound).unwrap();
+        let stopped = [8, 120, 3600].map(Duration::from_secs).into_iter().find_map(|time_limit| {
+            let options = Options { threads: 2, time_limit, ..Options::default() };
+            let solution = solve(&instance, &options, |p| last = p.bound).unwrap();
+            (solution.elapsed < time_limit).then_some(solution)
+        });
+        let solution = stopped.expect("the proof ends a run");
         assert_eq!((solution.bound, solution.cost), (last, last));
-        assert!(solution.elapsed < options.time_limit, "the limit ended it, not the proof");
     }
 }

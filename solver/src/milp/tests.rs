@@ -143,7 +143,7 @@ fn a_model_that_highs_refuses_is_an_error() {
     let mut program = Program::whole(&exact_instance(1, 3, 24), None, 1000).unwrap();
     let variable = program.model.choices[0].start;
     program.model.constraints.push(constraint!(1e30 * variable <= 1));
-    let error = program.solve(Duration::from_secs(600), &|| false).unwrap_err();
+    let error = program.solve(tiny::UNLIMITED, &|| false).unwrap_err();
     assert!(error.contains("HiGHS"), "{error}");
 }
 

@@ -20,11 +20,21 @@ fn counted(iterations: u64, threads: usize) -> Options {
     }
 }
 
+/// Options for tests that look only at the plan. In a counted run the bound does not affect the search.
+fn search_only(iterations: u64) -> Options {
+    Options { without: Some(Part::Bound), ..counted(iterations, 1) }
+}
+
+/// Gives the bound the effort of `iterations`, and the search a tenth of them, which is enough for three jobs.
+fn solve_tiny(instance: &Instance, iterations: u64) -> Result<Solution, SolveError> {
+    let incumbent = Some(solve(instance, &search_only(iterations / 10), |_| ())?.plan);
+    solve(instance, &Options { incumbent, without: Some(Part::Search), ..counted(iterations, 1) }, |_| ())
+}
+
 #[test]
 fn counted_tries_come_to_their_end_where_there_is_no_job() {
     let instance = Instance { jobs: Vec::new(), ..tiny::instance(0, 3, 2, 24) };
-    let options = Options { iterations: Some(20), ..Options::default() };
-    let solution = solve(&instance, &options, |_| ()).unwrap();
+    let solution = solve(&instance, &counted(20, 1), |_| ()).unwrap();
     assert_eq!((solution.iterations, solution.cost), (20, 0), "it is the clock that has ended them");
 }
 
@@ -51,7 +61,7 @@ fn check_optima(first: u64) {
             _ => tiny::rich(seed, 3, 2, 24),
         };
         let optimum = tiny::optimum(&instance);
-        let solution = solve(&instance, &counted(3000, 1), |_| ()).unwrap();
+        let solution = solve_tiny(&instance, 3000).unwrap();
         assert!(solution.bound <= optimum, "seed {seed}: bound {} above optimum {optimum}", solution.bound);
         assert!(solution.cost >= optimum, "seed {seed}: plan {} below optimum {optimum}", solution.cost);
         optimal += usize::from(solution.cost == optimum);
@@ -88,7 +98,7 @@ fn check_makespans(first: u64) {
         };
         instance.jobs.iter_mut().skip(seed as usize % 2).for_each(|job| job.rejection_cost = None);
         let optimum = tiny::optimum(&instance);
-        match solve(&instance, &counted(1000, 1), |_| ()) {
+        match solve_tiny(&instance, 1000) {
             Ok(solution) => {
                 let (bound, cost) = (solution.bound, solution.cost);
                 assert!(bound <= optimum && optimum <= cost, "seed {seed}: {bound} {optimum} {cost}");
@@ -180,7 +190,7 @@ fn a_broken_promise_is_mended_by_moving_others() {
     let (mut mended, mut broken, mut more) = (0, 0, 0);
     for seed in 0..180 {
         let mut instance = tiny::instance(seed, 20, 3, 200);
-        let plan = solve(&instance, &counted(2000, 1), |_| ()).unwrap().plan;
+        let plan = solve(&instance, &search_only(2000), |_| ()).unwrap().plan;
         for j in (0..14).filter(|j| !plan.rejected.contains(j)) {
             instance.jobs[j].rejection_cost = None;
         }
@@ -192,15 +202,17 @@ fn a_broken_promise_is_mended_by_moving_others() {
         let left = calendar.windows().iter().map(|w| (w.0.max(first), w.1)).filter(|w| w.0 < w.1);
         *calendar = Calendar::new(left.collect()).unwrap();
         let mut missing = Vec::new();
-        let options = Options { incumbent: Some(plan), stability: 1 << 10, ..counted(3000, 1) };
+        let options = Options { incumbent: Some(plan), stability: 1 << 10, ..search_only(3000) };
         let _ = solve(&instance, &options, |p| missing.push(p.missing));
         assert!(missing.is_sorted_by(|a, b| a >= b), "seed {seed}: {missing:?}");
-        let mut afresh = usize::MAX;
-        let _ = solve(&instance, &counted(3000, 1), |p| afresh = p.missing);
         let last = missing.last().copied().unwrap_or(0);
         broken += usize::from(missing[0] > 0);
         mended += usize::from(last < missing[0]);
-        more += last.saturating_sub(afresh);
+        if last > 0 {
+            let mut afresh = usize::MAX;
+            let _ = solve(&instance, &search_only(3000), |p| afresh = p.missing);
+            more += last.saturating_sub(afresh);
+        }
     }
     assert!(
         broken >= 10 && mended >= 10 && more <= 1,
@@ -249,7 +261,7 @@ fn a_hint_is_taken_over_as_far_as_it_fits() {
     for seed in 0..60 {
         let mut instance = tiny::instance(seed, 14, 3, 100);
         let first = solve(&instance, &counted(0, 1), |_| ()).unwrap();
-        let better = solve(&instance, &counted(2000, 1), |_| ()).unwrap();
+        let better = solve(&instance, &search_only(2000), |_| ()).unwrap();
         // Meanwhile a job more has come, and stands in the way.
         let mut incumbent = first.plan.clone();
         let mut late = instance.jobs[seed as usize % 14].clone();
@@ -281,7 +293,7 @@ fn nothing_moves_for_less_than_it_is_worth() {
             _ => tiny::rich(seed, 14, 3, 100),
         };
         let first = solve(&instance, &counted(0, 1), |_| ()).unwrap();
-        let free = Options { incumbent: Some(first.plan.clone()), ..counted(2000, 1) };
+        let free = Options { incumbent: Some(first.plan.clone()), ..search_only(2000) };
         let thrifty = Options { worth: WORTH, ..free.clone() };
         let [free, thrifty] = [free, thrifty].map(|options| solve(&instance, &options, |_| ()).unwrap());
         let fewer = free.moved as i64 - thrifty.moved as i64;

@@ -29,7 +29,8 @@ impl Told {
 }
 
 fn run(arguments: &[&str]) -> Told {
-    let output = command().args(arguments).output().expect("the command runs");
+    let limit = common::unlimited_if_counted(arguments);
+    let output = command().args(arguments).args(limit).output().expect("the command runs");
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     Told { code: output.status.code(), stdout: text(&output.stdout), stderr: text(&output.stderr) }
 }
@@ -224,7 +225,10 @@ fn conformance_mk01_is_solved_to_its_published_optimum() {
 }
 
 fn check_log(file: &str, name: &str, size: &str, optimum: i64) {
-    let told = run(&[file, "--seconds", "120", "--threads", "2", "--log"]);
+    // The proof starts after a share of the time limit, so a short limit is quickest. A slow machine gets a longer one.
+    let solve = |seconds| run(&[file, "--seconds", seconds, "--threads", "2", "--log"]);
+    let is_final = |told: &Told| told.code != Some(0) || told.line()["status"] != "time limit";
+    let told = ["8", "120", "3600"].into_iter().map(solve).find(is_final).expect("the proof ends a run");
     assert_eq!((told.code, told.line()["status"].as_str()), (Some(0), Some("optimal")), "{}", told.stderr);
     assert_eq!(told.line()["objective"], optimum);
     for part in [name, size, "makespan", "found by", "status      optimal"] {

@@ -1,8 +1,6 @@
 //! Pieces and minimum waits through the public interface, on cases small enough to work out by hand.
 
-use millpool_solver::{
-    Cost, Instance, Lines, Malformed, Options, Plan, place, read_json, solve, verify, write_json,
-};
+use millpool_solver::{Cost, Instance, Lines, Malformed, Plan, place, read_json, solve, verify, write_json};
 use serde_json::{Value, json};
 
 /// One machine, on which a changeover to the other family takes a tick, and promised jobs with these operations.
@@ -26,17 +24,13 @@ fn spans(plan: &Plan) -> Vec<(i64, i64)> {
     plan.assignments.iter().map(|a| (a.start, a.end)).collect()
 }
 
-fn options() -> Options {
-    Options { iterations: Some(100), ..Options::default() }
-}
-
 #[test]
 fn a_plan_keeps_pieces_whole_and_waits_between_operations() {
     let pieces = json!({"count": 3, "each": 150, "per_tick": 60, "slack": 30});
     let ops = json!([op(0, 8, pieces, 4), op(0, 1, Value::Null, 500)]);
     let instance = read(json!([[0, 4], [10, 12], [20, 30]]), &[ops]).unwrap();
     assert_eq!(read_json(&write_json(&instance)).unwrap(), instance);
-    let plan = solve(&instance, &options(), |_| ()).unwrap().plan;
+    let plan = solve(&instance, &crate::common::counted(100), |_| ()).unwrap().plan;
     assert_eq!(spans(&plan), [(0, 25), (29, 30)]);
 
     let mut cut = plan.clone();
@@ -53,7 +47,7 @@ fn a_job_shop_with_waits_keeps_them_in_its_makespan() {
     instance.horizon = 100;
     instance.shop.machines[0].calendar = millpool_solver::Calendar::always(100);
     instance.jobs[0].ops[0].wait = 7;
-    let solution = solve(&instance, &options(), |_| ()).unwrap();
+    let solution = solve(&instance, &crate::common::counted(100), |_| ()).unwrap();
     assert_eq!((solution.cost, solution.bound), (17, 17));
 }
 
@@ -64,7 +58,7 @@ fn a_follower_takes_a_longer_changeover_in_the_time_its_pieces_leave_unused() {
     follower["fixed"] = json!({"machine": 0, "start": 2});
     let jobs = [json!([follower]), json!([op(1, 2, Value::Null, 0)])];
     let instance = read(json!([[0, 10], [20, 40]]), &jobs).unwrap();
-    let plan = solve(&instance, &options(), |_| ()).unwrap().plan;
+    let plan = solve(&instance, &crate::common::counted(100), |_| ()).unwrap().plan;
     assert_eq!(spans(&plan), [(2, 25), (0, 2)]);
     let standing = Plan { assignments: plan.assignments[..1].to_vec(), ..Plan::default() };
     let lines = Lines::from_plan(&instance, &standing).unwrap();

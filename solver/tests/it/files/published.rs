@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 use millpool_solver::{
-    Instance, JobShopFile, Layout, Options, Plan, Solution, read_instance, read_json, solve, verify,
+    Instance, JobShopFile, Layout, Plan, Solution, read_instance, read_json, solve, verify,
 };
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ pub const TAILLARD: &str = "Nb of jobs, Nb of Machines, Time seed, Machine seed,
     2 3 123 456 11 11\nTimes\n3 0 2\n4 2 5\nMachines\n1 2 3\n3 1 2\n";
 
 fn solved(instance: &Instance) -> Solution {
-    solve(instance, &Options { iterations: Some(300), ..Options::default() }, |_| ()).unwrap()
+    solve(instance, &crate::common::counted(300), |_| ()).unwrap()
 }
 
 #[test]
