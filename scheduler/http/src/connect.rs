@@ -2,6 +2,7 @@
 
 use crate::error::{self, Error, Result, internal, transport};
 use crate::json::{self, DESCRIPTORS};
+use crate::transcode::transcode;
 use crate::{Shared, guard};
 use axum::body::Body;
 use axum::http::{HeaderMap, StatusCode, Uri, header};
@@ -9,7 +10,7 @@ use axum::response::IntoResponse as _;
 use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
 use futures::{StreamExt as _, stream};
 use millpool_messages::msg;
-use millpool_scheduler_service::api::{MESSAGE_BYTES_READ_MAX, Operation};
+use millpool_scheduler_service::api::{MESSAGE_BYTES_READ_MAX, Operation, check_lists};
 use prost_reflect::{MessageDescriptor, MethodDescriptor};
 use serde_json::json;
 use std::convert::Infallible;
@@ -58,10 +59,10 @@ impl Encoding {
         }
     }
 
-    async fn read(self, message: MessageDescriptor, bytes: Bytes) -> Result<Bytes> {
+    async fn read(self, rpc: &'static str, message: MessageDescriptor, bytes: Bytes) -> Result<Bytes> {
         match self {
             Encoding::Json if bytes.len() > INLINE_JSON_BYTES_MAX => {
-                let translated = tokio::task::spawn_blocking(move || json::to_protobuf(message, &bytes));
+                let translated = tokio::task::spawn_blocking(move || translate_large(rpc, message, &bytes));
                 translated.await.map_err(internal)?
             }
             Encoding::Json => json::to_protobuf(message, &bytes),
@@ -74,6 +75,15 @@ impl Encoding {
             Encoding::Json => json::from_protobuf(message, &bytes),
             Encoding::Protobuf => Ok(bytes),
         }
+    }
+}
+
+/// Translates a large JSON request. One with a list over its limit is never built as a message: the service gets the bytes that
+/// were counted, and refuses them as it does over gRPC.
+fn translate_large(rpc: &str, message: MessageDescriptor, json: &[u8]) -> Result<Bytes> {
+    match transcode(&message, json) {
+        Some(encoded) if check_lists(rpc, &encoded).is_err() => Ok(encoded.into()),
+        _ => json::to_protobuf(message, json),
     }
 }
 
@@ -103,7 +113,7 @@ pub(crate) async fn call(app: Shared, uri: Uri, headers: HeaderMap, body: Body) 
         if method.is_server_streaming() {
             request = open_envelope(request, has_gzip_envelope).await?;
         }
-        Ok::<_, Error>((metadata, encoding.read(method.input(), request).await?, deadline))
+        Ok::<_, Error>((metadata, encoding.read(path, method.input(), request).await?, deadline))
     };
     let opened = opened.await;
     if method.is_server_streaming() {
@@ -220,6 +230,54 @@ fn envelopes(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use millpool_scheduler_service::api::{OPERATIONS, path};
+    use prost_reflect::DynamicMessage;
+
+    /// Each field of each request, with values of every JSON type. A field of a type that `transcode` lacks fails here.
+    #[test]
+    fn both_translations_agree_on_every_field() {
+        let values = r#"null true false 0 1 -1 2.0 2.5 300 2147483648 4294967296 18446744073709551615 1e30 "" "7" "-7" "-0"
+            "钢\n" "+/8=" "-_8" "QQ===" "MACHINE_CLASS_MILL" {} {"unknown":1} []"#;
+        let mut messages: Vec<_> = OPERATIONS.iter().filter_map(method).map(|rpc| rpc.input()).collect();
+        let mut seen = std::collections::BTreeSet::new();
+        while let Some(message) = messages.pop() {
+            let read = |bytes: &[u8]| (bytes.len(), DynamicMessage::decode(message.clone(), bytes).unwrap());
+            for field in message.fields().filter(|field| seen.insert(field.full_name().to_owned())) {
+                messages.extend(field.kind().as_message().cloned());
+                for value in values.split_whitespace() {
+                    let single = format!(r#"{{"{}":{value}}}"#, field.name());
+                    for json in [single, format!(r#"{{"{}":[{value},{value}]}}"#, field.json_name())] {
+                        let full = json::to_protobuf(message.clone(), json.as_bytes()).ok();
+                        let streamed = transcode(&message, json.as_bytes());
+                        assert_eq!(streamed.as_deref().map(read), full.as_deref().map(read), "{json}");
+                    }
+                }
+            }
+        }
+        assert!(seen.len() > 500, "{}", seen.len());
+    }
+
+    #[test]
+    fn a_long_list_gets_the_same_refusal_without_being_built() {
+        let input = method(Operation::of(path::Quote).unwrap()).unwrap().input();
+        let refusal =
+            |bytes: &[u8]| check_lists(path::Quote, bytes).err().map(|status| status.message().to_owned());
+        for (length, expected) in [(1, "order.route (count)"), (250, "request (bytes)")] {
+            let route = json!(vec![json!({ "setupFamily": "a".repeat(length) }); 5000]);
+            let json = format!(r#"{{"order":{{"route":{route},"reference":"a"}}}}"#);
+            let sent = translate_large(path::Quote, input.clone(), json.as_bytes()).unwrap();
+            let built = json::to_protobuf(input.clone(), json.as_bytes()).unwrap();
+            assert!(sent != built, "only a message that was built has its fields in the schema's order");
+            assert_eq!(refusal(&sent), refusal(&built));
+            assert!(refusal(&sent).unwrap().starts_with(expected));
+
+            let replaced = format!(r#"{{"order":{{"route":{route},"route":[]}}}}"#);
+            assert_eq!(
+                refusal(&translate_large(path::Quote, input.clone(), replaced.as_bytes()).unwrap()),
+                None
+            );
+        }
+    }
 
     #[tokio::test]
     async fn a_stream_takes_exactly_one_envelope() {

@@ -18,12 +18,15 @@ mod openapi;
 mod proxies;
 mod tables;
 mod throttle;
+mod transcode;
 
 pub use assets::Assets;
 pub use auth::ResetMailer;
 pub use listener::{Accepted, Io, serve, serve_accepted};
 pub use oidc::{OidcOptions, OidcSettings};
 pub use proxies::TrustedProxies;
+#[doc(hidden)]
+pub use transcode::transcode;
 
 use axum::Router;
 use axum::middleware::from_fn_with_state;
