@@ -126,14 +126,14 @@ pub fn finished(seq: u64, machine: &str, booking: &str, operation: u32) -> v1::A
     event(seq, machine, What::OperationFinished(what))
 }
 
-fn down(seq: u64, machine: &str, expected_until_s: i64) -> v1::AgentEvent {
+pub fn down(seq: u64, machine: &str, expected_until_s: i64) -> v1::AgentEvent {
     let what = v1::MachineDown { reason: "spindle".into(), expected_until_s, ..Default::default() };
     event(seq, machine, What::MachineDown(what))
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn one_agent_a_plant_with_a_clock_that_is_right_and_its_own_machines() {
-    let mut cluster = Cluster::with(3, &[("optimise-for-ms", "0"), ("silent-after-s", "2")]).await;
+    let mut cluster = Cluster::simulated_with(3, &[("silent-after-s", "2")]).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let at = cluster.client(leader, "agent:p-1");
@@ -234,9 +234,9 @@ async fn one_agent_a_plant_with_a_clock_that_is_right_and_its_own_machines() {
     eventually("the place to be given away", || async { other().await.ok() }).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_agent_whose_clock_goes_wrong_is_sent_away_and_goes_on_after_a_spare_where_it_was() {
-    let cluster = Cluster::with(1, &[("optimise-for-ms", "0"), ("silent-after-s", "1")]).await;
+    let cluster = Cluster::simulated_with(1, &[("silent-after-s", "1")]).await;
     found_alliance(&cluster.operator(0)).await;
     let at = cluster.client(0, "agent:p-1");
     let mut agent = Agent::attach(&at, "p-1", "a-1", "box").await.unwrap();
@@ -255,9 +255,9 @@ async fn an_agent_whose_clock_goes_wrong_is_sent_away_and_goes_on_after_a_spare_
     assert_eq!(again.welcome.applied_seq, 2);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_leader_whose_clock_most_plants_contradict_has_another_lead() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     let operator = cluster.operator(leader);
     found_alliance(&operator).await;
@@ -294,9 +294,9 @@ async fn a_plant_whose_agent_turns_back_before_it_has_kept_a_list_is_not_heard()
 }
 
 /// Leadership goes and comes back sooner than the leader looks for silent plants.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_leads_again_does_not_miss_whom_it_missed_before() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     drop(Agent::attach(&cluster.client(leader, "agent:p-1"), "p-1", "a-1", "box").await.unwrap());
@@ -406,9 +406,9 @@ async fn events_are_applied_once_and_in_order() {
     assert_eq!(agent.applied().await.seq, 14);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn reports_that_pile_up_go_to_the_log_together_and_what_comes_between_them_is_heard() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let mut agent = Agent::attach(&cluster.client(leader, "agent:p-1"), "p-1", "a-1", "box").await.unwrap();
@@ -448,9 +448,9 @@ async fn reports_that_pile_up_go_to_the_log_together_and_what_comes_between_them
     assert_eq!((applied, ended.reason.as_str()), (220, "CLOCK_SKEW"));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_plant_hears_of_its_work_at_once() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let bo = cluster.client(leader, "buyer:bo");
@@ -512,9 +512,9 @@ async fn a_plant_is_told_how_many_pieces_come_to_it_and_what_its_machines_draw()
     assert_eq!(waits(&left), [(1, false)]);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn after_a_breakdown_displaced_work_is_placed_anew_and_the_buyer_is_told() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let bo = cluster.client((leader + 1) % 3, "buyer:bo");
@@ -597,6 +597,6 @@ async fn after_a_breakdown_displaced_work_is_placed_anew_and_the_buyer_is_told()
     assert!(all.await.entries.iter().all(|e| e.machine_id == "mill-2"));
     let mut list = agent.dispatch().await;
     while list.items.len() < 6 {
-        list = tokio::time::timeout(Duration::from_secs(5), agent.dispatch()).await.unwrap();
+        list = agent.dispatch().await;
     }
 }

@@ -48,9 +48,9 @@ async fn offers(client: &Client) -> Option<Vec<v1::Offer>> {
     Some(client.capacity().list_offers(v1::ListOffersRequest::default()).await.ok()?.into_inner().offers)
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn standing_offers_roll_on_after_failover_and_long_downtime() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     plants(&cluster).await;
     let leader = cluster.leader().await;
     // A follower forwards every write.

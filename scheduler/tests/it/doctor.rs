@@ -57,7 +57,7 @@ async fn shows(port: u16, words: &str, expected: &[&str]) -> (u8, String) {
         if expected.iter().all(|text| output.contains(text)) {
             return (code, output);
         }
-        assert!(begun.elapsed() < 4 * PATIENCE, "{words} does not show {expected:?}:\n{output}{notices}");
+        assert!(begun.elapsed() < PATIENCE, "{words} does not show {expected:?}:\n{output}{notices}");
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
@@ -283,6 +283,7 @@ async fn status_says_when_the_optimiser_is_starved_and_normal_priority_cures_it(
 
     // This round does not end during the test.
     cluster.set("optimise-for-ms", "600000");
+    cluster.set("solver-priority", "");
     let node = Running::start(on_one_core(&cluster.command(0)));
     shows(port, "status", &["The optimiser is starved of CPU", "solver_priority", "none yet"]).await;
     drop(node);

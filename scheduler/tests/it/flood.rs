@@ -1,95 +1,149 @@
-//! One caller asks for far more than a node bears, and the others go about their business.
+//! One caller's flood does not lock out the others.
+//!
+//! The tests stall the planner of a simulated cluster, queue their requests, and check the order in which those are served.
+//! The planner's own tests check the share of its time that slow searches get.
 
-use crate::agents::{Agent, started};
+use crate::agents::{Agent, down, started};
 use crate::harness::*;
+use crate::simulated::WRITE_TIME;
 use millpool_alliance::idempotency::LARGE_BYTES_MAX;
 use millpool_proto::v1;
+use millpool_scheduler::planner::QUEUE_MAX;
+use millpool_scheduler::{api, wire};
 use prost::Message as _;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::sync::mpsc;
+use std::time::Duration;
 use tokio::task::JoinSet;
-use tonic::Code;
+use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-/// With 256 requests open on each, they are twice as many as may wait.
-const CONNECTIONS: usize = 8;
-const REQUESTS_MAX: usize = CONNECTIONS * 256;
+/// The requests that a node serves at once on one connection.
+const REQUESTS_PER_CONNECTION: usize = 256;
 
 fn order_of(operations: usize) -> v1::Order {
-    order(["a", "b"].iter().cycle().take(operations).map(|family| operation(family, 30)).collect())
+    order(["a", "b"].iter().cycle().take(operations).map(|family| operation(family, 5)).collect())
 }
 
-/// Asks over and over for a long route at a price that nobody makes it for, and counts how often that is too much.
-async fn flood(client: Client, overloaded: Arc<AtomicUsize>) {
-    loop {
-        let request = v1::BookRequest {
-            request_id: fresh(),
-            order: Some(order_of(8)),
-            terms: Some(v1::Terms { price_max_fen: 1, ..Default::default() }),
-            ..Default::default()
-        };
-        let refusal = client.booking().book(request).await.unwrap_err();
-        if said(&refusal).reason == "OVERLOADED" {
-            let delay = refusal.get_details_retry_info().and_then(|info| info.retry_delay);
-            assert_eq!((refusal.code(), delay.is_some()), (Code::ResourceExhausted, true));
-            overloaded.fetch_add(1, Ordering::Relaxed);
-        }
-    }
+async fn quote(client: Client, operations: usize, serializable: bool) -> Vec<v1::Option> {
+    let consistency = Some(v1::Consistency { serializable, ..Default::default() });
+    let request = v1::QuoteRequest { order: Some(order_of(operations)), consistency };
+    client.booking().quote(request).await.unwrap().into_inner().options
 }
 
-#[tokio::test]
+async fn book(client: Client) -> Result<v1::Booking, Status> {
+    let request = v1::BookRequest { request_id: fresh(), order: Some(order_of(1)), ..Default::default() };
+    Ok(client.booking().book(request).await?.into_inner().booking.unwrap())
+}
+
+/// Returns when every task has gone as far as it can, because only then does simulated time pass.
+async fn settle() {
+    tokio::time::sleep(5 * WRITE_TIME).await;
+}
+
+/// Books work at a plant, and attaches its agent.
+async fn plant_with_work(cluster: &Cluster, leader: usize, plant: &str, other: &str) -> (Agent, v1::Booking) {
+    let agent =
+        Agent::attach(&cluster.client(leader, &format!("agent:{plant}")), plant, "agent", "outbox").await;
+    let order = v1::Order { excluded_plants: vec![other.into()], ..order_of(1) };
+    (agent.unwrap(), cluster.client(leader, "buyer:bo").book(order).await)
+}
+
+/// Stalls the planner for 200 ms: it repairs a breakdown at `p-2` once the report is on disk, and that write is slow.
+async fn stall_planner(cluster: &Cluster, leader: usize) -> Agent {
+    let (agent, _) = plant_with_work(cluster, leader, "p-2", "p-1").await;
+    settle().await;
+    cluster.simulation().set_write_time(Duration::from_millis(200));
+    agent.report(vec![down(1, "mill-3", minutes(25 * 24 * 60))]).await;
+    settle().await;
+    cluster.simulation().set_write_time(WRITE_TIME);
+    agent
+}
+
+#[tokio::test(start_paused = true)]
 async fn who_floods_a_node_is_refused_and_nobody_else_is() {
-    flooded(&Cluster::start(1).await, 0, 0).await;
+    flooded(&Cluster::simulated(1).await, 0, 0).await;
 }
 
 /// There all callers share one connection to the leader.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn who_floods_a_follower_is_refused_and_nobody_else_is() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     flooded(&cluster, leader, (leader + 1) % 3).await;
 }
 
-/// Buyers call on the node `asked`, and plants on the leader.
-async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
-    found_alliance(&cluster.operator(leader)).await;
-    lend_many_mills(&cluster.operator(leader)).await;
-    let (overloaded, mut flooding) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
-    let refused = || overloaded.load(Ordering::Relaxed);
-    let clients: Vec<_> = (0..CONNECTIONS).map(|_| cluster.client(asked, "buyer:mallory")).collect();
-    // Release builds get all requests at once. Unoptimised nodes would miss their heartbeats just decoding so many, so
-    // their flood grows until it overloads them.
-    let step = if env!("CARGO_BIN_EXE_millpool-scheduler").contains("/release/") { REQUESTS_MAX } else { 32 };
-    while flooding.len() < REQUESTS_MAX && refused() < 32 {
-        for client in clients.iter().cycle().take(step) {
-            flooding.spawn(flood(client.clone(), overloaded.clone()));
-        }
-        tokio::time::sleep(Duration::from_millis(200)).await;
+/// Counts the responses that have arrived. Each must be an overload refusal that says when to retry.
+fn refusals(flood: &mut JoinSet<Result<v1::Booking, Status>>) -> usize {
+    let mut count = 0;
+    while let Some(response) = flood.try_join_next() {
+        let refusal = response.unwrap().unwrap_err();
+        assert_eq!((refusal.code(), &*said(&refusal).reason), (Code::ResourceExhausted, "OVERLOADED"));
+        assert!(refusal.get_details_retry_info().is_some_and(|info| info.retry_delay.is_some()));
+        count += 1;
     }
-    eventually("a full queue", || async { (refused() > 0).then_some(()) }).await;
-
-    // Each of these is asked once.
-    let (bo, before) = (cluster.client(asked, "buyer:bo"), refused());
-    let mut booked = Vec::new();
-    for _ in 0..10 {
-        let order = order(vec![operation("a", 30)]);
-        let quote = v1::QuoteRequest { order: Some(order.clone()), consistency: None };
-        bo.booking().quote(quote).await.unwrap();
-        booked.push(bo.book(order).await);
-    }
-    let (first, place) = (&booked[0].id, &booked[0].assignments[0]);
-    let agent = cluster.client(leader, &format!("agent:{}", place.plant_id));
-    let mut plant = Agent::attach(&agent, &place.plant_id, "agent", "outbox").await.unwrap();
-    plant.report(vec![started(1, &place.machine_id, first, 0)]).await;
-    plant.applied().await;
-    assert_eq!(bo.get(first).await.unwrap().assignments[0].state(), v1::OperationState::Running);
-
-    assert!(refused() > before, "the flood went on meanwhile");
-    assert!(flooding.try_join_next().is_none(), "and each of its refusals said when to ask again");
+    count
 }
 
-/// Mills in both plants, each faster and dearer than the one before: many ways are better in something, and a quote looks for all.
+/// Buyers call the node `asked`, and plants the leader.
+async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
+    found_alliance(&cluster.operator(leader)).await;
+    let (mut plant, work) = plant_with_work(cluster, leader, "p-1", "p-2").await;
+    let _agent = stall_planner(cluster, leader).await;
+    let mut flood = JoinSet::new();
+    for _ in 0..2 * QUEUE_MAX / REQUESTS_PER_CONNECTION {
+        let client = cluster.client(asked, "buyer:mallory");
+        for _ in 0..REQUESTS_PER_CONNECTION {
+            flood.spawn(book(client.clone()));
+        }
+    }
+    settle().await;
+    assert_eq!(refusals(&mut flood), QUEUE_MAX);
+
+    let bo = cluster.client(asked, "buyer:bo");
+    let quotes: JoinSet<_> = (0..10).map(|_| quote(bo.clone(), 1, false)).collect();
+    let bookings: JoinSet<_> = (0..10).map(|_| book(bo.clone())).collect();
+    plant.report(vec![started(1, &work.assignments[0].machine_id, &work.id, 0)]).await;
+    settle().await;
+    assert_eq!(refusals(&mut flood), 20, "the flood makes room for the other buyer");
+
+    assert!(quotes.join_all().await.iter().all(|options| !options.is_empty()));
+    let last = bookings.join_all().await.into_iter().map(|booking| booking.unwrap().revision).max().unwrap();
+    assert!(last < work.revision + 50, "the buyers take turns: {} to {last}", work.revision);
+    plant.applied().await;
+    let running = bo.get(&work.id).await.unwrap();
+    assert_eq!(running.assignments[0].state(), v1::OperationState::Running);
+    assert!(running.revision < last, "the report does not wait for the bookings");
+}
+
+/// Operators' requests share a queue with plants' reports. Three operations are the most that the planner quotes itself.
+#[tokio::test(start_paused = true)]
+async fn a_backlog_of_quotes_leaves_turns_for_hundreds_of_entries() {
+    let cluster = Cluster::simulated(1).await;
+    let operator = cluster.operator(0);
+    found_alliance(&operator).await;
+    let fast = v1::Machine { speed_permille: 2000, ..mill("fast", "p-1") };
+    operator.capacity().put_machine(put_machine(fast)).await.unwrap();
+    let _agent = stall_planner(&cluster, 0).await;
+    let buyers = [0, 1, 2, 3].map(|n| cluster.client(0, &format!("buyer:b-{n}")));
+    let quotes: JoinSet<_> = (0..300).map(|n| quote(buyers[n % 4].clone(), 3, false)).collect();
+    settle().await;
+    let put = |n| {
+        let mut capacity = operator.capacity();
+        async move { capacity.put_member(put_member(&format!("new-{n}"))).await.unwrap() }
+    };
+    let entries: JoinSet<_> = (0..200).map(put).collect();
+    settle().await;
+
+    // The quotes that are served after this last entry use the fast mill.
+    let open = offer("o-fast", "fast", minutes(-60), minutes(24 * 60));
+    operator.capacity().create_offer(create_offer(open)).await.unwrap();
+    entries.join_all().await;
+    let quotes = quotes.join_all().await;
+    let earlier = quotes.iter().filter(|options| options[0].assignments[0].machine_id != "fast").count();
+    assert!((200..=201).contains(&earlier), "{earlier} quotes were served among 201 entries");
+}
+
+/// Mills in both plants, each faster and more expensive than the one before, so that a quote has many options.
 async fn lend_many_mills(operator: &Client) {
     let mut capacity = operator.capacity();
     for n in 0..60 {
@@ -102,67 +156,42 @@ async fn lend_many_mills(operator: &Client) {
     }
 }
 
-/// What operators ask waits in one queue with what plants report, and is refused once it has waited for a second. Three operations
-/// are the most that the planner quotes itself.
-#[tokio::test]
-async fn slow_quotes_without_end_leave_time_for_hundreds_of_entries() {
-    let cluster = Cluster::start(1).await;
-    let operator = cluster.operator(0);
-    found_alliance(&operator).await;
-    lend_many_mills(&operator).await;
-    let (quoted, mut flooding) = (Arc::new(AtomicUsize::new(0)), JoinSet::<()>::new());
-    for n in 0..4 {
-        let (mut buyer, quoted) = (cluster.client(0, &format!("buyer:b-{n}")).booking(), quoted.clone());
-        flooding.spawn(async move {
-            loop {
-                let request = v1::QuoteRequest { order: Some(order_of(3)), consistency: None };
-                quoted.fetch_add(buyer.quote(request).await.is_ok().into(), Ordering::Relaxed);
-            }
-        });
-    }
-    eventually("quotes", || async { (quoted.load(Ordering::Relaxed) > 0).then_some(()) }).await;
-
-    let put = |n| {
-        let mut capacity = operator.capacity();
-        async move { capacity.put_member(put_member(&format!("new-{n}"))).await.is_ok() }
+/// Starts a long quote on another thread. It holds its turn and its pool's lock until the sender is dropped.
+fn hold_long_quote(core: api::Core) -> (mpsc::Sender<()>, std::thread::JoinHandle<bool>) {
+    let ((enter, entered), (release, released)) = (mpsc::channel(), mpsc::channel::<()>());
+    let (runtime, view) = (tokio::runtime::Handle::current(), core.consensus.state());
+    let newest = move || {
+        let _ = enter.send(());
+        assert_eq!(released.recv_timeout(PATIENCE), Err(mpsc::RecvTimeoutError::Disconnected));
+        view.clone()
     };
-    let done = futures::future::join_all((0..200).map(put)).await;
-    assert_eq!(done.into_iter().filter(|is_done| *is_done).count(), 200);
+    let order = wire::booking::read_order(order_of(4)).unwrap();
+    let thread = std::thread::spawn(move || {
+        runtime.block_on(core.quotes.quote(api::operator(), newest, order)).is_ok()
+    });
+    entered.recv_timeout(PATIENCE).unwrap();
+    (release, thread)
 }
 
-async fn timed_quote(client: Client, request: v1::QuoteRequest) -> (v1::QuoteResponse, Duration) {
-    let began = Instant::now();
-    let quote = client.booking().quote(request).await.unwrap().into_inner();
-    (quote, began.elapsed())
-}
-
-/// Short quotes run back to back during a long one. If they queued behind it, one in every round would take nearly as long as
-/// the long quote. The median ignores rounds with a cold cache or a stalled machine.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nobody_waits_for_the_quote_of_a_long_route() {
-    const ROUNDS: usize = 9;
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
     lend_many_mills(&cluster.operator(0)).await;
     let (bo, cy) = (cluster.client(0, "buyer:bo"), cluster.client(0, "buyer:cy"));
+    // Long quotes have half of the cores.
+    let turns = std::thread::available_parallelism().unwrap().get().div_ceil(2);
+    let (gates, threads): (Vec<_>, Vec<_>) =
+        (0..turns).map(|_| hold_long_quote(cluster.simulation().core(0).clone())).unzip();
+    let mut long = JoinSet::from_iter([false, true].map(|serializable| quote(cy.clone(), 16, serializable)));
+    settle().await;
     for serializable in [false, true] {
-        let consistency = Some(v1::Consistency { serializable, ..Default::default() });
-        let request = |operations| v1::QuoteRequest { order: Some(order_of(operations)), consistency };
-        let mut shares = Vec::new();
-        for _ in 0..ROUNDS {
-            let long = tokio::spawn(timed_quote(cy.clone(), request(16)));
-            let mut slowest = Duration::ZERO;
-            while !long.is_finished() {
-                slowest = slowest.max(timed_quote(bo.clone(), request(1)).await.1);
-            }
-            let (quote, took) = long.await.unwrap();
-            assert_eq!(quote.options.len(), 6);
-            shares.push(slowest.div_duration_f64(took));
-        }
-        shares.sort_by(f64::total_cmp);
-        println!("slowest short quote / long quote, serializable: {serializable}: {shares:.2?}");
-        assert!(shares[ROUNDS / 2] < 0.5, "short quotes waited for the long one");
+        assert!(!quote(bo.clone(), 1, serializable).await.is_empty());
     }
+    assert!(long.try_join_next().is_none(), "a long quote ran on the planner, or in a short quote's turn");
+    drop(gates);
+    assert!(threads.into_iter().all(|thread| thread.join().unwrap()));
+    assert_eq!(Vec::from_iter(long.join_all().await.iter().map(Vec::len)), [6, 6]);
 }
 
 /// A mill with changeovers between all of its families, each of which has a long name: some 90 KB.

@@ -20,11 +20,11 @@ fn cancel(booking_id: &str) -> v1::CancelBookingRequest {
     v1::CancelBookingRequest { request_id: fresh(), booking_id: booking_id.into(), reason: "changed".into() }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_is_over_is_forgotten_though_nobody_asks_for_anything() {
     // A minute of the alliance passes in a second.
     let epoch_ms = (now_s() * 1000).to_string();
-    let cluster = Cluster::with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
+    let cluster = Cluster::simulated_with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let bo = cluster.client(0, "buyer:bo");
@@ -40,11 +40,11 @@ async fn what_is_over_is_forgotten_though_nobody_asks_for_anything() {
     assert_eq!(bo.get(&open.id).await.unwrap().status(), BookingStatus::Confirmed);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_is_told_that_nobody_has_begun_what_was_due() {
     // A minute of the alliance passes in a second.
     let epoch_ms = (now_s() * 1000).to_string();
-    let cluster = Cluster::with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
+    let cluster = Cluster::simulated_with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     change_policy(&operator, |policy| policy.lead_s = 0).await;
@@ -164,9 +164,9 @@ async fn what_was_stored_can_be_changed_with_the_revision_that_the_answer_named(
     assert_eq!(said(&op.capacity().put_member(old).await.unwrap_err()).reason, "REVISION_MISMATCH");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_hold_that_has_expired_gives_its_time_back_and_cannot_be_confirmed() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
     let bo = cluster.client(0, "buyer:bo");
     let request = v1::BookRequest {
@@ -188,9 +188,9 @@ async fn a_hold_that_has_expired_gives_its_time_back_and_cannot_be_confirmed() {
 }
 
 /// What is held is on no plant's list yet, and one that is not heard would not hear of it when it is confirmed.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_is_held_at_a_plant_that_fell_silent_is_confirmed_elsewhere_or_once_it_is_heard() {
-    let cluster = Cluster::with(1, &[("optimise-for-ms", "0"), ("silent-after-s", "1")]).await;
+    let cluster = Cluster::simulated_with(1, &[("silent-after-s", "1")]).await;
     found_alliance(&cluster.operator(0)).await;
     let at = cluster.client(0, "agent:p-2");
     let agent = crate::agents::Agent::attach(&at, "p-2", "a-1", "box").await.unwrap();
@@ -464,7 +464,7 @@ async fn what_was_quoted_for_nothing_is_not_booked_at_a_price() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_background_makes_the_plan_cheaper_and_says_how_near_to_the_best_it_is() {
-    let settings = [("optimise-for-ms", "700"), ("optimise-every-ms", "300")];
+    let settings = [("solver-priority", "idle"), ("optimise-for-ms", "700"), ("optimise-every-ms", "300")];
     let cluster = Cluster::with(1, &settings).await;
     let op = cluster.operator(0);
     op.capacity().put_member(put_member("acme")).await.unwrap();
@@ -534,9 +534,9 @@ async fn an_order_is_made_from_start_to_end() {
 
 /// A quote that accepts what a node knows is answered by that node, leader or not, majority or not, on what it has
 /// applied.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn any_node_quotes_from_what_it_knows() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let follower = (leader + 1) % 3;

@@ -1,6 +1,7 @@
 //! The shipped binary as one process or three, on free ports and in a temporary folder, and clients that
-//! speak to it as somebody.
+//! speak to it as somebody. A test that depends on timing takes a simulated cluster instead.
 
+use crate::simulated::{Simulation, now_ms};
 pub use millpool_demo::ports::free_ports;
 use millpool_proto::v1::admin_service_client::AdminServiceClient;
 use millpool_proto::v1::agent_service_client::AgentServiceClient;
@@ -11,14 +12,16 @@ use millpool_proto::v1::plan_service_client::PlanServiceClient;
 use millpool_proto::v1::plant_service_client::PlantServiceClient;
 use millpool_proto::v1::remote_service_client::RemoteServiceClient;
 use millpool_proto::v1::{self, GetStatusResponse};
+use millpool_scheduler::config::FirstMember;
 use std::collections::HashMap;
 use std::future::Future;
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
+use tokio::time::Instant;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
@@ -26,12 +29,12 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 use tonic_types::StatusExt as _;
 
-/// How long anything that takes its time may take.
-pub const PATIENCE: Duration = Duration::from_secs(30);
+/// How long a test waits before it reports a hang.
+pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// Seconds since the Unix epoch.
 pub fn now_s() -> i64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs() as i64)
+    now_ms() / 1000
 }
 
 /// A request id that no other has.
@@ -40,11 +43,12 @@ pub fn fresh() -> String {
     format!("{}-{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed))
 }
 
-/// Coordinators as processes. They die with it.
+/// Coordinators as processes, or simulated. They die with it.
 pub struct Cluster {
     nodes: Vec<Node>,
     folder: tempfile::TempDir,
     settings: Vec<(String, String)>,
+    simulation: Option<Simulation>,
 }
 
 struct Node {
@@ -64,26 +68,56 @@ impl Cluster {
 
     /// Starts `count` nodes with these settings, and waits until they have a leader and a storage format.
     pub async fn with(count: usize, settings: &[(&str, &str)]) -> Cluster {
-        let mut cluster = Cluster::spawn(count, settings);
-        cluster.leader().await;
-        for index in 0..count {
-            let raised = || async { cluster.status(index).await.filter(|s| s.format == s.format_max) };
+        Cluster::spawn(count, settings).ready().await
+    }
+
+    /// Starts `count` [simulated](crate::simulated) nodes. The test needs `start_paused = true`.
+    pub async fn simulated(count: usize) -> Cluster {
+        Cluster::simulated_with(count, &[]).await
+    }
+
+    /// The same with these settings.
+    pub async fn simulated_with(count: usize, settings: &[(&str, &str)]) -> Cluster {
+        let mut cluster = Cluster::new(count, settings);
+        let member = |node: &Node| FirstMember {
+            node_id: node.id as u64,
+            peer_address: format!("127.0.0.1:{}", node.peer),
+            public_address: format!("127.0.0.1:{}", node.public),
+        };
+        let log = std::fs::File::create(cluster.log_file(0)).unwrap();
+        cluster.simulation = Some(Simulation::new(cluster.nodes.iter().map(member).collect(), log));
+        (0..count).for_each(|i| cluster.start_node(i));
+        cluster.ready().await
+    }
+
+    pub fn simulation(&self) -> &Simulation {
+        self.simulation.as_ref().expect("a simulated cluster")
+    }
+
+    async fn ready(mut self) -> Cluster {
+        self.leader().await;
+        for index in 0..self.len() {
+            let raised = || async { self.status(index).await.filter(|s| s.format == s.format_max) };
             eventually("the first storage format", raised).await;
         }
-        cluster
+        self
     }
 
     /// Starts `count` nodes without waiting for them.
     pub fn spawn(count: usize, settings: &[(&str, &str)]) -> Cluster {
+        let mut cluster = Cluster::new(count, settings);
+        (0..count).for_each(|i| cluster.start_node(i));
+        cluster
+    }
+
+    fn new(count: usize, settings: &[(&str, &str)]) -> Cluster {
         let mut ports = free_ports(4 * count).unwrap().into_iter();
         let mut port = || ports.next().unwrap();
         let nodes = (1..=count)
             .map(|id| Node { id, public: port(), peer: port(), metrics: port(), web: port(), process: None })
             .collect();
         let settings = settings.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect();
-        let mut cluster = Cluster { nodes, folder: tempfile::tempdir().unwrap(), settings };
-        (0..count).for_each(|i| cluster.start_node(i));
-        cluster
+        Cluster { nodes, folder: tempfile::tempdir().unwrap(), settings, simulation: None }
     }
 
     /// Nodes have this setting from their next start on.
@@ -143,14 +177,21 @@ impl Cluster {
         if !self.settings.iter().any(|(flag, _)| flag == "drawings") {
             set("drawings", &self.folder.path().join("drawings").display().to_string());
         }
-        // An empty `drawings` leaves the setting out.
-        let given = self.settings.iter().filter(|(flag, value)| flag != "drawings" || !value.is_empty());
+        // At idle priority, the optimiser would wait for the other tests.
+        if !self.settings.iter().any(|(flag, _)| flag == "solver-priority") {
+            set("solver-priority", "normal");
+        }
+        // An empty value leaves the setting out.
+        let given = self.settings.iter().filter(|(_, value)| !value.is_empty());
         given.for_each(|(flag, value)| set(flag, value));
         command
     }
 
     /// Starts a node on what its folder holds.
     pub fn start_node(&mut self, index: usize) {
+        if let Some(simulation) = &mut self.simulation {
+            return simulation.start(index, &self.settings);
+        }
         let file = self.log_file(index);
         let log = std::fs::File::options().create(true).append(true).open(file).unwrap();
         let mut command = self.command(index);
@@ -162,14 +203,17 @@ impl Cluster {
         self.folder.path().join(format!("node-{}.log", self.nodes[index].id))
     }
 
-    /// What a node has said.
+    /// What a node has logged. Simulated nodes share one log.
     pub fn log(&self, index: usize) -> String {
+        let index = if self.simulation.is_some() { 0 } else { index };
         std::fs::read_to_string(self.log_file(index)).unwrap_or_default()
     }
 
     /// Kills a node with SIGKILL.
     pub fn kill(&mut self, index: usize) {
-        if let Some(mut process) = self.nodes[index].process.take() {
+        if let Some(simulation) = &mut self.simulation {
+            simulation.kill(index);
+        } else if let Some(mut process) = self.nodes[index].process.take() {
             process.kill().unwrap();
             process.wait().unwrap();
         }
@@ -194,6 +238,9 @@ impl Cluster {
 
     /// Whether a node's process is there.
     pub fn is_up(&mut self, index: usize) -> bool {
+        if let Some(simulation) = &self.simulation {
+            return simulation.is_up(index);
+        }
         let process = self.nodes[index].process.as_mut();
         process.is_some_and(|p| p.try_wait().is_ok_and(|status| status.is_none()))
     }
@@ -229,7 +276,7 @@ impl Cluster {
     pub async fn status(&self, index: usize) -> Option<GetStatusResponse> {
         let mut admin = self.operator(index).admin();
         let asked = admin.get_status(v1::GetStatusRequest {});
-        let answer = tokio::time::timeout(Duration::from_secs(5), asked).await.ok()?;
+        let answer = tokio::time::timeout(PATIENCE / 4, asked).await.ok()?;
         answer.ok().map(tonic::Response::into_inner)
     }
 
@@ -245,7 +292,13 @@ impl Cluster {
 
     /// A client of a node that says it is `token`, e.g. `buyer:bo`.
     pub fn client(&self, index: usize, token: &str) -> Client {
-        Client::of(self.nodes[index].public, token)
+        let port = self.nodes[index].public;
+        match &self.simulation {
+            Some(simulation) => {
+                Client::over(simulation.network.dial(&endpoint(port), Default::default()), token)
+            }
+            None => Client::of(port, token),
+        }
     }
 
     /// An operator's client of a node.
@@ -306,6 +359,10 @@ impl Interceptor for Token {
 
 pub type Line = InterceptedService<Channel, Token>;
 
+fn endpoint(port: u16) -> Endpoint {
+    Endpoint::from_shared(format!("http://127.0.0.1:{port}")).unwrap().connect_timeout(PATIENCE)
+}
+
 /// A caller of one node.
 #[derive(Clone)]
 pub struct Client {
@@ -316,17 +373,15 @@ pub struct Client {
 impl Client {
     /// A client of whoever listens on a port, with a token.
     pub fn of(port: u16, token: &str) -> Client {
-        Client::over(Endpoint::from_shared(format!("http://127.0.0.1:{port}")).unwrap(), token)
+        Client::over(endpoint(port).connect_lazy(), token)
     }
 
     /// One that asks, and never takes a byte of an answer.
     pub fn idle(port: u16, token: &str) -> Client {
-        let endpoint = Endpoint::from_shared(format!("http://127.0.0.1:{port}")).unwrap();
-        Client::over(endpoint.initial_stream_window_size(0), token)
+        Client::over(endpoint(port).initial_stream_window_size(0).connect_lazy(), token)
     }
 
-    fn over(endpoint: Endpoint, token: &str) -> Client {
-        let channel = endpoint.connect_timeout(Duration::from_secs(1)).connect_lazy();
+    fn over(channel: Channel, token: &str) -> Client {
         Client { channel, token: Token(format!("Bearer {token}").parse().unwrap()) }
     }
 

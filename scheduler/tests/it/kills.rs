@@ -93,7 +93,9 @@ async fn no_acknowledged_booking_is_lost_or_doubled_when_nodes_are_killed() {
         cluster.leader().await;
         assert!(cluster.is_up(victim), "round {round}, seed {seed}: {}", cluster.log(victim));
     }
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    let count = || acknowledged.lock().unwrap().len();
+    let enough = (count() + 20).max(20 * rounds as usize);
+    eventually("bookings after the last kill", || async { (count() > enough).then_some(()) }).await;
     stop.store(true, Ordering::Relaxed);
     for buyer in buyers {
         buyer.await.unwrap();
@@ -102,7 +104,6 @@ async fn no_acknowledged_booking_is_lost_or_doubled_when_nodes_are_killed() {
 
     let acknowledged = std::mem::take(&mut *acknowledged.lock().unwrap());
     println!("{} acknowledged, {} retries, seed {seed}", acknowledged.len(), retries.load(Ordering::Relaxed));
-    assert!(acknowledged.len() > 20 * rounds as usize, "{} were acknowledged", acknowledged.len());
     let mut stored: BTreeMap<String, Vec<v1::Booking>> = BTreeMap::new();
     let mut token = String::new();
     loop {

@@ -7,7 +7,8 @@ use millpool_proto::v1::{
     self, RemoteVerb, RemoteVerdict, agent_event::What, agent_message, coordinator_message,
 };
 use sha2::Digest as _;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 use tonic::Code;
 
 /// The next command that an agent is asked, and the echo that comes with it.
@@ -84,7 +85,7 @@ struct Scene {
 
 impl Scene {
     async fn open(nodes: usize) -> Self {
-        let mut cluster = Cluster::start(nodes).await;
+        let mut cluster = Cluster::simulated(nodes).await;
         let leader = cluster.leader().await;
         found_alliance(&cluster.operator(leader)).await;
         let buyer = cluster.client((leader + 1) % nodes, "buyer:bo");
@@ -98,7 +99,7 @@ impl Scene {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_command_goes_to_the_agent_once_and_its_outcome_to_whoever_asked() {
     let Scene { mut cluster, leader, buyer, booking, machine, plant, member, .. } = Scene::open(3).await;
     let refused = said(&open(&buyer, &booking.id).await.unwrap_err());
@@ -188,11 +189,11 @@ async fn a_command_goes_to_the_agent_once_and_its_outcome_to_whoever_asked() {
 }
 
 /// Found by seed 32 of the simulation.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_was_done_in_a_session_is_not_refused_when_it_is_repeated_after_that_is_forgotten() {
     // A minute of the alliance passes in a second.
     let epoch_ms = (now_s() * 1000).to_string();
-    let cluster = Cluster::with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
+    let cluster = Cluster::simulated_with(1, &[("clock-scale", "60"), ("clock-epoch-ms", &epoch_ms)]).await;
     let (operator, buyer) = (cluster.operator(0), cluster.client(0, "buyer:bo"));
     found_alliance(&operator).await;
     change_policy(&operator, |policy| (policy.lead_s, policy.history_keep_s) = (0, 60)).await;
@@ -240,7 +241,7 @@ async fn upload(client: &Client, put: &v1::OperateRequest, content: &[u8]) -> Re
     Ok(received)
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_program_goes_to_the_plants_agent_and_to_nobody_else() {
     let Scene { mut cluster, leader, buyer, booking, machine, plant, member, other_plant } =
         Scene::open(3).await;
@@ -334,7 +335,7 @@ async fn a_program_goes_to_the_plants_agent_and_to_nobody_else() {
     cluster.agree().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_is_not_passed_on_in_time_is_passed_on_to_nobody() {
     let Scene { cluster, leader, buyer, booking, machine, plant, .. } = Scene::open(1).await;
     let at = cluster.client(leader, &format!("agent:{plant}"));

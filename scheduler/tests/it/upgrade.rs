@@ -39,9 +39,9 @@ async fn a_follower_of_a_new_cluster_forwards_a_first_request_of_the_newest_form
 }
 
 /// A leader of the previous release would drop the new fields and book something else.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_follower_refuses_an_order_of_a_newer_format_instead_of_forwarding_it() {
-    let mut cluster = Cluster::with(3, &[("optimise-for-ms", "0"), ("format-max", "15")]).await;
+    let mut cluster = Cluster::simulated_with(3, &[("format-max", "15")]).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
     let buyer = cluster.client((leader + 1) % 3, "buyer:bo");

@@ -1,6 +1,7 @@
 //! Order lists and import mappings.
 
 use super::*;
+use crate::simulated::WRITE_TIME;
 use v1::OrderListStatus::{Booked, Booking, Cancelled, Planned};
 use v1::import_mapping_service_client::ImportMappingServiceClient;
 use v1::order_list_service_client::OrderListServiceClient;
@@ -57,7 +58,8 @@ impl List {
         self.0.book_order_list(v1::BookOrderListRequest { list_id: self.1.clone() }).await.map(drop)
     }
 
-    /// Starts booking, and returns as soon as the first rows are booked.
+    /// Starts booking, and returns as soon as the first rows are booked. In a simulated cluster, each further batch takes
+    /// at least `WRITE_TIME`.
     async fn book_some(&mut self) {
         self.book().await.unwrap();
         while self
@@ -66,7 +68,9 @@ impl List {
             .unwrap()
             .list
             .is_some_and(|list| list.status() == Booking && list.booked == 0)
-        {}
+        {
+            tokio::time::sleep(WRITE_TIME).await;
+        }
     }
 
     async fn cancel(&mut self) -> v1::OrderList {
@@ -134,9 +138,9 @@ async fn a_full_list_is_booked_on_time_as_previewed_and_once() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_new_leader_finishes_a_list_without_its_client() {
-    let mut shop = Shop::on(Cluster::start(3).await, 4, &ONE_SHIFT, |_| {}).await;
+    let mut shop = Shop::on(Cluster::simulated(3).await, 4, &ONE_SHIFT, |_| {}).await;
     let leader = shop.cluster.leader().await;
     let buyer = shop.cluster.client((leader + 1) % 3, "buyer:bolt");
     let orders = orders(&shop, 600, 30);
@@ -144,10 +148,12 @@ async fn a_new_leader_finishes_a_list_without_its_client() {
     let mut list = List::planned(&buyer, "list", &orders).await;
     let preview = list.rows().await;
     list.book_some().await;
+    assert!((1..600).contains(&bookings(&buyer).await));
     shop.cluster.kill(leader);
     let next = shop.cluster.leader().await;
-    eventually("all rows", || async { (bookings(&buyer).await >= 600).then_some(()) }).await;
-    assert!(shop.cluster.log(next).contains("resuming an order list"), "the leader was killed too late");
+    let node = &shop.cluster.simulation().core(next).consensus;
+    eventually("all rows", || async { (node.state().state.0.bookings().len() >= 600).then_some(()) }).await;
+    assert!(shop.cluster.log(next).contains("resuming an order list"));
     assert_eq!((list.reaches(Booked).await.on_time, bookings(&buyer).await), (600, 600));
     assert_booked_as_previewed(&preview, &list.rows().await);
     assert_eq!(said(&unbooked.get(None).await.unwrap_err()).reason, "UNKNOWN_ID");
@@ -171,17 +177,23 @@ async fn single_bookings_go_on_beside_a_list() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cancelled_list_stays_stopped_and_a_new_one_books_the_rest() {
-    let mut shop = Shop::with(4, &ONE_SHIFT, |_| {}).await;
+async fn a_list_that_is_cancelled_before_it_is_booked_books_nothing() {
+    let shop = Shop::with(4, &ONE_SHIFT, |_| {}).await;
     let orders = orders(&shop, 600, 30);
     let mut early = List::of(&shop.buyer, "early");
     early.start(&orders).await.unwrap();
     assert_eq!(early.cancel().await.booked, 0);
     assert_eq!(said(&early.book().await.unwrap_err()).reason, "WRONG_STATUS");
+}
 
+#[tokio::test(start_paused = true)]
+async fn a_cancelled_list_stays_stopped_and_a_new_one_books_the_rest() {
+    let mut shop = Shop::on(Cluster::simulated(1).await, 4, &ONE_SHIFT, |_| {}).await;
+    let orders = orders(&shop, 600, 30);
     let mut list = List::planned(&shop.buyer, "list", &orders).await;
     list.book_some().await;
     let booked = list.cancel().await.booked;
+    assert!((1..600).contains(&booked), "{booked}");
     shop.cluster.kill(0);
     shop.cluster.start_node(0);
     shop.cluster.leader().await;
