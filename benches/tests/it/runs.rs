@@ -10,6 +10,8 @@ use std::process::Command;
 /// Runs it to its end, where it has to tell of something.
 fn tells(flags: &str, expected: &str) {
     let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
+    // At idle priority, the optimiser would wait for the other tests.
+    load.env("MILLPOOL_SOLVER_PRIORITY", "normal");
     let ended = load.args(["--seconds", "1", "--solver", "off"]).args(flags.split(' ')).output().unwrap();
     let (table, said) = (String::from_utf8_lossy(&ended.stdout), String::from_utf8_lossy(&ended.stderr));
     assert!(matches!(ended.status.code(), Some(0 | 1)), "{}: {said}", ended.status);

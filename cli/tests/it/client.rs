@@ -8,15 +8,15 @@ use millpool_proto::v1::*;
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
-const HANG_TIMEOUT: Duration = Duration::from_secs(20);
+const HANG_TIMEOUT: Duration = Duration::from_secs(60);
 /// A deadline that tests wait out. It leaves a busy machine time to connect and to retry.
 const SHORT_DEADLINE: Duration = Duration::from_secs(1);
 
 fn options(nodes: &[&FakeNode]) -> ClientOptions {
     ClientOptions {
         endpoints: nodes.iter().map(|node| node.address.clone()).collect(),
-        attempt_timeout: Duration::from_millis(400),
-        deadline: Duration::from_secs(5),
+        attempt_timeout: HANG_TIMEOUT,
+        deadline: 2 * HANG_TIMEOUT,
         backoff_min: Duration::from_millis(5),
         backoff_max: Duration::from_millis(50),
         seed: Some(1),
@@ -26,6 +26,16 @@ fn options(nodes: &[&FakeNode]) -> ClientOptions {
 
 fn client(nodes: &[&FakeNode]) -> Client {
     Client::new(options(nodes)).unwrap()
+}
+
+/// Moves the client's clock on by `time`, once the node has had this many calls.
+async fn skip_after_calls(node: &FakeNode, calls: usize, time: Duration) {
+    while node.calls().len() < calls {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    tokio::time::pause();
+    tokio::time::advance(time).await;
+    tokio::time::resume();
 }
 
 fn order() -> BookRequest {
@@ -54,7 +64,13 @@ async fn a_lost_answer_is_asked_for_again_under_the_same_request_id() {
         let cluster = Cluster::new(State::default());
         let (one, two) = (cluster.start(1), cluster.start(2));
         one.fail_next([fault.clone()]);
-        let booked = client(&[&one, &two]).book(order()).await.unwrap();
+        let client = client(&[&one, &two]);
+        let silence = async {
+            if matches!(fault, Fault::Silence) {
+                skip_after_calls(&one, 1, HANG_TIMEOUT).await;
+            }
+        };
+        let booked = tokio::join!(client.book(order()), silence).0.unwrap();
         assert_eq!(booked.booking.unwrap().id, "B000001", "{fault:?}");
         let ids = heard(&cluster);
         assert_eq!(ids.len(), 2, "{fault:?}");
@@ -165,14 +181,17 @@ async fn a_frozen_node_leaves_time_for_the_others() {
 async fn a_write_that_nobody_answers_is_unknown_and_a_read_is_not() {
     let cluster = Cluster::new(State::default());
     let node = cluster.start(1);
-    let patient = ClientOptions { deadline: Duration::from_millis(600), ..options(&[&node]) };
-    let client = Client::new(patient).unwrap();
+    let client = client(&[&node]);
     node.fail_next([Fault::Silence, Fault::Silence, Fault::Silence]);
-    let error = client.book(order()).await.unwrap_err();
+    let error =
+        tokio::join!(client.book(order()), skip_after_calls(&node, 1, 2 * HANG_TIMEOUT)).0.unwrap_err();
     assert_eq!(error.kind, ErrorKind::OutcomeUnknown, "{error}");
     assert_eq!(error.details.request_id, Some(heard(&cluster)[0].clone()));
     node.fail_next([Fault::Silence, Fault::Silence, Fault::Silence]);
-    let error = client.list_bookings(ListBookingsRequest::default()).await.unwrap_err();
+    // The skip may also have ended the first client's connection.
+    let reader = Client::new(options(&[&node])).unwrap();
+    let read = reader.list_bookings(ListBookingsRequest::default());
+    let error = tokio::join!(read, skip_after_calls(&node, 2, 2 * HANG_TIMEOUT)).0.unwrap_err();
     assert_eq!(error.kind, ErrorKind::Unavailable, "{error}");
 }
 
@@ -205,9 +224,7 @@ async fn one_attempt_means_one_attempt() {
 async fn many_tasks_share_one_client() {
     let cluster = Cluster::new(State::default());
     let (mut one, two) = (cluster.start(1), cluster.start(2));
-    // All calls queue behind each other, so the short default timeouts would test the machine's speed.
-    let (attempt_timeout, deadline) = (Duration::from_secs(10), Duration::from_secs(60));
-    let client = Client::new(ClientOptions { attempt_timeout, deadline, ..options(&[&one, &two]) }).unwrap();
+    let client = client(&[&one, &two]);
     let mut tasks = tokio::task::JoinSet::new();
     for number in 0..300 {
         if number == 150 {
@@ -227,7 +244,7 @@ async fn many_tasks_share_one_client() {
 async fn read<Q: Follow>(watch: &mut Watch<Q>, count: usize) -> (Vec<u64>, Vec<String>) {
     let (mut revisions, mut told) = (Vec::new(), Vec::new());
     while revisions.len() < count {
-        match timeout(Duration::from_secs(5), watch.next()).await.unwrap().unwrap() {
+        match timeout(HANG_TIMEOUT, watch.next()).await.unwrap().unwrap() {
             WatchEvent::Changed(answer) => revisions.push(Q::revision(&answer)),
             WatchEvent::Cut(_) => told.push("cut".to_owned()),
             WatchEvent::Resumed { start_revision, .. } => told.push(format!("resumed from {start_revision}")),

@@ -1,7 +1,7 @@
 //! Tests of the binary: exit codes, health, metrics, shutdown and disconnected operation; and manual footprint benchmarks.
 
 use crate::support::day::Day;
-use crate::support::{Cable, Coordinator, counterpart::free_port};
+use crate::support::{Cable, Coordinator, PATIENCE, counterpart::free_port};
 use millpool_node_agent::clock::Clock;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, DispatchList};
@@ -42,7 +42,7 @@ impl Drop for Running {
 impl Running {
     async fn stopped(mut self) -> i32 {
         signal(&self.0, "-TERM");
-        for _ in 0..500 {
+        for _ in 0..PATIENCE.as_millis() / 10 {
             if let Some(status) = self.0.try_wait().unwrap() {
                 return status.code().unwrap();
             }
@@ -60,7 +60,7 @@ impl Running {
 
 async fn get(port: u16, path: &str) -> (u16, String) {
     let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
-    for _ in 0..200 {
+    for _ in 0..PATIENCE.as_millis() / 20 {
         if let Ok(response) = client.get(format!("http://127.0.0.1:{port}/{path}")).send().await {
             return (response.status().as_u16(), response.text().await.unwrap());
         }

@@ -1,5 +1,6 @@
 //! Outbox tests: crashes, damage and backpressure.
 
+use crate::support::PATIENCE;
 use millpool_node_agent::environment::Environment;
 use millpool_node_agent::outbox::log::{Log, LogError, SEGMENT_BYTES_MAX};
 use millpool_node_agent::outbox::record::Group;
@@ -401,11 +402,7 @@ async fn when_it_is_full_whoever_appends_waits_and_nothing_is_lost() {
     assert!(outbox.waiting_since().is_some());
     assert_eq!(outbox.status().borrow().last_seq, written);
     outbox.trim(written).await.unwrap();
-    tokio::time::timeout(Duration::from_secs(10), async { tokio::join!(flapping, working) })
-        .await
-        .unwrap()
-        .0
-        .unwrap();
+    tokio::time::timeout(PATIENCE, async { tokio::join!(flapping, working) }).await.unwrap().0.unwrap();
     let rest = outbox.read(written + 1, 1000).await.unwrap();
     let states = rest.iter().filter(|event| event.machine_id == "flapper").map(|event| event.at_ms);
     assert_eq!(states.collect::<Vec<_>>(), (0..100).collect::<Vec<_>>());
@@ -451,7 +448,7 @@ async fn a_plant_in_which_nothing_happens_does_not_fill_its_outbox_and_reports_w
     outbox.trim(1).await.unwrap();
     rest(&outbox, 2 * BYTES_MAX_LEAST).await;
     let told = outbox.append(entry(vec![started("b")], "the last"));
-    tokio::time::timeout(Duration::from_secs(10), told).await.expect("there is room").unwrap();
+    tokio::time::timeout(PATIENCE, told).await.expect("there is room").unwrap();
     assert!(outbox.status().borrow().bytes < BYTES_MAX_LEAST);
     assert_eq!(found_after_a_kill(outbox, dir.path()).await.iter().map(name).collect::<Vec<_>>(), ["b"]);
 }

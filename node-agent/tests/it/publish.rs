@@ -2,7 +2,7 @@
 
 use crate::support::mosquitto::{Mosquitto, now_ms, of_user, options, secured};
 use crate::support::plant::{Plant, states};
-use crate::support::{Cable, Coordinator, counterpart::free_port};
+use crate::support::{Cable, Coordinator, PATIENCE, counterpart::free_port};
 use millpool_node_agent::adapter::history::Rules;
 use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
 use millpool_node_agent::adapter::sparkplug::payload::{BOOLEAN, Content, Metric, Payload, STRING};
@@ -22,7 +22,6 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-const PATIENCE: Duration = Duration::from_secs(30);
 /// Longer than what has changed takes to be told.
 const MOMENT: Duration = Duration::from_millis(900);
 
@@ -452,7 +451,7 @@ async fn a_broker_that_is_killed_and_an_agent_that_is_killed() {
 }
 
 /// A broker that takes nothing more: nobody waits for it, and when it lives again it is told the latest.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test]
 async fn a_broker_that_is_frozen_holds_up_nobody() {
     let mosquitto = Mosquitto::open().await;
     let dir = tempfile::tempdir().unwrap();
@@ -463,19 +462,19 @@ async fn a_broker_that_is_frozen_holds_up_nobody() {
     host.until_said("DBIRTH mill").await;
 
     mosquitto.freeze();
-    let begun = std::time::Instant::now();
-    let (mut told, mut kept) = (Duration::ZERO, Duration::ZERO);
-    while begun.elapsed() < Duration::from_secs(20) {
-        let before = std::time::Instant::now();
-        site.machine("mill", "producing", Some(&format!("b{}/0", begun.elapsed().as_millis())));
-        told = told.max(before.elapsed());
+    // While a blocking task runs, the paused clock moves only when it is advanced. No timeout can then release a machine or
+    // a list that waits for the broker.
+    let (done, is_done) = std::sync::mpsc::channel();
+    let watchdog = tokio::task::spawn_blocking(move || is_done.recv_timeout(PATIENCE));
+    tokio::time::pause();
+    for round in 0..400 {
+        site.machine("mill", "producing", Some(&format!("b{round}/0")));
         site.keep(1, vec![item("mill", "b", 1)]).await;
-        kept = kept.max(before.elapsed());
-        tokio::time::sleep(Duration::from_millis(5)).await;
+        tokio::time::advance(Duration::from_millis(50)).await;
     }
-    assert!(told < Duration::from_secs(1), "a machine has waited {told:?}");
-    // A list is on the disk before it counts, which may have others to serve.
-    assert!(kept < Duration::from_secs(5), "a list has waited {kept:?}");
+    tokio::time::resume();
+    let _ = done.send(());
+    watchdog.await.unwrap().expect("a machine or a list has waited for the broker");
     let trouble = site.health.report().publishing.unwrap();
     assert!(!trouble.connected && trouble.trouble.is_some(), "{trouble:?}");
     site.machine("mill", "blocked", None);

@@ -479,7 +479,7 @@ async fn standing(control: &mut Counterpart) -> String {
 }
 
 async fn until(control: &mut Counterpart, state: &str) {
-    for _ in 0..150 {
+    for _ in 0..crate::support::PATIENCE.as_millis() / 100 {
         if standing(control).await == state {
             return;
         }

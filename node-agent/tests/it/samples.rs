@@ -230,7 +230,7 @@ async fn a_damaged_store_is_moved_aside_or_said_to_be_broken_and_new_samples_are
     let good = dir.path().join("good").join(FOLDER);
     let all = [&yesterday[..], &today].concat();
     let mut files = Vec::new();
-    for _ in 0..200 {
+    for _ in 0..crate::support::PATIENCE.as_millis() / 20 {
         files.clear();
         files_below(&good, &mut files);
         if files.iter().any(|file| file.parent().unwrap().ends_with("tables")) {

@@ -1,6 +1,7 @@
 //! Session tests against a faulty coordinator and a failing network.
 
-use crate::support::{Cable, Coordinator, Durable, booking, numbered, session, timing};
+use crate::support::counterpart::free_port;
+use crate::support::{Cable, Coordinator, Durable, PATIENCE, booking, numbered, session, timing};
 use millpool_node_agent::environment::Environment;
 use millpool_node_agent::health::{Health, Line};
 use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Entry, Outbox};
@@ -11,9 +12,6 @@ use std::path::Path;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use tonic::Code;
-
-/// An idle timeout for tests in which a slow disk must not cause a reconnection.
-const LONG_SILENCE: Duration = Duration::from_secs(60);
 
 /// Waits until the health report shows a refusal, and returns its reason.
 async fn until_refused(health: &Health) -> String {
@@ -26,7 +24,7 @@ async fn until_refused(health: &Health) -> String {
             changes.changed().await.unwrap();
         }
     };
-    let refused = tokio::time::timeout(Duration::from_secs(10), refused).await;
+    let refused = tokio::time::timeout(PATIENCE, refused).await;
     refused.unwrap_or_else(|_| panic!("not refused: {:?}", health.report().line))
 }
 
@@ -134,7 +132,7 @@ async fn a_dead_coordinator_is_passed_over() {
     let address = coordinator.serve(&stop).await;
     let outbox = open(dir.path());
     outbox.append(numbered(0)).await.unwrap();
-    let (session, _, _) = session(dir.path(), &outbox, &["127.0.0.1:1".parse().unwrap(), address]);
+    let (session, _, _) = session(dir.path(), &outbox, &[([127, 0, 0, 1], free_port()).into(), address]);
     tokio::spawn(session.run(stop.clone()));
     coordinator.until("attached", |durable| durable.hellos.len() == 1).await;
     stop.cancel();
@@ -149,7 +147,7 @@ async fn a_refusal_that_retrying_does_not_cure_is_shown_and_retried_slowly() {
     coordinator.manner(|manner| manner.refuses = Some((Code::AlreadyExists, "AGENT_ALREADY_CONNECTED")));
     let outbox = open(dir.path());
     let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
-    session.options.timing.retry_slow = Duration::from_secs(4);
+    session.options.timing.retry_slow = 10 * PATIENCE;
     tokio::spawn(session.run(stop.clone()));
     coordinator.until("refused", |durable| !durable.wrongs.is_empty()).await;
     until_refused(&health).await;
@@ -158,6 +156,9 @@ async fn a_refusal_that_retrying_does_not_cure_is_shown_and_retried_slowly() {
     assert_eq!(reason, "AGENT_ALREADY_CONNECTED");
     assert_eq!(coordinator.durable.lock().unwrap().wrongs.len(), 1, "it has not tried again at once");
     coordinator.manner(|manner| manner.refuses = None);
+    tokio::time::pause();
+    tokio::time::advance(20 * PATIENCE).await;
+    tokio::time::resume();
     coordinator.until("attached", |durable| durable.hellos.len() == 1).await;
     stop.cancel();
 }
@@ -169,9 +170,10 @@ async fn a_silent_coordinator_is_left_and_heartbeats_keep_a_line() {
     let stop = CancellationToken::new();
     let address = coordinator.serve(&stop).await;
     let outbox = open(dir.path());
-    let (session, health, _) = session(dir.path(), &outbox, &[address]);
+    let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
+    session.options.timing.silence = 30 * timing().heartbeat;
     tokio::spawn(session.run(stop.clone()));
-    coordinator.until("heartbeats", |durable| durable.heartbeats >= 10).await;
+    coordinator.until("heartbeats", |durable| durable.heartbeats >= 40).await;
     assert_eq!(coordinator.durable.lock().unwrap().hellos.len(), 1, "one line, kept by heartbeats");
     coordinator.manner(|manner| manner.silent = true);
     coordinator.until("left and attached again", |durable| durable.hellos.len() >= 2).await;
@@ -199,7 +201,7 @@ async fn a_session_of_remote_operation_is_shown_while_there_is_a_line() {
                 changes.changed().await.unwrap();
             }
         };
-        let shown = tokio::time::timeout(Duration::from_secs(5), shown).await;
+        let shown = tokio::time::timeout(PATIENCE, shown).await;
         assert!(shown.is_ok(), "unplugged: {unplugged}");
     }
     stop.cancel();
@@ -216,8 +218,7 @@ async fn a_wrong_acknowledgement_ends_the_line_and_loses_nothing() {
         manner.dislikes = Some("2".to_owned());
     });
     let outbox = open(dir.path());
-    let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
-    session.options.timing.silence = LONG_SILENCE;
+    let (session, health, _) = session(dir.path(), &outbox, &[address]);
     tokio::spawn(session.run(stop.clone()));
     for number in 0..5 {
         outbox.append(numbered(number)).await.unwrap();
@@ -245,8 +246,7 @@ async fn a_machine_that_is_registered_late_is_known_by_its_last_state_and_since_
         let event = AgentEvent { seq: 0, at_ms, machine_id: machine.to_owned(), what };
         outbox.append(Entry { events: vec![event], mark: None }).await.unwrap();
     }
-    let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
-    session.options.timing.silence = LONG_SILENCE;
+    let (session, health, _) = session(dir.path(), &outbox, &[address]);
     tokio::spawn(session.run(stop.clone()));
     let told =
         |least: usize| move |durable: &Durable| durable.applied.values().any(|events| events.len() >= least);
@@ -302,7 +302,7 @@ async fn a_coordinator_that_forgot_gets_a_new_outbox() {
     let mut status = outbox.status();
     // What is in hand on the one machine, and what was not acknowledged.
     let refounded = status.wait_for(|status| status.last_seq == 2 && status.acked_seq == 2);
-    tokio::time::timeout(Duration::from_secs(5), refounded).await.unwrap().unwrap();
+    tokio::time::timeout(PATIENCE, refounded).await.unwrap().unwrap();
     assert_eq!(coordinator.durable.lock().unwrap().wrongs, Vec::<String>::new());
     assert_eq!(coordinator.events().len(), 2);
     stop.cancel();
@@ -326,7 +326,7 @@ async fn what_was_acknowledged_is_not_sent_again_to_a_coordinator_that_forgot_al
     tokio::spawn(session.run(stop.clone()));
     let mut status = outbox.status();
     let sent = status.wait_for(|status| status.last_seq == 2 && status.acked_seq == 2);
-    tokio::time::timeout(Duration::from_secs(5), sent).await.unwrap().unwrap();
+    tokio::time::timeout(PATIENCE, sent).await.unwrap().unwrap();
     let names: Vec<_> = coordinator.events().iter().filter_map(booking).collect();
     assert_eq!(names, ["3", "4"]);
     assert_eq!(coordinator.durable.lock().unwrap().wrongs, Vec::<String>::new());

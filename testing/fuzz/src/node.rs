@@ -14,7 +14,7 @@ use millpool_scheduler::consensus::{
 use millpool_scheduler::planner::Schedule;
 use millpool_scheduler::replica::Replica;
 use millpool_scheduler::serve::{self, Environment};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::service::Routes;
@@ -72,7 +72,8 @@ pub(crate) async fn leader() -> Core {
     let storage = disk.storage(Offload::Inline);
     consensus::restore(&storage, &options, addresses, &taken).await.expect("an empty disk takes a state");
     // Whoever is added as a node is not there.
-    let nowhere = |_| Ok(Endpoint::from_static("http://127.0.0.1:1").connect_lazy());
+    static CLOSED: LazyLock<u16> = LazyLock::new(|| millpool_demo::ports::free_ports(1).expect("a port")[0]);
+    let nowhere = |_| Ok(Endpoint::from_shared(format!("http://127.0.0.1:{}", *CLOSED))?.connect_lazy());
     let never = Schedule { every: PATIENCE, time_limit: Duration::ZERO, threads: 1, tries: None };
     let environment = Environment {
         options,

@@ -6,12 +6,21 @@ use millpool_fuzz::{TARGETS, Target};
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 use std::path::Path;
-use std::time::{Duration, Instant};
 
-/// Changed copies for each target at most.
-const CHANGED: usize = 4000;
-/// How long a target may take: some inputs are a whole node's life.
-const LONG_ENOUGH: Duration = Duration::from_secs(4);
+/// How many changed copies a target is given: fewer if its inputs are expensive.
+fn copies(name: &str) -> usize {
+    match name {
+        "nc" => 400,
+        "services" => 300,
+        "forward" => 400,
+        "tables" => 500,
+        "mapping" => 900,
+        "peers" => 1400,
+        "console" => 1500,
+        "scheduler-config" => 2000,
+        _ => 4000,
+    }
+}
 
 fn corpus(target: &Target) -> Vec<Vec<u8>> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus").join(target.name);
@@ -48,22 +57,15 @@ fn holds(name: &str) {
     assert!(!all.is_empty(), "{name} has no seeds");
     all.extend(corpus(target));
     let mut random = StdRng::seed_from_u64(7);
-    let began = Instant::now();
     let given = all.clone();
-    let mut count = 0;
-    let more = std::iter::repeat_with(|| changed(&mut random, &given)).take(CHANGED);
+    let more = std::iter::repeat_with(|| changed(&mut random, &given)).take(copies(name));
     for input in all.into_iter().chain(more) {
-        if count > given.len() && began.elapsed() > LONG_ENOUGH {
-            break;
-        }
-        count += 1;
         if let Err(wrong) = target.give(&input) {
             let file = std::env::temp_dir().join(format!("millpool-fuzz-{name}"));
             std::fs::write(&file, &input).unwrap();
             panic!("{name}: {wrong}\nthe input is in {}", file.display());
         }
     }
-    println!("{name}: {count} inputs in {:?}", began.elapsed());
 }
 
 macro_rules! targets {

@@ -11,7 +11,7 @@ use tokio::process::{Child, ChildStdin, Command};
 /// How long a counterpart may take to be ready: it reads thousands of nodes, on machines that are busy.
 const READY_MAX: Duration = Duration::from_secs(120);
 /// How long it may take to do what it is told.
-const DONE_MAX: Duration = Duration::from_secs(20);
+const DONE_MAX: Duration = Duration::from_secs(90);
 
 pub struct Counterpart {
     child: Child,

@@ -34,6 +34,9 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status, Streaming};
 use tonic_types::{ErrorDetails, StatusExt};
 
+/// How long a test waits before it reports a hang.
+pub const PATIENCE: Duration = Duration::from_secs(90);
+
 /// What the agents of this process count. There is one for all tests.
 pub static METRICS: LazyLock<PrometheusHandle> =
     LazyLock::new(|| millpool_node_agent::metrics::install(None, &[]).unwrap().prometheus);
@@ -141,9 +144,9 @@ impl Coordinator {
                 changed.changed().await.unwrap();
             }
         };
-        let waited = tokio::time::timeout(Duration::from_secs(10), waiting).await;
+        let waited = tokio::time::timeout(PATIENCE, waiting).await;
         let wrongs = self.durable.lock().unwrap().wrongs.clone();
-        assert!(waited.is_ok(), "not within 10 s: {what}; wrongs: {wrongs:?}");
+        assert!(waited.is_ok(), "not within {PATIENCE:?}: {what}; wrongs: {wrongs:?}");
     }
 
     /// Every event applied, whatever the outbox.
@@ -405,8 +408,9 @@ impl Cable {
 pub fn timing() -> Timing {
     Timing {
         heartbeat: Duration::from_millis(100),
-        silence: Duration::from_millis(600),
-        connect: Duration::from_secs(2),
+        // A slow disk must not cause a reconnection.
+        silence: PATIENCE,
+        connect: Duration::from_secs(10),
         retry_first: Duration::from_millis(10),
         retry_max: Duration::from_millis(80),
         retry_slow: Duration::from_millis(300),

@@ -1,6 +1,7 @@
 //! A mosquitto broker process and a scripted edge node.
 
 use super::counterpart::free_port;
+use crate::support::PATIENCE;
 use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric, Payload, UINT64};
 use millpool_node_agent::adapter::sparkplug::{Broker, Tls};
 use millpool_node_agent::adapter::{Identity, Password};
@@ -16,7 +17,6 @@ use std::time::Duration;
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
 
-const PATIENCE: Duration = Duration::from_secs(20);
 /// Whom a secured broker lets in.
 const USER: &str = "millpool";
 const PASSWORD: &str = "right";

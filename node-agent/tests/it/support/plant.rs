@@ -1,5 +1,6 @@
 //! Adapter harness with an outbox and a dispatch list, without a coordinator.
 
+use crate::support::PATIENCE;
 use millpool_node_agent::adapter::Shop;
 use millpool_node_agent::adapter::manual_report::{Said, Word, WordError};
 use millpool_node_agent::adapter::shop::Ways;
@@ -14,9 +15,6 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
-
-/// How long a test waits for what is to happen.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 pub struct Plant {
     dir: PathBuf,
