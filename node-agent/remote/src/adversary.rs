@@ -873,7 +873,16 @@ fn every_guard_is_missed_when_it_is_left_out() {
         Omitted::Allowed,
     ];
     for omitted in checks.chain(others) {
-        let found = (0..MISSED_WITHIN)
+        // Few seeds need these guards, so the search begins at one that is known to.
+        let first = match omitted {
+            Omitted::Check(Refused::CutOff) => 222,
+            Omitted::Memory => 246,
+            Omitted::TryAgain => 211,
+            Omitted::Pinned => 173,
+            _ => 0,
+        };
+        let found = (first..MISSED_WITHIN)
+            .chain(0..first)
             .find_map(|seed| play(seed, Some(omitted)).0.first().map(|what| (seed, what.clone())));
         let Some((seed, what)) = found else {
             panic!("{omitted:?} is not missed within {MISSED_WITHIN} seeds")
