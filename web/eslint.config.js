@@ -4,7 +4,9 @@ import es from 'eslint-plugin-es-x';
 import hooks from 'eslint-plugin-react-hooks';
 import { defineConfig } from 'eslint/config';
 import typescript from 'typescript-eslint';
+import manifest from './package.json' with { type: 'json' };
 
+// `npm run lint` caches results by file, so a rule that reads other files, such as a type-aware one, needs an uncached run.
 export default defineConfig(
   { ignores: ['src/gen', 'dist', '.node', 'test-results'] },
   js.configs.recommended,
@@ -29,6 +31,8 @@ export default defineConfig(
     extends: [compat.configs['flat/recommended']],
     plugins: { es },
     settings: {
+      // Named here so that a change invalidates the cache.
+      browsers: manifest.browserslist,
       lintAllEsApis: true,
       polyfills: ['AbortSignal.timeout', 'Object.hasOwn'],
       'es-x': { aggressive: true },

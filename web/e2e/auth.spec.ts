@@ -4,10 +4,10 @@ import type { Page } from '@playwright/test';
 import Provider from 'oidc-provider';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
 import { PeopleService, PersonAction } from '../src/gen/millpool/v1/people_pb';
-import { describePart, signIn } from './support/buyer';
+import { choosePassword, describePart, signIn } from './support/buyer';
 import { Cluster, freePorts } from './support/cluster';
 import { addPerson, addPlant, id, openAs, PASSWORD, tokenOf } from './support/seed';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 let provider: Server;
@@ -70,12 +70,6 @@ function update(login: string, action: PersonAction, companyId = '') {
   return cluster.client(PeopleService).updatePerson({ requestId: id(), login, action, companyId });
 }
 
-async function choosePassword(page: Page, password: string): Promise<void> {
-  await page.getByLabel('New password').fill(password);
-  await page.getByLabel('Repeat it').fill(password);
-  await page.keyboard.press('Enter');
-}
-
 const heading = (page: Page, name: string) => page.getByRole('heading', { name, level: 1 });
 
 test('an empty server asks for the operator token and creates the first operator', async ({ page }) => {
@@ -87,7 +81,6 @@ test('an empty server asks for the operator token and creates the first operator
     await page.getByLabel('Email or phone').fill('operator@alliance.example');
     await choosePassword(page, PASSWORD);
     await expect(page.getByText('This is not the operator token')).toBeVisible();
-    await audit(page, 'setup');
     await page.getByLabel('Operator token').fill(`${empty.operatorToken} `);
     await page.getByRole('button', { name: 'Create account' }).click();
     await expect(page.getByRole('heading', { name: 'First steps' })).toBeVisible();
@@ -101,7 +94,6 @@ test('an empty server asks for the operator token and creates the first operator
 test('sign-in returns to the requested page, and to no other site', async ({ page }) => {
   await page.goto(`${cluster.url}/nowhere`);
   await expect(heading(page, 'Sign in')).toBeVisible();
-  await audit(page, 'sign-in');
   await signIn(page, 'BUYER@yubei.example', PASSWORD);
   await expect(heading(page, 'Page not found')).toBeVisible();
   await page.goto(`${cluster.url}/sign-in?next=//elsewhere.invalid`);
@@ -136,7 +128,6 @@ test('an applicant can sign in once approved', async ({ page }) => {
   await page.getByLabel('Email or phone').fill('buyer@yubei.example');
   await choosePassword(page, PASSWORD);
   await expect(page.getByLabel('Email or phone')).toHaveAttribute('aria-invalid', 'true');
-  await audit(page, 'apply');
   await page.getByLabel('Email or phone').fill('buyer@liangjiang.example');
   await page.getByRole('button', { name: 'Send application' }).click();
   await expect(page.getByText('Application sent')).toBeVisible();
@@ -154,7 +145,6 @@ test('an invitation works once, and the password can be changed', async ({ page 
   const { invitation } = await cluster.client(PeopleService).invitePerson({ requestId: id(), person });
   await page.goto(`${cluster.url}/invitation#${invitation}`);
   await expect(page.getByLabel('Your login')).toHaveValue(person.login);
-  await audit(page, 'invitation');
   await choosePassword(page, 'first password');
   await expect(heading(page, 'Get a quote')).toBeVisible();
 
@@ -168,7 +158,6 @@ test('an invitation works once, and the password can be changed', async ({ page 
   await page.getByLabel('Current password').fill('first password');
   await page.getByRole('button', { name: 'Change password' }).click();
   await expect(page.getByText('Password changed')).toBeVisible();
-  await audit(page, 'account');
   expect(await tokenOf(cluster, person.login)).not.toBe('');
 
   await page.goto(`${cluster.url}/invitation#${invitation}`);
@@ -185,7 +174,6 @@ test('what was typed survives an ended session and a reload', async ({ page }) =
   const dialog = page.getByRole('dialog', { name: 'Sign in again' });
   await expect(dialog).toBeVisible();
   await page.goBack();
-  await audit(page, 'sign-in-again');
   await dialog.getByLabel('Password', { exact: true }).fill(PASSWORD);
   await page.keyboard.press('Enter');
   await expect(dialog).toBeHidden();

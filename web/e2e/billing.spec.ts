@@ -12,7 +12,7 @@ import { choose, describePart } from './support/buyer';
 import { BIN, Cluster, midMonthClock } from './support/cluster';
 import { addPerson, book, id, inDays, openAs, order, seedAlliance, tokenOf } from './support/seed';
 import { button, chooseCsv, confirm } from './support/shop';
-import { audit, expect, switchLanguage, test } from './support/test';
+import { expect, switchLanguage, test } from './support/test';
 
 const [OPERATOR, AUDITOR] = ['operator@alliance.example', 'auditor@alliance.example'];
 const [BUYER, MEMBER] = ['buyer@yubei.example', 'planner@jialing.example'];
@@ -105,7 +105,6 @@ test('a member corrects its times and sees its income', async ({ page }) => {
   // 15 min at 80 and 103 min at 120 yuan an hour, less 13 % VAT and a fee of 5 %.
   await expect(row(page, 'Corrected')).toContainText('¥226.00¥26.00¥10.00¥190.00');
   await expect(page.getByRole('main')).not.toContainText('北碚机械');
-  await audit(page, 'statement');
   await openTab(page, 'By machine');
   await expect(row(page, 'LATHE 3')).toContainText('¥190.00');
 });
@@ -120,7 +119,6 @@ test('a buyer reads the evidence, disputes a line and compares with owning', asy
   await expect(row(page, 'Corrected')).toContainText(REFERENCE);
   await button(row(page, 'Corrected'), 'Details').click();
   await expect(page.getByRole('dialog')).toContainText('1 h 43 min × ¥120.00/h');
-  await audit(page, 'evidence');
   await button(page, 'Dispute').click();
   await page.getByLabel('What is wrong?').fill('调机时间重复计算');
   await confirm(page, 'Send dispute');
@@ -129,7 +127,6 @@ test('a buyer reads the evidence, disputes a line and compares with owning', asy
   await page.getByRole('link', { name: 'Billing' }).click();
   await openTab(page, 'Share or own');
   await expect(figure(page, 'Sharing costs')).toContainText('less');
-  await audit(page, 'ownership');
   const inputs = {
     'Purchase price': '0',
     Staff: '10万',
@@ -152,7 +149,6 @@ test('the member answers the dispute from its to-do list', async ({ page }) => {
   await expect(page.getByText('只调机一次')).toBeVisible();
   await openTab(page, 'Audit log');
   await expect(row(page, 'Dispute answered')).toContainText(MEMBER);
-  await audit(page, 'own-audit-log');
 });
 
 test('the operator closes the month, records a payment once and resolves the dispute', async ({ page }) => {
@@ -182,7 +178,6 @@ test('the operator closes the month, records a payment once and resolves the dis
   await page.getByLabel('Bank reference').fill('CQ-0002');
   await confirm(page, 'Record payment');
   await expect(transfer).toContainText('Settled');
-  await audit(page, 'month-end');
 
   await openTab(page, 'Disputes (1)');
   await button(page, 'Resolve').click();
@@ -230,7 +225,6 @@ test('an amendment that frees booked time is charged the fee in its preview', as
   await page.getByLabel('Quantity').fill('2');
   await button(page, 'Preview change').click();
   const [fee] = /¥\d+\.\d\d/.exec(await page.getByText('This change costs').innerText())!;
-  await audit(page, 'amend-fee');
   await button(page, 'Confirm change').click();
   await expect(row(page, 'Amendment fee')).toContainText(fee);
 });
@@ -262,7 +256,6 @@ test('a mistyped credit is questioned, and a ruling is taken back', async ({ pag
   await confirm(page, 'Save');
   await openTab(page, 'Overdue');
   await expect(row(page, '渝北机器人')).toContainText('¥80.00');
-  await audit(page, 'ageing');
   await page.goto(`${cluster.url}/billing/buyer:yubei?month=${month}`);
   await expect(region(page, 'Payment')).toContainText('310000001234');
 });
@@ -286,9 +279,7 @@ test('a mistyped rate is questioned in the form and in a table', async ({ page }
 });
 
 test('an auditor reads the journal, changes nothing and sees a restore as a fork', async ({ page }) => {
-  const [node, backup] = [cluster.nodes[0], join(cluster.folder, 'month-end.backup')];
-  millpool('backup', backup, '--endpoints', node.address);
-  await cluster.restore(backup, 'restored');
+  await cluster.restore(cluster.backUp(), 'restored');
 
   await openAs(page, cluster, AUDITOR, '/billing');
   await expect(row(page, '渝北机器人 → Alliance')).toContainText('¥80.00');
@@ -300,7 +291,6 @@ test('an auditor reads the journal, changes nothing and sees a restore as a fork
   await openTab(page, 'Audit log');
   await expect(page.getByText('Fork after record')).toBeVisible();
   await expect(row(page, 'Restored from a backup')).toContainText('drill');
-  await audit(page, 'audit-log');
 });
 
 test('bookings from before the upgrade are billed on request', async ({ page }) => {

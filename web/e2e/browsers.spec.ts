@@ -44,6 +44,8 @@ test('the quote form and every role’s pages work without newer built-ins', asy
     await openAs(page, cluster, login);
     const links = page.getByRole('navigation', { name: 'Main' }).getByRole('link');
     await expect(links.first()).toBeVisible();
+    // The warning about backups adds a tab in front of the others when it has loaded.
+    if (login.startsWith('operator')) await expect(links.first()).toContainText('To do');
     for (const link of await links.all()) {
       await link.click();
       await expect(link).toHaveAttribute('aria-current', 'page');

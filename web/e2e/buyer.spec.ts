@@ -7,8 +7,9 @@ import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
 import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { choose, describePart, signIn } from './support/buyer';
 import { Cluster } from './support/cluster';
+import { file, orderSheet } from './support/files';
 import { addPerson, addPlant, book, id, inDays, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 let buyers = 0;
@@ -40,11 +41,6 @@ function report(booking: Booking, report: MessageInitShape<typeof ReportWorkRequ
     .reportWork({ requestId: id(), machineId: booking.assignments[0].machineId, report });
 }
 
-const file = (name: string, content: string) => ({
-  name,
-  mimeType: 'application/octet-stream',
-  buffer: Buffer.from(content),
-});
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const status = (page: Page) => page.locator('.page-head .status-pill');
 
@@ -56,7 +52,6 @@ test('a first booking with a drawing takes three screens, and a double click boo
 
   // Screen 1: the quote.
   await expect(page.getByText('Your price and date appear here')).toBeVisible();
-  await audit(page, 'quote-empty');
   await page.getByLabel('Drop drawings').setInputFiles([drawing, file('macro.exe', 'MZ')]);
   await expect(page.getByText('Not a drawing')).toBeVisible();
   await button(page, 'Remove macro.exe').click();
@@ -68,21 +63,18 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await expect(page.getByRole('article', { name: 'Fastest' })).toContainText('北碚机械');
   await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('嘉陵精密');
   await expect(page.getByText('One option is the cheapest and greenest')).toBeVisible();
-  await audit(page, 'quote');
   await choose(page);
 
   // Screen 2: the review.
   await page.getByLabel('Phone or email').fill('023-6800 0000');
   await page.getByLabel('Delivery address').fill('重庆市渝北区工业园 8 号');
   await page.getByLabel('Your order number').fill(markup);
-  await audit(page, 'checkout');
   const price = await page.getByRole('dialog').locator('.price').innerText();
   await page.getByRole('button', { name: 'Book for' }).dblclick();
 
   // Screen 3: the order.
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(markup);
   await expect(page.getByRole('region', { name: 'Summary' })).toContainText(price);
-  await audit(page, 'order');
   const download = page.waitForEvent('download');
   await page.getByRole('link', { name: drawing.name }).click();
   expect(readFileSync(await (await download).path())).toEqual(drawing.buffer);
@@ -111,7 +103,6 @@ test('errors appear at their field, and a refusal says what would help', async (
   await expect(page.getByText('The best machine holds 0.01 mm')).toBeVisible();
   await expect(page.getByText('Loosen the tolerance of operation 1')).toBeVisible();
   await page.getByText('Budget, dates and plants').click();
-  await audit(page, 'quote-obstacle');
   await page.getByLabel('Tolerance', { exact: true }).fill('');
   await page.getByLabel('Budget', { exact: true }).fill('5');
   await expect(page.getByText('Raise the budget', { exact: true })).toBeVisible();
@@ -167,17 +158,14 @@ test('a hold is confirmed, amended and cancelled', async ({ page }) => {
   await choose(page);
   await button(page, 'Hold').click();
   await expect(page.getByRole('timer')).toHaveText(/^00:59:/);
-  await audit(page, 'order-held');
   await button(page, 'Confirm order').click();
   await expect(status(page)).toHaveText('Confirmed');
 
   await button(page, 'Amend').click();
   await page.getByLabel('Quantity').fill('30');
-  await audit(page, 'amend');
   await button(page, 'Preview change').click();
   await expect(page.getByRole('row', { name: 'Quantity 20 30' })).toBeVisible();
   expect(await buyer.bookings()).toMatchObject([{ order: { quantity: 20 } }]);
-  await audit(page, 'amend-preview');
   await button(page, 'Confirm change').click();
   await expect(page.getByText('30 pcs')).toBeVisible();
 
@@ -198,7 +186,6 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Confirmed');
   await report(booking, { case: 'down', value: { reason: '主轴故障', expectedUntilS: inDays(10) } });
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('At risk');
-  await audit(page, 'orders');
   await page.getByLabel('Search by number').fill('ｐｏ-2688');
   await expect(page.locator('.order-link')).toHaveText(['电机端盖 PO-2688']);
   const download = page.waitForEvent('download');
@@ -209,7 +196,6 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await page.getByRole('alert').getByRole('link', { name: 'See why' }).click();
   await expect(page.getByRole('heading', { name: 'What would help' })).toBeVisible();
   await expect(page.getByText('Machine breakdown', { exact: true })).toBeVisible();
-  await audit(page, 'order-at-risk');
 
   await addPerson(cluster, 'auditor@alliance.example', Role.AUDITOR);
   await openAs(page, cluster, 'auditor@alliance.example', `/orders/${booking.id}`);
@@ -234,7 +220,6 @@ test('progress is live, and a short delivery is remade or accepted', async ({ pa
     await expect(page.getByText('8 of 20 good')).toBeVisible();
     await report(booking, { case: 'finished', value: { bookingId, piecesGood: 17, piecesScrapped: 3 } });
     await expect(page.getByText('A remake would be done by')).toBeVisible();
-    if (outcome === BookingStatus.COMPLETED) await audit(page, 'order-short');
     await button(page, choice).click();
     await expect(page.getByText('Only 17 of 20')).toBeHidden();
     expect((await buyer.bookings()).at(-1)?.status).toBe(outcome);
@@ -243,32 +228,19 @@ test('progress is live, and a short delivery is remade or accepted', async ({ pa
 
 test('a spreadsheet is checked, quoted and booked once', async ({ page }) => {
   const buyer = await newBuyer();
-  const sheet = (quantity: string) =>
-    file(
-      '一月订单.csv',
-      [
-        '订单号,数量,材料,毛坯尺寸（mm）,单重（kg）,交期,工序名称,准备时间（分钟）,单件工时（分钟）',
-        `PO-11,${quantity},6061-T6,150x80x25,0.8,+14d,加工中心,30,7.5`,
-        'PO-12,20,40Cr,Φ60x180,4,+21d,数控车床,20,15',
-        'PO-13,10,45,100x50x20,1,+21d,加工中心,20,5',
-        'PO-14,10,45,100x50x20,1,+21d,滚齿机,20,5',
-      ].join('\n'),
-    );
   await openAs(page, cluster, buyer.login);
-  await page.getByLabel('Drop drawings').setInputFiles(sheet('很多'));
+  await page.getByLabel('Drop drawings').setInputFiles(orderSheet('很多'));
   await expect(page.getByRole('cell', { name: 'row 2 · column B' })).toBeVisible();
-  await audit(page, 'import-problems');
   const input = page.getByLabel('Drop tables');
-  await input.setInputFiles(sheet('60'));
+  await input.setInputFiles(orderSheet('60'));
   await page.getByRole('checkbox', { name: 'PO-13' }).uncheck();
   await button(page, 'Quote selected (3)').click();
   await expect(page.getByRole('row', { name: 'PO-14' })).toContainText('No member lends');
-  await audit(page, 'import-promises');
   await button(page, 'Book (2)').dblclick();
   await expect(page.getByText('Orders booked: 2 of 3')).toBeVisible();
 
   await button(page, 'Back').click();
-  await input.setInputFiles(sheet('70'));
+  await input.setInputFiles(orderSheet('70'));
   await expect(page.getByRole('row', { name: 'PO-11' })).toContainText('Quantity 60 → 70');
   await expect(page.getByRole('row', { name: 'PO-12' })).toContainText('Unchanged');
   expect((await buyer.bookings()).map(({ order }) => order?.reference).sort()).toEqual(['PO-11', 'PO-12']);
@@ -307,10 +279,8 @@ test('a remote session records each command once, and each side has its own comm
   await button(page, 'Stop').dblclick();
   await expect(trail).toHaveCount(3);
   await expect(button(page, 'Abort')).toBeHidden();
-  await audit(page, 'session-buyer');
   await page.getByRole('link', { name: 'Remote', exact: true }).click();
   await expect(page.getByRole('row', { name: booking.id })).toContainText('Open');
-  await audit(page, 'sessions');
 
   await openAs(page, cluster, 'planner@turn-mill.example', path);
   const commands = page.getByRole('region', { name: 'Commands' }).getByRole('button');
@@ -319,7 +289,6 @@ test('a remote session records each command once, and each side has its own comm
   await expect(trail).toHaveCount(4);
   await expect(trail.first()).toContainText('Plant 江津机械');
   await expect(trail.last()).toContainText('Buyer 渝北机器人');
-  await audit(page, 'session-member');
   await button(page, 'Close session').click();
   await page.getByRole('dialog').getByRole('button', { name: 'Close session' }).click();
   await expect(page.getByText('This session closed')).toBeVisible();

@@ -3,7 +3,7 @@ import { SlotService } from '../src/gen/millpool/v1/slot_pb';
 import { Cluster, midMonthClock } from './support/cluster';
 import { id, openAs, seedAlliance } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 test.beforeAll(async () => {
@@ -35,7 +35,6 @@ test('a buyer books a slot, loses it to a breakdown and chooses another', async 
   await expect(page.getByText('The slot cannot be kept. Choose another')).toBeVisible();
   await expect(second).toContainText('¥813.34');
   await expect(button(first, '13:30')).toHaveCount(0);
-  await audit(page, 'hourly-alternatives');
   await button(second, '13:30').click();
   await confirm(page, 'Book');
   await expect(page.getByText(/Remote operation opens here on .* 13:20/)).toBeVisible();

@@ -1,14 +1,13 @@
-import { create, toBinary } from '@bufbuild/protobuf';
 import type { Page } from '@playwright/test';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
 import { BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../src/gen/millpool/v1/capacity_pb';
-import { GetOrderListResponseSchema, OrderListStatus } from '../src/gen/millpool/v1/order_list_pb';
 import { Cluster } from './support/cluster';
-import { drawingPdf } from './support/pdf';
+import { csv, pdf } from './support/files';
+import { answer, drop, quoteAndBook, showAsPlanning } from './support/import';
 import { addPerson, addPlant, openAs, seedAlliance, tokenOf } from './support/seed';
 import { button, chooseCsv, confirm, nextWeek } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 
@@ -30,30 +29,12 @@ async function openImport(page: Page, company: string, person = 'buyer') {
     );
 }
 
-const csv = (name: string, ...lines: string[]) => ({
-  name,
-  mimeType: 'text/csv',
-  buffer: Buffer.from(lines.join('\r\n')),
-});
-const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: drawingPdf() });
-const drop = (page: Page, ...files) => page.getByLabel('Drop tables').setInputFiles(files);
 const manyOrders = (count: number) =>
   csv(
     '二月订单.csv',
     '订单号,数量,材料,毛坯尺寸（mm）,单重（kg）,交期,工序名称,单件工时（分钟）',
     ...Array.from({ length: count }, (_, index) => `PO-${index},5,6061,90x40x20,0.2,+30d,加工中心,4`),
   );
-
-async function choose(page: Page, subject: string, option: string | RegExp, box = 0) {
-  await page.getByRole('group', { name: subject }).getByRole('combobox').nth(box).click();
-  await page.getByRole('option', { name: option, exact: true }).last().click();
-}
-
-async function quoteAndBook(page: Page, count: number) {
-  await button(page, `Quote selected (${count})`).click();
-  await button(page, `Book (${count})`).click();
-  await expect(page.getByText(`Orders booked: ${count} of ${count}`)).toBeVisible();
-}
 
 test('one round of answers books a shop’s own table, and a colleague is not asked again', async ({ page }) => {
   const table = (number: string) =>
@@ -65,9 +46,8 @@ test('one round of answers books a shop’s own table, and a colleague is not as
     );
   const bookings = await openImport(page, 'mapping');
   await drop(page, table('SO-1'));
-  await choose(page, '二号线', /^mill$/i);
+  await answer(page, '二号线', /^mill$/i);
   await page.getByRole('textbox', { name: 'material' }).fill('40Cr');
-  await audit(page, 'import-questions');
   await button(page, 'Confirm and preview').click();
   const steps = page.getByRole('table', { name: 'Steps as read' }).locator('tbody tr');
   await expect(steps).toHaveText(['粗车外圆Lathe4510345', '二号线Mill15275']);
@@ -75,8 +55,7 @@ test('one round of answers books a shop’s own table, and a colleague is not as
   await page.reload();
   await drop(page, table('SO-1'));
   await button(page, 'Change the mapping').click();
-  await audit(page, 'import-mapping');
-  await choose(page, '单件工时', /^s(\/piece)?$/, 1);
+  await answer(page, '单件工时', /^s(\/piece)?$/, 1);
   await button(page, 'Confirm and preview').click();
   await expect(steps.first()).toHaveText('粗车外圆Lathe450.16750');
   expect(await bookings()).toEqual([]);
@@ -133,12 +112,10 @@ test('orders, routings and drawings are joined by part number, and a re-import a
     'Unchanged 1',
     'Missing 1',
   ]);
-  await audit(page, 'import-again');
   await page.getByRole('radio', { name: 'Missing' }).check();
   await expect(page.getByRole('table', { name: 'Missing orders' })).toContainText('SO-4');
   await button(page, 'Preview changes (2)').click();
   await expect(button(page, 'Amend (2)')).toBeEnabled();
-  await audit(page, 'import-amend');
   await button(page, 'Amend (2)').dblclick();
   await expect(page.getByText('Orders amended: 2')).toBeVisible();
   await confirm(page, 'Back');
@@ -170,7 +147,7 @@ test('mapping a column settles the question about the missing one', async ({ pag
     ),
   );
   await page.getByRole('button', { name: 'Show the other columns' }).click();
-  await choose(page, '甲', /^quantity$/i);
+  await answer(page, '甲', /^quantity$/i);
   await expect(page.getByRole('textbox', { name: 'quantity' })).toHaveCount(0);
   await button(page, 'Confirm and preview').click();
   await expect(page.getByRole('row', { name: 'SO-1' })).toContainText('37 pcs');
@@ -196,13 +173,9 @@ test('a list outlasts its tab, both as a preview and while it is booked', async 
 test('a list that is stopped, or lost in a restart, books nothing and can be quoted again', async ({ page }) => {
   const bookings = await openImport(page, 'stopped');
   await drop(page, manyOrders(3));
-  // Shows the list as still being planned, however quick the server is.
-  const list = { name: '二月订单.csv', status: OrderListStatus.PLANNING, orders: 3, progressPercent: 40 };
-  const body = Buffer.from(toBinary(GetOrderListResponseSchema, create(GetOrderListResponseSchema, { list })));
-  await page.route(/GetOrderList/, (route) => route.fulfill({ contentType: 'application/proto', body }));
+  await showAsPlanning(page);
   await button(page, 'Quote selected (3)').click();
   await expect(page.getByRole('progressbar')).toHaveAttribute('aria-valuenow', '40');
-  await audit(page, 'import-progress');
   await Promise.all([page.waitForResponse(/CancelOrderList/), button(page, 'Stop').click()]);
   await page.unrouteAll({ behavior: 'wait' });
   await expect(page.getByText('Stopped. Orders booked: 0 of 3')).toBeVisible();
@@ -232,8 +205,7 @@ test('a plant answers once for its machine list and its calendar', async ({ page
       `BN-${number},${number}号机,甲类,800x500x500,135,周一至周五 8:00-17:00`,
     ]);
     if (number === 1) {
-      await choose(page, '甲类', /^grinder$/i);
-      await audit(page, 'import-machine-questions');
+      await answer(page, '甲类', /^grinder$/i);
       await button(page, 'Confirm and preview').click();
     }
     await expect(page.getByRole('dialog').locator('tbody tr')).toHaveText(/Grinder.*Mon–Fri 08:00–17:00.*¥135.00/);
@@ -247,7 +219,7 @@ test('a plant answers once for its machine list and its calendar', async ({ page
     await page.getByRole('button', { name: 'Import' }).click();
     await chooseCsv(page, ['类型,名称,日期', `盘点,盘点${weekday},${nextWeek(weekday)}`]);
     if (weekday === 1) {
-      await choose(page, '盘点', /holiday/i);
+      await answer(page, '盘点', /holiday/i);
       await button(page, 'Confirm and preview').click();
     }
     await confirm(page, 'Import');

@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { choose } from './support/buyer';
 import { Cluster } from './support/cluster';
+import { sample } from './support/files';
 import { book, openAs, seedAlliance, tokenOf } from './support/seed';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 
@@ -13,8 +13,6 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => cluster.stop());
 
-const sample = (name: string) =>
-  readFileSync(new URL(`../../support/parts/tests/data/${name}`, import.meta.url), 'utf8');
 const file = (name: string, text: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
 
 test('a model and a program fill in the order, and the plant sees the model', async ({ page, request }) => {
@@ -38,7 +36,6 @@ test('a model and a program fill in the order, and the plant sees the model', as
   await page.getByLabel('Material', { exact: true }).fill('6061');
   await page.getByLabel('Quantity').fill('20');
   await expect(page.getByLabel('Mass each')).toHaveValue('0.296');
-  await audit(page, 'quote-from-files');
   await choose(page);
   await page.getByLabel('Phone or email').fill('023-6800 0000');
   await page.getByLabel('Delivery address').fill('渝北区');

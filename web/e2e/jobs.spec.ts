@@ -15,7 +15,7 @@ import { Cluster, midMonthClock } from './support/cluster';
 import { act, addShop, BUYER, CONTACT, drawing, insist, OPERATOR, region, seedRules, todo } from './support/jobs';
 import { book, id, inDays, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 let buyerToken: string;
@@ -80,7 +80,6 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await openAs(buyer, cluster, BUYER);
   await act(buyer, 'Send material', 'Sent');
   await expect(await todo(plant, 'Start operation 1')).toBeVisible();
-  await audit(plant, 'todo-plant');
   await act(plant, 'Start operation 1', 'Start');
   await act(plant, 'Submit the first article', 'Submit first article', (dialog) =>
     dialog.getByLabel('Note').fill('孔径 12.01'),
@@ -96,7 +95,6 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await expect(plant.getByText('No job matches')).toBeVisible();
   await plant.getByRole('searchbox').fill('渝北 支架');
   await expect(plant.getByRole('listitem')).toContainText('Finished');
-  await audit(plant, 'job-search');
   await plant.getByRole('link', { name: bookingId }).click();
   await button(plant, 'Attach inspection report').click();
   await plant.getByLabel('Add photos').setInputFiles({ ...drawing('report'), name: '检验报告.pdf' });
@@ -151,7 +149,6 @@ test('reports are questioned, withdrawn and backdated, and a cancelled job stays
   await expect(page.getByRole('article')).toHaveCount(0);
   await button(page, 'Dispatch list').click();
   await expect(region(page, 'Notices').getByRole('listitem', { name: 'Stop work' })).toContainText('Cancelled');
-  await audit(page, 'work-cancelled');
   await act(page, 'Stop work', 'Acknowledge');
   await expect(region(page, 'Your turn').getByRole('listitem')).toHaveText([
     /Send returned pieces.*18 pcs.*渝北区工业园/,
@@ -193,7 +190,6 @@ test('a booking needs a contact, honours exclusions and refuses a stale amendmen
   await page.keyboard.press('Enter');
   await confirm(page, 'Save');
   await expect(region(page, 'Who may make')).toContainText('嘉陵精密');
-  await audit(page, 'company-buyer');
 
   await page.getByRole('link', { name: 'Quote', exact: true }).click();
   await describePart(page);
@@ -206,7 +202,6 @@ test('a booking needs a contact, honours exclusions and refuses a stale amendmen
   await page.getByLabel('Your order number').fill('PO-7');
   await page.getByRole('button', { name: 'Book for' }).click();
   await expect(dialog.getByRole('alert')).toContainText(/No drawing is attached.*b000001/);
-  await audit(page, 'checkout-doubts');
   await confirm(page, 'Continue anyway');
 
   await button(page, 'Amend').click();
@@ -242,14 +237,12 @@ test('the operator sets the rules, and a plant its review rule and webhook', asy
   await page.getByLabel('Allowed webhook hosts').fill(`${origin}/`);
   await button(page, 'Save policy').click();
   await expect.poll(rules).toMatchObject({ workdays: 5, reviewS: 7200, webhookOrigins: [origin] });
-  await audit(page, 'policy-fulfilment');
 
   await openAs(page, cluster, login, '/company');
   await button(page, 'Edit').click();
   await page.getByLabel('Latitude').fill('106.45，29.6');
   await page.getByLabel('Review above an amount').check();
   await page.getByLabel('Pay above').fill('500');
-  await audit(page, 'site-dialog');
   await confirm(page, 'Save');
   await expect(region(page, '嘉陵精密')).toContainText(/29.6, 106.45.*¥500.00/);
   await button(page, 'Add a channel').click();
@@ -257,11 +250,9 @@ test('the operator sets the rules, and a plant its review rule and webhook', asy
   await page.getByLabel('Webhook URL').fill(origin.replace('http', 'https'));
   await button(page, 'Save').click();
   await expect(page.getByLabel('Webhook URL')).toHaveAttribute('aria-invalid', 'true');
-  await audit(page, 'channel-dialog');
   await page.getByLabel('Webhook URL').fill(`${origin}/send?key=hidden`);
   await confirm(page, 'Save');
   await expect(region(page, 'Notifications')).toContainText(`${origin}/…`);
-  await audit(page, 'company-plant');
 
   await bookJob();
   await act(page, 'Review a new job', 'Accept');

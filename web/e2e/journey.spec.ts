@@ -7,7 +7,7 @@ import { insist } from './support/jobs';
 import { drawingPdf } from './support/pdf';
 import { PASSWORD } from './support/seed';
 import { button, chooseCsv, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 const [PLANNER, BUYER, REFERENCE] = ['planner@jialing.example', 'buyer@yubei.example', 'PO-2701 法兰盘'];
 
@@ -36,7 +36,6 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
     await operator.getByLabel('Email or phone').fill('operator@alliance.example');
     await choosePassword(operator, 'Create account');
     await expect(operator.getByRole('heading', { name: 'First steps' })).toBeVisible();
-    await audit(operator, 'first-steps');
     await operator.getByRole('link', { name: 'Add a member' }).click();
     await operator.getByLabel('Company name').fill('嘉陵精密');
     await expect(operator.getByLabel('Company id')).toHaveValue('jljm');

@@ -1,18 +1,15 @@
 /** What the app says about the installation itself: the demo's banner, the drill notice and the system warnings. */
 
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { ChannelKind, ReviewRule } from '../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
-import { Handover, MaterialSupply } from '../src/gen/millpool/v1/fulfilment_terms_pb';
-import { BIN, Cluster, freePorts, midMonthClock } from './support/cluster';
-import { addShop, BUYER, CONTACT, OPERATOR, region, seedRules, todo } from './support/jobs';
+import { Cluster, freePorts, midMonthClock } from './support/cluster';
+import { addShop, BUYER, OPERATOR, region, seedRules, todo, trackedOrder } from './support/jobs';
 import { pageTexts } from './support/pdf';
-import { addPerson, book, id, inDays, openAs, tokenOf } from './support/seed';
+import { addPerson, book, id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, switchLanguage, test } from './support/test';
+import { expect, switchLanguage, test } from './support/test';
 
 let cluster: Cluster;
 test.afterEach(() => cluster.stop());
@@ -23,9 +20,7 @@ async function start(args?: (url: string) => string[]) {
 }
 
 async function bookFor(plant: string) {
-  const options = { materialSupply: MaterialSupply.BUYER_SENDS, handover: Handover.DELIVER, fixPlants: true };
-  const changes = { details: CONTACT, options: { ...options, allowedMembers: [plant] }, dueS: inDays(45) };
-  await book(cluster, await tokenOf(cluster, BUYER), changes);
+  await book(cluster, await tokenOf(cluster, BUYER), trackedOrder([plant]));
 }
 
 async function openDeliveryNote(page: Page) {
@@ -49,7 +44,6 @@ test('the demo gives the clock’s speed and three things to try for each role',
   await expect(banner(page)).toContainText('The clock runs 2 times as fast: an hour passes in 30 min.');
   await banner(page).getByRole('link', { name: 'as a plant' }).click();
   await expect(page.getByLabel('Email or phone')).toHaveValue('plant');
-  await audit(page, 'demo-sign-in');
 
   const links = banner(page).getByRole('link');
   for (const [login, task] of [[BUYER, 'Sent'], [planner, 'Accept'], ['auditor'], [OPERATOR]]) {
@@ -68,7 +62,6 @@ test('the demo gives the clock’s speed and three things to try for each role',
 
   await page.goto(cluster.url);
   await expect(title(page)).toHaveText('Pool plan');
-  await audit(page, 'demo-plan');
   await button(page, 'Hide').click();
   await page.reload();
   await expect(button(page, 'Things to try')).toBeVisible();
@@ -84,22 +77,16 @@ test('a drill copy says so on every page and printed sheet, and a fast clock alo
   await openDeliveryNote(page);
   await expect(drill(page).or(banner(page))).toHaveCount(0);
 
-  const backup = join(cluster.folder, 'drill.backup');
-  execFileSync(join(BIN, 'millpool'), ['backup', backup, '--endpoints', cluster.nodes[0].address], {
-    env: { MILLPOOL_TOKEN: cluster.operatorToken },
-  });
-  await cluster.restore(backup, 'copy', ['--drill']);
+  await cluster.restore(cluster.backUp(), 'copy', ['--drill']);
   await page.context().clearCookies();
   await page.goto(cluster.url);
   await expect(page.getByLabel('Email or phone')).toBeVisible();
   await expect(drill(page)).toHaveText('This is a drill copy. It sends no webhook, mail or remote command.');
-  await audit(page, 'drill-sign-in');
 
   const printed = async (name: string) =>
     pageTexts(await page.pdf({ preferCSSPageSize: true, path: test.info().outputPath(name) }));
   const stamped = expect.stringContaining('Thisisadrillcopy');
   await openDeliveryNote(page);
-  await audit(page, 'drill-delivery-note');
   expect(await printed('note.pdf')).toEqual([stamped]);
 
   await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
@@ -118,7 +105,6 @@ test('the operator is warned of missing backups until they are turned on', async
   const warning = region(page, 'System warnings').getByRole('listitem', { name: 'Backups' });
   await expect(warning).toContainText(/What to do: .*backups/);
   await expect(page.getByText('Nothing needs you')).toHaveCount(0);
-  await audit(page, 'system-warnings');
   await switchLanguage(page);
   await expect(page.getByRole('listitem', { name: '备份' })).toContainText(/处理方法：.*\p{Script=Han}/u);
   await switchLanguage(page);
@@ -129,7 +115,6 @@ test('the operator is warned of missing backups until they are turned on', async
   await expect(region(page, 'This node')).toContainText(`Commit${commit}`);
   await expect(region(page, 'Nodes')).toContainText(version + commit);
   await expect(warning).toBeVisible();
-  await audit(page, 'cluster-warnings');
 
   await cluster.kill(0);
   cluster.nodes[0].args.push('--backups', 'nodes');
@@ -165,7 +150,6 @@ test('the channel dialog explains each chat app, and adds a Feishu bot', async (
   await dialog.getByLabel('Name').fill('采购群');
   await dialog.getByLabel('Webhook URL').fill(`${origin}/open-apis/bot/v2/hook/key`);
   await dialog.getByLabel('Signing secret').fill('secret');
-  await audit(page, 'channel-feishu');
   await confirm(page, 'Save');
   await expect(region(page, 'Notifications')).toContainText(/采购群Feishu/);
   const { company } = await cluster.client(FulfilmentService, await tokenOf(cluster, BUYER)).getCompany({});

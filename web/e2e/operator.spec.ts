@@ -6,8 +6,21 @@ import { PlanService } from '../src/gen/millpool/v1/plan_pb';
 import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { AXIS_HEIGHT, ROW_HEIGHT } from '../src/operator/plan/viewport';
 import { Cluster } from './support/cluster';
-import { addPerson, addPlant, book, id, inDays, openAs, order, PASSWORD, seedAlliance, tokenOf } from './support/seed';
-import { audit, expect, switchLanguage, test } from './support/test';
+import {
+  addPerson,
+  addPlant,
+  apply,
+  book,
+  id,
+  inDays,
+  openAs,
+  order,
+  PASSWORD,
+  seedAlliance,
+  step,
+  tokenOf,
+} from './support/seed';
+import { expect, switchLanguage, test } from './support/test';
 
 const OPERATOR = 'operator@alliance.example';
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -18,7 +31,6 @@ let buyer: string;
 let shaft: Booking;
 let atRisk: Booking;
 
-const step = (className: string, runSPerPiece = 600) => ({ ...order().route![0], className, runSPerPiece });
 const chartOf = (page: Page) => page.getByRole('application');
 const rowOf = (page: Page, text: string) => page.getByRole('row').filter({ hasText: text });
 const button = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true });
@@ -27,22 +39,6 @@ const frame = async (page: Page, key: string) => Number(await chartOf(page).getA
 async function openChart(page: Page, path = '/plan') {
   await openAs(page, cluster, OPERATOR, path);
   await expect(chartOf(page)).toHaveAttribute('data-drawn', /^[1-9]/);
-}
-
-async function apply(login: string, companyName: string) {
-  const body = JSON.stringify({
-    login,
-    name: 'Purchasing',
-    companyName,
-    note: '减速机壳体，每月约 200 件',
-    password: PASSWORD,
-  });
-  const response = await fetch(`${cluster.url}/auth/apply`, {
-    method: 'POST',
-    headers: { 'x-requested-with': 'test' },
-    body,
-  });
-  expect(response.status).toBe(200);
 }
 
 test.beforeAll(async () => {
@@ -69,7 +65,6 @@ test.afterAll(() => cluster.stop());
 test('the chart zooms and pans by mouse, buttons and touch', async ({ page }) => {
   await openChart(page);
   await expect(page.getByRole('group', { name: 'At risk' }).locator('strong')).toHaveText('1');
-  await audit(page, 'plan');
   const changes = async (key: string, sign: number, action: () => Promise<unknown>) => {
     const before = await frame(page, key);
     await action();
@@ -139,7 +134,6 @@ test('the chart works by keyboard, and has a table', async ({ page }) => {
   await page.keyboard.press('Enter');
   await expect(page.getByRole('row')).toHaveCount(3);
   await expect(rowOf(page, 'LATHE 3')).toContainText(`${shaft.id}Operation 1`);
-  await audit(page, 'plan-table');
 });
 
 test('a new booking appears without moving the view', async ({ page }) => {
@@ -164,7 +158,6 @@ test('bookings at risk come first with their causes; all can be searched and exp
   await expect(risky.last()).toContainText(
     new RegExp(`${atRisk.id}.*Planned to finish .* late.*Machine breakdown · GRINDER 2`),
   );
-  await audit(page, 'all-orders');
   const all = page.getByRole('region', { name: 'All bookings' });
   await all.getByRole('searchbox').fill('ｓｈａｆｔ');
   await expect(all.getByRole('link')).toHaveText([shaft.id]);
@@ -186,15 +179,12 @@ test('refused demand is counted by class and reason', async ({ page }) => {
   await expect(quote({ budgetFen: 100n })).rejects.toThrow();
   await openAs(page, cluster, OPERATOR, '/insights');
   await expect(page.getByRole('region', { name: 'Cost and lower bound' })).toBeVisible();
-  await audit(page, 'insights-cost');
   await page.getByRole('tab', { name: 'Refused demand' }).click();
   await expect(page.getByText(/Counted since .*count once in 5 minutes/)).toBeVisible();
   await expect(rowOf(page, 'Wire EDM').getByRole('cell')).toHaveText(['Wire EDM', /No suitable machine/, '2', '10.7']);
   await expect(rowOf(page, 'Over budget')).toContainText('Mill');
-  await audit(page, 'insights-refused');
   await page.getByRole('tab', { name: 'Utilisation' }).click();
   await expect(page.getByRole('tabpanel')).toContainText('OEE');
-  await audit(page, 'insights-utilisation');
 });
 
 test('a person is invited, disabled, enabled, reset and removed', async ({ page }) => {
@@ -212,7 +202,6 @@ test('a person is invited, disabled, enabled, reset and removed', async ({ page 
   await dialog.getByLabel('Initial password').fill(PASSWORD);
   await button(dialog, 'Create account').click();
   await expect(dialog.getByLabel('Login')).toHaveAttribute('aria-invalid', 'true');
-  await audit(page, 'invite');
   await dialog.getByLabel('Login').fill(login);
   await button(dialog, 'Create account').click();
   await expect(rowOf(page, login)).toContainText('Buyer巴南泵业有限公司Active');
@@ -237,26 +226,23 @@ test('a person is invited, disabled, enabled, reset and removed', async ({ page 
   );
   await button(dialog, 'Copy').click();
   await expect(dialog.getByText('Copied.')).toBeVisible();
-  await audit(page, 'invitation-link');
   await button(dialog, 'Done').click();
   await manage('Remove');
   await expect(rowOf(page, login)).toHaveCount(0);
 });
 
 test('applications show on every page, and are approved or declined', async ({ page }) => {
-  await apply('second@yubei.example', '渝北机器人');
-  await apply('sales@unknown.example', '未知贸易');
+  await apply(cluster, 'second@yubei.example', '渝北机器人');
+  await apply(cluster, 'sales@unknown.example', '未知贸易');
   await openAs(page, cluster, OPERATOR, '/cluster');
   await page.getByRole('link', { name: '2 applications are waiting' }).click();
   await expect(rowOf(page, 'second@yubei.example')).toBeVisible();
-  await audit(page, 'people');
   const dialog = page.getByRole('dialog');
   await button(rowOf(page, 'second@yubei.example'), 'Approve').click();
   await dialog.getByRole('radio', { name: 'Existing company' }).check();
   await dialog.getByRole('combobox').click();
   await page.getByTitle('渝北机器人 (yubei)').click();
   await expect(dialog).toContainText('渝北机器人 (yubei)');
-  await audit(page, 'approve');
   await button(dialog, 'Approve').click();
   await expect(dialog).toHaveCount(0);
   const colleague = cluster.client(BookingService, await tokenOf(cluster, 'second@yubei.example'));
@@ -273,7 +259,6 @@ test('a token is shown once, works, and is revoked', async ({ page }) => {
   await button(page, 'New token').click();
   await dialog.getByRole('combobox').click();
   await page.getByTitle('北碚机械 (beibei)').click();
-  await audit(page, 'new-token');
   await button(dialog, 'Create token').click();
   const agent = cluster.client(AdminService, await dialog.getByLabel('Token', { exact: true }).inputValue());
   expect((await agent.getStatus({})).leaderId).toBe(1n);
@@ -282,14 +267,12 @@ test('a token is shown once, works, and is revoked', async ({ page }) => {
   await button(dialog, 'Revoke').click();
   await expect(rowOf(page, '北碚机械')).toContainText('Revoked');
   await expect(agent.getStatus({})).rejects.toThrow('unauthenticated');
-  await audit(page, 'tokens');
 });
 
 test('catalogue edits survive a refusal and a concurrent change', async ({ page }) => {
   await openAs(page, cluster, OPERATOR, '/settings');
   const [dialog, service] = [page.getByRole('dialog'), cluster.client(CatalogueService)];
   await expect(rowOf(page, 'cnc lathe')).toBeVisible();
-  await audit(page, 'catalogue');
   await page.getByText('Materials', { exact: true }).click();
   await button(page, 'Add entry').click();
   await dialog.getByLabel('Standard name').fill('7A99');
@@ -298,7 +281,6 @@ test('catalogue edits survive a refusal and a concurrent change', async ({ page 
   await dialog.getByLabel('Aliases').fill('超硬九九，铝合金');
   await button(dialog, 'Save').click();
   await expect(dialog.getByLabel('Aliases')).toHaveAttribute('aria-invalid', 'true');
-  await audit(page, 'catalogue-entry');
 
   const catalogue = (await service.getCatalogue({})).catalogue!;
   catalogue.classes[0].aliases.push('仪表车');
@@ -328,7 +310,6 @@ test('policy errors appear at the field, and a conflict keeps both edits', async
   await switchLanguage(page);
   await expect(page.getByLabel('里程单价')).toHaveAccessibleDescription(/请输入 0 至 10000/);
   await switchLanguage(page);
-  await audit(page, 'policy');
   await price.fill('４．２');
   // Under a minute, which only the server refuses.
   await history.fill('0.0001');
@@ -353,7 +334,7 @@ test('policy errors appear at the field, and a conflict keeps both edits', async
 
 test('an auditor sees everything and can change nothing', async ({ page }) => {
   await addPerson(cluster, 'auditor@alliance.example', Role.AUDITOR);
-  await apply('buyer@waiting.example', '待审企业');
+  await apply(cluster, 'buyer@waiting.example', '待审企业');
   await openAs(page, cluster, 'auditor@alliance.example');
   await expect(chartOf(page)).toHaveAttribute('data-drawn', /^[1-9]/);
   const writes = /Invite|Manage|Approve|Decline|Add|Rename|New token|Revoke|Edit|Remove|Save|Cancel|Amend|Change/;
@@ -386,7 +367,6 @@ test('companies are renamed, and markup in names stays text', async ({ page }) =
   await page.keyboard.press('Enter');
   await expect(rowOf(page, MARKUP)).toContainText('<b>Bold</b> & Co');
   await expect(page.locator('main img, main b')).toHaveCount(0);
-  await audit(page, 'companies');
 });
 
 test('the cluster page shows the leader’s view on any node, and its own without a majority', async ({ page }) => {
@@ -399,7 +379,6 @@ test('the cluster page shows the leader’s view on any node, and its own withou
       await expect(rowOf(page, 'Serves this page')).toContainText('Leader');
       await expect(page.getByText('Up to date', { exact: true })).toHaveCount(3);
     });
-    await audit(page, 'cluster');
     const follower = await three.withLeader(async (leader) => {
       await page.goto(`${three.nodes[(leader + 1) % 3].url}/cluster`);
       await expect(rowOf(page, 'Serves this page')).toContainText('Follower');

@@ -5,7 +5,7 @@ import { Cluster } from './support/cluster';
 import { addShop, BUYER, CONTACT, drawing, region, seedRules, todo } from './support/jobs';
 import { openAs } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 let cluster: Cluster;
 test.beforeAll(async () => {
@@ -41,7 +41,6 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await openAs(page, cluster, BUYER, '/todo');
   await (await todo(page, 'Choose an answer')).getByRole('link').click();
   await expect(region(page, '嘉陵精密')).toContainText(price);
-  await audit(page, 'enquiry');
   await button(page, 'Choose').click();
   await confirm(page, `Book for ${price}`);
   await expect(page).toHaveURL(/orders\/b000001/);

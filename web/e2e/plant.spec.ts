@@ -1,17 +1,15 @@
-import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Page } from '@playwright/test';
 import { BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../src/gen/millpool/v1/capacity_pb';
 import { PlanService } from '../src/gen/millpool/v1/plan_pb';
 import { PlantService } from '../src/gen/millpool/v1/plant_pb';
 import { RemoteService } from '../src/gen/millpool/v1/remote_pb';
-import { BIN, freePorts } from './support/cluster';
+import { startFaultyAgent } from './support/agent';
+import { drag, pointAt } from './support/board';
+import { photo } from './support/files';
 import { drawingPdf } from './support/pdf';
-import { id, inDays } from './support/seed';
+import { id, inDays, upload } from './support/seed';
 import { button, chinaTime, chooseCsv, confirm, nextWeek, Pool, type Shop, stayInOneWeek } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 const PHONE = { width: 390, height: 800 };
 const MILLING = { className: 'mill', setupS: 1200, runSPerPiece: 360, pause: PauseRule.BETWEEN_PIECES };
@@ -38,21 +36,6 @@ async function openHours(plantId: string, date: string) {
   return rows[0].open.map(({ startS, endS }) => [startS, endS].map((at) => Number(at - fromS) / 3600));
 }
 
-/** A point on a machine's track, `hour` hours into a board that shows `hours`. */
-async function pointAt(page: Page, machine: string, hour: number, hours = 168) {
-  const track = page.getByRole('group', { name: machine, exact: true });
-  await track.scrollIntoViewIfNeeded();
-  const box = (await track.boundingBox())!;
-  return { x: box.x + (box.width * hour) / hours, y: box.y + box.height / 2 };
-}
-
-async function drag(page: Page, from: { x: number; y: number }, to: { x: number; y: number }) {
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
-  await page.mouse.move(to.x, to.y, { steps: 4 });
-  await page.mouse.up();
-}
-
 test('a new member creates a plant, corrects and imports a Chinese machine list, and sets shifts', async ({ page }) => {
   const shop = await pool.shop();
   const dialog = page.getByRole('dialog');
@@ -61,7 +44,6 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await page.getByLabel('East of the origin').fill('１２．５ km');
   await button(page, 'Create plant').click();
   await expect(page.getByText('without “km”')).toBeVisible();
-  await audit(page, 'first-run');
   await page.getByLabel('East of the origin').fill('１２．５');
   await button(page, 'Create plant').click();
   await button(page, 'Add machines').click();
@@ -76,7 +58,6 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   const problems = dialog.getByRole('table', { name: 'Problems' }).locator('tbody tr');
   await expect(problems).toHaveText([/^row 3 · column D · 行程.*很大/, /^row 3 · column E · 单价.*面议/]);
   await expect(button(dialog, 'Import')).toHaveCount(0);
-  await audit(page, 'import-errors');
   await chooseCsv(page, [header, mill, lathe]);
   await expect(dialog.getByText('New 2')).toBeVisible();
   expect((await capacity.listMachines({ plantId: plant.id })).machines).toEqual([]);
@@ -86,7 +67,6 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await button(page, 'Import from Excel').click();
   await chooseCsv(page, [header, mill.replace(',120', ',135'), lathe]);
   await expect(dialog.locator('tbody tr')).toHaveText([/Updated.*一号立加/, /Unchanged.*二号数车/]);
-  await audit(page, 'import-preview');
   await confirm(page, 'Import');
   await expect(page.getByRole('row', { name: /一号立加/ })).toContainText('¥135.00');
 
@@ -95,7 +75,6 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await button(page, 'Set shifts').click();
   await button(page.getByRole('tabpanel'), 'Set shifts').click();
   await dialog.getByLabel('Ends').fill('18:00');
-  await audit(page, 'shifts-dialog');
   await confirm(page, 'Save');
   await expect(page.getByText('Mon–Fri 08:00–18:00')).toBeVisible();
   expect(await openHours(plant.id, nextWeek(2))).toEqual([[8, 18]]);
@@ -120,7 +99,6 @@ test('machines and plants are added in forms, and the chosen plant is remembered
   await page.getByTitle('Grinder', { exact: true }).click();
   await button(dialog, 'Save').click();
   await expect(dialog.getByLabel('Machine number')).toHaveAttribute('aria-invalid', 'true');
-  await audit(page, 'machine-form');
   await dialog.getByLabel('Machine number').fill('MW_03');
   await confirm(page, 'Save');
   const row = page.getByRole('row', { name: /外圆磨/ });
@@ -136,7 +114,6 @@ test('machines and plants are added in forms, and the chosen plant is remembered
   await dialog.getByLabel('Plant name').fill('璧山分厂');
   await confirm(page, 'Create plant');
   await expect(page.getByRole('cell', { name: '璧山分厂' })).toBeVisible();
-  await audit(page, 'plants');
   await page.goto(`${pool.cluster.url}/machines`);
   await expect(page.getByText('No machines yet')).toBeVisible();
   await page.getByRole('combobox', { name: 'Plant' }).selectOption('嘉陵精密');
@@ -159,7 +136,6 @@ test('dragging over booked work shows what it displaces, and then blocks', async
   await expect(dialog.getByLabel('From')).toHaveValue(`${day}T08:00`);
   await expect(dialog.getByRole('list', { name: 'Displaced work' })).toContainText(`PO-法兰 · ${booking.id}`);
   await dialog.getByLabel('Reason').fill('主轴保养');
-  await audit(page, 'block-dialog');
   expect((await calendarOf(shop)).blocks).toEqual([]);
   await confirm(page, 'Block and reschedule');
   const window = { startS: chinaTime(day, '08:00'), endS: chinaTime(day, '20:00') };
@@ -169,7 +145,6 @@ test('dragging over booked work shows what it displaces, and then blocks', async
     .toBeGreaterThanOrEqual(window.endS);
   const block = page.getByRole('button', { name: /^Blocked · 主轴保养/ });
   await expect(block).toBeVisible();
-  await audit(page, 'board');
 
   await block.click();
   await confirm(page, 'Unblock');
@@ -181,7 +156,6 @@ test('an offer is withdrawn, and time is lent by mouse, by touch and by keyboard
   const dialog = page.getByRole('dialog');
   await shop.open(page, '/calendar?tab=offers');
   await expect(page.getByRole('cell', { name: 'Every day 00:00–24:00' })).toBeVisible();
-  await audit(page, 'offers');
   await button(page, 'Withdraw').click();
   await expect(dialog.getByText('No booked work is affected.')).toBeVisible();
   await confirm(page, 'Withdraw');
@@ -247,7 +221,6 @@ test('holidays are added with a preview, imported and removed', async ({ page })
   await expect(dialog.getByText('Mon–Fri 08:00–17:00')).toBeVisible();
   await confirm(page, 'Import');
   await expect(page.locator('tbody tr')).toHaveText([/Holiday 设备检修/, /Works as Mon/]);
-  await audit(page, 'shifts');
   expect(await openHours(shop.id, nextWeek(1))).toEqual([]);
 });
 
@@ -272,8 +245,6 @@ test('a job is started, scrapped, interrupted and finished on a phone', async ({
   await button(page, 'Machine down').click();
   await button(dialog, 'Spindle fault').click();
   await button(dialog, 'In 4 h').click();
-  await audit(page, 'down-dialog');
-  await page.setViewportSize(PHONE);
   await confirm(page, 'Report as down');
   await expect(page.getByText('Expected back')).toBeVisible();
   const [machine] = (await pool.cluster.client(CapacityService).listMachines({ plantId: shop.id })).machines;
@@ -291,8 +262,6 @@ test('a job is started, scrapped, interrupted and finished on a phone', async ({
   await button(task, 'Finish').click();
   await button(dialog, 'Scrapped pieces: one more').click();
   await expect(dialog.getByText('Only 19 of 20 pieces are good.')).toBeVisible();
-  await audit(page, 'finish-dialog');
-  await page.setViewportSize(PHONE);
   await confirm(page, 'Finish 1 short');
   await expect(page.getByText('No work at the moment')).toBeVisible();
   const finished = await shop.booking(booking.id);
@@ -321,7 +290,6 @@ test('the dispatch list follows changes, and shows overtaken work, outside steps
   const { session } = await remote.openSession({ requestId: id(), bookingId: second.id });
   await expect(task).toContainText('Not reported as finished');
   await expect(page.getByRole('alert')).toContainText('MILL 1');
-  await audit(page, 'work');
 
   const download = page.waitForEvent('download');
   await page.getByRole('link', { name: 'Export to Excel' }).click();
@@ -342,20 +310,10 @@ test('the dispatch list follows changes, and shows overtaken work, outside steps
 
 test('the job sheet renders a PDF and an image, and prints on A4', async ({ page }) => {
   const shop = await pool.shop(['mill', 'lathe']);
-  const upload = async (name: string, body: Buffer) => {
-    const headers = { authorization: `Bearer ${pool.buyerToken}` };
-    const response = await fetch(`${pool.cluster.url}/drawings?${new URLSearchParams({ name })}`, {
-      method: 'POST',
-      headers,
-      body,
-    });
-    return { name, sha256: (await response.json()).sha256, bytes: BigInt(body.length) };
-  };
-  await page.setContent('<div style="width: 200px; height: 200px; border: 30px solid #789; border-radius: 50%">');
   const drawings = [
-    await upload('照片.png', await page.screenshot({ clip: { x: 0, y: 0, width: 280, height: 280 } })),
-    await upload('法兰盘.pdf', drawingPdf()),
-    await upload('法兰盘.step', Buffer.from('ISO-10303-21;\nEND-ISO-10303-21;\n')),
+    await upload(pool.cluster, pool.buyerToken, '照片.png', await photo(page)),
+    await upload(pool.cluster, pool.buyerToken, '法兰盘.pdf', drawingPdf()),
+    await upload(pool.cluster, pool.buyerToken, '法兰盘.step', Buffer.from('ISO-10303-21;\nEND-ISO-10303-21;\n')),
   ];
   const details = {
     drawings,
@@ -386,7 +344,6 @@ test('the job sheet renders a PDF and an image, and prints on A4', async ({ page
   const download = page.waitForEvent('download');
   await page.getByRole('link', { name: /法兰盘\.step/ }).click();
   expect((await download).suggestedFilename()).toBe('法兰盘.step');
-  await audit(page, 'job');
 
   const printed = await page.pdf({ preferCSSPageSize: true, path: test.info().outputPath('job.pdf') });
   const sizes = [...printed.toString('latin1').matchAll(/MediaBox \[0 0 ([\d.]+) ([\d.]+)/g)];
@@ -404,22 +361,7 @@ test('the job sheet renders a PDF and an image, and prints on A4', async ({ page
 
 test("an agent's fault appears with its remedy", async ({ page }) => {
   const shop = await pool.shop(['mill', 'lathe']);
-  const [own, closed] = await freePorts(2);
-  const config = join(pool.cluster.folder, 'agent.toml');
-  writeFileSync(
-    config,
-    `http = { listen = "127.0.0.1:${own}" }
-    coordinator = { addresses = ["${pool.cluster.nodes[0].address}"], insecure_dev = true }
-    [[agent]]
-    plant = "${shop.id}"
-    id = "hall-agent"
-    data_dir = "${join(pool.cluster.folder, 'agent')}"
-    [[agent.machine]]
-    id = "${shop.id}-mill-1"
-    adapter = "mtconnect"
-    mtconnect = { url = "http://127.0.0.1:${closed}" }`,
-  );
-  const agent = spawn(join(BIN, 'millpool-node-agent'), ['--config', config], { stdio: 'ignore' });
+  const agent = await startFaultyAgent(pool.cluster, shop.id);
   const panel = page.getByRole('region', { name: 'Agent' });
   try {
     await shop.open(page, '/machines');
@@ -428,7 +370,6 @@ test("an agent's fault appears with its remedy", async ({ page }) => {
     expect(fault.code).toBe('no_connection');
     await expect(panel.getByRole('alert')).toContainText(fault.remedy, { ignoreCase: true });
     await expect(panel).toContainText('Connected');
-    await audit(page, 'machines');
   } finally {
     agent.kill('SIGKILL');
   }
@@ -446,7 +387,6 @@ test('reports chart what was reported', async ({ page }) => {
   for (const name of ['Efficiency by day', 'Use of lent hours by day', 'Efficiency by machine']) {
     await expect(page.getByRole('img', { name }).locator('canvas').first()).toBeVisible();
   }
-  await audit(page, 'reports');
   await page.getByText('Dates', { exact: true }).click();
   await page.getByLabel('First day').fill('2020-01-01');
   await page.getByLabel('Last day').fill('2020-01-31');

@@ -3,12 +3,12 @@
 import { BillingService } from '../src/gen/millpool/v1/billing_pb';
 import { ReviewRule } from '../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
-import { choose } from './support/buyer';
+import { choose, describeShaft } from './support/buyer';
 import { Cluster, midMonthClock } from './support/cluster';
 import { act, addShop, BUYER, CONTACT, drawing, insist, OPERATOR, region, seedRules, todo } from './support/jobs';
 import { openAs } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 const REFERENCE = 'PO-2701 传动轴';
 const MARKUP = '<b>键槽</b>对称度按新图';
@@ -42,19 +42,9 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
   await test.step('the buyer books', async () => {
     await buyer.getByRole('link', { name: 'New order' }).click();
     await buyer.getByLabel('Drop drawings').setInputFiles(drawing('A'));
-    await buyer.getByText('Round', { exact: true }).click();
-    for (const [label, text] of Object.entries({ Material: '40Cr', Diameter: '60', Length: '180', Quantity: '20' }))
-      await buyer.getByLabel(label, { exact: true }).fill(text);
-    await buyer.getByLabel('Keep the quoted plants').check();
-    await buyer.getByLabel('Machine class').fill('lathe');
-    await expect(buyer.locator('.ant-select-item-option-active', { hasText: 'Lathe' })).toBeVisible();
-    await buyer.keyboard.press('Enter');
-    await buyer.getByLabel('Time per piece').fill('3');
-    await button(buyer, 'Add operation').click();
-    await buyer.getByLabel('Time per piece').last().fill('6');
+    await describeShaft(buyer);
     await expect(buyer.getByRole('article', { name: 'Cheapest' })).toContainText('璧山五金, 北碚机械');
     await expect(buyer.getByText('Not included: material')).toBeVisible();
-    await audit(buyer, 'shaft-quote');
     await choose(buyer);
     await buyer.getByLabel('Phone or email').fill(CONTACT.contactPhone);
     await buyer.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
@@ -66,7 +56,6 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
 
   await test.step('the first plant declines, and another stands in at the same price', async () => {
     await expect(await todo(decliner, 'Review a new job')).toContainText(/Planned pay ¥\d+.*Counts as declined/);
-    await audit(decliner, 'todo-review');
     await act(decliner, 'Review a new job', 'Decline', (dialog) => button(dialog, 'No capacity').click());
     await decliner.close();
     await expect(await todo(buyer, 'Send material')).toContainText('嘉陵工业园 2 号门');
@@ -78,7 +67,6 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
       await dialog.getByLabel('Time per piece').fill('8');
       await dialog.getByLabel('One-off cost').fill('150元');
       await dialog.getByLabel('Reason').fill('键槽需要专用夹具');
-      await audit(miller, 'counter');
     });
   });
 
@@ -91,10 +79,8 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     const { extraFen } = (await stored()).jobs.find((job) => job.counter)!.counter!;
     const [line, dialog] = [await todo(buyer, 'Answer a counter'), buyer.getByRole('dialog')];
     await expect(line).toContainText('键槽需要专用夹具');
-    await audit(buyer, 'todo-buyer');
     await button(line, 'Approve').click();
     await expect(dialog.getByRole('row', { name: 'per piece 6 min 8 min' })).toBeVisible();
-    await audit(buyer, 'counter-approval');
     await buyer.route(
       '**/Act',
       async (route) => {
@@ -139,14 +125,12 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await expect(region(buyer, 'Drawing revisions')).toContainText(
       /Revision 2.*Opened by 北碚机械.*Revision 1Superseded/,
     );
-    await audit(turner, 'job-tracked');
   });
 
   await test.step('the workpieces travel with a delivery note', async () => {
     await act(turner, 'Finish operation 1', 'Finish', async (dialog) => {
       await expect(dialog).toContainText('北碚工业园');
       await insist(dialog);
-      await audit(turner, 'finish-doubted');
     });
     await (await todo(turner, 'Send workpieces')).getByRole('link', { name: 'Delivery note' }).click();
     // The to-do list has a Sent button too.
@@ -156,14 +140,12 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await turner.getByLabel('Carrier', { exact: true }).fill('<i>厂车</i>');
     await confirm(turner, 'Sent');
     await expect(turner.getByRole('article')).toContainText(/嘉陵工业园.*北碚工业园.*Φ60 × 180.*20 pcs.*<i>厂车<\/i>/);
-    await audit(turner, 'delivery-note');
     const printed = await turner.pdf({ preferCSSPageSize: true, path: test.info().outputPath('note.pdf') });
     expect(printed.toString('latin1').match(/MediaBox/g)).toHaveLength(1);
 
     await expect(await todo(miller, 'Receive workpieces')).toContainText('嘉陵精密');
     await miller.goto((await turner.getByRole('img', { name: '/receipts/' }).getAttribute('aria-label'))!);
     await expect(button(miller, 'Received')).toBeVisible();
-    await audit(miller, 'receipt');
     await button(miller, 'Received').click();
     await miller.getByLabel('Pieces received').fill('21');
     await expect(miller.getByText('from 1 to 20')).toBeVisible();
@@ -182,7 +164,6 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
       await dialog.getByLabel('Rejected pieces').fill('2');
       await dialog.getByLabel('Reason').fill('键槽宽度超差');
       await dialog.getByLabel('Add photos').setInputFiles({ name: '键槽.png', mimeType: 'image/png', buffer });
-      await audit(buyer, 'reject');
     });
     await act(miller, 'Answer a rejection', 'Credit', (dialog) =>
       expect(dialog.locator('img')).toHaveJSProperty('naturalWidth', 160),
@@ -196,7 +177,6 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await buyer.goto(`${cluster.nodes[node].url}/orders/b000001`);
     await expect(buyer.getByRole('row', { name: 'One-off cost' })).toContainText('¥150.00');
     await expect(region(buyer, 'Charges').getByRole('row', { name: 'credit' }).first()).toContainText('-¥');
-    await audit(buyer, 'order-tracked');
     const { totalFen } = await cluster.client(BillingService, undefined, node).getCharges({ bookingId: 'b000001' });
     expect(totalFen).toBeLessThan((await stored()).priceFen);
 

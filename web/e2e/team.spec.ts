@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { Cluster } from './support/cluster';
 import { book, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
-import { audit, expect, test } from './support/test';
+import { expect, test } from './support/test';
 
 const [OWNER, OPERATOR] = ['planner@jialing.example', 'operator@alliance.example'];
 let cluster: Cluster;
@@ -38,7 +38,6 @@ test('an owner adds a machinist, who sees no rates and sets up two-step sign-in'
   await dialog.getByLabel('Set a password').check();
   await dialog.getByLabel('Initial password').fill(PASSWORD);
   await dialog.getByLabel('Shop floor').check();
-  await audit(page, 'invite-colleague');
   await confirm(page, 'Create account');
 
   await openAs(page, cluster, 'floor', '/machines');
@@ -46,7 +45,6 @@ test('an owner adds a machinist, who sees no rates and sets up two-step sign-in'
   await expect(page.getByRole('navigation')).not.toContainText('Billing');
   await page.getByTitle('Your account').click();
   await button(page, 'Set up').click();
-  await audit(page, 'two-step');
   await dialog.getByLabel('Your password').fill(PASSWORD);
   await dialog.getByLabel('Code from the app').fill(codeOf(await dialog.locator('code').innerText()));
   await button(dialog, 'Turn on').click();
@@ -75,7 +73,6 @@ test('a member also buys, is suspended after a preview, and keeps its statement'
   await openAs(page, cluster, OPERATOR, '/people?tab=companies');
   await choose('Suspend');
   await expect(page.getByRole('row', { name: booking.id })).toContainText('Moves to another plant');
-  await audit(page, 'suspend');
   await confirm(page, 'Suspend');
   await choose('Complete the exit');
   await confirm(page, 'Complete the exit');

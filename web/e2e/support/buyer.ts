@@ -1,4 +1,6 @@
 import type { Page } from '@playwright/test';
+import { button } from './shop';
+import { expect } from './test';
 
 /** Fills the quote page's required fields. */
 export async function describePart(page: Page, { material = '6061-T6', quantity = '20' } = {}): Promise<void> {
@@ -19,4 +21,24 @@ export async function signIn(page: Page, login: string, password: string): Promi
   await page.getByLabel('Email or phone').fill(login);
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.keyboard.press('Enter');
+}
+
+export async function choosePassword(page: Page, password: string): Promise<void> {
+  await page.getByLabel('New password').fill(password);
+  await page.getByLabel('Repeat it').fill(password);
+  await page.keyboard.press('Enter');
+}
+
+/** Fills the quote page with a round part that is turned and then milled. */
+export async function describeShaft(page: Page): Promise<void> {
+  await page.getByText('Round', { exact: true }).click();
+  for (const [label, text] of Object.entries({ Material: '40Cr', Diameter: '60', Length: '180', Quantity: '20' }))
+    await page.getByLabel(label, { exact: true }).fill(text);
+  await page.getByLabel('Keep the quoted plants').check();
+  await page.getByLabel('Machine class').fill('lathe');
+  await expect(page.locator('.ant-select-item-option-active', { hasText: 'Lathe' })).toBeVisible();
+  await page.keyboard.press('Enter');
+  await page.getByLabel('Time per piece').fill('3');
+  await button(page, 'Add operation').click();
+  await page.getByLabel('Time per piece').last().fill('6');
 }

@@ -57,7 +57,7 @@ export interface Node {
   process?: ChildProcess;
 }
 
-interface Options {
+export interface Options {
   /** One node has real tokens. Three run with --insecure-dev, which needs no certificates; sessions are real in both. */
   nodes?: 1 | 3;
   /** Run a single node with --insecure-dev too, as a fast clock needs. */
@@ -114,6 +114,16 @@ export class Cluster {
     }).toPass({ timeout: 60_000, intervals: [100] });
   }
 
+  /** Writes a backup, and returns its path. */
+  backUp(): string {
+    const backup = join(this.folder, 'cluster.backup');
+    execFileSync(join(BIN, 'millpool'), ['backup', backup, '--endpoints', this.nodes[0].address], {
+      stdio: 'pipe',
+      env: { MILLPOOL_TOKEN: this.operatorToken },
+    });
+    return backup;
+  }
+
   /** Replaces a single --insecure-dev node with a new cluster from a backup. */
   async restore(backup: string, clusterId: string, flags: string[] = []): Promise<void> {
     const { args } = this.nodes[0];
@@ -137,7 +147,9 @@ export class Cluster {
     const log = openSync(join(this.folder, `node-${index + 1}.log`), 'a');
     const child = spawn(join(BIN, 'millpool-scheduler'), this.nodes[index].args, { stdio: ['ignore', log, log] });
     this.nodes[index].process = child;
-    process.once('exit', () => child.kill('SIGKILL'));
+    const kill = () => child.kill('SIGKILL');
+    process.once('exit', kill);
+    child.once('exit', () => process.off('exit', kill));
   }
 
   async kill(index: number): Promise<void> {

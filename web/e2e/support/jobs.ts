@@ -2,13 +2,15 @@ import type { Locator, Page } from '@playwright/test';
 import { AdminService, Role } from '../../src/gen/millpool/v1/admin_pb';
 import { ReviewRule } from '../../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
+import { Handover, MaterialSupply } from '../../src/gen/millpool/v1/fulfilment_terms_pb';
 import type { Cluster } from './cluster';
 import { drawingPdf } from './pdf';
-import { addPerson, addPlant, id, tokenOf } from './seed';
+import { addPerson, addPlant, id, inDays, tokenOf } from './seed';
 import { button, confirm } from './shop';
 import { expect } from './test';
 
 export const [BUYER, OPERATOR] = ['buyer@yubei.example', 'operator@alliance.example'];
+export const PLANNER = 'planner@jialing.example';
 export const CONTACT = {
   contactName: '采购部',
   contactPhone: '023-0000 0001',
@@ -47,6 +49,12 @@ export async function addShop(
     .client(FulfilmentService, await tokenOf(cluster, login))
     .putCompany({ requestId: id(), company: { sites: [site] } });
   return login;
+}
+
+/** What makes an order a job at fixed plants, with material to send and parts to deliver. */
+export function trackedOrder(allowedMembers: string[] = []) {
+  const options = { materialSupply: MaterialSupply.BUYER_SENDS, handover: Handover.DELIVER, fixPlants: true };
+  return { details: CONTACT, options: { ...options, allowedMembers }, dueS: inDays(45) };
 }
 
 export function drawing(revision: string) {

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService, type OrderSchema, PauseRule } from '../../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { PeopleService } from '../../src/gen/millpool/v1/people_pb';
 import { PlantService } from '../../src/gen/millpool/v1/plant_pb';
+import { type ReportWorkRequestSchema, ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import type { Cluster } from './cluster';
 
 export const PASSWORD = 'five-axis-2027';
@@ -94,4 +95,40 @@ export function order(changes: OrderInit = {}): OrderInit {
 
 export async function book(cluster: Cluster, token: string, changes: OrderInit = {}) {
   return (await cluster.client(BookingService, token).book({ requestId: id(), order: order(changes) })).booking!;
+}
+
+/** Applies for a buyer's account. */
+export async function apply(cluster: Cluster, login: string, companyName: string) {
+  const body = JSON.stringify({
+    login,
+    name: 'Purchasing',
+    companyName,
+    note: '减速机壳体，每月约 200 件',
+    password: PASSWORD,
+  });
+  const response = await fetch(`${cluster.url}/auth/apply`, {
+    method: 'POST',
+    headers: { 'x-requested-with': 'test' },
+    body,
+  });
+  expect(response.status).toBe(200);
+}
+
+/** Uploads a buyer's file, and returns it as an order lists it. */
+export async function upload(cluster: Cluster, token: string, name: string, body: Buffer) {
+  const headers = { authorization: `Bearer ${token}` };
+  const response = await fetch(`${cluster.url}/drawings?${new URLSearchParams({ name })}`, {
+    method: 'POST',
+    headers,
+    body,
+  });
+  return { name, sha256: (await response.json()).sha256, bytes: BigInt(body.length) };
+}
+
+export const step = (className: string, runSPerPiece = 600) => ({ ...order().route![0], className, runSPerPiece });
+
+export type Report = MessageInitShape<typeof ReportWorkRequestSchema>['report'];
+
+export function report(cluster: Cluster, machineId: string, report: Report) {
+  return cluster.client(ShopFloorService).reportWork({ requestId: id(), machineId, report });
 }

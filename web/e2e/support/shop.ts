@@ -1,16 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
-import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { Locator, Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
-import { type ReportWorkRequestSchema, ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
+import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import { Cluster } from './cluster';
-import { addPerson, addPlant, book, id, openAs, tokenOf } from './seed';
+import { addPerson, addPlant, book, id, openAs, type Report, tokenOf } from './seed';
 import { expect } from './test';
 
 type Changes = Parameters<typeof book>[2];
-type Report = MessageInitShape<typeof ReportWorkRequestSchema>['report'];
 
 /** A cluster with one buyer, in which every test adds a member of its own. */
 export class Pool {

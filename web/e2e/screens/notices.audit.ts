@@ -1,0 +1,35 @@
+import { type Cluster, midMonthClock } from '../support/cluster';
+import { addShop, BUYER, OPERATOR, seedRules, trackedOrder } from '../support/jobs';
+import { audit, expect, test } from '../support/screens';
+import { book, openAs, tokenOf } from '../support/seed';
+
+async function seedJob(cluster: Cluster) {
+  await seedRules(cluster);
+  await addShop(cluster, 'beibei', '北碚机械', 'mill');
+  await book(cluster, await tokenOf(cluster, BUYER), trackedOrder());
+}
+
+test('the demo’s banner', async ({ page, start }) => {
+  const cluster = await start({ insecureDev: true, args: () => [...midMonthClock(2)(), '--demo', 'true'] });
+  await seedJob(cluster);
+  const banner = page.getByRole('complementary', { name: 'Demo' });
+  await page.goto(cluster.url);
+  await banner.getByRole('link', { name: 'as a plant' }).click();
+  await expect(page.getByLabel('Email or phone')).toHaveValue('plant');
+  await audit(page, 'demo-sign-in', 'src /sign-in', banner);
+  await openAs(page, cluster, OPERATOR, '/plan');
+  await audit(page, 'demo-plan', 'operator /plan', banner.getByRole('link'));
+});
+
+test('the drill notice', async ({ page, start }) => {
+  const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
+  await seedJob(cluster);
+  await cluster.restore(cluster.backUp(), 'copy', ['--drill']);
+  await page.goto(cluster.url);
+  await expect(page.getByLabel('Email or phone')).toBeVisible();
+  await audit(page, 'drill-sign-in', 'src /sign-in', 'This is a drill copy');
+  await openAs(page, cluster, BUYER, '/todo');
+  await page.getByRole('listitem', { name: 'Send material' }).getByRole('link', { name: 'Delivery note' }).click();
+  await expect(page.getByRole('article')).toBeVisible();
+  await audit(page, 'drill-delivery-note', 'shell /delivery-notes/:booking/:id', 'This is a drill copy');
+});
