@@ -19,6 +19,8 @@ WORKSPACE := $(filter --release,--$(TEST_PROFILE)) --locked --workspace
 TESTS := $(WORKSPACE) --tests
 # Property tests repeat. Set another seed to explore.
 export PROPTEST_RNG_SEED ?= 1
+# Most of these threads wait; .config/nextest.toml limits the tests that compute.
+export NEXTEST_TEST_THREADS ?= $(shell echo $$((4 * $$(nproc 2>/dev/null || echo 2))))
 say = @printf '\n== %s\n'
 
 # Runs the tests that the Cargo arguments $(1) select.
@@ -77,7 +79,8 @@ test-setup:
 	@$(INSTALL) mosquitto python3-venv hledger glpk-utils=glpsol python3-aiosmtpd=aiosmtpd pebble
 
 web-setup: web-client
-	@$(INSTALL) chromium fonts-noto-cjk
+	@$(INSTALL) fonts-noto-cjk
+	@$(INSTALL) chromium-headless-shell || $(INSTALL) chromium
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
 demo check semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
