@@ -210,6 +210,11 @@ impl State {
         self.linked(account)
     }
 
+    /// Whether a buyer or member exists.
+    pub(crate) fn ask_knows_company(&self, account: &Account) -> bool {
+        self.knows_company(account)
+    }
+
     /// A company's name, or else its id.
     pub(crate) fn ask_company_name(&self, account: &Account) -> String {
         self.company_name(account)

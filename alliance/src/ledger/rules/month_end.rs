@@ -1,9 +1,7 @@
 //! Closing months, and payments.
 
 use super::{NOTE_LENGTH_MAX, explained};
-use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::capacity::registry::Role;
 use crate::ledger::books::payment_key;
 use crate::ledger::*;
 use crate::state::State;
@@ -51,9 +49,7 @@ impl State {
         let is_known = match account {
             Account::Member(id) => self.members().get(id).is_some(),
             Account::Buyer(id) => {
-                self.buyers().get(id).is_some()
-                    || self.principals().get(&(Role::Buyer, id.clone())).is_some()
-                    || self.bookings_of(id, BookingId::numbered(0)).next().is_some()
+                self.ask_knows_company(account)
                     || self.policy.commercial.credit_limits.iter().any(|limit| limit.buyer == *id)
                     || self
                         .ledger
