@@ -54,7 +54,7 @@ pub async fn run(command: &DrawingsCommand, context: &mut Context<'_>) -> Result
     let (client, output) = (context.client()?, &mut context.output);
     let mut drawings = list(&client, &args.booking).await?;
     if args.all {
-        let request = GetFulfilmentRequest { booking_id: args.booking.clone(), consistency: None };
+        let request = GetFulfilmentRequest { booking_id: args.booking.clone(), ..Default::default() };
         let booking = client.get_fulfilment(request).await?.fulfilment.unwrap_or_default();
         let revisions = booking.drawing_revisions.into_iter().flat_map(|revision| revision.drawings);
         for file in revisions.chain(booking.timeline.into_iter().flat_map(|event| event.files)) {

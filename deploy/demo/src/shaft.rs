@@ -25,7 +25,7 @@ struct Party {
 
 impl Party {
     async fn read(&self) -> anyhow::Result<Fulfilment> {
-        let request = v1::GetFulfilmentRequest { booking_id: self.booking_id.clone(), consistency: None };
+        let request = v1::GetFulfilmentRequest { booking_id: self.booking_id.clone(), ..Default::default() };
         Ok(self.client.get_fulfilment(request).await?.fulfilment.unwrap_or_default())
     }
 

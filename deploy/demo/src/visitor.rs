@@ -136,7 +136,7 @@ pub(crate) async fn waiting_tasks(cluster: &Cluster, member_id: &str) -> anyhow:
         (format!("member:{member_id}"), TO_REVIEW, TodoKind::ReviewJob),
         (format!("buyer:{BUYER}"), TO_SEND, TodoKind::Send),
     ] {
-        let request = v1::GetFulfilmentRequest { booking_id: booking_id.into(), consistency: None };
+        let request = v1::GetFulfilmentRequest { booking_id: booking_id.into(), ..Default::default() };
         let todos =
             cluster.client(&token, 0)?.get_fulfilment(request).await?.fulfilment.unwrap_or_default().todos;
         due_s

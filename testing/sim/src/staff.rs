@@ -85,7 +85,7 @@ impl Staff {
             if self.world.borrow().healed {
                 break;
             }
-            let request = v1::GetFulfilmentRequest { booking_id: booking_id.clone(), consistency: None };
+            let request = v1::GetFulfilmentRequest { booking_id: booking_id.clone(), ..Default::default() };
             let booking = self.operator.get_fulfilment(request).await.ok()?.fulfilment?;
             tokio::time::sleep(Duration::from_millis(self.random.random_range(0..PAUSE_MAX_MS))).await;
             let by_hand = self.world.borrow().plants.is_empty() && self.random.random_bool(0.5);

@@ -153,6 +153,9 @@ fn commands(todo: &Todo) -> String {
         }
         TodoKind::AnswerRejection => todo.rejection.iter().flat_map(|it| it.actions()).collect(),
         TodoKind::ConfirmReport => todo.held_report.iter().flat_map(|it| it.actions()).collect(),
+        TodoKind::AnswerDisagreement => vec![Action::Concede],
+        TodoKind::RuleDisagreement => vec![Action::Rule],
+        TodoKind::DecideStop => vec![Action::StopJob],
         TodoKind::Unspecified => Vec::new(),
     };
     words::lines(actions.into_iter().map(|action| format!("act {}", words::action(action))))

@@ -107,7 +107,7 @@ pub(crate) struct Time {
 
 impl Work {
     async fn read(&self, client: &Client) -> Result<Fulfilment, Failure> {
-        let request = GetFulfilmentRequest { booking_id: self.booking.clone(), consistency: None };
+        let request = GetFulfilmentRequest { booking_id: self.booking.clone(), ..Default::default() };
         Ok(client.get_fulfilment(request).await?.fulfilment.unwrap_or_default())
     }
 

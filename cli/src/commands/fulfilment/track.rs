@@ -37,7 +37,7 @@ async fn show(
     context: &mut Context<'_>,
     print: impl FnOnce(&Fulfilment, &mut Output) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let request = GetFulfilmentRequest { booking_id: booking.to_owned(), consistency: None };
+    let request = GetFulfilmentRequest { booking_id: booking.to_owned(), ..Default::default() };
     let response = context.client()?.get_fulfilment(request).await?;
     context.output.answer("GetFulfilmentResponse", &response, |output| {
         let Some(booking) = &response.fulfilment else { return Ok(()) };

@@ -353,6 +353,7 @@ fn entry(
         assignment: Some(place),
         setup_family: format!("F{}", 1 + number(4)),
         frozen: start_s < NOW_S + 8 * HOUR,
+        notices: Vec::new(),
     }
 }
 

@@ -12,7 +12,7 @@ const CAUSE: &str = "an offered job leaves its plant only with a recorded cause"
 /// Reads the fulfilment of these bookings.
 pub async fn gather(operator: &Client, bookings: &[Booking]) -> Result<Vec<Fulfilment>, ClientError> {
     let reads = bookings.iter().map(|booking| {
-        operator.get_fulfilment(GetFulfilmentRequest { booking_id: booking.id.clone(), consistency: None })
+        operator.get_fulfilment(GetFulfilmentRequest { booking_id: booking.id.clone(), ..Default::default() })
     });
     stream::iter(reads).buffered(16).map_ok(|read| read.fulfilment.unwrap_or_default()).try_collect().await
 }

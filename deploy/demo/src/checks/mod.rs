@@ -114,7 +114,7 @@ pub(crate) mod examples {
             booking_id: booking.id.clone(),
             assignment: Some(assignment.clone()),
             setup_family: "F1".into(),
-            frozen: false,
+            ..PlanEntry::default()
         });
         let open = vec![Window { start_s: START_S, end_s: START_S + 14 * 86_400 }];
         let rows = booking.assignments.iter().map(|assignment| PlanRow {

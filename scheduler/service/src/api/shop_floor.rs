@@ -137,7 +137,7 @@ pub(super) async fn report_work(
         Command::ReportManually { machine: event.machine, what: event.what }
     };
     let outcome = core.execute(caller, key, command).await?;
-    Ok(v1::ReportWorkResponse { header: Some(core.header(outcome.revision)) })
+    Ok(v1::ReportWorkResponse { header: Some(core.header(outcome.revision)), ..Default::default() })
 }
 
 /// Reads a report, without the fields that only an agent can know.

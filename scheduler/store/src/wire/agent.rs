@@ -6,6 +6,7 @@ use super::{Mapped, narrow};
 use crate::injected::{Bug, planted};
 use millpool_alliance::BookingId;
 use millpool_alliance::command::{Event, Happening, Left};
+use millpool_alliance::fulfilment::{FirstArticle, JobStage};
 use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::{PlantId, Refusal, State, price};
 use millpool_proto::v1::{self, agent_event::What};
@@ -133,6 +134,29 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         pauses_between_pieces: wanted.between_pieces,
         wait_s: narrow(wanted.wait_s),
         outside_step: wanted.outside_step.clone(),
+        notices: notices(state, id, operation),
         own: None,
     })
+}
+
+/// The steps that are open on the job of a lot's unfinished operation, as `DispatchNotice` numbers.
+#[doc(hidden)]
+pub fn notices(state: &State, lot: BookingId, operation: u32) -> Vec<i32> {
+    use v1::DispatchNotice as Notice;
+    let found = || {
+        let (traveller, steps) = (state.traveller(lot)?, &state.bookings().get(&lot)?.steps);
+        steps.get(operation as usize).filter(|step| !step.is_finished())?;
+        Some((traveller, traveller.job_of(lot, operation)?, operation as usize + 1 == steps.len()))
+    };
+    let Some((traveller, job, is_last)) = found() else { return Vec::new() };
+    // Only the finish of the route's last operation waits for the approval.
+    let first_article = job.first_article.filter(|_| is_last);
+    let all = [
+        (job.stage == JobStage::Provisional, Notice::Provisional),
+        (job.stage == JobStage::Offered, Notice::NotAccepted),
+        (job.was_offered && traveller.drawing_revision() > job.drawing_revision, Notice::DrawingRevised),
+        (first_article == Some(FirstArticle::Required), Notice::FirstArticleRequired),
+        (first_article == Some(FirstArticle::Submitted), Notice::FirstArticleSubmitted),
+    ];
+    all.into_iter().filter(|(applies, _)| *applies).map(|(_, notice)| notice.into()).collect()
 }

@@ -205,6 +205,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         revision: b.revision,
         delivery: None,
         charged_fen: None,
+        stage: 0,
     }
 }
 

@@ -23,7 +23,11 @@ pub(crate) async fn get(
     let read = core.read(request.consistency).await?;
     let fulfilment = view::fulfilment(&read.state.0.as_of(core.clock.now_s()), &caller, id);
     let fulfilment = fulfilment.ok_or_else(|| refused(&Refusal::unknown_booking(&id)))?;
-    Ok(v1::GetFulfilmentResponse { header: Some(core.header(read.revision)), fulfilment: Some(fulfilment) })
+    Ok(v1::GetFulfilmentResponse {
+        header: Some(core.header(read.revision)),
+        fulfilment: Some(fulfilment),
+        ..Default::default()
+    })
 }
 
 fn read_act(request: v1::ActRequest) -> Result<Act, Refusal> {
@@ -91,5 +95,6 @@ pub(crate) async fn act(
     Ok(v1::ActResponse {
         header: Some(core.header(revision)),
         fulfilment: view::fulfilment(&state, &caller, id),
+        ..Default::default()
     })
 }

@@ -135,6 +135,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         slot: lot.order.slot().map(|slot| slot.wire()),
         actions: Vec::new(),
         times: operations().filter_map(times).collect(),
+        ..Default::default()
     }
 }
 
@@ -276,6 +277,7 @@ impl<'a> View<'a> {
             contact_name: site.contact_name,
             contact_phone: site.contact_phone,
             position: site.position.filter(|_| !is_outside).wire(),
+            ..Default::default()
         }
     }
 
@@ -299,6 +301,7 @@ impl<'a> View<'a> {
             tracking_number: leg.tracking_number.clone(),
             price_fen: if self.state.viewer().sees_money() { leg.price_fen } else { 0 },
             actions: self.actions(leg.id),
+            ..Default::default()
         }
     }
 
@@ -322,6 +325,7 @@ impl<'a> View<'a> {
             accept_by_s: tracked.accept_by,
             accepted_at_s: tracked.accepted_at,
             actions: self.actions(tracked.id),
+            ..Default::default()
         })
     }
 
@@ -335,6 +339,7 @@ impl<'a> View<'a> {
             remedy: rejection.remedy.wire(),
             disputed_entry_id: rejection.disputed_entry,
             actions: self.actions(rejection.id),
+            ..Default::default()
         }
     }
 
