@@ -13,6 +13,11 @@ export function useMay(...duties: Duty[]): boolean {
   return may(usePerson(), duties);
 }
 
+/** The shop floor is not shown amounts. */
+export function useSeesMoney(): boolean {
+  return useMay(Duty.PLANNER, Duty.FINANCE);
+}
+
 /** The only plant that the person works for; empty for the whole company. */
 export function usePlantLimit(): string {
   return usePerson().rights?.plantId ?? '';

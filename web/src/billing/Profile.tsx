@@ -1,25 +1,31 @@
 import { useQuery } from '@tanstack/react-query';
-import { Button, Form, Input } from 'antd';
+import { Button, Form, Input, Select } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { usePerson } from '../auth/session';
 import { Role } from '../gen/millpool/v1/admin_pb';
 import { AccountKind, type BillingProfile } from '../gen/millpool/v1/billing_pb';
 import { type Translate, useT } from '../i18n';
+import { PERCENT } from '../lib/units';
 import { type Fact, Facts } from '../ui/Facts';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
+import { NumberField } from '../ui/NumberField';
 import { Section } from '../ui/Section';
+import { useConfirmation } from '../ui/useConfirmation';
 import { accountKey, type AccountRef } from './accounts';
-import { accountingService } from './api';
+import { accountingService, useMonths } from './api';
+import { monthName } from './dates';
 
 type TextField = 'legalName' | 'taxNumber' | 'address' | 'bankName' | 'bankAccount';
-type Values = Record<TextField | 'days', string>;
+type Values = Record<TextField | 'days', string> & { vat?: string; vatFromMonth?: string };
 
 const DEFAULT_DAYS = 30;
 const FIELDS: Record<string, keyof Values> = {
   'profile.tax_number': 'taxNumber',
   'profile.bank_account': 'bankAccount',
   'profile.payment_days': 'days',
+  'profile.vat_bp': 'vat',
+  vat_from_month: 'vatFromMonth',
 };
 
 function fields(t: Translate): [TextField, string][] {
@@ -34,19 +40,57 @@ function fields(t: Translate): [TextField, string][] {
 
 const daysLabel = (t: Translate): string => t('Days to pay after a close', '结账后付款天数');
 
+const vatLabel = (t: Translate): string => t('VAT rate', '开票税率');
+
+const vatText = ({ vatBp }: BillingProfile): string => (vatBp === undefined ? '' : PERCENT.show(vatBp));
+
+/** A member's own rate, and when it changes, the month from which it applies. */
+function VatFields({ profile }: { profile: BillingProfile }): ReactNode {
+  const [t, typed] = [useT(), Form.useWatch<string | undefined>('vat')];
+  const open = useMonths().data?.months.filter(({ closedAtS }) => !closedAtS) ?? [];
+  const isOptional = profile.vatBp === undefined && !typed?.trim();
+  return (
+    <>
+      <NumberField
+        name="vat"
+        field={{
+          label: vatLabel(t),
+          help: t(
+            'On your invoices to the alliance; usually 13, 6, 3, 1 or 0.',
+            '向联盟开具发票的税率，通常为 13、6、3、1 或 0。',
+          ),
+          unit: PERCENT,
+          max: 10_000,
+          rule: isOptional ? { holds: () => true, message: '' } : undefined,
+        }}
+      />
+      {open.length > 1 && typed !== vatText(profile) && (
+        <Form.Item name="vatFromMonth" label={t('Applies from', '起始账期')}>
+          <Select
+            placeholder={t('The present month', '当前账期')}
+            options={open.map(({ month }) => ({ value: month, label: monthName(month, t) }))}
+          />
+        </Form.Item>
+      )}
+    </>
+  );
+}
+
 function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: () => void }): ReactNode {
-  const t = useT();
+  const [t, [confirmable, question]] = [useT(), useConfirmation()];
   return (
     <FormDialog
       title={t('Bank and tax details', '开户及税务信息')}
       action={t('Save', '保存')}
-      initialValues={{ ...profile, days: `${profile.paymentDays || DEFAULT_DAYS}` }}
-      send={({ days, ...texts }: Values, requestId) =>
-        accountingService.putBillingProfile({
-          requestId,
-          profile: { ...profile, ...texts, paymentDays: Number(days) || 0 },
-        })
-      }
+      initialValues={{ ...profile, days: `${profile.paymentDays || DEFAULT_DAYS}`, vat: vatText(profile) }}
+      send={({ days, vat = '', vatFromMonth, ...texts }: Values, requestId) => {
+        // An absent rate keeps the present one, with its first month.
+        const vatBp = vat.trim() && vat !== vatText(profile) ? PERCENT.read(vat) : undefined;
+        const changed = { ...profile, ...texts, paymentDays: Number(days) || 0, vatBp };
+        return confirmable(requestId, (attempt) =>
+          accountingService.putBillingProfile({ ...attempt, profile: changed, vatFromMonth }),
+        );
+      }}
       fieldOf={({ field }) => FIELDS[field]}
       onClose={onClose}
     >
@@ -55,6 +99,7 @@ function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: (
           <Input autoComplete="off" />
         </Form.Item>
       ))}
+      {profile.account?.kind === AccountKind.MEMBER && <VatFields profile={profile} />}
       {profile.account?.kind === AccountKind.BANK && (
         <Form.Item
           name="days"
@@ -64,6 +109,7 @@ function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: (
           <Input inputMode="numeric" autoComplete="off" />
         </Form.Item>
       )}
+      {question}
     </FormDialog>
   );
 }
@@ -95,6 +141,16 @@ export function Profile({ account }: { account: AccountRef }): ReactNode {
           <Facts
             items={[
               ...fields(t).map(([name, label]): Fact => [label, profile[name] || '–']),
+              [
+                vatLabel(t),
+                account.kind === AccountKind.MEMBER &&
+                  (profile.vatBp === undefined
+                    ? '–'
+                    : t(
+                        `${vatText(profile)}%, from ${monthName(profile.vatSinceMonth, t)}`,
+                        `${vatText(profile)}%，自 ${monthName(profile.vatSinceMonth, t)}起`,
+                      )),
+              ],
               [daysLabel(t), account.kind === AccountKind.BANK && (profile.paymentDays || DEFAULT_DAYS)],
             ]}
           />

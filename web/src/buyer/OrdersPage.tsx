@@ -3,14 +3,14 @@ import { Button, Empty, Input, Progress, Select, Table, type TableColumnsType } 
 import type { ReactNode } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
-import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
+import { type Booking, BookingStatus, OrderStage } from '../gen/millpool/v1/booking_pb';
 import { hoursOf, slotText } from '../hourly/words';
 import { useT } from '../i18n';
 import { browserZone, useFormat } from '../lib/format';
 import { useFilter, usePageNumber, useParam } from '../lib/useParam';
 import { useAmountColumn } from '../orders/amountColumn';
 import { useBookings, useBookingsAtRisk } from '../orders/live';
-import { isOpen, isShort, OrderStatus, shareDone } from '../orders/status';
+import { isClosing, isOpen, isShort, OrderStatus, shareDone } from '../orders/status';
 import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 
@@ -86,14 +86,22 @@ function OrderList({ bookings }: { bookings: Booking[] }): ReactNode {
   const columns = useColumns(atRisk);
   const filters: [string, string, (booking: Booking) => boolean][] = [
     ['all', t('All', '全部'), () => true],
-    ['confirmed', t('In progress', '进行中'), ({ status }) => status === BookingStatus.CONFIRMED],
+    [
+      'confirmed',
+      t('In progress', '进行中'),
+      (booking) => booking.status === BookingStatus.CONFIRMED || isClosing(booking),
+    ],
     ['at-risk', t('At risk', '交期有风险'), ({ id }) => atRisk.has(id)],
     [
       'decide',
       t('Waiting for you', '待我确认'),
-      (booking) => booking.status === BookingStatus.HELD || isShort(booking),
+      (booking) => booking.status === BookingStatus.HELD || booking.stage === OrderStage.TO_INSPECT || isShort(booking),
     ],
-    ['completed', t('Completed', '已完成'), ({ status }) => status === BookingStatus.COMPLETED],
+    [
+      'completed',
+      t('Completed', '已完成'),
+      (booking) => booking.status === BookingStatus.COMPLETED && !isClosing(booking),
+    ],
     [
       'cancelled',
       t('Cancelled or expired', '已取消或过期'),

@@ -4,6 +4,7 @@ import { usePolicy } from '../api/policy';
 import { usePerson } from '../auth/session';
 import { POLL_MS, useCompany } from '../fulfilment/api';
 import { Role } from '../gen/millpool/v1/admin_pb';
+import { HolidaySection } from '../holidays/HolidaySection';
 import { useT } from '../i18n';
 import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
@@ -12,7 +13,12 @@ import { SiteSection } from './Sites';
 import { Suppliers } from './Suppliers';
 
 export default function CompanyPage(): ReactNode {
-  const [t, { role, companyName }, query, policy] = [useT(), usePerson(), useCompany(POLL_MS), usePolicy().data];
+  const [t, { role, companyId, companyName }, query, policy] = [
+    useT(),
+    usePerson(),
+    useCompany(POLL_MS),
+    usePolicy().data,
+  ];
   return (
     <Page title={t('Company settings', '企业设置')} hint={companyName}>
       <Loaded query={query}>
@@ -33,6 +39,7 @@ export default function CompanyPage(): ReactNode {
                 company.sites.map((site) => <SiteSection key={site.plantId} company={company} site={site} />)}
               {role === Role.BUYER && <SiteSection company={company} site={company.sites[0]} />}
               {role === Role.BUYER && <Suppliers company={company} />}
+              {role === Role.BUYER && <HolidaySection buyerId={companyId} mayEdit />}
               <Channels company={company} />
             </div>
           )

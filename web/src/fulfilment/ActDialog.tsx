@@ -1,59 +1,40 @@
 import { create } from '@bufbuild/protobuf';
-import { useQuery } from '@tanstack/react-query';
 import { Button, Form, Input, Modal } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { isTransient, type Problem } from '../api/problem';
 import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
-import { Action, type ActResponse, type Fulfilment, type PlantJob } from '../gen/millpool/v1/fulfilment_pb';
+import { type Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
-import { useFormat } from '../lib/format';
 import { Store, useStore } from '../lib/store';
 import type { DraftDrawing } from '../orders/form/draft';
 import { FileFields } from '../orders/form/DrawingFields';
 import { useUploads } from '../orders/form/uploads';
-import { type Compared, Comparison } from '../ui/Comparison';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
 import { notify } from '../ui/Notice';
 import { ActFields } from './ActFields';
+import { ActOutcome, PROMISING, useActPreview } from './ActOutcome';
 import { fulfilmentService, useFulfilment } from './api';
-import { initialValues, requestOf, type Values } from './request';
-import { type Step, stepOf, type Subject, targetOf } from './steps';
+import { fairChanges } from './fairSteps';
+import { initialValues, previewOf, requestOf, type Values } from './request';
+import { type Step, stepOf, type Subject } from './steps';
 import { Summary } from './Summary';
 import { lotTitle } from './words';
 
 const FILES_MAX = 6;
 const TEXT_MAX = 500;
-/** Actions that change the promise, which is shown first. */
-const PREVIEWED = [Action.APPROVE_COUNTER, Action.PAY_MORE, Action.COVER];
-const FIELDS: Record<string, keyof Values> = { text: 'text', pieces: 'pieces', amount_fen: 'amount', job_id: 'jobId' };
+const FIELDS: Record<string, keyof Values> = {
+  text: 'text',
+  pieces: 'pieces',
+  count: 'count',
+  amount_fen: 'amount',
+  job_id: 'jobId',
+};
 
 interface Props {
   action: Action;
   subject: Subject;
   onClose(): void;
-}
-
-function Outcome({ before, after, job }: { before: Fulfilment; after: Fulfilment; job?: PlantJob }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
-  const minutes = (ms: number): string => `${format.number(ms / 60_000, 3)} ${t('min', '分钟')}`;
-  const times = (job?.counter?.times ?? []).flatMap(({ operation, setupS, runMsPerPiece }): Compared[] => {
-    const [booked, step] = [job?.times.find((agreed) => agreed.operation === operation), operation + 1];
-    if (!booked) return [];
-    return [
-      [t(`Operation ${step}, setup`, `工序 ${step} 调机`), minutes(booked.setupS * 1000), minutes(setupS * 1000)],
-      [t(`Operation ${step}, per piece`, `工序 ${step} 单件`), minutes(booked.runMsPerPiece), minutes(runMsPerPiece)],
-    ];
-  });
-  return (
-    <Comparison
-      rows={[
-        ...times,
-        [t('Promised by', '承诺完工时间'), format.dateTime(before.promisedByS), format.dateTime(after.promisedByS)],
-        [t('Price', '总价'), format.money(before.priceFen), format.money(after.priceFen)],
-      ]}
-    />
-  );
 }
 
 function TextField({ step: { text, reasons }, hasFiles }: { step: Step; hasFiles: boolean }): ReactNode {
@@ -89,28 +70,34 @@ function TextField({ step: { text, reasons }, hasFiles }: { step: Step; hasFiles
 
 function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilment }): ReactNode {
   const t = useT();
-  const step = stepOf(action, t)!;
   // A poll must not change what the person agrees to.
   const [fulfilment] = useState(loaded);
   const [attached] = useState(() => new Store({ drawings: [] as DraftDrawing[] }));
   const [{ drawings }, uploads] = [useStore(attached), useUploads(attached, FILES_MAX)];
-  const preview = useQuery({
-    queryKey: ['act-preview', subject.bookingId, targetOf(subject).id, action],
-    queryFn: async () =>
-      (await fulfilmentService.act({ ...requestOf(action, subject, fulfilment, {}), preview: true })).fulfilment!,
-    enabled: PREVIEWED.includes(action),
-    staleTime: 'static',
-    gcTime: 0,
-  });
+  const [form] = Form.useForm<Values>();
+  const typed = Form.useWatch([], form) as Values | undefined;
+  const request = previewOf(action, subject, fulfilment, typed);
+  const preview = useActPreview(request, fulfilment);
+  const step = {
+    ...stepOf(action, t, subject)!,
+    ...(fulfilment.hasFairOutcomes && fairChanges(action, subject, t)),
+  };
+  // A receipt of nothing is another action.
+  const submit = (request && request.action !== action && stepOf(request.action, t)) || step;
 
   function send(values: Values, requestId: string): Promise<ActResponse> {
     const files = drawings.map((file) => create(DrawingSchema, { ...file, bytes: BigInt(file.bytes) }));
-    const promisedByS = preview.data?.promisedByS ?? 0n;
-    return fulfilmentService.act({ ...requestOf(action, subject, fulfilment, values), requestId, files, promisedByS });
+    const promisedByS = PROMISING.includes(action) ? preview.result?.fulfilment?.promisedByS : 0n;
+    return fulfilmentService.act({
+      ...requestOf(action, subject, fulfilment, values),
+      requestId,
+      files,
+      promisedByS: promisedByS ?? 0n,
+    });
   }
 
   function onRefusal(problem: Problem, values: Values): string | undefined {
-    if (preview.isEnabled && !isTransient(problem)) void preview.refetch();
+    if (PROMISING.includes(action) && !isTransient(problem)) preview.retry();
     const name = FIELDS[problem.field];
     return name && name in values ? name : undefined;
   }
@@ -118,14 +105,13 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   return (
     <FormDialog
       title={step.label}
-      action={step.label}
-      danger={step.isDangerous}
+      form={form}
+      action={submit.label}
+      danger={submit.isDangerous}
       disabled={
-        uploads.list.length > 0 ||
-        (step.files === 'required' && drawings.length === 0) ||
-        (preview.isEnabled && !preview.data)
+        !typed || uploads.list.length > 0 || (step.files === 'required' && drawings.length === 0) || preview.blocks
       }
-      initialValues={initialValues(subject, fulfilment)}
+      initialValues={initialValues(subject, fulfilment, action)}
       send={send}
       fieldOf={onRefusal}
       onDone={() => {
@@ -146,10 +132,8 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
           <Summary subject={subject} />
         </div>
         {step.hint && <p>{step.hint}</p>}
-        {preview.isEnabled && (
-          <Loaded query={preview}>{(after) => <Outcome before={fulfilment} after={after} job={subject.job} />}</Loaded>
-        )}
         <ActFields action={action} subject={subject} fulfilment={fulfilment} />
+        {request && <ActOutcome request={request} preview={preview} subject={subject} before={fulfilment} />}
         <TextField step={step} hasFiles={drawings.length > 0} />
         {step.files && (
           <FileFields
@@ -172,7 +156,7 @@ export default function ActDialog(props: Props): ReactNode {
   const [t, query] = [useT(), useFulfilment(props.subject.bookingId)];
   if (query.data) return <ActForm {...props} loaded={query.data} />;
   return (
-    <Modal open title={stepOf(props.action, t)?.label} footer={null} onCancel={props.onClose}>
+    <Modal open title={stepOf(props.action, t, props.subject)?.label} footer={null} onCancel={props.onClose}>
       <Loaded query={query}>{() => null}</Loaded>
     </Modal>
   );

@@ -11,16 +11,19 @@ import {
   JobStage,
   type PartTransfer,
 } from '../gen/millpool/v1/fulfilment_pb';
+import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
 import { useT } from '../i18n';
 import { nowS } from '../lib/clock';
 import { parseNumber, SYMBOLS } from '../lib/number';
 import { joined } from '../lib/text';
 import { scaled } from '../lib/units';
+import { usePermissions } from '../orders/permissions';
 import { NumberField } from '../ui/NumberField';
+import { claimText } from './DisagreementNote';
 import { Files } from './Files';
 import { OneOffField } from './OneOffField';
-import { makersOf, openTimes, RUN_MINUTES, SETUP_MINUTES } from './request';
-import type { Subject } from './steps';
+import { makersOf, openTimes, rangeOf, RUN_MINUTES, SETUP_MINUTES } from './request';
+import { disagreementOf, type Subject } from './steps';
 import { Events } from './Timeline';
 import { arrangerName, operationsName } from './words';
 
@@ -54,7 +57,7 @@ function CounterFields({ subject, fulfilment }: Props): ReactNode {
   );
 }
 
-function SendFields({ transfer }: { transfer: PartTransfer }): ReactNode {
+function CarrierFields({ transfer }: { transfer: PartTransfer }): ReactNode {
   const t = useT();
   const isPriced = transfer.priceFen > 0;
   const arrangers = [Arranger.SENDER, Arranger.RECEIVER, ...(isPriced ? [Arranger.ALLIANCE] : [])];
@@ -80,16 +83,50 @@ function SendFields({ transfer }: { transfer: PartTransfer }): ReactNode {
   );
 }
 
-function PiecesField({ label, max }: { label: string; max: number }): ReactNode {
-  const t = useT();
-  return <NumberField name="pieces" field={{ label, unit: scaled(t('pcs', '件'), 1, SYMBOLS.pieces), min: 1, max }} />;
+function PiecesField({
+  name = 'pieces',
+  label,
+  help,
+  action,
+  subject,
+  fulfilment,
+}: Props & { name?: 'pieces' | 'count'; label: string; help?: string }): ReactNode {
+  const [t, [min, max]] = [useT(), rangeOf(action, subject, fulfilment)];
+  const unit = scaled(t('pcs', '件'), 1, SYMBOLS.pieces);
+  return <NumberField name={name} isRequired field={{ label, help, unit, min, max }} />;
 }
 
-function ReceiveFields({ transfer }: { transfer: PartTransfer }): ReactNode {
-  const t = useT();
-  const missing = transfer.pieces - parseNumber(Form.useWatch<string>('pieces'), SYMBOLS.pieces);
-  const outcome =
-    transfer.cargo === Cargo.MATERIAL
+/** How many fewer pieces are typed than the transfer lists. */
+function useMissing({ pieces }: PartTransfer): number {
+  return pieces - parseNumber(Form.useWatch<string>('pieces'), SYMBOLS.pieces);
+}
+
+function SendFields(props: Props): ReactNode {
+  const [t, transfer] = [useT(), props.subject.transfer!];
+  const missing = useMissing(transfer);
+  const help =
+    missing > 0
+      ? t(`The other ${missing} stay on your to-do list.`, `其余 ${missing} 件仍列入待发货事项。`)
+      : missing < 0 && transfer.cargo === Cargo.MATERIAL
+        ? t(`This includes ${-missing} spare.`, `含备料 ${-missing} 件。`)
+        : undefined;
+  return (
+    <>
+      {props.fulfilment.hasFairOutcomes && <PiecesField {...props} label={t('Pieces sent', '发货数量')} help={help} />}
+      <CarrierFields transfer={transfer} />
+    </>
+  );
+}
+
+function ReceiveFields(props: Props): ReactNode {
+  const [t, transfer] = [useT(), props.subject.transfer!];
+  const missing = useMissing(transfer);
+  const outcome = props.fulfilment.hasFairOutcomes
+    ? t(
+        `${missing} missing. The sender is asked to agree; otherwise the operator rules.`,
+        `短缺 ${missing} 件，将请发货方确认；双方不一致时由运营方裁定。`,
+      )
+    : transfer.cargo === Cargo.MATERIAL
       ? t(
           `The transfer stays open for the other ${missing}. Enter the new total when they arrive.`,
           `尚缺 ${missing} 件，补齐后请按累计数量再次签收。`,
@@ -97,24 +134,21 @@ function ReceiveFields({ transfer }: { transfer: PartTransfer }): ReactNode {
       : t(`${missing} missing: they count as scrapped.`, `短缺的 ${missing} 件将按报废处理。`);
   return (
     <>
-      <PiecesField label={t('Pieces received', '实收数量')} max={transfer.pieces} />
+      <PiecesField {...props} label={t('Pieces received', '实收数量')} />
       {missing > 0 && <Alert type="warning" showIcon title={outcome} />}
     </>
   );
 }
 
-function RejectFields({ subject, fulfilment }: Props): ReactNode {
+function RejectFields(props: Props): ReactNode {
   const t = useT();
-  const options = makersOf(subject, fulfilment).map((job) => ({
+  const options = makersOf(props.subject, props.fulfilment).map((job) => ({
     value: job.id,
     label: joined(job.plantName, operationsName(job.operations, t)),
   }));
   return (
     <>
-      <PiecesField
-        label={t('Rejected pieces', '拒收数量')}
-        max={subject.lot!.piecesThere + subject.lot!.piecesInTransit}
-      />
+      <PiecesField {...props} label={t('Rejected pieces', '拒收数量')} />
       {options.length > 1 && (
         <Form.Item name="jobId" label={t('Whose work is at fault', '责任工序')}>
           <Radio.Group options={options} />
@@ -124,27 +158,110 @@ function RejectFields({ subject, fulfilment }: Props): ReactNode {
   );
 }
 
-export function ActFields(props: Props): ReactNode {
+function RuleFields(props: Props): ReactNode {
+  const [t, { transfer }, kind] = [useT(), props.subject, disagreementOf(props.subject)?.kind];
+  if (kind === DisagreementKind.FIRST_ARTICLE)
+    return (
+      <Form.Item
+        name="count"
+        label={t('Your ruling', '裁定结果')}
+        rules={[{ required: true, message: t('Choose one.', '请选择。') }]}
+      >
+        <Radio.Group options={[1, 0].map((good) => ({ value: `${good}`, label: claimText(kind, good, t) }))} />
+      </Form.Item>
+    );
+  if (!transfer)
+    return <PiecesField {...props} name="count" label={t('Rejected pieces that are good', '拒收件中的合格数')} />;
+  const parties = [
+    { value: Arranger.UNSPECIFIED, label: t('By the count', '按数量判定') },
+    { value: Arranger.SENDER, label: t('The sender', '发货方') },
+    { value: Arranger.RECEIVER, label: t('The receiver', '收货方') },
+    { value: Arranger.ALLIANCE, label: t('The alliance', '联盟') },
+  ];
+  return (
+    <>
+      <PiecesField {...props} name="count" label={t('Pieces that arrived', '实际到货数量')} />
+      <Form.Item
+        name="liable"
+        label={t('Who bears the loss and the delay', '损失和延误的责任方')}
+        extra={t(
+          'By the count: the sender if pieces are missing, and otherwise the receiver.',
+          '按数量判定：有短缺时为发货方，否则为收货方。',
+        )}
+      >
+        <Radio.Group options={parties} />
+      </Form.Item>
+    </>
+  );
+}
+
+function ProcessorFields(): ReactNode {
   const t = useT();
+  const rules = [{ required: true, whitespace: true, message: t('Fill this in.', '请填写此项。') }];
+  return (
+    <>
+      <Form.Item name={['processor', 'name']} label={t('Company', '外协厂名称')} rules={rules}>
+        <Input maxLength={100} />
+      </Form.Item>
+      <Form.Item name={['processor', 'address']} label={t('Address', '地址')}>
+        <Input maxLength={300} />
+      </Form.Item>
+      <div className="field-pair">
+        <Form.Item name={['processor', 'contactName']} label={t('Contact', '联系人')}>
+          <Input maxLength={100} />
+        </Form.Item>
+        <Form.Item name={['processor', 'contactPhone']} label={t('Phone', '电话')}>
+          <Input maxLength={100} />
+        </Form.Item>
+      </div>
+    </>
+  );
+}
+
+export function ActFields(props: Props): ReactNode {
+  const [t, { isBuyer }] = [useT(), usePermissions()];
   const { bookingId, job, transfer, rejection } = props.subject;
   const { timeline, drawingRevisions } = props.fulfilment;
   const eventsOf = (taken: Action, ids: (number | undefined)[]): typeof timeline =>
     timeline.filter(({ action, subjectId }) => action === taken && ids.includes(subjectId));
   if (rejection)
     return (
-      <Files
-        bookingId={bookingId}
-        files={eventsOf(Action.REJECT_PARTS, [rejection.id]).flatMap(({ files }) => files)}
-        hasPreviews
-      />
+      <>
+        <Files
+          bookingId={bookingId}
+          files={eventsOf(Action.REJECT_PARTS, [rejection.id]).flatMap(({ files }) => files)}
+          hasPreviews
+        />
+        <Events bookingId={bookingId} events={eventsOf(Action.OBJECT, [rejection.id]).slice(-1)} />
+        {props.action === Action.RULE && <RuleFields {...props} />}
+      </>
     );
   switch (props.action) {
     case Action.COUNTER:
       return <CounterFields {...props} />;
     case Action.SEND:
-      return <SendFields transfer={transfer!} />;
+      return <SendFields {...props} />;
     case Action.RECEIVE:
-      return <ReceiveFields transfer={transfer!} />;
+      return <ReceiveFields {...props} />;
+    case Action.CORRECT_COUNT:
+      return <PiecesField {...props} name="count" label={t('The right count', '正确数量')} />;
+    case Action.REPORT_LOST:
+      return <PiecesField {...props} name="count" label={t('Lost pieces', '丢失数量')} />;
+    case Action.STOP_JOB:
+      return !isBuyer && <PiecesField {...props} name="count" label={t('Finished pieces', '已完成数量')} />;
+    case Action.NAME_PROCESSOR:
+      return <ProcessorFields />;
+    case Action.RULE: {
+      const evidence = [Action.SUBMIT_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE, Action.OBJECT];
+      return (
+        <>
+          {!transfer && (
+            <Events bookingId={bookingId} events={evidence.flatMap((taken) => eventsOf(taken, [job?.id]).slice(-1))} />
+          )}
+          <RuleFields {...props} />
+        </>
+      );
+    }
     case Action.REJECT_PARTS:
       return <RejectFields {...props} />;
     case Action.ACCEPT_PARTS:
@@ -161,6 +278,7 @@ export function ActFields(props: Props): ReactNode {
     case Action.REJECT_FIRST_ARTICLE:
       return <Events bookingId={bookingId} events={eventsOf(Action.SUBMIT_FIRST_ARTICLE, [job?.id]).slice(-1)} />;
     case Action.SUBMIT_FIRST_ARTICLE:
+    case Action.OBJECT:
       return <Events bookingId={bookingId} events={eventsOf(Action.REJECT_FIRST_ARTICLE, [job?.id]).slice(-1)} />;
     case Action.DECLINE_JOB: {
       const costs = t(
@@ -168,6 +286,7 @@ export function ActFields(props: Props): ReactNode {
         '本厂已接单。如改由其他工厂承制的费用更高，差价由本企业承担。',
       );
       return (
+        !props.fulfilment.hasFairOutcomes &&
         job!.stage >= JobStage.ACCEPTED &&
         job!.freeDeclineUntilS < nowS() && <Alert type="warning" showIcon title={costs} />
       );

@@ -1,11 +1,12 @@
 import { Button } from 'antd';
-import { lazy, type ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import type { Action } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { useOpenDialog } from '../ui/DialogHost';
 import { stepOf, type Subject } from './steps';
 
 const ActDialog = lazy(() => import('./ActDialog'));
+const MoreMenu = lazy(() => import('../ui/MoreMenu'));
 
 interface Props {
   subject: Subject;
@@ -16,22 +17,37 @@ interface Props {
   label?: string;
 }
 
+function useOpenAction(subject: Subject): (action: Action) => void {
+  const open = useOpenDialog();
+  return (action) => open((close) => <ActDialog action={action} subject={subject} onClose={close} />);
+}
+
 /** A button for each action, which opens its dialog. */
 export function Actions({ subject, actions, isDue, label }: Props): ReactNode {
-  const [t, open] = [useT(), useOpenDialog()];
+  const [t, open] = [useT(), useOpenAction(subject)];
   return actions.map((action, index) => {
-    const step = stepOf(action, t);
+    const step = stepOf(action, t, subject);
     return (
       step && (
         <Button
           key={action}
           type={isDue && index === 0 && !step.isDangerous ? 'primary' : 'default'}
           danger={step.isDangerous}
-          onClick={() => open((close) => <ActDialog action={action} subject={subject} onClose={close} />)}
+          onClick={() => open(action)}
         >
           {label ?? step.label}
         </Button>
       )
     );
   });
+}
+
+/** The same in a menu, for rare actions. */
+export function MoreActions({ subject, actions }: Pick<Props, 'subject' | 'actions'>): ReactNode {
+  const [t, open] = [useT(), useOpenAction(subject)];
+  const items = actions.flatMap((action) => {
+    const step = stepOf(action, t, subject);
+    return step ? [{ key: action, label: step.label, onClick: () => open(action) }] : [];
+  });
+  return <Suspense>{items.length > 0 && <MoreMenu items={items} />}</Suspense>;
 }

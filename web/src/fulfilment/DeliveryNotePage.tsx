@@ -5,7 +5,7 @@ import { Link } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
 import { session } from '../auth/session';
 import type { Order } from '../gen/millpool/v1/booking_pb';
-import type { PartTransfer } from '../gen/millpool/v1/fulfilment_pb';
+import { Action, type PartTransfer } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { DefaultZone, useFormat } from '../lib/format';
 import { partName } from '../parts/name';
@@ -14,11 +14,12 @@ import { joined } from '../lib/text';
 import { stockText } from '../orders/stock';
 import { Page } from '../ui/Page';
 import { sheetFact as fact } from '../ui/SheetFact';
-import { Actions } from './Actions';
+import { Actions, MoreActions } from './Actions';
 import { LoadedTransfer } from './LoadedTransfer';
 import { receiptPath } from './paths';
 import { Place } from './Place';
-import { arrangerName, cargoName } from './words';
+import { choicesOf } from './todos';
+import { arrangerName, cargoName, outsideStop } from './words';
 
 /** It shows no prices, because drivers and other companies read it. */
 function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): ReactNode {
@@ -84,6 +85,20 @@ function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): Re
   );
 }
 
+function NoteActions({ transfer }: { transfer: PartTransfer }): ReactNode {
+  const subject = { bookingId: transfer.bookingId, transfer };
+  const { actions, more } = choicesOf(subject);
+  // The note is incomplete until it names the processor.
+  const isNeeded = (action: Action): boolean =>
+    action === Action.NAME_PROCESSOR && !outsideStop(transfer)?.processorName;
+  return (
+    <>
+      <Actions subject={subject} actions={[...actions, ...more.filter(isNeeded)]} />
+      <MoreActions subject={subject} actions={more.filter((action) => !isNeeded(action))} />
+    </>
+  );
+}
+
 export default function DeliveryNotePage(): ReactNode {
   const t = useT();
   return (
@@ -96,7 +111,7 @@ export default function DeliveryNotePage(): ReactNode {
                 <Button type="primary" icon={<PrinterOutlined aria-hidden />} data-prints onClick={() => print()}>
                   {t('Print', '打印')}
                 </Button>
-                <Actions subject={{ bookingId: transfer.bookingId, transfer }} actions={transfer.actions} />
+                <NoteActions transfer={transfer} />
               </div>
               <p className="muted no-print">
                 {t(

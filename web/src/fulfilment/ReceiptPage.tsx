@@ -3,10 +3,11 @@ import { Link } from 'react-router';
 import { useT } from '../i18n';
 import { LinkButton } from '../ui/LinkButton';
 import { Page } from '../ui/Page';
-import { Actions } from './Actions';
+import { Actions, MoreActions } from './Actions';
 import { LoadedTransfer } from './LoadedTransfer';
 import { notePath, useLotPath } from './paths';
 import { Summary } from './Summary';
+import { choicesOf } from './todos';
 import { lotTitle } from './words';
 
 /** The page that a delivery note's QR code opens. */
@@ -16,18 +17,21 @@ export default function ReceiptPage(): ReactNode {
     <Page title={t('Receipt', '收货签收')}>
       <LoadedTransfer>
         {(transfer, { order }) => {
-          const { bookingId, actions } = transfer;
+          const { bookingId } = transfer;
+          const subject = { bookingId, transfer };
+          const { actions, more } = choicesOf(subject);
           return (
             <div className="panel stack">
               <div className="subject">
                 <Link to={pathOf(bookingId)}>
                   {lotTitle({ reference: order?.reference, part: order?.details?.part, bookingId })}
                 </Link>
-                <Summary subject={{ bookingId, transfer }} />
+                <Summary subject={subject} />
               </div>
               <div className="subject-actions">
-                <Actions subject={{ bookingId, transfer }} actions={actions} isDue />
+                <Actions subject={subject} actions={actions} isDue />
                 <LinkButton to={notePath(transfer)}>{t('Delivery note', '送货单')}</LinkButton>
+                <MoreActions subject={subject} actions={more} />
               </div>
             </div>
           );

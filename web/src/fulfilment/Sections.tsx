@@ -6,18 +6,21 @@ import { Action, type Fulfilment, type Todo, TodoKind } from '../gen/millpool/v1
 import { useT } from '../i18n';
 import { LinkButton } from '../ui/LinkButton';
 import { Section } from '../ui/Section';
-import { Actions } from './Actions';
+import { Actions, MoreActions } from './Actions';
 import { notePath, useLotPath } from './paths';
+import { Delays, Movements, Waits } from './Record';
 import { Revisions } from './Revisions';
 import { type Subject, targetOf } from './steps';
 import { Summary } from './Summary';
 import { Timeline } from './Timeline';
 import { TodoList } from './TodoList';
-import { answersTo, isWork } from './todos';
+import { choicesOf, choicesOn, isDisagreement, isWork } from './todos';
 
 /** The order page has its own notice for a short delivery. */
 function shownTodos({ todos }: Fulfilment): Todo[] {
-  return todos.filter((todo) => (!todo.isWaiting || isWork(todo)) && todo.kind !== TodoKind.RESOLVE_SHORT);
+  return todos.filter(
+    (todo) => (!todo.isWaiting || isWork(todo) || isDisagreement(todo)) && todo.kind !== TodoKind.RESOLVE_SHORT,
+  );
 }
 
 export function NextSteps({
@@ -36,17 +39,24 @@ function Subjects({
   title,
   subjects,
   fulfilment,
+  children,
 }: {
   title: string;
   subjects: Subject[];
   fulfilment: Fulfilment;
+  children?: ReactNode;
 }): ReactNode {
   const [t, pathOf] = [useT(), useLotPath()];
-  if (subjects.length === 0) return null;
   const hasLots = fulfilment.jobs.some(({ bookingId }) => bookingId !== fulfilment.bookingId);
   const line = (subject: Subject): ReactNode => {
-    const { id, actions } = targetOf(subject);
-    const offered = shownTodos(fulfilment).flatMap((todo) => (todo.subjectId === id ? answersTo(todo) : []));
+    const [{ id }, all] = [targetOf(subject), choicesOf(subject)];
+    const lines = shownTodos(fulfilment).filter((todo) => todo.subjectId === id);
+    const offered = lines.map(choicesOn).flatMap(({ actions, more }) => [...actions, ...more]);
+    const isLeft = (action: Action): boolean => action !== Action.MESSAGE && !offered.includes(action);
+    const [actions, more] = [all.actions.filter(isLeft), all.more.filter(isLeft)];
+    // The next steps show all that there is to such a subject.
+    const isRepeat = lines.length > 0 && actions.length + more.length === 0 && (subject.transfer ?? subject.rejection);
+    if (fulfilment.hasFairOutcomes && isRepeat) return null;
     return (
       <li key={id}>
         <div className="subject">
@@ -60,32 +70,42 @@ function Subjects({
           <Summary subject={subject} />
         </div>
         <div className="subject-actions">
-          <Actions
-            subject={subject}
-            actions={actions.filter((action) => action !== Action.MESSAGE && !offered.includes(action))}
-          />
+          <Actions subject={subject} actions={actions} />
           {subject.transfer && <LinkButton to={notePath(subject.transfer)}>{t('Delivery note', '送货单')}</LinkButton>}
+          <MoreActions subject={subject} actions={more} />
         </div>
       </li>
     );
   };
+  const items = subjects.map(line).filter(Boolean);
+  if (items.length === 0 && !children) return null;
   return (
     <Section title={title}>
-      <ul className="subjects">{subjects.map(line)}</ul>
+      {items.length > 0 && <ul className="subjects">{items}</ul>}
+      {children}
     </Section>
   );
 }
 
 export function FulfilmentSections({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
   const t = useT();
-  const { jobs, transfers, lots, rejections, heldReports } = fulfilment;
+  const { jobs, transfers, lots, rejections, heldReports, waits, delays, movements } = fulfilment;
   if (!fulfilment.isTracked) return null;
   const ofJob = (jobId: number): Subject => {
     const job = jobs.find(({ id }) => id === jobId);
     return { bookingId: (job ?? fulfilment).bookingId, job };
   };
-  const section = (title: string, subjects: Subject[]): ReactNode => (
-    <Subjects title={title} subjects={subjects} fulfilment={fulfilment} />
+  const section = (title: string, subjects: Subject[], children?: ReactNode): ReactNode => (
+    <Subjects title={title} subjects={subjects} fulfilment={fulfilment}>
+      {children}
+    </Subjects>
+  );
+  const record = waits.length + delays.length + movements.length > 0 && (
+    <div className="subject lot-record">
+      <Waits fulfilment={fulfilment} />
+      <Delays fulfilment={fulfilment} />
+      <Movements fulfilment={fulfilment} />
+    </div>
   );
   return (
     <>
@@ -97,10 +117,14 @@ export function FulfilmentSections({ fulfilment }: { fulfilment: Fulfilment }): 
         t('Held reports', '存疑报工'),
         heldReports.map((heldReport) => ({ ...ofJob(heldReport.jobId), heldReport })),
       )}
-      {section(t('Pieces and acceptance', '零件与验收'), [
-        ...lots.map((lot) => ({ bookingId: lot.bookingId, lot })),
-        ...rejections.map((rejection) => ({ ...ofJob(rejection.jobId), rejection })),
-      ])}
+      {section(
+        t('Pieces and acceptance', '零件与验收'),
+        [
+          ...lots.map((lot) => ({ bookingId: lot.bookingId, lot })),
+          ...rejections.map((rejection) => ({ ...ofJob(rejection.jobId), rejection })),
+        ],
+        record,
+      )}
       <Timeline fulfilment={fulfilment} />
       {section(
         t('Transfers', '收发货'),

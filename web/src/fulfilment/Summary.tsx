@@ -19,6 +19,7 @@ import { useFormat } from '../lib/format';
 import { joined, withCompany } from '../lib/text';
 import { usePermissions } from '../orders/permissions';
 import { Pill } from '../ui/Pill';
+import { DisagreementNote } from './DisagreementNote';
 import { Place } from './Place';
 import type { Subject } from './steps';
 import { arrangerName, cargoName, operationsName, piecesText, stageOf, stopName, transferState } from './words';
@@ -42,12 +43,38 @@ function CounterSummary({ counter }: { counter: Counter }): ReactNode {
   );
 }
 
+function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigint } }): ReactNode {
+  const [t, by] = [useT(), useFormat().dateTime(of.promisedByS)];
+  return (
+    of.isRemake && (
+      <Pill tone="warning">
+        {of.promisedByS > 0 ? t(`Remake, by ${by}`, `补做，${by} 前完工`) : t('Remake', '补做')}
+      </Pill>
+    )
+  );
+}
+
+function Pay({ job: { payFen, netPayFen, ownCostFen } }: { job: PlantJob }): ReactNode {
+  const [t, { money }] = [useT(), useFormat()];
+  const [net, own] = [money(netPayFen), money(ownCostFen)];
+  const note = ownCostFen
+    ? t(` (${net} for the work, less ${own} that you bear)`, `（加工净收入 ${net}，减本企业承担 ${own}）`)
+    : netPayFen !== payFen && t(` (${net} after VAT and fee)`, `（扣除税费后 ${net}）`);
+  return (
+    <div>
+      {ownCostFen ? t('Real pay', '实际所得') : t('Planned pay', '预计加工费')}{' '}
+      <b className="figure">{money(ownCostFen ? netPayFen - ownCostFen : payFen)}</b>
+      {note && <span className="muted">{note}</span>}
+    </div>
+  );
+}
+
 function JobSummary({ job }: { job: PlantJob }): ReactNode {
   const [t, format, names, { isBuyer }] = [useT(), useFormat(), useCatalogue(), usePermissions()];
   const [tone, stage] = stageOf(job, t);
   const isEnded = job.stage === JobStage.ENDED;
   const start = job.stage < JobStage.RUNNING && job.assignments[0]?.startS;
-  const [net, offered] = [format.money(job.netPayFen), format.dateTime(job.offerAtS)];
+  const offered = format.dateTime(job.offerAtS);
   const firstArticle = {
     [FirstArticle.UNSPECIFIED]: null,
     [FirstArticle.REQUIRED]: <Pill tone="warning">{t('First article required', '需首件确认')}</Pill>,
@@ -59,6 +86,7 @@ function JobSummary({ job }: { job: PlantJob }): ReactNode {
       <div className="row">
         <Pill tone={tone}>{stage}</Pill>
         {!isEnded && firstArticle}
+        {!isEnded && <RemakeMark of={job} />}
         <span>
           {joined(
             isBuyer ? withCompany(job.plantName, job.memberName) : job.plantName,
@@ -77,14 +105,7 @@ function JobSummary({ job }: { job: PlantJob }): ReactNode {
               !!start && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
             )}
       </div>
-      {job.payFen > 0 && !isEnded && (
-        <div>
-          {t('Planned pay', '预计加工费')} <b className="figure">{format.money(job.payFen)}</b>
-          {job.netPayFen !== job.payFen && (
-            <span className="muted">{t(` (${net} after VAT and fee)`, `（扣除税费后 ${net}）`)}</span>
-          )}
-        </div>
-      )}
+      {job.payFen > 0 && !isEnded && <Pay job={job} />}
       {job.stage === JobStage.PROVISIONAL && job.offerAtS > 0 && (
         <div className="muted">
           {t(
@@ -94,6 +115,7 @@ function JobSummary({ job }: { job: PlantJob }): ReactNode {
         </div>
       )}
       {job.counter && <CounterSummary counter={job.counter} />}
+      <DisagreementNote disagreement={job.disagreement} />
     </>
   );
 }
@@ -108,7 +130,7 @@ function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
       <div className="row">
         <Pill tone={tone}>{state}</Pill>
         {joined(cargoName(transfer.cargo, t), t(`${pieces} pcs`, `${pieces} 件`))}
-        {piecesReceived > 0 && piecesReceived < pieces && (
+        {piecesReceived > 0 && piecesReceived < pieces && !transfer.disagreement && (
           <Pill tone="bad">{t(`Only ${piecesReceived} received`, `实收 ${piecesReceived} 件`)}</Pill>
         )}
         {transfer.isTentative && (
@@ -127,6 +149,7 @@ function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
           receivedAtS ? time(t('arrived', '到货'), receivedAtS) : time(t('arrive by', '应到'), transfer.dueS),
         )}
       </div>
+      <DisagreementNote disagreement={transfer.disagreement} />
     </>
   );
 }
@@ -139,6 +162,7 @@ function LotSummary({ lot }: { lot: LotStatus }): ReactNode {
     <>
       <div className="row">
         {lot.acceptedAtS > 0 && <Pill tone="good">{t('Inspected', '已验收')}</Pill>}
+        {lot.acceptedAtS === 0n && <RemakeMark of={lot} />}
         {joined(
           piecesThere > 0 && t(`${piecesThere} pcs at ${place}`, `${piecesThere} 件在${place}`),
           piecesInTransit > 0 &&
@@ -159,7 +183,7 @@ function LotSummary({ lot }: { lot: LotStatus }): ReactNode {
 }
 
 function RejectionSummary({
-  rejection: { pieces, reason, remedy },
+  rejection: { pieces, piecesOverruled, reason, remedy, disagreement },
   plant,
 }: {
   rejection: Rejection;
@@ -172,13 +196,17 @@ function RejectionSummary({
     [Remedy.CREDIT]: t('Credited', '已退款'),
     [Remedy.DISPUTE]: t('Disputed', '工厂有异议'),
   }[remedy];
+  const isVoid = piecesOverruled >= pieces;
   return (
     <>
       <div className="row">
-        <Pill tone={remedy ? 'neutral' : 'warning'}>{answer}</Pill>
+        <Pill tone={remedy || isVoid ? 'neutral' : 'warning'}>
+          {isVoid ? t('Accepted after all', '已改为合格') : answer}
+        </Pill>
         {joined(t(`${pieces} pcs rejected`, `拒收 ${pieces} 件`), plant)}
       </div>
       <div className="quoted">{reason}</div>
+      <DisagreementNote disagreement={disagreement} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 import { type ComponentType, createContext, type ReactNode, use } from 'react';
 import { Link } from 'react-router';
-import { type EnquiryTodo, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import { type EnquiryTodo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import { slotText } from '../hourly/words';
 import { useT } from '../i18n';
 import { useNow } from '../lib/clock';
@@ -8,12 +8,12 @@ import { useFormat } from '../lib/format';
 import { useMachineName } from '../orders/api';
 import { usePermissions } from '../orders/permissions';
 import { LinkButton } from '../ui/LinkButton';
-import { Actions } from './Actions';
+import { Actions, MoreActions } from './Actions';
 import { EnquiryLine } from './EnquiryLine';
 import { notePath, useLotPath } from './paths';
 import { Place } from './Place';
 import { Summary } from './Summary';
-import { answersTo, deadlineOf, headingOf, isNotice, isWork, subjectOf } from './todos';
+import { choicesOn, deadlineOf, headingOf, isDisagreement, isNotice, isWork, subjectOf } from './todos';
 import { lotTitle } from './words';
 
 /** The buttons that report a start or a finish. The plant's pages provide them. */
@@ -33,10 +33,16 @@ function WorkFacts({ todo }: { todo: Todo }): ReactNode {
 }
 
 /** Steps that are taken on another page. */
-function Elsewhere({ todo: { kind, bookingId, isWaiting } }: { todo: Todo }): ReactNode {
+function Elsewhere({ todo: { kind, bookingId, isWaiting, job, lot } }: { todo: Todo }): ReactNode {
   const [t, path, { isBuyer }] = [useT(), useLotPath()(bookingId), usePermissions()];
-  if (isBuyer && (kind === TodoKind.ANSWER_COUNTER || kind === TodoKind.DECIDE_UNPLACED))
-    return <LinkButton to={`${path}?dialog=cancel`}>{t('Cancel free', '免费取消')}</LinkButton>;
+  // A remake is dropped by itself, without cancelling its order.
+  const mayCancel = isBuyer && !(lot ?? job)?.isRemake;
+  if (mayCancel && (kind === TodoKind.ANSWER_COUNTER || kind === TodoKind.DECIDE_UNPLACED))
+    return (
+      <LinkButton to={`${path}?dialog=cancel`}>
+        {job?.stage === JobStage.RUNNING ? t('Cancel order', '取消订单') : t('Cancel free', '免费取消')}
+      </LinkButton>
+    );
   const to =
     kind === TodoKind.RESOLVE_SHORT
       ? path
@@ -54,6 +60,7 @@ function Elsewhere({ todo: { kind, bookingId, isWaiting } }: { todo: Todo }): Re
 function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: boolean }): ReactNode {
   const [t, format, pathOf, Work] = [useT(), useFormat(), useLotPath(), use(WorkButtons)];
   const [subject, heading] = [subjectOf(todo), headingOf(todo, t)];
+  const { actions, more } = choicesOn(todo);
   const isUrgent = !todo.isWaiting && isNotice(todo);
   return (
     <li aria-label={`${heading}: ${lotTitle(todo)}`} className={isUrgent ? 'urgent' : undefined}>
@@ -63,13 +70,13 @@ function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: bool
         {todo.slot && todo.lot ? <div>{slotText(todo.slot, t, format)}</div> : <Summary subject={subject} />}
         {isWork(todo) && <WorkFacts todo={todo} />}
         {todo.dispute && <div>{todo.dispute.name + t(': ', '：') + todo.dispute.reason}</div>}
-        {todo.dueS > 0 && (
+        {todo.dueS > 0 && !isDisagreement(todo) && (
           <div className={todo.dueS < now ? 'overdue' : 'muted'}>{deadlineOf(todo, format.dateTime(todo.dueS), t)}</div>
         )}
       </div>
       <div className="subject-actions">
         {isWork(todo) && <Work todo={todo} />}
-        <Actions subject={subject} actions={answersTo(todo)} isDue={!todo.isWaiting} />
+        <Actions subject={subject} actions={actions} isDue={!todo.isWaiting && !isWork(todo)} />
         {subject.transfer && <LinkButton to={notePath(subject.transfer)}>{t('Delivery note', '送货单')}</LinkButton>}
         {todo.slot && todo.lot && (
           <LinkButton type="primary" to={pathOf(todo.bookingId)}>
@@ -77,6 +84,7 @@ function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: bool
           </LinkButton>
         )}
         <Elsewhere todo={todo} />
+        <MoreActions subject={subject} actions={more} />
       </div>
     </li>
   );

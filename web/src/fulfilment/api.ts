@@ -23,13 +23,14 @@ export function useTodos(
   });
 }
 
-export function useFulfilment(bookingId: string): UseQueryResult<Fulfilment> {
+export function useFulfilment(bookingId: string, enabled = true): UseQueryResult<Fulfilment> {
   return useQuery({
     queryKey: ['fulfilment', bookingId],
     queryFn: async () => (await fulfilmentService.getFulfilment({ bookingId })).fulfilment!,
     refetchInterval: POLL_MS,
     // A dialog that opens later must not start from an outdated order.
     gcTime: 0,
+    enabled,
   });
 }
 

@@ -4,15 +4,17 @@ import { OperationState } from '../gen/millpool/v1/booking_pb';
 import {
   Action,
   ActionSchema,
+  Cargo,
   FulfilmentSchema,
+  PartTransferSchema,
   TodoKind,
   TodoKindSchema,
   TodoSchema,
 } from '../gen/millpool/v1/fulfilment_pb';
 import { translators } from '../i18n';
-import { initialValues, requestOf } from './request';
+import { initialValues, previewOf, requestOf } from './request';
 import { stepOf } from './steps';
-import { answersTo, headingOf } from './todos';
+import { answersTo, choicesOf, choicesOn, headingOf } from './todos';
 
 const fulfilment = create(FulfilmentSchema, {
   order: { route: [{}, { runSPerPiece: 480 }, { runSPerPiece: 480 }] },
@@ -48,6 +50,51 @@ test('a start offers its job’s actions, not those of the leg that follows', ()
     transfer: { id: 4, actions: [Action.SEND] },
   });
   expect(answersTo(todo)).toEqual([Action.REPORT_MATERIAL_MISSING]);
+});
+
+const fair = create(FulfilmentSchema, { hasFairOutcomes: true });
+const leg = (cargo: Cargo, actions: Action[] = []) => ({
+  bookingId: 'b000001',
+  transfer: create(PartTransferSchema, { id: 4, cargo, pieces: 10, actions }),
+});
+
+test('a receipt of no pieces is never sent as 0, which means all', () => {
+  const arriving = leg(Cargo.WORKPIECES, [Action.RECEIVE, Action.REPORT_NOT_RECEIVED]);
+  expect(requestOf(Action.RECEIVE, arriving, fair, { pieces: '０件' }).action).toBe(Action.REPORT_NOT_RECEIVED);
+  expect(requestOf(Action.RECEIVE, arriving, fair, { pieces: '1' })).toMatchObject({
+    action: Action.RECEIVE,
+    pieces: 1,
+  });
+  expect(
+    previewOf(Action.RECEIVE, leg(Cargo.WORKPIECES, [Action.RECEIVE]), fulfilment, { pieces: '0' }),
+  ).toBeUndefined();
+});
+
+test('a count of 0 is sent, and a missing count is not', () => {
+  expect(requestOf(Action.CORRECT_COUNT, leg(Cargo.PARTS), fair, { count: '0' }).count).toBe(0);
+  expect(requestOf(Action.STOP_JOB, subject, fair, { text: '停机' }).count).toBeUndefined();
+});
+
+test.each(['', 'ten', '1.5', '-1', '11'])('a wrong count of parts, "%s", is not previewed', (pieces) => {
+  expect(previewOf(Action.SEND, leg(Cargo.PARTS), fair, { pieces })).toBeUndefined();
+});
+
+test('material can be sent in part or with spares', () => {
+  for (const pieces of [4, 12])
+    expect(previewOf(Action.SEND, leg(Cargo.MATERIAL), fair, { pieces: `${pieces}` })).toMatchObject({ pieces });
+});
+
+test('rare actions are in the menu, unless they answer the line or an open disagreement', () => {
+  const job = { id: 3, actions: [Action.DECLINE_JOB, Action.STOP_JOB] };
+  const line = (kind: TodoKind) => create(TodoSchema, { kind, subjectId: 3, job });
+  expect(choicesOn(line(TodoKind.FINISH))).toEqual({ actions: [], more: [Action.STOP_JOB] });
+  expect(choicesOn(line(TodoKind.DECIDE_STOP))).toEqual({ actions: [Action.STOP_JOB], more: [] });
+  const ruled = (settledAtS: bigint) => {
+    const transfer = create(PartTransferSchema, { actions: [Action.RULE], disagreement: { settledAtS } });
+    return choicesOf({ bookingId: 'b000001', transfer });
+  };
+  expect(ruled(0n)).toEqual({ actions: [Action.RULE], more: [] });
+  expect(ruled(1n)).toEqual({ actions: [], more: [Action.RULE] });
 });
 
 test.each(Object.values(translators))('every action and kind of line is named', (t) => {

@@ -6,23 +6,29 @@ import {
   Action,
   type ActRequest,
   ActRequestSchema,
-  type Arranger,
+  Arranger,
+  Cargo,
   type Fulfilment,
   JobStage,
   type OperationTimes,
   type PlantJob,
 } from '../gen/millpool/v1/fulfilment_pb';
+import type { Processor } from '../gen/millpool/v1/outcome_pb';
 import { parseNumber, SYMBOLS } from '../lib/number';
 import { MONEY, scaled } from '../lib/units';
-import { type Subject, targetOf } from './steps';
+import { disagreementOf, type Subject, targetOf } from './steps';
+import { outsideStop } from './words';
 
 export const SETUP_MINUTES = scaled('min', 60, SYMBOLS.minutes);
 export const RUN_MINUTES = scaled('min', 60_000, SYMBOLS.minutes);
+/** The API's limit for an order. The server applies any lower one. */
+const PIECES_MAX = 1_000_000;
 
 /** A dialog has only the fields of its action. */
 export interface Values {
   text?: string;
   pieces?: string;
+  count?: string;
   amount?: string;
   /** In the order of `openTimes`. */
   times?: { setup: string; run: string }[];
@@ -30,6 +36,8 @@ export interface Values {
   carrier?: string;
   trackingNumber?: string;
   arrangedBy?: Arranger;
+  liable?: Arranger;
+  processor?: Partial<Pick<Processor, 'name' | 'address' | 'contactName' | 'contactPhone'>>;
 }
 
 /** The agreed times of a job's unfinished operations. The order's may be another lot's. */
@@ -43,7 +51,35 @@ export function makersOf({ bookingId }: Subject, { jobs }: Fulfilment): PlantJob
   return jobs.filter((job) => job.bookingId === bookingId && job.stage === JobStage.FINISHED);
 }
 
-export function initialValues(subject: Subject, fulfilment: Fulfilment): Values {
+/** The least and the most that an action's `pieces` or `count` can be. */
+export function rangeOf(action: Action, subject: Subject, { hasFairOutcomes }: Fulfilment): [min: number, max: number] {
+  const { transfer, lot, job, rejection } = subject;
+  const listed = rejection?.pieces ?? transfer?.pieces ?? job?.piecesArriving ?? 0;
+  // Only raw material can come with spares.
+  const most = hasFairOutcomes && transfer?.cargo === Cargo.MATERIAL ? PIECES_MAX : listed;
+  switch (action) {
+    case Action.SEND:
+      return [1, most];
+    case Action.RECEIVE:
+      return [transfer?.actions.includes(Action.REPORT_NOT_RECEIVED) ? 0 : 1, most];
+    case Action.REJECT_PARTS:
+      return [1, (lot?.piecesThere ?? 0) + (lot?.piecesInTransit ?? 0)];
+    case Action.REPORT_LOST:
+      return [1, listed];
+    case Action.STOP_JOB:
+      return [0, listed];
+    case Action.RULE: {
+      const { supplierPieces = listed, objectorPieces = 0 } = disagreementOf(subject) ?? {};
+      return [0, Math.max(supplierPieces, objectorPieces)];
+    }
+    default:
+      return [0, PIECES_MAX];
+  }
+}
+
+export function initialValues(subject: Subject, fulfilment: Fulfilment, action?: Action): Values {
+  const running = subject.job?.assignments.find(({ state }) => state === OperationState.RUNNING);
+  const outside = subject.transfer && outsideStop(subject.transfer);
   const { pieces = 1, carrier, trackingNumber, arrangedBy } = subject.transfer ?? {};
   const times = openTimes(subject.job).map(({ setupS, runMsPerPiece }) => ({
     setup: SETUP_MINUTES.show(setupS),
@@ -51,12 +87,16 @@ export function initialValues(subject: Subject, fulfilment: Fulfilment): Values 
   }));
   return {
     pieces: `${pieces}`,
+    count: action === Action.STOP_JOB ? `${running?.piecesGood ?? 0}` : '',
     amount: '0',
     times,
     jobId: makersOf(subject, fulfilment).at(-1)?.id,
     carrier,
     trackingNumber,
     arrangedBy,
+    liable: Arranger.UNSPECIFIED,
+    // Until a processor is named, the stop has the contact of the company that answers for it.
+    processor: outside?.processorName ? { ...outside, name: outside.processorName } : undefined,
   };
 }
 
@@ -74,12 +114,17 @@ export function requestOf(action: Action, subject: Subject, fulfilment: Fulfilme
     setupS: SETUP_MINUTES.read(setup),
     runMsPerPiece: RUN_MINUTES.read(run),
   }));
+  const pieces = parseNumber(values.pieces ?? '0', SYMBOLS.pieces);
+  const { processor } = values;
   return create(ActRequestSchema, {
     bookingId,
-    action,
+    // To the API, a receipt of 0 pieces would mean all of them.
+    action:
+      action === Action.RECEIVE && values.pieces !== undefined && pieces === 0 ? Action.REPORT_NOT_RECEIVED : action,
     subjectId: targetOf(subject).id,
     text: values.text?.trim(),
-    pieces: parseNumber(values.pieces ?? '0', SYMBOLS.pieces),
+    pieces,
+    count: values.count === undefined ? undefined : parseNumber(values.count, SYMBOLS.pieces),
     amountFen: amounts[action],
     times,
     drawingRevision: action === Action.ACKNOWLEDGE ? fulfilment.drawingRevisions.at(-1)?.number : 0,
@@ -87,5 +132,28 @@ export function requestOf(action: Action, subject: Subject, fulfilment: Fulfilme
     carrier: values.carrier?.trim(),
     trackingNumber: values.trackingNumber?.trim(),
     arrangedBy: values.arrangedBy,
+    liable: values.liable,
+    processor: processor && {
+      name: processor.name?.trim(),
+      address: processor.address?.trim(),
+      contactName: processor.contactName?.trim(),
+      contactPhone: processor.contactPhone?.trim(),
+    },
   });
+}
+
+/** The request that previews a form: only what can change an amount. Undefined while a count is missing or wrong. */
+export function previewOf(
+  action: Action,
+  subject: Subject,
+  fulfilment: Fulfilment,
+  values: Values | undefined,
+): ActRequest | undefined {
+  if (!values) return undefined;
+  const { pieces, count, jobId, arrangedBy, liable } = values;
+  const [min, max] = rangeOf(action, subject, fulfilment);
+  const counts = [pieces, count].flatMap((text) => (text === undefined ? [] : parseNumber(text, SYMBOLS.pieces)));
+  if (!counts.every((value) => Number.isInteger(value) && value >= min && value <= max)) return undefined;
+  // Some steps are refused without a reason, which is typed last.
+  return requestOf(action, subject, fulfilment, { pieces, count, jobId, arrangedBy, liable, text: '…' });
 }

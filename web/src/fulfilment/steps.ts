@@ -8,6 +8,7 @@ import {
   type PlantJob,
   type Rejection,
 } from '../gen/millpool/v1/fulfilment_pb';
+import type { Disagreement } from '../gen/millpool/v1/outcome_pb';
 import type { Translate } from '../i18n';
 
 /** What an action is about. A rejection or a held report comes with its job. */
@@ -22,6 +23,15 @@ export interface Subject {
 
 export function targetOf({ rejection, heldReport, lot, transfer, job }: Subject): { id: number; actions: Action[] } {
   return rejection ?? heldReport ?? lot ?? transfer ?? job ?? { id: 0, actions: [] };
+}
+
+/** The latest disagreement about the subject itself, open or settled. */
+export function disagreementOf({ rejection, heldReport, lot, transfer, job }: Subject): Disagreement | undefined {
+  return heldReport || lot ? undefined : (rejection ?? transfer ?? job)?.disagreement;
+}
+
+export function isContested(subject: Subject): boolean {
+  return disagreementOf(subject)?.settledAtS === 0n;
 }
 
 export interface Step {
@@ -202,7 +212,81 @@ function qualitySteps(t: Translate): Steps {
   };
 }
 
+function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
+  const isWithdrawal = subject?.rejection && !isContested(subject);
+  return {
+    [Action.REPORT_NOT_RECEIVED]: {
+      label: t('Not received', '未收到货'),
+      hint: t(
+        'The sender is asked to agree. Otherwise the operator rules.',
+        '将请发货方确认；双方不一致时由运营方裁定。',
+      ),
+      text: 'note',
+      isDangerous: true,
+    },
+    [Action.CORRECT_COUNT]: {
+      label: t('Correct the count', '更正数量'),
+      hint: t(
+        'This replaces the number that you sent or signed for. The other side sees both.',
+        '更正本方的发货或签收数量，对方可看到更正记录。',
+      ),
+      text: 'note',
+    },
+    [Action.REPORT_LOST]: {
+      label: t('Report lost pieces', '登记丢失'),
+      hint: t('Your company bears their cost.', '丢失件的损失由本企业承担。'),
+      text: 'reason',
+      isDangerous: true,
+    },
+    [Action.CONCEDE]: isWithdrawal
+      ? {
+          label: t('Withdraw rejection', '撤回拒收'),
+          hint: t('The pieces count as accepted.', '撤回后，这些零件视为验收合格。'),
+          text: 'note',
+        }
+      : {
+          label: t('Concede', '认可对方'),
+          hint: t('The other side’s record then applies.', '认可后以对方的记录为准。'),
+          text: 'note',
+        },
+    [Action.RULE]: {
+      label: subject && !isContested(subject) ? t('Rule again', '重新裁定') : t('Rule', '裁定'),
+      hint: t('Both sides see your reason. A later ruling can correct it.', '双方均可看到裁定理由；如有误可重新裁定。'),
+      text: 'reason',
+    },
+    [Action.STOP_JOB]: {
+      label: t('Stop the job', '中止任务'),
+      hint: t(
+        'Finished pieces are paid and go on. The rest is planned again.',
+        '已完成的工件照常计费并继续流转，其余重新排产。',
+      ),
+      text: 'reason',
+      isDangerous: true,
+    },
+    [Action.DROP_REMAKE]: {
+      label: t('Drop the remake', '取消补做'),
+      hint: t(
+        'Only the remake is cancelled. You do not pay for the pieces that it replaces.',
+        '仅取消补做，订单其余部分不变；原不合格件或丢失件仍不计费。',
+      ),
+      text: 'note',
+      isDangerous: true,
+    },
+    [Action.REQUEST_RETURN]: {
+      label: t('Return the pieces', '退回拒收件'),
+      hint: t('The buyer sends the rejected pieces back, with a delivery note.', '由需求方凭送货单将拒收件退回工厂。'),
+      text: 'note',
+    },
+    [Action.NAME_PROCESSOR]: {
+      label: t('Name the processor', '填写外协厂'),
+      hint: t('Its name and address go on the delivery notes.', '外协厂的名称和地址将显示在送货单上。'),
+    },
+  };
+}
+
 /** Undefined for an action without a button, and for one from a later release. */
-export function stepOf(action: Action, t: Translate): Step | undefined {
-  return agreementSteps(t)[action] ?? workSteps(t)[action] ?? qualitySteps(t)[action];
+export function stepOf(action: Action, t: Translate, subject?: Subject): Step | undefined {
+  return (
+    agreementSteps(t)[action] ?? workSteps(t)[action] ?? qualitySteps(t)[action] ?? mishapSteps(t, subject)[action]
+  );
 }

@@ -2,7 +2,7 @@
 
 import { Action, Cargo, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
-import { type Subject, targetOf } from './steps';
+import { isContested, type Subject, targetOf } from './steps';
 import { cargoName } from './words';
 
 /** The actions that settle each kind of line, the usual one first. */
@@ -14,13 +14,49 @@ const ANSWERS: Partial<Record<TodoKind, Action[]>> = {
   [TodoKind.RECEIVE]: [Action.RECEIVE],
   [TodoKind.ACKNOWLEDGE_DRAWING]: [Action.ACKNOWLEDGE],
   [TodoKind.ACKNOWLEDGE_END]: [Action.ACKNOWLEDGE],
-  [TodoKind.SUBMIT_FIRST_ARTICLE]: [Action.SUBMIT_FIRST_ARTICLE],
+  [TodoKind.SUBMIT_FIRST_ARTICLE]: [Action.SUBMIT_FIRST_ARTICLE, Action.OBJECT],
   [TodoKind.APPROVE_FIRST_ARTICLE]: [Action.APPROVE_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE],
-  [TodoKind.DECIDE_UNPLACED]: [Action.PAY_MORE, Action.COVER, Action.WAIT],
+  [TodoKind.DECIDE_UNPLACED]: [Action.PAY_MORE, Action.COVER, Action.WAIT, Action.DROP_REMAKE],
   [TodoKind.INSPECT_PARTS]: [Action.ACCEPT_PARTS, Action.REJECT_PARTS],
   [TodoKind.ANSWER_REJECTION]: [Action.REMAKE, Action.CREDIT, Action.OBJECT],
   [TodoKind.CONFIRM_REPORT]: [Action.CONFIRM_REPORT, Action.DISCARD_REPORT],
+  [TodoKind.ANSWER_DISAGREEMENT]: [Action.CONCEDE],
+  [TodoKind.RULE_DISAGREEMENT]: [Action.RULE],
+  [TodoKind.DECIDE_STOP]: [Action.STOP_JOB, Action.WAIT],
 };
+
+/** Actions that an ordinary job never needs. They are offered in a menu, unless they answer a line. */
+const RARE = [
+  Action.REPORT_NOT_RECEIVED,
+  Action.CORRECT_COUNT,
+  Action.REPORT_LOST,
+  Action.NAME_PROCESSOR,
+  Action.REQUEST_RETURN,
+  Action.CONCEDE,
+  Action.RULE,
+  Action.STOP_JOB,
+  Action.DROP_REMAKE,
+];
+
+/** Actions as they are offered: as buttons, and in the menu. */
+export interface Choices {
+  actions: Action[];
+  more: Action[];
+}
+
+/** All of a subject's actions. */
+export function choicesOf(subject: Subject): Choices {
+  const all = targetOf(subject).actions;
+  const settling = isContested(subject) ? [Action.CONCEDE, Action.RULE] : [];
+  const more = RARE.filter((action) => all.includes(action) && !settling.includes(action));
+  // Declining a running job is the same as stopping it.
+  const hidden = all.includes(Action.STOP_JOB) ? [...more, Action.DECLINE_JOB] : more;
+  return { actions: all.filter((action) => !hidden.includes(action)), more };
+}
+
+export function isDisagreement({ kind }: Todo): boolean {
+  return kind === TodoKind.ANSWER_DISAGREEMENT || kind === TodoKind.RULE_DISAGREEMENT;
+}
 
 export function isWork({ kind }: Todo): boolean {
   return kind === TodoKind.START || kind === TodoKind.FINISH;
@@ -38,6 +74,14 @@ export function subjectOf(todo: Todo): Subject {
 export function answersTo(todo: Todo): Action[] {
   const { actions } = targetOf(subjectOf(todo));
   return ANSWERS[todo.kind]?.filter((action) => actions.includes(action)) ?? [];
+}
+
+/** A line's answers, and its subject's rare actions. */
+export function choicesOn(todo: Todo): Choices {
+  const [answers, { actions, more }] = [answersTo(todo), choicesOf(subjectOf(todo))];
+  // Pieces that turn up, or material that was sent after all, also end a disagreement.
+  const others = isDisagreement(todo) && todo.transfer ? [...actions, ...more] : more;
+  return { actions: answers, more: others.filter((action) => !answers.includes(action)) };
 }
 
 export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingRevision }: Todo, t: Translate): string {
@@ -89,6 +133,15 @@ export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingR
       t('Answer a dispute', '异议待答复'),
       t('The member has the dispute', '等待成员企业答复'),
     ],
+    [TodoKind.ANSWER_DISAGREEMENT]: [
+      t('Answer a disagreement', '分歧待答复'),
+      t('The other side has the disagreement', '等待对方答复分歧'),
+    ],
+    [TodoKind.RULE_DISAGREEMENT]: [
+      t('Rule on a disagreement', '分歧待裁定'),
+      t('The operator has the disagreement', '等待运营方裁定分歧'),
+    ],
+    [TodoKind.DECIDE_STOP]: [t('The job is held up: stop it or wait', '任务长时间受阻，可中止或继续等待')],
     [TodoKind.RESOLVE_DISPUTE]: [
       t('Decide a dispute', '异议待裁定'),
       t('The operator has the dispute', '等待运营方裁定'),

@@ -45,6 +45,7 @@ export function stageOf({ stage, counter, endCause }: PlantJob, t: Translate): [
 }
 
 export function transferState(transfer: PartTransfer, t: Translate): [Tone, string] {
+  if (transfer.disagreement?.settledAtS === 0n) return ['bad', t('In disagreement', '有分歧')];
   if (transfer.receivedAtS)
     return ['good', transfer.isImplied ? t('Counted as received', '视同签收') : t('Received', '已签收')];
   if (transfer.sentAtS) return ['info', t('On its way', '运输中')];
@@ -72,8 +73,13 @@ export function arrangerName(arranger: Arranger, t: Translate): string {
 
 /** A stop has no name while its reader may not know it yet. */
 export function stopName(stop: Stop | undefined, t: Translate, stepName: (id: string) => string): string {
-  if (stop?.isOutside) return t('Outside step: ', '外协：') + stop.name.split(' + ').map(stepName).join(' + ');
+  if (stop?.isOutside)
+    return joined(stop.processorName, t('Outside step: ', '外协：') + stop.name.split(' + ').map(stepName).join(' + '));
   return withCompany(stop?.name ?? '', stop?.companyName) || t('To be confirmed', '待定');
+}
+
+export function outsideStop({ from, to }: PartTransfer): Stop | undefined {
+  return [to, from].find((stop) => stop?.isOutside);
 }
 
 export function operationsName(operations: number[], t: Translate): string {

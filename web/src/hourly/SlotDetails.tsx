@@ -20,9 +20,11 @@ import { Terms } from '../orders/Terms';
 import { useSessions } from '../remote/api';
 import { OpenSessionButton } from '../remote/OpenSessionButton';
 import SessionList from '../remote/SessionList';
+import { useOpenDialog } from '../ui/DialogHost';
 import { Facts } from '../ui/Facts';
 import { LinkButton } from '../ui/LinkButton';
 import { Section } from '../ui/Section';
+import { ExtendDialog } from './ExtendDialog';
 import { SlotCalendar } from './SlotCalendar';
 import { accessText, hoursOf, hoursText } from './words';
 
@@ -57,7 +59,7 @@ export function SlotDetails({ booking, slot }: { booking: Booking; slot: HourlyS
   ];
   const [fulfilment, sessions = []] = [useFulfilment(booking.id).data, useSessions(booking.id, 1).data];
   const buyer = useBuyerName(isBuyer ? undefined : booking.buyer);
-  const [isChanging, setChanging] = useState(false);
+  const [[isChanging, setChanging], open] = [useState(false), useOpenDialog()];
   const [placed, hours, { details, route }] = [
     booking.assignments[0],
     hoursOf(slot, booking.assignments),
@@ -91,6 +93,11 @@ export function SlotDetails({ booking, slot }: { booking: Booking; slot: HourlyS
             ))}
           {mayAct && mayChange && !showsCalendar && (
             <Button onClick={() => setChanging(true)}>{t('Change the slot', '改订时段')}</Button>
+          )}
+          {mayAct && isOpen(booking) && placed && now < placed.endS && (
+            <Button onClick={() => open((close) => <ExtendDialog bookingId={booking.id} onClose={close} />)}>
+              {t('Extend the slot', '延长时段')}
+            </Button>
           )}
           {isBuyer && mayAct && <LinkButton to={`/hourly?${again}`}>{t('Book more time', '再订一个时段')}</LinkButton>}
         </div>

@@ -7,8 +7,9 @@ import { useT } from '../i18n';
 import { useBookingsAtRisk } from '../orders/live';
 import { useFindings } from './cluster/findings';
 import { Warnings } from './cluster/Warnings';
-import { useMachines } from './data';
+import { useLacksFairOutcomes, useMachines } from './data';
 import { FirstSteps } from './plan/FirstSteps';
+import { FairOutcomesPrompt } from './settings/FairOutcomes';
 
 export default function OperatorTodoPage(): ReactNode {
   const [t, machines, atRisk] = [useT(), useMachines().data, useBookingsAtRisk().data?.length];
@@ -18,11 +19,13 @@ export default function OperatorTodoPage(): ReactNode {
   );
   const notice = (
     <>
+      <FairOutcomesPrompt />
       {!!atRisk && alert('/orders', t(`Promises at risk: ${atRisk}`, `${atRisk} 个订单交期有风险`))}
       {!!disputes && alert('/billing?tab=disputes', t(`Open disputes: ${disputes}`, `${disputes} 项异议待裁定`))}
       <Warnings />
     </>
   );
-  const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes);
+  const isPrompted = useLacksFairOutcomes();
+  const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes || isPrompted);
   return <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />} />;
 }

@@ -14,6 +14,7 @@ import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
 import { useFindings } from './cluster/findings';
+import { useLacksFairOutcomes } from './data';
 import './operator.css';
 import { ApplicationsBanner } from './people/ApplicationsBanner';
 // The plan's page is not lazy, which saves a round trip before the plan is requested.
@@ -42,7 +43,7 @@ const NAV: NavItem[] = [
 
 /** The area of operators and auditors. */
 export default function Area(): ReactNode {
-  const warnings = useFindings().data?.findings.length;
+  const warnings = (useFindings().data?.findings.length ?? 0) + Number(useLacksFairOutcomes());
   return (
     <Frame nav={useNavWithTodos(NAV, warnings)} banner={<ApplicationsBanner />}>
       <AreaRoutes home="/plan">

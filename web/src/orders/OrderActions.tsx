@@ -5,19 +5,33 @@ import { useNavigate } from 'react-router';
 import { useWrite } from '../api/useWrite';
 import { usePerson } from '../auth/session';
 import { billingService } from '../billing/api';
-import type { Booking } from '../gen/millpool/v1/booking_pb';
+import { fulfilmentService } from '../fulfilment/api';
+import { Consequences, Previewed } from '../fulfilment/Consequences';
+import { useStepPreview } from '../fulfilment/preview';
+import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
+import { Cargo, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { useParam } from '../lib/useParam';
 import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
+import { DeliveryDialog } from './DeliveryDialog';
 import { reorderOf } from './form/draft';
 import { savedDraft } from './form/savedDraft';
 import { usePermissions } from './permissions';
 import { hasBegun, isOpen } from './status';
 
 const AmendDialog = lazy(() => import('./AmendDialog'));
+
+/** The fee grows as the start comes closer. */
+const FEE_REFRESH_MS = 5000;
+
+interface Props {
+  booking: Booking;
+  /** Undefined while it loads. */
+  fulfilment: Fulfilment | undefined;
+}
 
 function CancellationFee({ fen }: { fen: bigint }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -36,34 +50,45 @@ function CancellationFee({ fen }: { fen: bigint }): ReactNode {
   );
 }
 
-function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
+function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () => void }): ReactNode {
   const [t, { isBuyer }] = [useT(), usePermissions()];
   const cancel = useWrite((bookingId: string, requestId) => bookingService.cancelBooking({ bookingId, requestId }));
-  const mayCost = isBuyer && Boolean(booking.commercialTerms?.cancellationFeeBp);
-  // The fee grows as the start comes closer, so it is never taken from the cache.
+  const isFair = fulfilment?.hasFairOutcomes;
+  const preview = useStepPreview(
+    isFair ? { bookingId: booking.id, previewCancellation: true } : undefined,
+    (request) => fulfilmentService.getFulfilment(request),
+    FEE_REFRESH_MS,
+  );
+  const mayCost = isFair === false && isBuyer && Boolean(booking.commercialTerms?.cancellationFeeBp);
   const fee = useQuery({
     queryKey: ['cancellation-fee', booking.id],
     queryFn: () => billingService.getCharges({ bookingId: booking.id }),
     enabled: mayCost,
     gcTime: 0,
-    refetchInterval: 5000,
+    refetchInterval: FEE_REFRESH_MS,
   });
-  const begun = isBuyer
-    ? t(
-        'Work has begun, and what is done is charged. While an operation runs, only the alliance’s operator can cancel.',
-        '订单已开工，已完成的工序照常计费；工序加工期间只能由联盟运营方取消。',
-      )
-    : t(
-        'Work has begun. Tell the plant to stop. The work done so far is charged.',
-        '订单已开工，请通知工厂停止加工。已发生的工时照常计费。',
-      );
+  const begun = isFair
+    ? t('Work and trips that are done stay charged.', '已完成的加工和运输照常计费。')
+    : isBuyer
+      ? t(
+          'Work has begun, and what is done is charged. While an operation runs, only the alliance’s operator can cancel.',
+          '订单已开工，已完成的工序照常计费；工序加工期间只能由联盟运营方取消。',
+        )
+      : t(
+          'Work has begun. Tell the plant to stop. The work done so far is charged.',
+          '订单已开工，请通知工厂停止加工。已发生的工时照常计费。',
+        );
   return (
     <Modal
       open
       title={t('Cancel this order?', '确定取消订单？')}
       okText={t('Cancel order', '取消订单')}
       cancelText={t('Keep order', '保留订单')}
-      okButtonProps={{ danger: true, loading: cancel.pending, disabled: mayCost && !fee.data }}
+      okButtonProps={{
+        danger: true,
+        loading: cancel.pending,
+        disabled: !fulfilment || preview.blocks || (mayCost && !fee.data),
+      }}
       onOk={async () => (await cancel.run(booking.id)) && onClose()}
       onCancel={onClose}
     >
@@ -75,17 +100,31 @@ function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => v
         {hasBegun(booking) && begun}
       </p>
       {mayCost && <Loaded query={fee}>{(charges) => <CancellationFee fen={charges.cancellationFeeFen} />}</Loaded>}
+      <Previewed preview={preview}>
+        {({ consequences }) =>
+          isBuyer && consequences.every(({ lines }) => lines.length === 0) ? (
+            t('There is no cancellation fee.', '本次取消免费。')
+          ) : (
+            <Consequences consequences={consequences} posted={t('Cancelling now costs', '现在取消需支付')} />
+          )
+        }
+      </Previewed>
       <ProblemAlert problem={cancel.problem} />
     </Modal>
   );
 }
 
 /** Reorder, amend and cancel, as far as the role and the order's status allow. */
-export function OrderActions({ booking }: { booking: Booking }): ReactNode {
+export function OrderActions({ booking, fulfilment }: Props): ReactNode {
   const [t, person, navigate, { isBuyer, mayAct }] = [useT(), usePerson(), useNavigate(), usePermissions()];
   const [dialog, setDialog] = useParam('dialog');
   const close = (): void => setDialog(undefined);
   const isSlot = Boolean(booking.order?.options?.slot);
+  const mayRedirect =
+    mayAct &&
+    booking.status === BookingStatus.COMPLETED &&
+    fulfilment?.hasFairOutcomes &&
+    fulfilment.transfers.some(({ cargo, sentAtS, receivedAtS }) => cargo === Cargo.PARTS && !sentAtS && !receivedAtS);
 
   function reorder(): void {
     const makers = booking.delivery && [...new Set(booking.assignments.map(({ plantId }) => plantId))].slice(0, 16);
@@ -104,8 +143,10 @@ export function OrderActions({ booking }: { booking: Booking }): ReactNode {
           </Button>
         </>
       )}
+      {mayRedirect && <Button onClick={() => setDialog('delivery')}>{t('Change delivery', '修改收货信息')}</Button>}
+      {mayAct && dialog === 'delivery' && <DeliveryDialog booking={booking} onClose={close} />}
       <Suspense>{mayAct && dialog === 'amend' && <AmendDialog booking={booking} onClose={close} />}</Suspense>
-      {mayAct && dialog === 'cancel' && <CancelDialog booking={booking} onClose={close} />}
+      {mayAct && dialog === 'cancel' && <CancelDialog booking={booking} fulfilment={fulfilment} onClose={close} />}
     </>
   );
 }

@@ -27,7 +27,7 @@ import { OrderFacts } from './OrderFacts';
 import { usePermissions } from './permissions';
 import { RouteProgress } from './RouteProgress';
 import { ShortDelivery } from './ShortDelivery';
-import { isOpen, isShort, OrderStatus } from './status';
+import { isClosing, isOpen, isShort, OrderStatus } from './status';
 import './orders.css';
 
 /** The navigation state with which the quote page opens a new order. */
@@ -60,8 +60,10 @@ function oneOffOf({ priceFen }: Fulfilment, { promise }: Booking): bigint {
   return priceFen - (promise?.price?.totalFen ?? 0n);
 }
 
-function Summary({ booking, oneOffFen }: { booking: Booking; oneOffFen: bigint }): ReactNode {
+function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
   const [t, format] = [useT(), useFormat()];
+  const oneOffFen = fulfilment?.isTracked ? oneOffOf(fulfilment, booking) : 0n;
+  const remake = fulfilment?.lots.filter(({ isRemake, acceptedAtS }) => isRemake && !acceptedAtS).at(-1);
   const { promise, delivery, completesAtS } = booking;
   const charges = useCharges(booking.id).data;
   const { likelyByS = 0n, confidenceBp = 0 } = useForecast(booking) ?? {};
@@ -73,6 +75,10 @@ function Summary({ booking, oneOffFen }: { booking: Booking; oneOffFen: bigint }
         large
         items={[
           [t('Promised by', '承诺完工时间'), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
+          [
+            t('Remake promised by', '补做承诺完工时间'),
+            isOpen(booking) && remake && format.dateTime(remake.promisedByS),
+          ],
           [t('Confidence now', '当前按期把握'), likelyByS > 0 && confidenceText(confidenceBp)],
           likelyByS > 0
             ? [t('Likely completion', '预计完工'), format.dateTime(likelyByS)]
@@ -86,7 +92,7 @@ function Summary({ booking, oneOffFen }: { booking: Booking; oneOffFen: bigint }
           ],
           [t('Plus one-off costs', '另加一次性费用'), oneOffFen > 0 && format.money(oneOffFen)],
           [
-            isOpen(booking) ? t('Charged so far', '已计费') : t('Charged', '结算金额'),
+            isOpen(booking) || isClosing(booking) ? t('Charged so far', '已计费') : t('Charged', '结算金额'),
             charges?.lines[0] && format.money(charges.totalFen),
           ],
         ]}
@@ -119,15 +125,14 @@ function Why({ booking }: { booking: Booking }): ReactNode {
   );
 }
 
-function Details({ booking }: { booking: Booking }): ReactNode {
+function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
   const t = useT();
   const subLots = Math.max(1, ...booking.assignments.map(({ subLot }) => subLot));
-  const fulfilment = useFulfilment(booking.id).data;
   const sessions = useSessions(booking.id, subLots).data ?? [];
   return (
     <div className="stack">
       <Notices booking={booking} />
-      <Summary booking={booking} oneOffFen={fulfilment?.isTracked ? oneOffOf(fulfilment, booking) : 0n} />
+      <Summary booking={booking} fulfilment={fulfilment} />
       {fulfilment && <NextSteps fulfilment={fulfilment} />}
       <div className="order-columns">
         <div className="stack">
@@ -157,7 +162,9 @@ function Details({ booking }: { booking: Booking }): ReactNode {
 export default function OrderPage(): ReactNode {
   const [t, format, { id = '' }, { isBuyer }] = [useT(), useFormat(), useParams(), usePermissions()];
   const query = useBooking(id);
-  const booking = query.data;
+  const fulfilment = useFulfilment(id, Boolean(query.data)).data;
+  // The stage changes without the booking, so the polled one is newer.
+  const booking = query.data && { ...query.data, stage: fulfilment?.stage || query.data.stage };
   // The buyer's area follows all of its orders already.
   useBookingWatch(isBuyer || !booking ? undefined : id);
   const hint = booking && (
@@ -173,14 +180,14 @@ export default function OrderPage(): ReactNode {
     <Page
       title={booking?.order?.reference || t(`Order ${id}`, `订单 ${id}`)}
       hint={hint}
-      actions={booking && <OrderActions booking={booking} />}
+      actions={booking && <OrderActions booking={booking} fulfilment={fulfilment} />}
     >
       <Loaded query={query}>
         {(loaded) =>
           loaded.order?.options?.slot ? (
             <SlotDetails key={loaded.id} booking={loaded} slot={loaded.order.options.slot} />
           ) : (
-            <Details booking={loaded} />
+            <Details booking={booking!} fulfilment={fulfilment} />
           )
         }
       </Loaded>

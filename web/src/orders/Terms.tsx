@@ -14,8 +14,8 @@ export function Terms({ terms, isHourly }: { terms: CommercialTerms | undefined;
   const byTime = [
     t('Pay by the slot', '按时段计费'),
     t(
-      'The whole slot is charged, even if you do not use it. Downtime is not.',
-      '无论是否使用，均按整个时段计费；设备停机时间不计费。',
+      'The whole slot is charged, even if you do not use it. Downtime and time that other work takes are not.',
+      '无论是否使用，均按整个时段计费；设备停机或被其他任务占用的时间不计费。',
     ),
   ];
   return (

@@ -4,9 +4,9 @@ import { type QueryClient, useQuery, useQueryClient, type UseQueryResult } from 
 import { useEffect } from 'react';
 import { listAll } from '../api/client';
 import { watch } from '../api/watch';
-import type { Booking, WatchBookingsResponse } from '../gen/millpool/v1/booking_pb';
+import { type Booking, OrderStage, type WatchBookingsResponse } from '../gen/millpool/v1/booking_pb';
 import { bookingService } from './api';
-import { isOpen } from './status';
+import { isClosing, isOpen } from './status';
 
 const ROOT = 'live-bookings';
 const ALL = [ROOT, 'all'];
@@ -22,7 +22,13 @@ function list(atRiskOnly: boolean): Promise<Booking[]> {
 }
 
 export function useBookings(): UseQueryResult<Booking[]> {
-  return useQuery({ queryKey: ALL, queryFn: () => list(false), structuralSharing: false });
+  return useQuery({
+    queryKey: ALL,
+    queryFn: () => list(false),
+    structuralSharing: false,
+    // No watch reports a receipt or an acceptance.
+    refetchInterval: ({ state }) => state.data?.some(isClosing) && REFRESH_MS,
+  });
 }
 
 export function useBookingsAtRisk(): UseQueryResult<Booking[]> {
@@ -48,8 +54,12 @@ function apply(queries: QueryClient, changed: Booking[]): void {
   void refresh(queries, AT_RISK);
   changed.forEach(({ id }) => void refresh(queries, [ROOT, 'one', id]));
   const known = queries.getQueryData<Booking[]>(ALL);
-  // A watch does not carry the charge that the list shows for a closed booking.
-  if (!known || !changed.every(isOpen) || queries.isFetching({ queryKey: ALL })) return void refresh(queries, ALL);
+  // A watch carries neither the charge that the list shows for a closed booking, nor the stages after production.
+  const isStaged = known?.some(
+    ({ id, stage }) => stage > OrderStage.IN_PRODUCTION && changed.some((one) => one.id === id),
+  );
+  if (!known || isStaged || !changed.every(isOpen) || queries.isFetching({ queryKey: ALL }))
+    return void refresh(queries, ALL);
   queries.setQueryData(ALL, [...new Map([...known, ...changed].map((booking) => [booking.id, booking])).values()]);
 }
 

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
+import { type Booking, BookingStatus, OperationState, OrderStage } from '../gen/millpool/v1/booking_pb';
 import { type Translate, useT } from '../i18n';
 import { Pill, type Tone } from '../ui/Pill';
 
@@ -17,6 +17,11 @@ export function isShort({ status, delivery, order }: Booking): boolean {
   return !delivery.acceptedShort && delivery.piecesGood < order.quantity;
 }
 
+/** Production is over, and the parts are not accepted yet. */
+export function isClosing({ stage }: Booking): boolean {
+  return stage === OrderStage.IN_DELIVERY || stage === OrderStage.TO_INSPECT || stage === OrderStage.TO_RESOLVE;
+}
+
 /** The share of all pieces and operations that is done, 0 to 1. */
 export function shareDone({ status, order, assignments }: Booking): number {
   if (status === BookingStatus.COMPLETED || !order) return order ? 1 : 0;
@@ -29,6 +34,15 @@ export function shareDone({ status, order, assignments }: Booking): number {
 }
 
 function standing(booking: Booking, t: Translate): [Tone, string] {
+  const stages: Partial<Record<OrderStage, [Tone, string]>> = {
+    [OrderStage.IN_DELIVERY]: ['info', t('In delivery', '交付中')],
+    [OrderStage.TO_INSPECT]: ['warning', t('To inspect', '待验收')],
+    [OrderStage.TO_RESOLVE]: ['warning', t('To resolve', '待处理')],
+    [OrderStage.REMAKING]: ['info', t('Remaking', '补做中')],
+    [OrderStage.ACCEPTED]: ['good', t('Completed', '已完成')],
+  };
+  const stage = stages[booking.stage];
+  if (stage) return stage;
   switch (booking.status) {
     case BookingStatus.HELD:
       return ['warning', t('On hold', '预留中')];

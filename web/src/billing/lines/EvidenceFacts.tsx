@@ -16,8 +16,8 @@ export function EvidenceFacts({ item, evidence }: { item: LedgerItem; evidence: 
   const notes = [
     evidence.source === UsageSource.PLANNED &&
       t(
-        'Planned times were used, because telemetry had a gap, no duration was reported, or the machine was booked by the hour.',
-        '因采集数据中断、未报告用时或属按时租用，按计划工时计费。',
+        'Planned times were used, because telemetry had a gap, no plausible duration was reported, or the machine was booked by the hour.',
+        '因采集数据中断、未报告合理用时或属按时租用，按计划工时计费。',
       ),
     evidence.capped && t('The charge is limited by the promised price.', '超出承诺价的部分不收取。'),
     piecesCharged < piecesOrdered && t('Only the good pieces are paid for.', '仅按合格件数计费。'),

@@ -3,7 +3,11 @@ import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/b
 import { useT } from '../../i18n';
 import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
+import { causeOf } from './cause';
 import { kindName, operationName, sourceName } from './describe';
+
+/** Entries whose note is a person's own words. */
+const WRITTEN = [EntryKind.PAYMENT, EntryKind.PAYMENT_REVERSAL, EntryKind.DISPUTE_CREDIT, EntryKind.CREDIT_REVERSAL];
 
 /** What an entry is for, with flags for anything that deserves a second look. `children` are further flags. */
 export function ItemSummary({
@@ -30,6 +34,7 @@ export function ItemSummary({
         {evidence?.capped && <Pill tone="info">{t('Capped', '按承诺价封顶')}</Pill>}
         {children}
       </div>
+      {item.note && <div className="muted">{WRITTEN.includes(item.kind) ? item.note : causeOf(item.note, t)}</div>}
       <div className="small-print">
         {joined(item.reference, item.valueDate, item.bookingId, operationName(item, t), company, refersTo)}
       </div>

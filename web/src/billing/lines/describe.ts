@@ -22,6 +22,7 @@ export function kindName(kind: EntryKind, t: Translate): string {
     [EntryKind.ONE_OFF_COST]: t('One-off cost', '一次性费用'),
     [EntryKind.CREDIT_REVERSAL]: t('Credit reversed', '异议调整冲销'),
     [EntryKind.SET_OFF]: t('Set-off', '应收应付抵销'),
+    [EntryKind.INPUT_VAT]: t('Member’s VAT', '成员开票税额'),
     [EntryKind.PAYMENT]: t('Payment', '收付款'),
     [EntryKind.PAYMENT_REVERSAL]: t('Payment reversed', '收付款冲销'),
   }[kind];

@@ -19,6 +19,7 @@ import { Download, downloadUrl } from '../Download';
 import { Lines } from '../lines/Lines';
 import { inCapitals } from '../money';
 import { Advice } from './Advice';
+import { Invoice } from './Invoice';
 import { OrderTotals } from './OrderTotals';
 import { accountWords, balanceMeaning } from './words';
 
@@ -123,6 +124,7 @@ export function StatementView({ account, month }: Props): ReactNode {
         <CompanyNames value={statement}>
           <div className="stack">
             <Balances statement={statement} />
+            {statement.invoice && <Invoice invoice={statement.invoice} />}
             {statement.advice && <Advice advice={statement.advice} />}
             {statement.lines.length === 0 ? (
               <div className="panel empty-note">{t('Nothing was posted in this month.', '本期没有发生额。')}</div>

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { Role } from '../../gen/millpool/v1/admin_pb';
 import { PersonStatus } from '../../gen/millpool/v1/people_pb';
+import { useHolidays } from '../../holidays/api';
 import { useT } from '../../i18n';
 import { Section } from '../../ui/Section';
 import { useCanWrite, useMembers, usePeople } from '../data';
@@ -12,7 +13,17 @@ export function FirstSteps(): ReactNode {
   const [t, canWrite, members, people] = [useT(), useCanWrite(), useMembers().data, usePeople().data];
   const has = (role: Role): boolean =>
     people?.some((person) => person.role === role && person.status !== PersonStatus.APPLIED) ?? false;
+  const holidays = useHolidays('').data?.holidays;
   const steps = [
+    {
+      title: t('Enter the holidays', '设置节假日'),
+      text: t(
+        'Enter them once for the alliance. Every plant and buyer inherits them.',
+        '全联盟只需设置一次，各工厂和需求方自动沿用。',
+      ),
+      to: '/settings?tab=holidays',
+      isDone: Boolean(holidays?.revision),
+    },
     {
       title: t('Add a member', '添加成员企业'),
       text: t('A member is a company that lends machine time to the pool.', '成员企业向联盟共享设备的空闲时段。'),

@@ -8,6 +8,7 @@ import { FormDialog } from '../../ui/FormDialog';
 import { NumberField } from '../../ui/NumberField';
 import { Section } from '../../ui/Section';
 import { adminService, useCanWrite } from '../data';
+import { fairOutcomesText } from './FairOutcomes';
 import { fulfilmentFields } from './fulfilmentFields';
 
 type Switch = (requestId: string) => Promise<{ policy?: Policy }>;
@@ -44,8 +45,8 @@ export function FulfilmentRules({
       {button(
         t('Use the recommended rules', '采用推荐规则'),
         t(
-          'This sets the fulfilment rules to their recommended values, and changes nothing else. Ask plants to add their addresses.',
-          '将履约规则设为推荐值，其他规则不变。请提醒各工厂填写收发货地址。',
+          'This sets the fulfilment rules to their recommended values, and changes nothing else. They include fair outcomes, to which open bookings are carried over. Ask plants to add their addresses.',
+          '将履约规则设为推荐值，其他规则不变。其中包含公平处理规则，进行中的订单将一并转入。请提醒各工厂填写收发货地址。',
         ),
         (requestId) => fulfilmentService.applyPreset({ requestId, name: 'recommended' }),
       )}
@@ -78,6 +79,9 @@ export function FulfilmentRules({
     <Section title={t('Fulfilment rules', '履约规则')} hint={hint} actions={canWrite && actions}>
       {isOn && (
         <>
+          <Form.Item name="fairOutcomes" valuePropName="checked" extra={fairOutcomesText(t)}>
+            <Checkbox disabled={!canWrite}>{t('Fair outcomes', '公平处理规则')}</Checkbox>
+          </Form.Item>
           <div className="op-fields">
             {fulfilmentFields(t).map((field) => (
               <NumberField key={field.path} name={['numbers', field.path]} field={field} readOnly={!canWrite} />

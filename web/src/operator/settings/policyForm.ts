@@ -31,6 +31,7 @@ export interface PolicyTexts {
   /** The fulfilment rules' switches; absent likewise. */
   learnTimes?: boolean;
   ownWorkBreaksSetup?: boolean;
+  fairOutcomes?: boolean;
 }
 
 /** The policy under the API's field names. */
@@ -58,6 +59,7 @@ export function textsOf(policy: Policy, fields: PolicyField[]): PolicyTexts {
     origins: policy.fulfilment?.webhookOrigins.join('\n'),
     learnTimes: policy.fulfilment?.learnTimes,
     ownWorkBreaksSetup: policy.fulfilment?.ownWorkBreaksSetup,
+    fairOutcomes: policy.fulfilment?.fairOutcomes,
     limits: (policy.commercial?.creditLimits ?? []).map(({ buyerId, limitFen }) => ({
       buyer: buyerId,
       limit: MONEY.show(Number(limitFen)),
@@ -90,6 +92,7 @@ export function policyOf(base: Policy, texts: PolicyTexts, fields: PolicyField[]
   if (origins) put(json, 'fulfilment.webhook_origins', origins);
   if (texts.learnTimes !== undefined) put(json, 'fulfilment.learn_times', texts.learnTimes);
   if (texts.ownWorkBreaksSetup !== undefined) put(json, 'fulfilment.own_work_breaks_setup', texts.ownWorkBreaksSetup);
+  if (texts.fairOutcomes !== undefined) put(json, 'fulfilment.fair_outcomes', texts.fairOutcomes);
   json.grid_factors = texts.factors.map(({ region, year, factor, basis, source }) => ({
     region: region.trim(),
     year: YEAR.read(year),
@@ -117,6 +120,7 @@ export function rebased(base: PolicyTexts, mine: PolicyTexts, theirs: PolicyText
     origins: mine.origins === base.origins ? theirs.origins : mine.origins,
     learnTimes: (mine.learnTimes === base.learnTimes ? theirs : mine).learnTimes,
     ownWorkBreaksSetup: (mine.ownWorkBreaksSetup === base.ownWorkBreaksSetup ? theirs : mine).ownWorkBreaksSetup,
+    fairOutcomes: (mine.fairOutcomes === base.fairOutcomes ? theirs : mine).fairOutcomes,
     factors: hasEditedFactors ? mine.factors : theirs.factors,
     limits: rebasedLimits(base.limits, mine.limits, theirs.limits),
   };

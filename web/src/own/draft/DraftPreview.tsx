@@ -6,7 +6,7 @@ import { useT } from '../../i18n';
 import { joined } from '../../lib/text';
 import { Displaced } from '../../plant/common/Impact';
 import { ProblemAlert } from '../../ui/ProblemAlert';
-import { Fold } from '../Fold';
+import { Fold } from '../../ui/Fold';
 import { BEHIND } from '../status';
 import { gapText } from './gap';
 import { Counts, DemandTable, EffectTable, MoveTable } from './tables';

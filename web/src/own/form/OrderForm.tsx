@@ -8,7 +8,7 @@ import { isDate } from '../../plant/common/time';
 import { usePlant } from '../../plant/plants/chosen';
 import { type Board, ownWorkService } from '../api';
 import { ChangeForm } from '../draft/dialogs';
-import { Fold } from '../Fold';
+import { Fold } from '../../ui/Fold';
 import { priorityName } from '../status';
 import { Amount, Text } from './fields';
 import { LinkFields } from './LinkFields';

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { OwnChoiceKind } from '../../gen/millpool/v1/own_order_pb';
 import { useT } from '../../i18n';
 import type { Board } from '../api';
-import { Fold } from '../Fold';
+import { Fold } from '../../ui/Fold';
 import { stepTitle } from '../status';
 import { type Choice, ChoiceSelect, labelOf, useChoices } from './choices';
 import { Amount, Text } from './fields';

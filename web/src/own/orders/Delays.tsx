@@ -3,7 +3,7 @@ import type { OwnOrderView } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
 import { useFormat } from '../../lib/format';
-import { Fold } from '../Fold';
+import { Fold } from '../../ui/Fold';
 
 const LINKS_AT_FIRST = 3;
 

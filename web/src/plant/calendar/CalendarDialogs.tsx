@@ -1,15 +1,13 @@
-import { Form, Input, Select } from 'antd';
 import type { ReactNode } from 'react';
 import type { Calendar } from '../../gen/millpool/v1/plant_pb';
 import { useT } from '../../i18n';
 import { Dialog } from '../common/Dialog';
-import { rule } from '../common/fields';
 import { ImportDialog } from '../common/ImportDialog';
-import { dayCount, isDate } from '../common/time';
 import { CalendarForm } from './CalendarForm';
-import { type DayRange, rangesOf, without, withRange } from './days';
+import { addDaysTitle, DayFields, emptyRange, withTyped } from './DayFields';
+import { type DayRange, rangesOf, without } from './days';
 import { DayTable } from './DayTable';
-import { DAY_SHIFT, shiftsOf, shiftsText, shiftValues, weekdayName, WEEKDAYS } from './shifts';
+import { DAY_SHIFT, shiftsOf, shiftsText, shiftValues } from './shifts';
 import { ShiftsField } from './ShiftsField';
 
 interface Props {
@@ -37,62 +35,20 @@ export function ShiftsDialog(props: Props): ReactNode {
   );
 }
 
-function isRange(first: string, last: string): boolean {
-  return isDate(first) && isDate(last) && first <= last && dayCount(first, last) <= 366;
-}
-
 export function AddDaysDialog({ isWorkday, ...props }: Props & { isWorkday: boolean }): ReactNode {
   const t = useT();
-  const initial: DayRange = { first: '', last: '', worksAsWeekday: isWorkday ? 1 : 0, name: '' };
-  const date = <Input type="date" max="2199-12-31" />;
-  const wrongLast = t(
-    'Choose a day from the first day on, within a year.',
-    '结束日期不能早于开始日期，且须在一年之内。',
-  );
   return (
-    <Dialog
-      title={isWorkday ? t('Add a make-up workday', '添加调休上班日') : t('Add a holiday', '添加节假日')}
-      onClose={props.onClose}
-    >
+    <Dialog title={addDaysTitle(isWorkday, t)} onClose={props.onClose}>
       <CalendarForm
         {...props}
-        initial={initial}
+        initial={emptyRange(isWorkday)}
         change={(values) => {
-          const range = { ...initial, ...values, last: values.last || values.first };
-          return isRange(range.first, range.last) ? { days: withRange(props.calendar.days, range) } : undefined;
+          const days = withTyped(props.calendar.days, values);
+          return days && { days };
         }}
         action={t('Save', '保存')}
       >
-        <div className="plant-fields">
-          <Form.Item
-            name="first"
-            label={isWorkday ? t('Date', '日期') : t('First day', '开始日期')}
-            rules={[rule((text) => !isDate(text) && t('Choose a date.', '请选择日期。'))]}
-          >
-            {date}
-          </Form.Item>
-          {isWorkday ? (
-            <Form.Item name="worksAsWeekday" label={t('Works the shifts of', '按哪天的班次上班')}>
-              <Select options={WEEKDAYS.map((value) => ({ value, label: weekdayName(t, value) }))} />
-            </Form.Item>
-          ) : (
-            <Form.Item
-              name="last"
-              label={t('Last day', '结束日期')}
-              extra={t('Leave it empty for one day.', '只放一天可不填。')}
-              dependencies={['first']}
-              rules={[
-                (form) =>
-                  rule((last) => Boolean(last) && !isRange(form.getFieldValue('first') as string, last) && wrongLast),
-              ]}
-            >
-              {date}
-            </Form.Item>
-          )}
-        </div>
-        <Form.Item name="name" label={t('Name', '名称')}>
-          <Input maxLength={100} placeholder={t('Spring Festival', '如：春节')} autoComplete="off" />
-        </Form.Item>
+        <DayFields isWorkday={isWorkday} />
       </CalendarForm>
     </Dialog>
   );

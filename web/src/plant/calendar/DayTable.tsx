@@ -4,11 +4,18 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Pill } from '../../ui/Pill';
 import { type Column, PlainTable } from '../../ui/PlainTable';
-import type { DayRange } from './days';
+import { type Day, type DayRange, isInherited } from './days';
 import { weekdayName } from './shifts';
 
+interface Props {
+  ranges: DayRange[];
+  /** Ranges that are the alliance's are marked. */
+  allianceDays?: Day[];
+  onRemove?(range: DayRange): void;
+}
+
 /** Holidays and make-up workdays. */
-export function DayTable({ ranges, onRemove }: { ranges: DayRange[]; onRemove?(range: DayRange): void }): ReactNode {
+export function DayTable({ ranges, allianceDays = [], onRemove }: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const date = (day: string): string => format.date(Date.parse(`${day}T12:00Z`) / 1000, 'UTC');
   const kind = ({ worksAsWeekday: day }: DayRange): ReactNode =>
@@ -36,6 +43,9 @@ export function DayTable({ ranges, onRemove }: { ranges: DayRange[]; onRemove?(r
           cell: (range) => (
             <>
               {kind(range)} {range.name}
+              {isInherited(range, allianceDays) && (
+                <div className="small-print">{t('From the alliance', '沿用联盟日历')}</div>
+              )}
             </>
           ),
         },

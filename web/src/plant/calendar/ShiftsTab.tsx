@@ -3,6 +3,7 @@ import { Button } from 'antd';
 import { type ReactNode, useState } from 'react';
 import type { Calendar } from '../../gen/millpool/v1/plant_pb';
 import { useT } from '../../i18n';
+import { useHolidays } from '../../holidays/api';
 import { nowS } from '../../lib/clock';
 import { wallDate } from '../common/time';
 import { useZone } from '../plants/chosen';
@@ -17,6 +18,7 @@ export function ShiftsTab({ calendar }: { calendar: Calendar }): ReactNode {
   const [dialog, setDialog] = useState<ReactNode>();
   const props = { calendar, onClose: () => setDialog(undefined) };
   const ranges = rangesOf(calendar.days).filter(({ last }) => last >= today);
+  const allianceDays = useHolidays('').data?.holidays?.days;
   const hasShifts = calendar.shifts.length > 0;
   return (
     <div className="stack">
@@ -67,7 +69,11 @@ export function ShiftsTab({ calendar }: { calendar: Calendar }): ReactNode {
           </div>
         </div>
         {ranges.length > 0 ? (
-          <DayTable ranges={ranges} onRemove={(range) => setDialog(<RemoveDaysDialog {...props} range={range} />)} />
+          <DayTable
+            ranges={ranges}
+            allianceDays={allianceDays}
+            onRemove={(range) => setDialog(<RemoveDaysDialog {...props} range={range} />)}
+          />
         ) : (
           <div className="muted">
             {t(

@@ -37,3 +37,13 @@ export function withRange(days: Day[], range: DayRange): Day[] {
   }));
   return [...without(days, range), ...added].sort((a, b) => a.date.localeCompare(b.date));
 }
+
+/** Whether every day of a range is the alliance's, unchanged. */
+export function isInherited(range: DayRange, allianceDays: Day[]): boolean {
+  return withRange([], range).every((day) =>
+    allianceDays.some(
+      ({ date, worksAsWeekday, name }) =>
+        date === day.date && worksAsWeekday === day.worksAsWeekday && name === day.name,
+    ),
+  );
+}

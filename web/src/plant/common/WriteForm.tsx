@@ -20,6 +20,7 @@ interface Props<V> {
   /** The label of the button. */
   action: string;
   isDangerous?: boolean;
+  disabled?: boolean;
   send(values: V, requestId: string, acceptDisturbance: boolean): Promise<unknown>;
   /** Follows a successful `send`, as part of the same write. */
   afterSend?: () => Promise<void>;
@@ -92,7 +93,7 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
           danger={props.isDangerous || displaced > 0}
           icon={<CheckOutlined aria-hidden />}
           loading={write.pending}
-          disabled={Boolean(preview?.isEnabled && !preview.data)}
+          disabled={props.disabled || Boolean(preview?.isEnabled && !preview.data)}
         >
           {displaced > 0 ? t(`${action} and reschedule`, `${action}并重排工序`) : action}
         </Button>

@@ -45,6 +45,7 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
     legs.filter(({ from }) => from?.plantId === plant.id),
   ];
   const revision = fulfilment?.drawingRevisions.at(-1)?.number;
+  const remake = fulfilment?.jobs.find(({ bookingId, isRemake }) => isRemake && bookingId === job.bookingId);
   const pieces = job.piecesArriving || order.quantity;
   const blank = `${stockText(order)}, ${format.number(Number(order.massG) / 1000, 3)} kg`;
   return (
@@ -64,7 +65,10 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
         </header>
         <dl>
           {fact(t('Buyer', '需求方'), job.buyerName || job.buyerId)}
-          {fact(t('Promised by', '承诺完工时间'), format.dateTime(job.promisedByS, plant.timeZone))}
+          {fact(
+            remake ? t('Remake promised by', '补做承诺完工时间') : t('Promised by', '承诺完工时间'),
+            format.dateTime(remake?.promisedByS || job.promisedByS, plant.timeZone),
+          )}
           {fact(t('Material', '材料'), names.materialName(order.material))}
           {fact(t('Blank', '毛坯'), blank)}
           {fact(t('Contact', '联系人'), details?.contactName)}

@@ -30,13 +30,21 @@ export function useDoubt(): [Problem | undefined, (refusal: Problem) => boolean]
   ];
 }
 
+function isAboutDuration(doubt: Problem | undefined): boolean {
+  const why = doubt?.typed?.args?.why;
+  return typeof why === 'object' && !Array.isArray(why) && why.id === 'doubt-duration';
+}
+
 export function ReportTimes({
   isFinish,
   isOpen,
+  isFair,
   doubt,
 }: {
   isFinish?: boolean;
   isOpen?: boolean;
+  /** The dialog states the times and the rule for pay itself. */
+  isFair?: boolean;
   doubt?: Problem;
 }): ReactNode {
   const [t, server, zone] = [useT(), useServerText(), useZone()];
@@ -54,14 +62,21 @@ export function ReportTimes({
       <Input type="datetime-local" max="2199-12-31T23:59" />
     </Form.Item>
   );
+  const tooQuick =
+    isFair &&
+    isAboutDuration(doubt) &&
+    t(
+      'That is much quicker than planned. Enter the real times, or confirm it.',
+      '用时远短于计划，请补录实际时间，或确认报工无误。',
+    );
   return (
     <>
-      {doubt && <Alert type="warning" showIcon title={server.problem(doubt, { zone })} />}
+      {doubt && <Alert type="warning" showIcon title={tooQuick || server.problem(doubt, { zone })} />}
       {doubt && (
         <Form.Item
           name="confirmed"
           valuePropName="checked"
-          extra={isFinish && t('You are paid for the time that you report.', '加工费按所报工时计算。')}
+          extra={isFinish && !isFair && t('You are paid for the time that you report.', '加工费按所报工时计算。')}
         >
           <Checkbox autoFocus>{t('I have checked it, and the report is right', '已核实，报工无误')}</Checkbox>
         </Form.Item>

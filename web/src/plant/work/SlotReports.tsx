@@ -4,26 +4,32 @@ import { useT } from '../../i18n';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { FormDialog } from '../../ui/FormDialog';
 import { shopFloorService } from '../common/data';
+import { ReportPay, usePay } from './ReportPay';
 
 interface Props {
   of: { bookingId: string; machineId: string };
   isInUse: boolean;
 }
 
-/** The two reports that an hourly slot takes: the handover, and an early end. */
-export function SlotReports({ of: { bookingId, machineId }, isInUse }: Props): ReactNode {
-  const [t, open] = [useT(), useOpenDialog()];
-  const label = isInUse ? t('End early', '提前结束') : t('Hand over', '交机');
+function SlotDialog({
+  of: { bookingId, machineId },
+  isInUse,
+  label,
+  onClose,
+}: Props & { label: string; onClose(): void }): ReactNode {
+  const t = useT();
   const report = isInUse
     ? ({ case: 'finished', value: { bookingId, piecesGood: 1 } } as const)
     : ({ case: 'started', value: { bookingId } } as const);
-  const dialog = (close: () => void): ReactNode => (
+  const pay = usePay(isInUse ? bookingId : undefined, { machineId, report });
+  return (
     <FormDialog
       title={`${label} · ${bookingId}`}
       action={label}
       danger={isInUse}
+      disabled={pay.blocks}
       send={(_, requestId) => shopFloorService.reportWork({ requestId, machineId, report })}
-      onClose={close}
+      onClose={onClose}
     >
       <p>
         {isInUse
@@ -36,7 +42,16 @@ export function SlotReports({ of: { bookingId, machineId }, isInUse }: Props): R
               '登记设备已交给需求方使用。时段到时自动结束，无需报完工。',
             )}
       </p>
+      <ReportPay pay={pay} isFinish />
     </FormDialog>
   );
-  return <Button onClick={() => open(dialog)}>{label}</Button>;
+}
+
+/** The two reports that an hourly slot takes: the handover, and an early end. */
+export function SlotReports(props: Props): ReactNode {
+  const [t, open] = [useT(), useOpenDialog()];
+  const label = props.isInUse ? t('End early', '提前结束') : t('Hand over', '交机');
+  return (
+    <Button onClick={() => open((close) => <SlotDialog {...props} label={label} onClose={close} />)}>{label}</Button>
+  );
 }

@@ -2,9 +2,10 @@
 
 import { Alert, Form } from 'antd';
 import type { ComponentType, ReactNode } from 'react';
+import { useFulfilmentRules } from '../../api/policy';
 import { Place } from '../../fulfilment/Place';
 import { useT } from '../../i18n';
-import { nowS } from '../../lib/clock';
+import { nowS, useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { Facts } from '../../ui/Facts';
 import { shopFloorService } from '../common/data';
@@ -14,6 +15,7 @@ import { parseNumber } from '../../lib/number';
 import { useValues, WriteForm } from '../common/WriteForm';
 import { useZone } from '../plants/chosen';
 import { CountField, ReasonField, UntilField, untilS } from './inputs';
+import { ReportPay, type ReportRequest, usePay } from './ReportPay';
 import { ReportTimes, TIME_FIELDS, type Times, useDoubt } from './ReportTimes';
 import {
   assignmentOf,
@@ -35,18 +37,21 @@ export interface TaskProps {
   onClose(): void;
 }
 
-type Report = Parameters<typeof shopFloorService.reportWork>[0]['report'];
+type Report = ReportRequest['report'];
 
-function report({ item }: Task, requestId: string, what: Report, times: Times = {}, zone = ''): Promise<unknown> {
-  const [atS, startedAtS] = [untilS(times.at, zone), untilS(times.startedAt, zone)];
-  return shopFloorService.reportWork({
-    requestId,
-    machineId: item.machineId,
-    report: what,
-    atS,
-    startedAtS,
-    confirmed: times.confirmed,
-  });
+/** The preset's share of the planned time, below which a reported time is no measurement. */
+const DURATION_MIN_BP = 2000;
+
+function requestOf({ item }: Task, report: Report, times: Times = {}, zone = ''): ReportRequest {
+  return { machineId: item.machineId, report, atS: untilS(times.at, zone), startedAtS: untilS(times.startedAt, zone) };
+}
+
+function report(task: Task, requestId: string, what: Report, times: Times = {}, zone = ''): Promise<unknown> {
+  return shopFloorService.reportWork({ ...requestOf(task, what, times, zone), requestId, confirmed: times.confirmed });
+}
+
+function isCount(value: number, min: number, max: number): boolean {
+  return Number.isInteger(value) && value >= min && value <= max;
 }
 
 function operationOf({ item }: Task): { bookingId: string; operation: number } {
@@ -163,20 +168,31 @@ export function ProgressDialog(props: TaskProps): ReactNode {
 }
 
 /** The time from the start to the finish, which sets the pay, beside the planned time. */
-function TimeTaken({ task, queue, times }: TaskProps & { times: Times }): ReactNode {
-  const [t, format, zone] = [useT(), useFormat(), useZone()];
+function TimeTaken({ task, queue, times, isFair }: TaskProps & { times: Times; isFair: boolean }): ReactNode {
+  const [t, format, zone, now] = [useT(), useFormat(), useZone(), useNow(1000)];
+  const share = format.percent((useFulfilmentRules()?.durationMinBp ?? DURATION_MIN_BP) / 10_000);
   const start = secondsOf(times.startedAt, zone) || Number(assignmentOf(task)?.startedAtS);
   const listed = queue?.entries.filter(isTask).find(({ item }) => isSameOperation(item, task.item))?.item;
   return (
-    <Facts
-      items={[
-        [
-          t('Time since the start', '开工至完工'),
-          start > 0 && format.duration(Math.max(0, (secondsOf(times.at, zone) || nowS()) - start)),
-        ],
-        [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
-      ]}
-    />
+    <>
+      <Facts
+        items={[
+          [
+            t('Time since the start', '开工至完工'),
+            start > 0 && format.duration(Math.max(0, (secondsOf(times.at, zone) || now) - start)),
+          ],
+          [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
+        ]}
+      />
+      {isFair && (
+        <p className="small-print">
+          {t(
+            `Pay follows this time, up to the agreed price. Below ${share} of the plan, the planned time is paid instead.`,
+            `按实际工时计费，不超过约定价；不足计划工时的 ${share} 时，改按计划工时计费。`,
+          )}
+        </p>
+      )}
+    </>
   );
 }
 
@@ -189,6 +205,18 @@ export function FinishDialog(props: TaskProps): ReactNode {
   const values = useValues(form, initial);
   const [good, scrapped] = [parseNumber(values.good), parseNumber(values.scrapped) || 0];
   const missing = pieces - good;
+  const finished = (sent: typeof initial): Report => ({
+    case: 'finished',
+    value: { ...operationOf(task), piecesGood: parseNumber(sent.good), piecesScrapped: parseNumber(sent.scrapped) },
+  });
+  const isComplete =
+    isCount(parseNumber(values.scrapped), 0, pieces) &&
+    isCount(good, scrapped < pieces ? 1 : 0, pieces - scrapped) &&
+    [values.at, values.startedAt].every((time) => !time || secondsOf(time, zone) <= nowS());
+  const pay = usePay(
+    task.item.own ? undefined : task.item.bookingId,
+    isComplete ? requestOf(task, finished(values), values, zone) : undefined,
+  );
 
   function lowerGood(changed: Partial<typeof initial>): void {
     const rest = pieces - parseNumber(changed.scrapped);
@@ -207,10 +235,8 @@ export function FinishDialog(props: TaskProps): ReactNode {
         }
         isDangerous={missing > 0}
         done={t('Finish reported', '已报完工')}
-        send={(sent, id) => {
-          const counts = { piecesGood: parseNumber(sent.good), piecesScrapped: parseNumber(sent.scrapped) };
-          return report(task, id, { case: 'finished', value: { ...operationOf(task), ...counts } }, sent, zone);
-        }}
+        disabled={pay.blocks}
+        send={(sent, id) => report(task, id, finished(sent), sent, zone)}
         onChange={lowerGood}
         onRefusal={onRefusal}
         onClose={onClose}
@@ -246,8 +272,9 @@ export function FinishDialog(props: TaskProps): ReactNode {
             <Place label={t('Then', '送往')} stop={task.todo.transfer.to} />
           </div>
         )}
-        <TimeTaken {...props} times={values} />
-        <ReportTimes isFinish isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
+        <TimeTaken {...props} times={values} isFair={pay.isFair} />
+        <ReportPay pay={pay} isFinish />
+        <ReportTimes isFinish isFair={pay.isFair} isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
       </WriteForm>
     </TaskDialog>
   );
@@ -259,7 +286,13 @@ export function ScrapDialog(props: TaskProps): ReactNode {
   const { pieces } = task.item;
   const initial = { scrapped: '1', reason: '' };
   const [form] = Form.useForm<typeof initial>();
-  const left = pieces - (parseNumber(useValues(form, initial).scrapped) || 0);
+  const count = parseNumber(useValues(form, initial).scrapped);
+  const left = pieces - (count || 0);
+  const scrap = (piecesScrapped: number, reason: string): Report => ({
+    case: 'scrapped',
+    value: { ...operationOf(task), piecesScrapped, reason },
+  });
+  const pay = usePay(task.item.bookingId, isCount(count, 1, pieces) ? requestOf(task, scrap(count, '…')) : undefined);
   return (
     <TaskDialog {...props} title={t('Scrap and redo', '报废并返工')}>
       <WriteForm
@@ -269,10 +302,8 @@ export function ScrapDialog(props: TaskProps): ReactNode {
         action={t('Scrap and redo', '确认报废')}
         isDangerous
         done={t('Scrap reported', '已登记报废')}
-        send={({ scrapped, reason }, id) => {
-          const value = { ...operationOf(task), piecesScrapped: parseNumber(scrapped), reason: reason.trim() };
-          return report(task, id, { case: 'scrapped', value });
-        }}
+        disabled={pay.blocks}
+        send={({ scrapped, reason }, id) => report(task, id, scrap(parseNumber(scrapped), reason.trim()))}
         onClose={onClose}
       >
         <CountField name="scrapped" label={t('Scrapped pieces', '报废数')} min={1} max={pieces} />
@@ -291,6 +322,7 @@ export function ScrapDialog(props: TaskProps): ReactNode {
               : t('All pieces are lost, so the whole lot will be made again.', '整批报废，将按工艺路线重新生产。')
           }
         />
+        <ReportPay pay={pay} />
       </WriteForm>
     </TaskDialog>
   );

@@ -172,7 +172,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
         ) : (
           <>
             {item.startS < now && button('finish', t('Already done', '补报完工'))}
-            {button('start', t('Start', '开工'), isNext)}
+            {button('start', t('Start', '开工'), isNext && !task.todo?.isWaiting)}
           </>
         )}
       </div>

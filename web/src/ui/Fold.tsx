@@ -1,11 +1,10 @@
 import { type ReactNode, useState } from 'react';
-import './own.css';
 
-/** A folded part of a form or a preview. `isOpen` counts only at first. */
+/** A folded part of a page or a form. `isOpen` counts only at first. */
 export function Fold({ title, isOpen, children }: { title: string; isOpen?: boolean; children: ReactNode }): ReactNode {
   const [open] = useState(isOpen);
   return (
-    <details className="own-fold" open={open}>
+    <details className="fold" open={open}>
       <summary>{title}</summary>
       {children}
     </details>

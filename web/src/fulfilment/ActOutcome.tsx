@@ -1,0 +1,111 @@
+/** The previewed result of an action: a new promise, and the money that moves. */
+
+import type { ReactNode } from 'react';
+import { useSeesMoney } from '../auth/rights';
+import { useOwnAccount } from '../billing/api';
+import {
+  Action,
+  type ActRequest,
+  type ActResponse,
+  type Fulfilment,
+  type PlantJob,
+} from '../gen/millpool/v1/fulfilment_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { type Compared, Comparison } from '../ui/Comparison';
+import { fulfilmentService } from './api';
+import { Alternatives, Consequences, Previewed } from './Consequences';
+import { FREE_ACTIONS, ROUTINE_ACTIONS } from './fairSteps';
+import { type Preview, useStepPreview } from './preview';
+import { stepOf, type Subject } from './steps';
+
+/** Actions that change the promise. */
+export const PROMISING: Action[] = [Action.APPROVE_COUNTER, Action.PAY_MORE, Action.COVER];
+const REMEDIES: Action[] = [Action.REMAKE, Action.CREDIT];
+
+function ask(request: ActRequest): Promise<ActResponse> {
+  return fulfilmentService.act({ ...request, preview: true });
+}
+
+/** `request` is undefined while the form is incomplete. */
+export function useActPreview(request: ActRequest | undefined, { hasFairOutcomes }: Fulfilment): Preview<ActResponse> {
+  const mayCost = useSeesMoney() && hasFairOutcomes;
+  const isNeeded =
+    request && (PROMISING.includes(request.action) || (mayCost && !FREE_ACTIONS.includes(request.action)));
+  return useStepPreview(isNeeded ? request : undefined, ask);
+}
+
+function NewPromise({ before, after, job }: { before: Fulfilment; after: Fulfilment; job?: PlantJob }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const minutes = (ms: number): string => `${format.number(ms / 60_000, 3)} ${t('min', '分钟')}`;
+  const times = (job?.counter?.times ?? []).flatMap(({ operation, setupS, runMsPerPiece }): Compared[] => {
+    const [booked, step] = [job?.times.find((agreed) => agreed.operation === operation), operation + 1];
+    if (!booked) return [];
+    return [
+      [t(`Operation ${step}, setup`, `工序 ${step} 调机`), minutes(booked.setupS * 1000), minutes(setupS * 1000)],
+      [t(`Operation ${step}, per piece`, `工序 ${step} 单件`), minutes(booked.runMsPerPiece), minutes(runMsPerPiece)],
+    ];
+  });
+  return (
+    <Comparison
+      rows={[
+        ...times,
+        [t('Promised by', '承诺完工时间'), format.dateTime(before.promisedByS), format.dateTime(after.promisedByS)],
+        [t('Price', '总价'), format.money(before.priceFen), format.money(after.priceFen)],
+      ]}
+    />
+  );
+}
+
+interface Props {
+  request: ActRequest;
+  preview: Preview<ActResponse>;
+  subject: Subject;
+  before: Fulfilment;
+}
+
+/** A remake beside a credit, whichever of the two is being chosen. */
+function Remedies({ request, subject, before, chosen }: Props & { chosen: ActResponse }): ReactNode {
+  const [t, format, isRemake] = [useT(), useFormat(), request.action === Action.REMAKE];
+  const action = isRemake ? Action.CREDIT : Action.REMAKE;
+  const other = useStepPreview(
+    subject.rejection?.actions.includes(action) ? { ...request, action } : undefined,
+    ask,
+  ).result;
+  const [remake, credit] = isRemake ? [chosen, other] : [other, chosen];
+  if (!remake || !credit) return <Consequences consequences={chosen.consequences} />;
+  const job = remake.fulfilment?.jobs.find(({ id, isRemake }) => isRemake && !before.jobs.some((old) => old.id === id));
+  const by = job && job.promisedByS > 0 && format.dateTime(job.promisedByS);
+  return (
+    <>
+      <Alternatives
+        choices={[
+          [stepOf(Action.REMAKE, t)!.label, remake.consequences],
+          [stepOf(Action.CREDIT, t)!.label, credit.consequences],
+        ]}
+      />
+      {by && <div className="muted">{t(`A remake is promised by ${by}.`, `补做的承诺完工时间为 ${by}。`)}</div>}
+    </>
+  );
+}
+
+export function ActOutcome(props: Props): ReactNode {
+  const [{ request, preview, subject, before }, isCompany] = [props, Boolean(useOwnAccount())];
+  const { action } = request;
+
+  function show(response: ActResponse): ReactNode {
+    const { consequences, fulfilment } = response;
+    if (PROMISING.includes(action))
+      return (
+        <>
+          <NewPromise before={before} after={fulfilment!} job={subject.job} />
+          {!isCompany && consequences.length > 0 && <Consequences consequences={consequences} />}
+        </>
+      );
+    if (REMEDIES.includes(action) && isCompany) return <Remedies {...props} chosen={response} />;
+    return <Consequences consequences={consequences} />;
+  }
+
+  if (ROUTINE_ACTIONS.includes(action) && !preview.problem && !preview.result?.consequences.length) return null;
+  return <Previewed preview={preview}>{show}</Previewed>;
+}
