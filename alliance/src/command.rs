@@ -255,6 +255,20 @@ pub enum Command {
 }
 
 impl Command {
+    /// The command of format 18 or later that `extension` holds.
+    #[doc(hidden)]
+    pub fn carrying(extension: Extension) -> Command {
+        Command::PutDocument(Document::carrying(extension))
+    }
+
+    /// The extension of a slot that it carries, if any.
+    pub(crate) fn extends_slot(&self) -> Option<&crate::fulfilment::slot::ExtendSlot> {
+        match self {
+            Command::PutDocument(Document { extension: Some(Extension::ExtendSlot(it)), .. }) => Some(it),
+            _ => None,
+        }
+    }
+
     /// The command for a change to a member's own work.
     #[doc(hidden)]
     pub fn of_own_edit(edit: Edit) -> Command {

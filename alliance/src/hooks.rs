@@ -102,6 +102,7 @@ impl State {
     /// A report was applied to the plan.
     pub(crate) fn on_report_applied(&mut self, before: &State, event: &Event) {
         self.meter(before, event);
+        self.note_pool_occupant(before, event);
     }
 
     /// An outage was reported that is already over, and so leaves the plan unchanged.
@@ -206,6 +207,11 @@ impl State {
 
 // Questions of the ledger and fulfilment.
 impl State {
+    /// The own step that is reported to be running on a machine, with its start.
+    pub(crate) fn ask_own_step_running(&self, machine: &MachineId) -> Option<(BookingId, u32, i64)> {
+        self.own_step_running(machine)
+    }
+
     /// Whether the fulfilment rules apply to a booking.
     pub(crate) fn ask_has_traveller(&self, id: BookingId) -> bool {
         self.traveller(id).is_some()

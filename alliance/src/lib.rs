@@ -70,6 +70,8 @@ pub mod state;
 pub use base::{
     digest, encoding, family, format, id, injected, refusal, restoration, stored_text, table, window,
 };
+#[doc(hidden)]
+pub use capacity::holidays;
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
 pub use orders::{arrange, booking, details, eligibility, lots, nc_program, order, pieces, price, retention};
 pub use replication::{idempotency, invariants};

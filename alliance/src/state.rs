@@ -50,10 +50,13 @@ pub struct State {
     pub(crate) sessions_given: u64,
     // The tables, by subject.
     pub(crate) capacity: capacity::tables::Tables,
+    pub(crate) holidays: capacity::holidays::Tables,
     pub(crate) orders: orders::tables::Tables,
     pub(crate) schedule: schedule::tables::Tables,
     pub(crate) shopfloor: shopfloor::tables::Tables,
+    pub(crate) slots: fulfilment::slot::Tables,
     pub(crate) ledger: Ledger,
+    pub(crate) vat: crate::ledger::vat::Tables,
     pub(crate) people: people::tables::Tables,
     pub(crate) access: people::access::Tables,
     pub(crate) fulfilment: fulfilment::Tables,

@@ -191,7 +191,10 @@ async fn dispatch(command: &Command, locale: Locale, context: &mut Context<'_>) 
         Command::Machines(command) => commands::machines::run(command, context).await,
         Command::Offers(command) => commands::offers::run(command, context).await,
         Command::Catalogue(command) => commands::catalogue::run(command, context).await,
-        Command::Calendar(command) => commands::calendar::run(command, context).await,
+        Command::Calendar(command) => {
+            let owner = commands::holidays::Owner::of_invocation(Cli::command(), context)?;
+            commands::calendar::run_for(command, owner, context).await
+        }
         Command::Block(args) => commands::block::run(args, context).await,
         Command::Import(command) => commands::import::run_invocation(command, Cli::command(), context).await,
         Command::Export(args) => commands::export::run(args, context).await,

@@ -70,6 +70,25 @@ pub fn format_day(day: i64) -> String {
     EPOCH.saturating_add(SignedDuration::from_secs(day.saturating_mul(DAY_S))).to_string()
 }
 
+/// Refuses the invalid days of the message `owner`. They must be sorted.
+pub(crate) fn check_days(owner: &str, days: &[CalendarDay]) -> Result<(), Refusal> {
+    let [date, weekday, name] =
+        ["date", "works_as_weekday", "name"].map(|field| format!("{owner}.days.{field}"));
+    within(format_args!("{owner}.days (count)"), days.len() as i64, 0, CALENDAR_DAYS_MAX as i64)?;
+    for day in days {
+        within(&date, day.day, 0, LAST_DAY)?;
+        within(&weekday, day.works_as.into(), 0, 7)?;
+        text(&name, &day.name, 0, 100)?;
+    }
+    match days.windows(2).find(|pair| pair[0].day >= pair[1].day) {
+        None => Ok(()),
+        Some(pair) => {
+            let accepted = msg!("accepted-date-once", "each date once");
+            Err(Refusal::of_field(Reason::InvalidField, &date, format_day(pair[1].day), accepted))
+        }
+    }
+}
+
 impl Calendar {
     /// The calendar of a plant that has put none.
     pub fn empty(plant: PlantId) -> Self {
@@ -79,24 +98,7 @@ impl Calendar {
     /// Refuses an invalid calendar. Its days must be sorted.
     pub fn check(&self) -> Result<(), Refusal> {
         check_standing_shifts("calendar.shifts", &self.shifts)?;
-        within("calendar.days (count)", self.days.len() as i64, 0, CALENDAR_DAYS_MAX as i64)?;
-        for day in &self.days {
-            within("calendar.days.date", day.day, 0, LAST_DAY)?;
-            within("calendar.days.works_as_weekday", day.works_as.into(), 0, 7)?;
-            text("calendar.days.name", &day.name, 0, 100)?;
-        }
-        match self.days.windows(2).find(|pair| pair[0].day >= pair[1].day) {
-            None => Ok(()),
-            Some(pair) => {
-                let date = format_day(pair[1].day);
-                Err(Refusal::of_field(
-                    Reason::InvalidField,
-                    "calendar.days.date",
-                    date,
-                    msg!("accepted-date-once", "each date once"),
-                ))
-            }
-        }
+        check_days("calendar", &self.days)
     }
 
     /// The weekday whose shifts begin on `day`; 0 on a holiday.

@@ -73,6 +73,9 @@ impl State {
             let others = self.plants().values().filter(|other| other.member == plant.member).count();
             within("plants of the member (count)", others as i64, 0, PLANTS_MAX - 1)?;
         }
+        if old.is_none() {
+            self.inherit_holidays(&plant.id);
+        }
         plant.revision = self.revision;
         let plant = Arc::new(plant);
         self.capacity.plants.put(plant.id.clone(), plant.clone());

@@ -3,6 +3,7 @@
 pub mod calendar;
 pub mod catalogue;
 pub(crate) mod commercial;
+pub mod holidays;
 pub mod import;
 pub mod lending;
 pub mod notice;

@@ -1,21 +1,44 @@
-//! Working time: the policy's office hours, with a plant's holidays and make-up workdays.
+//! Working time: the policy's office hours, with the holidays and make-up workdays of a plant, a buyer or the alliance.
 
-use crate::base::id::PlantId;
+use crate::base::id::{PlantId, PrincipalId};
 use crate::base::window::Window;
+use crate::capacity::calendar::CalendarDay;
+use crate::capacity::holidays::find;
 use crate::capacity::operating_rules::Rules;
 use crate::shopfloor::totals::DAY_S;
 use crate::state::State;
 use std::sync::LazyLock;
 
+/// Whether a date is worked; None unless it is one of `days`.
+fn is_workday(days: &[CalendarDay], day: i64) -> Option<bool> {
+    find(days, day).map(|special| special.works_as != 0)
+}
+
 impl State {
-    /// The time that lies `seconds` of working time after `from`.
+    /// The time that lies `seconds` of working time after `from`: a plant's, or with None the alliance's.
     pub(crate) fn working_after(&self, plant: Option<&PlantId>, from: i64, seconds: u32) -> i64 {
-        self.walk_hours(plant, from, seconds, 1)
+        let days = self.special_days(plant);
+        self.walk_hours(|day| is_workday(days, day), from, seconds, 1)
+    }
+
+    /// The time that lies `seconds` of a buyer's working time after `from`. While the alliance has no days at all, a holiday of
+    /// every plant is one of the buyer too, unless its own calendar has that date.
+    #[allow(dead_code, reason = "the new fulfilment rules call it")]
+    pub(crate) fn buyer_working_after(&self, buyer: &PrincipalId, from: i64, seconds: u32) -> i64 {
+        let days = self.stored_holidays(Some(buyer)).map_or(&[][..], |holidays| &holidays.days);
+        let follows_plants = self.special_days(None).is_empty() && !self.plants().is_empty();
+        let is_common_holiday = |day| {
+            let is_closed = |plant| is_workday(self.special_days(Some(plant)), day) == Some(false);
+            follows_plants && self.plants().values().all(|plant| is_closed(&plant.id))
+        };
+        let works = |day| is_workday(days, day).or_else(|| is_common_holiday(day).then_some(false));
+        self.walk_hours(works, from, seconds, 1)
     }
 
     /// The time that lies `seconds` of working time before `from`.
     pub(crate) fn working_before(&self, plant: Option<&PlantId>, from: i64, seconds: u32) -> i64 {
-        self.walk_hours(plant, from, seconds, -1)
+        let days = self.special_days(plant);
+        self.walk_hours(|day| is_workday(days, day), from, seconds, -1)
     }
 
     /// When a question that is asked now times out.
@@ -23,20 +46,28 @@ impl State {
         self.working_after(plant, self.now, self.fulfilment_rules().answer_s)
     }
 
-    /// It ends, because every week has a working hour and a calendar has finitely many holidays.
-    fn walk_hours(&self, plant: Option<&PlantId>, from: i64, seconds: u32, direction: i64) -> i64 {
+    /// A plant's holidays and make-up workdays, or with None the alliance's.
+    fn special_days(&self, plant: Option<&PlantId>) -> &[CalendarDay] {
+        match plant {
+            Some(plant) => self.capacity.calendars.get(plant).map_or(&[], |calendar| &calendar.days),
+            None => self.stored_holidays(None).map_or(&[], |holidays| &holidays.days),
+        }
+    }
+
+    /// `special` says whether a day is worked, or None if it is an ordinary one. The walk ends, because every week has a working
+    /// hour and a calendar has finitely many holidays.
+    fn walk_hours(
+        &self,
+        special: impl Fn(i64) -> Option<bool>,
+        from: i64,
+        seconds: u32,
+        direction: i64,
+    ) -> i64 {
         let (rules, offset_s) = (self.fulfilment_rules(), i64::from(self.policy.commercial.offset_s()));
-        let special = plant
-            .and_then(|plant| self.capacity.calendars.get(plant))
-            .map_or(&[][..], |calendar| &calendar.days);
         let (mut day, mut left, mut at) = ((from + offset_s).div_euclid(DAY_S), i64::from(seconds), from);
         while left > 0 {
-            let works = match special.binary_search_by_key(&day, |special| special.day) {
-                Ok(found) => special[found].works_as != 0,
-                // Day 0 was a Thursday.
-                Err(_) => (day + 3).rem_euclid(7) < rules.workdays.into(),
-            };
-            if works {
+            // Day 0 was a Thursday.
+            if special(day).unwrap_or((day + 3).rem_euclid(7) < rules.workdays.into()) {
                 let midnight = day * DAY_S - offset_s;
                 let hours = Window::new(
                     midnight + i64::from(rules.workday_start_s),
@@ -55,5 +86,64 @@ impl State {
     pub fn fulfilment_rules(&self) -> &Rules {
         static RECOMMENDED: LazyLock<Rules> = LazyLock::new(Rules::recommended);
         self.policy.fulfilment.as_deref().unwrap_or_else(|| &RECOMMENDED)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::capacity::calendar::Calendar;
+    use crate::capacity::holidays::{Holidays, PutHolidays};
+    use crate::capacity::planning::Planning;
+    use crate::command::Command;
+    use crate::documents::Extension;
+    use crate::sample::*;
+
+    /// Holidays, as days after the first Monday.
+    fn days_off(days: &[i64]) -> Vec<CalendarDay> {
+        let holiday =
+            |after| CalendarDay { day: MONDAY.div_euclid(DAY) + after, works_as: 0, name: String::new() };
+        days.iter().map(holiday).collect()
+    }
+
+    fn put_holidays(alliance: &mut Alliance, buyer: Option<PrincipalId>, days: &[i64]) {
+        let holidays = Holidays { days: days_off(days), ..alliance.state.holidays_of(buyer.as_ref()) };
+        let zones = alliance.state.all_zone_offsets(alliance.now).expect("known zones");
+        let command = PutHolidays { holidays, zones, accept_disturbance: false };
+        alliance.ok(operator(), Command::carrying(Extension::PutHolidays(command.into())));
+    }
+
+    fn close_plant(alliance: &mut Alliance, id: &str, days: &[i64]) {
+        let calendar = Calendar { days: days_off(days), ..Calendar::empty(PlantId::trusted(id)) };
+        let zone = alliance.state.zone_offsets(&calendar.plant, alliance.now).expect("a plant");
+        let command =
+            Planning::PutCalendar { calendar, expected_revision: 0, zone, accept_disturbance: false };
+        alliance.ok(operator(), Command::Planning(command.into()));
+    }
+
+    #[test]
+    fn a_deadline_counts_the_working_time_of_whoever_must_act() {
+        let mut alliance = Alliance::mills(&["m1"]);
+        alliance.plant(plant("ya-2", "ya"));
+        // The days from Monday evening until an hour of work has passed: for `bo`, for `li` and for the alliance.
+        let waits = |Alliance { state, .. }: &Alliance| {
+            let from = MONDAY + 12 * HOUR;
+            let [bo, li] = ["bo", "li"].map(|id| state.buyer_working_after(&buyer(id).id, from, 3600));
+            [bo, li, state.working_after(None, from, 3600)].map(|at| (at - MONDAY) / DAY)
+        };
+        assert_eq!(waits(&alliance), [1, 1, 1]);
+        close_plant(&mut alliance, "ya-1", &[1, 2]);
+        assert_eq!(waits(&alliance), [1, 1, 1], "another plant works");
+        close_plant(&mut alliance, "ya-2", &[1]);
+        assert_eq!(waits(&alliance), [2, 2, 1], "every plant is closed on Tuesday");
+        put_holidays(&mut alliance, None, &[30]);
+        assert_eq!(waits(&alliance), [1, 1, 1], "the alliance has its own calendar");
+        put_holidays(&mut alliance, Some(buyer("bo").id), &[2]);
+        put_holidays(&mut alliance, None, &[1, 30]);
+        assert_eq!(waits(&alliance), [3, 2, 2]);
+        put_holidays(&mut alliance, Some(buyer("bo").id), &[]);
+        assert_eq!(waits(&alliance), [1, 2, 2]);
+        let before = alliance.state.working_before(None, MONDAY + 2 * DAY - HOUR, 3600);
+        assert_eq!((before - MONDAY) / DAY, 0);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::base::encoding::{Encode, checksum};
 use crate::base::window::Window;
-use crate::capacity::calendar::{Calendar, format_day};
+use crate::capacity::calendar::{Calendar, CalendarDay, format_day};
 use crate::capacity::offer::{Offer, Shift};
 use crate::capacity::registry::{Machine, Plant, Principal};
 use crate::fulfilment::{Company, HourlyMachine};
@@ -65,6 +65,13 @@ impl Facts {
             format!("{days} {start}-{end}")
         };
         self.list("shifts", shifts.iter().map(text))
+    }
+
+    pub(super) fn days(self, days: &[CalendarDay]) -> Self {
+        let dates = |is_off: bool| {
+            days.iter().filter(move |day| (day.works_as == 0) == is_off).map(|day| format_day(day.day))
+        };
+        self.list("holidays", dates(true)).list("workdays", dates(false))
     }
 
     pub(super) fn rights(self, rights: &Rights) -> Self {
@@ -152,10 +159,7 @@ pub(super) fn offer(offer: &Offer) -> Facts {
 }
 
 pub(super) fn calendar(calendar: &Calendar) -> Facts {
-    let days = |is_off: bool| {
-        calendar.days.iter().filter(move |day| (day.works_as == 0) == is_off).map(|day| format_day(day.day))
-    };
-    Facts::default().shifts(&calendar.shifts).list("holidays", days(true)).list("workdays", days(false))
+    Facts::default().shifts(&calendar.shifts).days(&calendar.days)
 }
 
 /// Signing in and out is no change.

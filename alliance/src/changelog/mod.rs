@@ -141,6 +141,10 @@ impl State {
         records.table("calendar", self.capacity.stored().calendars, |it| {
             (it.plant.to_string(), self.plant_account(&it.plant), facts::calendar(it))
         });
+        records.table("calendar", self.holidays.stored().holidays, |it| {
+            let subject = it.buyer.as_ref().map_or("alliance", |id| id.as_str()).to_owned();
+            (subject, it.buyer.clone().map(Account::Buyer), Facts::default().days(&it.days))
+        });
         records.table("hourly", self.fulfilment.stored().hourly, |it| {
             (it.machine.to_string(), self.machine_account(&it.machine), facts::hourly(it))
         });
@@ -157,6 +161,12 @@ impl State {
         records.table("settings", self.companies(), |it| company_row(&it.account, facts::company(it)));
         records.table("billing-profile", self.ledger.stored().accounting.stored().profiles, |it| {
             company_row(&it.account, facts::billing_profile(it))
+        });
+        records.table("vat-rate", self.vat.stored().rates, |it| {
+            company_row(
+                &Account::Member(it.member.clone()),
+                Facts::of("vat_bp", it.vat_bp).and("month", it.from),
+            )
         });
         records.table("link", access.links, |it| company_row(&it.from, Facts::of("company", it.to.id())));
         records.table("restriction", access.memberships, |it| {
@@ -207,6 +217,14 @@ impl State {
         let party = |id: &BookingId| {
             own.clone().or_else(|| Some(Account::Buyer(self.bookings().get(id)?.buyer.clone())))
         };
+        if let Some(it) = entry.command.extends_slot() {
+            return records.step(
+                "extend-slot",
+                it.booking,
+                party(&it.booking),
+                none.number("extra_s", it.extra_s),
+            );
+        }
         match &entry.command {
             Command::Cancel { booking, reason } => {
                 records.step("cancel-booking", booking, party(booking), Facts::of("reason", reason))

@@ -6,8 +6,11 @@ mod tables;
 pub(crate) use tables::{Stored, Tables};
 
 use crate::base::id::PrincipalId;
+use crate::capacity::holidays::{HolidayImage, PutHolidays};
 use crate::capacity::registry::Role;
 use crate::command::Caller;
+use crate::fulfilment::slot::{ExtendSlot, SlotImage};
+use crate::ledger::vat::{PutVatProfile, VatImage};
 use crate::own::{Edit, OwnImage};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -85,6 +88,18 @@ impl Document {
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Extension {
+    /// In a command: new holidays of the alliance or a buyer.
+    PutHolidays(Arc<PutHolidays>),
+    /// In an image: all holidays.
+    HolidayTables(HolidayImage),
+    /// In a command: a member's payment details with its VAT rate.
+    PutVatProfile(Arc<PutVatProfile>),
+    /// In an image: members' VAT.
+    VatTables(VatImage),
+    /// In a command: more time for a slot.
+    ExtendSlot(ExtendSlot),
+    /// In an image: the other work in slots.
+    SlotTables(SlotImage),
     /// In a command: a change to a member's own work.
     OwnEdit(Arc<Edit>),
     /// In an image: all own work.

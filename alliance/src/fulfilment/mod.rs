@@ -11,7 +11,7 @@ mod commands;
 mod company;
 mod job;
 mod rules;
-mod slot;
+pub mod slot;
 mod tables;
 
 mod transfer;

@@ -1,6 +1,8 @@
 //! Machine time by the hour. A slot is a booking of one operation that no plan moves, and that ends by the clock.
 
+use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId};
+use crate::base::window::Window;
 use crate::orders::details::Details;
 use crate::orders::price::Price;
 use std::sync::Arc;
@@ -81,6 +83,53 @@ pub struct FreeSlots {
     pub price: Price,
     /// Their starts.
     pub starts: Vec<i64>,
+}
+
+/// More time for a slot. Since format 18.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExtendSlot {
+    /// The slot.
+    pub booking: BookingId,
+    /// The time to add.
+    pub extra_s: i64,
+    /// The most that it may add to the price; 0 for any.
+    pub price_max_fen: i64,
+}
+
+/// A slot whose time has begun, and whose charge follows reports of other work. Since format 18.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WatchedSlot {
+    /// The slot.
+    pub booking: BookingId,
+    /// Its machine.
+    pub machine: MachineId,
+    /// The buyer's time.
+    pub window: Window,
+    /// Once it has ended: its chargeable changeover without other work.
+    pub setup_s: i64,
+    /// Once it has ended: its chargeable time without other work.
+    pub run_s: i64,
+    /// The other work.
+    pub occupants: Vec<SlotOccupant>,
+}
+
+/// Other work on a slot's machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SlotOccupant {
+    /// The operation of a booking or an own order.
+    pub work: String,
+    /// Its time. It ends at `LATEST` while the work is in progress.
+    pub window: Window,
+}
+
+tables! {
+    /// Watched slots as a plain list, for snapshots.
+    #[derive(Clone, Debug, PartialEq, Eq, Default)]
+    pub struct SlotImage;
+    pub(crate) struct Tables {
+        /// By machine. Those without a bill are dropped when the machine's next slot begins.
+        watched: Table<(MachineId, BookingId), Arc<WatchedSlot>> = key(|row| (row.machine.clone(), row.booking)),
+    }
 }
 
 impl SlotRequest {

@@ -17,6 +17,8 @@ mod rules;
 mod terms;
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
+pub mod vat;
 
 pub use crate::capacity::commercial::{
     AMOUNT_MAX_FEN, CommercialRules, CommercialTerms, CreditLimit, WHOLE_BP,

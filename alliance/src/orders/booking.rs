@@ -385,6 +385,11 @@ impl Booking {
 
 /// Whether the member on whose machine a disturbance is recorded did not cause it, and so owes nothing for it.
 pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
-    let blameless = ["disturbance-job-declined", "disturbance-new-times", "disturbance-material-missing"];
+    let blameless = [
+        "disturbance-job-declined",
+        "disturbance-new-times",
+        "disturbance-material-missing",
+        "disturbance-alliance-holidays",
+    ];
     disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
 }

@@ -3,6 +3,7 @@
 use crate::base::refusal::{Refusal, text};
 use crate::base::window::LATEST;
 use crate::command::{Changes, Command, Entry, Outcome, Reply};
+use crate::documents::Extension;
 use crate::ledger::Actor;
 use crate::orders::retention::BOOKINGS_OVER_MAX;
 use crate::replication::idempotency::{ANSWERS_MAX, Asked, REQUEST_ID_LENGTH_MAX};
@@ -158,9 +159,12 @@ impl State {
             Command::Join { ticket, token } => self.join(&ticket, token),
             Command::SetWebhooks(names) => self.set_webhooks(&names),
             Command::AdvanceCursor(cursor) => self.advance_cursor(&cursor),
-            Command::PutDocument(document) => match entry.command.own_edit() {
-                Some(edit) => self.edit_own_work(caller, edit),
-                None => self.put_document(document),
+            Command::PutDocument(document) => match document.extension() {
+                Some(Extension::OwnEdit(edit)) => self.edit_own_work(caller, edit),
+                Some(Extension::PutHolidays(command)) => self.put_holidays(caller, command),
+                Some(Extension::PutVatProfile(command)) => self.put_vat_profile(caller, command),
+                Some(Extension::ExtendSlot(request)) => self.extend_slot(caller, request),
+                _ => self.put_document(document),
             },
             Command::Access(change) => self.change_access(*change),
             Command::RecordDemand(report) => self.record_demand(*report),

@@ -105,6 +105,11 @@ pub struct Image {
     pub learning: LearningImage,
 }
 
+/// A subject's tables of format 18 or later, if they have rows.
+fn unless_empty<T: Default + PartialEq>(tables: T) -> Option<T> {
+    (tables != T::default()).then_some(tables)
+}
+
 impl State {
     /// Everything as plain lists.
     pub fn image(&self) -> Image {
@@ -135,12 +140,29 @@ impl State {
         let mut image = self.documents.save(image);
         let own = Some(self.own.image()).filter(|own| *own != Default::default());
         image.documents.extend(own.map(|own| Arc::new(Document::carrying(Extension::OwnTables(own)))));
+        let later = [
+            unless_empty(self.holidays.image()).map(Extension::HolidayTables),
+            unless_empty(self.vat.image()).map(Extension::VatTables),
+            unless_empty(self.slots.image()).map(Extension::SlotTables),
+        ];
+        image
+            .documents
+            .extend(later.into_iter().flatten().map(|tables| Arc::new(Document::carrying(tables))));
         let image = self.notifications.save(image);
         self.idempotency.save(image)
     }
 
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
+        let (mut holidays, mut vat, mut slots) = Default::default();
+        for extension in image.documents.iter().filter_map(|document| document.extension()) {
+            match extension {
+                Extension::HolidayTables(tables) => holidays = tables.clone(),
+                Extension::VatTables(tables) => vat = tables.clone(),
+                Extension::SlotTables(tables) => slots = tables.clone(),
+                _ => {}
+            }
+        }
         let mut own = own::OwnImage::default();
         image.documents.retain(|document| {
             if let Some(Extension::OwnTables(tables)) = document.extension() {
@@ -151,6 +173,9 @@ impl State {
         let mut state = State {
             own: own::Tables::load(&mut own),
             capacity: capacity::tables::Tables::load(&mut image),
+            holidays: capacity::holidays::Tables::load(&mut holidays),
+            vat: crate::ledger::vat::Tables::load(&mut vat),
+            slots: fulfilment::slot::Tables::load(&mut slots),
             orders: orders::tables::Tables::load(&mut image),
             schedule: schedule::tables::Tables::load(&mut image),
             shopfloor: shopfloor::tables::Tables::load(&mut image),

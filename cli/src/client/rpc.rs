@@ -81,6 +81,8 @@ write!(
     BuyOwnOrderRequest,
     BookSlotRequest,
     PutHourlyMachineRequest,
+    ExtendSlotRequest,
+    PutHolidaysRequest,
 );
 
 /// Fills in an empty request id, and answers with the id.
@@ -254,6 +256,10 @@ methods! {
     read get_calendar GetCalendar(GetCalendarRequest) -> GetCalendarResponse;
     /// Replaces a plant's calendar, or previews that. An empty request id is filled in.
     write put_calendar PutCalendar(PutCalendarRequest) -> PutCalendarResponse;
+    /// The alliance's or a buyer's holidays.
+    read get_holidays GetHolidays(GetHolidaysRequest) -> GetHolidaysResponse;
+    /// Replaces them, or previews that. An empty request id is filled in.
+    write put_holidays PutHolidays(PutHolidaysRequest) -> PutHolidaysResponse;
     /// Blocks machine time or gives it back, or previews that. An empty request id is filled in.
     write block_time BlockTime(BlockTimeRequest) -> BlockTimeResponse;
     /// Imports a plant's machine list, or previews that. An empty request id is filled in.
@@ -290,6 +296,8 @@ methods! {
     read list_slots ListSlots(ListSlotsRequest) -> ListSlotsResponse;
     /// Books a machine by the hour. An empty request id is filled in.
     write book_slot BookSlot(BookSlotRequest) -> BookSlotResponse;
+    /// Extends a slot, or previews that. An empty request id is filled in.
+    write extend_slot ExtendSlot(ExtendSlotRequest) -> ExtendSlotResponse;
     /// The machines that can be booked by the hour.
     read list_hourly_machines ListHourlyMachines(ListHourlyMachinesRequest) -> ListHourlyMachinesResponse;
     /// Opts a machine in or out. An empty request id is filled in.

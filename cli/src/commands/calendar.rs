@@ -1,9 +1,10 @@
-//! `millpool calendar`: a plant's shifts, holidays and make-up workdays.
+//! `millpool calendar`: a plant's shifts, and the holidays and make-up workdays of a plant, a buyer or the alliance.
 
 use super::Context;
+use super::holidays::{self, Owner, as_calendar};
 use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
 use super::repeat::RepeatArgs;
-use crate::client::Client;
+use crate::client::{Client, ClientError};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
@@ -11,7 +12,8 @@ use crate::parse::{self, Clock, flag};
 use clap::{Args, Subcommand};
 use jiff::civil;
 use millpool_proto::v1::{
-    Calendar, CalendarDay, GetCalendarRequest, GetCalendarResponse, PutCalendarRequest, Shift,
+    Calendar, CalendarDay, DisturbedOperation, GetCalendarRequest, GetCalendarResponse, PutCalendarRequest,
+    Shift,
 };
 use std::collections::BTreeMap;
 
@@ -23,6 +25,7 @@ const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Frid
 #[derive(Subcommand, Debug)]
 pub enum CalendarCommand {
     /// Show a plant's shifts, holidays, make-up workdays and blocked time
+    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Show {
         /// The plant
         #[arg(long, value_name = "PLANT")]
@@ -44,13 +47,18 @@ Example:
     #[command(after_help = "\
 No shift begins on a holiday, and a night shift that begins the evening before ends at midnight.
 
+Plants and buyers inherit the alliance's days, and can add, change or undo any of them for themselves.
+
 Example:
-  millpool calendar holiday --plant yubei-2 2027-02-05..2027-02-12 --name 春节")]
+  millpool calendar holiday --alliance 2027-02-05..2027-02-12 --name 春节
+  millpool calendar holiday --plant yubei-2 2027-02-12 --undo")]
+    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Holiday(DaysArgs),
     /// Add make-up workdays, which use the shifts of another weekday
     #[command(after_help = "\
 Example:
   millpool calendar workday --plant yubei-2 2027-02-20 --as fri")]
+    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Workday {
         /// The weekday whose shifts apply
         #[arg(long = "as", value_name = "WEEKDAY", default_value = "mon", value_parser = flag(weekday))]
@@ -107,27 +115,46 @@ fn dates(text: &str) -> Result<Period, String> {
     })
 }
 
-/// Runs `calendar`.
+/// Runs `calendar` for a plant.
 pub async fn run(command: &CalendarCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    match command {
-        CalendarCommand::Show { plant } => {
+    run_for(command, None, context).await
+}
+
+/// Runs `calendar` for the alliance or a buyer, or with None for a plant.
+pub(crate) async fn run_for(
+    command: &CalendarCommand,
+    owner: Option<Owner>,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    let (days, works_as) = match (command, &owner) {
+        (CalendarCommand::Show { .. }, Some(owner)) => {
+            let answer = owner.get(&context.client()?).await?;
+            let days = as_calendar(answer.holidays.clone()).days;
+            return context.output.answer("GetHolidaysResponse", &answer, |output| {
+                show_holidays(owner, &days, &answer.alliance_days, output)
+            });
+        }
+        (CalendarCommand::Show { plant }, None) => {
             let (answer, zone) = get(&context.client()?, plant, context).await?;
             let calendar = answer.calendar.clone().unwrap_or_default();
-            context.output.answer("GetCalendarResponse", &answer, |output| show(&calendar, &zone, output))
+            return context.output.answer("GetCalendarResponse", &answer, |output| {
+                show(&calendar, &answer.alliance_days, &zone, output)
+            });
         }
-        CalendarCommand::Set { shifts, change } => {
+        (CalendarCommand::Set { shifts, change }, _) => {
             let set = |calendar: &mut Calendar, _: &Clock| {
                 calendar.shifts = shifts.clone();
                 Ok(())
             };
-            put(change, context, set).await
+            return put(change, context, set).await;
         }
-        CalendarCommand::Holiday(days) => {
-            put(&days.change, context, |c, clock| mark(c, days, 0, clock)).await
-        }
-        CalendarCommand::Workday { works_as, days } => {
-            put(&days.change, context, |c, clock| mark(c, days, *works_as, clock)).await
-        }
+        (CalendarCommand::Holiday(days), _) => (days, 0),
+        (CalendarCommand::Workday { works_as, days }, _) => (days, *works_as),
+    };
+    let change = |calendar: &mut Calendar, clock: &Clock| mark(calendar, days, works_as, clock);
+    match owner {
+        Some(owner) => put_holidays(&owner, &days.change, context, change).await,
+        None => put(&days.change, context, change).await,
     }
 }
 
@@ -144,19 +171,18 @@ async fn get(
     Ok((answer, plants.zone_name(plant)?.to_owned()))
 }
 
-async fn put(
+/// The request that applies `change` to a calendar, and whether it leaves the calendar unchanged.
+fn request(
     args: &ChangeArgs,
-    context: &mut Context<'_>,
+    old: &Calendar,
+    context: &Context<'_>,
     change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
-) -> Result<(), Failure> {
-    let client = context.client()?;
-    let (found, zone) = get(&client, &args.plant, context).await?;
-    let old = found.calendar.unwrap_or_default();
+) -> Result<(PutCalendarRequest, bool), Failure> {
     let (_, clock) = args.repeat.request(&context.output.clock);
     let mut calendar = old.clone();
     change(&mut calendar, &clock)?;
     // A preview of an unchanged calendar gives the same response as a write, and writes nothing.
-    let is_unchanged = calendar == old;
+    let is_unchanged = calendar == *old;
     let preview = args.dry_run || is_unchanged;
     let request = PutCalendarRequest {
         request_id: args.repeat.id_at(&clock, preview, context),
@@ -165,17 +191,57 @@ async fn put(
         preview,
         accept_disturbance: args.accept_disturbance,
     };
-    let answer = client.put_calendar(request).await;
+    Ok((request, is_unchanged))
+}
+
+/// The response to a change, with a hint if it was refused for displacing work.
+fn hinted<T>(answer: Result<T, ClientError>, output: &mut Output) -> Result<T, Failure> {
     if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
-        context.output.notice(DISTURBANCE_HINT)?;
+        output.notice(DISTURBANCE_HINT)?;
     }
-    let answer = answer?;
+    Ok(answer?)
+}
+
+fn conclude(
+    args: &ChangeArgs,
+    is_unchanged: bool,
+    disturbed: &[DisturbedOperation],
+    output: &mut Output,
+) -> Result<(), Failure> {
+    match is_unchanged {
+        true => Ok(output.line("The calendar is already up to date.")?),
+        false => plant_time::show_displaced(disturbed, args.dry_run, output),
+    }
+}
+
+async fn put(
+    args: &ChangeArgs,
+    context: &mut Context<'_>,
+    change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
+) -> Result<(), Failure> {
+    let client = context.client()?;
+    let (found, zone) = get(&client, &args.plant, context).await?;
+    let (request, is_unchanged) = request(args, &found.calendar.unwrap_or_default(), context, change)?;
+    let answer = hinted(client.put_calendar(request).await, &mut context.output)?;
     context.output.answer("PutCalendarResponse", &answer, |output| {
-        show(&answer.calendar.clone().unwrap_or_default(), &zone, output)?;
-        match is_unchanged {
-            true => Ok(output.line("The calendar is already up to date.")?),
-            false => plant_time::show_displaced(&answer.disturbed, args.dry_run, output),
-        }
+        show(&answer.calendar.clone().unwrap_or_default(), &found.alliance_days, &zone, output)?;
+        conclude(args, is_unchanged, &answer.disturbed, output)
+    })
+}
+
+async fn put_holidays(
+    owner: &Owner,
+    args: &ChangeArgs,
+    context: &mut Context<'_>,
+    change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
+) -> Result<(), Failure> {
+    let client = context.client()?;
+    let found = owner.get(&client).await?;
+    let (request, is_unchanged) = request(args, &as_calendar(found.holidays), context, change)?;
+    let answer = hinted(owner.put(&client, request).await, &mut context.output)?;
+    context.output.answer("PutHolidaysResponse", &answer, |output| {
+        show_holidays(owner, &as_calendar(answer.holidays.clone()).days, &found.alliance_days, output)?;
+        conclude(args, is_unchanged, &answer.disturbed, output)
     })
 }
 
@@ -218,22 +284,59 @@ fn mark(calendar: &mut Calendar, args: &DaysArgs, works_as: u32, clock: &Clock) 
     Ok(())
 }
 
-fn show(calendar: &Calendar, zone: &str, output: &mut Output) -> Result<(), Failure> {
+/// Days by date. Once the alliance has days, it says whose each one is, and lists those that were dropped.
+fn day_sheet(days: &[CalendarDay], inherited: &[CalendarDay]) -> Sheet {
+    let mut rows: BTreeMap<_, _> = inherited
+        .iter()
+        .map(|day| (&day.date, ("ordinary day".to_owned(), &day.name, "own choice")))
+        .collect();
+    for day in days {
+        let kind = match WEEKDAYS.get((day.works_as_weekday as usize).wrapping_sub(1)) {
+            Some(name) => format!("works as {name}"),
+            None => "holiday".to_owned(),
+        };
+        let source = match inherited.contains(day) {
+            _ if inherited.is_empty() => "",
+            true => "alliance",
+            false => "own choice",
+        };
+        rows.insert(&day.date, (kind, &day.name, source));
+    }
+    let mut sheet = Sheet::new(&["DATE", "DAY", "KIND", "NAME", "FROM"]);
+    for (date, (kind, name, source)) in rows {
+        let weekday =
+            date.parse::<civil::Date>().map(|date| date.strftime("%a").to_string()).unwrap_or_default();
+        sheet.row([date.clone(), weekday, kind, name.clone(), source.to_owned()]);
+    }
+    sheet.drop_if_empty(&["FROM"]);
+    sheet
+}
+
+fn show_holidays(
+    owner: &Owner,
+    days: &[CalendarDay],
+    inherited: &[CalendarDay],
+    output: &mut Output,
+) -> Result<(), Failure> {
+    output.line(format!("Calendar of {}\n", owner.name()))?;
+    match day_sheet(days, if owner.is_alliance() { &[] } else { inherited }) {
+        sheet if sheet.is_empty() => Ok(output.line("No holidays yet ('millpool calendar holiday').")?),
+        sheet => Ok(output.sheet(&sheet)?),
+    }
+}
+
+fn show(
+    calendar: &Calendar,
+    inherited: &[CalendarDay],
+    zone: &str,
+    output: &mut Output,
+) -> Result<(), Failure> {
     let shifts: Vec<String> = calendar.shifts.iter().map(display::shift).collect();
     let shifts =
         if shifts.is_empty() { "none ('millpool calendar set')".to_owned() } else { shifts.join("; ") };
     output.line(format!("Calendar of {}", calendar.plant_id))?;
     output.particulars(&[("time zone", zone.to_owned()), ("shifts", shifts)])?;
-    let mut days = Sheet::new(&["DATE", "DAY", "KIND", "NAME"]);
-    for day in &calendar.days {
-        let weekday =
-            day.date.parse::<civil::Date>().map(|date| date.strftime("%a").to_string()).unwrap_or_default();
-        let kind = match WEEKDAYS.get((day.works_as_weekday as usize).wrapping_sub(1)) {
-            Some(name) => format!("works as {name}"),
-            None => "holiday".to_owned(),
-        };
-        days.row([day.date.clone(), weekday, kind, day.name.clone()]);
-    }
+    let days = day_sheet(&calendar.days, inherited);
     // Blocks that several machines share take one row.
     let mut shared = BTreeMap::<_, Vec<&str>>::new();
     for block in &calendar.blocks {

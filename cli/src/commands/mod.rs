@@ -17,6 +17,7 @@ pub mod explain;
 pub mod export;
 mod findings;
 pub(crate) mod fulfilment;
+pub(crate) mod holidays;
 pub mod import;
 pub(crate) mod insights;
 pub(crate) mod inspect;

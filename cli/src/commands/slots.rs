@@ -9,8 +9,8 @@ use crate::output::{Output, Sheet};
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    BookSlotRequest, HourlyMachine, ListSlotsRequest, ListSlotsResponse, Order, PutHourlyMachineRequest,
-    SlotRequest,
+    BookSlotRequest, ExtendSlotRequest, HourlyMachine, ListSlotsRequest, ListSlotsResponse, Order,
+    PutHourlyMachineRequest, SlotRequest,
 };
 
 /// The distance between a machine's starts, seconds.
@@ -28,6 +28,10 @@ pub(crate) enum SlotsCommand {
         after_help = "Example:\n  millpool slots book dmu50-1 --start 'thu 13:30' --length 4h --at-most 1500"
     )]
     Book(Box<BookArgs>),
+    /// Add time to a slot, before or during it, without a second changeover
+    #[command(after_help = "Example:\n  millpool slots extend b000042 --by 1h --dry-run\n  \
+                            millpool slots extend b000042 --by 1h --at-most 400")]
+    Extend(ExtendArgs),
     /// Let buyers book a machine by the hour, within its offers and without your review
     Enable {
         /// The machine
@@ -102,10 +106,28 @@ pub(crate) struct BookArgs {
     details: DetailsArgs,
 }
 
+#[derive(Args, Debug)]
+pub(crate) struct ExtendArgs {
+    /// The slot
+    booking: String,
+    /// The time to add, a multiple of 30m; without it, shows how much is free
+    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s))]
+    by: Option<u32>,
+    /// The most that it may add to the price
+    #[arg(long, value_name = "CNY", requires = "by", value_parser = flag(parse::some_money_fen))]
+    at_most: Option<i64>,
+    /// Show the added price without changing anything
+    #[arg(long, alias = "preview")]
+    dry_run: bool,
+    #[command(flatten)]
+    repeat: RepeatArgs,
+}
+
 pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let (machine, repeat, settings) = match command {
         SlotsCommand::List(args) => return list(args, context).await,
         SlotsCommand::Book(args) => return book(args, context).await,
+        SlotsCommand::Extend(args) => return extend(args, context).await,
         SlotsCommand::Machines => {
             let answer = context.client()?.list_hourly_machines(Default::default()).await?;
             return context.output.answer("ListHourlyMachinesResponse", &answer, |output| {
@@ -223,4 +245,35 @@ async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure>
     context
         .output
         .answer("BookSlotResponse", &answer, |output| super::booking::print(answer.booking.as_ref(), output))
+}
+
+async fn extend(args: &ExtendArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let preview = args.dry_run || args.by.is_none();
+    let request = ExtendSlotRequest {
+        request_id: args.repeat.id_at(&context.output.clock, preview, context),
+        booking_id: args.booking.clone(),
+        extra_s: args.by.unwrap_or(0).into(),
+        price_max_fen: args.at_most.unwrap_or(0),
+        preview,
+    };
+    let answer = context.client()?.extend_slot(request).await?;
+    context.output.answer("ExtendSlotResponse", &answer, |output| {
+        let end = display::time(answer.end_s, &output.clock);
+        if !preview {
+            output.line(format!("The slot now ends at {end}."))?;
+            return super::booking::print(answer.booking.as_ref(), output);
+        }
+        if args.by.is_some() {
+            let price = display::money(answer.added_fen);
+            output
+                .line(format!("The slot would end at {end}, and cost {price} more. Nothing was changed."))?;
+        }
+        Ok(output.line(match answer.extra_max_s {
+            0 => {
+                "The slot cannot be extended: the machine is not free after it, or it already lasts 24 hours."
+                    .to_owned()
+            }
+            free_s => format!("The slot can be extended by up to {}.", display::duration(free_s)),
+        })?)
+    })
 }

@@ -36,11 +36,15 @@ impl State {
     /// The offsets that a command at `now` needs to calculate a plant's offers. Reads the time zone
     /// database, so it is called before the command enters the log.
     pub fn zone_offsets(&self, plant: &PlantId, now: i64) -> Result<ZoneOffsets, Refusal> {
+        ZoneOffsets::resolve(&self.plant(plant)?.time_zone, self.shift_periods(plant, now))
+    }
+
+    /// The periods in which a command at `now` may calculate a plant's shifts.
+    pub(crate) fn shift_periods(&self, plant: &PlantId, now: i64) -> Vec<Window> {
         let now = now.max(self.now);
         let offers = self.shift_offers(plant);
         let periods = offers.iter().filter_map(|offer| offer.shift_period(now));
-        let ahead = Window::new(now, now + STANDING_REACH_S);
-        ZoneOffsets::resolve(&self.plant(plant)?.time_zone, periods.chain([ahead]))
+        periods.chain([Window::new(now, now + STANDING_REACH_S)]).collect()
     }
 
     /// Plants with a standing offer that is a day or more short of its reach at `now`. O(offers).
@@ -115,6 +119,17 @@ impl State {
         if old.revision != expected {
             return Err(lending::mismatch("calendar", old.revision, expected));
         }
+        let reason = msg!("disturbance-calendar-changed", "the plant changed its calendar");
+        self.store_calendar(calendar, zone, reason)
+    }
+
+    /// Stores a valid calendar, recalculates its plant's offers, and displaces the work that no longer fits.
+    pub(crate) fn store_calendar(
+        &mut self,
+        mut calendar: Calendar,
+        zone: &ZoneOffsets,
+        reason: Message,
+    ) -> Result<Planned, Refusal> {
         let before = self.clone();
         calendar.revision = self.revision;
         let mut machines = BTreeSet::new();
@@ -128,11 +143,7 @@ impl State {
         }
         let calendar = Arc::new(calendar);
         self.capacity.calendars.put(calendar.plant.clone(), calendar.clone());
-        let disturbed = self.reopen(
-            machines,
-            msg!("disturbance-calendar-changed", "the plant changed its calendar"),
-            &before,
-        );
+        let disturbed = self.reopen(machines, reason, &before);
         Ok(Planned { calendar: Some(calendar), disturbed, ..Planned::default() })
     }
 

@@ -15,6 +15,8 @@ mod rates;
 mod reconcile;
 mod reports;
 mod slot_booking;
+mod slot_extension;
+mod slot_occupants;
 mod slots;
 mod timeouts;
 mod todos;

@@ -50,6 +50,7 @@ impl State {
     }
 
     fn start_slot(&mut self, lot: &Booking, machine: &MachineId, at: i64) {
+        self.watch_slot(lot, at);
         let (before, id, mut lot) = (self.clone(), lot.id, lot.clone());
         lot.steps[0].progress = Progress::Running { started_at: at, pieces_good: 0 };
         // An early handover must not end the session of whoever has the machine until then.
@@ -65,6 +66,9 @@ impl State {
 
     /// Completes a slot at `at`, or at its end if that is sooner, and frees the rest of its time.
     pub(super) fn end_slot(&mut self, lot: &Booking, at: i64) {
+        if lot.steps[0].is_planned() {
+            self.watch_slot(lot, at);
+        }
         let (id, mut lot) = (lot.id, lot.clone());
         let step = &mut lot.steps[0];
         let Some(place) = &mut step.place else { return };
@@ -83,6 +87,7 @@ impl State {
         lot.status = Status::Completed;
         self.put_booking(lot);
         self.meter_end(id, 0, Source::Planned, 0);
+        self.meter_occupants(id);
         self.edit_occupation(&machine, &id, 0, |o| (o.end, o.phase) = (end, Phase::Done));
         self.put_down(&machine, (id, 0), end.min(at));
     }
@@ -117,7 +122,11 @@ impl State {
     /// Tells both parties what this entry has done to a slot. It has no transfers and no parts to accept.
     pub(super) fn follow_slot(&self, t: &mut Traveller, lot: &Booking, slot: &HourlySlot) {
         let is_lost = lot.is_open() && lot.steps[0].place.is_none();
-        if let Some(summary) = self.slot_news(lot, slot) {
+        let occupied = self.occupation_news(lot, slot);
+        // The notice of an unused slot says that it is charged.
+        let news =
+            self.slot_news(lot, slot).filter(|news| occupied.is_none() || news.id() != "event-slot-unused");
+        for summary in news.into_iter().chain(occupied) {
             t.log(self.now, 0, summary);
         }
         if let Some(j) = t.job_index(lot.id, 0).filter(|_| is_lost) {
@@ -181,6 +190,9 @@ impl State {
                 "The machine is not available: {why}; that time is not charged",
                 why
             ),
+            _ if was.order.slot().is_some_and(|old| old.end < slot.end) => {
+                msg!("event-slot-extended", "The slot was extended until {end}", end)
+            }
             _ if was.steps[0].is_planned() && !step.is_planned() => {
                 msg!("event-slot-started", "The machine was handed over")
             }

@@ -4,6 +4,7 @@ mod actor;
 mod auditor;
 mod cancellation;
 mod charges;
+mod credit_code;
 mod credits;
 mod delays;
 mod disputes;
@@ -17,6 +18,7 @@ mod profiles;
 mod receivables;
 mod scrap;
 mod upgrade;
+mod vat;
 
 pub use auditor::Auditor;
 pub(crate) use auditor::check;

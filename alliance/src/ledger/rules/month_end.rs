@@ -9,7 +9,7 @@ use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
 impl State {
-    /// Logs each account's totals. No entry is read or moved, so the time depends only on the number of accounts.
+    /// Posts the members' VAT, and logs each account's totals. No entry is read or moved, so the time depends only on the number of accounts.
     pub(super) fn close_month(&mut self, month: Month, early: bool) -> Result<(), Refusal> {
         let refuse =
             |accepted: Message| Err(Refusal::of_field(Reason::WrongStatus, "month", month, accepted));
@@ -33,6 +33,8 @@ impl State {
                 month = earlier.month
             ));
         }
+        self.post_input_vat(month);
+        let ledger = &self.ledger;
         let first = ledger.records_in(month).start;
         let period = Period { month, first, closed_at: Some(self.now), first_seal: ledger.head.size };
         let seals: Vec<Totals> = ledger.all_totals(month).collect();

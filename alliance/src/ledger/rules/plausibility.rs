@@ -1,6 +1,8 @@
 //! Likely typing errors, which need confirmation under the fulfilment rules. The leader asks before it logs a command, so these
 //! limits are not part of a storage format. Clients recognise the refusals by the prefix `accepted-if-confirmed` of their ids.
 
+use super::credit_code::{self, Fault};
+use super::profiles::number;
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::{Machine, Role};
 use crate::command::Caller;
@@ -19,6 +21,8 @@ const CLASS_FACTOR: i64 = 8;
 const ADVANCE_MAX_FEN: i64 = 10_000_000;
 /// The oldest unquestioned value date, days.
 const VALUE_DATE_DAYS: i64 = 180;
+/// The rates of VAT in China, basis points.
+const VAT_RATES_BP: [u32; 7] = [0, 100, 300, 500, 600, 900, 1300];
 
 fn is_far(a: i64, b: i64, factor: i64) -> bool {
     a.max(b) >= a.min(b).saturating_mul(factor)
@@ -93,6 +97,51 @@ impl State {
         question("credit_fen", fen, accepted)
     }
 
+    /// Questions a new tax number that is no valid credit code, and a member's new VAT rate that is none of China's.
+    #[doc(hidden)]
+    pub fn question_profile(
+        &self,
+        caller: &Caller,
+        profile: &BillingProfile,
+        vat_bp: Option<u32>,
+    ) -> Result<(), Refusal> {
+        let (field, account) = ("profile.tax_number", &profile.account);
+        let is_foreign = caller.role != Role::Operator && Account::of(caller).as_ref() != Some(account);
+        if self.policy.fulfilment.is_none() || is_foreign {
+            return Ok(());
+        }
+        let typed = number(field, &profile.tax_number, 15, 20).ok();
+        let new = typed.filter(|typed| *typed != self.billing_profile(account).tax_number);
+        if let Some(fault) = new.and_then(|new| credit_code::check(&new).err()) {
+            let accepted = match fault {
+                Fault::Letter(letter) => msg!(
+                    "accepted-if-confirmed-tax-letter",
+                    "a credit code without the letter {letter}, since none contains I, O, S, V or Z, or this number if you confirm it",
+                    letter = letter.to_string()
+                ),
+                Fault::CheckDigit => msg!(
+                    "accepted-if-confirmed-tax-number",
+                    "a credit code whose last character matches the others, or this number if you confirm it"
+                ),
+            };
+            return question(field, &profile.tax_number, accepted);
+        }
+        let Account::Member(member) = account else { return Ok(()) };
+        let old = self.member_vat_rate(member, self.open_month()).map(|rate| rate.vat_bp);
+        match vat_bp.filter(|bp| old != Some(*bp) && !VAT_RATES_BP.contains(bp) && i64::from(*bp) <= WHOLE_BP)
+        {
+            Some(bp) => {
+                let accepted = msg!(
+                    "accepted-if-confirmed-vat",
+                    "13, 9, 6, 5, 3, 1 or 0 %, or {rate} if you confirm it",
+                    rate = vat::percent(bp)
+                );
+                question("profile.vat_bp", bp, accepted)
+            }
+            None => Ok(()),
+        }
+    }
+
     /// Questions a payment that is a tenth above what is owed, has a slipped decimal point, or lies long ago.
     pub fn question_payment(&self, payment: &NewPayment, value_date: &str) -> Result<(), Refusal> {
         let (account, fen) = (&payment.account, payment.amount_fen);
@@ -102,7 +151,7 @@ impl State {
         if self.policy.fulfilment.is_none() || is_refused {
             return Ok(());
         }
-        let balance = self.ledger.totals(account, self.open_month()).closing_fen();
+        let balance = self.with_input_vat().ledger.totals(account, self.open_month()).closing_fen();
         let owed = match account {
             Account::Buyer(id) if payment.is_received => {
                 balance.saturating_add(self.ledger.committed_fen(id))

@@ -51,7 +51,18 @@ impl State {
 
     /// Posts the credits, and debits `payer` with their sum, so that no entry can be unbalanced. Returns the entry's id.
     pub(super) fn post(&mut self, item: Item, payer: Account, credits: Vec<(Account, i64)>) -> u64 {
-        let (id, month) = (self.ledger.head.size + 1, self.open_month());
+        self.post_in(self.open_month(), item, payer, credits)
+    }
+
+    /// [`State::post`] in a month that is not closed. For an earlier month than the open one, the caller updates later balances.
+    pub(super) fn post_in(
+        &mut self,
+        month: Month,
+        item: Item,
+        payer: Account,
+        credits: Vec<(Account, i64)>,
+    ) -> u64 {
+        let id = self.ledger.head.size + 1;
         let debit = (payer, credits.iter().map(|(_, fen)| fen).sum());
         let mut postings = Vec::with_capacity(credits.len() + 1);
         for (account, amount_fen) in
@@ -80,7 +91,9 @@ impl State {
             self.ledger.put_totals(Arc::new(totals));
             postings.push(posting);
         }
-        self.log(Body::Entry(Arc::new(LedgerEntry { id, month, at: self.now, item, postings })));
+        let entry = LedgerEntry { id, month, at: self.now, item, postings };
+        self.note_vat_adjustment(&entry);
+        self.log(Body::Entry(Arc::new(entry)));
         id
     }
 

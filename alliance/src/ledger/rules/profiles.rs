@@ -13,7 +13,7 @@ const TEXT_LENGTH_MAX: usize = 200;
 const PAYMENT_DAYS_MAX: i64 = 365;
 
 /// A number in half-width capitals without separators. It may be empty.
-fn number(field: &str, typed: &str, least: usize, most: usize) -> Result<String, Refusal> {
+pub(super) fn number(field: &str, typed: &str, least: usize, most: usize) -> Result<String, Refusal> {
     text(field, typed, 0, TEXT_LENGTH_MAX)?;
     let plain = typed.nfkc().filter(|c| !" -".contains(*c)).collect::<String>().to_ascii_uppercase();
     if plain.is_empty()

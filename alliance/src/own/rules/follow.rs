@@ -259,6 +259,7 @@ fn impact_of(old: &Station, new: &Station) -> Option<Impact> {
 fn is_choice(command: &Command) -> bool {
     match command {
         Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. } => true,
+        Command::PutDocument(_) => command.extends_slot().is_some(),
         Command::Fulfil(command) => match &**command {
             Fulfil::Act(_, layout) => !layout.lots.is_empty(),
             other => matches!(other, Fulfil::BookSlot(_)),

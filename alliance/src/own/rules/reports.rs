@@ -2,7 +2,7 @@
 
 use super::machines::PAST_S;
 use crate::base::format::Format;
-use crate::base::id::{MachineId, PlantId};
+use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{Window, Windows, ceil_tick, floor_tick};
 use crate::capacity::registry::Role;
@@ -62,6 +62,8 @@ impl State {
         let m = m.ok_or_else(|| Refusal::unknown("machine_id", &event.machine))?;
         let (t, at) = (positions.route(o).start + k, floor_tick(self.plausible(event.at, self.now - PAST_S)));
         check_report(&plan.tasks[t], &event.what, by_hand)?;
+        self.watch_due_slots(&event.machine);
+        self.note_own_occupant(event, at);
 
         // Taking the row out lets a batch of events share one copy of the plan.
         let mut plan = Arc::unwrap_or_clone(self.own.plans.take(&member).ok_or_else(unknown)?);
@@ -95,6 +97,16 @@ impl State {
         self.changes.machines.insert(event.machine.clone());
         rest.into_iter().for_each(|rest| self.let_own_step_finish(&event.machine, rest));
         Ok(())
+    }
+
+    /// The step that is reported to be running on a machine, with its start.
+    pub(crate) fn own_step_running(&self, machine: &MachineId) -> Option<(BookingId, u32, i64)> {
+        let member = self.owner_of_station(self.stations().get(machine)?)?;
+        let (book, plan) = self.own.books.get(member).zip(self.own.plans.get(member))?;
+        let running = (Stage::Running, Some(book.machine_index(machine)?), false);
+        let t = plan.tasks.iter().position(|it| (it.stage, it.machine, it.is_assumed) == running)?;
+        let (o, k) = Positions::of(book).locate(t);
+        Some((BookingId::of_own_order(book.orders[o].number), k as u32, plan.tasks[t].window()?.start))
     }
 
     /// Lets pool work wait some minutes for a running own step, if its promise and reserve allow. Otherwise the own step pauses.

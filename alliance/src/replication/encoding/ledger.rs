@@ -1,6 +1,7 @@
 //! The encoding of the ledger's types. The order of fields and the numbers are part of the storage formats.
 
 use crate::base::encoding::encode;
+use crate::ledger::vat::{VatAdjustment, VatRate};
 use crate::ledger::*;
 
 encode! { struct Month(number) }
@@ -77,3 +78,5 @@ encode! { struct Hearing { entry, account, answer, answered_at, answer_by, credi
 encode! { struct SetOff { account, fen } }
 encode! { struct Closing { month, due_day, set_offs } }
 encode! { struct SigningKey { since, key } }
+encode! { struct VatRate { member, from, vat_bp } }
+encode! { struct VatAdjustment { member, month, entry, origin, net_fen } }

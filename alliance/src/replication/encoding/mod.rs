@@ -6,6 +6,7 @@ mod learning;
 mod ledger;
 mod own;
 mod parts;
+mod slots;
 mod state;
 #[cfg(test)]
 mod tests;

@@ -30,10 +30,14 @@ macro_rules! tagged {
 encode! {
     struct State { now, bookings_given, plan_revision, policy, optimisation }
     with |sink,
+        holidays, vat, slots,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
         access, fulfilment, parts, learning, documents, notifications, idempotency, own,
     | {
         let capacity::tables::Stored { members, plants, offers, calendars } = capacity.stored();
+        let capacity::holidays::Stored { holidays } = holidays.stored();
+        let ledger::vat::Stored { rates, adjustments } = vat.stored();
+        let fulfilment::slot::Stored { watched } = slots.stored();
         let orders::tables::Stored { bookings } = orders.stored();
         let schedule::tables::Stored { stations } = schedule.stored();
         let shopfloor::tables::Stored { agents, sessions, accounts, tallies, silences } = shopfloor.stored();
@@ -56,6 +60,7 @@ encode! {
         }
         tagged! { sink,
             40: calendars, 50: catalogue, 60: people, 61: buyers,
+            190: holidays, 191: rates, 192: adjustments, 193: watched,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

@@ -10,6 +10,7 @@ use crate::base::restoration::Restoration;
 use crate::base::window::{Window, Windows};
 use crate::capacity::calendar::{Block, Calendar, CalendarDay};
 use crate::capacity::catalogue::{Catalogue, Item, Section};
+use crate::capacity::holidays::Holidays;
 use crate::capacity::import::Imported;
 use crate::capacity::notice::Notice;
 use crate::capacity::offer::{Offer, Shift};
@@ -323,6 +324,8 @@ encode! {
 encode! { enum Topic { Booked = 0, AtRisk = 1, Completed = 2, StatementReady = 3 } }
 encode! { struct Cursor { webhook, seq } }
 encode! { struct Warning { booking, promised_by } }
+
+encode! { struct Holidays { buyer, days, revision } }
 
 // Documents and messages.
 

@@ -2,9 +2,10 @@
 
 use super::{AccountArgs, account_name};
 use crate::commands::{Context, repeat::RepeatArgs};
-use crate::display::amount;
+use crate::display::{amount, percent};
 use crate::failure::Failure;
 use crate::output::Sheet;
+use crate::parse::{self, flag};
 use clap::Args;
 use millpool_proto::v1::{GetAgeingRequest, GetBillingProfileRequest, PutBillingProfileRequest};
 
@@ -31,6 +32,15 @@ pub(crate) struct DetailsArgs {
     /// For the issuer: days from a month's close until payment is due [default: 30]
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=365))]
     payment_days: Option<u32>,
+    /// For a member: the VAT rate on its invoices to the alliance, e.g. 13% or 1%
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    vat: Option<u32>,
+    /// The first month of that rate; it must not be closed [default: the current month]
+    #[arg(long, value_name = "YYYY-MM", requires = "vat")]
+    vat_from: Option<String>,
+    /// Accept a tax number or VAT rate that is questioned as a likely typing error
+    #[arg(long)]
+    confirm: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
@@ -52,9 +62,14 @@ pub(super) async fn details(args: &DetailsArgs, context: &mut Context<'_>) -> Re
         }
     }
     profile.payment_days = args.payment_days.unwrap_or(old.payment_days);
-    if profile != old {
-        let request =
-            PutBillingProfileRequest { request_id: context.request(&args.repeat).0, profile: Some(profile) };
+    if profile != old || args.vat_from.is_some() || args.vat.is_some_and(|bp| Some(bp) != old.vat_bp) {
+        profile.vat_bp = args.vat;
+        let request = PutBillingProfileRequest {
+            request_id: context.request(&args.repeat).0,
+            profile: Some(profile),
+            confirmed: args.confirm,
+            vat_from_month: args.vat_from.clone().unwrap_or_default(),
+        };
         profile = client.put_billing_profile(request).await?.profile.unwrap_or_default();
     }
     context.output.answer("BillingProfile", &profile, |output| {
@@ -62,6 +77,13 @@ pub(super) async fn details(args: &DetailsArgs, context: &mut Context<'_>) -> Re
             ("details of", account_name(profile.account.as_ref())),
             ("name", profile.legal_name.clone()),
             ("tax number", profile.tax_number.clone()),
+            (
+                "VAT rate",
+                profile
+                    .vat_bp
+                    .map(|bp| format!("{} since {}", percent(bp), profile.vat_since_month))
+                    .unwrap_or_default(),
+            ),
             ("address", profile.address.clone()),
             ("bank", profile.bank_name.clone()),
             ("bank account", profile.bank_account.clone()),

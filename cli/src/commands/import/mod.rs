@@ -11,6 +11,7 @@ pub use importer::book_request;
 
 use super::Context;
 use super::export::Lang;
+use super::holidays::{self, Owner};
 use crate::client::{Client, ClientError, ErrorKind};
 use crate::failure::Failure;
 use crate::output::{Output, Tone};
@@ -28,10 +29,11 @@ pub enum ImportCommand {
     #[command(args = mapping_flags())]
     #[command(arg = clap::arg!(--confirm "Accept rates that are questioned as likely typing errors"))]
     Machines(PlantArgs),
-    /// Set a plant's shifts, holidays and make-up workdays
+    /// Set a plant's shifts, holidays and make-up workdays, or the alliance's or a buyer's days
     #[command(after_help = "Example:\n  millpool template calendar calendar.xlsx\n  \
                             millpool import calendar calendar.xlsx --plant hall")]
     #[command(args = mapping_flags())]
+    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Calendar(PlantArgs),
     /// Plan a list of orders and show their promises; --book books them
     #[command(after_help = "An order whose reference is already booked is not booked again.\n\n\
@@ -90,10 +92,14 @@ pub(crate) async fn run_invocation(
     let all = grammar.try_get_matches_from(&context.invocation).map_err(|error| error.to_string())?;
     let own = all.subcommand_matches("import").and_then(ArgMatches::subcommand);
     let confirm = own.is_some_and(|(_, own)| matches!(own.try_get_one("confirm"), Ok(Some(&true))));
+    let owner = own.and_then(|(_, own)| Owner::named(own));
     let own = own.map(|(_, own)| MappingArgs::from_arg_matches(own));
     let mut mapping = own.transpose().map_err(|error| error.to_string())?.unwrap_or_default();
     mapping.chinese = matches!(all.try_get_one("error_lang"), Ok(Some(Lang::Zh)));
-    run_mapped(command, &mapping, confirm, context).await
+    match command {
+        ImportCommand::Calendar(args) => plant::calendar(args, owner, &mapping, context).await,
+        _ => run_mapped(command, &mapping, confirm, context).await,
+    }
 }
 
 async fn run_mapped(
@@ -104,7 +110,7 @@ async fn run_mapped(
 ) -> Result<(), Failure> {
     match command {
         ImportCommand::Machines(args) => plant::machines(args, mapping, confirm, context).await,
-        ImportCommand::Calendar(args) => plant::calendar(args, mapping, context).await,
+        ImportCommand::Calendar(args) => plant::calendar(args, None, mapping, context).await,
         ImportCommand::Orders(args) => Box::pin(orders::run(args, mapping, context)).await,
     }
 }

@@ -4,6 +4,7 @@ use super::reading::{MappingArgs, Reading};
 use crate::display;
 
 use super::{PlantArgs, counted, tally, unfinished};
+use crate::commands::holidays::{Owner, as_calendar};
 use crate::commands::{Context, export, json_of};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
@@ -126,8 +127,10 @@ fn outcome(result: &ImportResult) -> &'static str {
     }
 }
 
+/// Imports a plant's calendar, or only the days of `owner`.
 pub(super) async fn calendar(
     args: &PlantArgs,
+    owner: Option<Owner>,
     mapping: &MappingArgs,
     context: &mut Context<'_>,
 ) -> Result<(), Failure> {
@@ -135,10 +138,18 @@ pub(super) async fn calendar(
     let client = reading.client.clone();
     let output = &mut context.output;
     let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
-    let mut old = client.get_calendar(request).await?.calendar.unwrap_or_default();
+    let mut old = match &owner {
+        Some(owner) => as_calendar(owner.get(&client).await?.holidays),
+        None => client.get_calendar(request).await?.calendar.unwrap_or_default(),
+    };
     old.plant_id.clone_from(&args.plant);
     let review = calendar::review(&reading.book, &old, &reading.mapping);
-    let Some((new, notes)) = reading.checked(review, output)? else { return Ok(()) };
+    let Some((mut new, mut notes)) = reading.checked(review, output)? else { return Ok(()) };
+    if owner.is_some() && !std::mem::take(&mut new.shifts).is_empty() {
+        let note = "only a plant has weekly shifts, so those of the table are ignored";
+        notes.push(note.to_owned());
+        output.notice(format!("note: {note}"))?;
+    }
 
     let is_unchanged = (&new.shifts, &new.days) == (&old.shifts, &old.days);
     let mut disturbed = Vec::new();
@@ -150,7 +161,11 @@ pub(super) async fn calendar(
             preview: args.table.dry_run,
             accept_disturbance: args.accept_disturbance,
         };
-        disturbed = client.put_calendar(request).await.map_err(|error| unfinished(error, output))?.disturbed;
+        let stored = match &owner {
+            Some(owner) => owner.put(&client, request).await.map(|answer| answer.disturbed),
+            None => client.put_calendar(request).await.map(|answer| answer.disturbed),
+        };
+        disturbed = stored.map_err(|error| unfinished(error, output))?;
     }
     reading.save(output).await?;
     let outcome = if is_unchanged { "unchanged" } else { "updated" };
@@ -163,10 +178,10 @@ pub(super) async fn calendar(
             "notes": notes,
         }))?);
     }
-    output.line(format!(
-        "Shifts: {}",
-        if new.shifts.is_empty() { "none".to_owned() } else { shifts_text(&new.shifts) }
-    ))?;
+    if owner.is_none() {
+        let shifts = if new.shifts.is_empty() { "none".to_owned() } else { shifts_text(&new.shifts) };
+        output.line(format!("Shifts: {shifts}"))?;
+    }
     let mut sheet = Sheet::new(&["DATE", "DAY", "NAME"]);
     for day in &new.days {
         let weekdays = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
@@ -180,7 +195,8 @@ pub(super) async fn calendar(
     if !sheet.is_empty() {
         output.sheet(&sheet)?;
     }
-    conclude(args, &format!("Calendar of {}: {outcome}", args.plant), &disturbed, output)
+    let name = owner.as_ref().map_or(args.plant.as_str(), Owner::name);
+    conclude(args, &format!("Calendar of {name}: {outcome}"), &disturbed, output)
 }
 
 fn disturbed_json(disturbed: &[DisturbedOperation]) -> Result<Vec<serde_json::Value>, Failure> {

@@ -128,7 +128,7 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (_, "offer.shifts.weekdays") => set(1, 7).named("offer.shifts.weekdays (count)"),
         (_, "calendar.shifts") => list(0, 70).named("calendar.shifts (per week)"),
         (_, "calendar.shifts.weekdays") => set(0, 70).named("calendar.shifts (per week)"),
-        (_, "calendar.days") => list(0, CALENDAR_DAYS_MAX),
+        (_, "calendar.days" | "holidays.days") => list(0, CALENDAR_DAYS_MAX),
         (path::BlockTime, "machine_ids") => set(1, MACHINES_MAX as usize),
         (path::BlockTime, "windows") => list(1, BLOCKS_MAX),
 

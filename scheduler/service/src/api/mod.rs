@@ -26,6 +26,7 @@ mod drawings;
 mod enquiry_view;
 mod forward;
 mod fulfilment;
+mod holidays;
 mod import_mapping;
 mod indicators;
 mod insights;

@@ -89,6 +89,16 @@ operations! {
         PutHourlyMachine put_hourly_machine(PutHourlyMachineRequest) -> PutHourlyMachineResponse,
             [Member(Planner), Operator], leader(super::slots::put_machine), at |r| Machine(&r.machine_id);
     }
+    SlotExtensionService in slot_extension_service_server {
+        ExtendSlot extend_slot(ExtendSlotRequest) -> ExtendSlotResponse,
+            [Buyer(Planner), Operator], leader(super::slots::extend);
+    }
+    HolidayService in holiday_service_server {
+        GetHolidays get_holidays(GetHolidaysRequest) -> GetHolidaysResponse,
+            [Buyer(Any), Member(Any), Operator, Auditor], local(super::holidays::get), at |_| Seen;
+        PutHolidays put_holidays(PutHolidaysRequest) -> PutHolidaysResponse,
+            [Buyer(Planner), Operator], leader(super::holidays::put);
+    }
     BookingService in booking_service_server {
         Quote quote(QuoteRequest) -> QuoteResponse,
             [Buyer(Planner), Operator], leader_or_local(booking::quote, booking::quote_here);

@@ -107,6 +107,19 @@ fn has_fulfilment_fields(rpc: &str, request: &[u8]) -> bool {
     }
 }
 
+/// What a request asks for that a leader before format 18 would ignore or not know.
+fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static str> {
+    match rpc {
+        path::PutHolidays => Some("a holiday calendar of the alliance or a buyer"),
+        path::ExtendSlot => Some("extending a slot"),
+        path::PutBillingProfile => {
+            let request = v1::PutBillingProfileRequest::decode(&message.encode_to_vec()[..]).ok()?;
+            request.profile?.vat_bp.map(|_| "a member's VAT rate")
+        }
+        _ => None,
+    }
+}
+
 /// Notes on the wire.
 pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
     notes
@@ -123,7 +136,7 @@ pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
 pub(super) fn shown_refusal(refusal: &Refusal) -> v1::OrderRefusal {
     v1::OrderRefusal {
         reason: refusal.reason.code().to_owned(),
-        message: refusal.message.clone(),
+        message: millpool_locales::dated(&refusal.typed()),
         typed_message: Some((&refusal.typed()).into()),
         field: refusal.field.clone(),
         value: refusal.value.clone(),
@@ -142,7 +155,13 @@ fn has_commercial_rules(request: &[u8]) -> bool {
 impl Core {
     /// Refuses to forward an order or policy that the cluster's format cannot store: an older leader would ignore its new fields.
     pub(super) async fn refuse_newer_order(&self, rpc: &str, message: &impl Message) -> Result<(), Status> {
-        if self.consensus.with_view(|view| view.state.0.format()) >= Format::V17 {
+        let format = self.consensus.with_view(|view| view.state.0.format());
+        if format < Format::V18
+            && let Some(feature) = feature_of_format_18(rpc, message)
+        {
+            return self.require_cluster_format(Format::V18, feature).await;
+        }
+        if format >= Format::V17 {
             return Ok(());
         }
         let bytes = message.encode_to_vec();

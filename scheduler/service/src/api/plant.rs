@@ -6,7 +6,7 @@ use super::status::{self, refused};
 use super::{Core, catalogue, key, operator};
 use crate::consensus::limits::ENTRY_BYTES_MAX;
 use crate::planner::Work;
-use crate::wire::{self, planning, required};
+use crate::wire::{self, Mapped as _, planning, required};
 use millpool_alliance::calendar::Calendar;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::import::{IMPORT_ROWS_MAX, Import, Row, RowRefusals};
@@ -59,6 +59,7 @@ pub(super) async fn get_calendar(
     Ok(v1::GetCalendarResponse {
         header: Some(core.header(view.revision)),
         calendar: Some(with_blocks(state, &state.calendar(&plant), core.clock.now_s())),
+        alliance_days: state.holidays_of(None).days.wire(),
     })
 }
 
@@ -257,14 +258,22 @@ fn planned_by(outcome: &Outcome) -> Arc<Planned> {
 }
 
 impl Core {
-    /// Executes a command; without a request key, tries it on a copy of the state. Returns the revision and the result.
     async fn plan(
         &self,
         caller: &Caller,
         key: Option<RequestKey>,
         command: Result<Planning, Refusal>,
     ) -> Result<(u64, Arc<Planned>), Status> {
-        let command = command.map(|command| Command::Planning(Box::new(command)));
+        self.execute_or_try(caller, key, command.map(|command| Command::Planning(Box::new(command)))).await
+    }
+
+    /// Executes a command; without a request key, tries it on a copy of the state. Returns the revision and the result.
+    pub(super) async fn execute_or_try(
+        &self,
+        caller: &Caller,
+        key: Option<RequestKey>,
+        command: Result<Command, Refusal>,
+    ) -> Result<(u64, Arc<Planned>), Status> {
         if let Some(key) = key {
             let outcome = self.execute_if(caller.clone(), key, command).await?;
             return Ok((outcome.revision, planned_by(&outcome)));
@@ -279,7 +288,7 @@ impl Core {
         Ok((revision, planned_by(&outcome)))
     }
 
-    fn disturbed(&self, caller: &Caller, planned: &Planned) -> Vec<v1::DisturbedOperation> {
+    pub(super) fn disturbed(&self, caller: &Caller, planned: &Planned) -> Vec<v1::DisturbedOperation> {
         self.consensus
             .with_view(|view| planned.disturbed.iter().map(|d| shown(&view.state.0, caller, d)).collect())
     }

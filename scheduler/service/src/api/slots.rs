@@ -1,4 +1,4 @@
-//! `SlotService`: machine time by the hour.
+//! `SlotService` and `SlotExtensionService`: machine time by the hour.
 
 use super::booking::shown_lots;
 use super::capacity::sees_plant;
@@ -6,12 +6,15 @@ use super::status::{failure, refused};
 use super::{Core, key, path};
 use crate::planner::Work;
 use crate::wire::{Mapped, booking as wire, required};
+use millpool_alliance::documents::Extension;
+use millpool_alliance::fulfilment::slot::ExtendSlot;
 use millpool_alliance::fulfilment::{FreeSlots, Fulfil, HourlyMachine, SlotRequest, SlotSearch};
-use millpool_alliance::{Caller, Command, Reason, Refusal, State};
+use millpool_alliance::{Booking, BookingId, Caller, Command, Entry, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
 use std::mem::take;
+use std::sync::Arc;
 use tonic::Status;
 
 pub(super) async fn list(
@@ -87,6 +90,60 @@ pub(super) async fn book(
     let outcome = core.execute_if(caller, key, command).await?;
     let booking = shown_lots(&core, outcome.result.as_ref().map_or(&[][..], |reply| reply.lots()))?;
     Ok(v1::BookSlotResponse { header: Some(core.header(outcome.revision)), booking: Some(booking) })
+}
+
+pub(super) async fn extend(
+    core: Core,
+    caller: Caller,
+    mut request: v1::ExtendSlotRequest,
+) -> Result<v1::ExtendSlotResponse, Status> {
+    let request_id = take(&mut request.request_id);
+    let key = (!request.preview).then(|| key(path::ExtendSlot, &request_id, &request)).transpose()?;
+    let booking = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
+    let extension = ExtendSlot { booking, extra_s: request.extra_s, price_max_fen: request.price_max_fen };
+    let (revision, lots, response) = match key {
+        Some(key) => {
+            let outcome =
+                core.execute(caller, key, Command::carrying(Extension::ExtendSlot(extension))).await?;
+            let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
+            (outcome.revision, lots.to_vec(), v1::ExtendSlotResponse::default())
+        }
+        None => {
+            core.linearize().await?;
+            let state = core.applied().as_of(core.clock.now_s());
+            let revision = state.revision();
+            let tried = core
+                .planner
+                .turns
+                .run(Work::Report, caller.clone(), move || preview(state, caller, extension));
+            let (lots, response) = tried.await.map_err(failure)?.map_err(|r| refused(&r))?;
+            (revision, lots, response)
+        }
+    };
+    Ok(v1::ExtendSlotResponse {
+        header: Some(core.header(revision)),
+        booking: Some(shown_lots(&core, &lots)?),
+        end_s: lots.first().and_then(|lot| lot.completes_at()).unwrap_or(0),
+        ..response
+    })
+}
+
+/// The slot as an extension would leave it, and the figures of a preview.
+fn preview(
+    mut state: State,
+    caller: Caller,
+    extension: ExtendSlot,
+) -> Result<(Vec<Arc<Booking>>, v1::ExtendSlotResponse), Refusal> {
+    let id = extension.booking;
+    let extra_max_s = state.longest_extension_s(&caller, &id)?;
+    let price_fen = |state: &State| state.bookings().get(&id).map_or(0, |lot| lot.promise.price.total_fen());
+    let was_fen = price_fen(&state);
+    if extension.extra_s != 0 {
+        let command = Command::carrying(Extension::ExtendSlot(extension));
+        state.attempt(state.revision() + 1, &Entry { at: state.now(), caller, request: None, command })?;
+    }
+    let added_fen = price_fen(&state) - was_fen;
+    Ok((state.lots(&id).to_vec(), v1::ExtendSlotResponse { added_fen, extra_max_s, ..Default::default() }))
 }
 
 pub(super) async fn list_machines(

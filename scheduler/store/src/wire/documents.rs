@@ -15,7 +15,12 @@ const KINDS: [(DocumentKind, Kind); 2] =
 
 map!(Document => pb::Document, |own| write(own), |wire| read(wire));
 
-oneof! { mod extension, "document.extension", Extension => Carried { OwnEdit, OwnTables, } }
+oneof! {
+    mod extension, "document.extension", Extension => Carried {
+        OwnEdit, OwnTables,
+        PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
+    }
+}
 
 fn write(document @ Document { key, content, .. }: &Document) -> pb::Document {
     if let Some(carried) = document.extension() {

@@ -3,6 +3,7 @@
 use super::convert::bytes_32;
 use super::{Mapped, registry, remote, unknown_enum};
 use millpool_alliance::ledger::ownership::Assumptions;
+use millpool_alliance::ledger::vat::{PutVatProfile, VatAdjustment, VatImage, VatRate};
 use millpool_alliance::ledger::*;
 use millpool_alliance::registry::GridFactor;
 use millpool_alliance::remote::RemoteCommand;
@@ -24,11 +25,6 @@ structs! {
         source, started_at: started_at_s, finished_at: finished_at_s, setup_s, run_s, excluded_s,
         setup_rate_fen_per_hour, rate_fen_per_hour, metered_fen, capped, pieces_ordered, pieces_good,
         pieces_scrapped, pieces_charged, energy_measured, grid_factor,
-    }
-    Item => v1::LedgerItem {
-        kind, booking: booking_id, lot, operation, reference, buyer: buyer_id, member: member_id,
-        machine: machine_id, five_axis, refers_to, note, machine_s, energy_wh, carbon_g, late_s, evidence,
-        value_date,
     }
     Posting => v1::Posting { account, amount_fen, line }
     LedgerEntry => v1::LedgerEntry { id, month, at: posted_at_s, item, postings }
@@ -71,8 +67,13 @@ structs! {
     ChangedField => v1::ChangedField { name, before, after }
     ChangeRecord => v1::ChangeRecord { action, subject, buyer: buyer_id, member: member_id, fields }
     BillingProfile => v1::BillingProfile {
-        account, legal_name, tax_number, address, bank_name, bank_account, payment_days, revision,
+        account, legal_name, tax_number, address, bank_name, bank_account, payment_days, revision;
+        vat_bp, vat_since_month,
     }
+    PutVatProfile => pb::PutVatProfile { profile, vat_bp, from: from_month }
+    VatRate => pb::VatRate { member: member_id, from: from_month, vat_bp }
+    VatAdjustment => pb::VatAdjustment { member: member_id, month, entry: entry_id, origin: origin_month, net_fen }
+    VatImage => pb::VatImage { rates, adjustments }
     Hearing => pb::Hearing { entry, account, answer, answered_at, answer_by, credit_entry, alliance_fen }
     SetOff => pb::SetOff { account, fen }
     Closing => pb::Closing { month, due_day, set_offs }
@@ -85,6 +86,32 @@ structs! {
     Assumptions => v1::OwnershipAssumptions {
         purchase_fen, life_years, residual_bp, interest_bp, maintenance_bp, fixed_fen_per_year,
         running_fen_per_hour,
+    }
+}
+
+structs! {
+    mod item_fields, Item => v1::LedgerItem {
+        kind, booking: booking_id, lot, operation, reference, buyer: buyer_id, member: member_id,
+        machine: machine_id, five_axis, refers_to, note, machine_s, energy_wh, carbon_g, late_s, evidence,
+        value_date,
+    }
+}
+
+// Input VAT has its own kind only in messages, because `Kind` cannot grow.
+map! {
+    message "LedgerItem", Item => v1::LedgerItem,
+    |own| {
+        let mut item = item_fields::wire(own);
+        if own.is_input_vat() {
+            item.set_kind(v1::EntryKind::InputVat);
+        }
+        item
+    },
+    |mut wire| {
+        if wire.kind() == v1::EntryKind::InputVat {
+            wire.set_kind(v1::EntryKind::Compensation);
+        }
+        item_fields::read(wire)
     }
 }
 

@@ -32,6 +32,7 @@ pub mod people;
 pub mod planning;
 pub mod registry;
 pub mod remote;
+mod slots;
 pub mod snapshot;
 mod station;
 pub mod tally;

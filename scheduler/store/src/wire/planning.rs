@@ -3,6 +3,7 @@
 use super::convert::{check_window, or_default, present, windows};
 use super::{Mapped, narrow, registry, required, unknown_enum};
 use millpool_alliance::calendar::{Block, Calendar, CalendarDay, format_day, parse_day};
+use millpool_alliance::holidays::{HolidayImage, Holidays, PutHolidays};
 use millpool_alliance::import::{Import, Imported, Row};
 use millpool_alliance::notice::Notice;
 use millpool_alliance::planning::{Blocking, Planned, Planning};
@@ -25,6 +26,9 @@ structs! {
         outcome, machine: machine_id; field, message, typed_message
     }
     Planned => pb::Planned { calendar, imported, disturbed }
+    Holidays => v1::Holidays { buyer: buyer_id, days, revision }
+    PutHolidays => pb::PutHolidays { holidays, zones, accept_disturbance }
+    HolidayImage => pb::HolidayImage { holidays }
 }
 
 variants! {

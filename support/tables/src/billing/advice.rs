@@ -1,9 +1,9 @@
 //! What a statement says about its payment.
 
-use super::decimal;
+use super::{decimal, percent};
 use crate::write::{Language, bilingual};
 use millpool_messages::msg;
-use millpool_proto::v1::{BillingProfile, PaymentAdvice, Statement};
+use millpool_proto::v1::{BillingProfile, MemberInvoiceRate, PaymentAdvice, Statement};
 
 /// Labelled texts.
 type Rows = Vec<(&'static str, String)>;
@@ -68,7 +68,14 @@ pub(super) fn terms(statement: &Statement, advice: &PaymentAdvice) -> Rows {
         1.. => bilingual(msg!("label-advice-company-pays", "You pay the alliance")),
     };
     let if_payable = |text: String| if advice.payable_fen == 0 { String::new() } else { text };
-    let rates: Vec<_> = advice.vat_bp.iter().map(|bp| format!("{}%", f64::from(*bp) / 100.0)).collect();
+    let taxed = |it: &MemberInvoiceRate| {
+        format!("{} × {} = {}", percent(it.vat_bp), decimal(it.net_fen, 2), decimal(it.vat_fen, 2))
+    };
+    // A member with its own rate needs that one for its invoice, not the buyers'.
+    let rates = match &statement.invoice {
+        Some(invoice) => invoice.rates.iter().map(taxed).collect::<Vec<_>>().join("; "),
+        None => advice.vat_bp.iter().copied().map(percent).collect::<Vec<_>>().join(", "),
+    };
     let id = statement.account.as_ref().map_or("", |account| account.id.as_str());
     let mut rows = vec![
         (
@@ -89,7 +96,7 @@ pub(super) fn terms(statement: &Statement, advice: &PaymentAdvice) -> Rows {
             bilingual(msg!("label-advice-reference", "Payment reference")),
             if_payable(format!("{} {id}", statement.month)),
         ),
-        (bilingual(msg!("label-advice-vat-rate", "VAT rate")), rates.join(", ")),
+        (bilingual(msg!("label-advice-vat-rate", "VAT rate")), rates),
     ];
     rows.retain(|(_, value)| !value.is_empty());
     rows

@@ -2,7 +2,7 @@
 
 use super::{decimal, labels, local_time};
 use crate::write::Language;
-use millpool_proto::v1::{Account, AccountKind, LedgerEntry};
+use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerEntry};
 use std::collections::BTreeSet;
 
 /// An account's name in the journal. Different accounts have different names.
@@ -48,7 +48,9 @@ pub fn journal(entries: &[LedgerEntry], utc_offset_s: i32) -> String {
         transactions +=
             &format!("\n{date}{value_date} ({}) {text}  ; month:{}{refers}\n", entry.id, entry.month);
         for posting in &entry.postings {
-            let account = journal_account(&posting.account.clone().unwrap_or_default());
+            let posted = posting.account.clone().unwrap_or_default();
+            let is_input_vat = (item.kind(), posted.kind()) == (EntryKind::InputVat, AccountKind::Tax);
+            let account = journal_account(&posted) + if is_input_vat { ":input" } else { "" };
             transactions += &format!("    {account:<40}  {:>14} CNY\n", decimal(posting.amount_fen, 2));
             accounts.insert(format!("account {account}\n"));
         }

@@ -3,7 +3,9 @@
 
 use crate::write::{Language, bilingual};
 use millpool_messages::msg;
-use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerItem, Statement, UsageSource};
+use millpool_proto::v1::{
+    Account, AccountKind, EntryKind, LedgerItem, Statement, StatementLine, UsageSource,
+};
 
 /// The notice on every statement.
 pub const NOTICE: &str = "This statement is not a tax invoice.|本对账单不是税务发票。";
@@ -42,6 +44,7 @@ pub fn kind(kind: EntryKind) -> &'static str {
         EntryKind::OneOffCost => bilingual(msg!("label-ledger-one-off-cost", "One-off cost")),
         EntryKind::CreditReversal => bilingual(msg!("label-advice-credit-reversal", "Credit reversal")),
         EntryKind::SetOff => bilingual(msg!("label-advice-set-off", "Set-off")),
+        EntryKind::InputVat => bilingual(msg!("label-invoice-input-vat", "VAT on income")),
         EntryKind::Payment => bilingual(msg!("label-ledger-payment", "Payment")),
         EntryKind::PaymentReversal => bilingual(msg!("label-ledger-payment-reversal", "Payment reversal")),
     }
@@ -107,9 +110,37 @@ pub fn job(item: &LedgerItem) -> String {
     }
 }
 
+/// The totals of a member with a VAT rate, as they will be once the open months are closed. An export with proofs has no invoice,
+/// and shows the VAT that is posted.
+fn gross_totals(statement: &Statement) -> Option<Vec<(&'static str, i64)>> {
+    let is_member = statement.account.as_ref().is_some_and(|account| account.kind() == AccountKind::Member);
+    let is_vat = |line: &&StatementLine| line.item.iter().any(|item| item.kind() == EntryKind::InputVat);
+    let posted_fen =
+        statement.lines.iter().filter(is_vat).map(|line| line.amount_fen).reduce(i64::saturating_add);
+    let (net_fen, vat_fen, unposted_fen) = match (&statement.invoice, posted_fen.filter(|_| is_member)) {
+        (Some(invoice), _) => (invoice.net_fen, invoice.vat_fen, invoice.unposted_vat_fen),
+        (None, posted_fen) => (statement.total_fen.saturating_sub(posted_fen?), posted_fen?, 0),
+    };
+    let (gross_fen, closing_fen) =
+        (net_fen.saturating_add(vat_fen), statement.closing_fen.saturating_add(unposted_fen));
+    let opening_fen = closing_fen.saturating_sub(gross_fen).saturating_add(statement.paid_fen);
+    Some(vec![
+        (bilingual(msg!("label-ledger-opening-balance", "Opening balance")), opening_fen),
+        (bilingual(msg!("label-ledger-fee-deducted", "Fee deducted")), statement.fee_fen),
+        (bilingual(msg!("label-ledger-net-income", "Net income")), net_fen),
+        (kind(EntryKind::InputVat), vat_fen),
+        (bilingual(msg!("label-invoice-gross", "To invoice")), gross_fen),
+        (bilingual(msg!("label-ledger-received", "Received")), statement.paid_fen),
+        (bilingual(msg!("label-ledger-balance-receivable", "Balance receivable")), closing_fen),
+    ])
+}
+
 /// A statement's totals in fen, named from its account's side. The closing balance is last.
 pub fn totals(statement: &Statement) -> Vec<(&'static str, i64)> {
     let Statement { opening_fen, total_fen, tax_fen, fee_fen, paid_fen, closing_fen, .. } = *statement;
+    if let Some(totals) = gross_totals(statement) {
+        return totals;
+    }
     let mut totals = vec![(bilingual(msg!("label-ledger-opening-balance", "Opening balance")), opening_fen)];
     match statement.account.as_ref().map(Account::kind) {
         Some(AccountKind::Buyer) => totals.extend([

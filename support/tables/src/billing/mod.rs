@@ -28,3 +28,7 @@ fn decimal(value: i64, places: u32) -> String {
     }
     format!("{}{whole}.{:02$}", if value < 0 { "-" } else { "" }, digits % unit, places as usize)
 }
+
+fn percent(bp: u32) -> String {
+    format!("{}%", f64::from(bp) / 100.0)
+}

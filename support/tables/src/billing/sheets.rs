@@ -1,10 +1,10 @@
 //! Statements and settlements as spreadsheets. A CSV file has the first sheet only, so its rows repeat the month and status.
 
-use super::{advice, labels, local_time};
+use super::{advice, labels, local_time, percent};
 use crate::export::{blank, ratio};
 use crate::write::{Format, Language, Table, Value, bilingual, workbook};
 use millpool_messages::msg;
-use millpool_proto::v1::{Account, AccountKind, Settlement, Statement, StatementLine};
+use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerItem, Settlement, Statement, StatementLine};
 
 /// A row's cells, each with its column's name.
 type Row = Vec<(&'static str, Value)>;
@@ -40,9 +40,10 @@ fn line(line: &StatementLine, statement: &Statement, language: Language) -> Row 
     let item = line.item.clone().unwrap_or_default();
     let word = |both| Value::from(language.choose(both));
     let time = |at_s| if at_s == 0 { blank() } else { Value::Time(local_time(at_s, statement.utc_offset_s)) };
+    let unless_zero = |value| if value == Value::Number(0.0) { blank() } else { value };
     let mut row = vec![
-        (bilingual(msg!("label-statement-line", "line")), ratio(line.number, 1)),
-        (bilingual(msg!("label-statement-entry", "entry")), ratio(line.entry_id, 1)),
+        (bilingual(msg!("label-statement-line", "line")), unless_zero(ratio(line.number, 1))),
+        (bilingual(msg!("label-statement-entry", "entry")), unless_zero(ratio(line.entry_id, 1))),
         (bilingual(msg!("label-statement-posted", "posted")), time(line.posted_at_s)),
         (bilingual(msg!("label-statement-kind", "kind")), word(labels::kind(item.kind()))),
         (bilingual(msg!("label-statement-booking", "booking")), item.booking_id.as_str().into()),
@@ -140,7 +141,6 @@ fn line(line: &StatementLine, statement: &Statement, language: Language) -> Row 
     ));
     let number =
         if labels::job(&item) == item.booking_id { blank() } else { item.operation.saturating_add(1).into() };
-    let unless_zero = |value| if value == Value::Number(0.0) { blank() } else { value };
     row.extend([
         (bilingual(msg!("label-statement-late-s", "late (s)")), unless_zero(ratio(item.late_s, 1))),
         (
@@ -157,11 +157,26 @@ fn line(line: &StatementLine, statement: &Statement, language: Language) -> Row 
     row
 }
 
+/// The lines of VAT that closing the month will add to a member's statement. They have no numbers yet.
+fn previewed_vat(statement: &Statement) -> impl Iterator<Item = StatementLine> {
+    let rates = statement.invoice.iter().filter(|_| statement.provisional).flat_map(|invoice| &invoice.rates);
+    rates.filter(|rate| rate.vat_fen != 0).map(|rate| {
+        let item = LedgerItem {
+            kind: EntryKind::InputVat.into(),
+            reference: percent(rate.vat_bp),
+            ..Default::default()
+        };
+        StatementLine { item: Some(item), amount_fen: rate.vat_fen, ..Default::default() }
+    })
+}
+
 /// A statement's lines with their evidence. A workbook also has sheets for the bookings and the totals.
 pub fn statement(statement: &Statement, language: Language, format: Format) -> Result<Vec<u8>, String> {
-    let lines = table(bilingual(msg!("label-statement-lines", "Lines")), &statement.lines, language, |one| {
-        line(one, statement, language)
-    });
+    let row = |one: &StatementLine| line(one, statement, language);
+    let mut lines = table(bilingual(msg!("label-statement-lines", "Lines")), &statement.lines, language, row);
+    lines
+        .rows
+        .extend(previewed_vat(statement).map(|one| row(&one).into_iter().map(|(_, value)| value).collect()));
     let bookings = table(
         bilingual(msg!("label-statement-bookings", "Bookings")),
         &statement.bookings,

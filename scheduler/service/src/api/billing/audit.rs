@@ -3,7 +3,7 @@
 use super::*;
 use crate::records::{Prover, Side};
 use millpool_alliance::Format;
-use millpool_alliance::ledger::{Body, Key};
+use millpool_alliance::ledger::Key;
 use millpool_messages::msg;
 
 impl Core {
@@ -67,11 +67,8 @@ pub(crate) async fn export_statement(
             .into());
         }
         let (statement, mut records) = (books.statement(&account, month)?, Vec::new());
-        for record in books.records.scan(ledger, ledger.records_in(month), Filter::Account(&account)) {
-            let record = record?;
-            if matches!(record.body, Body::Entry(_)) {
-                records.push(prover.prove(&record, side)?);
-            }
+        for entry in books.entries_of(month, 0, Filter::Account(&account)) {
+            records.push(prover.prove(&entry?.0, side)?);
         }
         let seal = ledger
             .seal_of(&account, month)

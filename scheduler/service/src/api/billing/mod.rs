@@ -15,7 +15,7 @@ use crate::planner::Work;
 use crate::records::{Filter, Records};
 use crate::wire::{Mapped, ledger as wire, required};
 use millpool_alliance::command::{Caller, Request};
-use millpool_alliance::ledger::{Account, AccountingCommand, Billing, LedgerEntry, Month};
+use millpool_alliance::ledger::{Account, AccountingCommand, Billing, Body, LedgerEntry, Month, Record};
 use millpool_alliance::{Command, Reason, Refusal, Reply, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
@@ -131,6 +131,23 @@ impl Books {
                 self.state.check_account(&account).map(|()| account)
             }
         }
+    }
+
+    /// The records of a month's entries, from the index `first` on.
+    fn entries_of(
+        &self,
+        month: Month,
+        first: u64,
+        filter: Filter<'_>,
+    ) -> impl Iterator<Item = io::Result<(Record, Arc<LedgerEntry>)>> {
+        let ranges = self.state.entry_ranges(month).map(|range| range.start.max(first)..range.end);
+        let records = ranges.into_iter().filter(|range| !range.is_empty());
+        let records = records.flat_map(move |range| self.records.scan(self.state.ledger(), range, filter));
+        let of_month = move |record: Record| match record.body.clone() {
+            Body::Entry(entry) if entry.month == month => Some((record, entry)),
+            _ => None,
+        };
+        records.filter_map(move |record| record.map(of_month).transpose())
     }
 
     /// The indices of a month's records from a page's start on.

@@ -18,7 +18,8 @@ pub(crate) async fn list_months(
     request: v1::ListMonthsRequest,
 ) -> Result<v1::ListMonthsResponse, Status> {
     core.books(caller, request.consistency, |books| {
-        let (state, ledger, own) = (&books.state, books.state.ledger(), books.own.as_ref());
+        let state = &books.state.with_input_vat();
+        let (ledger, own) = (state.ledger(), books.own.as_ref());
         let open = state.open_month();
         let months: BTreeSet<Month> =
             ledger.periods().values().map(|period| period.month).chain([open]).collect();
@@ -63,11 +64,13 @@ fn transfer(state: &State, totals: Totals) -> Option<v1::Transfer> {
         amount_fen: balance.abs(),
         outstanding_fen: ledger.outstanding_fen(account, month) - unposted_fen,
         set_off_fen,
-        profile: Some(state.statement_profile(account)).filter(|profile| profile.revision != 0).wire(),
+        profile: Some(receivables::shown(state, &state.statement_profile(account)))
+            .filter(|it| it.revision != 0),
     })
 }
 
 fn settlement(state: &State, month: Month) -> v1::Settlement {
+    let state = &state.with_input_vat();
     let (ledger, closed_at) = (state.ledger(), state.ledger().closed_at(month));
     let open = ledger
         .disputes()
@@ -113,11 +116,9 @@ pub(crate) async fn list_journal(
     request: v1::ListJournalRequest,
 ) -> Result<v1::ListJournalResponse, Status> {
     core.books(caller, request.consistency, move |books| {
-        let rest = books.records.entries(
-            books.state.ledger(),
-            books.rest_of(&request.month, &request.page)?,
-            Filter::All,
-        );
+        let (month, first) =
+            (books.month(&request.month)?, books.rest_of(&request.month, &request.page)?.start);
+        let rest = books.entries_of(month, first, Filter::All).map(|found| found.map(|(_, entry)| entry));
         let (entries, next_page_token) = page(rest, page_size(&request.page)?, |entry| entry.id - 1)?;
         let utc_offset_s = books.state.policy().commercial.offset_s();
         Ok(v1::ListJournalResponse {

@@ -3,6 +3,8 @@
 use super::*;
 use millpool_alliance::BookingId;
 use millpool_alliance::calendar::format_day;
+use millpool_alliance::documents::Extension;
+use millpool_alliance::ledger::vat::PutVatProfile;
 use millpool_alliance::ledger::{BillingProfile, Totals};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -15,7 +17,20 @@ fn owed_fen(account: &Account, fen: i64) -> i64 {
     if account.is_buyer() { fen } else { fen.saturating_neg() }
 }
 
-/// How a company's statement is paid.
+/// Payment details, with a member's present VAT rate.
+pub(super) fn shown(state: &State, profile: &BillingProfile) -> v1::BillingProfile {
+    let rate = match &profile.account {
+        Account::Member(member) => state.member_vat_rate(member, state.open_month()),
+        _ => None,
+    };
+    v1::BillingProfile {
+        vat_bp: rate.map(|rate| rate.vat_bp),
+        vat_since_month: rate.map(|rate| rate.from).wire(),
+        ..profile.wire()
+    }
+}
+
+/// How a company's statement is paid. The balances of `state` include the members' VAT of open months.
 pub(super) fn advice(
     state: &State,
     account: &Account,
@@ -33,8 +48,8 @@ pub(super) fn advice(
     let set_off_fen = state.set_off_fen(account, month);
     v1::PaymentAdvice {
         issuer: state.billing_profile(&Account::Bank).wire(),
-        company: state.statement_profile(account).wire(),
-        payable_fen: owed_fen(account, statement.closing_fen - set_off_fen),
+        company: Some(shown(state, &state.statement_profile(account))),
+        payable_fen: owed_fen(account, state.ledger().totals(account, month).closing_fen() - set_off_fen),
         set_off_fen,
         due_date: state.due_day(month).map(format_day).unwrap_or_default(),
         vat_bp: statement.lines.iter().filter_map(rate).collect::<BTreeSet<_>>().into_iter().collect(),
@@ -54,7 +69,7 @@ pub(crate) async fn get_billing_profile(
         let account = if is_alliance { Account::Bank } else { books.account(request.account)? };
         Ok(v1::GetBillingProfileResponse {
             header: books.header(),
-            profile: books.state.billing_profile(&account).wire(),
+            profile: Some(shown(&books.state, &books.state.billing_profile(&account))),
         })
     })
     .await
@@ -68,11 +83,35 @@ pub(crate) async fn put_billing_profile(
     let key = key(path::PutBillingProfile, &take(&mut request.request_id), &request)?;
     let mut profile = required("profile", request.profile).map_err(|refusal| refused(&refusal))?;
     profile.account.get_or_insert_with(|| Account::of(&caller).unwrap_or(Account::Bank).wire());
+    let vat_bp = profile.vat_bp;
     let profile = BillingProfile::read(profile).map_err(|refusal| refused(&refusal))?;
     let account = profile.account.clone();
-    let (header, _) =
-        core.bill(caller, key, Ok(Billing::Accounting(AccountingCommand::PutProfile(profile)))).await?;
-    Ok(v1::PutBillingProfileResponse { header, profile: core.applied().billing_profile(&account).wire() })
+    let plausible = match request.confirmed {
+        true => Ok(()),
+        false => core.applied().question_profile(&caller, &profile, vat_bp),
+    };
+    let command = plausible.and_then(|()| profile_command(profile, vat_bp, &request.vat_from_month));
+    let revision = core.execute_if(caller, key, command).await?.revision;
+    let state = core.applied();
+    let profile = Some(shown(&state, &state.billing_profile(&account)));
+    Ok(v1::PutBillingProfileResponse { header: Some(core.header(revision)), profile })
+}
+
+fn profile_command(profile: BillingProfile, vat_bp: Option<u32>, month: &str) -> Result<Command, Refusal> {
+    let refuse = |accepted| Refusal::of_field(Reason::InvalidField, "vat_from_month", month, accepted);
+    let from = (!month.is_empty()).then(|| Month::parse(month)).transpose();
+    let from = from.map_err(|_| refuse(msg!("accepted-month", "a year and month, such as 2027-01")))?;
+    match (vat_bp, from) {
+        (Some(vat_bp), _) => {
+            Ok(Command::carrying(Extension::PutVatProfile(PutVatProfile { profile, vat_bp, from }.into())))
+        }
+        (None, Some(_)) => {
+            Err(refuse(msg!("accepted-month-with-vat", "empty, unless the request has a VAT rate")))
+        }
+        (None, None) => {
+            Ok(Command::Billing(Billing::Accounting(AccountingCommand::PutProfile(profile)).into()))
+        }
+    }
 }
 
 fn aged(state: &State, totals: &Totals) -> v1::AgedBalance {
@@ -98,9 +137,10 @@ pub(crate) async fn get_ageing(
     request: v1::GetAgeingRequest,
 ) -> Result<v1::GetAgeingResponse, Status> {
     core.books(caller, request.consistency, |books| {
-        let all = books.state.ledger().all_totals(books.state.open_month());
+        let state = books.state.with_input_vat();
+        let all = state.ledger().all_totals(state.open_month());
         let unpaid = all.filter(|totals| !totals.account.id().is_empty() && totals.closing_fen() != 0);
-        let mut balances: Vec<_> = unpaid.map(|totals| aged(&books.state, &totals)).collect();
+        let mut balances: Vec<_> = unpaid.map(|totals| aged(&state, &totals)).collect();
         balances.sort_by_key(|balance| Reverse((balance.overdue_days, balance.total_fen)));
         Ok(v1::GetAgeingResponse { header: books.header(), balances })
     })

@@ -17,11 +17,44 @@ pub(crate) async fn get_statement(
         let (account, month) = (books.account(request.account)?, books.month(&request.month)?);
         let mut statement = books.statement(&account, month)?;
         if !account.id().is_empty() {
-            statement.advice = Some(receivables::advice(&books.state, &account, month, &statement));
+            let gross = books.state.with_input_vat();
+            statement.advice = Some(receivables::advice(&gross, &account, month, &statement));
+            statement.invoice = invoice(&gross, &account, month, &statement);
         }
         Ok(v1::GetStatementResponse { header: books.header(), statement: Some(statement) })
     })
     .await
+}
+
+/// What a member with a VAT rate invoices for a month. The balances of `gross` include the VAT of open months.
+fn invoice(
+    gross: &State,
+    account: &Account,
+    month: Month,
+    statement: &v1::Statement,
+) -> Option<v1::MemberInvoice> {
+    let Account::Member(member) = account else { return None };
+    let is_income =
+        |line: &&v1::StatementLine| line.item.iter().all(|item| item.kind() != v1::EntryKind::InputVat);
+    let net_fen = statement.lines.iter().filter(is_income).map(|line| line.amount_fen).sum();
+    let rates: Vec<_> = gross
+        .taxed_income(member, month, net_fen)
+        .into_iter()
+        .map(|part| v1::MemberInvoiceRate {
+            vat_bp: part.vat_bp,
+            net_fen: part.net_fen,
+            vat_fen: part.vat_fen(),
+        })
+        .collect();
+    let vat_fen: i64 = rates.iter().map(|rate| rate.vat_fen).sum();
+    let unposted_vat_fen = gross.ledger().totals(account, month).closing_fen() - statement.closing_fen;
+    (!rates.is_empty()).then_some(v1::MemberInvoice {
+        net_fen,
+        vat_fen,
+        gross_fen: net_fen + vat_fen,
+        rates,
+        unposted_vat_fen,
+    })
 }
 
 impl Books {
@@ -29,8 +62,9 @@ impl Books {
         let ledger = self.state.ledger();
         let (totals, closed_at) = (ledger.totals(account, month), ledger.closed_at(month));
         within("statement lines (count)", totals.lines as i64, 0, LINES_MAX)?;
-        let entries = self.records.entries(ledger, ledger.records_in(month), Filter::Account(account));
-        let lines = entries.filter_map(|entry| entry.map(|entry| wire::line(&entry, account)).transpose());
+        let entries = self.entries_of(month, 0, Filter::Account(account));
+        let lines =
+            entries.filter_map(|entry| entry.map(|(_, entry)| wire::line(&entry, account)).transpose());
         let lines: Vec<_> = lines.take(totals.lines as usize).collect::<io::Result<_>>()?;
         let (buyer_names, member_names) = self.names(&lines);
         let mut statement = v1::Statement {

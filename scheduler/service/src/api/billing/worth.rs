@@ -55,8 +55,12 @@ pub(crate) async fn get_machine_income(
         let own = owners.filter(|owner| owner.member.as_str() == account.id()).map(|owner| owner.machine);
         let mut machines: BTreeMap<_, _> =
             own.map(|id| (id.clone(), utilisation(state, &id, month))).collect();
-        for entry in books.records.entries(ledger, ledger.records_in(month), Filter::Account(&account)) {
-            let entry = entry?;
+        let mut net_fen = ledger.totals(&account, month).total_fen;
+        for entry in books.entries_of(month, 0, Filter::Account(&account)) {
+            let (_, entry) = entry?;
+            if let Some(vat) = entry.posting(&account).filter(|_| entry.item.is_input_vat()) {
+                net_fen += vat.amount_fen;
+            }
             let machine = entry.item.machine.as_ref().and_then(|id| machines.get_mut(id));
             if let Some((machine, posting)) = machine.zip(entry.posting(&account)) {
                 machine.income_fen -= posting.amount_fen;
@@ -67,7 +71,7 @@ pub(crate) async fn get_machine_income(
             header: books.header(),
             month: month.to_string(),
             total_fen: match state.viewer().cover(None) {
-                true => ledger.totals(&account, month).total_fen,
+                true => net_fen,
                 false => machines.values().map(|machine| machine.income_fen).sum(),
             },
             machines: machines.into_values().collect(),

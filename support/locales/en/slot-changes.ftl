@@ -1,0 +1,11 @@
+accepted-extension-price = the added time costs { MONEY($added_fen) }; check the price and extend again
+accepted-running-slot = slot { $value } is over, lost or cancelled; book a new slot instead
+accepted-slot-extension = add a multiple of 30 minutes; the whole slot lasts at most 24 hours
+accepted-still-hourly = the plant no longer lets this machine by the hour, so the slot cannot be extended
+event-slot-extended = The slot was extended until { TIME($end) }
+event-slot-occupied = By the plant’s reports, other work occupied the machine for { COUNT($minutes) } minutes of the slot; that time is not charged
+event-slot-was-free = The plant has reported that its other work ended before the slot, so the slot is charged; dispute the charge if the machine was not available
+field-extra_s = the added time
+    .unit = seconds
+slot-no-extension = the machine is not free after this slot; book another slot
+slot-shorter-extension = the machine is free for only { COUNT($minutes) } minutes after this slot; extend it by at most that

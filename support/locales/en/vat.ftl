@@ -1,0 +1,10 @@
+accepted-if-confirmed-tax-letter = The tax number contains the letter { $letter }, but a unified social credit code never has I, O, S, V or Z. Check for 1, 0, 5, U or 2
+accepted-if-confirmed-tax-number = The tax number’s check digit does not match. Compare it with the business licence
+accepted-if-confirmed-vat = { $rate } is not a usual VAT rate (13, 9, 6, 5, 3, 1 or 0 %). Check for a typing error
+accepted-member-vat = only a member has its own VAT rate; the alliance’s is in the policy
+accepted-month-with-vat = a first month needs a VAT rate
+accepted-vat-month = a VAT rate starts in a month that is not closed, { $open } at the latest
+event-vat-rate-changed = The VAT rate of { $name } is { $rate } from { $month } on; compare it with its invoices
+field-vat_from_month = the first month of the rate
+label-invoice-gross = To invoice
+label-invoice-input-vat = VAT on income

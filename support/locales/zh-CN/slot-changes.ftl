@@ -1,0 +1,11 @@
+accepted-extension-price = 延长部分的费用为 { MONEY($added_fen) }，请核对后重新提交
+accepted-running-slot = 时段 { $value } 已结束、失效或取消，请另订新时段
+accepted-slot-extension = 延长时间应为 30 分钟的整数倍，且总时长不超过 24 小时
+accepted-still-hourly = 工厂已停止按时出租该设备，无法延长时段
+event-slot-extended = 时段已延长至 { TIME($end) }
+event-slot-occupied = 根据工厂的报工记录，时段内有 { COUNT($minutes) } 分钟设备被其他任务占用，该部分不计费
+event-slot-was-free = 工厂补报其他任务在时段开始前已完工，该时段照常计费；如当时设备无法使用，请对该笔费用提出异议
+field-extra_s = 延长时间
+    .unit = seconds
+slot-no-extension = 该时段之后设备不空闲，请另订时段
+slot-shorter-extension = 该时段之后设备仅空闲 { COUNT($minutes) } 分钟，请缩短延长时间

@@ -1,0 +1,10 @@
+accepted-if-confirmed-tax-letter = 税号中含有字母 { $letter }，而统一社会信用代码不使用 I、O、S、V、Z，请核对是否应为 1、0、5、U、2
+accepted-if-confirmed-tax-number = 税号的校验位不符，请对照营业执照核对是否输错
+accepted-if-confirmed-vat = { $rate } 不是常见的增值税税率或征收率（13%、9%、6%、5%、3%、1%、0%），请核对是否输错
+accepted-member-vat = 只有成员企业可以设置自己的增值税税率；联盟的税率在规则中设置
+accepted-month-with-vat = 填写起始月份时须同时填写增值税税率
+accepted-vat-month = 税率的起始月份须为尚未结账的月份，且不晚于 { $open }
+event-vat-rate-changed = { $name } 的增值税税率自 { $month } 起为 { $rate }，请与其开具的发票核对
+field-vat_from_month = 税率起始月份
+label-invoice-gross = 应开票金额（含税）
+label-invoice-input-vat = 开票税额
