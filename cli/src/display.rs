@@ -130,7 +130,7 @@ pub fn time(seconds: i64, clock: &Clock) -> String {
 const AHEAD_MAX_S: u64 = 366 * 86_400;
 
 /// What a coordinator says, with its numbers as people write them: the contract has money in fen, and times in seconds since
-/// 1970. `field` is what it speaks of; empty where it says that itself.
+/// 1970 or in UTC. `field` is what it speaks of; empty where it says that itself.
 pub fn legible(text: &str, field: &str, clock: &Clock) -> String {
     let (mut field, mut legible) = (field, String::new());
     for word in text.split_inclusive(char::is_whitespace) {
@@ -138,11 +138,18 @@ pub fn legible(text: &str, field: &str, clock: &Clock) -> String {
         if bare.contains('_') {
             field = bare;
         }
-        let is_time = |at_s: i64| match field {
-            // A plant's own numbers may have ten digits, too.
-            "" => at_s.abs_diff(clock.now_s()) <= AHEAD_MAX_S,
-            _ => field.ends_with("_s") && at_s > 1_000_000_000,
+        // A quoted word is the value that was given. A plant's own numbers may have ten digits, too.
+        let (is_time_field, is_given) = (field.ends_with("_s"), word.starts_with('"'));
+        let is_time = |at_s: i64| match is_time_field {
+            true => at_s > 1_000_000_000,
+            false => !is_given && at_s.abs_diff(clock.now_s()) <= AHEAD_MAX_S,
         };
+        if let Ok(at) = bare.parse::<Timestamp>()
+            && (is_time_field || !is_given)
+        {
+            legible += &word.replace(bare, &time(at.as_second(), clock));
+            continue;
+        }
         legible += &match bare.parse() {
             Ok(fen) if field.ends_with("_fen") || field.contains("_fen_per_") => {
                 word.replace(bare, &money(fen))
@@ -348,6 +355,11 @@ mod tests {
                 "no free time fits between 1795573800 and 1803522600, when the last offer ends",
                 "no free time fits between 2026-11-25 02:30Z and 2027-02-25 02:30Z, when the last offer ends",
             ),
+            ("confirmed", "true: not due before 1795573800", "true: not due before 2026-11-25 02:30Z"),
+            ("confirmed", "not due before 2026-11-25T02:30:00Z.", "not due before 2026-11-25 02:30Z."),
+            ("at_s", "at_s is \"2026-11-25T02:30:00Z\";", "at_s is \"2026-11-25 02:30Z\";"),
+            ("order.reference", "it is \"1795573800\"", "it is \"1795573800\""),
+            ("order.reference", "it is \"2026-11-25T02:30:00Z\"", "it is \"2026-11-25T02:30:00Z\""),
             ("", "operation 1 waits for order 4500012345", "operation 1 waits for order 4500012345"),
         ];
         for (field, said, shown) in cases {

@@ -10,6 +10,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
+use millpool_locales::{Locale, Translator, dated};
 use millpool_proto::v1::{
     CloseSessionRequest, GetBookingRequest, GetSessionRequest, ListSessionsRequest, ListSessionsResponse,
     MachineState, OpenSessionRequest, OpenSessionResponse, OperateRequest, OperateResponse, OperationState,
@@ -437,12 +438,23 @@ async fn list(
     notice_rest(all.sessions.len(), &all.next_page_token, &mut context.output)
 }
 
+/// Why a session ended. The stored text has its times in seconds, so one with times is taken from the catalogue.
+fn closed_because(session: &Session, clock: &parse::Clock) -> String {
+    let (stored, typed) = (&session.closed_because, session.typed_closed_because.as_ref());
+    match typed.and_then(|typed| typed.to_message()).map(|message| message.worded(stored)) {
+        Some(message) if dated(&message) != *stored => {
+            Translator::new(Locale::English, clock.zone.clone()).text(&message)
+        }
+        _ => stored.clone(),
+    }
+}
+
 fn sheet(sessions: &[Session], clock: &parse::Clock) -> Sheet {
     let mut sheet =
         Sheet::new(&["SESSION", "BOOKING", ">OP", "MACHINE", "HOLDER", "OPENED", "UNTIL", "ENDED"]);
     for session in sessions {
         let at = |s: i64| display::time(s, clock);
-        let over = if session.closed_at_s == 0 { String::new() } else { session.closed_because.clone() };
+        let over = if session.closed_at_s == 0 { String::new() } else { closed_because(session, clock) };
         sheet.toned(vec![
             (if session.closed_at_s == 0 { Tone::Good } else { Tone::Faint }, session.id.clone()),
             (Tone::Plain, session.booking_id.clone()),
@@ -527,8 +539,11 @@ fn print(session: Option<&Session>, view: Option<&SessionView>, output: &mut Out
     let heading = format!("{}  {}", output.paint(Tone::Strong, &session.id), output.paint(tone, words));
     output.line(heading)?;
     let (state, pieces) = view.map(|view| in_view(view, &clock)).unwrap_or_default();
-    let ended =
-        if open { String::new() } else { format!("{}: {}", at(session.closed_at_s), session.closed_because) };
+    let ended = if open {
+        String::new()
+    } else {
+        format!("{}: {}", at(session.closed_at_s), closed_because(session, &clock))
+    };
     output.particulars(&[
         ("booking", format!("{}, operation {}", session.booking_id, session.operation)),
         ("machine", format!("{} in {}", session.machine_id, session.plant_id)),

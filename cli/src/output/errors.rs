@@ -50,8 +50,14 @@ fn headline(error: &ClientError, clock: &Clock) -> String {
 fn rows(error: &ClientError, clock: &Clock) -> Vec<(String, String)> {
     let field = error.metadata("field").unwrap_or_default();
     let mut rows = error.rows();
-    for (_, text) in rows.iter_mut().filter(|(name, _)| ["value", "accepted"].contains(&name.as_str())) {
-        *text = legible(text, field, clock);
+    // Any other value is the user's own text.
+    let has_unit = field.ends_with("_s") || field.contains("_fen");
+    for (name, text) in &mut rows {
+        match name.as_str() {
+            "accepted" => *text = legible(text, field, clock),
+            "value" if has_unit => *text = legible(text, field, clock),
+            _ => {}
+        }
     }
     rows
 }

@@ -5,6 +5,7 @@
 
 use crate::planner::Failure;
 use millpool_alliance::{Reason, Refusal};
+use millpool_locales::dated;
 use millpool_messages::{Message, msg};
 use std::collections::HashMap;
 use std::time::Duration;
@@ -74,10 +75,11 @@ fn code(reason: Reason) -> Code {
     }
 }
 
-/// The status of a refusal.
+/// The status of a refusal. Its message gives times as dates; the metadata keeps the API's units.
 pub fn refused(refusal: &Refusal) -> Status {
     let code = code(refusal.reason);
-    let mut metadata = HashMap::from_iter(refusal.typed().to_metadata());
+    let typed = refusal.typed();
+    let (message, mut metadata) = (dated(&typed), HashMap::from_iter(typed.to_metadata()));
     for (key, value) in
         [("field", &refusal.field), ("value", &refusal.value), ("accepted", &refusal.accepted)]
     {
@@ -87,7 +89,7 @@ pub fn refused(refusal: &Refusal) -> Status {
     }
     let mut details = ErrorDetails::with_error_info(refusal.reason.code(), DOMAIN, metadata);
     if code == Code::InvalidArgument {
-        details.add_bad_request_violation(&refusal.field, &refusal.message);
+        details.add_bad_request_violation(&refusal.field, &message);
     }
     if code == Code::FailedPrecondition {
         let violations: Vec<PreconditionViolation> = refusal
@@ -105,16 +107,12 @@ pub fn refused(refusal: &Refusal) -> Status {
             })
             .collect();
         if violations.is_empty() {
-            details.add_precondition_failure_violation(
-                refusal.reason.code(),
-                &refusal.field,
-                &refusal.message,
-            );
+            details.add_precondition_failure_violation(refusal.reason.code(), &refusal.field, &message);
         } else {
             details.set_precondition_failure(violations);
         }
     }
-    Status::with_error_details(code, &refusal.message, details)
+    Status::with_error_details(code, &message, details)
 }
 
 /// A status with a reason of this module and what a program needs to know.
@@ -125,7 +123,7 @@ pub fn failed_with(code: Code, reason: &str, message: Message, metadata: &[(&str
     if matches!(code, Code::Unavailable | Code::ResourceExhausted) {
         details.set_retry_info(Some(Duration::from_millis(200)));
     }
-    Status::with_error_details(code, message.english(), details)
+    Status::with_error_details(code, dated(&message), details)
 }
 
 /// [`failed_with`] for a text that cannot be translated.
@@ -178,4 +176,19 @@ pub fn failure(failure: Failure) -> Status {
 /// The reason in a status, if it has one.
 pub fn reason(status: &Status) -> Option<String> {
     status.get_details_error_info().map(|info| info.reason)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_has_dates_and_its_metadata_the_fields_unit() {
+        let accepted = msg!("accepted-future-time", "after {now}", now = 1_795_573_800);
+        let status = refused(&Refusal::of_field(Reason::InvalidField, "until_s", 1_795_570_200, accepted));
+        let message = r#"until_s is "2026-11-25T01:30:00Z"; accepted: after 2026-11-25T02:30:00Z"#;
+        assert_eq!(status.message(), message);
+        assert_eq!(status.get_details_bad_request().unwrap().field_violations[0].description, message);
+        assert_eq!(status.get_details_error_info().unwrap().metadata["value"], "1795570200");
+    }
 }

@@ -333,3 +333,7 @@ field-run_s = the run time
     .unit = seconds
 field-since_s = the start
     .unit = time
+field-at_s = the time
+    .unit = time
+field-started_at_s = the real start
+    .unit = time

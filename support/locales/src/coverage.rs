@@ -16,6 +16,8 @@ const FIELD_ARGS: [&str; 5] = ["field_path", "field_value", "label", "value", "g
 struct Sources {
     /// The id and argument names of each `msg!`.
     messages: Vec<(String, BTreeSet<String>)>,
+    /// The id and English text of each `msg!`.
+    texts: Vec<(String, String)>,
     /// Calls that build a refusal from a plain sentence.
     untyped: Vec<String>,
 }
@@ -66,6 +68,7 @@ impl Sources {
             let names =
                 tokens.windows(2).filter(|pair| pair[0] == "," || pair[0] == ";").map(|pair| pair[1].clone());
             self.messages.push((id.trim_end_matches('"').to_owned(), names.collect()));
+            self.texts.extend(tokens.get(2).map(|text| (id.trim_end_matches('"').to_owned(), text.clone())));
         }
     }
 }
@@ -163,4 +166,66 @@ fn the_check_finds_each_kind_of_gap() {
     let found = Vec::from_iter(problems(&sources, "b = { $n } { COUNT($m) }\nc = x\n"));
     assert_eq!(found, ["a has no translation", "b is not given $m", "c is not used"]);
     assert_eq!(sources.untyped.len(), 1);
+}
+
+/// Whether an argument's name says that it is a point in time.
+fn names_a_time(name: &str) -> bool {
+    let whole = ["now", "start", "end", "due", "earliest", "latest", "soonest", "deadline", "arrives"];
+    let last_word = name.trim_end_matches("_s").rsplit('_').next().unwrap_or_default();
+    whole.contains(&name.trim_end_matches("_s")) || ["at", "by", "until", "since"].contains(&last_word)
+}
+
+/// The text of each entry.
+fn texts(catalogue: &str) -> BTreeMap<&str, String> {
+    let (mut texts, mut id) = (BTreeMap::<_, String>::new(), "");
+    for line in catalogue.lines().filter(|line| !line.starts_with('#')) {
+        if line.starts_with(char::is_alphabetic) {
+            id = line.split([' ', '=']).next().unwrap();
+        }
+        *texts.entry(id).or_default() += line;
+    }
+    texts
+}
+
+/// Arguments that are times, by their name or in some language, and that a reader would see as a number.
+fn undated(sources: &Sources, catalogues: [&str; 2]) -> BTreeSet<String> {
+    let all = catalogues.map(texts);
+    let dates = |text: &str, name: &str| text.matches(&format!("TIME(${name})")).count();
+    let mut undated = BTreeSet::new();
+    for (catalogue, texts) in catalogues.iter().zip(&all) {
+        for (id, names) in entries(catalogue) {
+            let is_time = |name: &&str| {
+                names_a_time(name) || all.iter().filter_map(|it| it.get(id)).any(|text| dates(text, name) > 0)
+            };
+            let is_bare =
+                |name: &&str| dates(&texts[id], name) == 0 || texts[id].contains(&format!("{{ ${name} }}"));
+            undated.extend(
+                names.into_iter().filter(is_time).filter(is_bare).map(|name| format!("{id} ${name}")),
+            );
+        }
+    }
+    // `dated` finds the times of an English text through its entry. This one message is given a date as text.
+    for (id, english) in sources.texts.iter().filter(|(id, _)| id != "backup-newest") {
+        let names = english.split('{').skip(1).filter_map(|rest| rest.split(['}', ':']).next());
+        let is_missing = |name: &&str| all[0].get(id.as_str()).is_some_and(|text| dates(text, name) == 0);
+        undated.extend(
+            names.filter(|name| names_a_time(name)).filter(is_missing).map(|name| format!("{id} ${name}")),
+        );
+    }
+    undated
+}
+
+#[test]
+fn every_time_is_shown_as_a_date() {
+    let undated = undated(&Sources::of_workspace(), [Locale::English, Locale::Chinese].map(Locale::source));
+    assert!(undated.is_empty(), "show these with TIME in both languages: {undated:#?}");
+}
+
+#[test]
+fn the_check_finds_each_kind_of_undated_time() {
+    let mut sources = Sources::default();
+    sources.scan(Path::new("f.rs"), r#"msg!("c", "{now} {by}", now, by)"#.parse().unwrap());
+    let english = "a = { $ready_at } { $n }\nb = { TIME($from) }\nc = { TIME($by) }\n";
+    let chinese = "a = { TIME($ready_at) }\nb = { $from }\nc = { TIME($by) }\n";
+    assert_eq!(Vec::from_iter(undated(&sources, [english, chinese])), ["a $ready_at", "b $from", "c $now"]);
 }

@@ -2,9 +2,12 @@
 
 #[cfg(test)]
 mod coverage;
+mod dates;
 mod locale;
 mod quantities;
 mod translator;
 
+#[doc(hidden)]
+pub use dates::dated;
 pub use locale::Locale;
 pub use translator::Translator;

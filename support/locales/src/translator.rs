@@ -26,19 +26,25 @@ pub struct Translator(Arc<Bundle>);
 impl Translator {
     /// A translator that shows times in `zone`.
     pub fn new(locale: Locale, zone: TimeZone) -> Self {
+        Self::showing(locale, move |function, value| quantities::show(function, value, locale, &zone))
+    }
+
+    /// A translator that applies the catalogue's number functions with `show`.
+    pub(crate) fn showing(
+        locale: Locale,
+        show: impl Fn(&str, f64) -> String + Clone + Send + Sync + 'static,
+    ) -> Self {
         Translator(Arc::new_cyclic(|this: &Weak<Bundle>| {
             let mut bundle =
                 Bundle::new_concurrent(vec![locale.pick("en", "zh-CN").parse().expect("a language tag")]);
             bundle.set_use_isolating(false);
             bundle.add_resource_overriding(locale.resource());
             for name in quantities::FUNCTIONS {
-                let zone = zone.clone();
+                let show = show.clone();
                 let added = bundle.add_function(name, move |values, options| {
                     let divisor = plain(options.get("by")).parse().unwrap_or(1.0);
                     let text = plain(values.first());
-                    text.parse::<f64>()
-                        .map_or(text, |value| quantities::show(name, value / divisor, locale, &zone))
-                        .into()
+                    text.parse::<f64>().map_or(text, |value| show(name, value / divisor)).into()
                 });
                 added.expect("a distinct name");
             }
@@ -73,7 +79,7 @@ impl Translator {
         self.translate(&Message::new(format!("term-{table}-{}", words(key).join("-")), ""))
     }
 
-    fn translate(&self, message: &Message) -> Option<String> {
+    pub(crate) fn translate(&self, message: &Message) -> Option<String> {
         let pattern = self.0.get_message(message.id())?.value()?;
         let mut args = FluentArgs::new();
         for (name, value) in message.args() {
@@ -138,7 +144,7 @@ impl Translator {
         }
     }
 
-    fn in_unit(&self, path: &str, value: &str) -> Option<String> {
+    pub(crate) fn in_unit(&self, path: &str, value: &str) -> Option<String> {
         let unit = self.0.get_message(&self.field_id(path)?)?.get_attribute("unit")?.value();
         let id = format!("unit-{}", self.0.format_pattern(unit, None, &mut Vec::new()));
         self.translate(&Message::new(id, "").with("n", value.parse::<i64>().ok()?.to_arg()))

@@ -333,3 +333,7 @@ field-run_s = 加工工时
     .unit = seconds
 field-since_s = 开始时间
     .unit = time
+field-at_s = 发生时间
+    .unit = time
+field-started_at_s = 实际开始时间
+    .unit = time

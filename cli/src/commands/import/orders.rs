@@ -157,7 +157,8 @@ pub(super) async fn run(
             }
             (_, orders) => msg!("table-cli-refused", "{orders} cannot be booked", orders; count),
         };
-        output.error(&(mapping.text(&heading) + &mapping.listed(&problems)))?;
+        let text = mapping.text(&heading) + &mapping.listed(&problems, output);
+        output.error(&text)?;
     }
     match ended {
         Ended::Failed(Failure::Client(error)) => return Err(unfinished(error, output)),

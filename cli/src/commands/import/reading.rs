@@ -175,7 +175,7 @@ failure => failure })?;
                 "Orders left out: {count}. --write-errors FILE.xlsx writes their rows.",
                 count = review.faulty.orders
             );
-            (self.args.text(&heading) + &self.args.listed(&self.left_out))
+            (self.args.text(&heading) + &self.args.listed(&self.left_out, output))
                 .lines()
                 .try_for_each(|line| output.notice(line))?;
         }
@@ -218,7 +218,7 @@ failure => failure })?;
                 "With these answers the table still has {}:",
                 counted(errors.len(), "problem")
             ))?;
-            self.args.listed(&errors).lines().skip(1).try_for_each(|line| output.notice(line))?;
+            self.args.listed(&errors, output).lines().skip(1).try_for_each(|line| output.notice(line))?;
         }
         Ok(())
     }
@@ -280,7 +280,7 @@ impl MappingArgs {
             return error.into();
         }
         let heading = msg!("table-cli-problems", "{file}: {problems}; nothing was imported", file = file.display(), problems = counted(problems.len(), "problem"); count = problems.len());
-        let mut text = self.text(&heading) + &self.listed(problems);
+        let mut text = self.text(&heading) + &self.listed(problems, output);
         if problems.iter().any(|finding| finding.question) {
             text.push('\n');
             text += &self.text(&msg!("table-cli-questions", "To answer, run the import with --write-mapping FILE, check that file, and pass it as --mapping FILE."));
@@ -289,10 +289,11 @@ impl MappingArgs {
     }
 
     /// Problems on lines of their own.
-    pub fn listed(&self, problems: &[Finding]) -> String {
-        let mut text = String::new();
+    pub fn listed(&self, problems: &[Finding], output: &Output) -> String {
+        let (mut text, chinese) =
+            (String::new(), Translator::new(Locale::Chinese, output.clock.zone.clone()));
         for Finding { problem, message, .. } in problems.iter().take(PRINTED_MAX) {
-            let message = if self.chinese { self.text(message) } else { problem.message.clone() };
+            let message = if self.chinese { chinese.text(message) } else { problem.message.clone() };
             text += &format!("\n  {}", Problem { message, ..problem.clone() });
         }
         if problems.len() > PRINTED_MAX {

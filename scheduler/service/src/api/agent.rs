@@ -576,7 +576,10 @@ impl Session {
         metrics::counter!("millpool_agent_events_total").increment(count);
         let refused = refused
             .iter()
-            .map(|(seq, reason)| v1::RefusedEvent { seq: *seq, reason: reason.clone() })
+            .map(|(seq, reason)| v1::RefusedEvent {
+                seq: *seq,
+                reason: millpool_locales::dated(&Message::of_sentence(reason)),
+            })
             .collect();
         let applied = v1::EventsApplied { seq: *seq, refused };
         self.send(writer, coordinator_message::Body::EventsApplied(applied)).await

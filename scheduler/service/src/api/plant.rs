@@ -243,7 +243,7 @@ fn results(rows: &[v1::ImportedMachine], planned: &Planned, refusals: &RowRefusa
             machine_id: row.machine.as_ref().map(|machine| machine.id.clone()).unwrap_or_default(),
             outcome: v1::ImportOutcome::Refused.into(),
             field: if refusal.field == "machine_id" { "machine.id".into() } else { refusal.field.clone() },
-            message: refusal.message.clone(),
+            message: millpool_locales::dated(&refusal.typed()),
             typed_message: Some((&refusal.typed()).into()),
         }),
     };
