@@ -339,3 +339,39 @@ async fn own_orders_are_marked_and_reported_unless_they_are_assumed() {
     let is_start = |event: &AgentEvent| matches!(&event.what, Some(What::OperationStarted(it)) if it.booking_id == "w000002");
     coordinator.until("the start", |durable| durable.applied.values().flatten().any(is_start)).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn open_steps_are_shown_under_their_item() {
+    use millpool_proto::v1::DispatchNotice::{DrawingRevised, FirstArticleRequired, NotAccepted};
+    let noted = |booking, notices| DispatchItem { notices, ..item("lathe-3", booking) };
+    let (coordinator, stop, dir) =
+        (Coordinator::new(), CancellationToken::new(), tempfile::tempdir().unwrap());
+    // 99 comes from a later release.
+    let items = vec![
+        noted("b000001", vec![DrawingRevised.into(), 99, FirstArticleRequired.into()]),
+        noted("b000002", vec![]),
+        noted("b000003", vec![NotAccepted.into()]),
+    ];
+    let list = DispatchList { plant_id: "plant".into(), revision: 5, items, ..Default::default() };
+    coordinator.manner(|manner| manner.list = Some(list));
+    let mut shift = Shift::new(dir.path(), coordinator.serve(&stop).await);
+    coordinator.until("the list is kept", |durable| durable.kept == [5]).await;
+    shift.kill();
+    shift.start();
+
+    let listed = shift.say(&["list", "lathe-3"]).1;
+    let lines: Vec<_> =
+        listed.lines().map(str::trim).skip_while(|line| !line.starts_with("b000001")).collect();
+    let starts = [
+        "b000001",
+        "! the drawing has changed",
+        "! first article needed",
+        "b000002",
+        "b000003",
+        "! not accepted",
+    ];
+    assert_eq!(lines.len(), starts.len(), "{listed}");
+    assert!(lines.iter().zip(starts).all(|(line, start)| line.starts_with(start)), "{listed}");
+    let json: serde_json::Value = serde_json::from_str(&shift.say(&["list", "--json"]).1).unwrap();
+    assert_eq!(json["notices"]["b000003/0"][0], "DISPATCH_NOTICE_NOT_ACCEPTED");
+}

@@ -7,8 +7,8 @@ use crate::write::{Language, Table, Value, bilingual};
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_messages::msg;
 use millpool_proto::v1::{
-    Account, AccountKind, Booking, GetCompanyResponse, GetDispatchListResponse, GetPlanResponse,
-    ListTodosRequest, Machine, Offer, PlanEntry, Size, Stop, Todo,
+    Account, AccountKind, Booking, DispatchNotice, GetCompanyResponse, GetDispatchListResponse,
+    GetPlanResponse, ListTodosRequest, Machine, Offer, PlanEntry, Size, Stop, Todo,
 };
 use std::collections::HashMap;
 
@@ -280,7 +280,30 @@ fn destinations(todos: &[Todo]) -> HashMap<(&str, u32), &Stop> {
     stops
 }
 
-/// [`plan`], with three more columns for the destinations of accepted jobs if the plants' `todos` have any.
+/// The open steps of a job in words, for a dispatch list.
+#[doc(hidden)]
+pub fn notices(notices: impl Iterator<Item = DispatchNotice>, language: Language) -> Vec<&'static str> {
+    let label = |notice| {
+        Some(match notice {
+            DispatchNotice::Unspecified => return None,
+            DispatchNotice::Provisional => msg!("label-notice-provisional", "provisional"),
+            DispatchNotice::NotAccepted => msg!("label-notice-not-accepted", "not accepted yet"),
+            DispatchNotice::DrawingRevised => {
+                msg!("label-notice-drawing-revised", "new drawing to acknowledge")
+            }
+            DispatchNotice::FirstArticleRequired => {
+                msg!("label-notice-first-article", "first article needed")
+            }
+            DispatchNotice::FirstArticleSubmitted => {
+                msg!("label-notice-first-article-submitted", "first article awaits approval")
+            }
+        })
+    };
+    notices.filter_map(label).map(|label| language.choose(bilingual(label))).collect()
+}
+
+/// [`plan`], with three more columns for the destinations of accepted jobs if the plants' `todos` have any. Either has a last
+/// column for notices if the plan has any.
 pub fn dispatch_list(
     plan: &GetPlanResponse,
     bookings: &[Booking],
@@ -310,6 +333,8 @@ pub fn dispatch_list(
             bilingual(msg!("label-export-send-contact", "contact")),
         ]);
     }
+    let has_notices = plan.entries.iter().any(|entry| !entry.notices.is_empty());
+    columns.extend(has_notices.then(|| bilingual(msg!("label-export-notices", "notices"))));
     let orders: HashMap<&str, _> =
         bookings.iter().filter_map(|booking| Some((booking.id.as_str(), booking.order.as_ref()?))).collect();
     let mut rows = Vec::new();
@@ -339,7 +364,12 @@ pub fn dispatch_list(
         ];
         if let Some(to) = destinations.get(&(lot.as_str(), at.operation)) {
             let contact = format!("{} {}", to.contact_name, to.contact_phone);
-            row.extend([to.name.as_str(), to.address.as_str(), contact.trim()].map(Value::from));
+            let name = format!("{} {}", to.name, to.processor_name);
+            row.extend([name.trim_end(), to.address.as_str(), contact.trim()].map(Value::from));
+        }
+        if has_notices {
+            row.resize(columns.len() - 1, blank());
+            row.push(notices(entry.notices(), language).join(language.choose("; |；")).as_str().into());
         }
         row.resize(columns.len(), blank());
         rows.push((&entry.machine_id, at.start_s, row));

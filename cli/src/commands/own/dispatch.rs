@@ -8,7 +8,8 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_proto::v1::{DispatchItem, DispatchList, GetDispatchListRequest, Job, Machine};
-use millpool_tables::export::machine_label;
+use millpool_tables::export::{machine_label, notices};
+use millpool_tables::write::Language;
 
 /// Show a plant's dispatch list, with own and pool work in sequence
 #[derive(Args, Debug)]
@@ -40,12 +41,13 @@ fn sheet(list: &DispatchList, jobs: &[Job], machines: &[Machine], output: &Outpu
         rows.push((
             &changeover.machine_id,
             [time.start_s, time.end_s],
-            ["pool", "", "", &what, "", "", ""].map(str::to_owned),
+            ["pool", "", "", &what, "", "", "", ""].map(str::to_owned),
         ));
     }
     rows.sort();
-    let mut sheet =
-        Sheet::new(&["MACHINE", "START", "END", "FOR", "ID", "OP", "ORDER", "PART", ">PIECES", "STATE"]);
+    let mut sheet = Sheet::new(&[
+        "MACHINE", "START", "END", "FOR", "ID", "OP", "ORDER", "PART", ">PIECES", "STATE", "NOTICES",
+    ]);
     for (machine, times, cells) in rows {
         sheet.row(
             [machine_label(machines, machine).to_owned()]
@@ -54,11 +56,11 @@ fn sheet(list: &DispatchList, jobs: &[Job], machines: &[Machine], output: &Outpu
                 .chain(cells),
         );
     }
-    sheet.drop_if_empty(&["PART", "STATE"]);
+    sheet.drop_if_empty(&["PART", "STATE", "NOTICES"]);
     sheet
 }
 
-fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 7] {
+fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 8] {
     let job = jobs.iter().find(|job| job.booking_id == item.booking_id);
     let order = job.and_then(|job| job.order.clone()).unwrap_or_default();
     [
@@ -73,5 +75,6 @@ fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 7] {
             (item.overtaken, "interrupted"),
             (item.waits_for_part, "waits for parts"),
         ]),
+        notices(item.notices(), Language::English).join("\n"),
     ]
 }

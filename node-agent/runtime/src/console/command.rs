@@ -1,6 +1,6 @@
 //! Console client: `millpool-node-agent console`.
 
-use super::own::WithOwnOrders;
+use super::details::Detailed;
 use super::{Answer, LINE_BYTES_MAX, Listing, Question, SOCKET, show};
 use clap::{Args, Parser, Subcommand};
 use jiff::tz::TimeZone;
@@ -471,7 +471,7 @@ impl Terminal {
             eprintln!("machine = {id:?}: expected one of {}", names.join(", "));
             return Ok(EXIT_REFUSED);
         }
-        let text = if json { pretty(&full)? } else { show::listing(&full.labelled(), machine, &self.zone) };
+        let text = if json { pretty(&full)? } else { show::detailed(full, machine, &self.zone) };
         write(&mut std::io::stdout(), &text)?;
         Ok(EXIT_DONE)
     }
@@ -480,10 +480,10 @@ impl Terminal {
         Ok(self.full_listing()?.content)
     }
 
-    fn full_listing(&self) -> Result<WithOwnOrders<Listing>, ConsoleError> {
-        let WithOwnOrders { content, own_orders } = self.ask(&Question::List)?;
+    fn full_listing(&self) -> Result<Detailed<Listing>, ConsoleError> {
+        let Detailed { content, details } = self.ask(&Question::List)?;
         match content {
-            Answer::Listing(listing) => Ok(WithOwnOrders { content: *listing, own_orders }),
+            Answer::Listing(listing) => Ok(Detailed { content: *listing, details }),
             other => Err(ConsoleError::Answer(format!("{other:?}"))),
         }
     }

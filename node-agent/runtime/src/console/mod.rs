@@ -8,7 +8,7 @@
 //! - [`when`]: times as people write them.
 
 pub mod command;
-mod own;
+mod details;
 pub mod samples;
 pub mod serve;
 pub mod show;

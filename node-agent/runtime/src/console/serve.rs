@@ -1,6 +1,6 @@
 //! Console server: handles requests on a socket in the agent's folder.
 
-use super::own::{self, WithOwnOrders};
+use super::details::{Detailed, Details};
 use super::{Answer, ITEMS_MAX, ItemListing, LINE_BYTES_MAX, Listing, MachineListing, Question, SOCKET};
 use crate::agent::ReportRouter;
 use futures::future::BoxFuture;
@@ -143,11 +143,9 @@ async fn serve_client(mut stream: os::LocalStream, plant: &Plant) -> std::io::Re
             },
             Err(error) => Answer::Refused { why: format!("cannot parse the request: {error}") },
         };
-        let own_orders = matches!(answer, Answer::Listing(_)).then(|| own::steps(&plant.kept.borrow()));
-        let mut bytes = serde_json::to_vec(&WithOwnOrders {
-            content: answer,
-            own_orders: own_orders.unwrap_or_default(),
-        })?;
+        let details = matches!(answer, Answer::Listing(_)).then(|| Details::of(&plant.kept.borrow()));
+        let mut bytes =
+            serde_json::to_vec(&Detailed { content: answer, details: details.unwrap_or_default() })?;
         if bytes.len() >= LINE_BYTES_MAX {
             let why = format!("the response exceeds {LINE_BYTES_MAX} bytes");
             bytes = serde_json::to_vec(&Answer::Refused { why })?;

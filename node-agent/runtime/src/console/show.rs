@@ -1,5 +1,6 @@
 //! Text output of the console.
 
+use super::details::{Detailed, Details};
 use super::{ItemListing, Listing, MachineListing};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -17,6 +18,16 @@ const CHANGEOVER: &str = "changeover";
 
 /// The plant, or one machine of it, as text. `zone` is the reader's.
 pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> String {
+    plant(listing, &Details::default(), machine, zone)
+}
+
+/// [`listing`], with own orders and notices.
+pub(super) fn detailed(mut full: Detailed<Listing>, machine: Option<&str>, zone: &TimeZone) -> String {
+    full.details.label(&mut full.content);
+    plant(&full.content, &full.details, machine, zone)
+}
+
+fn plant(listing: &Listing, details: &Details, machine: Option<&str>, zone: &TimeZone) -> String {
     let mut words = String::new();
     let at = |at_ms| time(at_ms, listing.now_ms, zone);
     // Writing to a string does not fail.
@@ -27,7 +38,7 @@ pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> Str
     };
     let _ = writeln!(words, "{}", line(listing));
     for refused in &listing.refused {
-        let _ = writeln!(words, "the coordinator rejected event {refused}");
+        let _ = writeln!(words, "the coordinator rejected event {}", in_local_time(refused, &at));
     }
     for fault in &listing.faults {
         let _ = writeln!(words, "fault: {}", printable(&fault.to_string()));
@@ -35,7 +46,7 @@ pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> Str
     let shown = listing.machines.iter().filter(|own| machine.is_none_or(|id| id == own.id));
     let items_max = if machine.is_some() { usize::MAX } else { ITEMS_SHOWN };
     for machine in shown {
-        words.push_str(&self::machine(machine, items_max, &at));
+        words.push_str(&self::machine(machine, details, items_max, &at));
     }
     words
 }
@@ -73,7 +84,12 @@ fn line(listing: &Listing) -> String {
     line + &unsent
 }
 
-fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> String) -> String {
+fn machine(
+    machine: &MachineListing,
+    details: &Details,
+    items_max: usize,
+    at: &dyn Fn(i64) -> String,
+) -> String {
     let MachineListing {
         id,
         adapter,
@@ -106,14 +122,19 @@ fn machine(machine: &MachineListing, items_max: usize, at: &dyn Fn(i64) -> Strin
     }
     let labels = items.iter().map(|item| item.name.as_str()).chain(changeovers.first().map(|_| CHANGEOVER));
     let names = labels.map(str::len).max().unwrap_or(0);
-    let of_changeovers = changeovers.iter().map(|one| ((false, one.start_s), changeover_row(one, names, at)));
-    let of_items = items
-        .iter()
-        .map(|item| ((item.over, item.start_s), row(item, names, at_hand.as_ref() == Some(&item.name), at)));
+    let of_changeovers =
+        changeovers.iter().map(|one| ((false, one.start_s), changeover_row(one, names, at), Vec::new()));
+    let of_items = items.iter().map(|item| {
+        let row = row(item, names, at_hand.as_ref() == Some(&item.name), at);
+        ((item.over, item.start_s), row, details.notices(&item.name))
+    });
     let mut rows: Vec<_> = of_changeovers.chain(of_items).collect();
-    rows.sort_by_key(|(order, _)| *order);
-    for (_, row) in rows.iter().take(items_max) {
+    rows.sort_by_key(|(order, ..)| *order);
+    for (_, row, notices) in rows.iter().take(items_max) {
         let _ = writeln!(words, "{}", printable(row));
+        for notice in notices {
+            let _ = writeln!(words, "      ! {notice}");
+        }
     }
     match rows.len().saturating_sub(items_max) + more {
         0 if rows.is_empty() => words.push_str("  no work scheduled\n"),
@@ -164,6 +185,16 @@ fn duration(seconds: u32) -> String {
         minutes if minutes % 60 == 0 => format!("{} h", minutes / 60),
         minutes => format!("{minutes} min"),
     }
+}
+
+/// A coordinator's text, with its RFC 3339 times as `at` shows them.
+fn in_local_time(text: &str, at: &dyn Fn(i64) -> String) -> String {
+    let local = |word: &str| {
+        let bare = word.trim_matches(|c: char| !c.is_alphanumeric());
+        bare.parse::<Timestamp>()
+            .map_or_else(|_| word.to_owned(), |time| word.replace(bare, &at(time.as_millisecond())))
+    };
+    text.split_inclusive(' ').map(local).collect()
 }
 
 /// A time of day; with its date, where that is another than now's.
@@ -239,6 +270,14 @@ lathe-3  producing  (manual, reported at the console)  in progress: b-2/0
     }
 
     #[test]
+    fn a_coordinators_times_are_shown_in_the_plants_zone() {
+        let zone = TimeZone::fixed(jiff::tz::offset(8));
+        let said = "7: until_s is \"1970-01-01T01:00:00Z\"; accepted: after 1970-01-02T02:00:00Z, or 0";
+        let shown = in_local_time(said, &|at_ms| time(at_ms, 0, &zone));
+        assert_eq!(shown, "7: until_s is \"09:00\"; accepted: after 01-02 10:00, or 0");
+    }
+
+    #[test]
     fn changeovers_are_listed_in_order_and_outside_steps_stay_text() {
         let outside = ItemListing {
             wait_s: 172_800,
@@ -269,6 +308,6 @@ m  idle  (manual, reported at the console)
     changeover          02:00 to        03:00  to family B, 60 min
     b000042-2/0         03:00 to        05:00     12 pcs  6061, vise, setup 25 min, then 热处理\u{1b}[2J (48 h)  frozen
 ";
-        assert_eq!(machine(&mill, 5, &|at_ms| time(at_ms, 0, &TimeZone::UTC)), expected);
+        assert_eq!(machine(&mill, &Details::default(), 5, &|at_ms| time(at_ms, 0, &TimeZone::UTC)), expected);
     }
 }

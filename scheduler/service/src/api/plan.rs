@@ -109,7 +109,7 @@ fn entry(
         frozen: o.phase != Phase::Planned
             || o.operation().is_some_and(|(id, _)| state.is_slot(&id))
             || state.is_frozen(station, o.window()),
-        notices: crate::wire::agent::notices(state, *id, *operation),
+        notices: agent::notices(state, *id, *operation),
     })
 }
 

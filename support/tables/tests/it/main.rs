@@ -2,6 +2,7 @@
 
 mod calendar;
 mod conformance;
+mod exports;
 mod files;
 mod machines;
 mod mapping;

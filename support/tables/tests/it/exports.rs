@@ -1,0 +1,43 @@
+//! Dispatch lists and statements as files.
+
+use crate::clock;
+use calamine::{Data, Reader as _, Xlsx};
+use millpool_proto::v1::{
+    Assignment, DispatchNotice, EntryKind, GetPlanResponse, LedgerItem, PlanEntry, Statement, StatementLine,
+};
+use millpool_tables::write::{Format, Language};
+use millpool_tables::{billing, export};
+use std::io::Cursor;
+
+#[test]
+fn a_plan_has_a_last_column_for_notices_only_if_there_are_any() {
+    let csv = |notices: &[DispatchNotice], language| {
+        let entry = PlanEntry {
+            assignment: Some(Assignment::default()),
+            notices: notices.iter().map(|notice| *notice as i32).collect(),
+            ..Default::default()
+        };
+        let plan = GetPlanResponse { entries: vec![entry], ..Default::default() };
+        let bytes = export::plan(&plan, &[], &clock().zone, language).write(Format::Csv).expect("a table");
+        let text = String::from_utf8(bytes).expect("text");
+        text.lines().filter_map(|line| line.rsplit(',').next()).map(str::to_owned).collect::<Vec<_>>()
+    };
+    let both = [DispatchNotice::NotAccepted, DispatchNotice::FirstArticleRequired];
+    assert_eq!(csv(&[], Language::English), ["then", ""]);
+    assert_eq!(csv(&both, Language::English), ["notices", "not accepted yet; first article needed"]);
+    assert_eq!(csv(&both, Language::Chinese), ["注意事项", "尚未接单；需首件确认"]);
+}
+
+#[test]
+fn every_form_of_a_statement_gives_the_cause_of_a_line_without_evidence() {
+    let note = "替代工厂差价 / The stand-in costs more";
+    let item = LedgerItem { kind: EntryKind::Compensation.into(), note: note.into(), ..Default::default() };
+    let line = StatementLine { item: Some(item), amount_fen: -30_000, ..Default::default() };
+    let statement = Statement { lines: vec![line], ..Default::default() };
+    assert!(billing::page(&statement).contains(note));
+    let file = |format| billing::statement(&statement, Language::Chinese, format).expect("a file");
+    assert!(String::from_utf8_lossy(&file(Format::Csv)).contains(note));
+    let mut workbook = Xlsx::new(Cursor::new(file(Format::Xlsx))).expect("a workbook");
+    let lines = workbook.worksheet_range_at(0).expect("a sheet").expect("readable");
+    assert!(lines.used_cells().any(|(.., cell)| *cell == Data::String(note.into())));
+}
