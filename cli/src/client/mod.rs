@@ -42,6 +42,7 @@ pub mod error;
 pub mod instance;
 mod order_list;
 mod own_work;
+mod preview;
 pub mod retry;
 mod rpc;
 pub mod watch;

@@ -1,6 +1,7 @@
 //! `millpool book`, `confirm`, `show`, `list` and `cancel`: a buyer's bookings.
 
 use super::details::{self, DetailsArgs, DrawingFiles};
+use super::fulfilment::{consequences, words::order_stage};
 use super::order_options::OrderFlags;
 use super::pages::{LimitArgs, Part, gather, notice_rest};
 use super::quote::{SAVED_DRAWINGS, assignments, in_words, notes};
@@ -222,12 +223,18 @@ pub struct CancelArgs {
     /// Reason, at most 200 characters; it is not stored with the booking
     #[arg(long, value_name = "TEXT", default_value = "")]
     reason: String,
+    /// Show what cancelling would cost now without changing anything
+    #[arg(long, alias = "preview")]
+    dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
 /// Cancels.
 pub async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    if args.dry_run {
+        return consequences::of_cancelling(&args.booking, context).await;
+    }
     let (request_id, _) = context.request(&args.repeat);
     let request =
         CancelBookingRequest { request_id, booking_id: args.booking.clone(), reason: args.reason.clone() };
@@ -323,6 +330,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
         "BOOKING",
         "REFERENCE",
         "STATUS",
+        "STAGE",
         ">PIECES",
         "MATERIAL",
         "PLANNED END",
@@ -339,6 +347,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             (Tone::Strong, booking.id.clone()),
             (Tone::Plain, order.reference),
             status(booking),
+            (Tone::Plain, order_stage(booking.stage())),
             (Tone::Plain, pieces(booking)),
             (Tone::Plain, order.material),
             (Tone::Plain, display::time(booking.completes_at_s, &output.clock)),
@@ -357,7 +366,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             (Tone::Plain, booking.charged_fen.map_or_else(String::new, display::money)),
         ]);
     }
-    sheet.drop_if_empty(&["LATE BY", "DUE AT MOST", "CHARGED"]);
+    sheet.drop_if_empty(&["STAGE", "LATE BY", "DUE AT MOST", "CHARGED"]);
     sheet
 }
 
@@ -441,6 +450,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     });
     let or_nothing = |s: i64| if s == 0 { String::new() } else { at(s) };
     output.particulars(&[
+        ("stage", order_stage(booking.stage())),
         ("reference", order.reference.clone()),
         ("order", in_words(&order)),
         ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),

@@ -12,8 +12,8 @@ use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AddNodeRequest, ApplyPresetRequest, FulfilmentRules, GetPolicyRequest, GetStatusRequest,
     ListPrincipalsRequest, ListPrincipalsResponse, Node, Policy, Principal, PutPolicyRequest,
-    PutPrincipalRequest, RemoveNodeRequest, RevokePrincipalRequest, Role, TakeSnapshotRequest,
-    TransferLeaderRequest,
+    PutPolicyResponse, PutPrincipalRequest, RemoveNodeRequest, RevokePrincipalRequest, Role,
+    TakeSnapshotRequest, TransferLeaderRequest,
 };
 use std::time::Duration;
 
@@ -294,6 +294,14 @@ pub(crate) enum PolicyOrPreset {
         #[command(flatten)]
         repeat: RepeatArgs,
     },
+    /// Switch the rules for counted pieces, disagreements, recorded delays and stopping; 'on' carries open bookings over
+    FairOutcomes {
+        /// The new setting
+        #[arg(value_parser = ["on", "off"])]
+        setting: String,
+        #[command(flatten)]
+        repeat: RepeatArgs,
+    },
 }
 
 pub(crate) async fn policy_or_preset(
@@ -302,6 +310,9 @@ pub(crate) async fn policy_or_preset(
 ) -> Result<(), Failure> {
     let request = match command {
         PolicyOrPreset::Policy(command) => return policy(command, context).await,
+        PolicyOrPreset::FairOutcomes { setting, repeat } => {
+            return switch_fair_outcomes(setting == "on", repeat, context).await;
+        }
         PolicyOrPreset::Preset { name, repeat } => {
             ApplyPresetRequest { request_id: context.request(repeat).0, name: name.clone() }
         }
@@ -310,6 +321,37 @@ pub(crate) async fn policy_or_preset(
     context
         .output
         .answer("ApplyPresetResponse", &response, |output| show_policy(response.policy.as_ref(), output))
+}
+
+/// Writes nothing if the policy has that setting already, so the command is safe to repeat.
+async fn switch_fair_outcomes(
+    is_on: bool,
+    repeat: &RepeatArgs,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    let has_setting =
+        |policy: &Policy| policy.fulfilment.as_ref().is_some_and(FulfilmentRules::fair_outcomes) == is_on;
+    let client = context.client()?;
+    let read = client.get_policy(GetPolicyRequest::default()).await?;
+    let mut policy = read.policy.unwrap_or_default();
+    let answer = if has_setting(&policy) {
+        PutPolicyResponse { header: read.header, policy: Some(policy) }
+    } else {
+        let Some(rules) = policy.fulfilment.as_mut().filter(|rules| rules.enabled) else {
+            return Err(Failure::Usage(
+                "fair outcomes need the fulfilment rules; 'millpool policy preset recommended' turns both on"
+                    .to_owned(),
+            ));
+        };
+        rules.fair_outcomes = Some(is_on);
+        let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
+        client.put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) }).await?
+    };
+    if !answer.policy.as_ref().is_some_and(has_setting) {
+        context.output.error("the coordinator does not know fair outcomes; upgrade every node first")?;
+        return Err(Failure::Refused);
+    }
+    context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
 }
 
 /// Runs `policy get` and `policy put`.
@@ -410,7 +452,13 @@ fn fulfilment_rows(rules: &FulfilmentRules) -> Vec<(&'static str, String)> {
         start_minute: rules.workday_start_s / 60,
         end_minute: rules.workday_end_s / 60,
     };
+    let fair_outcomes = if rules.fair_outcomes() {
+        "on"
+    } else {
+        "off; turn them on with 'millpool policy fair-outcomes on'"
+    };
     vec![
+        ("fair outcomes", fair_outcomes.to_owned()),
         ("working time", display::shift(&hours)),
         ("offer ahead of material", working(rules.offer_ahead_s)),
         ("review of an offer", working(rules.review_s)),

@@ -10,6 +10,7 @@ mod client;
 mod cluster;
 mod drawings;
 mod fake;
+mod fulfilment;
 mod inspect;
 mod kpi;
 mod orders;

@@ -125,9 +125,11 @@ fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failu
     Ok(output.line("")?)
 }
 
-/// The evidence and references of a line, one fact per row.
+/// The evidence and references of a line, one fact per row. Without evidence, its note is the basis and comes first.
 fn basis(item: &LedgerItem) -> String {
-    let mut facts = Vec::new();
+    let (cause, note) =
+        if item.evidence.is_none() { (item.note.as_str(), "") } else { ("", item.note.as_str()) };
+    let mut facts = Vec::from_iter((!cause.is_empty()).then(|| cause.replace('\n', " ")));
     if let Some(evidence) = &item.evidence {
         facts.extend([
             english(labels::source(evidence.source())).to_owned(),
@@ -150,7 +152,7 @@ fn basis(item: &LedgerItem) -> String {
     facts.extend((item.late_s != 0).then(|| format!("{} late", duration(item.late_s))));
     facts.extend((item.refers_to != 0).then(|| format!("refers to entry {}", item.refers_to)));
     for (name, text) in
-        [("reference", &item.reference), ("value date", &item.value_date), ("note", &item.note)]
+        [("reference", item.reference.as_str()), ("value date", &item.value_date), ("note", note)]
     {
         facts.extend((!text.is_empty()).then(|| format!("{name}: {}", text.replace('\n', " "))));
     }
@@ -200,4 +202,17 @@ pub async fn charges(args: &ChargesArgs, context: &mut Context<'_>) -> Result<()
         }
         Ok(())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_note_is_the_basis_of_a_line_without_evidence() {
+        let item = LedgerItem { note: "The stand-in costs more".into(), refers_to: 7, ..Default::default() };
+        assert_eq!(basis(&item), "The stand-in costs more\nrefers to entry 7");
+        let metered = basis(&LedgerItem { evidence: Some(Default::default()), ..item });
+        assert!(metered.ends_with("refers to entry 7\nnote: The stand-in costs more"), "{metered}");
+    }
 }

@@ -1,7 +1,8 @@
 //! `millpool act`: one subcommand for each action of the API.
 
 use super::lists::todo_sheet;
-use super::{track, words};
+use super::{consequences, track, words};
+use crate::client::Client;
 use crate::commands::Context;
 use crate::commands::details::DrawingFiles;
 use crate::commands::repeat::RepeatArgs;
@@ -9,7 +10,7 @@ use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_locales::Locale;
-use millpool_proto::v1::{ActRequest, Action, Arranger, OperationTimes};
+use millpool_proto::v1::{ActRequest, Action, Arranger, GetFulfilmentRequest, OperationTimes, Processor};
 use std::path::PathBuf;
 
 const FILES_MAX: usize = 6;
@@ -27,7 +28,7 @@ pub(crate) struct Step {
     /// A photo or report to attach; repeat for up to 6
     #[arg(long)]
     file: Vec<PathBuf>,
-    /// Show the resulting date and price without changing anything
+    /// Show the resulting date, price, charges and credits without changing anything
     #[arg(long, alias = "preview", conflicts_with = "file")]
     dry_run: bool,
     #[command(flatten)]
@@ -103,6 +104,9 @@ pub(crate) enum ActCommand {
     Send {
         #[command(flatten)]
         step: Step,
+        /// The pieces that have left: a part of the lot, or more with spare blanks [default: all]
+        #[arg(long, value_name = "N", value_parser = flag(pieces))]
+        pieces: Option<u32>,
         /// The carrier's name
         #[arg(long, value_name = "NAME")]
         carrier: Option<String>,
@@ -111,14 +115,14 @@ pub(crate) enum ActCommand {
         tracking: Option<String>,
         /// Who arranges the trip, and is paid if it is priced
         #[arg(long, value_enum)]
-        arranged_by: Option<ArrangedBy>,
+        arranged_by: Option<Party>,
     },
     /// Receiver: sign for a transfer
     Receive {
         #[command(flatten)]
         step: Step,
-        /// The pieces that have arrived in total [default: all]
-        #[arg(long, value_name = "N", value_parser = flag(pieces))]
+        /// The pieces that have arrived in total; 0 reports that nothing has [default: all]
+        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
         pieces: Option<u32>,
     },
     /// Buyer: let an unplaced lot wait for free time
@@ -145,17 +149,81 @@ pub(crate) enum ActCommand {
     Remake(Step),
     /// Plant: answer a rejection with a credit
     Credit(Step),
-    /// Plant: dispute a rejection; the operator decides
+    /// Plant: dispute a rejection of parts or of a first article; the operator decides
     #[command(mut_arg("text", |arg| arg.required(true)))]
     Object(Step),
     /// Buyer or plant: confirm a held report
     ConfirmReport(Step),
     /// Plant: discard a held report
     DiscardReport(Step),
+    /// Receiver: report that nothing of a transfer has arrived
+    ReportNotReceived(Step),
+    /// Sender or receiver: correct the number of pieces that you sent or signed for
+    CorrectCount {
+        #[command(flatten)]
+        step: Step,
+        /// The right number, which may be 0
+        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        pieces: u32,
+    },
+    /// Sender: report that pieces of an unsent transfer are missing, at your cost
+    #[command(mut_arg("text", |arg| arg.required(true)))]
+    ReportLost {
+        #[command(flatten)]
+        step: Step,
+        /// The number of missing pieces
+        #[arg(long, value_name = "N", value_parser = flag(pieces))]
+        pieces: u32,
+    },
+    /// Buyer or plant: end a disagreement in the other's favour, or withdraw your rejection
+    Concede(Step),
+    /// Operator: decide a disagreement. A second ruling corrects the first
+    #[command(mut_arg("text", |arg| arg.required(true)))]
+    Rule {
+        #[command(flatten)]
+        step: Step,
+        /// The pieces that arrived, or for a rejection those that are good; it may be 0
+        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        pieces: u32,
+        /// Who bears a transfer's missing pieces and delay [default: the sender if pieces are missing, else the receiver]
+        #[arg(long, value_enum)]
+        liable: Option<Party>,
+    },
+    /// Plant or buyer: stop a running job. Finished pieces are paid, and the rest is placed again
+    #[command(mut_arg("text", |arg| arg.required(true)))]
+    StopJob {
+        #[command(flatten)]
+        step: Step,
+        /// For the plant: the finished pieces [default: as in its last progress report]
+        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        pieces: Option<u32>,
+    },
+    /// Buyer: cancel a remake's lot; the pieces stay credited
+    DropRemake(Step),
+    /// Buyer or plant: have the pieces of a rejection sent back
+    RequestReturn(Step),
+    /// Buyer or plant: name the company that does the outside step of a transfer
+    NameProcessor {
+        #[command(flatten)]
+        step: Step,
+        /// The company's name, at most 100 characters
+        #[arg(long)]
+        name: String,
+        /// Its address, at most 300 characters
+        #[arg(long, value_name = "TEXT")]
+        address: Option<String>,
+        /// Whom to ask there
+        #[arg(long, value_name = "NAME")]
+        contact: Option<String>,
+        /// Their phone number
+        #[arg(long, value_name = "NUMBER")]
+        phone: Option<String>,
+    },
 }
 
+/// A party to a transfer.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum ArrangedBy {
+pub(crate) enum Party {
     Sender = Arranger::Sender as isize,
     Receiver = Arranger::Receiver as isize,
     Alliance = Arranger::Alliance as isize,
@@ -195,6 +263,10 @@ impl ActCommand {
             Self::RejectFirstArticle(step) => (Action::RejectFirstArticle, step),
             Self::Message(step) => (Action::Message, step),
             Self::Send { step, .. } => (Action::Send, step),
+            // The API would read 0 as all pieces.
+            Self::Receive { step, pieces: Some(0) } | Self::ReportNotReceived(step) => {
+                (Action::ReportNotReceived, step)
+            }
             Self::Receive { step, .. } => (Action::Receive, step),
             Self::Wait(step) => (Action::Wait, step),
             Self::PayMore(consent) => (Action::PayMore, &consent.step),
@@ -206,6 +278,14 @@ impl ActCommand {
             Self::Object(step) => (Action::Object, step),
             Self::ConfirmReport(step) => (Action::ConfirmReport, step),
             Self::DiscardReport(step) => (Action::DiscardReport, step),
+            Self::CorrectCount { step, .. } => (Action::CorrectCount, step),
+            Self::ReportLost { step, .. } => (Action::ReportLost, step),
+            Self::Concede(step) => (Action::Concede, step),
+            Self::Rule { step, .. } => (Action::Rule, step),
+            Self::StopJob { step, .. } => (Action::StopJob, step),
+            Self::DropRemake(step) => (Action::DropRemake, step),
+            Self::RequestReturn(step) => (Action::RequestReturn, step),
+            Self::NameProcessor { step, .. } => (Action::NameProcessor, step),
         }
     }
 
@@ -236,7 +316,8 @@ impl ActCommand {
             Self::Acknowledge { revision, .. } => {
                 ActRequest { drawing_revision: revision.unwrap_or(0), ..base }
             }
-            Self::Send { carrier, tracking, arranged_by, .. } => ActRequest {
+            Self::Send { pieces, carrier, tracking, arranged_by, .. } => ActRequest {
+                pieces: pieces.unwrap_or(0),
                 carrier: carrier.clone().unwrap_or_default(),
                 tracking_number: tracking.clone().unwrap_or_default(),
                 arranged_by: arranged_by.map_or(0, |by| by as i32),
@@ -246,8 +327,39 @@ impl ActCommand {
             Self::RejectParts { pieces, job, .. } => {
                 ActRequest { pieces: *pieces, job_id: job.unwrap_or(0), ..base }
             }
+            Self::CorrectCount { pieces, .. } | Self::ReportLost { pieces, .. } => {
+                ActRequest { count: Some(*pieces), ..base }
+            }
+            Self::Rule { pieces, liable, .. } => {
+                ActRequest { count: Some(*pieces), liable: liable.map_or(0, |party| party as i32), ..base }
+            }
+            Self::StopJob { pieces, .. } => ActRequest { count: *pieces, ..base },
+            Self::NameProcessor { name, address, contact, phone, .. } => {
+                let processor = Processor {
+                    name: name.clone(),
+                    address: address.clone().unwrap_or_default(),
+                    contact_name: contact.clone().unwrap_or_default(),
+                    contact_phone: phone.clone().unwrap_or_default(),
+                };
+                ActRequest { processor: Some(processor), ..base }
+            }
             _ => base,
         })
+    }
+}
+
+/// Refuses `send --pieces` where the coordinator would record the whole lot as sent instead.
+async fn check_counted_send(step: &Step, pieces: u32, client: &Client) -> Result<(), Failure> {
+    let request = GetFulfilmentRequest { booking_id: step.booking.clone(), ..Default::default() };
+    let booking = client.get_fulfilment(request).await?.fulfilment.unwrap_or_default();
+    match booking.transfers.iter().find(|leg| leg.id == step.id) {
+        Some(leg) if !booking.has_fair_outcomes && leg.pieces != pieces => Err(format!(
+            "--pieces {pieces}: without fair outcomes, all {} pieces travel together; leave --pieces out, or ask the \
+             operator to run 'millpool policy fair-outcomes on'",
+            leg.pieces
+        )
+        .into()),
+        _ => Ok(()),
     }
 }
 
@@ -264,6 +376,9 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
         );
     }
     let (request, client) = (command.request(&clock)?, context.client()?);
+    if let ActCommand::Send { pieces: Some(pieces), .. } = command {
+        check_counted_send(step, *pieces, &client).await?;
+    }
     let files = DrawingFiles::of_flag("--file", &step.file)?.store(&client).await?;
     let response = client.act(ActRequest { request_id, files, ..request }).await;
     if response.as_ref().is_err_and(|error| error.metadata("field") == Some("drawing_revision")) {
@@ -276,9 +391,7 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
         let Some(booking) = &response.fulfilment else { return Ok(()) };
         if step.dry_run {
             track::print_heading(booking, output)?;
-            return Ok(
-                output.line("\nNothing has changed. Repeat the command without --dry-run to apply it.")?
-            );
+            return consequences::print(&response.consequences, output);
         }
         if let Some(event) = booking.timeline.iter().rfind(|event| event.action() == action) {
             let translator = words::translator(Locale::English, output);
@@ -304,7 +417,10 @@ mod tests {
             let flags = match action {
                 Action::Counter => "--times 0,1m,2m",
                 Action::ApproveCounter | Action::PayMore | Action::Cover => "--extra 5",
-                Action::RejectParts => "--pieces 2",
+                Action::RejectParts | Action::CorrectCount | Action::ReportLost | Action::Rule => {
+                    "--pieces 2"
+                }
+                Action::NameProcessor => "--name 热处理厂",
                 _ => "",
             };
             let line = format!("act {} b000001 2 --text why --file a.pdf {flags}", words::action(action));

@@ -80,7 +80,7 @@ pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
             todo.booking_id.clone(),
             todo.subject_id.to_string(),
             words::lines([todo.reference.clone(), todo.part.clone()]),
-            details(todo).unwrap_or_default(),
+            details(todo, output).unwrap_or_default(),
             commands,
         ];
         sheet.toned(cells.map(|cell| (tone, cell)).into());
@@ -90,7 +90,7 @@ pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
 }
 
 /// What a person needs to know to take the step.
-fn details(todo: &Todo) -> Option<String> {
+fn details(todo: &Todo, output: &Output) -> Option<String> {
     if let Some(dispute) = &todo.dispute {
         return Some(dispute.reason.clone());
     }
@@ -121,7 +121,17 @@ fn details(todo: &Todo) -> Option<String> {
             let rejection = todo.rejection.as_ref()?;
             format!("{} pieces: {}", rejection.pieces, rejection.reason)
         }
-        TodoKind::ConfirmReport => todo.held_report.as_ref()?.doubt.clone(),
+        TodoKind::ConfirmReport => words::doubt(todo.held_report.as_ref()?, output),
+        TodoKind::AnswerDisagreement | TodoKind::RuleDisagreement => {
+            let subjects = [
+                leg.map(|it| (it.id, &it.disagreement)),
+                todo.rejection.as_ref().map(|it| (it.id, &it.disagreement)),
+                job.map(|it| (it.id, &it.disagreement)),
+            ];
+            let (_, disagreement) = subjects.into_iter().flatten().find(|(id, _)| *id == todo.subject_id)?;
+            words::disagreement(disagreement.as_ref()?)
+        }
+        TodoKind::DecideStop => format!("the job at {} is held up", job?.plant_name),
         _ => job?.plant_name.clone(),
     })
 }
@@ -129,6 +139,11 @@ fn details(todo: &Todo) -> Option<String> {
 /// The commands that settle a line.
 fn commands(todo: &Todo) -> String {
     let entry = todo.dispute.as_ref().and_then(|it| it.line.as_ref()).map_or(0, |line| line.entry_id);
+    // The usual step, and another if the transfer allows it now.
+    let or_on_transfer = |usual: Action, other: Action| {
+        let open = todo.transfer.iter().filter(|leg| leg.id == todo.subject_id).flat_map(|leg| leg.actions());
+        [usual].into_iter().chain(open.filter(|action| *action == other)).collect()
+    };
     let actions: Vec<Action> = match todo.kind() {
         TodoKind::Start => return "report start".to_owned(),
         TodoKind::Finish => return "report finish".to_owned(),
@@ -143,8 +158,8 @@ fn commands(todo: &Todo) -> String {
         }
         TodoKind::ReviewJob => vec![Action::AcceptJob, Action::DeclineJob, Action::Counter],
         TodoKind::AnswerCounter => vec![Action::ApproveCounter, Action::RefuseCounter],
-        TodoKind::Send => vec![Action::Send],
-        TodoKind::Receive => vec![Action::Receive],
+        TodoKind::Send => or_on_transfer(Action::Send, Action::NameProcessor),
+        TodoKind::Receive => or_on_transfer(Action::Receive, Action::ReportNotReceived),
         TodoKind::AcknowledgeDrawing | TodoKind::AcknowledgeEnd => vec![Action::Acknowledge],
         TodoKind::SubmitFirstArticle => vec![Action::SubmitFirstArticle],
         TodoKind::ApproveFirstArticle => vec![Action::ApproveFirstArticle, Action::RejectFirstArticle],
@@ -153,7 +168,7 @@ fn commands(todo: &Todo) -> String {
         }
         TodoKind::AnswerRejection => todo.rejection.iter().flat_map(|it| it.actions()).collect(),
         TodoKind::ConfirmReport => todo.held_report.iter().flat_map(|it| it.actions()).collect(),
-        TodoKind::AnswerDisagreement => vec![Action::Concede],
+        TodoKind::AnswerDisagreement => or_on_transfer(Action::Concede, Action::CorrectCount),
         TodoKind::RuleDisagreement => vec![Action::Rule],
         TodoKind::DecideStop => vec![Action::StopJob],
         TodoKind::Unspecified => Vec::new(),
@@ -225,15 +240,15 @@ pub(super) fn job_sheet(
         Sheet::new(&["BOOKING", ">ID", "PLANT", "STAGE", "OP", "START", ">PIECES", ">PAY", column]);
     for job in jobs {
         let first_article = words::name(job.first_article().as_str_name(), "FIRST_ARTICLE_");
+        let mut stage = vec![words::stage(job)];
+        stage.extend((!first_article.is_empty()).then(|| format!("first article {first_article}")));
+        stage
+            .extend(job.is_remake.then(|| format!("remake by {}", words::minute(job.promised_by_s, output))));
         sheet.row([
             job.booking_id.clone(),
             if job.id == 0 { String::new() } else { job.id.to_string() },
             job.plant_name.clone(),
-            if first_article.is_empty() {
-                words::stage(job)
-            } else {
-                format!("{}\nfirst article {first_article}", words::stage(job))
-            },
+            words::lines(stage),
             words::lines(job.assignments.iter().map(|at| format!("{} on {}", at.operation, at.machine_id))),
             words::lines(job.assignments.iter().map(|at| display::time(at.start_s / 60 * 60, &output.clock))),
             if job.pieces_arriving == job.quantity {
@@ -241,14 +256,23 @@ pub(super) fn job_sheet(
             } else {
                 format!("{} of {}", job.pieces_arriving, job.quantity)
             },
-            if job.pay_fen == 0 || job.stage() == JobStage::Ended {
-                String::new()
-            } else {
-                format!("{}\n{} net", display::money(job.pay_fen), display::amount(job.net_pay_fen))
-            },
+            pay(job),
             cell(job),
         ]);
     }
     sheet.drop_if_empty(&["ID", "PAY", column]);
     sheet
+}
+
+/// A job's pay, and what is left of it after the fee and after what its company bears as the one at fault.
+fn pay(job: &PlantJob) -> String {
+    if job.pay_fen == 0 || job.stage() == JobStage::Ended {
+        return String::new();
+    }
+    let mut lines = vec![display::money(job.pay_fen), format!("{} net", display::amount(job.net_pay_fen))];
+    if job.own_cost_fen != 0 {
+        lines.push(format!("{} at own cost", display::amount(job.own_cost_fen)));
+        lines.push(format!("{} real pay", display::amount(job.net_pay_fen - job.own_cost_fen)));
+    }
+    words::lines(lines)
 }

@@ -2,7 +2,9 @@
 
 pub(crate) mod act;
 pub(crate) mod company;
+pub(crate) mod consequences;
 pub(crate) mod lists;
+mod outcome;
 pub(crate) mod report;
 pub(crate) mod track;
-mod words;
+pub(crate) mod words;

@@ -1,6 +1,6 @@
 //! `millpool report`: manual reports from the shop floor.
 
-use super::{lists, track};
+use super::{consequences, lists, track, words};
 use crate::client::Client;
 use crate::commands::Context;
 use crate::commands::repeat::RepeatArgs;
@@ -68,14 +68,14 @@ pub(crate) enum ReportCommand {
         #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
         until: Option<When>,
         #[command(flatten)]
-        repeat: RepeatArgs,
+        sending: Sending,
     },
     /// A machine takes work again
     Up {
         /// The machine
         machine: String,
         #[command(flatten)]
-        repeat: RepeatArgs,
+        sending: Sending,
     },
 }
 
@@ -90,6 +90,16 @@ pub(crate) struct Work {
     /// The machine [default: the planned one]
     #[arg(long)]
     machine: Option<String>,
+    #[command(flatten)]
+    sending: Sending,
+}
+
+/// How a report is sent.
+#[derive(Args, Debug)]
+pub(crate) struct Sending {
+    /// Show what the report would do to your pay without changing anything
+    #[arg(long, alias = "preview")]
+    dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
@@ -151,13 +161,13 @@ impl Work {
 }
 
 impl ReportCommand {
-    fn subject(&self) -> (Option<&Work>, &RepeatArgs) {
+    fn subject(&self) -> (Option<&Work>, &Sending) {
         match self {
             Self::Start { work, .. }
             | Self::Progress { work, .. }
             | Self::Finish { work, .. }
-            | Self::Scrap { work, .. } => (Some(work), &work.repeat),
-            Self::Down { repeat, .. } | Self::Up { repeat, .. } => (None, repeat),
+            | Self::Scrap { work, .. } => (Some(work), &work.sending),
+            Self::Down { sending, .. } | Self::Up { sending, .. } => (None, sending),
         }
     }
 
@@ -221,19 +231,37 @@ impl ReportCommand {
 }
 
 pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (work, repeat) = command.subject();
-    let ((request_id, clock), client) = (context.request(repeat), context.client()?);
+    let ((work, sending), client) = (command.subject(), context.client()?);
+    let (request_id, clock) = match sending.dry_run {
+        true => (String::new(), context.output.clock.clone()),
+        false => context.request(&sending.repeat),
+    };
     let (operation, machine_id) = match work {
         Some(work) => work.resolve(&client).await?,
         None => Default::default(),
     };
-    let response = client
-        .report_work(ReportWorkRequest { request_id, ..command.request(operation, machine_id, &clock)? })
-        .await;
+    let request = ReportWorkRequest { request_id, ..command.request(operation, machine_id, &clock)? };
+    let response = if sending.dry_run {
+        client.preview_report(request).await
+    } else {
+        client.report_work(request).await
+    };
+    if sending.dry_run && response.as_ref().is_err_and(|error| error.metadata("field") == Some("request_id"))
+    {
+        return Err("--dry-run: this coordinator cannot preview a report; nothing has changed"
+            .to_owned()
+            .into());
+    }
     if response.as_ref().is_err_and(|error| error.metadata("field") == Some("confirmed")) {
         context.output.notice("Give the real times with --at and --started, or insist with --confirm.")?;
     }
     let response = response?;
+    if sending.dry_run {
+        return context.output.answer("ReportWorkResponse", &response, |output| {
+            output.line("The report would be accepted.")?;
+            consequences::print(&response.consequences, output)
+        });
+    }
     let booking = match work.filter(|work| !context.output.json && !work.is_own_order()) {
         // The report stands even if this read fails.
         Some(work) => work.read(&client).await.unwrap_or_default(),
@@ -244,7 +272,8 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
         for held in &booking.held_reports {
             output.line(format!(
                 "A report on op {} is held and not charged yet: {}.",
-                held.operation, held.doubt
+                held.operation,
+                words::doubt(held, output)
             ))?;
         }
         track::section("To do", lists::todo_sheet(&booking.todos, output), output)

@@ -1,7 +1,7 @@
 //! `millpool track` and `millpool timeline`: one booking as the caller's company sees it.
 
 use super::lists::{job_sheet, todo_sheet};
-use super::words;
+use super::{outcome, words};
 use crate::commands::export::Lang;
 use crate::commands::quote::in_words;
 use crate::commands::{Context, details};
@@ -17,6 +17,9 @@ use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer};
 pub(crate) struct TrackArgs {
     /// The booking, e.g. b000042
     booking: String,
+    /// Also list every movement of pieces: sent, received, made, scrapped, lost, rejected and returned
+    #[arg(long)]
+    movements: bool,
 }
 
 /// Show a booking's events and messages.
@@ -57,6 +60,7 @@ pub(super) fn print_heading(booking: &Fulfilment, output: &mut Output) -> Result
         (booking.order.clone().unwrap_or_default(), output.paint(Tone::Strong, &booking.booking_id));
     output.line(format!("{id}  {}", display::booking_status(booking.status())))?;
     Ok(output.particulars(&[
+        ("stage", words::order_stage(booking.stage())),
         ("reference", order.reference.clone()),
         ("order", in_words(&order)),
         ("route", route::in_words(&order).replace('\n', "; ")),
@@ -82,15 +86,27 @@ pub(crate) async fn track(args: &TrackArgs, context: &mut Context<'_>) -> Result
     show(&args.booking, context, |booking, output| {
         details::print(&booking.order.clone().unwrap_or_default(), output)?;
         let sections = [
+            ("Waiting", outcome::waits(booking, output)),
+            ("Disagreements", outcome::disagreements(booking, output)),
             ("Jobs", job_sheet(&booking.jobs, "ACTIONS", |job| words::actions(job.actions()), output)),
             ("Transfers", transfers(&booking.transfers, output)),
-            ("Pieces", lots(booking)),
+            ("Pieces", lots(booking, output)),
+            ("Delays", outcome::delays(booking)),
             ("Rejections", rejections(booking)),
             ("Held reports", held_reports(booking, output)),
             ("Drawings", drawings(booking, output)),
             ("To do", todo_sheet(&booking.todos, output)),
         ];
-        sections.into_iter().try_for_each(|(title, sheet)| section(title, sheet, output))
+        sections.into_iter().try_for_each(|(title, sheet)| section(title, sheet, output))?;
+        if args.movements {
+            section("Account of pieces", outcome::movements(booking, output), output)?;
+        }
+        match (args.movements, booking.movements.is_empty()) {
+            (true, true) => output.line("\nNo movement of pieces is recorded.")?,
+            (false, false) => output.line("\n--movements adds the account of pieces.")?,
+            _ => {}
+        }
+        Ok(())
     })
     .await
 }
@@ -127,9 +143,18 @@ fn transfers(legs: &[PartTransfer], output: &Output) -> Sheet {
     sheet
 }
 
-fn lots(booking: &Fulfilment) -> Sheet {
-    let mut sheet =
-        Sheet::new(&["BOOKING", ">ID", "PLACE", ">THERE", ">ON THE WAY", ">LOST", ">REJECTED", "ACTIONS"]);
+fn lots(booking: &Fulfilment, output: &Output) -> Sheet {
+    let mut sheet = Sheet::new(&[
+        "BOOKING",
+        ">ID",
+        "PLACE",
+        ">THERE",
+        ">ON THE WAY",
+        ">LOST",
+        ">REJECTED",
+        "REMAKE BY",
+        "ACTIONS",
+    ]);
     for lot in &booking.lots {
         sheet.row([
             lot.booking_id.clone(),
@@ -139,9 +164,11 @@ fn lots(booking: &Fulfilment) -> Sheet {
             lot.pieces_in_transit.to_string(),
             lot.pieces_lost.to_string(),
             lot.pieces_rejected.to_string(),
+            if lot.is_remake { words::minute(lot.promised_by_s, output) } else { String::new() },
             words::actions(lot.actions()),
         ]);
     }
+    sheet.drop_if_empty(&["REMAKE BY"]);
     sheet
 }
 
@@ -151,7 +178,10 @@ fn rejections(booking: &Fulfilment) -> Sheet {
         sheet.row([
             rejection.id.to_string(),
             rejection.job_id.to_string(),
-            rejection.pieces.to_string(),
+            match rejection.pieces_overruled {
+                0 => rejection.pieces.to_string(),
+                good => format!("{}\n{good} good after all", rejection.pieces),
+            },
             rejection.reason.clone(),
             words::name(rejection.remedy().as_str_name(), "REMEDY_"),
             words::actions(rejection.actions()),
@@ -167,7 +197,7 @@ fn held_reports(booking: &Fulfilment, output: &Output) -> Sheet {
             held.id.to_string(),
             format!("{} on {}", held.operation, held.machine_id),
             display::time(held.at_s, &output.clock),
-            held.doubt.clone(),
+            words::doubt(held, output),
             words::actions(held.actions()),
         ]);
     }

@@ -3,7 +3,10 @@
 use crate::display;
 use crate::output::Output;
 use millpool_locales::{Locale, Translator};
-use millpool_proto::v1::{Action, Counter, JobStage, PartTransfer, PlantJob, Stop, TypedMessage};
+use millpool_proto::v1::{
+    Action, Counter, Disagreement, DisagreementKind, HeldReport, JobStage, OrderStage, PartTransfer,
+    PlantJob, Stop, TypedMessage,
+};
 
 /// An enum value without its prefix: `JOB_STAGE_RUNNING` becomes "running", and the unspecified value is empty.
 pub(super) fn name(value: &str, prefix: &str) -> String {
@@ -31,11 +34,45 @@ pub(super) fn stage(job: &PlantJob) -> String {
     }
 }
 
-/// A stop's name, address and contact.
+/// An order's stage; empty where its status says as much.
+pub(crate) fn order_stage(stage: OrderStage) -> String {
+    match stage {
+        OrderStage::InProduction | OrderStage::Cancelled => String::new(),
+        stage => name(stage.as_str_name(), "ORDER_STAGE_"),
+    }
+}
+
+/// A time without its seconds.
+pub(super) fn minute(at_s: i64, output: &Output) -> String {
+    display::time(at_s / 60 * 60, &output.clock)
+}
+
+/// What a disagreement is about, and each party's count.
+pub(super) fn disagreement(it: &Disagreement) -> String {
+    let subject = match it.kind() {
+        DisagreementKind::Unspecified => "pieces",
+        DisagreementKind::Count => "pieces that arrived",
+        DisagreementKind::Unsent => "material that is not reported as sent",
+        DisagreementKind::Quality => "rejected pieces that are good",
+        DisagreementKind::FirstArticle => "good first articles",
+    };
+    lines([
+        subject.to_owned(),
+        format!("{} says {}", it.supplier_name, it.supplier_pieces),
+        format!("{} says {}", it.objector_name, it.objector_pieces),
+    ])
+}
+
+/// Why a report is held. The API's English text has its times in UTC.
+pub(super) fn doubt(held: &HeldReport, output: &Output) -> String {
+    translated(held.typed_doubt.as_ref(), &held.doubt, &translator(Locale::English, output))
+}
+
+/// A stop's name, processor, address and contact.
 pub(super) fn stop(stop: Option<&Stop>) -> String {
     let stop = stop.cloned().unwrap_or_default();
     let contact = format!("{} {}", stop.contact_name, stop.contact_phone);
-    lines([stop.name, stop.address, contact.trim().to_owned()])
+    lines([stop.name, stop.processor_name, stop.address, contact.trim().to_owned()])
 }
 
 pub(super) fn cargo(leg: &PartTransfer) -> String {

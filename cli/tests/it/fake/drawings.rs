@@ -124,9 +124,13 @@ impl ShopFloorService for Service {
 
     async fn report_work(
         &self,
-        _: Request<ReportWorkRequest>,
+        request: Request<ReportWorkRequest>,
     ) -> Result<Response<ReportWorkResponse>, Status> {
-        Err(Status::unimplemented("the command does not call this"))
+        let header = self.header();
+        self.serve("ReportWork", |state| {
+            Ok(ReportWorkResponse { header, consequences: state.report(request.into_inner())? })
+        })
+        .await
     }
 
     async fn report_agent_faults(

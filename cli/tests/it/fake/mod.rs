@@ -7,6 +7,7 @@ mod amendment;
 mod calls;
 mod catalogue;
 pub mod drawings;
+mod fulfilment;
 mod people;
 pub mod pool;
 pub mod sample;
@@ -17,6 +18,7 @@ use millpool_proto::v1::booking_service_server::BookingServiceServer;
 use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
 use millpool_proto::v1::drawing_service_server::DrawingServiceServer;
+use millpool_proto::v1::fulfilment_service_server::FulfilmentServiceServer;
 use millpool_proto::v1::people_service_server::PeopleServiceServer;
 use millpool_proto::v1::plan_service_server::PlanServiceServer;
 use millpool_proto::v1::remote_service_server::RemoteServiceServer;
@@ -97,6 +99,15 @@ pub struct State {
     pub predates_drawings: bool,
     /// GetBooking is denied.
     pub caller_is_member: bool,
+    /// What every booking's fulfilment and the to-do list show.
+    pub fulfilment: Fulfilment,
+    /// What every preview shows.
+    pub consequences: Vec<Consequence>,
+    pub acts: Vec<ActRequest>,
+    /// The reports that were applied.
+    pub reports: Vec<ReportWorkRequest>,
+    /// ReportWork ignores `preview`.
+    pub predates_previews: bool,
     pub people: BTreeMap<String, Person>,
     pub person_updates: Vec<UpdatePersonRequest>,
     /// The bearer token that callers have to show, where they have to.
@@ -164,6 +175,7 @@ impl Cluster {
                 .add_service(CapacityServiceServer::new(service.clone()))
                 .add_service(CatalogueServiceServer::new(service.clone()))
                 .add_service(DrawingServiceServer::new(service.clone()))
+                .add_service(FulfilmentServiceServer::new(service.clone()))
                 .add_service(PeopleServiceServer::new(service.clone()))
                 .add_service(ShopFloorServiceServer::new(service.clone()))
                 .add_service(PlanServiceServer::new(service.clone()))

@@ -80,7 +80,7 @@ async fn a_shaft_goes_from_the_offer_to_a_credit() {
     books.answer(TURNER, "SEND", "send").await;
     let leg = books.turn(MEMBER, "RECEIVE").await;
     books.run(MEMBER, &format!("act receive {leg} --pieces 11"), 1).await;
-    books.run(MEMBER, &format!("act receive {leg} --pieces 0"), 2).await;
+    books.run(MEMBER, &format!("act receive {leg} --pieces all"), 2).await;
     books.turn(MEMBER, "START").await;
     books.ok(MEMBER, "report finish b000002 --good 10 --confirm").await;
     books.answer(MEMBER, "SEND", "send").await;
@@ -132,6 +132,20 @@ async fn amendments_keep_options_and_refuse_an_outdated_base() {
         assert_eq!(order["details"]["drawings"][0]["name"], "b.pdf", "{flags}");
         assert_eq!(order["options"]["handover"], "HANDOVER_COLLECT", "{flags}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn dispatch_lists_name_the_open_steps_of_each_job() {
+    let books = shaft().await;
+    books.ok(BUYER, "amend b000002 --drawing @b.pdf --first-article").await;
+    for command in ["dispatch", "export plan -"] {
+        let first = books.ok(TURNER, &format!("{command} --plant beta")).await;
+        shows(&first, &["new drawing to acknowledge"]);
+        assert!(!first.contains("first article"), "only the last operation waits for it: {first}");
+        shows(&books.ok(MEMBER, &format!("{command} --plant acme")).await, &["first article needed"]);
+    }
+    books.answer(TURNER, "ACKNOWLEDGE_DRAWING", "acknowledge --revision 2").await;
+    assert!(!books.ok(TURNER, "dispatch --plant beta").await.contains("new drawing"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

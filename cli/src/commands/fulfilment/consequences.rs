@@ -1,0 +1,79 @@
+//! What `--dry-run` says about money.
+
+use super::track;
+use crate::commands::Context;
+use crate::display::{amount, money};
+use crate::failure::Failure;
+use crate::output::{Output, Sheet};
+use millpool_proto::v1::{AccountKind, Consequence, GetChargesRequest, GetFulfilmentRequest};
+use millpool_tables::billing::labels;
+use millpool_tables::write::Language;
+
+const NOTHING_CHANGED: &str = "Nothing has changed. Repeat the command without --dry-run to apply it.";
+
+/// Ends a dry run: each company's lines and totals, and how to go on.
+pub(super) fn print(consequences: &[Consequence], output: &mut Output) -> Result<(), Failure> {
+    consequences.iter().try_for_each(|consequence| print_one(consequence, output))?;
+    if consequences.is_empty() {
+        output.line("\nNo charge or credit is shown for this step.")?;
+    }
+    Ok(output.line(format!("\n{NOTHING_CHANGED}"))?)
+}
+
+fn print_one(consequence: &Consequence, output: &mut Output) -> Result<(), Failure> {
+    let is_buyer = consequence.account.as_ref().is_some_and(|account| account.kind() == AccountKind::Buyer);
+    let change = |fen: i64| {
+        let (verb, direction) =
+            (if is_buyer { "pays" } else { "earns" }, if fen > 0 { "more" } else { "less" });
+        if fen == 0 {
+            "no change".to_owned()
+        } else {
+            format!("{verb} {} {direction}", money(fen.saturating_abs()))
+        }
+    };
+    output.line(format!("\n{}", consequence.name))?;
+    output.particulars(&[
+        ("posted now", change(consequence.posted_fen)),
+        ("for work not charged yet", change(consequence.expected_fen)),
+    ])?;
+    if consequence.lines.is_empty() {
+        return Ok(());
+    }
+    let mut sheet = Sheet::new(&["POSTED NOW", ">CNY", "CAUSE"]);
+    for line in &consequence.lines {
+        let kind = Language::English.choose(labels::kind(line.kind()));
+        sheet.row([kind.to_owned(), amount(line.fen), line.note.clone()]);
+    }
+    sheet.drop_if_empty(&["CAUSE"]);
+    output.line("")?;
+    Ok(output.sheet(&sheet)?)
+}
+
+/// Runs `cancel --dry-run`.
+pub(crate) async fn of_cancelling(booking_id: &str, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (client, booking_id) = (context.client()?, booking_id.to_owned());
+    let request = GetFulfilmentRequest {
+        booking_id: booking_id.clone(),
+        preview_cancellation: true,
+        consistency: None,
+    };
+    let response = client.get_fulfilment(request).await?;
+    // An older coordinator ignores the preview, which must not pass for a free cancellation.
+    let fee_fen = match response.consequences.is_empty() && !context.output.json {
+        true => {
+            let charges = client.get_charges(GetChargesRequest { booking_id, consistency: None }).await;
+            charges.map_or(0, |charges| charges.cancellation_fee_fen)
+        }
+        false => 0,
+    };
+    context.output.answer("GetFulfilmentResponse", &response, |output| {
+        response.fulfilment.iter().try_for_each(|booking| track::print_heading(booking, output))?;
+        match fee_fen {
+            0 => print(&response.consequences, output),
+            fen => {
+                Ok(output
+                    .line(format!("\nCancelling now would cost {}.\n\n{NOTHING_CHANGED}", money(fen)))?)
+            }
+        }
+    })
+}
