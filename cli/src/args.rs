@@ -90,7 +90,7 @@ pub(crate) enum Command {
     /// Keep your part library: list, show, save, remove
     #[command(subcommand)]
     Parts(crate::commands::parts::PartsCommand),
-    /// Book a machine by the hour: list, book, enable, disable, machines
+    /// Book a machine by the hour: list, book, extend, enable, disable, machines
     #[command(subcommand)]
     Slots(crate::commands::slots::SlotsCommand),
     /// Plan your own orders: add, list, show, pin, replan, board, load, buy and more

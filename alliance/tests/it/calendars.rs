@@ -2,6 +2,8 @@
 
 use crate::scenes::build::*;
 use millpool_alliance::calendar::{Calendar, CalendarDay, parse_day};
+use millpool_alliance::documents::Extension;
+use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::import::{Import, Imported, Row};
 use millpool_alliance::offer::{Offer, Shift};
 use millpool_alliance::planning::{Blocking, Planned, Planning};
@@ -331,4 +333,88 @@ fn format_15_keeps_its_rules_until_the_format_rises() {
     assert!(alliance.try_book(hour(), &[("m1", EIGHT)]).is_err());
     alliance.ok(operator(), Command::RaiseFormat { to: Format::V16 });
     alliance.book(hour(), &[("m1", EIGHT)]);
+}
+
+/// Replaces the alliance's days. Returns how many operations that displaces.
+fn put_holidays(
+    alliance: &mut Alliance,
+    caller: Caller,
+    days: &[(&str, u32)],
+    accept_disturbance: bool,
+) -> Result<usize, Reason> {
+    let Planning::PutCalendar { calendar, .. } = calendar(alliance, Vec::new(), days, false) else {
+        unreachable!()
+    };
+    let holidays = Holidays { days: calendar.days, ..alliance.state.holidays_of(None) };
+    let zones = alliance.state.all_zone_offsets(alliance.now).unwrap();
+    let command = Extension::PutHolidays(PutHolidays { holidays, zones, accept_disturbance }.into());
+    match alliance.try_do(caller, Command::carrying(command)).map_err(|refusal| refusal.reason)? {
+        Reply::Planned(planned) => Ok(planned.disturbed.len()),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn present_and_later_plants_inherit_the_alliances_days_and_keep_their_own_choices() {
+    let mut alliance = works();
+    lend(&mut alliance, standing("days", vec![shift(5, 8, 17)]));
+    let open_days = |alliance: &Alliance| {
+        Vec::from_iter(open(alliance, "m1", "01-12", "01-19").iter().map(|window| window[3..5].to_owned()))
+            .join(" ")
+    };
+    assert_eq!(put_holidays(&mut alliance, as_member("ya"), &[("01-13", 0)], false), Err(Reason::NotAllowed));
+    assert_eq!(put_holidays(&mut alliance, buyer("bo"), &[("01-13", 0)], false), Err(Reason::NotAllowed));
+    assert_eq!(put_holidays(&mut alliance, operator(), &[("01-13", 0); 2], false), Err(Reason::InvalidField));
+    put_holidays(&mut alliance, operator(), &[("01-17", 5), ("01-13", 0), ("01-14", 0)], false).unwrap();
+    assert_eq!(open_days(&alliance), "12 15 16 17");
+
+    // The plant works on the 14th, and closes on the 12th.
+    put_calendar(&mut alliance, Vec::new(), &[("01-12", 0), ("01-13", 0), ("01-17", 5)]);
+    put_holidays(&mut alliance, operator(), &[("01-14", 0), ("01-15", 0)], false).unwrap();
+    assert_eq!(open_days(&alliance), "13 14 16");
+
+    alliance.plant(plant("ya-2", "ya"));
+    let days = alliance.state.holidays_of(None).days;
+    for id in ["bao-1", "ya-2"] {
+        assert_eq!(alliance.state.calendar(&PlantId::trusted(id)).days, days);
+    }
+    assert_eq!(State::from_image(alliance.state.image()).holidays_of(None).days, days);
+}
+
+#[test]
+fn a_holiday_of_the_alliance_displaces_work_only_if_that_is_accepted() {
+    let mut alliance = works();
+    lend(&mut alliance, standing("days", vec![shift(5, 8, 17)]));
+    let id = alliance.book_mill("a", 60, "m1", local("01-13 09:00"));
+    let before = alliance.state.hash();
+    assert_eq!(put_holidays(&mut alliance, operator(), &[("01-13", 0)], false), Err(Reason::WouldDisturb));
+    assert_eq!(alliance.state.hash(), before);
+    assert_eq!(put_holidays(&mut alliance, operator(), &[("01-13", 0)], true), Ok(1));
+    assert_eq!(alliance.place(&id, 0), None);
+    assert_eq!(alliance.booking(&id).disturbances[0].reason, "the alliance changed its holidays");
+}
+
+#[test]
+fn a_plant_answers_for_its_own_holiday_but_not_for_the_alliances() {
+    use millpool_alliance::fulfilment::{OrderOptions, Rules};
+    for is_own in [true, false] {
+        let mut alliance = works();
+        let policy = registry::Policy {
+            fulfilment: Some(Rules::recommended().into()),
+            ..alliance.state.policy().clone()
+        };
+        alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
+        lend(&mut alliance, standing("days", vec![shift(5, 8, 17)]));
+        let options = Some(OrderOptions { fix_plants: true, ..Default::default() }.into());
+        let order = Order { options, ..order(vec![operation(MachineClass::Mill, "a", 60)]) };
+        let id = alliance.book(order, &[("m1", local("01-13 09:00"))]);
+        alliance.tick(local("01-12 09:00"));
+        if is_own {
+            let command = calendar(&alliance, Vec::new(), &[("01-13", 0)], true);
+            plan(&mut alliance, command).unwrap();
+        } else {
+            put_holidays(&mut alliance, operator(), &[("01-13", 0)], true).unwrap();
+        }
+        assert_eq!(alliance.state.traveller(id).unwrap().jobs[0].is_taken_back, is_own);
+    }
 }

@@ -53,7 +53,7 @@ async fn help_and_completions() {
           amend        Change a booking's order and get a new promise; if refused, the old promise stands
           enquiry      Ask plants for a route and times: ask, list, show, answer, decline, book, close
           parts        Keep your part library: list, show, save, remove
-          slots        Book a machine by the hour: list, book, enable, disable, machines
+          slots        Book a machine by the hour: list, book, extend, enable, disable, machines
           own          Plan your own orders: add, list, show, pin, replan, board, load, buy and more
           dispatch     Show a plant's dispatch list, with own and pool work in sequence
           todo         List what your company has to do or is waiting for

@@ -396,11 +396,46 @@ fn any_person(r: &mut Rng) -> Person {
     }
 }
 
+/// A command for holidays, a VAT rate or a slot's extension.
+fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
+    use millpool_alliance::holidays::{Holidays, PutHolidays};
+    use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
+    use millpool_alliance::{
+        calendar::CalendarDay, documents::Extension, fulfilment::slot::ExtendSlot, zone::ZoneOffsets,
+    };
+    match r.within(0, 2) {
+        0 => {
+            let days = vec![CalendarDay {
+                day: i64::from(any_u32(r) % 40_000),
+                works_as: any_u32(r),
+                name: any_text(r),
+            }];
+            let buyer = r.chance(50).then(|| PrincipalId::trusted(&any_id(r)));
+            let (holidays, zones) = (
+                Holidays { buyer, days, revision: r.next() },
+                vec![ZoneOffsets { name: any_text(r), spans: Vec::new() }],
+            );
+            Extension::PutHolidays(PutHolidays { holidays, zones, accept_disturbance: r.chance(50) }.into())
+        }
+        1 => {
+            let empty = millpool_alliance::State::default().billing_profile(&Account::Bank);
+            let profile = BillingProfile { tax_number: any_text(r), revision: r.next(), ..empty };
+            let from = r.chance(50).then(|| Month::of(any_u32(r).into(), 0));
+            Extension::PutVatProfile(PutVatProfile { profile, vat_bp: any_u32(r), from }.into())
+        }
+        _ => {
+            let (booking, extra_s) = (BookingId::numbered(r.next()), r.next() as i64);
+            Extension::ExtendSlot(ExtendSlot { booking, extra_s, price_max_fen: r.next() as i64 })
+        }
+    }
+}
+
 pub fn any_command(r: &mut Rng) -> Command {
     let plant = PlantId::trusted(&any_id(r));
     let booking = BookingId::numbered(r.next());
     let expected_revision = r.next();
-    match r.within(0, 30) {
+    match r.within(0, 31) {
+        31 => Command::carrying(any_extension(r)),
         30 => Command::of_own_edit(any_own_edit(r)),
         29 => {
             let kind = if r.chance(50) { DocumentKind::ImportMapping } else { DocumentKind::OrderList };

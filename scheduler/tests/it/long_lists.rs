@@ -232,6 +232,14 @@ fn calendar(edit: impl FnOnce(&mut v1::Calendar)) -> (&'static str, Vec<u8>) {
     (path::PutCalendar, request.encode_to_vec())
 }
 
+fn holidays(days: Vec<v1::CalendarDay>) -> (&'static str, Vec<u8>) {
+    let holidays = Some(v1::Holidays { days, ..Default::default() });
+    (
+        path::PutHolidays,
+        v1::PutHolidaysRequest { holidays, preview: true, ..Default::default() }.encode_to_vec(),
+    )
+}
+
 fn blocking(edit: impl FnOnce(&mut v1::BlockTimeRequest)) -> (&'static str, Vec<u8>) {
     let (machine_ids, windows) = (vec!["mill-2".into()], vec![soon()]);
     let mut request = v1::BlockTimeRequest { machine_ids, windows, preview: true, ..Default::default() };
@@ -301,6 +309,7 @@ fn with_lists_of(n: usize, current: &v1::Policy) -> Vec<(&'static str, Vec<u8>)>
         lending(|offer| offer.shifts = vec![shift((0..n as u32).collect())]),
         calendar(|calendar| calendar.shifts = vec![shift(vec![1]); n]),
         calendar(|calendar| calendar.shifts = vec![shift((0..n as u32).collect())]),
+        holidays(vec![day.clone(); n]),
         calendar(|calendar| calendar.days = vec![day; n]),
         blocking(|request| request.machine_ids = ids(n)),
         blocking(|request| request.windows = vec![soon(); n]),

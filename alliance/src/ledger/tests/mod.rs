@@ -8,6 +8,7 @@ mod month_end;
 mod receivables;
 mod scrap;
 mod terms;
+mod vat;
 
 use super::*;
 use crate::base::id::{BookingId, MemberId};

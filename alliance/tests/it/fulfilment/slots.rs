@@ -1,6 +1,8 @@
 //! Booking by the hour. Mill `h` of member `a` costs 360 CNY an hour, and 90 CNY for its half-hour changeover.
 
 use super::shop::*;
+use millpool_alliance::documents::Extension;
+use millpool_alliance::fulfilment::slot::ExtendSlot;
 use millpool_alliance::registry::{Machine, MachineClass, Policy};
 
 const START: i64 = MONDAY + DAY;
@@ -272,5 +274,138 @@ fn a_change_of_mind_costs_the_fee_and_a_lost_slot_nothing() {
             (Status::Cancelled, [PRICE / 10])
         );
         assert!(shop.todo("bo").is_empty());
+    });
+}
+
+fn extend(shop: &mut Shop, name: &str, extra_s: i64, price_max_fen: i64) -> Result<(), Reason> {
+    let request = ExtendSlot { booking: shop.id, extra_s, price_max_fen };
+    shop.run(name, Command::carrying(Extension::ExtendSlot(request))).map_err(|refusal| refusal.reason)
+}
+
+#[test]
+fn an_extension_adds_only_its_time_at_the_booked_rate() {
+    both(|shop| {
+        hire(shop, slot(START)).unwrap();
+        let id = shop.id;
+        assert_eq!(extend(shop, "bo", HOUR, 35_999), Err(Reason::PriceAboveTerms));
+        extend(shop, "bo", HOUR, 36_000).unwrap();
+        assert!(was_told(shop, "event-slot-extended"));
+        let machine =
+            Machine { rate_fen_per_hour: 72_000, ..Machine::clone(&shop.alliance.station("h").machine) };
+        shop.run("a", Command::PutMachine { expected_revision: machine.revision, machine }).unwrap();
+
+        by_hand(shop, START, started(&id, 0)).unwrap();
+        shop.run("bo", Command::OpenSession { booking: id, operation: 0 }).unwrap();
+        shop.until(END + HOUR - MINUTE);
+        extend(shop, "bo", HALF, 18_000).unwrap();
+        let end = END + HOUR + HALF;
+        assert_eq!((held(shop), shop.job("a").pay_fen), (Some((START, end)), PRICE + 54_000));
+        shop.until(end - MINUTE);
+        assert!(shop.alliance.state.sessions_of(&id).any(|it| it.is_open() && it.closes_at == end));
+        shop.until(end);
+        assert_eq!(shop.fen(["bo", "a"]), [PRICE + 54_000; 2]);
+        assert_eq!(shop.alliance.booking(&id).lateness_s(), Some(0));
+        assert_eq!(extend(shop, "bo", HALF, 0), Err(Reason::WrongStatus));
+    });
+}
+
+#[test]
+fn an_extension_needs_free_time_credit_and_a_slot_of_the_buyer() {
+    both(|shop| {
+        let next = job(shop, END + HOUR + 10 * MINUTE);
+        assert_eq!(extend(shop, "bo", HALF, 0), Err(Reason::InvalidField));
+        hire(shop, slot(START)).unwrap();
+        let place = shop.alliance.place(&next, 0);
+        for wrong_s in [0, -HALF, 45 * MINUTE, 23 * HOUR, i64::MAX] {
+            assert_eq!(extend(shop, "bo", wrong_s, 0), Err(Reason::InvalidField));
+        }
+        assert_eq!(["li", "a"].map(|name| extend(shop, name, HALF, 0)), [Err(Reason::UnknownId); 2]);
+        assert_eq!(shop.alliance.state.longest_extension_s(&who("bo"), &shop.id), Ok(HOUR));
+        assert_eq!(extend(shop, "bo", HOUR + HALF, 0), Err(Reason::NoCapacity));
+
+        let mut policy = shop.alliance.state.policy().clone();
+        policy.commercial.credit_limit_fen =
+            shop.alliance.state.ledger().committed_fen(&who("bo").id) + 18_000;
+        shop.run("op", Command::PutPolicy { expected_revision: policy.revision, policy }).unwrap();
+        assert_eq!(extend(shop, "bo", HOUR, 0), Err(Reason::CreditLimit));
+        opt(shop, "a", false, false).unwrap();
+        assert_eq!(extend(shop, "bo", HALF, 0), Err(Reason::WrongStatus));
+        opt(shop, "a", true, false).unwrap();
+        extend(shop, "bo", HALF, 0).unwrap();
+        assert_eq!((held(shop), shop.alliance.place(&next, 0)), (Some((START, END + HALF)), place));
+
+        let policy = Policy { commercial: Default::default(), ..shop.alliance.state.policy().clone() };
+        shop.run("op", Command::PutPolicy { expected_revision: policy.revision, policy }).unwrap();
+        hire(shop, slot(START + 6 * HOUR)).unwrap();
+        assert_eq!(extend(shop, "bo", HALF, 0), Err(Reason::NoCapacity), "the offer ends with it");
+    });
+}
+
+/// A slot behind a job whose start is reported, and nothing more. Returns the job.
+fn behind_a_running_job(shop: &mut Shop) -> BookingId {
+    let earlier = job(shop, START - HALF - HOUR);
+    hire(shop, slot(START)).unwrap();
+    by_hand(shop, START - HALF - HOUR, started(&earlier, 0)).unwrap();
+    earlier
+}
+
+/// What the slot costs.
+fn charged(shop: &Shop) -> Option<i64> {
+    shop.alliance.state.ledger().charged_fen(&shop.id)
+}
+
+/// A full charge, or under the fulfilment rules `fen`.
+fn under_the_rules(shop: &Shop, fen: i64) -> Option<i64> {
+    Some(if shop.alliance.state.policy().fulfilment.is_some() { fen } else { PRICE })
+}
+
+#[test]
+fn time_that_other_work_took_is_not_charged_whenever_its_finish_is_reported() {
+    for (finished_at, fen) in [(END + 2 * HOUR, 0), (START + HALF, PRICE - 18_000), (START - HALF, PRICE)] {
+        both(|shop| {
+            let earlier = behind_a_running_job(shop);
+            shop.until(END + 2 * HOUR);
+            assert_eq!(charged(shop), under_the_rules(shop, 0));
+            let has_rules = shop.alliance.state.policy().fulfilment.is_some();
+            assert_eq!(
+                ["event-slot-occupied", "event-slot-unused"].map(|id| was_told(shop, id)),
+                [has_rules, !has_rules]
+            );
+            assert_eq!(shop.alliance.happened("h", finished_at, made(earlier, 0, 10, 0)), None);
+            assert_eq!(charged(shop), under_the_rules(shop, fen));
+            assert_eq!(was_told(shop, "event-slot-was-free"), has_rules && fen == PRICE);
+        });
+    }
+}
+
+#[test]
+fn a_handover_ends_the_work_before_it() {
+    for (handover, fen) in [(START, PRICE), (START + HOUR, PRICE - 36_000)] {
+        both(|shop| {
+            let earlier = behind_a_running_job(shop);
+            by_hand(shop, handover, started(&shop.id, 0)).unwrap();
+            by_hand(shop, END + HOUR, made(earlier, 0, 10, 0)).unwrap();
+            assert_eq!(charged(shop), under_the_rules(shop, fen));
+        });
+    }
+}
+
+#[test]
+fn work_that_is_first_reported_after_the_slot_lowers_its_charge() {
+    both(|shop| {
+        let other = job(shop, END + 4 * HOUR);
+        hire(shop, slot(START)).unwrap();
+        shop.until(END + HOUR);
+        assert_eq!(charged(shop), Some(PRICE));
+        assert_eq!(shop.alliance.happened("h", START + HALF, started(&other, 0)), None);
+        assert_eq!(shop.alliance.happened("h", START + HALF + HOUR, made(other, 0, 10, 0)), None);
+        assert_eq!(charged(shop), under_the_rules(shop, PRICE - 36_000));
+    });
+    both(|shop| {
+        let earlier = job(shop, START - HALF - HOUR);
+        hire(shop, slot(START)).unwrap();
+        shop.until(END + HOUR);
+        assert_eq!(shop.alliance.happened("h", END + HOUR, made(earlier, 0, 10, 0)), None);
+        assert_eq!(charged(shop), Some(PRICE), "a late finish alone does not say when the work ran");
     });
 }

@@ -2,10 +2,13 @@
 
 mod audit;
 mod files;
+mod holidays;
 mod jobs;
 mod month_end;
 mod parts;
+mod slots;
 mod trust;
+mod vat;
 
 use crate::harness::*;
 use crate::http::*;
@@ -71,6 +74,16 @@ impl Books {
             }
         }
         books
+    }
+
+    /// Restarts the coordinator from a snapshot, with its clock `days` after the start.
+    async fn restart_after(&mut self, days: i64) {
+        self.cluster.operator(0).library().take_snapshot(Default::default()).await.unwrap();
+        self.cluster.terminate(0).await;
+        self.cluster.set("clock-epoch-ms", &((2 * now_s() - START_S - days * 86_400) * 1000).to_string());
+        self.cluster.start_node(0);
+        self.cluster.leader().await;
+        self.wait_for_log().await;
     }
 
     async fn wait_for_log(&self) {

@@ -4,6 +4,7 @@ mod giving_way;
 mod progress;
 mod property_tests;
 mod routes;
+mod slots;
 
 use super::*;
 use crate::pool::Pool;
