@@ -57,7 +57,7 @@ function VatFields({ profile }: { profile: BillingProfile }): ReactNode {
           label: vatLabel(t),
           help: t(
             'On your invoices to the alliance; usually 13, 6, 3, 1 or 0.',
-            '向联盟开具发票的税率，通常为 13、6、3、1 或 0。',
+            '向联盟开票的税率，通常为 13、6、3、1 或 0。',
           ),
           unit: PERCENT,
           max: 10_000,

@@ -14,41 +14,49 @@ import { Section } from '../ui/Section';
 import { useHolidays } from './api';
 import { HolidaysDialog } from './HolidaysDialog';
 
+interface Editing {
+  holidays: Holidays;
+  onClose(): void;
+}
+
+function AddDialog({ isWorkday, ...props }: Editing & { isWorkday: boolean }): ReactNode {
+  const t = useT();
+  return (
+    <HolidaysDialog
+      {...props}
+      title={addDaysTitle(isWorkday, t)}
+      action={t('Save', '保存')}
+      initial={emptyRange(isWorkday)}
+      change={(values) => withTyped(props.holidays.days, values)}
+    >
+      <DayFields isWorkday={isWorkday} />
+    </HolidaysDialog>
+  );
+}
+
+function RemoveDialog({ range, ...props }: Editing & { range: DayRange }): ReactNode {
+  const t = useT();
+  return (
+    <HolidaysDialog
+      {...props}
+      title={t('Go back to the working week on these days?', '这些日期恢复为正常作息？')}
+      action={t('Remove', '删除')}
+      change={() => without(props.holidays.days, range)}
+    >
+      <div style={{ marginBottom: 16 }}>
+        <DayTable ranges={[range]} />
+      </div>
+    </HolidaysDialog>
+  );
+}
+
 /** The holidays to come of a buyer, or without one of the alliance. */
 export function HolidaySection({ buyerId = '', mayEdit }: { buyerId?: string; mayEdit: boolean }): ReactNode {
   const [t, open, query] = [useT(), useOpenDialog(), useHolidays(buyerId)];
-
-  function add(holidays: Holidays, isWorkday: boolean): void {
-    open((close) => (
-      <HolidaysDialog
-        holidays={holidays}
-        title={addDaysTitle(isWorkday, t)}
-        action={t('Save', '保存')}
-        initial={emptyRange(isWorkday)}
-        change={(values) => withTyped(holidays.days, values)}
-        onClose={close}
-      >
-        <DayFields isWorkday={isWorkday} />
-      </HolidaysDialog>
-    ));
-  }
-
-  function remove(holidays: Holidays, range: DayRange): void {
-    open((close) => (
-      <HolidaysDialog
-        holidays={holidays}
-        title={t('Go back to the working week on these days?', '这些日期恢复为正常作息？')}
-        action={t('Remove', '删除')}
-        change={() => without(holidays.days, range)}
-        onClose={close}
-      >
-        <div style={{ marginBottom: 16 }}>
-          <DayTable ranges={[range]} />
-        </div>
-      </HolidaysDialog>
-    ));
-  }
-
+  const add = (holidays: Holidays, isWorkday: boolean): void =>
+    open((close) => <AddDialog holidays={holidays} isWorkday={isWorkday} onClose={close} />);
+  const remove = (holidays: Holidays, range: DayRange): void =>
+    open((close) => <RemoveDialog holidays={holidays} range={range} onClose={close} />);
   const holidays = query.data?.holidays;
   const ranges = rangesOf(holidays?.days ?? []).filter(({ last }) => last >= wallDate(nowS(), browserZone));
   return (

@@ -36,7 +36,7 @@ export interface JustBooked {
   notes: Note[];
 }
 
-function Notices({ booking }: { booking: Booking }): ReactNode {
+function Notices({ booking, isFair }: { booking: Booking; isFair?: boolean }): ReactNode {
   const t = useT();
   const booked = useLocation().state as Partial<JustBooked> | null;
   const isNew = booked?.revision === `${booking.revision}`;
@@ -51,7 +51,7 @@ function Notices({ booking }: { booking: Booking }): ReactNode {
       )}
       {booking.status === BookingStatus.HELD && <HoldNotice booking={booking} />}
       {isNew && <Notes notes={booked.notes ?? []} />}
-      {isShort(booking) && <ShortDelivery booking={booking} />}
+      {isShort(booking) && <ShortDelivery booking={booking} isFair={isFair} />}
     </>
   );
 }
@@ -131,7 +131,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
   const sessions = useSessions(booking.id, subLots).data ?? [];
   return (
     <div className="stack">
-      <Notices booking={booking} />
+      <Notices booking={booking} isFair={fulfilment?.hasFairOutcomes} />
       <Summary booking={booking} fulfilment={fulfilment} />
       {fulfilment && <NextSteps fulfilment={fulfilment} />}
       <div className="order-columns">

@@ -25,6 +25,8 @@ export function RecordSummary({ record: { body, account: viewer } }: { record: A
   function shown(name: string, value: string): string {
     if (!value) return '–';
     if (name.includes('_fen')) return money(BigInt(value));
+    if (name === 'vat_bp') return `${Number(value) / 100}%`;
+    if (name === 'extra_s') return format.duration(Number(value));
     if (name !== 'windows' && !name.endsWith('_at')) return valueName(name, value, t);
     return value.replace(/\d{9,12}/g, (seconds) => stamp(BigInt(seconds))).replaceAll('..', ' – ');
   }
