@@ -10,7 +10,7 @@ use crate::capacity::planning::{Planned, Planning};
 use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
 use crate::documents::Document;
 use crate::documents::Extension;
-use crate::fulfilment::Fulfil;
+use crate::fulfilment::{FairAct, Fulfil, PolicyChange};
 use crate::ledger::{Billing, Segment};
 use crate::notifications::Cursor;
 use crate::orders::arrange::{Change, Layout};
@@ -273,6 +273,27 @@ impl Command {
     #[doc(hidden)]
     pub fn of_own_edit(edit: Edit) -> Command {
         Command::PutDocument(Document::carrying(Extension::OwnEdit(Arc::new(edit))))
+    }
+
+    /// The command for a step of the rules for fair outcomes.
+    #[doc(hidden)]
+    pub fn of_fair_act(act: FairAct) -> Command {
+        Command::PutDocument(Document::carrying(Extension::FairAct(Arc::new(act))))
+    }
+
+    /// The command that replaces the policy together with its extension.
+    #[doc(hidden)]
+    pub fn of_policy_change(change: PolicyChange) -> Command {
+        Command::PutDocument(Document::carrying(Extension::PolicyChange(Arc::new(change))))
+    }
+
+    /// Whether it replaces the policy.
+    #[doc(hidden)]
+    pub fn puts_policy(&self) -> bool {
+        matches!(
+            self,
+            Command::PutPolicy { .. } | Command::PutDocument(Document { extension: Some(Extension::PolicyChange(_)), .. })
+        )
     }
 
     /// The change to own work that it carries, if any.

@@ -4,12 +4,12 @@
 //! Handlers run at once and in the order written, which is part of the storage formats. Add a hook only if the handler needs
 //! the state in the middle of a command. Otherwise use one of the passes in `replication/apply.rs`.
 
-use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::base::id::{BookingId, MachineId, MemberId, PlantId, PrincipalId};
 use crate::base::refusal::Refusal;
 use crate::base::window::Windows;
 use crate::capacity::registry::Machine;
 use crate::command::{Caller, Event, Move};
-use crate::ledger::{Account, Body, Rates, Source, Totals};
+use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
@@ -34,8 +34,9 @@ impl State {
     }
 
     /// A buyer is cancelling a booking, which still has its planned time.
-    pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) {
+    pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) -> Verdict {
         self.charge_cancellation(id);
+        self.stop_before_cancelling(id.whole())
     }
 
     /// A cancellation has ended a running operation.
@@ -70,6 +71,7 @@ impl State {
     pub(crate) fn on_booking_purged(&mut self, id: &BookingId) {
         self.ledger.purge(id);
         self.fulfilment.purge(id);
+ self.dossiers.purge(id);
         self.learning.purge(id);
     }
 
@@ -128,6 +130,16 @@ impl State {
         self.observe_times(id, operation);
     }
 
+    /// An operator is ruling on a dispute. Returns whether the handler posts the credit itself.
+    pub(crate) fn on_ruling(&mut self, dispute: &Dispute, from_alliance: bool) -> Result<bool, Refusal> {
+        self.rule_by_credit(dispute, from_alliance)
+    }
+
+    /// A ruling is being taken back. Returns whether the handler takes the credit back itself.
+    pub(crate) fn on_ruling_reversed(&mut self, dispute: &Dispute) -> Result<bool, Refusal> {
+        self.reopen_rejection(dispute)
+    }
+
     /// An account's month was closed.
     pub(crate) fn on_statement_ready(&mut self, totals: &Totals) {
         self.notify_statement(totals);
@@ -172,9 +184,19 @@ impl State {
         self.may_work(lot, operation, plant)
     }
 
-    /// Whether the buyer may cancel at any stage, without a fee.
-    pub(crate) fn ask_may_cancel_free(&self, id: BookingId) -> bool {
-        self.awaits_buyer(id)
+    /// Whether the buyer may cancel at any stage.
+    pub(crate) fn ask_may_cancel(&self, id: BookingId) -> bool {
+        self.awaits_buyer(id) || self.may_end_work(id)
+    }
+
+    /// Whether a booking follows the rules for fair outcomes.
+    pub(crate) fn ask_is_fair(&self, id: BookingId) -> bool {
+        self.is_fair(id)
+    }
+
+    /// Whether an amendment can change only where a booking's parts go.
+    pub(crate) fn ask_is_readdressable(&self, id: BookingId) -> bool {
+        self.is_readdressable(id)
     }
 
     /// The learned spread of actual over planned times, or else the prior.
@@ -215,6 +237,51 @@ impl State {
     /// Whether the fulfilment rules apply to a booking.
     pub(crate) fn ask_has_traveller(&self, id: BookingId) -> bool {
         self.traveller(id).is_some()
+    }
+
+    /// Whether the buyer pays no fee for freeing a booking's time now.
+    pub(crate) fn ask_waives_fee(&self, id: BookingId) -> bool {
+        self.waives_fee(id).unwrap_or_else(|| self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now)))
+    }
+
+    /// The fees for time that the buyer has freed before, which it owes if it cancels.
+    pub(crate) fn ask_deferred_fees(&self, id: BookingId) -> Vec<Slot> {
+        self.fees_of_exclusions(id)
+    }
+
+    /// Whether a lot's new charges wait for a disagreement.
+    pub(crate) fn ask_withholds_charges(&self, lot: BookingId) -> bool {
+        self.withholds_charges(lot)
+    }
+
+    /// Whether a closed booking's bill must stay open.
+    pub(crate) fn ask_awaits_acceptance(&self, id: BookingId) -> bool {
+        self.awaits_acceptance(id)
+    }
+
+    /// The most that a member earns for an operation that it has given up before.
+    pub(crate) fn ask_pay_limit_fen(&self, lot: BookingId, operation: u32, member: &MemberId) -> Option<i64> {
+        self.pay_limit_fen(lot, operation, member)
+    }
+
+    /// The blanks that never reached an operation.
+    pub(crate) fn ask_unworked_pieces(&self, lot: BookingId, operation: u32) -> i64 {
+        self.unworked_pieces(lot, operation)
+    }
+
+    /// Whether a cancelled lot's trip to an operation was made, and is paid.
+    pub(crate) fn ask_has_made_trip(&self, lot: &Booking, operation: u32) -> bool {
+        self.has_made_trip(lot, operation)
+    }
+
+    /// How late a lot is for its buyer's credit under the fair rules.
+    pub(crate) fn ask_creditable_late_s(&self, lot: &Booking) -> i64 {
+        self.creditable_late_s(lot)
+    }
+
+    /// The delay that a booking's buyer has caused itself.
+    pub(crate) fn ask_buyers_delay_s(&self, id: BookingId) -> i64 {
+        self.buyers_delay_s(id)
     }
 
     /// Whether the buyer has lost the credit for a late delivery.

@@ -60,6 +60,7 @@ pub struct State {
     pub(crate) people: people::tables::Tables,
     pub(crate) access: people::access::Tables,
     pub(crate) fulfilment: fulfilment::Tables,
+    pub(crate) dossiers: fulfilment::Dossiers,
     pub(crate) parts: parts::Tables,
     pub(crate) learning: learning::Tables,
     pub(crate) own: own::Tables,

@@ -20,3 +20,11 @@ pub(crate) fn typed(format: Format, message: Option<&Message>) -> Option<Message
 pub fn restored(english: &str, typed: Option<&Message>) -> Message {
     typed.map_or_else(|| Message::verbatim(english), |typed| typed.clone().worded(english))
 }
+
+/// The name of a variant or an RPC in lower case, with dashes between its words.
+pub(crate) fn dashed(name: &str) -> String {
+    let letters = name
+        .char_indices()
+        .flat_map(|(at, c)| (at > 0 && c.is_ascii_uppercase()).then_some('-').into_iter().chain([c]));
+    letters.collect::<String>().to_ascii_lowercase()
+}

@@ -23,7 +23,6 @@ impl State {
 
     /// The time that lies `seconds` of a buyer's working time after `from`. While the alliance has no days at all, a holiday of
     /// every plant is one of the buyer too, unless its own calendar has that date.
-    #[allow(dead_code, reason = "the new fulfilment rules call it")]
     pub(crate) fn buyer_working_after(&self, buyer: &PrincipalId, from: i64, seconds: u32) -> i64 {
         let days = self.stored_holidays(Some(buyer)).map_or(&[][..], |holidays| &holidays.days);
         let follows_plants = self.special_days(None).is_empty() && !self.plants().is_empty();

@@ -1,5 +1,6 @@
 //! The values of stored rows that the audit log follows. Their names and texts are part of the storage format.
 
+use crate::base::stored_text::dashed;
 use crate::base::encoding::{Encode, checksum};
 use crate::base::window::Window;
 use crate::capacity::calendar::{Calendar, CalendarDay, format_day};
@@ -101,14 +102,6 @@ impl Facts {
         };
         names.filter(|name| self.get(name) != old.get(name)).map(field).collect()
     }
-}
-
-/// The name of a variant or an RPC in lower case, with dashes between its words.
-pub(super) fn dashed(name: &str) -> String {
-    let letters = name
-        .char_indices()
-        .flat_map(|(at, c)| (at > 0 && c.is_ascii_uppercase()).then_some('-').into_iter().chain([c]));
-    letters.collect::<String>().to_ascii_lowercase()
 }
 
 pub(super) fn plant(plant: &Plant) -> Facts {

@@ -3,19 +3,21 @@
 
 mod facts;
 
+use crate::base::stored_text::dashed;
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 use crate::base::table::Table;
 use crate::capacity::planning::Planning;
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Command, Entry, Happening};
+use crate::documents::{Document, Extension};
 use crate::fulfilment::Fulfil;
 use crate::ledger::*;
 use crate::orders::arrange::Change;
 use crate::parts::PartCommand;
 use crate::people::Person;
 use crate::state::State;
-use facts::{Facts, dashed};
+use facts::{Facts};
 use std::sync::Arc;
 
 /// A row's id, its company and its values.
@@ -279,6 +281,16 @@ impl State {
                 }
                 _ => self.other_change(entry, records),
             },
+            Command::PutDocument(Document { extension: Some(Extension::FairAct(act)), .. }) => {
+                let facts = Facts::of("reason", &act.text).number("pieces", act.count.unwrap_or(0).into());
+                let job = self.traveller(act.booking).and_then(|t| t.job(act.subject)).filter(|_| own.is_none());
+                let readers = [party(&act.booking), job.map(|job| Account::Member(job.member.clone()))];
+                records.push(dashed(&format!("{:?}", act.action)), act.booking.to_string(), readers, facts.since(&none));
+            }
+            Command::PutDocument(Document { extension: Some(Extension::PolicyChange(change)), .. }) => {
+                let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes);
+                records.step("put-policy", "", None, facts)
+            }
             Command::Planning(command) => {
                 let Planning::Block(block) = &**command else { return };
                 for machine in &block.machines {

@@ -11,6 +11,7 @@ use crate::capacity::registry::Role;
 use crate::command::Caller;
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::ledger::vat::{PutVatProfile, VatImage};
+use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
 use crate::own::{Edit, OwnImage};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -104,6 +105,12 @@ pub enum Extension {
     OwnEdit(Arc<Edit>),
     /// In an image: all own work.
     OwnTables(OwnImage),
+    /// In a command: a step of the rules for fair outcomes.
+    FairAct(Arc<FairAct>),
+    /// In a command: a policy with the fields that the released one lacks.
+    PolicyChange(Arc<PolicyChange>),
+    /// In an image: the dossiers, and those fields.
+    Dossiers(DossierImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

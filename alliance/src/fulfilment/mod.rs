@@ -4,11 +4,15 @@
 //! booking is reconciled with it, as its bill is. So jobs, transfers and to-do lines follow the plan, whichever rule changed it.
 //! Times are seconds since the Unix epoch.
 //!
-//! These types are shared with the coordinator's other crates, and are not a stable interface: they gain fields with each format.
+//! Released commands and snapshots expose the traveller's types, so they cannot grow. What the rules for fair outcomes add is in
+//! the booking's [`Dossier`].
 
 mod action;
 mod commands;
 mod company;
+mod dossier;
+mod dossiers;
+mod fair_act;
 mod job;
 mod rules;
 pub mod slot;
@@ -23,11 +27,18 @@ pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSup
 pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
+pub use dossier::{
+    CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark, MarkKind, Movement,
+    MovementKind, NamedStop, PayLimit, PaymentCause, Processor, Setback, Turn, WaitReason,
+};
+pub use dossiers::DossierImage;
+pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};
+pub use fair_act::{FairAct, FairAction, PolicyChange, PolicyExtension};
 pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
 pub(crate) use rules::check;
-pub use rules::{Party, Whereabouts};
+pub use rules::{OrderStage, Party, Whereabouts};
 pub use slot::{FreeSlots, HourlyMachine, SlotCalendar, SlotRequest, SlotSearch};
 pub use tables::FulfilmentImage;
 pub(crate) use tables::{Stored, Tables};

@@ -117,6 +117,12 @@ pub struct LotBill {
 }
 
 impl LotBill {
+    /// The charges for machining and transport, less credits for scrap.
+    pub(super) fn charged(&self) -> Split {
+        let posted = self.works.iter().flat_map(|work| [work.machining.posted, work.trip.posted, work.scrap_credit]);
+        posted.flatten().fold(Split::default(), |sum, posted| sum + posted.split)
+    }
+
     pub(super) fn charges(&self) -> impl Iterator<Item = &Charge> {
         self.works.iter().flat_map(|work| [&work.machining, &work.trip])
     }
@@ -184,12 +190,7 @@ impl Bill {
     }
 
     pub(super) fn charged(&self) -> Split {
-        self.lots
-            .iter()
-            .flat_map(|lot| &lot.works)
-            .flat_map(|work| [work.machining.posted, work.trip.posted, work.scrap_credit])
-            .flatten()
-            .fold(Split::default(), |sum, posted| sum + posted.split)
+        self.lots.iter().fold(Split::default(), |sum, lot| sum + lot.charged())
     }
 
     pub(super) fn work_mut(&mut self, lot: u32, operation: u32) -> Option<&mut Work> {

@@ -20,23 +20,25 @@ impl State {
     pub(crate) fn cancel(&mut self, caller: &Caller, id: &BookingId, reason: &str) -> Result<Reply, Refusal> {
         text("reason", reason, 0, 200)?;
         self.owned(caller, id)?;
+        let may_cancel = self.ask_may_cancel(*id);
         if caller.role == Role::Buyer {
-            self.on_buyer_cancelling(id);
+            self.on_buyer_cancelling(id)?;
         }
         let lots = self.lots(id);
         let any_open = lots.iter().any(|lot| lot.is_open());
         for lot in lots.iter().filter(|lot| lot.is_open() || !any_open) {
-            self.cancel_lot(caller, lot)?;
+            self.cancel_lot(caller, lot, may_cancel)?;
         }
         self.booking_reply(id)
     }
 
-    fn cancel_lot(&mut self, caller: &Caller, booking: &Booking) -> Result<(), Refusal> {
+    /// Cancels one lot. With `may_cancel`, its buyer can do so although work may have begun.
+    pub(crate) fn cancel_lot(&mut self, caller: &Caller, booking: &Booking, may_cancel: bool) -> Result<(), Refusal> {
         let id = &booking.id;
         let can_be_told = || {
             !booking.steps.iter().any(|step| !step.is_finished() && self.is_listed_in_silence(booking, step))
         };
-        let is_up_to_caller = caller.role == Role::Operator || self.ask_may_cancel_free(*id) && can_be_told();
+        let is_up_to_caller = caller.role == Role::Operator || may_cancel && can_be_told();
         let in_the_way = match booking.status {
             status if !booking.is_open() => Some(msg!("booking-status", "{status:?}", status)),
             _ if is_up_to_caller => None,

@@ -85,7 +85,7 @@ impl State {
     fn follow_command(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
         // 1. Reprice jobs on machines whose rates changed. Later passes use the new rates.
         self.follow_rates(&entry.command);
-        // 2. Open travellers and release held reports. This can change bookings, so it precedes billing.
+        // 2. Open travellers, release held reports and follow dossiers. This can change bookings, so it precedes billing.
         self.prepare_travellers(&entry.command, known);
         // 3. Post the difference between each changed booking and its bill, within the buyer's credit.
         self.settle_changes(known)?;
@@ -164,7 +164,9 @@ impl State {
                 Some(Extension::PutHolidays(command)) => self.put_holidays(caller, command),
                 Some(Extension::PutVatProfile(command)) => self.put_vat_profile(caller, command),
                 Some(Extension::ExtendSlot(request)) => self.extend_slot(caller, request),
-                _ => self.put_document(document),
+                Some(Extension::FairAct(act)) => self.act_fairly(caller, act).map(|()| Reply::Stored),
+ Some(Extension::PolicyChange(change)) => self.change_policy(change),
+ _ => self.put_document(document),
             },
             Command::Access(change) => self.change_access(*change),
             Command::RecordDemand(report) => self.record_demand(*report),

@@ -144,6 +144,7 @@ impl State {
             unless_empty(self.holidays.image()).map(Extension::HolidayTables),
             unless_empty(self.vat.image()).map(Extension::VatTables),
             unless_empty(self.slots.image()).map(Extension::SlotTables),
+ unless_empty(self.dossiers.image()).map(Extension::Dossiers),
         ];
         image
             .documents
@@ -154,18 +155,19 @@ impl State {
 
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
-        let (mut holidays, mut vat, mut slots) = Default::default();
+        let (mut holidays, mut vat, mut slots, mut dossiers) = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
                 Extension::VatTables(tables) => vat = tables.clone(),
                 Extension::SlotTables(tables) => slots = tables.clone(),
-                _ => {}
+Extension::Dossiers(tables) => dossiers = tables.clone(),
+ _ => {}
             }
         }
         let mut own = own::OwnImage::default();
         image.documents.retain(|document| {
-            if let Some(Extension::OwnTables(tables)) = document.extension() {
+if let Some(Extension::OwnTables(tables)) = document.extension() {
                 own.clone_from(tables);
             }
             document.extension().is_none()
@@ -185,7 +187,8 @@ impl State {
             idempotency: idempotency::Tables::load(&mut image),
             access: people::access::Tables::load(&mut image.access),
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
-            parts: parts::Tables::load(&mut image.parts),
+            dossiers: fulfilment::Dossiers::load(&mut dossiers),
+ parts: parts::Tables::load(&mut image.parts),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),
             format: image.format,

@@ -10,7 +10,7 @@ pub struct Party {
     pub account: Account,
     /// An agent's plant, or the one that a member's person is limited to.
     plant: Option<PlantId>,
-    role: Role,
+    pub(super) role: Role,
 }
 
 impl Party {
@@ -71,7 +71,7 @@ impl Party {
         self.jobs(t).find(|job| job.was_offered && job.is_current())
     }
 
-    fn acts_for(&self, account: &Account) -> Result<(), Denial> {
+    pub(super) fn acts_for(&self, account: &Account) -> Result<(), Denial> {
         require(self.role == Role::Operator || self.account == *account, Denial::OtherParty)
     }
 }
@@ -85,14 +85,16 @@ pub(super) enum Denial {
     TooEarly,
     Closed,
     Ended,
+    Frozen,
 }
 
-fn require(holds: bool, denial: Denial) -> Result<(), Denial> {
+pub(super) fn require(holds: bool, denial: Denial) -> Result<(), Denial> {
     if holds { Ok(()) } else { Err(denial) }
 }
 
 impl Denial {
-    pub(super) fn refusal(self, subject: u32) -> Refusal {
+    /// The refusal, with the names of the steps that the party can take `instead`, if they are known.
+    pub(super) fn refusal(self, subject: u32, instead: Option<Vec<String>>) -> Refusal {
         let (reason, message) = match self {
             Denial::Unknown => return Refusal::unknown("subject_id", subject),
             Denial::OtherSubject => (
@@ -117,6 +119,21 @@ impl Denial {
                 Reason::WrongStatus,
                 msg!("step-job-ended", "this job has left the plant or was cancelled; see the timeline"),
             ),
+            Denial::Frozen => (
+                Reason::WrongStatus,
+                msg!("step-needs-fair-outcomes", "this step needs the rules for fair outcomes, which the operator turns on in the policy"),
+            ),
+        };
+        let name = |name: &String| msg!("step-name", "{name}", name);
+        let message = match instead {
+            None => message,
+            Some(steps) if steps.is_empty() => {
+                msg!("step-none-instead", "{why}; you have nothing to do here, and your to-do list shows what is open", why = message)
+            }
+            Some(steps) => {
+                let steps = millpool_messages::List::new(steps.iter().map(name), ", ");
+                msg!("step-instead", "{why}; instead you can: {steps}", why = message, steps)
+            }
         };
         Refusal::new(reason, message)
     }
@@ -168,7 +185,10 @@ impl State {
             Action::DeclineJob | Action::Acknowledge | Action::Message | Action::OpenDrawing
         );
         require(suits_slot || !self.is_slot(&t.booking), Denial::OtherSubject)?;
-        let member = |job| t.job(job).map(Job::account).ok_or(Denial::Unknown);
+        if let Some(verdict) = self.permit_fair(t, party, action, subject) {
+ return verdict;
+ }
+ let member = |job| t.job(job).map(Job::account).ok_or(Denial::Unknown);
         match (subject, action) {
             (Subject::Job(j), _) => self.permit_on_job(t, party, action, &t.jobs[j]),
             (Subject::Lot(id), _) => self.permit_on_lot(t, party, action, id),
@@ -284,14 +304,4 @@ impl State {
         require(is_open, Denial::Closed)
     }
 
-    /// The start of an accepted first job whose material the buyer has yet to deliver.
-    pub(super) fn material_due(&self, t: &Traveller, lot: &Booking) -> Option<i64> {
-        t.job_of(lot.id, 0).filter(|job| {
-            job.stage == JobStage::Accepted && job.counter.is_none() && last_started(lot).is_none()
-        })?;
-        t.route(lot.id)
-            .rfind(|leg| leg.position == 1)
-            .filter(|leg| leg.from.keeper.is_buyer() && leg.received_at == 0)?;
-        Some(lot.steps[0].place.as_ref()?.start)
-    }
 }

@@ -2,8 +2,9 @@
 
 use super::access::Denial;
 use super::*;
+use crate::base::stored_text::dashed;
 use crate::orders::arrange::Layout;
-use crate::orders::details::{DRAWING_BYTES_MAX, check_drawing_name};
+use crate::orders::details::{DRAWING_BYTES_MAX, Drawing, check_drawing_name};
 
 const TEXT_LENGTH_MAX: usize = 500;
 const FILES_MAX: i64 = 6;
@@ -18,46 +19,67 @@ impl Act {
         use Action::*;
         let needs_text = matches!(self.action, DeclineJob | RejectFirstArticle | RejectParts | Object)
             || self.action == Message && self.files.is_empty();
-        lines("text", &self.text, needs_text.into(), TEXT_LENGTH_MAX)?;
-        within(
-            "files (count)",
-            self.files.len() as i64,
-            matches!(self.action, AttachInspection | OpenDrawing).into(),
-            FILES_MAX,
-        )?;
-        for (index, file) in self.files.iter().enumerate() {
-            check_drawing_name(&format!("files[{index}].name"), &file.name)?;
-            within(
-                format_args!("files[{index}].bytes"),
-                file.bytes.try_into().unwrap_or(i64::MAX),
-                1,
-                DRAWING_BYTES_MAX as i64,
-            )?;
-        }
-        Ok(())
+        check_words(&self.text, needs_text, &self.files, matches!(self.action, AttachInspection | OpenDrawing))
     }
+}
+
+/// Refuses a step's text and files if they are missing or break a limit.
+pub(super) fn check_words(text: &str, needs_text: bool, files: &[Drawing], needs_file: bool) -> Result<(), Refusal> {
+    lines("text", text, needs_text.into(), TEXT_LENGTH_MAX)?;
+    within("files (count)", files.len() as i64, needs_file.into(), FILES_MAX)?;
+    for (index, file) in files.iter().enumerate() {
+        check_drawing_name(&format!("files[{index}].name"), &file.name)?;
+        within(
+            format_args!("files[{index}].bytes"),
+            file.bytes.try_into().unwrap_or(i64::MAX),
+            1,
+            DRAWING_BYTES_MAX as i64,
+        )?;
+    }
+    Ok(())
+}
+
+/// What a person adds to the timeline with a step.
+pub(super) struct Words<'a> {
+    /// None for a step that the released type lacks.
+    pub(super) action: Option<Action>,
+    pub(super) text: &'a str,
+    pub(super) files: &'a [Drawing],
 }
 
 impl State {
     pub(super) fn act(&mut self, caller: &Caller, act: &Act, layout: &Layout) -> Result<(), Refusal> {
-        let unknown = || Refusal::unknown_booking(&act.booking);
+        let words = Words { action: Some(act.action), text: &act.text, files: &act.files };
+        let permit = |state: &State, t: &Traveller, party: &Party, subject| state.permit(t, party, act.action, subject);
+        self.take(caller, (act.booking, act.subject), words, permit, |state, t, _, subject| {
+            act.check()?;
+            state.take_fair_step(t, subject, act, layout).unwrap_or_else(|| state.take_step(t, subject, act, layout))
+        })
+    }
+
+    /// Takes a step on a subject if `permit` allows it. The first event that `apply` logs is the step's own.
+    pub(super) fn take(
+        &mut self,
+        caller: &Caller,
+        (booking, id): (BookingId, u32),
+        Words { action, text, files }: Words<'_>,
+        permit: impl FnOnce(&State, &Traveller, &Party, Subject) -> Result<(), Denial>,
+        apply: impl FnOnce(&mut State, &mut Traveller, &Party, Subject) -> Result<(), Refusal>,
+    ) -> Result<(), Refusal> {
+        let unknown = || Refusal::unknown_booking(&booking);
         let edit = |state: &mut State, t: &mut Traveller| {
             let party = state.party(caller, t).ok_or_else(unknown)?;
             // An answer is late by its deadline, whether or not a tick has come since.
             state.expire(t);
-            let subject =
-                t.subject(act.subject).filter(|_| party.sees(t, act.subject)).ok_or(Denial::Unknown);
-            let subject =
-                subject.and_then(|subject| state.permit(t, &party, act.action, subject).map(|()| subject));
-            let subject = subject.map_err(|denial| denial.refusal(act.subject))?;
-            act.check()?;
+            let subject = t.subject(id).filter(|_| party.sees(t, id)).ok_or(Denial::Unknown);
+            let subject = subject.and_then(|subject| permit(state, t, &party, subject).map(|()| subject));
+            let subject = subject.map_err(|denial| denial.refusal(id, state.open_steps(t, &party, id)))?;
             let first = t.timeline.len();
-            state.take_step(t, subject, act, layout)?;
+            apply(state, t, &party, subject)?;
             let Some(event) = t.timeline.get_mut(first).map(Arc::make_mut) else { return Ok(()) };
-            (event.action, event.author) = (Some(act.action), Some(party.account.clone()));
-            if act.action != Action::OpenDrawing {
-                (event.text, event.files, event.uploader) =
-                    (act.text.clone(), act.files.clone(), Some(caller.id.clone()));
+            (event.action, event.author) = (action, Some(party.account.clone()));
+            if action != Some(Action::OpenDrawing) {
+                (event.text, event.files, event.uploader) = (text.to_owned(), files.to_vec(), Some(caller.id.clone()));
             }
             if event.content_bytes() > 0 {
                 // Text and files on an event for the whole order are not for the other plants.
@@ -71,16 +93,23 @@ impl State {
                         t.log(at, 0, summary).members = others;
                     }
                 }
-                state.check_quota(t, &party.account, act.action)?;
+                state.check_quota(t, &party.account, action)?;
             }
             Ok(())
         };
-        self.edit_traveller(act.booking, edit).unwrap_or_else(|| Err(unknown()))
+        self.edit_traveller(booking, edit).unwrap_or_else(|| Err(unknown()))
+    }
+
+    /// The names of the steps that a party can take on a subject, as the command line has them; None under the frozen rules.
+    fn open_steps(&self, t: &Traveller, party: &Party, id: u32) -> Option<Vec<String>> {
+        let released = self.actions(t, party, id).into_iter().map(|action| format!("{action:?}"));
+        let all = released.chain(self.fair_actions(t, party, id).into_iter().map(|action| format!("{action:?}")));
+        self.is_fair(t.booking).then(|| all.map(|name| dashed(&name)).collect())
     }
 
     /// Other steps have twice the room of messages, so that chatting cannot block a decline or a rejection.
-    fn check_quota(&self, t: &Traveller, author: &Account, action: Action) -> Result<(), Refusal> {
-        let room = if matches!(action, Action::Message | Action::AttachInspection) { 1 } else { 2 };
+    fn check_quota(&self, t: &Traveller, author: &Account, action: Option<Action>) -> Result<(), Refusal> {
+        let room = if matches!(action, Some(Action::Message | Action::AttachInspection)) { 1 } else { 2 };
         let count = t
             .timeline
             .iter()
@@ -109,7 +138,7 @@ impl State {
         Err(Refusal::new(Reason::WrongStatus, message))
     }
 
-    /// Applies a permitted step. The first event that it logs is the step's own.
+    /// Applies a permitted step.
     fn take_step(
         &mut self,
         t: &mut Traveller,
@@ -126,6 +155,7 @@ impl State {
             }
             (Subject::Job(j), Action::Counter) => {
                 self.counter(t, j, act)?;
+ self.note_counter(t, j);
                 if t.jobs[j].stage == JobStage::Accepted && self.now < t.jobs[j].review_by {
                     t.jobs[j].stage = JobStage::Offered;
                 }
@@ -140,8 +170,9 @@ impl State {
             (Subject::Job(j), Action::WithdrawReport) => self.withdraw_report(t, j)?,
             (Subject::Job(j), Action::OpenDrawing) => self.note_reader(t, j, act)?,
             (Subject::Job(j), _) => {
+                let first_article_by = self.buyer_deadline(t, self.now, self.fulfilment_rules().first_article_s);
                 let revision = t.drawing_revision();
-                let summary = self.mark_job(&mut t.jobs[j], revision, act)?;
+                let summary = self.mark_job(&mut t.jobs[j], (revision, first_article_by), act)?;
                 t.log(self.now, act.subject, summary);
             }
             (Subject::Transfer(x), Action::Send) => self.send(t, x, act)?,
@@ -158,8 +189,8 @@ impl State {
         Ok(())
     }
 
-    /// The steps that change nothing but their job. Returns what happened.
-    fn mark_job(&self, job: &mut Job, revision: u32, act: &Act) -> Result<Message, Refusal> {
+    /// The steps that change nothing but their job, with the current revision and the deadline for a first article. Returns what happened.
+    fn mark_job(&self, job: &mut Job, (revision, by): (u32, i64), act: &Act) -> Result<Message, Refusal> {
         let plant = self.plant_name(&job.plant);
         Ok(match act.action {
             Action::AcceptJob => {
@@ -190,7 +221,7 @@ impl State {
                 )
             }
             Action::SubmitFirstArticle => {
-                let by = self.working_after(None, self.now, self.fulfilment_rules().first_article_s);
+                
                 (job.first_article, job.first_article_by) = (Some(FirstArticle::Submitted), by);
                 msg!("event-first-article", "{plant} submitted the first article; answer by {by}", plant, by)
             }

@@ -1,6 +1,5 @@
 //! What an amendment or a cancellation means for jobs and for material that has left.
 
-use super::transfers::buyer_stop;
 use super::*;
 
 impl State {
@@ -40,14 +39,15 @@ impl State {
         });
     }
 
-    fn follow_replaced(&self, t: &mut Traveller, old: &Booking) {
-        let new = self.bookings().get(&old.id);
+    fn follow_replaced(&mut self, t: &mut Traveller, old: &Booking) {
+        let new = self.bookings().get(&old.id).cloned();
+        let new = new.as_ref();
         self.end_moved_jobs(
             t,
             new.map_or(&Booking { steps: Vec::new(), ..old.clone() }, |new| &**new),
             Some(EndCause::Amended),
         );
-        let same_stock = new.filter(|new| is_same_stock(&old.order, &new.order));
+        
         let is_same_work = new.is_some_and(|new| is_same_job(&old.order, &new.order));
         for job in t.jobs.iter_mut().filter(|job| job.lot == old.id && !is_same_work) {
             // The plant agreed to other work, so it is asked again.
@@ -63,32 +63,15 @@ impl State {
             payouts: std::mem::take(&mut tracked.payouts),
             ..TrackedLot::default()
         };
-        t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || !leg.is_on_route || new.is_some());
-        let Some(holder) = t.last_sent(old.id).map(|leg| leg.to.clone()) else { return };
-        let more = same_stock.map_or(0, |new| new.order.quantity) - old.order.quantity;
-        if same_stock.is_none() {
-            self.restart_route(t, old.id);
-        }
-        if more != 0 {
-            let (cargo, from, to) = if more > 0 {
-                (Cargo::Material, buyer_stop(t), holder)
-            } else {
-                (Cargo::Return, holder, buyer_stop(t))
-            };
-            let leg = Transfer::new(t.next_subject(), new.map_or(t.booking, |new| new.id), cargo, from, to);
-            let pieces = more.unsigned_abs() as u32;
-            t.transfers.push(Transfer {
-                is_on_route: false,
-                pieces,
-                ready_at: self.now,
-                send_by: self.now,
-                ..leg
-            });
+        if self.is_fair(old.id) {
+            self.follow_amended_stock(t, old);
+        } else {
+            self.follow_amended_legs(t, old);
         }
     }
 }
 
-fn is_same_stock(old: &Order, new: &Order) -> bool {
+pub(super) fn is_same_stock(old: &Order, new: &Order) -> bool {
     (&old.material, old.size) == (&new.material, new.size)
 }
 

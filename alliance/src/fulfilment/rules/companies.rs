@@ -223,7 +223,12 @@ impl State {
             .map(|(j, job)| (job.lot, j))
             .collect();
         for (lot, j) in excluded {
-            self.edit_traveller(lot, |state, t| state.give_up(t, j, EndCause::Amended));
+            self.edit_traveller(lot, |state, t| {
+                if state.is_fair(lot) {
+                    state.defer_fees(lot, t.lot_mut(lot).id, &t.jobs[j].operations);
+                }
+                state.give_up(t, j, EndCause::Amended)
+            });
         }
     }
 
@@ -275,8 +280,9 @@ impl State {
                 }
             }
         }
-        let for_operators =
-            |t: &Traveller| t.todos.iter().filter(|todo| todo.account == Account::Fee).count();
+        let is_fair = self.is_fair(t.booking);
+ let for_operators =
+            |t: &Traveller| t.todos.iter().filter(|todo| todo.account == Account::Fee && !(is_fair && todo.is_waiting && todo.kind == TodoKind::ResolveDispute)).count();
         if for_operators(t) > for_operators(old) {
             let summary = msg!("event-needs-operator", "An order needs an operator's attention");
             self.alert(&Account::Fee, &summary, |alert| alert.booking = Some(t.booking));

@@ -20,7 +20,7 @@ fn approval_s(order: &Order, operation: u32) -> i64 {
         .map_or(0, |options| options.first_article_s.into())
 }
 
-fn with_times(order: &Order, times: &OperationTimes) -> Operation {
+pub(super) fn with_times(order: &Order, times: &OperationTimes) -> Operation {
     let ms = i64::from(times.run_ms_per_piece);
     Operation {
         setup_s: i64::from(times.setup_s) + approval_s(order, times.operation),
@@ -99,13 +99,14 @@ impl State {
             matches!(lot.steps[times.operation as usize].progress, Progress::Running { pieces_good, .. } if self.is_early(lot, pieces_good))
         });
         t.forfeits_late_credit |= is_overrun && !self.ask_has_plant_times(&lot.order, &t.jobs[j].plant);
-        let job = &mut t.jobs[j];
+        let by = self.buyer_answers_by(t);
+ let job = &mut t.jobs[j];
         job.has_overrun |= is_overrun;
         job.counter_fen = times
             .iter()
             .map(|times| self.added_fen(lot, times).map_or(0, |(setup, run)| setup + run))
             .collect();
-        let (extra_fen, by) = (act.amount_fen + job.counter_fen.iter().sum::<i64>(), self.answer_by(None));
+        let extra_fen = act.amount_fen + job.counter_fen.iter().sum::<i64>();
         job.counter = Some(Counter {
             times,
             one_off_fen: act.amount_fen,
@@ -185,8 +186,9 @@ impl State {
     }
 
     pub(super) fn approve_counter(&mut self, t: &mut Traveller, j: usize, act: &Act) -> Result<(), Refusal> {
-        let job = &mut t.jobs[j];
-        let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
+        self.note_approval(t, j);
+ let job = &mut t.jobs[j];
+ let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
         check_agreed(act, extra_fen)?;
         if one_off_fen > 0 {
             self.check_credit_for(&t.buyer, extra_fen + job.one_off_fen - job.one_off_charged_fen)?;

@@ -96,7 +96,8 @@ impl State {
 
     fn follow_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
-        let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
+        let is_owed = self.owes_remake(t, &t.jobs[j]);
+ let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
         let quoted: Option<i64> =
             job.operations.iter().map(|k| Some(self.work(lot.id, *k)?.machining.quoted_fen)).sum();
         job.pay_fen = quoted.map_or(job.pay_fen, |fen| fen + job.one_off_fen);
@@ -107,7 +108,7 @@ impl State {
             job.offer_at = self.offer_time(lot, job).unwrap_or(0);
             let is_next = last_started(lot).is_some_and(|k| k + 1 >= job.first());
             let is_fixed = job.was_offered || options.is_some_and(|options| options.fix_plants);
-            if is_next || is_fixed || is_on_its_way || (1..=self.now).contains(&job.offer_at) {
+            if is_next || is_fixed || is_owed || is_on_its_way || (1..=self.now).contains(&job.offer_at) {
                 self.offer(t, j);
             }
         }
@@ -150,7 +151,8 @@ impl State {
 
     /// Offers a job, and applies the plant's standing rule.
     pub(super) fn offer(&self, t: &mut Traveller, j: usize) {
-        let (revision, part, job) = (t.drawing_revision(), t.part, &mut t.jobs[j]);
+        let is_owed = self.owes_remake(t, &t.jobs[j]);
+ let (revision, part, job) = (t.drawing_revision(), t.part, &mut t.jobs[j]);
         let is_new = || {
             let key = |number| (part, job.plant.clone(), BookingId::numbered(number));
             self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next().is_none()
@@ -159,12 +161,12 @@ impl State {
         let has_answered =
             self.bookings().get(&job.lot).is_some_and(|lot| self.ask_has_plant_times(&lot.order, &job.plant));
         let is_reviewed =
-            !self.is_slot(&job.lot) && !has_answered && self.reviews(&job.plant, || job.pay_fen, is_new);
+            !self.is_slot(&job.lot) && !has_answered && !is_owed && self.reviews(&job.plant, || job.pay_fen, is_new);
         if !job.was_offered {
             job.drawing_revision = revision;
         }
         let by = self.working_after(Some(&job.plant), self.now, self.fulfilment_rules().review_s);
-        (job.was_offered, job.offer_at, job.review_by) = (true, self.now, by);
+        (job.was_offered, job.offer_at, job.review_by) = (true, self.now, if is_owed { 0 } else { by });
         job.stage = if is_reviewed { JobStage::Offered } else { JobStage::Accepted };
         let (id, plant) = (job.id, self.plant_name(&job.plant));
         let summary = match is_reviewed {
@@ -290,15 +292,22 @@ impl State {
         }
     }
 
-    /// Releases a lot's time at the buyer's cost, and plans it for a later arrival of its material.
-    pub(super) fn miss_material(&mut self, t: &mut Traveller, id: BookingId) -> Result<(), Refusal> {
-        self.charge_released_time(id);
+    /// Takes a lot off its machines until its material can have come. Returns that time.
+    pub(super) fn postpone(&mut self, id: BookingId) -> Result<i64, Refusal> {
         let operations: Vec<u32> = (0..self.booking(&id)?.steps.len() as u32).collect();
         let reason = msg!("disturbance-material-missing", "the material did not arrive in time");
         self.unschedule(id, &operations, DisturbanceKind::LatePart, &reason);
         let (mut lot, release) = (Booking::clone(self.booking(&id)?), self.answer_by(None));
         Arc::make_mut(&mut lot.order).release = release;
         self.put_booking(lot);
+        Ok(release)
+    }
+
+    /// Releases a lot's time at the buyer's cost, and plans it for a later arrival of its material.
+    pub(super) fn miss_material(&mut self, t: &mut Traveller, id: BookingId) -> Result<(), Refusal> {
+        self.charge_released_time(id);
+        self.keep_late_claim(id);
+        let release = self.postpone(id)?;
         let (buyer, tracked) = (t.account(), t.lot_mut(id));
         (tracked.repromise_by, tracked.liable) = (LATEST, Some(buyer));
         tracked.material_missed += 1;

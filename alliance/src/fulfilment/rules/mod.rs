@@ -1,10 +1,13 @@
-//! The fulfilment rules. Throughout, `t` is a traveller and `j` the index of one of its jobs.
+//! The fulfilment rules. The files here apply to every booking. What happens when a job goes wrong is in `fair`, or in `frozen` for
+//! an alliance that has not turned fair outcomes on. Throughout, `t` is a traveller and `j` the index of one of its jobs.
 
 mod access;
 mod acts;
 mod amendments;
 mod companies;
 mod counters;
+mod fair;
+mod frozen;
 mod invariants;
 mod jobs;
 mod membership;
@@ -24,6 +27,7 @@ mod transfers;
 mod withdrawal;
 
 pub use access::Party;
+pub use fair::OrderStage;
 pub(crate) use invariants::check;
 
 pub use transfers::Whereabouts;
@@ -59,7 +63,10 @@ impl State {
     pub(crate) fn fulfil(&mut self, caller: &Caller, command: Fulfil) -> Result<Reply, Refusal> {
         self.require_format(Format::V17, "fulfilment")?;
         match command {
-            Fulfil::Act(act, layout) => self.act(caller, &act, &layout)?,
+            Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
+                Some(act) => self.act_fairly(caller, &act)?,
+                None => self.act(caller, &act, &layout)?,
+            },
             Fulfil::PutCompany(company) => self.put_company(caller, company)?,
             Fulfil::Report(report) => self.report_dated(caller, report)?,
             Fulfil::Unplaced(unplaced) => self.note_unplaced(&unplaced)?,

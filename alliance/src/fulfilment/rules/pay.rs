@@ -1,12 +1,8 @@
-//! Who pays: plants are brought up to their own rates by whoever caused the difference, and arrangers are paid for their trips.
+//! Agreed rates, one-off costs, and who owes what a lot costs above its promise.
 
 use super::*;
 use crate::capacity::registry::Machine;
-use crate::ledger::{Kind, Rates};
-use std::collections::BTreeMap;
-
-/// Amounts by kind, operation, payer and payee.
-type Amounts = BTreeMap<(Kind, u32, Account, Account), i64>;
+use crate::ledger::Rates;
 
 impl State {
     /// The setup and run rates of an accepted operation that moves to another machine of its plant. The run rate follows the
@@ -31,7 +27,8 @@ impl State {
         })
     }
 
-    pub(super) fn follow_pay(&mut self, t: &mut Traveller, lot: &Booking) {
+    /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped.
+    pub(super) fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
         for job in
             t.jobs.iter_mut().filter(|job| job.lot == lot.id && job.one_off_fen > job.one_off_charged_fen)
         {
@@ -46,21 +43,10 @@ impl State {
                 job.one_off_charged_fen = job.one_off_fen;
             }
         }
-        // Without a bill, nothing changes any more.
-        let Some(gap_fen) = self.price_gap_fen(lot) else { return };
-        self.assign_debt(t, lot, gap_fen);
-        let due = self.payouts_due(t, lot);
-        let (mut changes, tracked) = (due.clone(), t.lot_mut(lot.id));
-        for Payout { kind, operation, payer, payee, fen } in tracked.payouts.drain(..) {
-            *changes.entry((kind, operation, payer, payee)).or_default() -= fen;
-        }
-        let payout = |((kind, operation, payer, payee), fen)| Payout { kind, operation, payer, payee, fen };
-        changes.into_iter().map(payout).for_each(|change| self.pay_out(lot, change));
-        tracked.payouts = due.into_iter().map(payout).collect();
     }
 
     /// Attributes a rise of a lot's cost above its promise.
-    fn assign_debt(&self, t: &mut Traveller, lot: &Booking, gap_fen: i64) {
+    pub(super) fn assign_debt(&self, t: &mut Traveller, lot: &Booking, gap_fen: i64) {
         let rise_fen = gap_fen - t.lot_mut(lot.id).debts.iter().map(|debt| debt.fen).sum::<i64>();
         if rise_fen <= 0 {
             return;
@@ -81,6 +67,9 @@ impl State {
 
     /// The member whose pieces were last rejected, or else scrapped.
     fn last_at_fault(&self, t: &Traveller) -> Option<Account> {
+        if let Some(loss) = self.dossier(t.booking).and_then(|dossier| dossier.losses.last()) {
+            return Some(loss.payer.clone());
+        }
         let rejected = t
             .rejections
             .iter()
@@ -98,42 +87,4 @@ impl State {
         rejected.and_then(|rejection| t.job(rejection.job)).or_else(scrapped).map(Job::account)
     }
 
-    fn payouts_due(&self, t: &Traveller, lot: &Booking) -> Amounts {
-        let (debts, mut due) = (&t.lots[usize::from(lot.id.lot())].debts, Amounts::new());
-        let mut add = |kind, k, payer: &Account, payee: &Account, fen| {
-            if fen != 0 && payer != payee {
-                *due.entry((kind, k, payer.clone(), payee.clone())).or_default() += fen;
-            }
-        };
-        for k in 0..lot.steps.len() as u32 {
-            let Some(earned) = self.earnings(lot, k) else { continue };
-            let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0);
-            let arranger = leg.map_or(Account::Transport, Transfer::arranger);
-            add(Kind::Carriage, k, &Account::Transport, &arranger, earned.trip_fen);
-            for (payee, mut left_fen) in
-                [(&earned.member, earned.machining_short_fen), (&arranger, earned.trip_short_fen)]
-            {
-                let mut weight: i64 = debts.iter().map(|debt| debt.fen).sum();
-                for debt in debts {
-                    let fen = share(left_fen, debt.fen, weight);
-                    (left_fen, weight) = (left_fen - fen, weight - debt.fen);
-                    add(Kind::Compensation, k, &debt.payer, payee, fen);
-                }
-            }
-        }
-        for leg in t.route(lot.id).filter(|leg| leg.received_at != 0) {
-            if let Some(payer) = &leg.payer {
-                // The buyer pays nothing above its promise unasked.
-                let payer = if payer.is_buyer() { &Account::Fee } else { payer };
-                add(
-                    Kind::Carriage,
-                    leg.operation(),
-                    payer,
-                    &leg.arranger(),
-                    lot.net_of_vat_fen(leg.price_fen),
-                );
-            }
-        }
-        due
-    }
 }

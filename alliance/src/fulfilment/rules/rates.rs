@@ -31,7 +31,8 @@ impl State {
         let (lot, old_fen) = (self.bookings().get(&id)?, self.work(id, k)?.machining.quoted_fen);
         let priced = price::reckon(&lot.order.route[k as usize], lot.order.quantity, machine);
         let own_fen = priced.processing_fen + priced.setup_fen;
-        let quoted_fen = own_fen.min(old_fen + (-self.price_gap_fen(lot)?).max(0));
+        let limit_fen = self.pay_limit_fen(id, k, &t.jobs[j].member).unwrap_or(i64::MAX);
+        let quoted_fen = own_fen.min(old_fen + (-self.price_gap_fen(lot)?).max(0)).min(limit_fen);
         if quoted_fen < own_fen / 2 {
             self.give_up(t, j, EndCause::Declined);
         } else if quoted_fen != old_fen || quoted_fen == own_fen {

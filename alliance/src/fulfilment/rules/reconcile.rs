@@ -23,6 +23,11 @@ fn trim<T>(items: &mut Vec<T>, most: usize, counts: impl Fn(&T) -> bool) {
     });
 }
 
+/// Drops the oldest of the received transfers that `is_history` accepts, beyond the limit for a lot.
+pub(super) fn trim_transfers(t: &mut Traveller, is_history: impl Fn(&Transfer) -> bool) {
+    trim(&mut t.transfers, RECEIVED_PER_LOT_MAX, is_history);
+}
+
 impl State {
     fn changed_travellers(&self) -> BTreeSet<BookingId> {
         let changed = self.changes.bookings.keys().map(|id| id.whole());
@@ -70,6 +75,15 @@ impl State {
             _ if self.bookings_given > known => self.open_traveller(BookingId::numbered(self.bookings_given)),
             _ => {}
         }
+        for id in self.changed_travellers() {
+            if self.is_fair(id) {
+                self.edit_traveller(id, State::prepare_dossier);
+                // Billing follows changed bookings, and a dossier can change what an unchanged one costs.
+                if !self.changes.bookings.contains_key(&id) {
+                    self.settle_now(id);
+                }
+            }
+        }
     }
 
     fn open_traveller(&mut self, id: BookingId) {
@@ -79,6 +93,7 @@ impl State {
             .filter(|lot| self.policy.fulfilment.is_some() && lot.status == Status::Confirmed)
         {
             self.fulfilment.put(Arc::new(Traveller::new(id, lot.buyer.clone())));
+ self.open_dossier(id);
         }
     }
 
@@ -105,10 +120,15 @@ impl State {
                 self.follow_slot(t, lot, slot);
                 continue;
             }
-            self.follow_transfers(t, lot);
-            self.follow_pay(t, lot);
+            if self.is_fair(lot.id) {
+                self.follow_fair_lot(t, lot);
+            } else {
+                self.follow_transfers(t, lot);
+                self.follow_pay(t, lot);
+                self.follow_acceptance(t, lot);
+                trim_transfers(t, |leg| leg.lot == lot.id && leg.received_at != 0);
+            }
             self.follow_lot(t, lot);
-            trim(&mut t.transfers, RECEIVED_PER_LOT_MAX, |leg| leg.lot == lot.id && leg.received_at != 0);
         }
         let is_cited = |id| {
             t.held.iter().any(|held| held.job == id)
@@ -148,17 +168,8 @@ impl State {
     }
 
     fn follow_lot(&self, t: &mut Traveller, lot: &Booking) {
-        let delivered_at = t
-            .last_sent(lot.id)
-            .filter(|leg| leg.to.is_buyer() && leg.cargo == Cargo::Parts)
-            .map_or(0, |leg| leg.received_at);
         let is_taken_back = t.jobs.iter().any(|job| job.lot == lot.id && job.is_taken_back);
         let tracked = t.lot_mut(lot.id);
-        if delivered_at == 0 {
-            (tracked.accept_by, tracked.accepted_at) = (0, 0);
-        } else if tracked.accept_by == 0 {
-            tracked.accept_by = delivered_at + i64::from(self.fulfilment_rules().acceptance_s);
-        }
         let end = lot.completes_at();
         if tracked.is_unplaced && !self.lacks_place(lot, tracked.extra_fen) {
             (tracked.is_unplaced, tracked.extra_fen, tracked.decide_by) = (false, 0, 0);

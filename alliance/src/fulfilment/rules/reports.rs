@@ -3,7 +3,6 @@
 
 use super::*;
 use crate::base::window::{STAYS_S, TICK_S};
-use crate::ledger::Kind;
 use std::mem::discriminant;
 
 /// Most held reports about one operation from one plant.
@@ -243,7 +242,8 @@ impl State {
         let was = event.what.booking().and_then(|id| self.bookings().get(&id)).cloned();
         self.happen(&plant, event, &[])?;
         if let Happening::Progress { booking, operation, expected_end, .. } = event.what {
-            self.counter_overrun(t, booking, operation, expected_end);
+            let countered = self.counter_overrun(t, booking, operation, expected_end);
+            countered.and_then(|()| self.note_counter(t, t.job_index(booking, operation)?));
         }
         let (Some((id, k)), Some(was)) = (milestone(event), was) else { return Ok(()) };
         let lot = self.booking(&id)?.clone();
@@ -274,16 +274,12 @@ impl State {
         t.log(self.now, subject, summary).author = job.as_ref().map(|job| job.1.clone());
         if lot.steps[k as usize].is_planned() {
             t.lot_mut(id).liable = job.map(|job| job.1);
-            if i64::from(lost) >= was.pieces_at(k) {
-                self.restart_route(t, id);
-                // As in the ledger, what was paid for earlier work on the lost pieces stands.
-                let is_redone =
-                    |payout: &Payout| lot.steps.get(payout.operation as usize).is_none_or(Step::is_planned);
-                t.lot_mut(id).payouts.retain(|payout| {
-                    !is_redone(payout) || (payout.operation, payout.kind) == (k, Kind::Compensation)
-                });
-                t.rejections.retain(|rejection| rejection.lot != id);
-            }
+        }
+        if self.is_fair(id) {
+            return self.follow_report(t, &was, k, &event.what);
+        }
+        if lot.steps[k as usize].is_planned() && i64::from(lost) >= was.pieces_at(k) {
+            self.restart_lot(t, &lot, k);
         }
         self.follow_transfers(t, &lot);
         Ok(())

@@ -26,6 +26,7 @@ enum Timeout {
     Acceptance(BookingId),
     ShortDelivery,
     Timeline,
+    Fair(fair::FairTimeout),
 }
 
 impl State {
@@ -61,7 +62,10 @@ impl State {
         };
         let last = accepted().chain(t.rejections.iter().map(|rejection| rejection.answer_by)).max();
         last.filter(|_| accepted().all(|at| at != 0))
-            .map_or(0, |at| at + i64::from(self.fulfilment_rules().acceptance_s))
+            .map_or(0, |at| match self.is_fair(t.booking) {
+                true => self.buyer_deadline(t, at, self.working_share_s(self.fulfilment_rules().acceptance_s)),
+                false => at + i64::from(self.fulfilment_rules().acceptance_s),
+            })
     }
 
     fn timeouts(&self, t: &Traveller) -> Vec<(i64, Timeout)> {
@@ -79,24 +83,13 @@ impl State {
             );
             add(true, job.acknowledge_by, Timeout::Acknowledgement(j));
         }
-        let must_deliver = lots
-            .iter()
-            .flat_map(|lot| &lot.order.options)
-            .any(|options| options.handover == Some(Handover::Deliver));
-        for (x, leg) in
-            t.transfers.iter().enumerate().filter(|(_, leg)| leg.received_at == 0 && leg.ready_at != 0)
-        {
-            let since = leg.sent_at.max(leg.ready_at).max(leg.due);
-            add(
-                leg.sent_at != 0
-                    || leg.to.is_buyer() && !(must_deliver && leg.cargo == Cargo::Parts)
-                    || !leg.is_on_route,
-                since + i64::from(rules.receipt_s),
-                Timeout::Receipt(x),
-            );
-        }
-        for (r, rejection) in t.rejections.iter().enumerate() {
-            add(rejection.remedy.is_none(), rejection.answer_by, Timeout::Rejection(r));
+        if self.is_fair(t.booking) {
+            self.fair_timeouts(t, &lots).into_iter().for_each(|(at, timeout)| add(true, at, Timeout::Fair(timeout)));
+        } else {
+            self.receipt_timeouts(t, &lots).into_iter().for_each(|(at, x)| add(true, at, Timeout::Receipt(x)));
+            for (r, rejection) in t.rejections.iter().enumerate() {
+                add(rejection.remedy.is_none(), rejection.answer_by, Timeout::Rejection(r));
+            }
         }
         for (h, held) in t.held.iter().enumerate() {
             add(true, held.decide_by, Timeout::HeldReport(h));
@@ -104,13 +97,15 @@ impl State {
         for (lot, tracked) in lots.iter().zip(&t.lots) {
             add(true, State::slot_closes_at(lot, tracked), Timeout::Slot(lot.id));
             add(!lot.order.is_slot(), tracked.decide_by, Timeout::Decision(lot.id));
-            add(tracked.accepted_at == 0, tracked.accept_by, Timeout::Acceptance(lot.id));
+            add(tracked.accepted_at == 0 && !self.is_fair(lot.id), tracked.accept_by, Timeout::Acceptance(lot.id));
             // Silence proves nothing unless the buyer was asked to report the sending, and the plant can report a start.
             let is_unsent = buyer_sends(&lot.order) && t.last_sent(lot.id).is_none() && t.held.is_empty();
-            if let Some(due) =
-                self.material_due(t, lot).filter(|_| is_unsent && self.silent_since(&lot.steps[0]).is_none())
-            {
-                add(true, self.working_after(None, due, rules.answer_s), Timeout::Material(lot.id));
+            let due = match self.is_fair(lot.id) {
+                true => t.job_of(lot.id, 0).and_then(|job| self.missing_from(t, lot, job)),
+                false => self.material_due(t, lot),
+            };
+            if let Some(due) = due.filter(|_| is_unsent && self.silent_since(&lot.steps[0]).is_none()) {
+                add(true, self.buyer_deadline(t, due, rules.answer_s), Timeout::Material(lot.id));
             }
         }
         if let Some(whole) = Whole::of(&lots).filter(|_| lots.iter().all(|lot| !lot.is_open())) {
@@ -151,7 +146,7 @@ impl State {
             }
             Timeout::Rejection(r) => self.make_good(t, r, Remedy::Credit, &Layout::default())?,
             Timeout::HeldReport(h)
-                if t.job(t.held[h].job).is_some_and(|job| {
+ if t.job(t.held[h].job).is_some_and(|job| {
                     job.is_current() && job.first_article.is_none_or(|state| state == FirstArticle::Approved)
                 }) =>
             {
@@ -186,6 +181,7 @@ impl State {
                 );
             }
             Timeout::Timeline => t.timeline = Vec::new(),
+ Timeout::Fair(timeout) => self.time_out_fairly(t, timeout)?,
         }
         if let Some(event) =
             t.timeline.get_mut(first).filter(|_| !matches!(timeout, Timeout::Offer(_) | Timeout::Review(_)))

@@ -3,16 +3,16 @@
 use super::*;
 
 /// The lines about one subject.
-struct Lines<'a> {
-    all: &'a mut Vec<Todo>,
-    lot: BookingId,
-    subject: u32,
-    operation: u32,
-    plant: Option<&'a PlantId>,
+pub(super) struct Lines<'a> {
+    pub(super) all: &'a mut Vec<Todo>,
+    pub(super) lot: BookingId,
+    pub(super) subject: u32,
+    pub(super) operation: u32,
+    pub(super) plant: Option<&'a PlantId>,
 }
 
 impl Lines<'_> {
-    fn add(&mut self, account: &Account, kind: TodoKind, due: i64, is_waiting: bool) {
+    pub(super) fn add(&mut self, account: &Account, kind: TodoKind, due: i64, is_waiting: bool) {
         let Lines { lot, subject, operation, plant, .. } = *self;
         let due = if due == 0 { LATEST } else { due };
         self.all.push(Todo {
@@ -59,6 +59,7 @@ impl State {
             .filter(|leg| leg.received_at == 0 && leg.ready_at != 0)
             .for_each(|leg| transfer_todos(t, leg, &mut all));
         self.lot_todos(t, whole, &mut all);
+ self.fair_todos(t, &mut all);
         all.sort();
         let old = std::mem::replace(&mut t.todos, all);
         let has = |todos: &[Todo], kind, subject| {
@@ -66,7 +67,7 @@ impl State {
         };
         for x in 0..t.transfers.len() {
             let leg = &t.transfers[x];
-            if has(&t.todos, TodoKind::Send, leg.id) && !has(&old, TodoKind::Send, leg.id) {
+            if leg.sent_at == 0 && has(&t.todos, TodoKind::Send, leg.id) && !has(&old, TodoKind::Send, leg.id) {
                 let (id, pieces, from, to) =
                     (leg.id, leg.pieces, self.stop_name(&leg.from), self.stop_name(&leg.to));
                 t.log(
@@ -84,7 +85,7 @@ impl State {
         }
         for r in 0..t.rejections.len() {
             let id = t.rejections[r].id;
-            if has(&old, TodoKind::ResolveDispute, id) && !has(&t.todos, TodoKind::ResolveDispute, id) {
+            if !self.is_fair(t.booking) && has(&old, TodoKind::ResolveDispute, id) && !has(&t.todos, TodoKind::ResolveDispute, id) {
                 let dispute = self.ledger.disputes().get(&(t.rejections[r].disputed_entry, t.account()));
                 let fen = dispute.map_or(0, |dispute| dispute.credit_fen);
                 t.log(

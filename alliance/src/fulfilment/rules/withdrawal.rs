@@ -20,6 +20,18 @@ impl State {
             .then_some(k)
     }
 
+    /// Makes a running operation one that waits for a place. Its time so far is spent.
+    pub(super) fn unstart(&mut self, id: BookingId, k: u32, started_at: i64, cause: &Cause) -> Result<(), Refusal> {
+        let mut lot = Booking::clone(self.booking(&id)?);
+        (lot.steps[k as usize].progress, lot.steps[k as usize].place) = (Progress::Planned, None);
+        self.record(&mut lot, k, cause);
+        self.put_booking(lot);
+        self.spend(&cause.machine, &id, k);
+        self.put_down(&cause.machine, (id, k), started_at);
+        self.give_way([cause.machine.clone()].into(), [id].into(), cause);
+        Ok(())
+    }
+
     pub(super) fn withdraw_report(&mut self, t: &mut Traveller, j: usize) -> Result<(), Refusal> {
         let (before, id) = (self.clone(), t.jobs[j].lot);
         let mut lot = Booking::clone(self.booking(&id)?);
@@ -58,14 +70,9 @@ impl State {
             self.on_times_measured(id, k);
             msg!("event-finish-withdrawn", "{plant} withdrew the finish of operation {k}", plant, k)
         } else {
-            (step.progress, step.place) = (Progress::Planned, None);
-            let started = last_started(&lot);
-            self.record(&mut lot, k, &cause);
-            self.put_booking(lot);
-            self.spend(&machine, &id, k);
-            self.put_down(&machine, (id, k), started_at);
-            self.give_way([machine.clone()].into(), [id].into(), &cause);
-            undo_implied_receipts(t, id, started);
+            self.unstart(id, k, started_at, &cause)?;
+ let started = last_started(self.booking(&id)?);
+undo_implied_receipts(t, id, started);
             t.lot_mut(id).liable = Some(t.jobs[j].account());
             msg!("event-start-withdrawn", "{plant} withdrew the start of operation {k}", plant, k)
         };

@@ -9,6 +9,7 @@ use crate::state::State;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What one state shows: the books balance, and exactly the finished operations are charged, within their promises.
+/// A booking is exempt while a disagreement withholds its charges.
 pub(crate) fn check(state: &State, found: &mut Vec<String>) {
     let ledger = state.ledger();
     for month in ledger.periods.values().map(|period| period.month) {
@@ -22,7 +23,10 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
     }
     for (id, bill) in ledger.bills.iter() {
         let lots = state.lots(id);
-        let most = Whole::of(&lots)
+        if lots.iter().any(|lot| state.ask_withholds_charges(lot.id)) {
+            continue;
+        }
+ let most = Whole::of(&lots)
             .map(|w| w.delivery().map_or(w.promise().price.total_fen(), |d| d.amount_due_fen));
         if Some(bill.charged_fen() + bill.cancellation_fen) > most {
             found.push(format!("{id}: is charged more than {most:?}"));
@@ -87,7 +91,7 @@ impl Auditor {
                 Some(entry) => is_finished || self.lost.contains(entry),
                 None => !is_finished,
             };
-            let is_recent = state.now() < lot.created_at + CORRECTABLE_S;
+            let is_recent = state.now() < lot.created_at + CORRECTABLE_S && !state.ask_withholds_charges(lot.id);
             if is_recent && lot.steps.iter().zip(0..).any(|(step, k)| !agrees(k, step.is_finished())) {
                 return Err(format!("{} was not charged in the entry that changed it", lot.id));
             }

@@ -24,19 +24,20 @@ impl State {
 
     /// The slots that a cancellation now would be charged for, without their entries.
     fn cancelled_slots(&self, id: &BookingId) -> Vec<Slot> {
-        let is_free =
-            self.ask_may_cancel_free(*id) || self.lots(id).iter().any(|lot| lot.is_in_doubt(self.now));
-        if is_free { Vec::new() } else { self.planned_slots(id) }
+        if self.ask_waives_fee(*id) { Vec::new() } else { [self.planned_slots(id), self.ask_deferred_fees(*id)].concat() }
     }
 
     /// Charges for the time of a lot whose material is missing, as for an amendment that postpones it.
     pub(crate) fn charge_released_time(&mut self, lot: BookingId) {
-        for mut slot in
-            self.planned_slots(&lot).into_iter().filter(|slot| slot.item.lot == u32::from(lot.lot()))
-        {
-            slot.item.kind = Kind::AmendmentFee;
-            self.charge_slot(slot);
-        }
+        self.released_slots(lot).into_iter().for_each(|slot| self.charge_slot(slot));
+    }
+
+    /// The slots that this would charge for.
+    pub(crate) fn released_slots(&self, lot: BookingId) -> Vec<Slot> {
+        let mut slots = self.planned_slots(&lot);
+        slots.retain(|slot| slot.item.lot == u32::from(lot.lot()));
+        slots.iter_mut().for_each(|slot| slot.item.kind = Kind::AmendmentFee);
+        slots
     }
 
     /// A booking's planned time within the cancellation window, with its fees.
@@ -85,7 +86,7 @@ impl State {
     /// Charges the fees for a booking that its buyer is about to cancel.
     pub(crate) fn charge_cancellation(&mut self, id: &BookingId) {
         for slot in self.cancelled_slots(id) {
-            if let Some(bill) = self.ledger.bills.get_mut(&id.whole()) {
+            if let Some(bill) = self.ledger.bills.get_mut(&id.whole()).filter(|_| slot.item.kind == Kind::CancellationFee) {
                 Arc::make_mut(bill).cancellation_fen += slot.left.gross_fen;
             }
             self.charge_slot(slot);
@@ -101,6 +102,7 @@ impl State {
     fn freed_slots(&self, caller: &Caller, amended: &[Arc<Booking>]) -> Vec<Slot> {
         let Some(first) = amended.first().filter(|_| caller.role == Role::Buyer) else { return Vec::new() };
         let mut slots = self.cancelled_slots(&first.id);
+ slots.retain(|slot| slot.item.kind == Kind::CancellationFee);
         let booked: Vec<Windows> = slots.iter().map(|slot| Windows::union(slot.unsold.clone())).collect();
         let mut freed_s: Vec<i64> = booked.iter().map(Windows::total).collect();
         let is_postponed = booked.iter().flat_map(Windows::iter).any(|time| time.start < first.ready_at());
@@ -156,7 +158,7 @@ impl State {
         Ok(())
     }
 
-    fn charge_slot(&mut self, mut slot: Slot) {
+    pub(crate) fn charge_slot(&mut self, mut slot: Slot) {
         slot.entry = self.charge(slot.item.clone(), slot.item.payee(), slot.left).entry;
         self.ledger.put_slot(Arc::new(slot));
     }

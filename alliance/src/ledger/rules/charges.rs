@@ -27,7 +27,7 @@ pub(super) fn budget_fen(lot: &Booking, promise: &Promised) -> i64 {
     }
 }
 
-fn promised(whole: Whole<'_>, with_drawings: bool) -> Promised {
+fn promised(whole: Whole<'_>, with_drawings: bool, is_fair: bool) -> Promised {
     let details = whole.first.order.details.iter().filter(|_| with_drawings);
     Promised {
         drawings: details
@@ -36,7 +36,7 @@ fn promised(whole: Whole<'_>, with_drawings: bool) -> Promised {
             .collect(),
         booking: whole.first.id,
         buyer: whole.first.buyer.clone(),
-        by: whole.current().map(|lot| lot.promise.by).fold(0, i64::max),
+        by: whole.current().filter(|lot| !(is_fair && lot.is_remake)).map(|lot| lot.promise.by).fold(0, i64::max),
         price_fen: whole.ordered().map(|lot| lot.promise.price.total_fen()).sum(),
         quantity: whole.quantity(),
         terms: whole.first.terms.as_deref().copied().unwrap_or_default(),
@@ -122,7 +122,7 @@ impl State {
         let lots = self.lots(id);
         let Some(whole) = Whole::of(&lots) else { return };
         let (promise, was) =
-            (promised(whole, self.ask_has_traveller(*id)), self.ledger.bills.get(id).cloned());
+            (promised(whole, self.ask_has_traveller(*id), self.ask_is_fair(*id)), self.ledger.bills.get(id).cloned());
         let mut bill = was.as_deref().cloned().unwrap_or_else(|| Bill {
             promise: promise.clone(),
             is_logged: false,
@@ -163,7 +163,7 @@ impl State {
         let is_open = lots.iter().any(|lot| lot.is_open());
         bill.committed_fen = if is_open { bill.promise.price_fen - bill.charged_fen() } else { 0 };
         bill.final_at = match bill.final_at {
-            _ if is_open || whole.shortfall().is_ok() => 0,
+            _ if is_open || whole.shortfall().is_ok() || self.ask_awaits_acceptance(*id) => 0,
             0 => self.now + CORRECTABLE_S,
             at => at,
         };
@@ -210,9 +210,12 @@ impl State {
                     ))
                 });
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
+                let own_fen = quoted.processing_fen + quoted.setup_fen;
+                let most_fen = self.ask_pay_limit_fen(lot.id, k as u32, &owner.member).filter(|fen| *fen < own_fen);
+                let limited = |rate| most_fen.map_or(rate, |fen| share(rate, fen, own_fen));
                 let own = (
-                    (machine.setup_rate_fen_per_hour, machine.rate_fen_per_hour),
-                    quoted.processing_fen + quoted.setup_fen,
+                    (limited(machine.setup_rate_fen_per_hour), limited(machine.rate_fen_per_hour)),
+                    most_fen.unwrap_or(own_fen),
                 );
                 let ((setup_fen_per_hour, run_fen_per_hour), quoted_fen) = agreed.unwrap_or(own);
                 work.machining = Charge { quoted_fen, ..Charge::default() };
@@ -236,7 +239,9 @@ impl State {
     /// Posts the trip to an operation and its machining, where they differ from what is posted.
     fn settle_work(&mut self, lot: &Booking, bill: &mut LotBill, k: usize, pass: &mut Pass<'_>) {
         let is_finished = lot.steps[k].is_finished();
-        if !is_finished && bill.works[k].machining.posted.is_none() && bill.works[k].trip.posted.is_none() {
+        let has_come = is_finished || self.ask_has_made_trip(lot, k as u32);
+        let is_posted = bill.works[k].machining.posted.is_some() || bill.works[k].trip.posted.is_some();
+        if !is_posted && (!has_come || self.ask_withholds_charges(lot.id)) {
             return;
         }
         let mut work = bill.works[k].clone();
@@ -248,7 +253,7 @@ impl State {
         let correction = pass.correction.filter(|c| (c.booking, c.operation as usize) == (lot.id, k));
         // After scrap, the time was for fewer pieces than the lot has.
         let uncapped_fen = work.usage.map_or(0, |usage| {
-            let arrived = lot.pieces_for(k as u32).max(1) as u128;
+            let arrived = self.worked_pieces(lot, k as u32).max(1) as u128;
             i64::try_from((rates.metered_fen(&usage) as u128 * quantity as u128).div_ceil(arrived))
                 .unwrap_or(i64::MAX)
         });
@@ -260,7 +265,7 @@ impl State {
             let available_fen = work.machining.full_fen.unwrap_or(0) + bill.spare_fen(budget_fen);
             work.machining.full_fen = Some(uncapped_fen.min(work.machining.allowance_fen).min(available_fen));
         }
-        if is_finished && work.trip.full_fen.is_none() {
+        if has_come && work.trip.full_fen.is_none() {
             work.trip.full_fen = Some(work.trip.quoted_fen.min(bill.allowance_fen(&work.trip, budget_fen)));
         }
 

@@ -2,6 +2,7 @@
 
 use super::items::{gross_fen, item_of};
 use crate::base::format::Format;
+use crate::base::id::BookingId;
 use crate::ledger::*;
 use crate::orders::booking::{Status, is_blameless};
 use crate::orders::lots::Whole;
@@ -10,15 +11,15 @@ use crate::shopfloor::totals::DAY_S;
 use crate::state::State;
 use std::sync::Arc;
 
-/// The credit that a completed booking has earned, and the delay that it is for.
-fn late_credit(whole: Whole<'_>, bill: &Bill) -> (i64, i64) {
-    let (terms, charged_fen) = (bill.promise.terms, bill.charged_fen());
+/// The credit for a delay of work that cost `fen`.
+pub(super) fn credit_fen(terms: CommercialTerms, fen: i64, late_s: i64) -> i64 {
     let most_bp = if terms.late_credit_max_bp == 0 { WHOLE_BP } else { terms.late_credit_max_bp.into() };
-    let credit = |fen, late_s| {
-        let bp = most_bp.min(div_up(late_s, DAY_S) * i64::from(terms.late_credit_bp_per_day));
-        (share(fen, bp, WHOLE_BP), late_s)
-    };
-    let late_s = whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
+    share(fen, most_bp.min(div_up(late_s, DAY_S) * i64::from(terms.late_credit_bp_per_day)), WHOLE_BP)
+}
+
+/// The credit that a booking has earned by completing `late_s` late, and the delay that it is for.
+fn late_credit(whole: Whole<'_>, bill: &Bill, charged_fen: i64, late_s: i64) -> (i64, i64) {
+    let credit = |fen, late_s| (credit_fen(bill.promise.terms, fen, late_s), late_s);
     // The time and the price that an amendment added earn nothing under the promise that it replaced.
     let earlier = bill.broken.map(|broken| {
         let completed_at = whole.ordered().filter_map(|lot| lot.completes_at()).fold(0, i64::max);
@@ -37,7 +38,7 @@ impl State {
         // Displaced work has no expected end. Its new one stands in, less any wait that the buyer has added.
         let postponed_s = (amended.first.ready_at() - was.first.ready_at().max(self.now)).max(0);
         let expected = was.completes_at().or_else(|| Some(amended.completes_at()? - postponed_s));
-        let late_s = expected.unwrap_or(0).max(self.now) - promise.by;
+        let late_s = expected.unwrap_or(0).max(self.now) - promise.by - self.ask_buyers_delay_s(was.first.id);
         if late_s > 0
             && was.status() == Status::Confirmed
             && let Some(bill) = self.ledger.bills.get_mut(&was.first.id)
@@ -47,12 +48,38 @@ impl State {
         }
     }
 
-    /// Notes who made a booking late, and posts the credit once it is complete. Without a known cause the alliance pays.
-    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
-        let terms = bill.promise.terms;
-        if terms.late_credit_bp_per_day == 0 {
-            return;
+    /// Keeps a claim to the credit for `late_s`, before a booking gets a new promise.
+    pub(crate) fn keep_claim(&mut self, id: BookingId, late_s: i64) {
+        if let Some(bill) = self.ledger.bills.get_mut(&id).map(Arc::make_mut) {
+            let first = BrokenPromise { by: bill.promise.by, price_fen: bill.promise.price_fen, late_s: 0 };
+            let broken = bill.broken.get_or_insert(first);
+            broken.late_s = broken.late_s.max(late_s);
         }
+    }
+
+    /// The alliance pays this credit, and the fair rules share it out. A late remake earns it on its own pieces.
+    fn fair_late_credit(&self, whole: Whole<'_>, bill: &mut Bill) -> (i64, i64) {
+        // A credit that was posted under the frozen rules stays with its member.
+        if bill.late_credit.is_none() {
+            bill.delayed_by = None;
+        }
+        if whole.ordered().any(|lot| lot.status != Status::Completed) {
+            return (0, 0);
+        }
+        let late_s = whole.ordered().map(|lot| self.ask_creditable_late_s(lot)).fold(0, i64::max);
+        let lots = || whole.lots.iter().zip(&bill.lots);
+        let ordered_fen = lots().filter(|(lot, _)| !lot.is_remake).map(|(_, billed)| billed.charged().gross_fen).sum::<i64>();
+        let (mut fen, mut longest_s) = late_credit(whole, bill, ordered_fen.max(0), late_s);
+        for (lot, billed) in lots().filter(|(lot, _)| lot.is_remake && lot.status == Status::Completed) {
+            let late_s = self.ask_creditable_late_s(lot);
+            fen += credit_fen(bill.promise.terms, billed.charged().gross_fen.max(0), late_s);
+            longest_s = longest_s.max(late_s);
+        }
+        (fen.min(bill.charged_fen().max(0)), longest_s)
+    }
+
+    /// The member with the last disturbance pays this credit, or else the alliance.
+    fn frozen_late_credit(&self, whole: Whole<'_>, bill: &mut Bill) -> (i64, i64) {
         if bill.late_credit.is_none() && (bill.broken.is_none() || bill.delayed_by.is_none()) {
             let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
             bill.delayed_by = late.and_then(|lot| {
@@ -61,9 +88,22 @@ impl State {
                 })
             });
         }
-        let (fen, late_s) = late_credit(whole, bill);
-        let is_forfeited = self.ask_forfeits_late_credit(whole.first.id);
-        let fen = if whole.status() == Status::Completed && !is_forfeited { fen } else { 0 };
+        let (fen, late_s) = late_credit(whole, bill, bill.charged_fen(), whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max));
+        let is_earned = whole.status() == Status::Completed && !self.ask_forfeits_late_credit(whole.first.id);
+        (if is_earned { fen } else { 0 }, late_s)
+    }
+
+    /// Posts the credit of a late booking once it is complete.
+    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
+        let terms = bill.promise.terms;
+        if terms.late_credit_bp_per_day == 0 {
+            return;
+        }
+        let (fen, late_s) = match self.ask_is_fair(whole.first.id) {
+            _ if whole.lots.iter().any(|lot| self.ask_withholds_charges(lot.id)) => return,
+            true => self.fair_late_credit(whole, bill),
+            false => self.frozen_late_credit(whole, bill),
+        };
         let credit = match self.format >= Format::V17 {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },
             false => Split::of(fen, terms.vat_bp, 0),

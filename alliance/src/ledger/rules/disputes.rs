@@ -108,7 +108,7 @@ impl State {
             Dispute { resolved_at: Some(self.now), credit_fen, resolution: text.clone(), ..dispute };
         let item = Item { note: text, ..dispute.entry.item.follow_up(Kind::DisputeCredit, entry) };
         let mut hearing = self.ledger.hearing(&dispute);
-        hearing.credit_entry = if credit_fen == 0 {
+        hearing.credit_entry = if self.on_ruling(&dispute, from_alliance)? || credit_fen == 0 {
             0
         } else if from_alliance || !dispute.is_of_charge() {
             hearing.alliance_fen += credit_fen;
@@ -126,6 +126,19 @@ impl State {
         Ok(())
     }
 
+    /// Whether a party's dispute of an entry is open.
+    pub(crate) fn is_disputed(&self, entry: u64, account: &Account) -> bool {
+        self.ledger.disputes.get(&(entry, account.clone())).is_some_and(|dispute| dispute.resolved_at.is_none())
+    }
+
+    /// Ends a dispute that stands for a rejection. The scrap rules post its credit.
+    pub(crate) fn end_dispute(&mut self, entry: u64, account: &Account, credit_fen: i64, why: &str) {
+        if let Ok(dispute) = self.dispute(entry, account.clone()) {
+            let resolution = why.replace(['\r', '\n', '\t'], " ");
+            self.ledger.put_dispute(Arc::new(Dispute { resolved_at: Some(self.now), credit_fen, resolution, ..dispute }));
+        }
+    }
+
     pub(super) fn reverse_ruling(&mut self, reversal: RulingReversal) -> Result<(), Refusal> {
         let RulingReversal { account, entry, credit, reason } = reversal;
         explained("reason", &reason)?;
@@ -134,7 +147,9 @@ impl State {
         // Another ruling may have come since the leader read the credit. One from before format 17 does not know its entry.
         let credit =
             credit.filter(|credit| dispute.credit_fen > 0 && [0, credit.id].contains(&hearing.credit_entry));
-        if dispute.resolved_at.is_none() || dispute.credit_fen > 0 && credit.is_none() {
+        let is_taken_back = dispute.resolved_at.is_some() && self.on_ruling_reversed(&dispute)?;
+        let credit = credit.filter(|_| !is_taken_back);
+        if dispute.resolved_at.is_none() || dispute.credit_fen > 0 && credit.is_none() && !is_taken_back {
             let accepted = msg!(
                 "accepted-resolved-dispute",
                 "a resolved dispute; this one is open, or has just changed"

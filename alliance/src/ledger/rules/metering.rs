@@ -144,7 +144,7 @@ impl State {
                 reported_s == 0 || work.has_gap || (seen.known_s > 0 && seen.unknown_s > TICK_S)
             }
             // Start and end were entered together, after the work.
-            Source::Manual => reported_s < TICK_S,
+            Source::Manual => reported_s < self.measurable_s(lot, k, made).max(TICK_S),
             Source::Planned => true,
             Source::Corrected | Source::Interrupted => false,
         };

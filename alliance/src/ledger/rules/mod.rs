@@ -11,6 +11,7 @@ mod disputes;
 mod items;
 mod metering;
 mod month_end;
+mod outcomes;
 mod payouts;
 mod plausibility;
 mod posting;

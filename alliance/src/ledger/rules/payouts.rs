@@ -19,12 +19,12 @@ pub(crate) struct Earnings {
     pub(crate) trip_short_fen: i64,
 }
 
-fn net_fen(split: Split) -> i64 {
+pub(super) fn net_fen(split: Split) -> i64 {
     split.gross_fen - split.tax_fen - split.fee_fen
 }
 
 impl Booking {
-    fn split(&self, gross_fen: i64) -> Split {
+    pub(super) fn split(&self, gross_fen: i64) -> Split {
         let terms = self.terms.as_deref().copied().unwrap_or_default();
         Split::of(gross_fen, terms.vat_bp, terms.fee_bp)
     }
@@ -51,7 +51,7 @@ impl State {
     pub(crate) fn earnings(&self, lot: &Booking, k: u32) -> Option<Earnings> {
         let work = self.work(lot.id, k)?;
         let (rates, quantity) = (work.rates.as_ref()?, lot.order.quantity);
-        let own_fen = share(rates.metered_fen(&work.usage?), quantity, lot.pieces_for(k))
+        let own_fen = share(rates.metered_fen(&work.usage?), quantity, self.worked_pieces(lot, k))
             .min(work.machining.quoted_fen);
         let [own_fen, paid_fen] = [own_fen, work.machining.full_fen?]
             .map(|fen| lot.net_pay_fen(share(fen, pieces_after(lot, k as usize), quantity)));
@@ -65,11 +65,17 @@ impl State {
     }
 
     /// Posts an amount, which takes back an earlier one if it is negative. The item names neither side to the other.
-    pub(crate) fn pay_out(&mut self, lot: &Booking, Payout { kind, operation, payer, payee, fen }: Payout) {
+    pub(crate) fn pay_out(&mut self, lot: &Booking, payout: Payout) {
+        self.pay_out_for(lot, payout, String::new());
+    }
+
+    /// The same with a cause.
+    pub(crate) fn pay_out_for(&mut self, lot: &Booking, payout: Payout, note: String) {
+        let Payout { kind, operation, payer, payee, fen } = payout;
         if fen == 0 || payer == payee {
             return;
         }
-        let item = item_of(kind, lot, operation as usize, None);
+        let item = Item { note, ..item_of(kind, lot, operation as usize, None) };
         // A record has a view for one member only, so money between two passes through the alliance.
         if matches!((&payer, &payee), (Account::Member(_), Account::Member(_))) {
             self.post(item.clone(), payer, vec![(Account::Fee, fen)]);

@@ -46,17 +46,22 @@ fn wasted(lot: &Booking, bill: &LotBill, k: usize, terms: CommercialTerms) -> Sp
 }
 
 /// How far the charges for the good pieces exceed `most_fen`, as they can when a cheap sub-lot is short or a remake costs more.
-fn excess_fen(lots: &[Arc<Booking>], bill: &Bill, most_fen: i64) -> i64 {
-    let (mut total, mut payable) = (0, 0);
+fn excess_fen(lots: &[Arc<Booking>], bill: &Bill, most_fen: i64, is_fair: bool) -> i64 {
+    let (mut total, mut payable, mut dropped) = (0, 0, 0);
     for (lot, billed) in lots.iter().zip(&bill.lots) {
         let good = pieces_after(lot, lot.steps.len() - 1);
         for charge in billed.charges() {
             let fen = charge.fen_for(good, lot.order.quantity);
+            if is_fair && lot.is_remake && lot.status == Status::Cancelled {
+                // The buyer gets nothing of a remake that was given up.
+                dropped += (fen - charge.waived_fen).max(0);
+                continue;
+            }
             total += fen;
             payable += (fen - charge.waived_fen).max(0);
         }
     }
-    (total - most_fen).clamp(0, payable)
+    (total - most_fen).clamp(0, payable) + dropped
 }
 
 impl State {
@@ -65,9 +70,12 @@ impl State {
         let (terms, last) = (bill.promise.terms, last_loss(lots));
         for (index, lot) in lots.iter().enumerate() {
             for k in 0..lot.steps.len() {
+                if lot.steps[k].is_finished() && bill.lots[index].works[k].machining.posted.is_none() && self.ask_withholds_charges(lot.id) {
+                    continue;
+                }
                 let mut credit = wasted(lot, &bill.lots[index], k, terms);
                 if last == Some((index, k)) {
-                    credit = credit + Split::of(excess_fen(lots, bill, most_fen), terms.vat_bp, terms.fee_bp);
+                    credit = credit + Split::of(excess_fen(lots, bill, most_fen, self.ask_is_fair(lot.id)), terms.vat_bp, terms.fee_bp);
                 }
                 let work = &mut bill.lots[index].works[k];
                 if -credit.gross_fen != gross_fen(work.scrap_credit).unwrap_or(0) {

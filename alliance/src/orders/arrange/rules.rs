@@ -45,7 +45,9 @@ impl State {
                         "the booking changed while it was being amended; try again"
                     )));
                 }
-                if *keeps_lots {
+                if self.ask_is_readdressable(*booking) {
+ self.readdress(whole, order)?;
+ } else if *keeps_lots {
                     self.extend(&before, whole, order, terms, layout)?;
                 } else {
                     self.replace(&before, whole, order, terms, layout)?;
@@ -76,7 +78,8 @@ impl State {
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
         let standing = match Whole::of(&lots).map(|whole| whole.status()) {
-            _ if lots.iter().any(|lot| lot.is_remake) => {
+            _ if self.ask_is_readdressable(*id) => return Ok(lots),
+ _ if lots.iter().any(|lot| lot.is_remake) => {
                 msg!("booking-delivered-short", "has been delivered short")
             }
             Some(Status::Held | Status::Confirmed) | None => return Ok(lots),
@@ -220,8 +223,40 @@ impl State {
         self.promise_lots(&old.id, order, terms, is_as_due.then_some(old.promise.by))
     }
 
+    /// Changes where the parts of a booking go, whose work is over.
+    fn readdress(&mut self, whole: Whole<'_>, order: &Order) -> Result<(), Refusal> {
+        let drawings = |order: &Order| order.details.as_ref().map(|details| details.drawings.clone()).unwrap_or_default();
+        let old = &whole.first.order;
+        if !old.is_same_work(order) || order.quantity != whole.quantity() || drawings(old) != drawings(order) {
+            let message = msg!(
+                "amendment-address-only",
+                "{id} is made: only its reference, contact, delivery address and note can change until the parts leave",
+                id = whole.first.id
+            );
+            return Err(Refusal::new(Reason::WrongStatus, message));
+        }
+        for lot in whole.lots {
+            let (reference, details) = (order.reference.clone(), order.details.clone());
+            let order = Arc::new(Order { reference, details, ..Order::clone(&lot.order) });
+            self.put_booking(Booking { order, ..Booking::clone(lot) });
+        }
+        Ok(())
+    }
+
+    /// The order for the pieces missing from a short delivery. Under the fair rules, the approved first article stands.
+    #[doc(hidden)]
+    pub fn remake_order(&self, whole: Whole<'_>) -> Result<Order, Refusal> {
+        let mut order = whole.remake_order()?;
+        if let Some(options) = order.options.as_mut().filter(|_| self.ask_is_fair(whole.first.id)).map(Arc::make_mut) {
+            options.first_article = false;
+            let approval_s = i64::from(std::mem::take(&mut options.first_article_s));
+            order.route.last_mut().into_iter().for_each(|last| last.setup_s = (last.setup_s - approval_s).max(0));
+        }
+        Ok(order)
+    }
+
     fn remake(&mut self, before: &State, whole: Whole<'_>, layout: &Layout) -> Result<(), Refusal> {
-        let order = Arc::new(whole.remake_order()?);
+        let order = Arc::new(self.remake_order(whole)?);
         self.check_room()?;
         for lot in whole.lots.iter().filter(|lot| !lot.is_split) {
             self.put_booking(Booking { is_split: true, ..Booking::clone(lot) });
@@ -231,7 +266,12 @@ impl State {
         self.add_lots(before, &Booking { is_remake: true, ..model }, layout)?;
         let added = self.lots(&next).split_off(whole.lots.len());
         let completes_at = Whole::of(&added).and_then(|added| added.completes_at());
-        let by = self.promise_within(&order, &Terms::default(), &added, 0, completes_at)?;
+        // A remake is owed as soon as it can be made, whatever the order's due date.
+        let terms = match self.ask_is_fair(next) {
+            true => Terms { objective: Objective::Fastest, ..Terms::default() },
+            false => Terms::default(),
+        };
+        let by = self.promise_within(&order, &terms, &added, 0, completes_at)?;
         self.set_promised_time(&added, by);
         Ok(())
     }

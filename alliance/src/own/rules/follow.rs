@@ -47,7 +47,7 @@ impl State {
         }
         for plan in self.own.plans.values() {
             match command {
-                Command::PutPolicy { .. } | Command::PutPlant { .. } => {
+                _ if command.puts_policy() || matches!(command, Command::PutPlant { .. }) => {
                     raise(&plan.member, Impact::Everything)
                 }
                 Command::Tick if plan.rolled_at + ROLL_S <= self.now => {

@@ -117,3 +117,42 @@ encode! {
         Gap { seconds } = 8,
     }
 }
+
+// Dossiers.
+encode! { struct PolicyExtension {} later { 1: fair_outcomes } }
+encode! { enum DisagreementKind { Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4 } }
+encode! {
+    struct Disagreement {
+        subject, lot, kind, supplier, supplier_pieces, objector, objector_pieces, opened_at, answer_by, is_escalated, settled_at,
+        settled_pieces, liable,
+    }
+}
+encode! { struct Loss { subject, lot, operation, pieces, payer, is_unworked } }
+encode! { enum MovementKind { Sent = 1, Received = 2, Made = 3, Scrapped = 4, Lost = 5, Rejected = 6, Returned = 7 } }
+encode! { struct Movement { lot, at, kind, stop, pieces, subject, operation, is_final } }
+encode! {
+    enum WaitReason {
+        Material = 1, Answer = 2, NewPlace = 3, Start = 4, Finish = 5, Trip = 6, OutsideStep = 7, Delivery = 8, Disagreement = 9,
+    }
+}
+encode! { struct Turn { from, party, reason, operation, disputed, is_overdue } }
+encode! { struct Delay { party, reason, operation, disputed, seconds } }
+encode! { struct Setback { party, disputed, starts } }
+encode! {
+    struct LotRecord {
+        turns, counted_until, delays, setbacks, promised_by, running_since, finish_by, scrapped_before, inspected, is_acceptance_assumed,
+    }
+}
+encode! { enum PaymentCause { OwnRates = 1, ExtraCost = 2, Trip = 3, Detour = 4, Loss = 5, Delay = 6 } }
+encode! { struct CausedPayment { lot, operation, cause, account, fen } }
+encode! { struct PayLimit { lot, operation, member, fen } }
+encode! { struct DeferredFee { subject, slot } }
+encode! {
+    enum MarkKind { EarlyCounter = 1, Stalled = 2, FirstArticleRejected = 3, CreditAssumed = 4, Returned = 5, Redelivered = 6 }
+}
+encode! { struct Mark { subject, kind, other } }
+encode! { struct Processor { name, address, contact_name, contact_phone } }
+encode! { struct NamedStop { stop, processor } }
+encode! {
+    struct Dossier { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
+}

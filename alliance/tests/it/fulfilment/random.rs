@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 struct Story {
     shop: Shop,
     dice: u64,
-    taken: BTreeSet<Action>,
+    /// The names of the steps that were accepted.
+    taken: BTreeSet<String>,
 }
 
 impl Story {
@@ -106,7 +107,30 @@ impl Story {
         let layout =
             if self.below(3) == 0 { Layout::default() } else { one_lot(2, &self.seats(lot.steps.len(), 0)) };
         self.shop.fulfil(name, Fulfil::Act(act, layout))?;
-        self.taken.insert(action);
+        self.taken.insert(format!("{action:?}"));
+        Ok(())
+    }
+
+    fn act_fairly(&mut self, lot: &Booking) -> Result<(), Refusal> {
+        let (t, state) = (self.shop.t(), &self.shop.alliance.state);
+        let mut open = Vec::new();
+        for name in ["bo", "op", "a", "b", "c", "d"] {
+            let Some(party) = state.party(&who(name), &t) else { continue };
+            open.extend((1..=t.subjects_given).flat_map(|id| {
+                state.fair_actions(&t, &party, id).into_iter().map(move |action| (name, action, id))
+            }));
+        }
+        open.push((self.plant(), self.pick(FairAction::ALL), self.below(t.subjects_given as usize + 2) as u32));
+        let (name, action, subject) = self.pick(&open);
+        let act = FairAct {
+            text: "why".into(),
+            count: self.pick(&[None, Some(0), Some(1), Some(2), Some(9), Some(20)]),
+            liable: self.pick(&[None, None, Some(Arranger::Receiver), Some(Arranger::Alliance)]),
+            processor: Some(Processor { name: "works".into(), ..Default::default() }),
+            ..FairAct::new(lot.id, action, subject)
+        };
+        self.shop.run(name, Command::of_fair_act(act))?;
+        self.taken.insert(format!("{action:?}"));
         Ok(())
     }
 
@@ -171,6 +195,8 @@ impl Story {
         let (lot, plant, now) = (self.pick(&lots), self.plant(), self.shop.alliance.now);
         match self.below(200) {
             0 => self.shop.cancel("op"),
+ 120 if self.shop.alliance.state.is_fair(lot.id) => self.shop.cancel("bo"),
+ 121..145 if self.shop.alliance.state.is_fair(lot.id) => self.act_fairly(&lot),
             1 => self.shop.run(
                 plant,
                 Command::WithdrawOffer {
@@ -225,7 +251,8 @@ fn assert_moves_have_causes(before: &Traveller, state: &State) {
     }
 }
 
-fn tell(seed: u64) -> BTreeSet<Action> {
+/// Tells a story in which fair outcomes are turned on before step `fair_from`.
+fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
     let terms = CommercialTerms {
         fee_bp: 300,
         vat_bp: 1300,
@@ -239,7 +266,10 @@ fn tell(seed: u64) -> BTreeSet<Action> {
     let change =
         Change::Book { buyer: who("bo").id, order: order.into(), terms: Terms::default(), hold_s: 0 };
     if story.shop.run("bo", Command::Arrange { change, layout }).is_ok() {
-        for _ in 0..70 {
+        for step in 0..70 {
+ if step == fair_from {
+ story.shop.turn_on();
+ }
             let before = story.shop.t();
             let _ = story.step();
             assert_moves_have_causes(&before, &story.shop.alliance.state);
@@ -247,28 +277,42 @@ fn tell(seed: u64) -> BTreeSet<Action> {
         story.shop.until(story.shop.alliance.now + 400 * DAY);
         let is_open = story.shop.alliance.state.open_bookings().next().is_some();
         let todos = story.shop.t().todos.clone();
+        let awaits_ruling = story.shop.alliance.state.is_fair(story.shop.id) && story.shop.todo("op").contains(&TodoKind::ResolveDispute);
         assert!(
-            is_open || todos.iter().all(|todo| todo.kind == TodoKind::ResolveDispute),
+            is_open || todos.iter().all(|todo| todo.kind == TodoKind::ResolveDispute) || awaits_ruling,
             "silence left {todos:?}"
         );
     }
     story.taken
 }
 
-#[test]
-fn invariants_hold_through_every_action() {
+fn tell_all(fair_from: fn(u64) -> u64, actions: &[String]) {
     let cases = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(60, |cases| cases.parse().unwrap());
     let (mut taken, mut failed) = (BTreeSet::new(), Vec::new());
     for seed in 0..cases + 300 {
-        if seed >= cases && taken.len() == Action::ALL.len() {
+        if seed >= cases && actions.iter().all(|action| taken.contains(action)) {
             break;
         }
-        match std::panic::catch_unwind(|| tell(seed)) {
+        match std::panic::catch_unwind(|| tell(seed, fair_from(seed))) {
             Ok(actions) => taken.extend(actions),
             Err(_) => failed.push(seed),
         }
     }
     assert!(failed.is_empty(), "seeds {failed:?}");
-    let missed: Vec<_> = Action::ALL.iter().filter(|action| !taken.contains(action)).collect();
+    let missed: Vec<_> = actions.iter().filter(|action| !taken.contains(*action)).collect();
     assert!(missed.is_empty(), "never taken: {missed:?}");
+}
+
+fn names(actions: &[impl std::fmt::Debug]) -> Vec<String> {
+    actions.iter().map(|action| format!("{action:?}")).collect()
+}
+
+#[test]
+fn invariants_hold_through_every_action() {
+    tell_all(|_| u64::MAX, &names(Action::ALL));
+}
+
+#[test]
+fn invariants_hold_through_every_fair_action_and_the_switch() {
+    tell_all(|seed| if seed % 4 == 0 { seed % 60 } else { 0 }, &names(FairAction::ALL));
 }

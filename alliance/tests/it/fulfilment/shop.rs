@@ -103,11 +103,19 @@ impl Shop {
         Shop { alliance, auditor: Auditor::default(), id: BookingId::numbered(1) }
     }
 
+    /// Turns the rules for fair outcomes on.
+    pub fn turn_on(&mut self) {
+        let policy = self.alliance.state.policy().clone();
+        let change = PolicyChange { expected_revision: policy.revision, policy, extension: PolicyExtension::recommended() };
+        self.run("op", Command::of_policy_change(change)).unwrap();
+    }
+
     /// Applies a command and audits the ledger. A refusal must change nothing.
     pub fn run(&mut self, name: &str, command: Command) -> Result<(), Refusal> {
         let before = self.alliance.state.clone();
         let outcome = self.alliance.apply(&self.alliance.entry(who(name), command));
         let state = &self.alliance.state;
+        if std::env::var("SEED").is_ok() { for record in state.ledger().tail().from(before.ledger().head().size) { if let Body::Entry(e) = &record.1.body { println!("   {:?} lot {} op {} {:?} {}", e.item.kind, e.item.lot, e.item.operation, e.postings.iter().map(|p| (p.account.id(), p.amount_fen)).collect::<Vec<_>>(), e.item.note); } } } // DEBUG
         self.auditor.follow(state, &outcome.changes).unwrap();
         assert!(outcome.result.is_ok() || before.now() != state.now() || before.hash() == state.hash());
         outcome.result.map(drop)

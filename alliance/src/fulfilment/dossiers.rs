@@ -1,0 +1,29 @@
+//! The fulfilment tables of format 18.
+
+use super::dossier::Dossier;
+use super::fair_act::PolicyExtension;
+use crate::base::declare::tables;
+use crate::base::id::BookingId;
+use std::sync::Arc;
+
+/// The key of the policy's extension.
+pub(super) const POLICY: u8 = 0;
+
+tables! {
+    /// The tables as plain lists, for snapshots.
+    #[derive(Clone, Debug, PartialEq, Eq, Default)]
+    pub struct DossierImage;
+    pub(crate) struct Dossiers {
+        /// Dossiers.
+        dossiers: Table<BookingId, Arc<Dossier>> = key(|row| row.booking),
+        /// The policy's extension, unless it is the default.
+        policy: Table<u8, PolicyExtension> = single(POLICY),
+    }
+}
+
+impl Dossiers {
+    /// Drops the dossier of a purged booking.
+    pub(crate) fn purge(&mut self, id: &BookingId) {
+        self.dossiers.take(id);
+    }
+}

@@ -1,0 +1,105 @@
+//! The commands of the rules for fair outcomes. They are carried by an [`Extension`](crate::documents::Extension).
+
+use super::dossier::Processor;
+use super::transfer::Arranger;
+use crate::base::id::BookingId;
+use crate::capacity::registry::Policy;
+use crate::orders::details::Drawing;
+use crate::people::Duties;
+
+/// A step that only the fair rules have. The API documents each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FairAction {
+    ReportNotReceived,
+    CorrectCount,
+    ReportLost,
+    Concede,
+    Rule,
+    StopJob,
+    DropRemake,
+    RequestReturn,
+    NameProcessor,
+}
+
+impl FairAction {
+    /// Every action.
+    pub const ALL: &[FairAction] = &[
+        Self::ReportNotReceived,
+        Self::CorrectCount,
+        Self::ReportLost,
+        Self::Concede,
+        Self::Rule,
+        Self::StopJob,
+        Self::DropRemake,
+        Self::RequestReturn,
+        Self::NameProcessor,
+    ];
+
+    /// Who in a company may take it. What costs the company money is not the shop floor's.
+    pub fn duties(self) -> Duties {
+        match self {
+            Self::ReportNotReceived | Self::CorrectCount | Self::NameProcessor => {
+                Duties::PLANNER.or(Duties::FLOOR)
+            }
+            Self::Concede | Self::Rule => Duties::PLANNER.or(Duties::FINANCE),
+            _ => Duties::PLANNER,
+        }
+    }
+}
+
+/// Such a step with its arguments.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FairAct {
+    /// The booking.
+    pub booking: BookingId,
+    /// The step.
+    pub action: FairAction,
+    /// Its subject.
+    pub subject: u32,
+    /// A reason.
+    pub text: String,
+    /// Photos and reports.
+    pub files: Vec<Drawing>,
+    /// Corrected, lost, finished or ruled pieces.
+    pub count: Option<u32>,
+    /// For a ruling on a rejection: the job at fault; 0 keeps it.
+    pub job: u32,
+    /// For a ruling on a transfer: who bears the missing pieces and the delay.
+    pub liable: Option<Arranger>,
+    /// The company that does an outside step.
+    pub processor: Option<Processor>,
+}
+
+impl FairAct {
+    /// A step without arguments.
+    pub fn new(booking: BookingId, action: FairAction, subject: u32) -> FairAct {
+        let (text, files) = Default::default();
+        FairAct { booking, action, subject, text, files, count: None, job: 0, liable: None, processor: None }
+    }
+}
+
+/// The policy's fields of format 18 and later. The default is the behaviour of format 17.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct PolicyExtension {
+    /// New bookings follow the rules for fair outcomes.
+    pub fair_outcomes: bool,
+}
+
+impl PolicyExtension {
+    /// The values of the recommended preset.
+    pub fn recommended() -> PolicyExtension {
+        PolicyExtension { fair_outcomes: true }
+    }
+}
+
+/// Replaces the policy together with its extension.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PolicyChange {
+    /// The released fields.
+    pub policy: Policy,
+    /// The others.
+    pub extension: PolicyExtension,
+    /// The revision that it replaces.
+    pub expected_revision: u64,
+}

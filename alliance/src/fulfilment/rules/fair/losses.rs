@@ -1,0 +1,71 @@
+//! Writing pieces off, and back on. The ledger's scrap rules then charge the operation's member, and `pay` moves that cost to the
+//! party at fault.
+
+use super::*;
+
+impl State {
+    /// Sets how many pieces are written off after an operation for one subject.
+    pub(super) fn set_loss(&mut self, t: &mut Traveller, loss: Loss) -> Result<(), Refusal> {
+        let (id, k) = (loss.lot, loss.operation);
+        let more = i64::from(loss.pieces) - i64::from(self.record_of(id).lost(loss.subject));
+        let mut lot = Booking::clone(self.booking(&id)?);
+        let is_last = k as usize + 1 == lot.steps.len();
+        let (arrived, good) = (pieces_to(&lot, k), i64::from(pieces_to(&lot, k + 1)));
+        if more < 0 && self.lots(&id).iter().any(|other| other.is_remake && other.id > id && other.status != Status::Cancelled) {
+            let message = msg!("count-already-remade", "a remake replaces these pieces, so the count stands; dispute a charge instead");
+            return Err(Refusal::new(Reason::WrongStatus, message));
+        }
+        if more >= good && !is_last {
+            return self.lose_lot(t, &lot, k, loss.payer);
+        }
+        let losses = &mut self.record_mut(id).losses;
+        losses.retain(|known| known.subject != loss.subject);
+        losses.extend((loss.pieces > 0).then_some(loss));
+        let left = (good - more).clamp(0, arrived.into()) as u32;
+        let shifted = |count: u32, by: i64| (i64::from(count) + by).max(0) as u32;
+        let (step, later) = lot.steps[k as usize..].split_first_mut().expect("the operation exists");
+        let Progress::Finished { pieces_good, .. } = &mut step.progress else { return Ok(()) };
+        *pieces_good = left;
+        // A count of 0 alone would mean that the plant did not count.
+        step.pieces_scrapped = shifted(step.pieces_scrapped, more).max(if left == 0 { arrived } else { 0 });
+        // The next operation has counted them as missing, or must now.
+        if let Some(next) = later.first_mut().filter(|next| next.is_finished()) {
+            next.pieces_scrapped = shifted(next.pieces_scrapped, -more);
+        }
+        self.put_booking(lot);
+        Ok(())
+    }
+
+    /// Writes off all pieces of a lot after an operation, so that it starts again.
+    pub(super) fn lose_lot(&mut self, t: &mut Traveller, lot: &Booking, k: u32, payer: Account) -> Result<(), Refusal> {
+        let step = &lot.steps[k as usize];
+        let (Some(stop), Some(place)) = (self.stop_of_step(step), &step.place) else { return Ok(()) };
+        let (pieces, machine) = (lot.pieces_at(k) as u32, place.machine.clone());
+        if lot.status == Status::Cancelled {
+            self.refund_lost_work(lot, (pieces, pieces), &payer);
+            return Ok(());
+        }
+        let spent_fen = self.spent_on_lot_fen(lot);
+        let reason = msg!("disturbance-pieces-lost", "the pieces were lost").to_string();
+        let what = Happening::Scrapped { booking: lot.id, operation: k, pieces_scrapped: pieces, reason };
+        let plant = self.station(&machine)?.machine.plant.clone();
+        self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;
+        self.derive_state(&machine)?;
+        if payer != stop.keeper {
+            for (account, fen) in [(&stop.keeper, spent_fen), (&payer, -spent_fen)] {
+                let paid = CausedPayment { lot: lot.id, operation: k, cause: PaymentCause::Loss, account: account.clone(), fen };
+                self.post_caused(lot, &paid, pieces.into());
+            }
+        }
+        self.start_again(t, lot, payer);
+        t.log(self.now, 0, msg!("event-lot-lost", "All pieces of {id} are lost; it starts again with new material", id = lot.id));
+        Ok(())
+    }
+
+    /// The blanks that never reached an operation, although the booking counts them.
+    pub(crate) fn unworked_pieces(&self, lot: BookingId, operation: u32) -> i64 {
+        let losses = self.dossier(lot).into_iter().flat_map(|dossier| &dossier.losses);
+        let unworked = losses.filter(|loss| (loss.lot, loss.operation) == (lot, operation) && loss.is_unworked);
+        unworked.map(|loss| i64::from(loss.pieces)).sum()
+    }
+}

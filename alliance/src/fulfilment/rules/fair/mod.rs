@@ -1,0 +1,125 @@
+//! The rules for fair outcomes. They apply to the bookings that have a [`Dossier`].
+//!
+//! | Principle | File |
+//! |---|---|
+//! | Pieces are an account | `stock`, `shipments`, `progress`, `journal` |
+//! | One party's word cannot take another's money | `disagreements`, `losses` |
+//! | Waiting has an owner | `waiting` |
+//! | Nobody gains by backing out | `pay` |
+//! | Every state has a way out | `stopping`, `steps` |
+//! | A remake is a debt | `inspection` |
+//! | People see the consequence first | `pay`, `views` |
+//!
+//! A step changes only the record. [`follow`] then derives whom each lot waits for, billing posts the charges, and `pay` posts the
+//! differences between what each member should have and what it has. So correcting a count corrects the money.
+
+mod disagreements;
+mod faults;
+mod follow;
+mod inspection;
+mod invariants;
+mod journal;
+mod losses;
+mod pay;
+mod progress;
+mod shipments;
+mod steps;
+mod stock;
+mod stopping;
+#[cfg(test)]
+mod tests;
+mod timeouts;
+mod views;
+mod waiting;
+
+pub(super) use invariants::check_account;
+pub(super) use timeouts::FairTimeout;
+pub use views::OrderStage;
+
+use super::amendments::is_same_stock;
+use super::transfers::buyer_stop;
+use super::*;
+use crate::base::window::{STAYS_S, TICK_S};
+use faults::{Fault, fault};
+
+/// The position of a transfer whose pieces are no longer the lot's, such as stock that an amendment has replaced.
+const OFF_ACCOUNT: u32 = u32::MAX;
+
+impl State {
+    /// The dossier of a lot's booking.
+    pub fn dossier(&self, lot: BookingId) -> Option<&Arc<Dossier>> {
+        self.dossiers.dossiers.get(&lot.whole())
+    }
+
+    /// Whether a lot's booking follows the rules for fair outcomes.
+    pub fn is_fair(&self, lot: BookingId) -> bool {
+        self.dossier(lot).is_some()
+    }
+
+    /// The dossier of a booking that follows them.
+    fn record_of(&self, lot: BookingId) -> &Dossier {
+        self.dossier(lot).expect("only bookings with a dossier get here")
+    }
+
+    /// Unlike a traveller, a dossier is edited in place.
+    fn record_mut(&mut self, lot: BookingId) -> &mut Dossier {
+        let dossier = self.dossiers.dossiers.get_mut(&lot.whole());
+        Arc::make_mut(dossier.expect("only bookings with a dossier get here"))
+    }
+
+    /// The time that lies `seconds` of a company's working time after `from`.
+    fn deadline(&self, company: &Account, plant: Option<&PlantId>, from: i64, seconds: u32) -> i64 {
+        match company {
+            Account::Buyer(buyer) if !fault(Fault::HolidaysCount) => {
+                self.buyer_working_after(buyer, from, seconds)
+            }
+            Account::Buyer(_) => from + i64::from(seconds),
+            _ => self.working_after(plant, from, seconds),
+        }
+    }
+
+    /// When the buyer must have taken a step for which it has `seconds` of working time.
+    pub(super) fn buyer_deadline(&self, t: &Traveller, from: i64, seconds: u32) -> i64 {
+        match self.is_fair(t.booking) {
+            true => self.deadline(&t.account(), None, from, seconds),
+            false => self.working_after(None, from, seconds),
+        }
+    }
+
+    /// When a question to the buyer that is asked now times out.
+    pub(super) fn buyer_answers_by(&self, t: &Traveller) -> i64 {
+        self.buyer_deadline(t, self.now, self.fulfilment_rules().answer_s)
+    }
+
+    /// The working time in a period that the policy gives in calendar time, such as 50 hours in 7 days.
+    pub(super) fn working_share_s(&self, calendar_s: u32) -> u32 {
+        let rules = self.fulfilment_rules();
+        let week_s = rules.workdays * (rules.workday_end_s - rules.workday_start_s);
+        share(calendar_s.into(), week_s.into(), 7 * 86_400).max(1) as u32
+    }
+
+    /// The plant at which an operation is or was made.
+    fn stop_of_step(&self, step: &Step) -> Option<Stop> {
+        let plant = self.plants().get(self.plant_of_step(step)?)?;
+        Some(plant_stop(&plant.id, &plant.member))
+    }
+}
+
+fn plant_stop(plant: &PlantId, member: &crate::base::id::MemberId) -> Stop {
+    Stop { plant: Some(plant.clone()), outside_step: String::new(), keeper: Account::Member(member.clone()) }
+}
+
+/// The operation that a lot's pieces are at or on their way to; the route's length once they are finished.
+fn stage_of(lot: &Booking) -> u32 {
+    last_started(lot).map_or(0, |k| k + u32::from(lot.steps[k as usize].is_finished()))
+}
+
+/// The pieces that reach an operation by the booking, or the buyer after the last.
+fn pieces_to(lot: &Booking, k: u32) -> u32 {
+    if k as usize == lot.steps.len() { good_pieces(lot) } else { lot.pieces_for(k) as u32 }
+}
+
+/// Whether the next operation of a lot has started.
+fn is_running(lot: &Booking) -> bool {
+    last_started(lot) == Some(stage_of(lot))
+}

@@ -1,0 +1,262 @@
+//! Counts, shipments and disagreements about them.
+
+use super::*;
+use FairAction::*;
+use std::convert::identity;
+
+#[test]
+fn an_ordinary_job_takes_three_steps() {
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    assert_eq!(shop.todo("c"), [], "the start waits for the material");
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.make(0);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::InDelivery));
+    shop.answer("bo", TodoKind::Receive, Action::Receive);
+    assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::ToInspect));
+    shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+    assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::Accepted));
+    assert_eq!((shop.fen(["bo", "c", "op"]), shop.t().todos.len()), ([12_000, 12_000, 0], 0));
+}
+
+#[test]
+fn what_is_owed_follows_what_is_held() {
+    let short = |received| {
+        let mut shop = booked(sent_by_buyer, &["c"]);
+        shop.answer("bo", TodoKind::Send, Action::Send);
+        shop.count("c", Action::Receive, shop.leg(Cargo::Material), received).unwrap();
+        shop
+    };
+    let mut shop = short(16);
+    assert_eq!(shop.to_send(), ["bo c 4"]);
+    shop.amend(sent_by_buyer(Order { quantity: 16, ..shaft(1) }), one_lot(16, &[("c", MONDAY + 6 * HOUR)])).unwrap();
+    assert!(shop.to_send().is_empty());
+    shop.step("bo", Concede, shop.leg(Cargo::Material), None).unwrap();
+    shop.amend(sent_by_buyer(Order { quantity: 10, ..shaft(1) }), one_lot(10, &[("c", MONDAY + 6 * HOUR)])).unwrap();
+    assert_eq!(shop.to_send(), ["c bo 6"]);
+
+    let mut shop = short(12);
+    shop.cancel("bo").unwrap();
+    assert_eq!(shop.to_send(), ["c bo 12"]);
+}
+
+#[test]
+fn other_stock_goes_back_and_new_stock_comes() {
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 7).unwrap();
+    let mut order = sent_by_buyer(shaft(1));
+    order.size.x_mm += 1;
+    shop.amend(order, one_lot(20, &[("c", MONDAY + 6 * HOUR)])).unwrap();
+    assert_eq!(shop.to_send(), ["c bo 7", "bo c 20"]);
+}
+
+#[test]
+fn spare_blanks_go_back_after_the_first_operation() {
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 23).unwrap();
+    assert!(shop.to_send().is_empty());
+    shop.make(0);
+    assert_eq!(shop.to_send(), ["c bo 3", "c bo 20"]);
+    assert_eq!(shop.alliance.state.pieces_held(&shop.job("c")), 23);
+}
+
+#[test]
+fn blanks_that_never_came_cost_the_plant_nothing() {
+    let mut shop = booked(sent_by_buyer, &["c", "b"]);
+    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 15).unwrap();
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.wait(45 * 60);
+    shop.report("c", made(shop.id, 0, 15, 0)).unwrap();
+    assert_eq!((shop.fen(["c"]), shop.to_send()), ([9000], vec!["c b 15".to_owned()]));
+    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.make(1);
+    let trip = shop.alliance.state.work(shop.id, 1).unwrap().trip.quoted_fen;
+    assert_eq!(shop.fen(["c"]), [9000 + trip]);
+}
+
+#[test]
+fn parts_can_come_in_two_boxes() {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    shop.count("c", Action::Send, shop.leg(Cargo::Parts), 5).unwrap();
+    assert_eq!(shop.count("bo", Action::RejectParts, shop.lot(), 6).unwrap_err().field, "pieces");
+    shop.count("bo", Action::RejectParts, shop.lot(), 2).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+    assert_eq!(shop.to_send(), ["c bo 15"]);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.answer("bo", TodoKind::Receive, Action::Receive);
+    shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+    assert_eq!((shop.fen(["bo", "c"]), shop.t().todos.len()), ([10_800, 10_800], 0));
+}
+
+#[test]
+fn a_mistyped_receipt_moves_no_money_and_is_corrected_by_a_counter_entry() {
+    for (name, by_receipt) in [("bo", true), ("bo", false), ("op", false)] {
+        let mut shop = booked(identity, &["c"]);
+        shop.make(0);
+        let parts = shop.leg(Cargo::Parts);
+        shop.count("c", Action::Send, parts, 0).unwrap();
+        shop.count("bo", Action::Receive, parts, 2).unwrap();
+        assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![TodoKind::ResolveDispute]));
+        assert_eq!(shop.count("bo", Action::Receive, parts, 2).unwrap_err().reason, Reason::WrongStatus);
+        match by_receipt {
+            true => shop.count(name, Action::Receive, parts, 20).unwrap(),
+            false => shop.step(name, CorrectCount, parts, Some(20)).unwrap(),
+        }
+        assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![]));
+        let lines = shop.dossier().movements.clone();
+        let received = lines.iter().filter(|line| (line.subject, line.kind) == (parts, MovementKind::Received));
+        assert_eq!(received.map(|line| line.pieces).collect::<Vec<_>>(), [2, 18]);
+    }
+}
+
+#[test]
+fn pieces_that_turn_up_after_a_concession_are_paid_again() {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    let parts = shop.leg(Cargo::Parts);
+    shop.count("c", Action::Send, parts, 0).unwrap();
+    shop.count("bo", Action::Receive, parts, 15).unwrap();
+    shop.step("c", Concede, parts, None).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [9000; 2]);
+    shop.step("bo", CorrectCount, parts, Some(20)).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
+    assert!(!shop.todo("bo").contains(&TodoKind::ResolveShort));
+}
+
+#[test]
+fn a_lost_shipment_never_counts_as_received() {
+    for (liable, earns) in [(Arranger::Sender, 0), (Arranger::Alliance, 12_000)] {
+        let mut shop = booked(identity, &["c", "b"]);
+        shop.make(0);
+        let trip = shop.leg(Cargo::Workpieces);
+        shop.count("c", Action::Send, trip, 0).unwrap();
+        shop.wait(2 * DAY);
+        shop.on_job("b", Action::ReportMaterialMissing, "b").unwrap();
+        shop.wait(20 * DAY);
+        assert_eq!((shop.fen(["bo", "b"]), shop.todo("op")), ([12_000, 0], vec![TodoKind::ResolveDispute]));
+        let ruling = FairAct { text: "lost".into(), count: Some(0), liable: Some(liable), ..FairAct::new(shop.id, Rule, trip) };
+        shop.run("op", Command::of_fair_act(ruling)).unwrap();
+        assert_eq!((shop.fen(["bo", "c", "b"]), shop.to_send()), ([0, earns, 0], vec!["bo c 20".to_owned()]));
+    }
+}
+
+#[test]
+fn the_receiver_of_a_short_shipment_is_paid_for_what_it_made() {
+    let mut shop = booked(identity, &["c", "a"]);
+    shop.make(0);
+    let trip = shop.leg(Cargo::Workpieces);
+    shop.count("c", Action::Send, trip, 0).unwrap();
+    shop.count("a", Action::Receive, trip, 10).unwrap();
+    shop.until(MONDAY + 12 * HOUR);
+    shop.report("a", started(&shop.id, 1)).unwrap();
+    shop.wait(HOUR / 2);
+    shop.report("a", made(shop.id, 1, 10, 0)).unwrap();
+    assert_eq!((shop.fen(["bo", "c", "a"]), shop.to_send()), ([12_000, 12_000, 0], vec!["a bo 10".to_owned()]));
+    shop.step("c", Concede, trip, None).unwrap();
+    let promised = shop.alliance.booking(&shop.id).promise.price.total_fen();
+    assert_eq!(shop.fen(["bo", "a", "op"]), [promised / 2, 4500, 0]);
+}
+
+#[test]
+fn a_sender_writes_off_what_it_has_lost() {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    shop.step("c", ReportLost, shop.leg(Cargo::Parts), Some(5)).unwrap();
+    assert_eq!((shop.fen(["bo", "c"]), shop.to_send()), ([9000; 2], vec!["c bo 15".to_owned()]));
+}
+
+#[test]
+fn work_without_the_buyers_material_is_charged_once_the_buyer_confirms_it() {
+    let confirmations: [fn(&mut Shop); 3] = [
+        |shop| shop.count("bo", Action::Send, shop.leg(Cargo::Material), 0).unwrap(),
+        |shop| shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 0).unwrap(),
+        |shop| shop.step("op", Rule, shop.leg(Cargo::Material), Some(20)).unwrap(),
+    ];
+    let worked = || {
+        let mut shop = booked(sent_by_buyer, &["c"]);
+        shop.make(0);
+        assert_eq!((shop.fen(["bo", "c"]), shop.todo("bo")), ([0, 0], vec![TodoKind::Send]));
+        shop
+    };
+    for confirm in confirmations {
+        let mut shop = worked();
+        confirm(&mut shop);
+        assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
+    }
+    let mut shop = worked();
+    shop.wait(60 * DAY);
+    assert_eq!((shop.fen(["bo"]), shop.todo("op")), ([0], vec![TodoKind::ResolveDispute]), "silence proves nothing");
+    shop.step("op", Rule, shop.leg(Cargo::Material), Some(0)).unwrap();
+    assert_eq!((shop.fen(["bo", "c"]), shop.to_send()), ([0, 0], vec!["bo c 20".to_owned()]));
+}
+
+#[test]
+fn material_that_was_sent_costs_the_buyer_a_fee_only_if_it_is_found_missing() {
+    for (arrived, pays) in [(20, 0), (0, 2400)] {
+        let mut shop = booked(sent_by_buyer, &["c"]);
+        let material = shop.leg(Cargo::Material);
+        shop.count("bo", Action::Send, material, 0).unwrap();
+        // By then silence has assumed the receipt.
+        shop.wait(9 * DAY);
+        shop.on_job("c", Action::ReportMaterialMissing, "c").unwrap();
+        shop.repair(shop.id, 0, &["c"]);
+        shop.until(shop.alliance.place(&shop.id, 0).unwrap().1 + 60);
+        assert!(shop.on_job("c", Action::ReportMaterialMissing, "c").is_err());
+        assert_eq!(shop.fen(["bo"]), [0]);
+        shop.step("op", Rule, material, Some(arrived)).unwrap();
+        assert_eq!(shop.fen(["bo", "c"]), [pays; 2]);
+    }
+}
+
+#[test]
+fn an_outside_step_gets_a_name_and_an_address() {
+    let hardened = |mut order: Order| {
+        order.route[0].outside_step = "oven".into();
+        order
+    };
+    let mut shop = booked(hardened, &["c", "b"]);
+    shop.make(0);
+    let leg = shop.t().transfers.iter().find(|leg| leg.to.outside_step == "oven").unwrap().clone();
+    let processor = Processor { name: "热处理厂".into(), address: "北门".into(), ..Default::default() };
+    let act = FairAct { processor: Some(processor.clone()), ..FairAct::new(shop.id, NameProcessor, leg.id) };
+    assert_eq!(shop.run("bo", Command::of_fair_act(act.clone())).unwrap_err().reason, Reason::NotAllowed);
+    shop.run("c", Command::of_fair_act(act)).unwrap();
+    assert_eq!(shop.dossier().processor(&leg.to), Some(&processor));
+    shop.make(1);
+    assert_eq!(shop.to_send(), ["b bo 20"]);
+}
+
+#[test]
+fn a_refused_step_says_what_can_be_done_instead() {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    let parts = shop.leg(Cargo::Parts);
+    shop.count("c", Action::Send, parts, 0).unwrap();
+    let again = shop.count("c", Action::Send, parts, 0).unwrap_err().message;
+    assert!(again.ends_with("instead you can: correct-count"), "{again}");
+    let other = shop.count("bo", Action::Send, parts, 0).unwrap_err().message;
+    assert!(other.ends_with("instead you can: receive, report-not-received"), "{other}");
+}
+
+#[test]
+fn the_switch_carries_open_bookings_over() {
+    let mut shop = Shop::with_terms(TERMS);
+    shop.book(sent_by_buyer(shaft(2)), &[("c", MONDAY + 6 * HOUR), ("b", MONDAY + 12 * HOUR)]);
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    let material = shop.leg(Cargo::Material);
+    shop.count("c", Action::Receive, material, 12).unwrap();
+    assert!(shop.step("c", CorrectCount, material, Some(11)).unwrap_err().message.contains("fair outcomes"));
+    shop.turn_on();
+    assert_eq!(shop.to_send(), ["bo c 8"]);
+
+    let mut shop = Shop::with_terms(TERMS);
+    shop.book(shaft(3), &[("c", SOON + 2 * HOUR), ("b", MONDAY + 9 * HOUR), ("a", MONDAY + 15 * HOUR)]);
+    (0..2).for_each(|k| shop.make(k));
+    let before = shop.fen(["bo", "a", "b", "c", "op"]);
+    shop.turn_on();
+    assert_eq!((shop.fen(["bo", "a", "b", "c", "op"]), shop.to_send()), (before, vec!["b a 20".to_owned()]));
+    shop.make(2);
+    assert_eq!(shop.fen(["bo", "op"]), [shop.alliance.booking(&shop.id).promise.price.total_fen(), 0]);
+}

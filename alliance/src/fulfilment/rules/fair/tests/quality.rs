@@ -1,0 +1,200 @@
+//! Rejections, objections and remakes.
+
+use super::*;
+use FairAction::*;
+use millpool_alliance::ledger::{AccountingCommand, Billing, Resolution, RulingReversal};
+use millpool_alliance::lots::Whole;
+use std::convert::identity;
+
+/// Two operations, of which the first is at fault for `pieces`.
+fn rejected(pieces: u32) -> (Shop, u32) {
+    let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+    (0..2).for_each(|k| shop.make(k));
+    let job = shop.job("a").id;
+    shop.act("bo", Action::RejectParts, shop.lot(), |act| (act.pieces, act.job) = (pieces, job)).unwrap();
+    let rejection = shop.t().rejections[0].id;
+    (shop, rejection)
+}
+
+fn object(shop: &mut Shop, rejection: u32) {
+    let entry = shop.contested(rejection);
+    shop.act("a", Action::Object, rejection, |act| act.entry = entry).unwrap();
+}
+
+fn resolve(shop: &mut Shop, credit_fen: i64) -> Result<(), Refusal> {
+    let (account, entry) = (account("bo"), shop.t().rejections[0].disputed_entry);
+    let ruling = Resolution { account, entry, credit_fen, from_alliance: false, remaining_fen: 9000, text: "why".into() };
+    shop.run("op", Command::Billing(Billing::Resolve(ruling).into()))
+}
+
+const ALL: [&str; 4] = ["bo", "a", "c", "op"];
+
+#[test]
+fn objecting_and_losing_costs_as_much_as_conceding() {
+    let (mut conceded, rejection) = rejected(20);
+    let price = conceded.fen(["bo"])[0];
+    conceded.act("a", Action::Credit, rejection, |_| ()).unwrap();
+    assert_eq!(conceded.fen(ALL), [0, -12_000, 12_000, 0]);
+    for by_credit in [true, false] {
+        let (mut shop, rejection) = rejected(20);
+        object(&mut shop, rejection);
+        assert_eq!(resolve(&mut shop, price + 100).unwrap_err().field, "credit_fen");
+        if by_credit { resolve(&mut shop, price) } else { shop.step("op", Rule, rejection, Some(0)) }.unwrap();
+        assert_eq!((shop.fen(ALL), shop.t().todos.len()), (conceded.fen(ALL), 0));
+    }
+}
+
+#[test]
+fn an_overruled_or_withdrawn_rejection_leaves_good_pieces() {
+    let ends: [fn(&mut Shop, u32); 3] = [
+        |shop, rejection| shop.step("bo", Concede, rejection, None).unwrap(),
+        |shop, rejection| {
+            object(shop, rejection);
+            resolve(shop, 0).unwrap();
+        },
+        // The operator's first ruling was a mistake.
+        |shop, rejection| {
+            object(shop, rejection);
+            resolve(shop, shop.fen(["bo"])[0]).unwrap();
+            let (account, entry) = (account("bo"), shop.t().rejections[0].disputed_entry);
+            let reversal = RulingReversal { account, entry, credit: None, reason: "why".into() };
+            shop.run("op", Command::Billing(Billing::Accounting(AccountingCommand::ReverseRuling(reversal)).into())).unwrap();
+            shop.step("op", Rule, rejection, Some(20)).unwrap();
+        },
+    ];
+    for end in ends {
+        let (mut shop, rejection) = rejected(20);
+        let before = shop.fen(ALL);
+        end(&mut shop, rejection);
+        let pieces = shop.alliance.state.whereabouts(&shop.t(), shop.alliance.booking(&shop.id));
+        assert_eq!((pieces.there, pieces.rejected, shop.fen(ALL), shop.t().todos.len()), (20, 0, before, 0));
+    }
+}
+
+#[test]
+fn a_credit_that_silence_granted_can_be_contested() {
+    let (mut shop, rejection) = rejected(20);
+    let before = shop.fen(ALL);
+    shop.wait(4 * DAY);
+    assert_eq!(shop.fen(["bo"]), [0]);
+    object(&mut shop, rejection);
+    shop.step("op", Rule, rejection, Some(20)).unwrap();
+    assert_eq!(shop.fen(ALL), before);
+}
+
+#[test]
+fn rejected_pieces_go_back_and_return_if_they_are_good() {
+    let (mut shop, rejection) = rejected(4);
+    shop.step("a", RequestReturn, rejection, None).unwrap();
+    assert_eq!(shop.to_send(), ["bo a 4"]);
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    object(&mut shop, rejection);
+    shop.step("op", Rule, rejection, Some(3)).unwrap();
+    assert_eq!(shop.to_send(), ["a bo 3"]);
+}
+
+#[test]
+fn a_bill_is_final_only_after_acceptance() {
+    let delivered = |order| with_options(order, OrderOptions { handover: Some(Handover::Deliver), ..Default::default() });
+    let mut shop = fair(CommercialTerms::default());
+    let details = millpool_alliance::details::Details {
+        contact_name: "仓库".into(),
+        contact_phone: "1".into(),
+        delivery_address: "Dock A".into(),
+        ..Default::default()
+    };
+    let order: Order = delivered(Order { details: Some(details.clone().into()), ..shaft(1) });
+    shop.book(order.clone(), &[("c", MONDAY + 6 * HOUR)]);
+    shop.make(0);
+    shop.wait(46 * DAY);
+    let moved = Order { details: Some(millpool_alliance::details::Details { delivery_address: "Dock B".into(), ..details }.into()), ..order };
+    assert!(shop.amend(Order { quantity: 21, ..moved.clone() }, Layout::default()).is_err());
+    shop.amend(moved.clone(), Layout::default()).unwrap();
+    assert_eq!(shop.alliance.booking(&shop.id).order.details, moved.details);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    assert!(shop.amend(moved, Layout::default()).is_err(), "the parts have left");
+    shop.count("bo", Action::RejectParts, shop.lot(), 20).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+    assert_eq!(shop.fen(["bo", "c"]), [0, 0]);
+    shop.wait(46 * DAY);
+    assert!(shop.alliance.state.ledger().bills().is_empty());
+}
+
+#[test]
+fn a_company_with_uninspected_parts_cannot_be_closed() {
+    use millpool_alliance::people::{AccessChange, CompanyStatus, Membership};
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    let close = |shop: &mut Shop| {
+        let left = Membership { account: account("c"), status: CompanyStatus::Left, since: 0, reason: String::new(), is_revoked: false };
+        shop.run("op", Command::Access(AccessChange::SetStatus(left).into()))
+    };
+    assert_eq!(close(&mut shop).unwrap_err().reason, Reason::WrongStatus);
+    shop.count("bo", Action::AcceptParts, shop.lot(), 0).unwrap();
+    close(&mut shop).unwrap();
+}
+
+fn remake(shop: &mut Shop, rejection: u32) -> BookingId {
+    shop.review("a", ReviewRule::All);
+    let layout = one_lot(2, &[("a", MONDAY + DAY), ("c", MONDAY + DAY + 6 * HOUR)]);
+    shop.fulfil("a", Fulfil::Act(Act::new(shop.id, Action::Remake, rejection), layout)).unwrap();
+    shop.id.with_lot(1)
+}
+
+#[test]
+fn a_remake_is_accepted_by_choosing_it_and_has_its_own_date() {
+    let (mut shop, rejection) = rejected(2);
+    let promised = shop.alliance.booking(&shop.id).promise.by;
+    let lot = remake(&mut shop, rejection);
+    assert_eq!((shop.job("a").lot, shop.job("a").stage, shop.job("a").review_by), (lot, JobStage::Accepted, 0));
+    assert!(shop.alliance.booking(&lot).promise.by < MONDAY + 2 * DAY);
+    let lots = shop.alliance.state.lots(&lot);
+    assert_eq!(shop.alliance.state.promised_by(Whole::of(&lots).unwrap()), promised);
+    assert_eq!(shop.alliance.state.order_stage(lot), Some(OrderStage::Remaking));
+}
+
+#[test]
+fn a_remake_that_is_not_made_becomes_a_credit() {
+    let (mut credited, rejection) = rejected(2);
+    credited.act("a", Action::Credit, rejection, |_| ()).unwrap();
+    let ends: [fn(&mut Shop, BookingId); 3] = [
+        |shop, lot| shop.step("bo", DropRemake, shop.t().lots[usize::from(lot.lot())].id, None).unwrap(),
+        |shop, lot| {
+            shop.on_job("a", Action::DeclineJob, "a").unwrap();
+            shop.fulfil("op", Fulfil::Unplaced(Unplaced { lot, extra_fen: 0 })).unwrap();
+        },
+        |shop, lot| {
+            shop.on_job("c", Action::DeclineJob, "c").unwrap();
+            assert!(!shop.todo("bo").contains(&TodoKind::Send), "earlier steps wait while a later one has no plant");
+            shop.until(MONDAY + DAY);
+            shop.report("a", started(&lot, 0)).unwrap();
+            shop.wait(6 * 60);
+            shop.report("a", made(lot, 0, 2, 0)).unwrap();
+            shop.fulfil("op", Fulfil::Unplaced(Unplaced { lot, extra_fen: 0 })).unwrap();
+        },
+    ];
+    for end in ends {
+        let (mut shop, rejection) = rejected(2);
+        let lot = remake(&mut shop, rejection);
+        end(&mut shop, lot);
+        assert_eq!((shop.alliance.booking(&lot).status, shop.fen(ALL)), (Status::Cancelled, credited.fen(ALL)));
+        assert!(!shop.todo("bo").contains(&TodoKind::ResolveShort));
+    }
+}
+
+#[test]
+fn a_first_article_needs_evidence_and_its_rejection_can_be_contested() {
+    let mut shop = booked(|order| with_options(order, OrderOptions { first_article: true, ..Default::default() }), &["c"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    let job = shop.job("c").id;
+    let due = shop.t().todos.iter().find(|todo| todo.kind == TodoKind::SubmitFirstArticle).unwrap().due;
+    assert!(due > shop.alliance.now);
+    assert_eq!(shop.on_job("c", Action::SubmitFirstArticle, "c").unwrap_err().field, "files");
+    shop.act("c", Action::SubmitFirstArticle, job, |act| act.files = vec![drawing(1)]).unwrap();
+    shop.on_job("bo", Action::RejectFirstArticle, "c").unwrap();
+    shop.on_job("c", Action::Object, "c").unwrap();
+    shop.step("op", Rule, job, Some(1)).unwrap();
+    assert_eq!(shop.job("c").first_article, Some(FirstArticle::Approved));
+}

@@ -1,0 +1,99 @@
+//! Ways out of a running job.
+
+use super::*;
+use std::convert::identity;
+
+/// The last operation runs at `c`, which has reported five pieces after a quarter of an hour.
+fn running(plants: &[&str]) -> Shop {
+    let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, plants);
+    let operation = plants.iter().position(|plant| *plant == "c").unwrap() as u32;
+    (0..operation).for_each(|k| shop.make(k));
+    shop.until(shop.alliance.place(&shop.id, operation as usize).unwrap().1);
+    shop.report("c", started(&shop.id, operation)).unwrap();
+    shop.wait(15 * 60);
+    shop.report("c", Happening::Progress { booking: shop.id, operation, pieces_good: 5, expected_end: 0, left: None }).unwrap();
+    shop
+}
+
+#[test]
+fn after_a_long_breakdown_the_rest_moves_and_finished_pieces_are_paid() {
+    for name in ["bo", "c"] {
+        let mut shop = running(&["c"]);
+        assert!(shop.step("bo", FairAction::StopJob, shop.job("c").id, None).is_err());
+        shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
+        assert_eq!(shop.todo("bo"), [TodoKind::DecideUnplaced]);
+        shop.step(name, FairAction::StopJob, shop.t().jobs[0].id, None).unwrap();
+        assert_eq!(shop.fen(["bo", "c"]), [3000; 2]);
+        let rest = shop.id.with_lot(1);
+        shop.repair(rest, 0, &["a"]);
+        assert_eq!(shop.to_send(), ["c bo 5", "c a 15"]);
+        shop.until(shop.alliance.place(&rest, 0).unwrap().1);
+        shop.report("a", started(&rest, 0)).unwrap();
+        shop.wait(45 * 60);
+        shop.report("a", made(rest, 0, 15, 0)).unwrap();
+        assert_eq!(shop.fen(["bo", "a"]), [9750, 6750]);
+    }
+}
+
+#[test]
+fn a_stop_in_the_middle_of_a_route_leaves_earlier_work_paid() {
+    let mut shop = running(&["a", "c", "b"]);
+    let earned = shop.fen(["a"]);
+    shop.act("c", Action::DeclineJob, shop.job("c").id, |act| act.pieces = 4).unwrap();
+    let rest = shop.id.with_lot(1);
+    assert_eq!([shop.id, rest].map(|lot| shop.alliance.booking(&lot).order.quantity), [4, 16]);
+    assert_eq!(shop.fen(["a"]), [earned[0] + 600], "with the trip of the finished pieces");
+    assert!(!shop.alliance.state.may_work(shop.alliance.booking(&rest), 1, &PlantId::trusted("c")));
+    assert_eq!(shop.t().lots[1].liable, Some(account("c")));
+}
+
+#[test]
+fn a_plant_whose_early_counter_is_refused_stops_at_no_cost() {
+    for (worked_s, run_ms_per_piece, is_free) in [(9 * 60, 540_000, true), (9 * 60, 181_000, false), (5 * HOUR, 540_000, false)] {
+        let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a"]);
+        shop.until(MONDAY + 6 * HOUR);
+        shop.report("a", started(&shop.id, 0)).unwrap();
+        shop.wait(worked_s);
+        let times = vec![OperationTimes { operation: 0, setup_s: 0, run_ms_per_piece }];
+        shop.act("a", Action::Counter, shop.job("a").id, |act| act.times = times).unwrap();
+        shop.on_job("bo", Action::RefuseCounter, "a").unwrap();
+        shop.on_job("a", Action::DeclineJob, "a").unwrap();
+        shop.repair(shop.id, 0, &["c"]);
+        shop.make(0);
+        assert_eq!(shop.fen(["bo", "c", "a"]), [9000, 12_000, if is_free { 3000 } else { -3000 }], "its trip to the stand-in is paid");
+    }
+}
+
+#[test]
+fn a_free_cancellation_costs_only_the_finished_pieces() {
+    let mut idle = booked(identity, &["c"]);
+    idle.until(MONDAY + 6 * HOUR);
+    idle.report("c", started(&idle.id, 0)).unwrap();
+    for (mut shop, pays, back) in [(idle, 0, vec!["c bo 20"]), (running(&["c"]), 3000, vec!["c bo 5", "c bo 15"])] {
+        shop.wait(10 * HOUR);
+        shop.act("c", Action::Counter, shop.job("c").id, |act| act.amount_fen = 900_000).unwrap();
+        shop.cancel("bo").unwrap();
+        assert_eq!(shop.fen(["bo", "c"]), [pays; 2]);
+        assert_eq!(shop.to_send(), back);
+    }
+}
+
+#[test]
+fn a_plant_that_provokes_a_cancellation_gets_no_one_off_cost() {
+    let mut shop = booked(identity, &["c"]);
+    shop.act("c", Action::Counter, shop.job("c").id, |act| act.amount_fen = 5000).unwrap();
+    shop.act("bo", Action::ApproveCounter, shop.job("c").id, |act| act.amount_fen = 5000).unwrap();
+    shop.act("c", Action::Counter, shop.job("c").id, |act| act.amount_fen = 900_000).unwrap();
+    shop.cancel("bo").unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [0, 0]);
+}
+
+#[test]
+fn a_buyer_can_stop_a_plant_that_has_gone_quiet() {
+    let mut shop = running(&["c"]);
+    shop.wait(DAY);
+    assert!(shop.cancel("bo").is_err());
+    shop.wait(2 * DAY);
+    shop.step("bo", FairAction::StopJob, shop.job("c").id, Some(0)).unwrap();
+    assert_eq!(shop.fen(["bo"]), [3000], "the buyer cannot lower the plant's count");
+}

@@ -1,0 +1,63 @@
+//! Payouts between two accounts, without a cause.
+
+use super::*;
+use std::collections::BTreeMap;
+
+/// Amounts by kind, operation, payer and payee.
+type Amounts = BTreeMap<(Kind, u32, Account, Account), i64>;
+
+impl State {
+    pub(in crate::fulfilment) fn follow_pay(&mut self, t: &mut Traveller, lot: &Booking) {
+        self.charge_one_offs(t, lot);
+        // Without a bill, nothing changes any more.
+        let Some(gap_fen) = self.price_gap_fen(lot) else { return };
+        self.assign_debt(t, lot, gap_fen);
+        let due = self.payouts_due(t, lot);
+        let (mut changes, tracked) = (due.clone(), t.lot_mut(lot.id));
+        for Payout { kind, operation, payer, payee, fen } in tracked.payouts.drain(..) {
+            *changes.entry((kind, operation, payer, payee)).or_default() -= fen;
+        }
+        let payout = |((kind, operation, payer, payee), fen)| Payout { kind, operation, payer, payee, fen };
+        changes.into_iter().map(payout).for_each(|change| self.pay_out(lot, change));
+        tracked.payouts = due.into_iter().map(payout).collect();
+    }
+
+    fn payouts_due(&self, t: &Traveller, lot: &Booking) -> Amounts {
+        let (debts, mut due) = (&t.lots[usize::from(lot.id.lot())].debts, Amounts::new());
+        let mut add = |kind, k, payer: &Account, payee: &Account, fen| {
+            if fen != 0 && payer != payee {
+                *due.entry((kind, k, payer.clone(), payee.clone())).or_default() += fen;
+            }
+        };
+        for k in 0..lot.steps.len() as u32 {
+            let Some(earned) = self.earnings(lot, k) else { continue };
+            let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0);
+            let arranger = leg.map_or(Account::Transport, Transfer::arranger);
+            add(Kind::Carriage, k, &Account::Transport, &arranger, earned.trip_fen);
+            for (payee, mut left_fen) in
+                [(&earned.member, earned.machining_short_fen), (&arranger, earned.trip_short_fen)]
+            {
+                let mut weight: i64 = debts.iter().map(|debt| debt.fen).sum();
+                for debt in debts {
+                    let fen = share(left_fen, debt.fen, weight);
+                    (left_fen, weight) = (left_fen - fen, weight - debt.fen);
+                    add(Kind::Compensation, k, &debt.payer, payee, fen);
+                }
+            }
+        }
+        for leg in t.route(lot.id).filter(|leg| leg.received_at != 0) {
+            if let Some(payer) = &leg.payer {
+                // The buyer pays nothing above its promise unasked.
+                let payer = if payer.is_buyer() { &Account::Fee } else { payer };
+                add(
+                    Kind::Carriage,
+                    leg.operation(),
+                    payer,
+                    &leg.arranger(),
+                    lot.net_of_vat_fen(leg.price_fen),
+                );
+            }
+        }
+        due
+    }
+}

@@ -1,0 +1,177 @@
+//! Amounts that the rules for fair outcomes need from a bill, and the bill of a lot that is split.
+
+use super::charges::budget_fen;
+use super::delays::credit_fen;
+use super::items::item_of;
+use super::payouts::net_fen;
+use super::scrap::pieces_after;
+use crate::base::id::BookingId;
+use crate::base::refusal::Refusal;
+use crate::ledger::*;
+use crate::orders::booking::Booking;
+use crate::orders::price::{self, div_up};
+use crate::state::State;
+use std::sync::Arc;
+
+impl State {
+    fn lot_bill(&self, lot: BookingId) -> Option<&LotBill> {
+        self.ledger.bills.get(&lot.whole())?.lots.get(usize::from(lot.lot()))
+    }
+
+    /// The pieces that an operation's time was for.
+    pub(super) fn worked_pieces(&self, lot: &Booking, k: u32) -> i64 {
+        lot.pieces_for(k) - self.ask_unworked_pieces(lot.id, k)
+    }
+
+    /// The shortest time between a person's start and finish that counts as a measurement under the fair rules.
+    pub(super) fn measurable_s(&self, lot: &Booking, k: usize, made: i64) -> i64 {
+        let station = lot.steps[k].place.as_ref().and_then(|place| self.stations().get(&place.machine));
+        let pieces = match lot.steps[k].progress {
+            crate::orders::booking::Progress::Finished { pieces_good, .. } if pieces_good > 0 => made.max(pieces_good.into()),
+            _ => lot.pieces_for(k as u32),
+        };
+        let planned_s = station.map_or(0, |station| price::reckon(&lot.order.route[k], pieces, &station.machine).run_s);
+        let least_bp = if self.ask_is_fair(lot.id) { self.fulfilment_rules().duration_min_bp } else { 0 };
+        share(planned_s, least_bp.into(), WHOLE_BP)
+    }
+
+    /// What the buyer pays for the trip to an operation, and what the promise has cut from that; both without VAT.
+    pub(crate) fn trip_earnings(&self, lot: &Booking, k: u32) -> (i64, i64) {
+        let trip = self.work(lot.id, k).map(|work| &work.trip);
+        trip.and_then(|trip| {
+            let short_fen = lot.net_of_vat_fen(trip.quoted_fen) - lot.net_of_vat_fen(trip.full_fen?);
+            Some((trip.posted.map_or(0, |posted| net_fen(posted.split)), short_fen))
+        })
+        .unwrap_or_default()
+    }
+
+    /// What the scrap rules cost an operation's member for some of the pieces that were lost after it: its pay if it worked on them,
+    /// and their share of its credit for the earlier work.
+    pub(crate) fn loss_value_fen(&self, lot: &Booking, k: u32, pieces: i64, is_worked: bool) -> i64 {
+        let Some(work) = self.work(lot.id, k) else { return 0 };
+        let (good, quantity) = (pieces_after(lot, k as usize), lot.order.quantity);
+        let metered = work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
+        let own_fen = share(metered, quantity, self.worked_pieces(lot, k)).min(work.machining.quoted_fen);
+        let full_fen = own_fen.max(work.machining.full_fen.unwrap_or(0));
+        let [with, without] = [good + pieces, good].map(|pieces| lot.net_pay_fen(share(full_fen, pieces, quantity)));
+        let credit_fen = -work.scrap_credit.map_or(0, |posted| net_fen(posted.split));
+        let lost = (lot.pieces_for(k) - good).max(pieces);
+        share(credit_fen, pieces, lost) + if is_worked { with - without } else { 0 }
+    }
+
+    fn posted_on(&self, lot: &Booking) -> Split {
+        self.lot_bill(lot.id).map(LotBill::charged).unwrap_or_default()
+    }
+
+    /// What losing a whole lot would cost the member of its last operation.
+    pub(crate) fn spent_on_lot_fen(&self, lot: &Booking) -> i64 {
+        net_fen(self.posted_on(lot))
+    }
+
+    /// Refunds the buyer of a cancelled lot for the work on `pieces` of `all` that never came back, at the payer's cost.
+    pub(crate) fn refund_lost_work(&mut self, lot: &Booking, (pieces, all): (u32, u32), payer: &Account) {
+        let mut posted = self.posted_on(lot);
+        let mut refund = posted.take(share(posted.gross_fen, pieces.min(all).into(), all.into()));
+        let member = match payer {
+            Account::Member(member) => Some(member.clone()),
+            _ => None,
+        };
+        if member.is_none() {
+            refund.fee_fen = 0;
+        }
+        if refund.gross_fen > 0 {
+            let note = format!("{pieces} 件工件未退回 {pieces} pieces were not returned");
+            let item = Item { member, note, ..item_of(Kind::LostLotCredit, lot, 0, None) };
+            self.charge(item.clone(), item.payee(), -refund);
+        }
+    }
+
+    /// Makes a lot's work that is not charged yet free of charge.
+    pub(crate) fn waive_lot(&mut self, lot: &Booking) {
+        for k in 0..lot.steps.len() as u32 {
+            self.edit_work(lot.id, k, |work| {
+                for charge in [&mut work.machining, &mut work.trip].into_iter().filter(|it| it.posted.is_none()) {
+                    charge.quoted_fen = 0;
+                }
+            });
+        }
+    }
+
+    /// What a lot's share of the promise leaves for the work that is not charged yet.
+    pub(crate) fn uncharged_fen(&self, lot: &Booking) -> i64 {
+        let Some((bill, billed)) = self.ledger.bills.get(&lot.id.whole()).zip(self.lot_bill(lot.id)) else { return 0 };
+        let open = billed.charges().filter(|charge| charge.posted.is_none());
+        let taken: i64 = billed.charges().filter_map(|charge| charge.full_fen).sum();
+        let fen = open.map(|charge| charge.quoted_fen).sum::<i64>().min(budget_fen(lot, &bill.promise) - taken).max(0);
+        share(fen, pieces_after(lot, lot.steps.len() - 1), lot.order.quantity)
+    }
+
+    /// The late credit that the alliance has paid for a booking, without VAT, and whether an earlier promise still counts.
+    pub(crate) fn shared_late_credit(&self, id: BookingId) -> Option<(i64, bool)> {
+        let bill = self.ledger.bills.get(&id).filter(|bill| bill.delayed_by.is_none())?;
+        Some((-net_fen(bill.late_credit?.split), bill.broken.is_some()))
+    }
+
+    /// What a delay of a booking would earn its buyer, without VAT.
+    pub(crate) fn late_credit_for_fen(&self, id: BookingId, late_s: i64) -> i64 {
+        self.ledger.bills.get(&id).map_or(0, |bill| {
+            let (terms, mut charged) = (bill.promise.terms, bill.charged());
+            let credit = charged.credit(credit_fen(terms, charged.gross_fen, late_s), Some(terms.vat_bp));
+            credit.gross_fen - credit.tax_fen
+        })
+    }
+
+    /// Divides the bill of a lot whose `rest` has become a new lot during operation `k`. Work that is done is shared by the pieces,
+    /// and work to come is priced again for each lot, with its own setup and trip.
+    pub(crate) fn split_bill(&mut self, was: &Booking, rest: BookingId, k: u32) -> Result<(), Refusal> {
+        let Some(mut kept) = self.lot_bill(was.id).cloned() else { return Ok(()) };
+        let (moved, quantity, k) = (self.booking(&rest)?.order.quantity, was.order.quantity, k as usize);
+        let take = |whole: &mut i64, of: i64| {
+            let part = share(*whole, moved, of);
+            *whole -= part;
+            part
+        };
+        let take_charge = |old: &mut Charge| Charge {
+            quoted_fen: take(&mut old.quoted_fen, quantity),
+            full_fen: old.full_fen.as_mut().map(|fen| take(fen, quantity)),
+            allowance_fen: take(&mut old.allowance_fen, quantity),
+            ..Charge::default()
+        };
+        let mut works = Vec::new();
+        for (index, old) in kept.works.iter_mut().enumerate() {
+            let run_fen = |pieces| {
+                let rates = old.rates.as_ref()?;
+                let machine = &self.stations().get(&rates.owner.machine)?.machine;
+                Some(div_up(price::reckon(&was.order.route[index], pieces, machine).run_s * rates.run_fen_per_hour, 3600))
+            };
+            // The price less the run time of the pieces that are not in this lot.
+            let without = |pieces| {
+                let run_fen = |pieces| run_fen(pieces).unwrap_or(0);
+                (old.machining.quoted_fen - run_fen(quantity) + run_fen(quantity - pieces)).max(0)
+            };
+            let (own_fen, rest_fen) = (without(moved), without(quantity - moved));
+            let mut new = Work { rates: old.rates.clone(), ..Work::default() };
+            new.trip = if index <= k { take_charge(&mut old.trip) } else { old.trip.clone() };
+            if index < k {
+                let arrived = was.pieces_for(index as u32);
+                new.machining = take_charge(&mut old.machining);
+                new.usage = old.usage.as_mut().map(|usage| Usage {
+                    setup_s: take(&mut usage.setup_s, arrived),
+                    run_s: take(&mut usage.run_s, arrived),
+                    excluded_s: 0,
+                    ..*usage
+                });
+            } else {
+                // The plant that stops earns its pieces' share of the setup.
+                let shared_fen = old.machining.quoted_fen - share(old.machining.quoted_fen, moved, quantity);
+                (old.machining.quoted_fen, new.machining.quoted_fen) = (if index == k { shared_fen } else { own_fen }, rest_fen);
+            }
+            works.push(new);
+        }
+        if let Some(bill) = self.ledger.bills.get_mut(&rest.whole()).map(Arc::make_mut) {
+            bill.lots[usize::from(was.id.lot())] = kept;
+            bill.lots.push(LotBill { works });
+        }
+        Ok(())
+    }
+}
