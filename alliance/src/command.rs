@@ -292,7 +292,8 @@ impl Command {
     pub fn puts_policy(&self) -> bool {
         matches!(
             self,
-            Command::PutPolicy { .. } | Command::PutDocument(Document { extension: Some(Extension::PolicyChange(_)), .. })
+            Command::PutPolicy { .. }
+                | Command::PutDocument(Document { extension: Some(Extension::PolicyChange(_)), .. })
         )
     }
 

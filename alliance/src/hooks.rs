@@ -71,7 +71,7 @@ impl State {
     pub(crate) fn on_booking_purged(&mut self, id: &BookingId) {
         self.ledger.purge(id);
         self.fulfilment.purge(id);
- self.dossiers.purge(id);
+        self.dossiers.purge(id);
         self.learning.purge(id);
     }
 
@@ -241,7 +241,9 @@ impl State {
 
     /// Whether the buyer pays no fee for freeing a booking's time now.
     pub(crate) fn ask_waives_fee(&self, id: BookingId) -> bool {
-        self.waives_fee(id).unwrap_or_else(|| self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now)))
+        self.waives_fee(id).unwrap_or_else(|| {
+            self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now))
+        })
     }
 
     /// The fees for time that the buyer has freed before, which it owes if it cancels.

@@ -1,7 +1,7 @@
 //! The values of stored rows that the audit log follows. Their names and texts are part of the storage format.
 
-use crate::base::stored_text::dashed;
 use crate::base::encoding::{Encode, checksum};
+use crate::base::stored_text::dashed;
 use crate::base::window::Window;
 use crate::capacity::calendar::{Calendar, CalendarDay, format_day};
 use crate::capacity::offer::{Offer, Shift};

@@ -3,9 +3,9 @@
 
 mod facts;
 
-use crate::base::stored_text::dashed;
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
+use crate::base::stored_text::dashed;
 use crate::base::table::Table;
 use crate::capacity::planning::Planning;
 use crate::capacity::registry::Role;
@@ -17,7 +17,7 @@ use crate::orders::arrange::Change;
 use crate::parts::PartCommand;
 use crate::people::Person;
 use crate::state::State;
-use facts::{Facts};
+use facts::Facts;
 use std::sync::Arc;
 
 /// A row's id, its company and its values.
@@ -283,9 +283,15 @@ impl State {
             },
             Command::PutDocument(Document { extension: Some(Extension::FairAct(act)), .. }) => {
                 let facts = Facts::of("reason", &act.text).number("pieces", act.count.unwrap_or(0).into());
-                let job = self.traveller(act.booking).and_then(|t| t.job(act.subject)).filter(|_| own.is_none());
+                let job =
+                    self.traveller(act.booking).and_then(|t| t.job(act.subject)).filter(|_| own.is_none());
                 let readers = [party(&act.booking), job.map(|job| Account::Member(job.member.clone()))];
-                records.push(dashed(&format!("{:?}", act.action)), act.booking.to_string(), readers, facts.since(&none));
+                records.push(
+                    dashed(&format!("{:?}", act.action)),
+                    act.booking.to_string(),
+                    readers,
+                    facts.since(&none),
+                );
             }
             Command::PutDocument(Document { extension: Some(Extension::PolicyChange(change)), .. }) => {
                 let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes);

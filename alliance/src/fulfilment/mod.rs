@@ -28,8 +28,9 @@ pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
 pub use dossier::{
-    CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark, MarkKind, Movement,
-    MovementKind, NamedStop, PayLimit, PaymentCause, Processor, Setback, Turn, WaitReason,
+    CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark,
+    MarkKind, Movement, MovementKind, NamedStop, PayLimit, PaymentCause, Processor, Setback, Turn,
+    WaitReason,
 };
 pub use dossiers::DossierImage;
 pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};

@@ -119,7 +119,8 @@ pub struct LotBill {
 impl LotBill {
     /// The charges for machining and transport, less credits for scrap.
     pub(super) fn charged(&self) -> Split {
-        let posted = self.works.iter().flat_map(|work| [work.machining.posted, work.trip.posted, work.scrap_credit]);
+        let posted =
+            self.works.iter().flat_map(|work| [work.machining.posted, work.trip.posted, work.scrap_credit]);
         posted.flatten().fold(Split::default(), |sum, posted| sum + posted.split)
     }
 

@@ -33,7 +33,12 @@ impl State {
     }
 
     /// Cancels one lot. With `may_cancel`, its buyer can do so although work may have begun.
-    pub(crate) fn cancel_lot(&mut self, caller: &Caller, booking: &Booking, may_cancel: bool) -> Result<(), Refusal> {
+    pub(crate) fn cancel_lot(
+        &mut self,
+        caller: &Caller,
+        booking: &Booking,
+        may_cancel: bool,
+    ) -> Result<(), Refusal> {
         let id = &booking.id;
         let can_be_told = || {
             !booking.steps.iter().any(|step| !step.is_finished() && self.is_listed_in_silence(booking, step))

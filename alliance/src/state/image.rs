@@ -144,7 +144,7 @@ impl State {
             unless_empty(self.holidays.image()).map(Extension::HolidayTables),
             unless_empty(self.vat.image()).map(Extension::VatTables),
             unless_empty(self.slots.image()).map(Extension::SlotTables),
- unless_empty(self.dossiers.image()).map(Extension::Dossiers),
+            unless_empty(self.dossiers.image()).map(Extension::Dossiers),
         ];
         image
             .documents
@@ -161,13 +161,13 @@ impl State {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
                 Extension::VatTables(tables) => vat = tables.clone(),
                 Extension::SlotTables(tables) => slots = tables.clone(),
-Extension::Dossiers(tables) => dossiers = tables.clone(),
- _ => {}
+                Extension::Dossiers(tables) => dossiers = tables.clone(),
+                _ => {}
             }
         }
         let mut own = own::OwnImage::default();
         image.documents.retain(|document| {
-if let Some(Extension::OwnTables(tables)) = document.extension() {
+            if let Some(Extension::OwnTables(tables)) = document.extension() {
                 own.clone_from(tables);
             }
             document.extension().is_none()
@@ -188,7 +188,7 @@ if let Some(Extension::OwnTables(tables)) = document.extension() {
             access: people::access::Tables::load(&mut image.access),
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
             dossiers: fulfilment::Dossiers::load(&mut dossiers),
- parts: parts::Tables::load(&mut image.parts),
+            parts: parts::Tables::load(&mut image.parts),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),
             format: image.format,

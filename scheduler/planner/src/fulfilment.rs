@@ -7,11 +7,13 @@ use super::quote::Quoted;
 use super::repair;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::fulfilment::{Act, Action, Fulfil};
-use millpool_alliance::{Caller, Command, Entry, Order, PlanFigures, PlanKind, Refusal, State};
+use millpool_alliance::{BookingId, Caller, Command, Entry, Order, PlanFigures, PlanKind, Refusal, State};
 use millpool_messages::{List, msg};
 use std::collections::BTreeSet;
 
-fn after(state: &State, caller: &Caller, command: Command) -> Result<State, Refusal> {
+/// The state after a command.
+#[doc(hidden)]
+pub fn after(state: &State, caller: &Caller, command: Command) -> Result<State, Refusal> {
     let (mut after, entry) =
         (state.clone(), Entry { at: state.now(), caller: caller.clone(), request: None, command });
     after.attempt(state.revision() + 1, &entry)?;
@@ -34,8 +36,13 @@ pub fn propose(state: &State, caller: &Caller, act: &Act) -> Result<Proposal, Re
 
 /// The state after a step and the repair of its booking.
 pub fn preview(state: &State, caller: &Caller, act: &Act) -> Result<State, Refusal> {
-    let mut state = after(state, caller, propose(state, caller, act)?.command)?;
-    for id in state.lots(&act.booking).iter().map(|lot| lot.id) {
+    Ok(repaired(after(state, caller, propose(state, caller, act)?.command)?, act.booking))
+}
+
+/// The state after the repair of a booking.
+#[doc(hidden)]
+pub fn repaired(mut state: State, booking: BookingId) -> State {
+    for id in state.lots(&booking).iter().map(|lot| lot.id) {
         let lot = state.bookings().get(&id).filter(|lot| repair::is_needed(&state, lot));
         let Some(moves) =
             lot.and_then(|lot| repair::moves(&state, &mut Pool::build(&state, state.now()), lot))
@@ -50,7 +57,7 @@ pub fn preview(state: &State, caller: &Caller, act: &Act) -> Result<State, Refus
         };
         state = after(&state, &crate::operator(), repair).unwrap_or(state);
     }
-    Ok(state)
+    state
 }
 
 /// The notes of a quote under the fulfilment rules.

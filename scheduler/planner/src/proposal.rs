@@ -356,7 +356,7 @@ pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Prop
     state.require_format(Format::V16, "a remake")?;
     let lots = state.lots_for(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
-    let order = whole.remake_order()?;
+    let order = state.remake_order(whole)?;
     let change = Change::Remake { booking };
     let fit = at_agreed_plants(state, whole, &order, |order| {
         search(state, state, caller, &change, order, &Terms::default()).fit

@@ -67,5 +67,5 @@ fn preset(state: &State) -> Option<Command> {
     let mut rules = Rules::recommended();
     rules.webhook_origins.push("https://open.feishu.cn".into());
     let policy = Policy { fulfilment: Some(Arc::new(rules)), ..state.policy().clone() };
-    is_new.then_some(Command::PutPolicy { expected_revision: policy.revision, policy })
+    is_new.then(|| api::preset_command(state, policy))
 }

@@ -42,8 +42,8 @@ impl Party {
         t.job(job).is_none_or(|job| job.plant == *plant)
     }
 
-    /// A stop outside the plants is the business of the whole company that keeps the parts.
-    fn is_at(&self, stop: &Stop) -> bool {
+    /// Whether it answers for a stop. One outside the plants is the business of the whole company that keeps the parts.
+    pub fn is_at(&self, stop: &Stop) -> bool {
         stop.keeper == self.account
             && (self.plant.is_none() || stop.plant.is_none() || stop.plant == self.plant)
     }
@@ -121,14 +121,21 @@ impl Denial {
             ),
             Denial::Frozen => (
                 Reason::WrongStatus,
-                msg!("step-needs-fair-outcomes", "this step needs the rules for fair outcomes, which the operator turns on in the policy"),
+                msg!(
+                    "step-needs-fair-outcomes",
+                    "this step needs the rules for fair outcomes, which the operator turns on in the policy"
+                ),
             ),
         };
         let name = |name: &String| msg!("step-name", "{name}", name);
         let message = match instead {
             None => message,
             Some(steps) if steps.is_empty() => {
-                msg!("step-none-instead", "{why}; you have nothing to do here, and your to-do list shows what is open", why = message)
+                msg!(
+                    "step-none-instead",
+                    "{why}; you have nothing to do here, and your to-do list shows what is open",
+                    why = message
+                )
             }
             Some(steps) => {
                 let steps = millpool_messages::List::new(steps.iter().map(name), ", ");
@@ -186,9 +193,9 @@ impl State {
         );
         require(suits_slot || !self.is_slot(&t.booking), Denial::OtherSubject)?;
         if let Some(verdict) = self.permit_fair(t, party, action, subject) {
- return verdict;
- }
- let member = |job| t.job(job).map(Job::account).ok_or(Denial::Unknown);
+            return verdict;
+        }
+        let member = |job| t.job(job).map(Job::account).ok_or(Denial::Unknown);
         match (subject, action) {
             (Subject::Job(j), _) => self.permit_on_job(t, party, action, &t.jobs[j]),
             (Subject::Lot(id), _) => self.permit_on_lot(t, party, action, id),
@@ -303,5 +310,4 @@ impl State {
         };
         require(is_open, Denial::Closed)
     }
-
 }

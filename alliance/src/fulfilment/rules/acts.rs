@@ -19,12 +19,22 @@ impl Act {
         use Action::*;
         let needs_text = matches!(self.action, DeclineJob | RejectFirstArticle | RejectParts | Object)
             || self.action == Message && self.files.is_empty();
-        check_words(&self.text, needs_text, &self.files, matches!(self.action, AttachInspection | OpenDrawing))
+        check_words(
+            &self.text,
+            needs_text,
+            &self.files,
+            matches!(self.action, AttachInspection | OpenDrawing),
+        )
     }
 }
 
 /// Refuses a step's text and files if they are missing or break a limit.
-pub(super) fn check_words(text: &str, needs_text: bool, files: &[Drawing], needs_file: bool) -> Result<(), Refusal> {
+pub(super) fn check_words(
+    text: &str,
+    needs_text: bool,
+    files: &[Drawing],
+    needs_file: bool,
+) -> Result<(), Refusal> {
     lines("text", text, needs_text.into(), TEXT_LENGTH_MAX)?;
     within("files (count)", files.len() as i64, needs_file.into(), FILES_MAX)?;
     for (index, file) in files.iter().enumerate() {
@@ -50,10 +60,14 @@ pub(super) struct Words<'a> {
 impl State {
     pub(super) fn act(&mut self, caller: &Caller, act: &Act, layout: &Layout) -> Result<(), Refusal> {
         let words = Words { action: Some(act.action), text: &act.text, files: &act.files };
-        let permit = |state: &State, t: &Traveller, party: &Party, subject| state.permit(t, party, act.action, subject);
+        let permit = |state: &State, t: &Traveller, party: &Party, subject| {
+            state.permit(t, party, act.action, subject)
+        };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, _, subject| {
             act.check()?;
-            state.take_fair_step(t, subject, act, layout).unwrap_or_else(|| state.take_step(t, subject, act, layout))
+            state
+                .take_fair_step(t, subject, act, layout)
+                .unwrap_or_else(|| state.take_step(t, subject, act, layout))
         })
     }
 
@@ -79,7 +93,8 @@ impl State {
             let Some(event) = t.timeline.get_mut(first).map(Arc::make_mut) else { return Ok(()) };
             (event.action, event.author) = (action, Some(party.account.clone()));
             if action != Some(Action::OpenDrawing) {
-                (event.text, event.files, event.uploader) = (text.to_owned(), files.to_vec(), Some(caller.id.clone()));
+                (event.text, event.files, event.uploader) =
+                    (text.to_owned(), files.to_vec(), Some(caller.id.clone()));
             }
             if event.content_bytes() > 0 {
                 // Text and files on an event for the whole order are not for the other plants.
@@ -103,7 +118,8 @@ impl State {
     /// The names of the steps that a party can take on a subject, as the command line has them; None under the frozen rules.
     fn open_steps(&self, t: &Traveller, party: &Party, id: u32) -> Option<Vec<String>> {
         let released = self.actions(t, party, id).into_iter().map(|action| format!("{action:?}"));
-        let all = released.chain(self.fair_actions(t, party, id).into_iter().map(|action| format!("{action:?}")));
+        let all =
+            released.chain(self.fair_actions(t, party, id).into_iter().map(|action| format!("{action:?}")));
         self.is_fair(t.booking).then(|| all.map(|name| dashed(&name)).collect())
     }
 
@@ -155,7 +171,7 @@ impl State {
             }
             (Subject::Job(j), Action::Counter) => {
                 self.counter(t, j, act)?;
- self.note_counter(t, j);
+                self.note_counter(t, j);
                 if t.jobs[j].stage == JobStage::Accepted && self.now < t.jobs[j].review_by {
                     t.jobs[j].stage = JobStage::Offered;
                 }
@@ -170,7 +186,8 @@ impl State {
             (Subject::Job(j), Action::WithdrawReport) => self.withdraw_report(t, j)?,
             (Subject::Job(j), Action::OpenDrawing) => self.note_reader(t, j, act)?,
             (Subject::Job(j), _) => {
-                let first_article_by = self.buyer_deadline(t, self.now, self.fulfilment_rules().first_article_s);
+                let first_article_by =
+                    self.buyer_deadline(t, self.now, self.fulfilment_rules().first_article_s);
                 let revision = t.drawing_revision();
                 let summary = self.mark_job(&mut t.jobs[j], (revision, first_article_by), act)?;
                 t.log(self.now, act.subject, summary);
@@ -221,7 +238,6 @@ impl State {
                 )
             }
             Action::SubmitFirstArticle => {
-                
                 (job.first_article, job.first_article_by) = (Some(FirstArticle::Submitted), by);
                 msg!("event-first-article", "{plant} submitted the first article; answer by {by}", plant, by)
             }

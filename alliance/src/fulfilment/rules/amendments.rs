@@ -47,7 +47,7 @@ impl State {
             new.map_or(&Booking { steps: Vec::new(), ..old.clone() }, |new| &**new),
             Some(EndCause::Amended),
         );
-        
+
         let is_same_work = new.is_some_and(|new| is_same_job(&old.order, &new.order));
         for job in t.jobs.iter_mut().filter(|job| job.lot == old.id && !is_same_work) {
             // The plant agreed to other work, so it is asked again.

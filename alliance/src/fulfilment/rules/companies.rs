@@ -281,8 +281,15 @@ impl State {
             }
         }
         let is_fair = self.is_fair(t.booking);
- let for_operators =
-            |t: &Traveller| t.todos.iter().filter(|todo| todo.account == Account::Fee && !(is_fair && todo.is_waiting && todo.kind == TodoKind::ResolveDispute)).count();
+        let for_operators = |t: &Traveller| {
+            t.todos
+                .iter()
+                .filter(|todo| {
+                    todo.account == Account::Fee
+                        && !(is_fair && todo.is_waiting && todo.kind == TodoKind::ResolveDispute)
+                })
+                .count()
+        };
         if for_operators(t) > for_operators(old) {
             let summary = msg!("event-needs-operator", "An order needs an operator's attention");
             self.alert(&Account::Fee, &summary, |alert| alert.booking = Some(t.booking));

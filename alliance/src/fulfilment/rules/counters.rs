@@ -100,7 +100,7 @@ impl State {
         });
         t.forfeits_late_credit |= is_overrun && !self.ask_has_plant_times(&lot.order, &t.jobs[j].plant);
         let by = self.buyer_answers_by(t);
- let job = &mut t.jobs[j];
+        let job = &mut t.jobs[j];
         job.has_overrun |= is_overrun;
         job.counter_fen = times
             .iter()
@@ -187,8 +187,8 @@ impl State {
 
     pub(super) fn approve_counter(&mut self, t: &mut Traveller, j: usize, act: &Act) -> Result<(), Refusal> {
         self.note_approval(t, j);
- let job = &mut t.jobs[j];
- let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
+        let job = &mut t.jobs[j];
+        let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
         check_agreed(act, extra_fen)?;
         if one_off_fen > 0 {
             self.check_credit_for(&t.buyer, extra_fen + job.one_off_fen - job.one_off_charged_fen)?;

@@ -20,8 +20,9 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
             if lot.order.is_slot() {
                 require(slots::is_in_place(lot), "its slot has moved without a disturbance");
             } else if state.is_fair(lot.id) {
- fair::check_account(state, t, lot, &mut require);
- } else { frozen::check_custody(state, t, lot, &mut require);
+                fair::check_account(state, t, lot, &mut require);
+            } else {
+                frozen::check_custody(state, t, lot, &mut require);
             }
             for (step, k) in lot.steps.iter().zip(0..).filter(|_| lot.status != Status::Cancelled) {
                 let plants: Vec<_> = t
@@ -40,4 +41,3 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
         }
     }
 }
-

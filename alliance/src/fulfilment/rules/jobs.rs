@@ -97,7 +97,7 @@ impl State {
     fn follow_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
         let is_owed = self.owes_remake(t, &t.jobs[j]);
- let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
+        let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
         let quoted: Option<i64> =
             job.operations.iter().map(|k| Some(self.work(lot.id, *k)?.machining.quoted_fen)).sum();
         job.pay_fen = quoted.map_or(job.pay_fen, |fen| fen + job.one_off_fen);
@@ -152,7 +152,7 @@ impl State {
     /// Offers a job, and applies the plant's standing rule.
     pub(super) fn offer(&self, t: &mut Traveller, j: usize) {
         let is_owed = self.owes_remake(t, &t.jobs[j]);
- let (revision, part, job) = (t.drawing_revision(), t.part, &mut t.jobs[j]);
+        let (revision, part, job) = (t.drawing_revision(), t.part, &mut t.jobs[j]);
         let is_new = || {
             let key = |number| (part, job.plant.clone(), BookingId::numbered(number));
             self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next().is_none()
@@ -160,8 +160,10 @@ impl State {
         // Opting a machine in accepts its slots.
         let has_answered =
             self.bookings().get(&job.lot).is_some_and(|lot| self.ask_has_plant_times(&lot.order, &job.plant));
-        let is_reviewed =
-            !self.is_slot(&job.lot) && !has_answered && !is_owed && self.reviews(&job.plant, || job.pay_fen, is_new);
+        let is_reviewed = !self.is_slot(&job.lot)
+            && !has_answered
+            && !is_owed
+            && self.reviews(&job.plant, || job.pay_fen, is_new);
         if !job.was_offered {
             job.drawing_revision = revision;
         }

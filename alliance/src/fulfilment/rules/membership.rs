@@ -105,7 +105,8 @@ impl State {
             !todo.is_waiting && matches!(todo.kind, TodoKind::Send | TodoKind::AnswerRejection)
         });
         let uninspected = self.travellers().values().filter(|t| {
-            (t.todos.iter().any(|todo| todo.kind == TodoKind::InspectParts) || self.awaits_acceptance(t.booking))
+            (t.todos.iter().any(|todo| todo.kind == TodoKind::InspectParts)
+                || self.awaits_acceptance(t.booking))
                 && (sides.contains(&t.account())
                     || t.jobs.iter().any(|job| job.is_current() && sides.contains(&job.account())))
         });

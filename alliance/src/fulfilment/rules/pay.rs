@@ -86,5 +86,4 @@ impl State {
         };
         rejected.and_then(|rejection| t.job(rejection.job)).or_else(scrapped).map(Job::account)
     }
-
 }

@@ -170,7 +170,8 @@ impl State {
                 let is_own = owner.member == rates.owner.member && self.has_given_up(lot, &owner.member);
                 self.pay_limit_fen(lot.id, k, &owner.member).or(is_own.then_some(work.machining.quoted_fen))
             });
-            let own_fen = priced.map_or(work.machining.quoted_fen, |priced| priced.processing_fen + priced.setup_fen);
+            let own_fen =
+                priced.map_or(work.machining.quoted_fen, |priced| priced.processing_fen + priced.setup_fen);
             new_fen += own_fen.min(limit_fen.unwrap_or(i64::MAX));
             new_fen += match previous.replace((to, other.is_some())) {
                 Some((from, has_moved)) if has_moved || other.is_some() => self.trip(from, to).fen,
@@ -235,9 +236,8 @@ impl State {
         if self.is_news(unplaced) {
             self.edit_traveller(unplaced.lot, |state, t| {
                 let decide_by = state.buyer_answers_by(t);
- let tracked = t.lot_mut(unplaced.lot);
-                (tracked.is_unplaced, tracked.extra_fen, tracked.decide_by) =
-                    (true, extra_fen, decide_by);
+                let tracked = t.lot_mut(unplaced.lot);
+                (tracked.is_unplaced, tracked.extra_fen, tracked.decide_by) = (true, extra_fen, decide_by);
                 let summary = match extra_fen {
                     0 => msg!("event-unplaced", "No plant can take the work now; wait, or cancel free"),
                     _ => msg!(

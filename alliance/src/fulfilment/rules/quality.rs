@@ -6,7 +6,12 @@ use crate::orders::arrange::{Change, Layout};
 
 impl State {
     /// Records that the buyer rejects some pieces of a lot.
-    pub(super) fn add_rejection(&self, t: &mut Traveller, booking: &Booking, act: &Act) -> Result<(), Refusal> {
+    pub(super) fn add_rejection(
+        &self,
+        t: &mut Traveller,
+        booking: &Booking,
+        act: &Act,
+    ) -> Result<(), Refusal> {
         let (lot, pieces) = (booking.id, act.pieces);
         let job = match act.job {
             0 => t.job_of(lot, booking.steps.len() as u32 - 1),
@@ -39,7 +44,12 @@ impl State {
     }
 
     /// Books the lots of `layout` in place of a rejection's pieces, which are written off.
-    pub(super) fn book_remake(&mut self, t: &mut Traveller, r: usize, layout: &Layout) -> Result<(), Refusal> {
+    pub(super) fn book_remake(
+        &mut self,
+        t: &mut Traveller,
+        r: usize,
+        layout: &Layout,
+    ) -> Result<(), Refusal> {
         let Rejection { id, pieces, .. } = t.rejections[r];
         t.log(self.now, id, msg!("event-remade", "{pieces} rejected pieces will be made again", pieces));
         if layout.lots.is_empty() {

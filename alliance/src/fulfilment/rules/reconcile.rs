@@ -93,7 +93,7 @@ impl State {
             .filter(|lot| self.policy.fulfilment.is_some() && lot.status == Status::Confirmed)
         {
             self.fulfilment.put(Arc::new(Traveller::new(id, lot.buyer.clone())));
- self.open_dossier(id);
+            self.open_dossier(id);
         }
     }
 

@@ -61,11 +61,10 @@ impl State {
                 .map(|lot| t.lots.get(usize::from(lot.id.lot())).map_or(0, |tracked| tracked.accepted_at))
         };
         let last = accepted().chain(t.rejections.iter().map(|rejection| rejection.answer_by)).max();
-        last.filter(|_| accepted().all(|at| at != 0))
-            .map_or(0, |at| match self.is_fair(t.booking) {
-                true => self.buyer_deadline(t, at, self.working_share_s(self.fulfilment_rules().acceptance_s)),
-                false => at + i64::from(self.fulfilment_rules().acceptance_s),
-            })
+        last.filter(|_| accepted().all(|at| at != 0)).map_or(0, |at| match self.is_fair(t.booking) {
+            true => self.buyer_deadline(t, at, self.working_share_s(self.fulfilment_rules().acceptance_s)),
+            false => at + i64::from(self.fulfilment_rules().acceptance_s),
+        })
     }
 
     fn timeouts(&self, t: &Traveller) -> Vec<(i64, Timeout)> {
@@ -84,9 +83,13 @@ impl State {
             add(true, job.acknowledge_by, Timeout::Acknowledgement(j));
         }
         if self.is_fair(t.booking) {
-            self.fair_timeouts(t, &lots).into_iter().for_each(|(at, timeout)| add(true, at, Timeout::Fair(timeout)));
+            self.fair_timeouts(t, &lots)
+                .into_iter()
+                .for_each(|(at, timeout)| add(true, at, Timeout::Fair(timeout)));
         } else {
-            self.receipt_timeouts(t, &lots).into_iter().for_each(|(at, x)| add(true, at, Timeout::Receipt(x)));
+            self.receipt_timeouts(t, &lots)
+                .into_iter()
+                .for_each(|(at, x)| add(true, at, Timeout::Receipt(x)));
             for (r, rejection) in t.rejections.iter().enumerate() {
                 add(rejection.remedy.is_none(), rejection.answer_by, Timeout::Rejection(r));
             }
@@ -97,7 +100,11 @@ impl State {
         for (lot, tracked) in lots.iter().zip(&t.lots) {
             add(true, State::slot_closes_at(lot, tracked), Timeout::Slot(lot.id));
             add(!lot.order.is_slot(), tracked.decide_by, Timeout::Decision(lot.id));
-            add(tracked.accepted_at == 0 && !self.is_fair(lot.id), tracked.accept_by, Timeout::Acceptance(lot.id));
+            add(
+                tracked.accepted_at == 0 && !self.is_fair(lot.id),
+                tracked.accept_by,
+                Timeout::Acceptance(lot.id),
+            );
             // Silence proves nothing unless the buyer was asked to report the sending, and the plant can report a start.
             let is_unsent = buyer_sends(&lot.order) && t.last_sent(lot.id).is_none() && t.held.is_empty();
             let due = match self.is_fair(lot.id) {
@@ -146,7 +153,7 @@ impl State {
             }
             Timeout::Rejection(r) => self.make_good(t, r, Remedy::Credit, &Layout::default())?,
             Timeout::HeldReport(h)
- if t.job(t.held[h].job).is_some_and(|job| {
+                if t.job(t.held[h].job).is_some_and(|job| {
                     job.is_current() && job.first_article.is_none_or(|state| state == FirstArticle::Approved)
                 }) =>
             {
@@ -181,7 +188,7 @@ impl State {
                 );
             }
             Timeout::Timeline => t.timeline = Vec::new(),
- Timeout::Fair(timeout) => self.time_out_fairly(t, timeout)?,
+            Timeout::Fair(timeout) => self.time_out_fairly(t, timeout)?,
         }
         if let Some(event) =
             t.timeline.get_mut(first).filter(|_| !matches!(timeout, Timeout::Offer(_) | Timeout::Review(_)))

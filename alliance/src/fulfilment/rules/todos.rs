@@ -59,7 +59,7 @@ impl State {
             .filter(|leg| leg.received_at == 0 && leg.ready_at != 0)
             .for_each(|leg| transfer_todos(t, leg, &mut all));
         self.lot_todos(t, whole, &mut all);
- self.fair_todos(t, &mut all);
+        self.fair_todos(t, &mut all);
         all.sort();
         let old = std::mem::replace(&mut t.todos, all);
         let has = |todos: &[Todo], kind, subject| {
@@ -67,7 +67,8 @@ impl State {
         };
         for x in 0..t.transfers.len() {
             let leg = &t.transfers[x];
-            if leg.sent_at == 0 && has(&t.todos, TodoKind::Send, leg.id) && !has(&old, TodoKind::Send, leg.id) {
+            if leg.sent_at == 0 && has(&t.todos, TodoKind::Send, leg.id) && !has(&old, TodoKind::Send, leg.id)
+            {
                 let (id, pieces, from, to) =
                     (leg.id, leg.pieces, self.stop_name(&leg.from), self.stop_name(&leg.to));
                 t.log(
@@ -85,7 +86,10 @@ impl State {
         }
         for r in 0..t.rejections.len() {
             let id = t.rejections[r].id;
-            if !self.is_fair(t.booking) && has(&old, TodoKind::ResolveDispute, id) && !has(&t.todos, TodoKind::ResolveDispute, id) {
+            if !self.is_fair(t.booking)
+                && has(&old, TodoKind::ResolveDispute, id)
+                && !has(&t.todos, TodoKind::ResolveDispute, id)
+            {
                 let dispute = self.ledger.disputes().get(&(t.rejections[r].disputed_entry, t.account()));
                 let fen = dispute.map_or(0, |dispute| dispute.credit_fen);
                 t.log(

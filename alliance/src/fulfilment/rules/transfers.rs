@@ -96,6 +96,4 @@ impl State {
         };
         (leg.send_by, leg.due) = times.unwrap_or_default();
     }
-
 }
-

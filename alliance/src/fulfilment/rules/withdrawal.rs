@@ -21,7 +21,13 @@ impl State {
     }
 
     /// Makes a running operation one that waits for a place. Its time so far is spent.
-    pub(super) fn unstart(&mut self, id: BookingId, k: u32, started_at: i64, cause: &Cause) -> Result<(), Refusal> {
+    pub(super) fn unstart(
+        &mut self,
+        id: BookingId,
+        k: u32,
+        started_at: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
         let mut lot = Booking::clone(self.booking(&id)?);
         (lot.steps[k as usize].progress, lot.steps[k as usize].place) = (Progress::Planned, None);
         self.record(&mut lot, k, cause);
@@ -71,8 +77,8 @@ impl State {
             msg!("event-finish-withdrawn", "{plant} withdrew the finish of operation {k}", plant, k)
         } else {
             self.unstart(id, k, started_at, &cause)?;
- let started = last_started(self.booking(&id)?);
-undo_implied_receipts(t, id, started);
+            let started = last_started(self.booking(&id)?);
+            undo_implied_receipts(t, id, started);
             t.lot_mut(id).liable = Some(t.jobs[j].account());
             msg!("event-start-withdrawn", "{plant} withdrew the start of operation {k}", plant, k)
         };

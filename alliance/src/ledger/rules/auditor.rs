@@ -26,7 +26,7 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
         if lots.iter().any(|lot| state.ask_withholds_charges(lot.id)) {
             continue;
         }
- let most = Whole::of(&lots)
+        let most = Whole::of(&lots)
             .map(|w| w.delivery().map_or(w.promise().price.total_fen(), |d| d.amount_due_fen));
         if Some(bill.charged_fen() + bill.cancellation_fen) > most {
             found.push(format!("{id}: is charged more than {most:?}"));
@@ -91,7 +91,8 @@ impl Auditor {
                 Some(entry) => is_finished || self.lost.contains(entry),
                 None => !is_finished,
             };
-            let is_recent = state.now() < lot.created_at + CORRECTABLE_S && !state.ask_withholds_charges(lot.id);
+            let is_recent =
+                state.now() < lot.created_at + CORRECTABLE_S && !state.ask_withholds_charges(lot.id);
             if is_recent && lot.steps.iter().zip(0..).any(|(step, k)| !agrees(k, step.is_finished())) {
                 return Err(format!("{} was not charged in the entry that changed it", lot.id));
             }

@@ -24,7 +24,11 @@ impl State {
 
     /// The slots that a cancellation now would be charged for, without their entries.
     fn cancelled_slots(&self, id: &BookingId) -> Vec<Slot> {
-        if self.ask_waives_fee(*id) { Vec::new() } else { [self.planned_slots(id), self.ask_deferred_fees(*id)].concat() }
+        if self.ask_waives_fee(*id) {
+            Vec::new()
+        } else {
+            [self.planned_slots(id), self.ask_deferred_fees(*id)].concat()
+        }
     }
 
     /// Charges for the time of a lot whose material is missing, as for an amendment that postpones it.
@@ -86,7 +90,9 @@ impl State {
     /// Charges the fees for a booking that its buyer is about to cancel.
     pub(crate) fn charge_cancellation(&mut self, id: &BookingId) {
         for slot in self.cancelled_slots(id) {
-            if let Some(bill) = self.ledger.bills.get_mut(&id.whole()).filter(|_| slot.item.kind == Kind::CancellationFee) {
+            if let Some(bill) =
+                self.ledger.bills.get_mut(&id.whole()).filter(|_| slot.item.kind == Kind::CancellationFee)
+            {
                 Arc::make_mut(bill).cancellation_fen += slot.left.gross_fen;
             }
             self.charge_slot(slot);
@@ -102,7 +108,7 @@ impl State {
     fn freed_slots(&self, caller: &Caller, amended: &[Arc<Booking>]) -> Vec<Slot> {
         let Some(first) = amended.first().filter(|_| caller.role == Role::Buyer) else { return Vec::new() };
         let mut slots = self.cancelled_slots(&first.id);
- slots.retain(|slot| slot.item.kind == Kind::CancellationFee);
+        slots.retain(|slot| slot.item.kind == Kind::CancellationFee);
         let booked: Vec<Windows> = slots.iter().map(|slot| Windows::union(slot.unsold.clone())).collect();
         let mut freed_s: Vec<i64> = booked.iter().map(Windows::total).collect();
         let is_postponed = booked.iter().flat_map(Windows::iter).any(|time| time.start < first.ready_at());

@@ -36,7 +36,11 @@ fn promised(whole: Whole<'_>, with_drawings: bool, is_fair: bool) -> Promised {
             .collect(),
         booking: whole.first.id,
         buyer: whole.first.buyer.clone(),
-        by: whole.current().filter(|lot| !(is_fair && lot.is_remake)).map(|lot| lot.promise.by).fold(0, i64::max),
+        by: whole
+            .current()
+            .filter(|lot| !(is_fair && lot.is_remake))
+            .map(|lot| lot.promise.by)
+            .fold(0, i64::max),
         price_fen: whole.ordered().map(|lot| lot.promise.price.total_fen()).sum(),
         quantity: whole.quantity(),
         terms: whole.first.terms.as_deref().copied().unwrap_or_default(),
@@ -121,8 +125,10 @@ impl State {
     pub(super) fn settle(&mut self, id: &BookingId, correction: Option<&Correction>) {
         let lots = self.lots(id);
         let Some(whole) = Whole::of(&lots) else { return };
-        let (promise, was) =
-            (promised(whole, self.ask_has_traveller(*id), self.ask_is_fair(*id)), self.ledger.bills.get(id).cloned());
+        let (promise, was) = (
+            promised(whole, self.ask_has_traveller(*id), self.ask_is_fair(*id)),
+            self.ledger.bills.get(id).cloned(),
+        );
         let mut bill = was.as_deref().cloned().unwrap_or_else(|| Bill {
             promise: promise.clone(),
             is_logged: false,
@@ -211,7 +217,8 @@ impl State {
                 });
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
                 let own_fen = quoted.processing_fen + quoted.setup_fen;
-                let most_fen = self.ask_pay_limit_fen(lot.id, k as u32, &owner.member).filter(|fen| *fen < own_fen);
+                let most_fen =
+                    self.ask_pay_limit_fen(lot.id, k as u32, &owner.member).filter(|fen| *fen < own_fen);
                 let limited = |rate| most_fen.map_or(rate, |fen| share(rate, fen, own_fen));
                 let own = (
                     (limited(machine.setup_rate_fen_per_hour), limited(machine.rate_fen_per_hour)),

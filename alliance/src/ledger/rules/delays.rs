@@ -68,7 +68,10 @@ impl State {
         }
         let late_s = whole.ordered().map(|lot| self.ask_creditable_late_s(lot)).fold(0, i64::max);
         let lots = || whole.lots.iter().zip(&bill.lots);
-        let ordered_fen = lots().filter(|(lot, _)| !lot.is_remake).map(|(_, billed)| billed.charged().gross_fen).sum::<i64>();
+        let ordered_fen = lots()
+            .filter(|(lot, _)| !lot.is_remake)
+            .map(|(_, billed)| billed.charged().gross_fen)
+            .sum::<i64>();
         let (mut fen, mut longest_s) = late_credit(whole, bill, ordered_fen.max(0), late_s);
         for (lot, billed) in lots().filter(|(lot, _)| lot.is_remake && lot.status == Status::Completed) {
             let late_s = self.ask_creditable_late_s(lot);
@@ -88,7 +91,12 @@ impl State {
                 })
             });
         }
-        let (fen, late_s) = late_credit(whole, bill, bill.charged_fen(), whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max));
+        let (fen, late_s) = late_credit(
+            whole,
+            bill,
+            bill.charged_fen(),
+            whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max),
+        );
         let is_earned = whole.status() == Status::Completed && !self.ask_forfeits_late_credit(whole.first.id);
         (if is_earned { fen } else { 0 }, late_s)
     }

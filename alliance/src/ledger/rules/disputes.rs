@@ -128,14 +128,22 @@ impl State {
 
     /// Whether a party's dispute of an entry is open.
     pub(crate) fn is_disputed(&self, entry: u64, account: &Account) -> bool {
-        self.ledger.disputes.get(&(entry, account.clone())).is_some_and(|dispute| dispute.resolved_at.is_none())
+        self.ledger
+            .disputes
+            .get(&(entry, account.clone()))
+            .is_some_and(|dispute| dispute.resolved_at.is_none())
     }
 
     /// Ends a dispute that stands for a rejection. The scrap rules post its credit.
     pub(crate) fn end_dispute(&mut self, entry: u64, account: &Account, credit_fen: i64, why: &str) {
         if let Ok(dispute) = self.dispute(entry, account.clone()) {
             let resolution = why.replace(['\r', '\n', '\t'], " ");
-            self.ledger.put_dispute(Arc::new(Dispute { resolved_at: Some(self.now), credit_fen, resolution, ..dispute }));
+            self.ledger.put_dispute(Arc::new(Dispute {
+                resolved_at: Some(self.now),
+                credit_fen,
+                resolution,
+                ..dispute
+            }));
         }
     }
 

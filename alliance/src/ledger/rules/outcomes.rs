@@ -27,10 +27,13 @@ impl State {
     pub(super) fn measurable_s(&self, lot: &Booking, k: usize, made: i64) -> i64 {
         let station = lot.steps[k].place.as_ref().and_then(|place| self.stations().get(&place.machine));
         let pieces = match lot.steps[k].progress {
-            crate::orders::booking::Progress::Finished { pieces_good, .. } if pieces_good > 0 => made.max(pieces_good.into()),
+            crate::orders::booking::Progress::Finished { pieces_good, .. } if pieces_good > 0 => {
+                made.max(pieces_good.into())
+            }
             _ => lot.pieces_for(k as u32),
         };
-        let planned_s = station.map_or(0, |station| price::reckon(&lot.order.route[k], pieces, &station.machine).run_s);
+        let planned_s =
+            station.map_or(0, |station| price::reckon(&lot.order.route[k], pieces, &station.machine).run_s);
         let least_bp = if self.ask_is_fair(lot.id) { self.fulfilment_rules().duration_min_bp } else { 0 };
         share(planned_s, least_bp.into(), WHOLE_BP)
     }
@@ -50,10 +53,12 @@ impl State {
     pub(crate) fn loss_value_fen(&self, lot: &Booking, k: u32, pieces: i64, is_worked: bool) -> i64 {
         let Some(work) = self.work(lot.id, k) else { return 0 };
         let (good, quantity) = (pieces_after(lot, k as usize), lot.order.quantity);
-        let metered = work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
+        let metered =
+            work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
         let own_fen = share(metered, quantity, self.worked_pieces(lot, k)).min(work.machining.quoted_fen);
         let full_fen = own_fen.max(work.machining.full_fen.unwrap_or(0));
-        let [with, without] = [good + pieces, good].map(|pieces| lot.net_pay_fen(share(full_fen, pieces, quantity)));
+        let [with, without] =
+            [good + pieces, good].map(|pieces| lot.net_pay_fen(share(full_fen, pieces, quantity)));
         let credit_fen = -work.scrap_credit.map_or(0, |posted| net_fen(posted.split));
         let lost = (lot.pieces_for(k) - good).max(pieces);
         share(credit_fen, pieces, lost) + if is_worked { with - without } else { 0 }
@@ -90,7 +95,9 @@ impl State {
     pub(crate) fn waive_lot(&mut self, lot: &Booking) {
         for k in 0..lot.steps.len() as u32 {
             self.edit_work(lot.id, k, |work| {
-                for charge in [&mut work.machining, &mut work.trip].into_iter().filter(|it| it.posted.is_none()) {
+                for charge in
+                    [&mut work.machining, &mut work.trip].into_iter().filter(|it| it.posted.is_none())
+                {
                     charge.quoted_fen = 0;
                 }
             });
@@ -99,10 +106,16 @@ impl State {
 
     /// What a lot's share of the promise leaves for the work that is not charged yet.
     pub(crate) fn uncharged_fen(&self, lot: &Booking) -> i64 {
-        let Some((bill, billed)) = self.ledger.bills.get(&lot.id.whole()).zip(self.lot_bill(lot.id)) else { return 0 };
+        let Some((bill, billed)) = self.ledger.bills.get(&lot.id.whole()).zip(self.lot_bill(lot.id)) else {
+            return 0;
+        };
         let open = billed.charges().filter(|charge| charge.posted.is_none());
         let taken: i64 = billed.charges().filter_map(|charge| charge.full_fen).sum();
-        let fen = open.map(|charge| charge.quoted_fen).sum::<i64>().min(budget_fen(lot, &bill.promise) - taken).max(0);
+        let fen = open
+            .map(|charge| charge.quoted_fen)
+            .sum::<i64>()
+            .min(budget_fen(lot, &bill.promise) - taken)
+            .max(0);
         share(fen, pieces_after(lot, lot.steps.len() - 1), lot.order.quantity)
     }
 
@@ -142,7 +155,10 @@ impl State {
             let run_fen = |pieces| {
                 let rates = old.rates.as_ref()?;
                 let machine = &self.stations().get(&rates.owner.machine)?.machine;
-                Some(div_up(price::reckon(&was.order.route[index], pieces, machine).run_s * rates.run_fen_per_hour, 3600))
+                Some(div_up(
+                    price::reckon(&was.order.route[index], pieces, machine).run_s * rates.run_fen_per_hour,
+                    3600,
+                ))
             };
             // The price less the run time of the pieces that are not in this lot.
             let without = |pieces| {
@@ -164,7 +180,8 @@ impl State {
             } else {
                 // The plant that stops earns its pieces' share of the setup.
                 let shared_fen = old.machining.quoted_fen - share(old.machining.quoted_fen, moved, quantity);
-                (old.machining.quoted_fen, new.machining.quoted_fen) = (if index == k { shared_fen } else { own_fen }, rest_fen);
+                (old.machining.quoted_fen, new.machining.quoted_fen) =
+                    (if index == k { shared_fen } else { own_fen }, rest_fen);
             }
             works.push(new);
         }

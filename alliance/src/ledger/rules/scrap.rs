@@ -70,12 +70,20 @@ impl State {
         let (terms, last) = (bill.promise.terms, last_loss(lots));
         for (index, lot) in lots.iter().enumerate() {
             for k in 0..lot.steps.len() {
-                if lot.steps[k].is_finished() && bill.lots[index].works[k].machining.posted.is_none() && self.ask_withholds_charges(lot.id) {
+                if lot.steps[k].is_finished()
+                    && bill.lots[index].works[k].machining.posted.is_none()
+                    && self.ask_withholds_charges(lot.id)
+                {
                     continue;
                 }
                 let mut credit = wasted(lot, &bill.lots[index], k, terms);
                 if last == Some((index, k)) {
-                    credit = credit + Split::of(excess_fen(lots, bill, most_fen, self.ask_is_fair(lot.id)), terms.vat_bp, terms.fee_bp);
+                    credit = credit
+                        + Split::of(
+                            excess_fen(lots, bill, most_fen, self.ask_is_fair(lot.id)),
+                            terms.vat_bp,
+                            terms.fee_bp,
+                        );
                 }
                 let work = &mut bill.lots[index].works[k];
                 if -credit.gross_fen != gross_fen(work.scrap_credit).unwrap_or(0) {

@@ -46,8 +46,8 @@ impl State {
                     )));
                 }
                 if self.ask_is_readdressable(*booking) {
- self.readdress(whole, order)?;
- } else if *keeps_lots {
+                    self.readdress(whole, order)?;
+                } else if *keeps_lots {
                     self.extend(&before, whole, order, terms, layout)?;
                 } else {
                     self.replace(&before, whole, order, terms, layout)?;
@@ -79,7 +79,7 @@ impl State {
         }
         let standing = match Whole::of(&lots).map(|whole| whole.status()) {
             _ if self.ask_is_readdressable(*id) => return Ok(lots),
- _ if lots.iter().any(|lot| lot.is_remake) => {
+            _ if lots.iter().any(|lot| lot.is_remake) => {
                 msg!("booking-delivered-short", "has been delivered short")
             }
             Some(Status::Held | Status::Confirmed) | None => return Ok(lots),
@@ -225,9 +225,12 @@ impl State {
 
     /// Changes where the parts of a booking go, whose work is over.
     fn readdress(&mut self, whole: Whole<'_>, order: &Order) -> Result<(), Refusal> {
-        let drawings = |order: &Order| order.details.as_ref().map(|details| details.drawings.clone()).unwrap_or_default();
+        let drawings = |order: &Order| {
+            order.details.as_ref().map(|details| details.drawings.clone()).unwrap_or_default()
+        };
         let old = &whole.first.order;
-        if !old.is_same_work(order) || order.quantity != whole.quantity() || drawings(old) != drawings(order) {
+        if !old.is_same_work(order) || order.quantity != whole.quantity() || drawings(old) != drawings(order)
+        {
             let message = msg!(
                 "amendment-address-only",
                 "{id} is made: only its reference, contact, delivery address and note can change until the parts leave",
@@ -247,10 +250,16 @@ impl State {
     #[doc(hidden)]
     pub fn remake_order(&self, whole: Whole<'_>) -> Result<Order, Refusal> {
         let mut order = whole.remake_order()?;
-        if let Some(options) = order.options.as_mut().filter(|_| self.ask_is_fair(whole.first.id)).map(Arc::make_mut) {
+        if let Some(options) =
+            order.options.as_mut().filter(|_| self.ask_is_fair(whole.first.id)).map(Arc::make_mut)
+        {
             options.first_article = false;
             let approval_s = i64::from(std::mem::take(&mut options.first_article_s));
-            order.route.last_mut().into_iter().for_each(|last| last.setup_s = (last.setup_s - approval_s).max(0));
+            order
+                .route
+                .last_mut()
+                .into_iter()
+                .for_each(|last| last.setup_s = (last.setup_s - approval_s).max(0));
         }
         Ok(order)
     }

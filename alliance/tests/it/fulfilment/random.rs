@@ -120,7 +120,11 @@ impl Story {
                 state.fair_actions(&t, &party, id).into_iter().map(move |action| (name, action, id))
             }));
         }
-        open.push((self.plant(), self.pick(FairAction::ALL), self.below(t.subjects_given as usize + 2) as u32));
+        open.push((
+            self.plant(),
+            self.pick(FairAction::ALL),
+            self.below(t.subjects_given as usize + 2) as u32,
+        ));
         let (name, action, subject) = self.pick(&open);
         let act = FairAct {
             text: "why".into(),
@@ -195,8 +199,8 @@ impl Story {
         let (lot, plant, now) = (self.pick(&lots), self.plant(), self.shop.alliance.now);
         match self.below(200) {
             0 => self.shop.cancel("op"),
- 120 if self.shop.alliance.state.is_fair(lot.id) => self.shop.cancel("bo"),
- 121..145 if self.shop.alliance.state.is_fair(lot.id) => self.act_fairly(&lot),
+            120 if self.shop.alliance.state.is_fair(lot.id) => self.shop.cancel("bo"),
+            121..145 if self.shop.alliance.state.is_fair(lot.id) => self.act_fairly(&lot),
             1 => self.shop.run(
                 plant,
                 Command::WithdrawOffer {
@@ -267,9 +271,9 @@ fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
         Change::Book { buyer: who("bo").id, order: order.into(), terms: Terms::default(), hold_s: 0 };
     if story.shop.run("bo", Command::Arrange { change, layout }).is_ok() {
         for step in 0..70 {
- if step == fair_from {
- story.shop.turn_on();
- }
+            if step == fair_from {
+                story.shop.turn_on();
+            }
             let before = story.shop.t();
             let _ = story.step();
             assert_moves_have_causes(&before, &story.shop.alliance.state);
@@ -277,7 +281,8 @@ fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
         story.shop.until(story.shop.alliance.now + 400 * DAY);
         let is_open = story.shop.alliance.state.open_bookings().next().is_some();
         let todos = story.shop.t().todos.clone();
-        let awaits_ruling = story.shop.alliance.state.is_fair(story.shop.id) && story.shop.todo("op").contains(&TodoKind::ResolveDispute);
+        let awaits_ruling = story.shop.alliance.state.is_fair(story.shop.id)
+            && story.shop.todo("op").contains(&TodoKind::ResolveDispute);
         assert!(
             is_open || todos.iter().all(|todo| todo.kind == TodoKind::ResolveDispute) || awaits_ruling,
             "silence left {todos:?}"

@@ -106,7 +106,11 @@ impl Shop {
     /// Turns the rules for fair outcomes on.
     pub fn turn_on(&mut self) {
         let policy = self.alliance.state.policy().clone();
-        let change = PolicyChange { expected_revision: policy.revision, policy, extension: PolicyExtension::recommended() };
+        let change = PolicyChange {
+            expected_revision: policy.revision,
+            policy,
+            extension: PolicyExtension::recommended(),
+        };
         self.run("op", Command::of_policy_change(change)).unwrap();
     }
 
@@ -115,7 +119,6 @@ impl Shop {
         let before = self.alliance.state.clone();
         let outcome = self.alliance.apply(&self.alliance.entry(who(name), command));
         let state = &self.alliance.state;
-        if std::env::var("SEED").is_ok() { for record in state.ledger().tail().from(before.ledger().head().size) { if let Body::Entry(e) = &record.1.body { println!("   {:?} lot {} op {} {:?} {}", e.item.kind, e.item.lot, e.item.operation, e.postings.iter().map(|p| (p.account.id(), p.amount_fen)).collect::<Vec<_>>(), e.item.note); } } } // DEBUG
         self.auditor.follow(state, &outcome.changes).unwrap();
         assert!(outcome.result.is_ok() || before.now() != state.now() || before.hash() == state.hash());
         outcome.result.map(drop)

@@ -286,7 +286,7 @@ pub(super) async fn get_policy(
     request: v1::GetPolicyRequest,
 ) -> Result<v1::GetPolicyResponse, Status> {
     let view = core.read(request.consistency).await?;
-    let mut policy = wire::policy(view.state.0.policy());
+    let mut policy = super::policy::shown(view.state.0.policy(), &view.state.0.policy_extension());
     if let Some(rules) =
         policy.commercial.as_mut().filter(|_| !matches!(caller.role, Role::Operator | Role::Auditor))
     {
@@ -307,6 +307,7 @@ pub(super) async fn put_policy(
     let keeps_rules = request.policy.as_ref().is_some_and(|policy| policy.commercial.is_none());
     let keeps_fulfilment = request.policy.as_ref().is_some_and(|policy| policy.fulfilment.is_none());
     let keeps_totp = request.policy.as_ref().is_some_and(|policy| policy.operators_need_totp.is_none());
+    let is_fair = request.policy.as_ref().and_then(|policy| policy.fulfilment.as_ref()?.fair_outcomes);
     let mut policy =
         required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
     // An older client drops the rules that it does not know.
@@ -319,10 +320,13 @@ pub(super) async fn put_policy(
     if keeps_fulfilment {
         policy.fulfilment = core.read(None).await?.state.0.policy().fulfilment.clone();
     }
-    let command = Command::PutPolicy { policy, expected_revision: request.expected_revision };
+    let state = core.read(None).await?.state.0;
+    let mut extension = state.policy_extension();
+    extension.fair_outcomes = is_fair.unwrap_or(extension.fair_outcomes);
+    let command = super::policy::command(&state, policy, extension.clone(), request.expected_revision);
     let outcome = core.execute(caller, key, command).await?;
     let policy = match &outcome.result {
-        Ok(Reply::Policy(policy)) => Some(wire::policy(policy)),
+        Ok(Reply::Policy(policy)) => Some(super::policy::shown(policy, &extension)),
         _ => None,
     };
     Ok(v1::PutPolicyResponse { header: Some(core.header(outcome.revision)), policy })

@@ -47,6 +47,7 @@ mod people;
 mod plan;
 mod plant;
 mod plant_limit;
+mod policy;
 mod programs;
 mod proofs;
 mod quota;
@@ -71,6 +72,8 @@ pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
 pub use operations::{OPERATIONS, TABLE, add_services};
 pub use people::ALLIANCE;
+#[doc(hidden)]
+pub use policy::preset_command;
 #[doc(hidden)]
 pub use quota::MemoryQuotas as Held;
 pub use quota::{HELD_MAX, MemoryQuotas};

@@ -111,6 +111,10 @@ fn has_fulfilment_fields(rpc: &str, request: &[u8]) -> bool {
 fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static str> {
     match rpc {
         path::PutHolidays => Some("a holiday calendar of the alliance or a buyer"),
+        path::PutPolicy => {
+            let request = v1::PutPolicyRequest::decode(&message.encode_to_vec()[..]).ok()?;
+            request.policy?.fulfilment?.fair_outcomes?.then_some("policy.fulfilment.fair_outcomes")
+        }
         path::ExtendSlot => Some("extending a slot"),
         path::PutBillingProfile => {
             let request = v1::PutBillingProfileRequest::decode(&message.encode_to_vec()[..]).ok()?;

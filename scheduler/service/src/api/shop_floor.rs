@@ -123,9 +123,10 @@ pub(super) async fn report_work(
     request: v1::ReportWorkRequest,
 ) -> Result<v1::ReportWorkResponse, Status> {
     let body = v1::ReportWorkRequest { request_id: String::new(), ..request.clone() };
-    let key = key(path::ReportWork, &request.request_id, &body)?;
+    let key = (!request.preview).then(|| key(path::ReportWork, &request.request_id, &body)).transpose()?;
     let mut event = read_report(body).map_err(|r| refused(&r))?;
     core.consensus.with_view(|view| model_energy(&view.state.0, &mut event));
+    let lot = event.what.booking().unwrap_or(BookingId::numbered(0));
     let command = if super::order::is_dated(&request) {
         let event = Event { at: request.at_s, ..event };
         Command::Fulfil(Box::new(Fulfil::Report(DatedReport {
@@ -135,6 +136,15 @@ pub(super) async fn report_work(
         })))
     } else {
         Command::ReportManually { machine: event.machine, what: event.what }
+    };
+    let Some(key) = key else {
+        let change =
+            move |state: &State, caller: &Caller| crate::planner::fulfilment::after(state, caller, command);
+        let (_, consequences) = super::fulfilment::consequences::preview(&core, &caller, lot, change).await?;
+        return Ok(v1::ReportWorkResponse {
+            header: Some(core.header(core.consensus.revision())),
+            consequences,
+        });
     };
     let outcome = core.execute(caller, key, command).await?;
     Ok(v1::ReportWorkResponse { header: Some(core.header(outcome.revision)), ..Default::default() })

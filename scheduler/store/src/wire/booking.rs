@@ -158,14 +158,14 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     }
     for lot in &whole.lots[1..] {
         shown.assignments.extend((0..lot.steps.len()).filter_map(|k| lot_assignment(state, lot, k)));
-        shown.disturbances.extend(lot.disturbances.iter().map(Mapped::<v1::Disturbance>::wire));
+        shown.disturbances.extend(disturbances(state, lot));
         shown.revision = shown.revision.max(lot.revision);
     }
     shown.disturbances.sort_by_key(|d| d.at_s);
     shown.order.iter_mut().for_each(|order| order.quantity = narrow(whole.quantity()));
     v1::Booking {
         status: status(whole.status()).into(),
-        promise: Some(promise(&whole.promise())),
+        promise: Some(promise(&Promise { by: state.promised_by(whole), ..whole.promise() })),
         completes_at_s: whole.completes_at().unwrap_or(0),
         at_risk: whole.lots.iter().any(|lot| lot.at_risk()),
         ..shown
@@ -174,7 +174,8 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
 
 /// [`whole`] for a buyer who asks `now`.
 pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
-    v1::Booking { at_risk: all.lots.iter().any(|lot| lot.is_in_doubt(now)), ..whole(state, all) }
+    let stage = state.order_stage(all.first.id).map_or(0, |stage| stage.wire());
+    v1::Booking { at_risk: all.lots.iter().any(|lot| lot.is_in_doubt(now)), stage, ..whole(state, all) }
 }
 
 /// The plant that a machine stands in.
@@ -199,7 +200,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         promise: Some(promise(&b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
-        disturbances: b.disturbances.wire(),
+        disturbances: disturbances(state, b),
         at_risk: b.at_risk(),
         created_at_s: b.created_at,
         revision: b.revision,
@@ -222,4 +223,15 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
         machines_of_class: o.of_class,
         suggestions: o.suggestions.clone(),
     }
+}
+
+/// A lot's disturbances. Under the fair rules, times that the buyer has approved are none.
+fn disturbances(state: &State, lot: &Booking) -> Vec<v1::Disturbance> {
+    let is_agreed =
+        |reason: &millpool_messages::Message| reason.id() == "disturbance-new-times" && state.is_fair(lot.id);
+    lot.disturbances
+        .iter()
+        .filter(|it| !it.typed_reason.as_ref().is_some_and(is_agreed))
+        .map(Mapped::wire)
+        .collect()
 }

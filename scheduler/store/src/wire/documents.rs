@@ -17,7 +17,7 @@ map!(Document => pb::Document, |own| write(own), |wire| read(wire));
 
 oneof! {
     mod extension, "document.extension", Extension => Carried {
-        OwnEdit, OwnTables,
+        OwnEdit, OwnTables, FairAct, PolicyChange, Dossiers,
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
     }
 }

@@ -18,6 +18,7 @@ pub mod catalogue;
 pub mod command;
 mod convert;
 mod documents;
+mod dossier;
 mod fulfilment;
 mod join;
 mod learning;

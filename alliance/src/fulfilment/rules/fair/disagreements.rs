@@ -14,11 +14,14 @@ impl State {
         (objector, objector_pieces): (Account, u32),
     ) {
         let (opened_at, answer_s) = (self.now, self.fulfilment_rules().answer_s);
-        let plant = t.jobs.iter().find(|job| job.lot == lot && job.account() == supplier).map(|job| &job.plant);
+        let plant =
+            t.jobs.iter().find(|job| job.lot == lot && job.account() == supplier).map(|job| &job.plant);
         let asked = if kind == DisagreementKind::Count { &supplier } else { &objector };
         let answer_by = self.deadline(asked, plant, opened_at, answer_s);
         let dossier = self.record_mut(lot);
-        if let Some(open) = dossier.disagreement_mut(subject).filter(|found| found.is_open() && found.kind == kind) {
+        if let Some(open) =
+            dossier.disagreement_mut(subject).filter(|found| found.is_open() && found.kind == kind)
+        {
             (open.supplier_pieces, open.objector_pieces) = (supplier_pieces, objector_pieces);
             return;
         }
@@ -87,7 +90,10 @@ impl State {
         let dossier = self.record_mut(lot);
         let is_proven = |found: &mut Disagreement| found.lot == lot && found.kind == DisagreementKind::Unsent;
         for Disagreement { subject, .. } in dossier.disagreements.extract_if(.., is_proven) {
-            t.transfers.iter_mut().filter(|leg| leg.id == subject).for_each(|leg| leg.is_sending_implied = false);
+            t.transfers
+                .iter_mut()
+                .filter(|leg| leg.id == subject)
+                .for_each(|leg| leg.is_sending_implied = false);
         }
     }
 
@@ -139,7 +145,13 @@ impl State {
     }
 
     /// Ends a subject's disagreement, and gives the time and the fee that waited for it to the liable party.
-    pub(super) fn close_disagreement(&mut self, t: &Traveller, subject: u32, pieces: u32, liable: Option<Account>) {
+    pub(super) fn close_disagreement(
+        &mut self,
+        t: &Traveller,
+        subject: u32,
+        pieces: u32,
+        liable: Option<Account>,
+    ) {
         let (now, party) = (self.now, liable.clone().unwrap_or(Account::Fee));
         let dossier = self.record_mut(t.booking);
         if let Some(found) = dossier.disagreement_mut(subject) {
@@ -149,12 +161,20 @@ impl State {
             record.count_until(now);
             let delays = record.delays.iter_mut().map(|delay| (delay.disputed, &mut delay.party));
             let setbacks = record.setbacks.iter_mut().map(|setback| (setback.disputed, &mut setback.party));
-            delays.chain(setbacks).filter(|(disputed, _)| *disputed == subject).for_each(|(_, it)| *it = party.clone());
+            delays
+                .chain(setbacks)
+                .filter(|(disputed, _)| *disputed == subject)
+                .for_each(|(_, it)| *it = party.clone());
         }
         let fees: Vec<DeferredFee> = dossier.fees.extract_if(.., |fee| fee.subject == subject).collect();
         // A plant that had some of the blanks could have started.
-        let is_partial = self.record_of(t.booking).disagreement(subject).is_some_and(|found| (1..found.supplier_pieces).contains(&pieces));
-        fees.into_iter().filter(|_| party.is_buyer() && !is_partial).for_each(|fee| self.charge_slot(fee.slot));
+        let is_partial = self
+            .record_of(t.booking)
+            .disagreement(subject)
+            .is_some_and(|found| (1..found.supplier_pieces).contains(&pieces));
+        fees.into_iter()
+            .filter(|_| party.is_buyer() && !is_partial)
+            .for_each(|fee| self.charge_slot(fee.slot));
     }
 
     /// Settles how many pieces of a transfer arrived, and writes the others off at the liable party's cost.
@@ -188,7 +208,10 @@ impl State {
         };
         if leg.cargo != Cargo::Return {
             let payer = if payer.is_buyer() { Account::Fee } else { payer };
-            return self.set_loss(t, Loss { subject: leg.id, lot: leg.lot, operation, pieces, payer, is_unworked: false });
+            return self.set_loss(
+                t,
+                Loss { subject: leg.id, lot: leg.lot, operation, pieces, payer, is_unworked: false },
+            );
         }
         if !was_settled && !payer.is_buyer() {
             self.refund_lost_work(&lot, (pieces, pieces_to(&lot, operation + 1)), &payer);
@@ -209,7 +232,9 @@ impl State {
         match last_started(&lot) {
             // The cancelled work was never charged, and must not be now.
             Some(_) if lot.status == Status::Cancelled => self.waive_lot(&lot),
-            Some(k) if self.held_at(t, &lot, 0, &leg.to) == 0 => self.lose_lot(t, &lot, k, leg.to.keeper.clone())?,
+            Some(k) if self.held_at(t, &lot, 0, &leg.to) == 0 => {
+                self.lose_lot(t, &lot, k, leg.to.keeper.clone())?
+            }
             _ => {}
         }
         self.close_disagreement(t, leg.id, 0, Some(leg.to.keeper));
@@ -217,7 +242,13 @@ impl State {
     }
 
     /// Ends a disagreement in the other party's favour.
-    pub(super) fn concede(&mut self, t: &mut Traveller, party: &Account, subject: Subject, id: u32) -> Result<(), Refusal> {
+    pub(super) fn concede(
+        &mut self,
+        t: &mut Traveller,
+        party: &Account,
+        subject: Subject,
+        id: u32,
+    ) -> Result<(), Refusal> {
         let company = self.company_name(party);
         t.log(self.now, id, msg!("event-conceded", "{company} conceded", company));
         let open = self.record_of(t.booking).open_disagreement(id);
@@ -227,7 +258,9 @@ impl State {
             false => (false, found.supplier_pieces),
         });
         match subject {
-            Subject::Transfer(x) if self.is_unconfirmed(&t.transfers[x]) => self.settle_material(t, x, !is_supplier),
+            Subject::Transfer(x) if self.is_unconfirmed(&t.transfers[x]) => {
+                self.settle_material(t, x, !is_supplier)
+            }
             Subject::Transfer(x) => self.settle_count(t, x, pieces, Some(party.clone())),
             Subject::Rejection(r) => self.settle_rejection(t, r, pieces.min(t.rejections[r].pieces), ""),
             Subject::Job(j) => {
@@ -242,7 +275,9 @@ impl State {
     pub(super) fn rule(&mut self, t: &mut Traveller, subject: Subject, act: &FairAct) -> Result<(), Refusal> {
         let pieces = counted(act)?;
         let summary = match subject {
-            Subject::Transfer(_) => msg!("event-ruled-arrived", "The operator ruled that {pieces} pieces arrived", pieces),
+            Subject::Transfer(_) => {
+                msg!("event-ruled-arrived", "The operator ruled that {pieces} pieces arrived", pieces)
+            }
             _ => msg!("event-ruled-good", "The operator ruled that {pieces} pieces are good", pieces),
         };
         t.log(self.now, act.subject, summary);
@@ -250,7 +285,11 @@ impl State {
             Subject::Transfer(x) if self.is_unconfirmed(&t.transfers[x]) => {
                 let all = t.transfers[x].pieces;
                 if ![0, all].contains(&pieces) {
-                    let accepted = msg!("accepted-none-or-all", "0 or {all}; the parties can correct the count afterwards", all);
+                    let accepted = msg!(
+                        "accepted-none-or-all",
+                        "0 or {all}; the parties can correct the count afterwards",
+                        all
+                    );
                     return Err(Refusal::of_field(Reason::InvalidField, "count", pieces, accepted));
                 }
                 self.settle_material(t, x, pieces > 0)
@@ -259,7 +298,11 @@ impl State {
                 let leg = &t.transfers[x];
                 let least = if self.is_receipt_proven(t, leg) { self.proven_pieces(leg) } else { 0 };
                 check_count("count", pieces, least.min(leg.pieces), leg.pieces)?;
-                let liable = match act.liable.unwrap_or(if pieces < leg.pieces { Arranger::Sender } else { Arranger::Receiver }) {
+                let liable = match act.liable.unwrap_or(if pieces < leg.pieces {
+                    Arranger::Sender
+                } else {
+                    Arranger::Receiver
+                }) {
                     Arranger::Sender => leg.from.keeper.clone(),
                     Arranger::Receiver => leg.to.keeper.clone(),
                     Arranger::Alliance => Account::Fee,
@@ -306,7 +349,9 @@ impl State {
                 // The plant has withdrawn its start.
                 Some(Subject::Transfer(x)) if t.transfers[x].received_at == 0 => true,
                 Some(Subject::Job(j)) => {
-                    found.is_open() && (!t.jobs[j].is_current() || t.jobs[j].first_article == Some(FirstArticle::Approved))
+                    found.is_open()
+                        && (!t.jobs[j].is_current()
+                            || t.jobs[j].first_article == Some(FirstArticle::Approved))
                 }
                 _ => false,
             };
@@ -331,6 +376,7 @@ impl State {
             legs.any(|leg| leg.id == found.subject && leg.cargo != Cargo::Material)
         };
         found.is_about_pieces()
-            && (found.kind == DisagreementKind::Unsent || found.kind == DisagreementKind::Count && is_machined())
+            && (found.kind == DisagreementKind::Unsent
+                || found.kind == DisagreementKind::Count && is_machined())
     }
 }

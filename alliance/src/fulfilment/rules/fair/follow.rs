@@ -40,7 +40,8 @@ impl State {
     /// Translates what the frozen rules have recorded. No money moves.
     fn carry_over(&mut self, t: &mut Traveller) {
         let bill = self.ledger.bills().get(&t.booking).cloned();
-        let delayed_by = bill.and_then(|bill| bill.delayed_by.clone()).map(|owner| Account::Member(owner.member));
+        let delayed_by =
+            bill.and_then(|bill| bill.delayed_by.clone()).map(|owner| Account::Member(owner.member));
         let party = if t.forfeits_late_credit { t.account() } else { delayed_by.unwrap_or(Account::Fee) };
         for lot in self.lots(&t.booking) {
             carry_transfers_over(t, &lot, self.now);
@@ -50,15 +51,32 @@ impl State {
             let payer = t.job_of(lot.id, operation).map_or(Account::Fee, Job::account);
             let dossier = self.record_mut(lot.id);
             // Whoever was at fault has paid for them already.
-            for it in t.rejections.iter().filter(|it| it.lot == lot.id && matches!(it.remedy, Some(Remedy::Credit | Remedy::Remake))) {
+            for it in t
+                .rejections
+                .iter()
+                .filter(|it| it.lot == lot.id && matches!(it.remedy, Some(Remedy::Credit | Remedy::Remake)))
+            {
                 let (subject, pieces) = (it.id, it.pieces);
-                dossier.losses.push(Loss { subject, lot: lot.id, operation, pieces, payer: payer.clone(), is_unworked: false });
+                dossier.losses.push(Loss {
+                    subject,
+                    lot: lot.id,
+                    operation,
+                    pieces,
+                    payer: payer.clone(),
+                    is_unworked: false,
+                });
             }
             let record = dossier.lot_mut(lot.id);
             record.counted_until = now;
             record.inspected = if is_accepted { inspection::delivered(t, &lot) } else { 0 };
             let seconds = lot.lateness_s().unwrap_or(0);
-            record.record(Delay { party: party.clone(), reason: WaitReason::NewPlace, operation: 0, disputed: 0, seconds });
+            record.record(Delay {
+                party: party.clone(),
+                reason: WaitReason::NewPlace,
+                operation: 0,
+                disputed: 0,
+                seconds,
+            });
             self.carry_payouts_over(t, &lot, &payouts);
         }
         for Rejection { id, job, lot, pieces, disputed_entry, .. } in t.rejections.clone() {
@@ -77,7 +95,10 @@ impl State {
     pub(in crate::fulfilment) fn prepare_dossier(&mut self, t: &mut Traveller) {
         for lot in self.lots(&t.booking) {
             if lot.is_remake && lot.is_open() && t.lot_mut(lot.id).is_unplaced {
-                let summary = msg!("event-remake-credited", "No plant can make the remake, so its pieces stay credited");
+                let summary = msg!(
+                    "event-remake-credited",
+                    "No plant can make the remake, so its pieces stay credited"
+                );
                 // Cancelling an open lot as the operator is never refused.
                 let _ = self.drop_remake(t, lot.id, summary);
             }
@@ -85,7 +106,8 @@ impl State {
             self.follow_disturbance(t, &lot);
             let subject = t.lot_mut(lot.id).id;
             let dossier = self.record_of(lot.id);
-            let is_undone = |loss: &Loss| loss.lot == lot.id && !lot.steps[loss.operation as usize].is_finished();
+            let is_undone =
+                |loss: &Loss| loss.lot == lot.id && !lot.steps[loss.operation as usize].is_finished();
             let is_placed = |fee: &DeferredFee| fee.subject == subject && lot.completes_at().is_some();
             if dossier.losses.iter().any(is_undone) || dossier.fees.iter().any(is_placed) {
                 let dossier = self.record_mut(lot.id);
@@ -112,7 +134,9 @@ impl State {
         self.follow_payments(t, lot);
         self.follow_journal(t, lot);
         let is_settled = |leg: &Transfer| self.record_of(lot.id).open_disagreement(leg.id).is_none();
-        let is_history = |leg: &Transfer| leg.lot == lot.id && leg.position == OFF_ACCOUNT && leg.received_at != 0 && is_settled(leg);
+        let is_history = |leg: &Transfer| {
+            leg.lot == lot.id && leg.position == OFF_ACCOUNT && leg.received_at != 0 && is_settled(leg)
+        };
         reconcile::trim_transfers(t, is_history);
     }
 }
@@ -120,7 +144,11 @@ impl State {
 /// Puts the frozen rules' further and returned material on the lot's account, or takes it off for good.
 fn carry_transfers_over(t: &mut Traveller, lot: &Booking, now: i64) {
     let is_restarted = t.lot_mut(lot.id).is_restarted;
-    t.transfers.retain(|leg| leg.lot != lot.id || leg.sent_at != 0 || !leg.is_on_route && is_restarted && leg.cargo == Cargo::Return);
+    t.transfers.retain(|leg| {
+        leg.lot != lot.id
+            || leg.sent_at != 0
+            || !leg.is_on_route && is_restarted && leg.cargo == Cargo::Return
+    });
     for leg in t.transfers.iter_mut().filter(|leg| leg.lot == lot.id) {
         if leg.received_at == 0 && leg.pieces_received > 0 {
             (leg.pieces, leg.received_at) = (leg.pieces_received, now);

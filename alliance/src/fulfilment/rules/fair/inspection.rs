@@ -72,14 +72,24 @@ impl State {
         (record.inspected, record.is_acceptance_assumed) = (delivered(t, lot), is_assumed);
     }
 
-    pub(super) fn accept_pieces(&mut self, t: &mut Traveller, id: BookingId, is_assumed: bool) -> Result<(), Refusal> {
+    pub(super) fn accept_pieces(
+        &mut self,
+        t: &mut Traveller,
+        id: BookingId,
+        is_assumed: bool,
+    ) -> Result<(), Refusal> {
         let lot = self.booking(&id)?.clone();
         t.log(self.now, 0, msg!("event-parts-accepted", "The parts of {id} were accepted", id));
         self.inspect(t, &lot, is_assumed);
         Ok(())
     }
 
-    pub(super) fn reject_pieces(&mut self, t: &mut Traveller, id: BookingId, act: &Act) -> Result<(), Refusal> {
+    pub(super) fn reject_pieces(
+        &mut self,
+        t: &mut Traveller,
+        id: BookingId,
+        act: &Act,
+    ) -> Result<(), Refusal> {
         let lot = self.booking(&id)?.clone();
         check_count("pieces", act.pieces, 1, self.inspectable(t, &lot))?;
         self.add_rejection(t, &lot, act)?;
@@ -110,7 +120,13 @@ impl State {
     }
 
     /// Ends a rejection: `good` of its pieces stand, and the others are credited at the cost of the job at fault.
-    pub(super) fn settle_rejection(&mut self, t: &mut Traveller, r: usize, good: u32, why: &str) -> Result<(), Refusal> {
+    pub(super) fn settle_rejection(
+        &mut self,
+        t: &mut Traveller,
+        r: usize,
+        good: u32,
+        why: &str,
+    ) -> Result<(), Refusal> {
         let Rejection { id, job, lot, pieces, disputed_entry, .. } = t.rejections[r];
         let (buyer, member) = (t.account(), t.job(job).map_or(Account::Fee, Job::account));
         if self.is_disputed(disputed_entry, &buyer) {
@@ -119,7 +135,12 @@ impl State {
         }
         if good > 0 && self.record_of(lot).disagreement(id).is_none() {
             let events = t.timeline.len();
-            self.disagree(t, (id, lot, DisagreementKind::Quality), (member.clone(), pieces), (buyer.clone(), 0));
+            self.disagree(
+                t,
+                (id, lot, DisagreementKind::Quality),
+                (member.clone(), pieces),
+                (buyer.clone(), 0),
+            );
             t.timeline.truncate(events);
         }
         self.crediting(t, |state, t| state.write_off_rejected(t, r, good))?;
@@ -136,15 +157,26 @@ impl State {
         t: &mut Traveller,
         write_off: impl FnOnce(&mut State, &mut Traveller) -> Result<(), Refusal>,
     ) -> Result<(), Refusal> {
-        let is_short = |state: &State| Whole::of(&state.lots(&t.booking)).map(|whole| (whole.status(), whole.shortfall().is_ok()));
+        let is_short = |state: &State| {
+            Whole::of(&state.lots(&t.booking)).map(|whole| (whole.status(), whole.shortfall().is_ok()))
+        };
         let was_settled = is_short(self) == Some((Status::Completed, false));
         write_off(self, t)?;
-        self.put_booking(Booking { accepted_short: was_settled, ..Booking::clone(self.booking(&t.booking)?) });
+        self.put_booking(Booking {
+            accepted_short: was_settled,
+            ..Booking::clone(self.booking(&t.booking)?)
+        });
         Ok(())
     }
 
     /// The plant's answer, or its silence: a credit, or a remake with the lots of `layout`.
-    pub(super) fn make_amends(&mut self, t: &mut Traveller, r: usize, remedy: Remedy, layout: &Layout) -> Result<(), Refusal> {
+    pub(super) fn make_amends(
+        &mut self,
+        t: &mut Traveller,
+        r: usize,
+        remedy: Remedy,
+        layout: &Layout,
+    ) -> Result<(), Refusal> {
         let Rejection { id, pieces, .. } = t.rejections[r];
         self.settle_rejection(t, r, 0, "")?;
         t.rejections[r].remedy = Some(remedy);
@@ -157,10 +189,16 @@ impl State {
     }
 
     /// The plant objects to a rejection. The disputed charge gives the operator its usual page, if the job has one.
-    pub(super) fn object_to_rejection(&mut self, t: &mut Traveller, r: usize, act: &Act) -> Result<(), Refusal> {
+    pub(super) fn object_to_rejection(
+        &mut self,
+        t: &mut Traveller,
+        r: usize,
+        act: &Act,
+    ) -> Result<(), Refusal> {
         let Rejection { id, job, lot, pieces, .. } = t.rejections[r];
         let member = t.job(job).map_or(Account::Fee, Job::account);
-        let has_charge = act.entry.as_ref().is_some_and(|entry| Some(entry.id) == self.contested_entry(t.booking, id));
+        let has_charge =
+            act.entry.as_ref().is_some_and(|entry| Some(entry.id) == self.contested_entry(t.booking, id));
         let events = t.timeline.len();
         if has_charge && t.rejections[r].remedy.is_none() {
             self.object(t, r, act)?;
@@ -191,11 +229,16 @@ impl State {
         let rule = |state: &mut State, t: &mut Traveller| {
             let (fen, most) = (dispute.credit_fen, state.rejection_value_fen(t, r));
             if fen > most + ROUNDING_FEN && !from_alliance {
-                let accepted = msg!("accepted-rejection-value", "at most {most}, which the rejected pieces cost", most);
+                let accepted =
+                    msg!("accepted-rejection-value", "at most {most}, which the rejected pieces cost", most);
                 return Err(Refusal::of_field(Reason::InvalidField, "credit_fen", fen, accepted));
             }
             let is_upheld = fen > 0 && fen >= most - ROUNDING_FEN && !from_alliance;
-            let summary = msg!("event-dispute-resolved", "The operator resolved the dispute with a credit of {fen} fen", fen);
+            let summary = msg!(
+                "event-dispute-resolved",
+                "The operator resolved the dispute with a credit of {fen} fen",
+                fen
+            );
             t.log(state.now, t.rejections[r].id, summary);
             // The ledger ends its own dispute.
             let entry = std::mem::take(&mut t.rejections[r].disputed_entry);
@@ -226,7 +269,11 @@ impl State {
         let Rejection { id, job, lot, pieces, .. } = t.rejections[r];
         let Some(plant) = t.job(job).map(|job| plant_stop(&job.plant, &job.member)) else { return };
         let pieces = pieces - self.overruled(&t.rejections[r]);
-        t.log(self.now, id, msg!("event-return-requested", "{pieces} rejected pieces go back to the plant", pieces));
+        t.log(
+            self.now,
+            id,
+            msg!("event-return-requested", "{pieces} rejected pieces go back to the plant", pieces),
+        );
         let leg = Transfer::new(0, lot, Cargo::Return, buyer_stop(t), plant);
         let leg = self.add_loose_transfer(t, Transfer { pieces, arranged_by: Arranger::Receiver, ..leg });
         self.record_mut(lot).set_mark(id, MarkKind::Returned, leg);
@@ -236,15 +283,20 @@ impl State {
     fn deliver_again(&mut self, t: &mut Traveller, r: usize, good: u32) {
         let (id, dossier) = (t.rejections[r].id, self.record_of(t.booking));
         let back = dossier.mark(id, MarkKind::Returned).and_then(|mark| t.subject(mark.other));
-        let Some(Subject::Transfer(x)) = back.filter(|_| good > 0 && dossier.mark(id, MarkKind::Redelivered).is_none()) else {
+        let Some(Subject::Transfer(x)) =
+            back.filter(|_| good > 0 && dossier.mark(id, MarkKind::Redelivered).is_none())
+        else {
             return;
         };
         let leg = t.transfers[x].clone();
         if leg.sent_at != 0 && leg.pieces == 0 {
- return;
- }
- if leg.sent_at != 0 {
-            let again = Transfer { pieces: good.min(leg.pieces), ..Transfer::new(0, leg.lot, Cargo::Parts, leg.to, leg.from) };
+            return;
+        }
+        if leg.sent_at != 0 {
+            let again = Transfer {
+                pieces: good.min(leg.pieces),
+                ..Transfer::new(0, leg.lot, Cargo::Parts, leg.to, leg.from)
+            };
             let again = self.add_loose_transfer(t, again);
             self.record_mut(t.booking).set_mark(id, MarkKind::Redelivered, again);
         } else if good < t.rejections[r].pieces {
@@ -263,7 +315,8 @@ impl State {
     /// Whether a job is the remake that its own member has chosen, and so accepted.
     pub(in crate::fulfilment) fn owes_remake(&self, t: &Traveller, job: &Job) -> bool {
         let has_chosen = |rejection: &Rejection| {
-            rejection.remedy == Some(Remedy::Remake) && t.job(rejection.job).is_some_and(|it| it.member == job.member)
+            rejection.remedy == Some(Remedy::Remake)
+                && t.job(rejection.job).is_some_and(|it| it.member == job.member)
         };
         self.is_fair(job.lot)
             && self.bookings().get(&job.lot).is_some_and(|lot| lot.is_remake)
@@ -271,7 +324,12 @@ impl State {
     }
 
     /// Cancels a remake. Its pieces are credited already, and the party at fault bears any work on it.
-    pub(super) fn drop_remake(&mut self, t: &mut Traveller, id: BookingId, summary: Message) -> Result<(), Refusal> {
+    pub(super) fn drop_remake(
+        &mut self,
+        t: &mut Traveller,
+        id: BookingId,
+        summary: Message,
+    ) -> Result<(), Refusal> {
         let lot = self.booking(&id)?.clone();
         t.log(self.now, 0, summary);
         self.cancel_lot(&Caller { role: Role::Operator, id: t.buyer.clone() }, &lot, true)?;

@@ -3,7 +3,12 @@
 use super::*;
 
 /// No stop sends more than it has, and the pieces of a lot that was machined are held, under way or disputed.
-pub(in crate::fulfilment) fn check_account(state: &State, t: &Traveller, lot: &Booking, require: &mut impl FnMut(bool, &str)) {
+pub(in crate::fulfilment) fn check_account(
+    state: &State,
+    t: &Traveller,
+    lot: &Booking,
+    require: &mut impl FnMut(bool, &str),
+) {
     let (k, dossier) = (stage_of(lot), state.record_of(lot.id));
     let legs = || t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, k));
     for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id) {
@@ -12,17 +17,28 @@ pub(in crate::fulfilment) fn check_account(state: &State, t: &Traveller, lot: &B
     }
     let stock = state.stock(t, lot, k);
     for held in stock.iter().filter(|held| !held.stop.is_buyer()) {
-        let arriving: u32 = legs().filter(|leg| leg.to == held.stop && leg.sent_at == 0).map(|leg| leg.pieces).sum();
-        let leaving: u32 = legs().filter(|leg| leg.from == held.stop && leg.sent_at == 0).map(|leg| leg.pieces).sum();
+        let arriving: u32 =
+            legs().filter(|leg| leg.to == held.stop && leg.sent_at == 0).map(|leg| leg.pieces).sum();
+        let leaving: u32 =
+            legs().filter(|leg| leg.from == held.stop && leg.sent_at == 0).map(|leg| leg.pieces).sum();
         let here: i64 = stock.iter().filter(|other| other.stop == held.stop).map(|other| other.pieces).sum();
         require(i64::from(leaving) <= here + i64::from(arriving), "a stop is to send more than it holds");
     }
     let Whereabouts { there, in_transit, lost, rejected, .. } = state.whereabouts(t, lot);
-    require(i64::from(there + in_transit + lost + rejected) == lot.order.quantity, "its pieces do not add up");
+    require(
+        i64::from(there + in_transit + lost + rejected) == lot.order.quantity,
+        "its pieces do not add up",
+    );
     if lot.status == Status::Completed {
         let gone: u32 = t.rejections.iter().filter(|it| it.lot == lot.id).map(|it| dossier.lost(it.id)).sum();
-        let coming: u32 = legs().filter(|leg| leg.to.is_buyer()).map(|leg| if leg.sent_at == 0 { leg.pieces } else { state.leaving(leg) }).sum();
+        let coming: u32 = legs()
+            .filter(|leg| leg.to.is_buyer())
+            .map(|leg| if leg.sent_at == 0 { leg.pieces } else { state.leaving(leg) })
+            .sum();
         require(coming >= good_pieces(lot) + gone, "some of its parts never reach the buyer");
     }
-    require(!lot.is_open() || dossier.lot(lot.id).is_some_and(|record| !record.turns.is_empty()), "it waits for nobody");
+    require(
+        !lot.is_open() || dossier.lot(lot.id).is_some_and(|record| !record.turns.is_empty()),
+        "it waits for nobody",
+    );
 }

@@ -8,7 +8,8 @@ use super::*;
 const MOVEMENTS_MAX: usize = 400;
 
 fn is_same_count(a: &Movement, b: &Movement) -> bool {
-    (a.lot, a.kind, a.subject, a.operation, &a.stop, a.is_final) == (b.lot, b.kind, b.subject, b.operation, &b.stop, b.is_final)
+    (a.lot, a.kind, a.subject, a.operation, &a.stop, a.is_final)
+        == (b.lot, b.kind, b.subject, b.operation, &b.stop, b.is_final)
 }
 
 fn merge(lines: impl IntoIterator<Item = Movement>) -> Vec<Movement> {
@@ -29,10 +30,20 @@ impl State {
         let (dossier, mut totals) = (self.record_of(lot.id), Vec::new());
         let mut add = |kind, stop: &Stop, pieces: i64, subject, operation| {
             let stop = stop.clone();
-            totals.push(Movement { lot: lot.id, at: self.now, kind, stop, pieces, subject, operation, is_final: false });
+            totals.push(Movement {
+                lot: lot.id,
+                at: self.now,
+                kind,
+                stop,
+                pieces,
+                subject,
+                operation,
+                is_final: false,
+            });
         };
         let is_final = |id| dossier.movements.iter().any(|line| line.is_final && line.subject == id);
-        for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id)) {
+        for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id))
+        {
             let kind = if leg.cargo == Cargo::Return { MovementKind::Returned } else { MovementKind::Sent };
             let left = self.leaving(leg);
             add(kind, &leg.from, left.into(), leg.id, 0);
@@ -41,13 +52,22 @@ impl State {
         }
         for (step, k) in lot.steps.iter().zip(0..).filter(|(step, _)| step.is_finished()) {
             let Some(plant) = self.stop_of_step(step) else { continue };
-            let later = dossier.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k) && !loss.is_unworked);
+            let later = dossier
+                .losses
+                .iter()
+                .filter(|loss| (loss.lot, loss.operation) == (lot.id, k) && !loss.is_unworked);
             let made = i64::from(pieces_to(lot, k + 1) + later.map(|loss| loss.pieces).sum::<u32>());
             let held = i64::from(self.held_at(t, lot, k, &plant));
             let spare = self.spare_blanks(t, lot).into_iter().find(|held| k == 0 && held.stop == plant);
             let subject = t.job_of(lot.id, k).map_or(0, |job| job.id);
             add(MovementKind::Made, &plant, made, subject, k);
-            add(MovementKind::Scrapped, &plant, (held - made - spare.map_or(0, |held| held.pieces)).max(0), subject, k);
+            add(
+                MovementKind::Scrapped,
+                &plant,
+                (held - made - spare.map_or(0, |held| held.pieces)).max(0),
+                subject,
+                k,
+            );
         }
         for rejection in t.rejections.iter().filter(|rejection| rejection.lot == lot.id) {
             let pieces = rejection.pieces - self.overruled(rejection);
@@ -59,7 +79,9 @@ impl State {
     pub(super) fn follow_journal(&mut self, t: &Traveller, lot: &Booking) {
         let (now, known) = (self.now, &self.record_of(lot.id).movements);
         // A transfer that was dropped to make room keeps its lines.
-        let open = known.iter().filter(|line| line.lot == lot.id && !line.is_final && t.subject(line.subject).is_some());
+        let open = known
+            .iter()
+            .filter(|line| line.lot == lot.id && !line.is_final && t.subject(line.subject).is_some());
         let reversed = open.map(|line| Movement { at: now, pieces: -line.pieces, ..line.clone() });
         let new = merge(self.totals(t, lot).into_iter().chain(reversed));
         if !new.is_empty() {
@@ -75,9 +97,11 @@ impl State {
     /// Ends the lines of a lot whose pieces are all lost: what a plant still holds is scrap, but for `spare` blanks.
     pub(super) fn close_journal(&mut self, t: &Traveller, was: &Booking, spare: &[Holding]) {
         self.follow_journal(t, was);
-        let (now, subject) = (self.now, t.lots.get(usize::from(was.id.lot())).map_or(0, |tracked| tracked.id));
+        let (now, subject) =
+            (self.now, t.lots.get(usize::from(was.id.lot())).map_or(0, |tracked| tracked.id));
         let movements = &mut self.record_mut(was.id).movements;
-        let open = movements.iter().filter(|line| line.lot == was.id && !line.is_final && !line.stop.is_buyer());
+        let open =
+            movements.iter().filter(|line| line.lot == was.id && !line.is_final && !line.stop.is_buyer());
         let mut held = merge(open.map(|line| Movement {
             at: now,
             kind: MovementKind::Scrapped,
@@ -87,7 +111,8 @@ impl State {
             ..line.clone()
         }));
         for line in &mut held {
-            line.pieces -= spare.iter().filter(|kept| kept.stop == line.stop).map(|kept| kept.pieces).sum::<i64>();
+            line.pieces -=
+                spare.iter().filter(|kept| kept.stop == line.stop).map(|kept| kept.pieces).sum::<i64>();
         }
         movements.extend(held.into_iter().filter(|line| line.pieces > 0));
         movements.iter_mut().filter(|line| line.lot == was.id).for_each(|line| line.is_final = true);

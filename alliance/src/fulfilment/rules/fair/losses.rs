@@ -11,8 +11,16 @@ impl State {
         let mut lot = Booking::clone(self.booking(&id)?);
         let is_last = k as usize + 1 == lot.steps.len();
         let (arrived, good) = (pieces_to(&lot, k), i64::from(pieces_to(&lot, k + 1)));
-        if more < 0 && self.lots(&id).iter().any(|other| other.is_remake && other.id > id && other.status != Status::Cancelled) {
-            let message = msg!("count-already-remade", "a remake replaces these pieces, so the count stands; dispute a charge instead");
+        if more < 0
+            && self
+                .lots(&id)
+                .iter()
+                .any(|other| other.is_remake && other.id > id && other.status != Status::Cancelled)
+        {
+            let message = msg!(
+                "count-already-remade",
+                "a remake replaces these pieces, so the count stands; dispute a charge instead"
+            );
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
         if more >= good && !is_last {
@@ -37,7 +45,13 @@ impl State {
     }
 
     /// Writes off all pieces of a lot after an operation, so that it starts again.
-    pub(super) fn lose_lot(&mut self, t: &mut Traveller, lot: &Booking, k: u32, payer: Account) -> Result<(), Refusal> {
+    pub(super) fn lose_lot(
+        &mut self,
+        t: &mut Traveller,
+        lot: &Booking,
+        k: u32,
+        payer: Account,
+    ) -> Result<(), Refusal> {
         let step = &lot.steps[k as usize];
         let (Some(stop), Some(place)) = (self.stop_of_step(step), &step.place) else { return Ok(()) };
         let (pieces, machine) = (lot.pieces_at(k) as u32, place.machine.clone());
@@ -53,19 +67,34 @@ impl State {
         self.derive_state(&machine)?;
         if payer != stop.keeper {
             for (account, fen) in [(&stop.keeper, spent_fen), (&payer, -spent_fen)] {
-                let paid = CausedPayment { lot: lot.id, operation: k, cause: PaymentCause::Loss, account: account.clone(), fen };
+                let paid = CausedPayment {
+                    lot: lot.id,
+                    operation: k,
+                    cause: PaymentCause::Loss,
+                    account: account.clone(),
+                    fen,
+                };
                 self.post_caused(lot, &paid, pieces.into());
             }
         }
         self.start_again(t, lot, payer);
-        t.log(self.now, 0, msg!("event-lot-lost", "All pieces of {id} are lost; it starts again with new material", id = lot.id));
+        t.log(
+            self.now,
+            0,
+            msg!(
+                "event-lot-lost",
+                "All pieces of {id} are lost; it starts again with new material",
+                id = lot.id
+            ),
+        );
         Ok(())
     }
 
     /// The blanks that never reached an operation, although the booking counts them.
     pub(crate) fn unworked_pieces(&self, lot: BookingId, operation: u32) -> i64 {
         let losses = self.dossier(lot).into_iter().flat_map(|dossier| &dossier.losses);
-        let unworked = losses.filter(|loss| (loss.lot, loss.operation) == (lot, operation) && loss.is_unworked);
+        let unworked =
+            losses.filter(|loss| (loss.lot, loss.operation) == (lot, operation) && loss.is_unworked);
         unworked.map(|loss| i64::from(loss.pieces)).sum()
     }
 }

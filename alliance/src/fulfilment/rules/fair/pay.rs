@@ -25,17 +25,29 @@ fn note(lot: &Booking, paid: &CausedPayment, figure: i64) -> String {
     let (step, percent, hours) = (paid.operation + 1, figure / 100, (figure + 1800) / 3600);
     match paid.cause {
         _ if figure == 0 => "冲回此前的款项 Takes back an earlier amount".to_owned(),
-        PaymentCause::OwnRates => format!("第 {step} 道工序补足至本厂费率 Brings operation {step} up to the plant's own rates"),
+        PaymentCause::OwnRates => {
+            format!("第 {step} 道工序补足至本厂费率 Brings operation {step} up to the plant's own rates")
+        }
         PaymentCause::ExtraCost if lot.is_remake => {
-            format!("承担补做超出原价部分的 {percent}% Bears {percent}% of what the remake costs above the price")
+            format!(
+                "承担补做超出原价部分的 {percent}% Bears {percent}% of what the remake costs above the price"
+            )
         }
         PaymentCause::ExtraCost => {
-            format!("退单后承担替代方差价的 {percent}% Bears {percent}% of what the stand-in costs above the promise")
+            format!(
+                "退单后承担替代方差价的 {percent}% Bears {percent}% of what the stand-in costs above the promise"
+            )
         }
         PaymentCause::Trip => format!("运往第 {step} 道工序 Trip to operation {step}"),
-        PaymentCause::Detour => format!("第 {step} 道工序改厂后的转运 Extra trip after operation {step} moved"),
-        PaymentCause::Loss => format!("{figure} 件丢失或不合格工件的加工费 Work on {figure} lost or rejected pieces"),
-        PaymentCause::Delay => format!("延误 {hours} 小时，分摊延期赔付 Share of the late credit for {hours} h of delay"),
+        PaymentCause::Detour => {
+            format!("第 {step} 道工序改厂后的转运 Extra trip after operation {step} moved")
+        }
+        PaymentCause::Loss => {
+            format!("{figure} 件丢失或不合格工件的加工费 Work on {figure} lost or rejected pieces")
+        }
+        PaymentCause::Delay => {
+            format!("延误 {hours} 小时，分摊延期赔付 Share of the late credit for {hours} h of delay")
+        }
     }
 }
 
@@ -46,7 +58,8 @@ impl State {
         let payer = if is_carried { Account::Transport } else { Account::Fee };
         let kind = if is_trip { Kind::Carriage } else { Kind::Compensation };
         if !paid.account.is_buyer() {
-            let payout = Payout { kind, operation: paid.operation, payer, payee: paid.account.clone(), fen: paid.fen };
+            let payout =
+                Payout { kind, operation: paid.operation, payer, payee: paid.account.clone(), fen: paid.fen };
             self.pay_out_for(lot, payout, note(lot, paid, figure));
         }
     }
@@ -65,8 +78,15 @@ impl State {
         if lot.id == t.booking {
             self.add_late_credit(t, &mut due);
         }
-        let payment = |((operation, cause, account), fen)| CausedPayment { lot: lot.id, operation, cause, account, fen };
-        let all: Vec<CausedPayment> = due.0.iter().map(|(key, (fen, _))| payment((key.clone(), *fen))).collect();
+        let payment = |((operation, cause, account), fen)| CausedPayment {
+            lot: lot.id,
+            operation,
+            cause,
+            account,
+            fen,
+        };
+        let all: Vec<CausedPayment> =
+            due.0.iter().map(|(key, (fen, _))| payment((key.clone(), *fen))).collect();
         let posted = || self.record_of(lot.id).payments.iter().filter(|paid| paid.lot == lot.id);
         if posted().eq(&all) {
             return;
@@ -91,9 +111,12 @@ impl State {
             let (trip_fen, trip_short_fen) = self.trip_earnings(lot, k);
             let short_fen = earned.as_ref().map_or(0, |earned| earned.machining_short_fen);
             // Without a debt, nobody has made the work cost more.
-            let [short_fen, trip_short_fen] = [short_fen, trip_short_fen].map(|fen| if all_fen > 0 { fen } else { 0 });
+            let [short_fen, trip_short_fen] =
+                [short_fen, trip_short_fen].map(|fen| if all_fen > 0 { fen } else { 0 });
             let (member, mut own_fen) = (earned.map(|earned| earned.member), short_fen);
-            let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0 && leg.arriving() > 0);
+            let leg = t
+                .route(lot.id)
+                .find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0 && leg.arriving() > 0);
             let arranger = leg.map_or(Account::Transport, Transfer::arranger);
             if arranger != Account::Transport {
                 due.add(k, PaymentCause::Trip, &arranger, trip_fen + trip_short_fen, 1);
@@ -106,17 +129,30 @@ impl State {
                 // A plant does not pay itself.
                 let kept_fen = if member.as_ref() == Some(&debt.payer) { fen.min(own_fen) } else { 0 };
                 own_fen -= kept_fen;
-                due.add(k, PaymentCause::ExtraCost, &debt.payer, kept_fen - fen, share(WHOLE_BP, debt.fen, all_fen));
+                due.add(
+                    k,
+                    PaymentCause::ExtraCost,
+                    &debt.payer,
+                    kept_fen - fen,
+                    share(WHOLE_BP, debt.fen, all_fen),
+                );
             }
             due.add(k, PaymentCause::OwnRates, &member.unwrap_or(Account::Fee), own_fen, 1);
         }
-        let mut detours: Vec<&Transfer> = t.route(lot.id).filter(|leg| leg.payer.is_some() && leg.pieces_received > 0).collect();
+        let mut detours: Vec<&Transfer> =
+            t.route(lot.id).filter(|leg| leg.payer.is_some() && leg.pieces_received > 0).collect();
         // Several boxes on one way are one trip.
         detours.dedup_by_key(|leg| (leg.position, leg.from.clone(), leg.to.clone()));
         for leg in detours {
             let fen = lot.net_of_vat_fen(leg.price_fen);
             due.add(leg.operation(), PaymentCause::Detour, &leg.arranger(), fen, 1);
-            due.add(leg.operation(), PaymentCause::Detour, leg.payer.as_ref().unwrap_or(&Account::Fee), -fen, 1);
+            due.add(
+                leg.operation(),
+                PaymentCause::Detour,
+                leg.payer.as_ref().unwrap_or(&Account::Fee),
+                -fen,
+                1,
+            );
         }
         due.0.retain(|_, (fen, _)| *fen != 0);
     }
@@ -124,7 +160,9 @@ impl State {
     /// The scrap rules charge the member of the last operation. If another party is at fault, that party refunds it.
     fn add_losses(&self, lot: &Booking, due: &mut Due) {
         for loss in self.record_of(lot.id).losses.iter().filter(|loss| loss.lot == lot.id) {
-            let Some(member) = self.earnings(lot, loss.operation).map(|earned| earned.member) else { continue };
+            let Some(member) = self.earnings(lot, loss.operation).map(|earned| earned.member) else {
+                continue;
+            };
             if member != loss.payer {
                 let fen = self.loss_value_fen(lot, loss.operation, loss.pieces.into(), !loss.is_unworked);
                 due.add(loss.operation, PaymentCause::Loss, &member, fen, loss.pieces.into());
@@ -133,14 +171,15 @@ impl State {
         }
     }
 
-    /// Shares the late credit out by the recorded delays. Nobody pays more than its own delay would have earned the buyer.
+    /// Shares the late credit out by the recorded delays. No member pays more than its own delay would have earned the buyer, and
+    /// the alliance bears the rest.
     fn add_late_credit(&self, t: &Traveller, due: &mut Due) {
         let Some((credit_fen, has_claim)) = self.shared_late_credit(t.booking) else { return };
         let mut delays = BTreeMap::<Account, i64>::new();
         for lot in self.lots(&t.booking).iter().filter(|lot| has_claim || self.creditable_late_s(lot) > 0) {
             let mut own = BTreeMap::<Account, i64>::new();
             let record = self.record_of(lot.id).lot(lot.id).into_iter().flat_map(|record| &record.delays);
-            for delay in record.filter(|delay| !delay.party.is_buyer()) {
+            for delay in record.filter(|delay| matches!(delay.party, Account::Member(_))) {
                 *own.entry(delay.party.clone()).or_default() += delay.seconds;
             }
             // Sub-lots wait side by side, so their delays do not add up.
@@ -148,7 +187,9 @@ impl State {
                 let longest = delays.entry(party).or_default();
                 *longest = seconds.max(*longest);
             }
-            if let Some(job) = t.job_of(lot.id, lot.steps.len() as u32 - 1).filter(|_| fault(Fault::LastPlantPaysDelay)) {
+            if let Some(job) =
+                t.job_of(lot.id, lot.steps.len() as u32 - 1).filter(|_| fault(Fault::LastPlantPaysDelay))
+            {
                 delays = [(job.account(), self.creditable_late_s(lot))].into();
             }
         }
@@ -166,21 +207,34 @@ impl State {
 
     /// Whether a member has declined a lot's work, taken back its time or reported a breakdown under it.
     pub(in crate::fulfilment) fn has_given_up(&self, lot: &Booking, member: &MemberId) -> bool {
-        [DisturbanceKind::OfferWithdrawn, DisturbanceKind::Breakdown].into_iter().any(|kind| self.has_disturbed(lot, member, kind))
+        [DisturbanceKind::OfferWithdrawn, DisturbanceKind::Breakdown]
+            .into_iter()
+            .any(|kind| self.has_disturbed(lot, member, kind))
     }
 
     /// Remembers what a member was to earn for an operation that has left its machine through its own doing or its breakdown.
     pub(super) fn limit_pay(&mut self, t: &mut Traveller, lot: &Booking) {
         for (step, k) in lot.steps.iter().zip(0..).filter(|_| !lot.disturbances.is_empty()) {
-            let Some((work, rates)) = self.work(lot.id, k).and_then(|work| Some((work, work.rates.as_ref()?))) else {
+            let Some((work, rates)) =
+                self.work(lot.id, k).and_then(|work| Some((work, work.rates.as_ref()?)))
+            else {
                 continue;
             };
             let (member, fen) = (rates.owner.member.clone(), work.machining.quoted_fen);
-            let Some(place) = step.place.as_ref().filter(|place| place.machine != rates.owner.machine) else { continue };
-            // Longer trips to its own other plant are its own cost, even after a free decline.
+            let Some(place) = step.place.as_ref().filter(|place| place.machine != rates.owner.machine) else {
+                continue;
+            };
+            // A later start and longer trips at its own other plant are its own cost, even after a free decline.
             let is_own = self.owner_of(&place.machine).is_some_and(|owner| owner.member == member);
             if is_own && self.has_disturbed(lot, &member, DisturbanceKind::OfferWithdrawn) {
-                t.lot_mut(lot.id).liable = Some(Account::Member(member.clone()));
+                let own = Account::Member(member.clone());
+                let setbacks = &mut self.record_mut(lot.id).lot_mut(lot.id).setbacks;
+                if let Some(last) =
+                    setbacks.last_mut().filter(|last| (&last.party, last.disputed) == (&Account::Fee, 0))
+                {
+                    last.party = own.clone();
+                }
+                t.lot_mut(lot.id).liable = Some(own);
             }
             if self.has_given_up(lot, &member) && self.pay_limit_fen(lot.id, k, &member).is_none() {
                 self.record_mut(lot.id).pay_limits.push(PayLimit { lot: lot.id, operation: k, member, fen });
@@ -191,7 +245,9 @@ impl State {
     /// The most that a member earns for an operation, on any of its machines.
     pub(crate) fn pay_limit_fen(&self, lot: BookingId, operation: u32, member: &MemberId) -> Option<i64> {
         let mut limits = self.dossier(lot).filter(|_| !fault(Fault::DecliningPaysMore))?.pay_limits.iter();
-        limits.find(|limit| (limit.lot, limit.operation, &limit.member) == (lot, operation, member)).map(|limit| limit.fen)
+        limits
+            .find(|limit| (limit.lot, limit.operation, &limit.member) == (lot, operation, member))
+            .map(|limit| limit.fen)
     }
 
     /// Keeps the fees for a lot's time that is about to be freed, until it is known whether the buyer is at fault.
@@ -210,8 +266,13 @@ impl State {
 
     /// Whether a cancelled lot's pieces had left for an operation.
     pub(crate) fn has_made_trip(&self, lot: &Booking, operation: u32) -> bool {
-        let has_left = |t: &Arc<Traveller>| t.route(lot.id).any(|leg| leg.ends_stage(lot.id, operation) && leg.sent_at != 0 && leg.arriving() > 0);
-        lot.status == Status::Cancelled && self.is_fair(lot.id) && self.traveller(lot.id).is_some_and(has_left)
+        let has_left = |t: &Arc<Traveller>| {
+            t.route(lot.id)
+                .any(|leg| leg.ends_stage(lot.id, operation) && leg.sent_at != 0 && leg.arriving() > 0)
+        };
+        lot.status == Status::Cancelled
+            && self.is_fair(lot.id)
+            && self.traveller(lot.id).is_some_and(has_left)
     }
 
     /// Whether the buyer pays no fee for freeing its time now; None under the frozen rules.
@@ -228,7 +289,13 @@ impl State {
         if !payouts.is_empty() {
             self.add_work(t, lot, &mut due);
         }
-        let paid = due.0.into_iter().map(|((operation, cause, account), (fen, _))| CausedPayment { lot: lot.id, operation, cause, account, fen });
+        let paid = due.0.into_iter().map(|((operation, cause, account), (fen, _))| CausedPayment {
+            lot: lot.id,
+            operation,
+            cause,
+            account,
+            fen,
+        });
         self.record_mut(lot.id).payments.extend(paid);
     }
 }

@@ -14,7 +14,9 @@ impl State {
         let lot = self.booking(&was.id)?.clone();
         let step = &lot.steps[k as usize];
         let Some(plant) = self.stop_of_step(step).filter(|_| !step.is_planned()) else {
-            if stage_of(&lot) == 0 && matches!(what, Happening::Scrapped { pieces_scrapped, .. } | Happening::Finished { pieces_scrapped, .. } if i64::from(*pieces_scrapped) >= was.pieces_at(k)) {
+            if stage_of(&lot) == 0
+                && matches!(what, Happening::Scrapped { pieces_scrapped, .. } | Happening::Finished { pieces_scrapped, .. } if i64::from(*pieces_scrapped) >= was.pieces_at(k))
+            {
                 let party = t.job_of(lot.id, k).map_or(Account::Fee, Job::account);
                 self.start_again(t, was, party);
             }
@@ -55,10 +57,19 @@ impl State {
     }
 
     /// Takes `more` pieces as having reached an operation: first those in disagreement, and then unsent ones.
-    fn take_as_arrived(&mut self, t: &mut Traveller, lot: &Booking, k: u32, mut more: u32) -> Result<(), Refusal> {
-        let Some(job) = t.job_of(lot.id, k).map(|job| plant_stop(&job.plant, &job.member)) else { return Ok(()) };
+    fn take_as_arrived(
+        &mut self,
+        t: &mut Traveller,
+        lot: &Booking,
+        k: u32,
+        mut more: u32,
+    ) -> Result<(), Refusal> {
+        let Some(job) = t.job_of(lot.id, k).map(|job| plant_stop(&job.plant, &job.member)) else {
+            return Ok(());
+        };
         let arrivals = |t: &Traveller, is_sent: bool| -> Vec<usize> {
-            let brings = |leg: &Transfer| leg.ends_stage(lot.id, k) && leg.to == job && (leg.sent_at != 0) == is_sent;
+            let brings =
+                |leg: &Transfer| leg.ends_stage(lot.id, k) && leg.to == job && (leg.sent_at != 0) == is_sent;
             (0..t.transfers.len()).filter(|x| brings(&t.transfers[*x])).collect()
         };
         for x in arrivals(t, true) {
@@ -101,10 +112,16 @@ impl State {
         let mut spare = if by_hand { held.min(pieces_to(lot, k)).saturating_sub(worked) } else { 0 };
         for x in 0..t.transfers.len() {
             let leg = &t.transfers[x];
-            if leg.ends_stage(lot.id, k) && leg.to == *plant && leg.sent_at != 0 && leg.received_at == 0 && spare > 0 {
+            if leg.ends_stage(lot.id, k)
+                && leg.to == *plant
+                && leg.sent_at != 0
+                && leg.received_at == 0
+                && spare > 0
+            {
                 let missing = spare.min(leg.pieces);
                 spare -= missing;
-                (t.transfers[x].received_at, t.transfers[x].pieces_received) = (self.now, leg.pieces - missing);
+                (t.transfers[x].received_at, t.transfers[x].pieces_received) =
+                    (self.now, leg.pieces - missing);
                 self.compare_counts(t, x)?;
             }
         }
@@ -113,7 +130,8 @@ impl State {
         if blanks < pieces_to(lot, k) {
             let subject = t.job_of(lot.id, 0).map_or(0, |job| job.id);
             let pieces = pieces_to(lot, 0) - blanks;
-            let loss = Loss { subject, lot: lot.id, operation: 0, pieces, payer: Account::Fee, is_unworked: true };
+            let loss =
+                Loss { subject, lot: lot.id, operation: 0, pieces, payer: Account::Fee, is_unworked: true };
             self.record_mut(lot.id).losses.push(loss);
         }
         let is_left = |leg: &Transfer| k > 0 && leg.ends_stage(lot.id, k) && leg.sent_at == 0;
@@ -123,8 +141,13 @@ impl State {
         // A machine's counter may miss pieces, so only a person's count, or a known lack, reduces the lot.
         let mut lot = Booking::clone(self.booking(&lot.id)?);
         let arrived = pieces_to(&lot, k);
-        let known = if by_hand { worked } else { arrived }.min(blanks).min(if k == 0 { u32::MAX } else { present.max(worked) });
-        if let Step { progress: Progress::Finished { pieces_good, .. }, pieces_scrapped, .. } = &mut lot.steps[k as usize]
+        let known = if by_hand { worked } else { arrived }.min(blanks).min(if k == 0 {
+            u32::MAX
+        } else {
+            present.max(worked)
+        });
+        if let Step { progress: Progress::Finished { pieces_good, .. }, pieces_scrapped, .. } =
+            &mut lot.steps[k as usize]
             && known < arrived
         {
             if counted.is_none() {
@@ -140,7 +163,7 @@ impl State {
     pub(super) fn start_again(&mut self, t: &mut Traveller, was: &Booking, party: Account) {
         let (id, now) = (was.id, self.now);
         let spare = self.spare_blanks(t, was);
- self.close_journal(t, was, &spare);
+        self.close_journal(t, was, &spare);
         // A transfer that nobody signed for has led to these pieces.
         for leg in t.transfers.iter_mut().filter(|leg| leg.lot == id && leg.is_on_route && leg.sent_at != 0) {
             leg.imply_receipt(now);
@@ -148,15 +171,24 @@ impl State {
         self.close_account(t, id, spare);
         self.set_back(was, party.clone(), 0);
         let seconds = was.steps.iter().filter_map(Step::started_at).min().map_or(0, |since| now - since);
-        let gone: Vec<u32> = t.rejections.extract_if(.., |rejection| rejection.lot == id).map(|it| it.id).collect();
+        let gone: Vec<u32> =
+            t.rejections.extract_if(.., |rejection| rejection.lot == id).map(|it| it.id).collect();
         let last = last_started(was).unwrap_or(0);
         let dossier = self.record_mut(id);
         let record = dossier.lot_mut(id);
         record.count_until(now);
         let recorded: i64 = record.delays.iter().filter(|it| it.operation > 0).map(|it| it.seconds).sum();
         let seconds = seconds - recorded;
-        record.record(Delay { party: party.clone(), reason: WaitReason::NewPlace, operation: 0, disputed: 0, seconds });
-        dossier.disagreements.retain(|it| !gone.contains(&it.subject) && (it.lot != id || it.kind != DisagreementKind::Unsent));
+        record.record(Delay {
+            party: party.clone(),
+            reason: WaitReason::NewPlace,
+            operation: 0,
+            disputed: 0,
+            seconds,
+        });
+        dossier.disagreements.retain(|it| {
+            !gone.contains(&it.subject) && (it.lot != id || it.kind != DisagreementKind::Unsent)
+        });
         // As in the ledger, what was paid for the earlier work stands. Only the last operation's own pay is taken back.
         dossier.payments.retain(|paid| {
             let is_own_pay = matches!(paid.cause, PaymentCause::OwnRates | PaymentCause::ExtraCost);

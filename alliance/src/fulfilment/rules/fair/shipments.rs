@@ -36,8 +36,14 @@ impl State {
     /// Sets the count of an unsent transfer. A stage derives its own rest, and a loose transfer needs another.
     fn load(&self, t: &mut Traveller, x: usize, pieces: u32) -> Result<(), Refusal> {
         let leg = t.transfers[x].clone();
-        if pieces < leg.pieces && t.transfers.iter().filter(|other| other.lot == leg.lot).count() >= TRANSFERS_MAX {
-            let accepted = msg!("accepted-whole-rest", "{pieces}: this lot has too many transfers to split another", pieces = leg.pieces);
+        if pieces < leg.pieces
+            && t.transfers.iter().filter(|other| other.lot == leg.lot).count() >= TRANSFERS_MAX
+        {
+            let accepted = msg!(
+                "accepted-whole-rest",
+                "{pieces}: this lot has too many transfers to split another",
+                pieces = leg.pieces
+            );
             return Err(Refusal::of_field(Reason::InvalidField, "pieces", pieces, accepted));
         }
         t.transfers[x].pieces = pieces;
@@ -91,7 +97,13 @@ impl State {
         };
         if leg.cargo == Cargo::Parts && leg.is_on_route && is_owed && leg.send_by != 0 {
             let (party, seconds) = (leg.from.keeper.clone(), self.now - leg.send_by);
-            let delay = Delay { party, reason: WaitReason::Delivery, operation: leg.operation(), disputed: 0, seconds };
+            let delay = Delay {
+                party,
+                reason: WaitReason::Delivery,
+                operation: leg.operation(),
+                disputed: 0,
+                seconds,
+            };
             let record = self.record_mut(leg.lot).lot_mut(leg.lot);
             record.delays.retain(|earlier| earlier.reason != WaitReason::Delivery);
             record.record(delay);
@@ -107,7 +119,11 @@ impl State {
         leg.arranged_by = act.arranged_by.unwrap_or(leg.arranged_by);
         (leg.carrier, leg.tracking_number) = (act.carrier.clone(), act.tracking_number.clone());
         let (from, to) = (self.stop_name(&leg.from), self.stop_name(&leg.to));
-        t.log(self.now, act.subject, msg!("event-sent", "{pieces} pieces left {from} for {to}", pieces, from, to));
+        t.log(
+            self.now,
+            act.subject,
+            msg!("event-sent", "{pieces} pieces left {from} for {to}", pieces, from, to),
+        );
         if t.transfers[x].sent_at == 0 {
             self.load(t, x, pieces)?;
             self.depart(t, x, false);
@@ -120,7 +136,13 @@ impl State {
     }
 
     /// Records the receiver's count, or replaces an earlier one.
-    pub(super) fn count_arrival(&mut self, t: &mut Traveller, x: usize, field: &str, pieces: u32) -> Result<(), Refusal> {
+    pub(super) fn count_arrival(
+        &mut self,
+        t: &mut Traveller,
+        x: usize,
+        field: &str,
+        pieces: u32,
+    ) -> Result<(), Refusal> {
         let leg = t.transfers[x].clone();
         let least = if self.is_receipt_proven(t, &leg) { leg.pieces_received } else { 0 };
         check_count(field, pieces, least, self.sendable(t, x))?;
@@ -128,12 +150,17 @@ impl State {
             return Err(same_count(field, pieces));
         }
         let (to, sent) = (self.stop_name(&leg.to), leg.pieces);
-        t.log(self.now, leg.id, match pieces {
-            0 => msg!("event-not-received", "{to} reports that none of {sent} pieces arrived", to, sent),
-            _ => msg!("event-received", "{to} received {pieces} of {sent} pieces", to, pieces, sent),
-        });
+        t.log(
+            self.now,
+            leg.id,
+            match pieces {
+                0 => msg!("event-not-received", "{to} reports that none of {sent} pieces arrived", to, sent),
+                _ => msg!("event-received", "{to} received {pieces} of {sent} pieces", to, pieces, sent),
+            },
+        );
         // Nobody has said how many blanks left, or how many came back from an outside step.
-        let is_first_word = leg.sent_at == 0 && (leg.cargo == Cargo::Material || leg.from.keeper == leg.to.keeper);
+        let is_first_word =
+            leg.sent_at == 0 && (leg.cargo == Cargo::Material || leg.from.keeper == leg.to.keeper);
         if is_first_word && pieces > 0 || pieces > leg.pieces && !leg.from.is_buyer() {
             self.load(t, x, pieces)?;
         }
@@ -153,13 +180,20 @@ impl State {
     pub(super) fn is_receipt_proven(&self, t: &Traveller, leg: &Transfer) -> bool {
         let (Some(lot), k) = (self.bookings().get(&leg.lot), leg.operation()) else { return true };
         let record = self.record_of(leg.lot).lot(leg.lot);
-        let has_left = |other: &Transfer| other.is_in_stage(leg.lot, k) && other.from == leg.to && other.sent_at != 0 && other.leaves_treated() == (leg.position % 2 == 1);
+        let has_left = |other: &Transfer| {
+            other.is_in_stage(leg.lot, k)
+                && other.from == leg.to
+                && other.sent_at != 0
+                && other.leaves_treated() == (leg.position % 2 == 1)
+        };
         match leg.cargo {
             _ if leg.received_at == 0 => false,
             Cargo::Return => !leg.is_receipt_implied,
             _ if !leg.is_on_route => true,
             Cargo::Parts if self.work(lot.id, 0).is_none() => true,
-            Cargo::Parts if leg.is_receipt_implied && record.is_some_and(|it| it.is_acceptance_assumed) => false,
+            Cargo::Parts if leg.is_receipt_implied && record.is_some_and(|it| it.is_acceptance_assumed) => {
+                false
+            }
             Cargo::Parts => t.lots[usize::from(lot.id.lot())].accepted_at >= leg.received_at,
             _ => stage_of(lot) > k || t.transfers.iter().any(has_left),
         }
@@ -175,7 +209,11 @@ impl State {
             return Err(same_count("count", pieces));
         }
         let from = self.stop_name(&leg.from);
-        t.log(self.now, leg.id, msg!("event-sent-corrected", "{from} corrected the pieces sent to {pieces}", from, pieces));
+        t.log(
+            self.now,
+            leg.id,
+            msg!("event-sent-corrected", "{from} corrected the pieces sent to {pieces}", from, pieces),
+        );
         if is_unsent && pieces == 0 {
             self.escalate(t, leg.id);
             return Ok(());
@@ -194,7 +232,9 @@ impl State {
         }
         match self.record_of(t.booking).open_disagreement(leg.id) {
             // It admits that the receiver waited for pieces that had not left.
-            Some(_) if pieces == leg.pieces_received => self.settle_count(t, x, pieces, Some(leg.from.keeper)),
+            Some(_) if pieces == leg.pieces_received => {
+                self.settle_count(t, x, pieces, Some(leg.from.keeper))
+            }
             _ => self.compare_counts(t, x),
         }
     }
@@ -246,7 +286,11 @@ impl State {
     }
 
     /// The transfers that bring a job's pieces and that nobody has signed for.
-    pub(super) fn unsigned_for<'a>(&self, t: &'a Traveller, job: &'a Job) -> impl Iterator<Item = usize> + use<'a> {
+    pub(super) fn unsigned_for<'a>(
+        &self,
+        t: &'a Traveller,
+        job: &'a Job,
+    ) -> impl Iterator<Item = usize> + use<'a> {
         (0..t.transfers.len()).filter(|x| {
             let leg = &t.transfers[*x];
             leg.ends_stage(job.lot, job.first())
@@ -262,7 +306,12 @@ impl State {
         buyer_sends(&lot.order) || lot.is_remake || is_restarted || t.last_sent(lot.id).is_some()
     }
 
-    pub(super) fn name_processor(&mut self, t: &mut Traveller, x: usize, act: &FairAct) -> Result<(), Refusal> {
+    pub(super) fn name_processor(
+        &mut self,
+        t: &mut Traveller,
+        x: usize,
+        act: &FairAct,
+    ) -> Result<(), Refusal> {
         let processor = act.processor.clone().unwrap_or_default();
         lines("processor.name", &processor.name, 1, 100)?;
         text("processor.name", &processor.name, 1, 100)?;
@@ -271,7 +320,12 @@ impl State {
         text("processor.contact_phone", &processor.contact_phone, 0, 100)?;
         let leg = &t.transfers[x];
         let stop = if leg.to.outside_step.is_empty() { leg.from.clone() } else { leg.to.clone() };
-        let summary = msg!("event-processor-named", "{step} is done by {name}", step = stop.outside_step, name = processor.name);
+        let summary = msg!(
+            "event-processor-named",
+            "{step} is done by {name}",
+            step = stop.outside_step,
+            name = processor.name
+        );
         let named = &mut self.record_mut(t.booking).processors;
         named.retain(|known| known.stop != stop && t.transfers.iter().any(|leg| leg.to == known.stop));
         named.push(NamedStop { stop, processor });

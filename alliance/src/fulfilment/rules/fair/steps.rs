@@ -12,7 +12,8 @@ use crate::orders::arrange::Layout;
 impl FairAct {
     /// Refuses text and files that are missing or break a limit.
     pub fn check(&self) -> Result<(), Refusal> {
-        let needs_text = matches!(self.action, FairAction::ReportLost | FairAction::Rule | FairAction::StopJob);
+        let needs_text =
+            matches!(self.action, FairAction::ReportLost | FairAction::Rule | FairAction::StopJob);
         check_words(&self.text, needs_text, &self.files, false)
     }
 }
@@ -29,7 +30,13 @@ impl State {
         FairAction::ALL.iter().copied().filter(is_open).collect()
     }
 
-    fn permit_new(&self, t: &Traveller, party: &Party, action: FairAction, (subject, id): (Subject, u32)) -> Result<(), Denial> {
+    fn permit_new(
+        &self,
+        t: &Traveller,
+        party: &Party,
+        action: FairAction,
+        (subject, id): (Subject, u32),
+    ) -> Result<(), Denial> {
         use FairAction::*;
         require(matches!(party.role, Role::Buyer | Role::Member | Role::Operator), Denial::OtherParty)?;
         let dossier = self.dossier(t.booking).ok_or(Denial::Frozen)?;
@@ -39,7 +46,10 @@ impl State {
             (Subject::Lot(_) | Subject::HeldReport(_), Concede | Rule) => return Err(Denial::OtherSubject),
             (_, Concede) => match (dossier.open_disagreement(id), subject) {
                 (Some(found), _) => {
-                    require([&found.supplier, &found.objector].contains(&&party.account), Denial::OtherParty)?;
+                    require(
+                        [&found.supplier, &found.objector].contains(&&party.account),
+                        Denial::OtherParty,
+                    )?;
                     true
                 }
                 (None, Subject::Rejection(r)) => {
@@ -52,18 +62,25 @@ impl State {
                 require(party.role == Role::Operator, Denial::OtherParty)?;
                 let has_bill = self.ledger.bills().get(&t.booking).is_some();
                 dossier.open_disagreement(id).is_some()
-                    || has_bill && match subject {
-                        Subject::Transfer(x) => t.transfers[x].is_on_route && dossier.disagreement(id).is_some_and(|it| it.kind == DisagreementKind::Count),
-                        Subject::Rejection(r) => t.rejections[r].remedy.is_some(),
-                        _ => false,
-                    }
+                    || has_bill
+                        && match subject {
+                            Subject::Transfer(x) => {
+                                t.transfers[x].is_on_route
+                                    && dossier
+                                        .disagreement(id)
+                                        .is_some_and(|it| it.kind == DisagreementKind::Count)
+                            }
+                            Subject::Rejection(r) => t.rejections[r].remedy.is_some(),
+                            _ => false,
+                        }
             }
             (Subject::Transfer(x), _) => return self.permit_on_transfer(t, party, action, &t.transfers[x]),
             (Subject::Job(j), StopJob) => {
                 let (job, lot) = (&t.jobs[j], lot(t.jobs[j].lot)?);
                 require(job.is_current(), Denial::Ended)?;
                 let by_plant = party.acts_for(&job.account()).is_ok() && job.stage == JobStage::Running;
-                by_plant && self.can_stop(lot, job) || party.acts_for(&t.account()).is_ok() && self.buyer_may_stop(lot, job)
+                by_plant && self.can_stop(lot, job)
+                    || party.acts_for(&t.account()).is_ok() && self.buyer_may_stop(lot, job)
             }
             (Subject::Lot(id), DropRemake) => {
                 party.acts_for(&t.account())?;
@@ -79,19 +96,37 @@ impl State {
         require(is_open, Denial::Closed)
     }
 
-    fn permit_on_transfer(&self, t: &Traveller, party: &Party, action: FairAction, leg: &Transfer) -> Result<(), Denial> {
+    fn permit_on_transfer(
+        &self,
+        t: &Traveller,
+        party: &Party,
+        action: FairAction,
+        leg: &Transfer,
+    ) -> Result<(), Denial> {
         let is_open = match action {
             FairAction::ReportNotReceived => {
                 party.acts_for(&leg.to.keeper)?;
                 let lot = self.bookings().get(&leg.lot).ok_or(Denial::Unknown)?;
-                let is_due = || leg.ready_at != 0 && leg.cargo != Cargo::Material && (1..=self.now).contains(&if leg.is_on_route { self.sending_due(t, lot, leg) } else { leg.send_by });
+                let is_due = || {
+                    leg.ready_at != 0
+                        && leg.cargo != Cargo::Material
+                        && (1..=self.now).contains(&if leg.is_on_route {
+                            self.sending_due(t, lot, leg)
+                        } else {
+                            leg.send_by
+                        })
+                };
                 require(leg.sent_at != 0 || is_due(), Denial::TooEarly)?;
                 (leg.received_at == 0 || leg.is_receipt_implied) && !self.is_receipt_proven(t, leg)
             }
             FairAction::CorrectCount => {
                 party.acts_for(&leg.to.keeper).or(party.acts_for(&leg.from.keeper))?;
                 require(leg.sent_at != 0, Denial::TooEarly)?;
-                if corrects_receipt(party, leg) { self.may_recount(t, leg) } else { self.may_correct_sent(t, leg) }
+                if corrects_receipt(party, leg) {
+                    self.may_recount(t, leg)
+                } else {
+                    self.may_correct_sent(t, leg)
+                }
             }
             FairAction::ReportLost => {
                 party.acts_for(&leg.from.keeper)?;
@@ -111,13 +146,17 @@ impl State {
     /// Whether the receiver can replace its count: lower it until a later step proves it, or raise it while pieces are missing.
     fn may_recount(&self, t: &Traveller, leg: &Transfer) -> bool {
         let can_change_bill = leg.is_on_route && self.ledger.bills().get(&t.booking).is_some();
-        let is_short = leg.pieces_received < leg.pieces && (can_change_bill || self.leaving(leg) == leg.pieces);
+        let is_short =
+            leg.pieces_received < leg.pieces && (can_change_bill || self.leaving(leg) == leg.pieces);
         leg.received_at != 0 && (is_short || !self.is_receipt_proven(t, leg)) && !fault(Fault::CountIsFinal)
     }
 
     /// Whether the sender can replace its count: until the receiver's count has confirmed it, or a loss is settled.
     fn may_correct_sent(&self, t: &Traveller, leg: &Transfer) -> bool {
-        let is_past = self.bookings().get(&leg.lot).is_some_and(|lot| leg.is_on_route && stage_of(lot) > leg.operation());
+        let is_past = self
+            .bookings()
+            .get(&leg.lot)
+            .is_some_and(|lot| leg.is_on_route && stage_of(lot) > leg.operation());
         match self.record_of(leg.lot).disagreement(leg.id) {
             Some(found) => found.is_open() && (!is_past || leg.cargo == Cargo::Material),
             None => leg.received_at == 0 || leg.is_receipt_implied && !self.is_receipt_proven(t, leg),
@@ -125,22 +164,40 @@ impl State {
     }
 
     /// Whether a released action is permitted, where the fair rules differ; None where they do not.
-    pub(in crate::fulfilment::rules) fn permit_fair(&self, t: &Traveller, party: &Party, action: Action, subject: Subject) -> Option<Result<(), Denial>> {
+    pub(in crate::fulfilment::rules) fn permit_fair(
+        &self,
+        t: &Traveller,
+        party: &Party,
+        action: Action,
+        subject: Subject,
+    ) -> Option<Result<(), Denial>> {
         let dossier = self.dossier(t.booking)?;
         let lot = |id| self.bookings().get(&id);
         let (account, is_open) = match (subject, action) {
-            (Subject::Transfer(x), Action::Send) if self.is_unconfirmed(&t.transfers[x]) => (t.account(), true),
+            (Subject::Transfer(x), Action::Send) if self.is_unconfirmed(&t.transfers[x]) => {
+                (t.account(), true)
+            }
             // A second box, or the first after all.
-            (Subject::Transfer(x), Action::Receive) if t.transfers[x].pieces_received < t.transfers[x].pieces && t.transfers[x].received_at != 0 => {
+            (Subject::Transfer(x), Action::Receive)
+                if t.transfers[x].pieces_received < t.transfers[x].pieces
+                    && t.transfers[x].received_at != 0 =>
+            {
                 (t.transfers[x].to.keeper.clone(), self.may_recount(t, &t.transfers[x]))
             }
-            (Subject::Lot(id), Action::AcceptParts | Action::RejectParts) if lot(id)?.status == Status::Completed => {
+            (Subject::Lot(id), Action::AcceptParts | Action::RejectParts)
+                if lot(id)?.status == Status::Completed =>
+            {
                 (t.account(), self.inspectable(t, lot(id)?) > 0)
             }
-            (Subject::Rejection(r), Action::Remake | Action::Credit | Action::Object) if t.rejections[r].remedy.is_some() => {
+            (Subject::Rejection(r), Action::Remake | Action::Credit | Action::Object)
+                if t.rejections[r].remedy.is_some() =>
+            {
                 let id = t.rejections[r].id;
                 let is_open = match action {
-                    Action::Object => dossier.mark(id, MarkKind::CreditAssumed).is_some() && self.ledger.bills().get(&t.booking).is_some(),
+                    Action::Object => {
+                        dossier.mark(id, MarkKind::CreditAssumed).is_some()
+                            && self.ledger.bills().get(&t.booking).is_some()
+                    }
                     _ => dossier.open_disagreement(id).is_some(),
                 };
                 (t.job(t.rejections[r].job)?.account(), is_open)
@@ -149,9 +206,12 @@ impl State {
                 let (job, lot) = (&t.jobs[j], lot(t.jobs[j].lot)?);
                 let is_open = match action {
                     Action::Object => {
-                        dossier.mark(job.id, MarkKind::FirstArticleRejected).is_some() && dossier.open_disagreement(job.id).is_none()
+                        dossier.mark(job.id, MarkKind::FirstArticleRejected).is_some()
+                            && dossier.open_disagreement(job.id).is_none()
                     }
-                    Action::ReportMaterialMissing => self.missing_from(t, lot, job).is_some_and(|at| at <= self.now),
+                    Action::ReportMaterialMissing => {
+                        self.missing_from(t, lot, job).is_some_and(|at| at <= self.now)
+                    }
                     _ => return None,
                 };
                 (job.account(), is_open)
@@ -164,17 +224,32 @@ impl State {
     /// From when a plant can report that it has nothing to start a job with.
     pub(in crate::fulfilment) fn missing_from(&self, t: &Traveller, lot: &Booking, job: &Job) -> Option<i64> {
         let k = job.first();
-        let is_waiting = job.stage == JobStage::Accepted && job.counter.is_none() && stage_of(lot) == k && !is_running(lot);
+        let is_waiting = job.stage == JobStage::Accepted
+            && job.counter.is_none()
+            && stage_of(lot) == k
+            && !is_running(lot);
         let start = lot.steps.get(k as usize).filter(|_| is_waiting)?.place.as_ref()?.start;
         let legs: Vec<&Transfer> = self.unsigned_for(t, job).map(|x| &t.transfers[x]).collect();
-        let sent = legs.iter().filter(|leg| leg.sent_at != 0).map(|leg| self.arrival(leg).min(start.max(leg.sent_at))).min();
-        let is_disputed = t.route(lot.id).any(|leg| leg.is_in_stage(lot.id, k) && self.leaving(leg) > leg.arriving());
-        let unsent = || legs.iter().filter(|_| !is_disputed).map(|leg| self.sending_due(t, lot, leg).max(start)).min();
+        let sent = legs
+            .iter()
+            .filter(|leg| leg.sent_at != 0)
+            .map(|leg| self.arrival(leg).min(start.max(leg.sent_at)))
+            .min();
+        let is_disputed =
+            t.route(lot.id).any(|leg| leg.is_in_stage(lot.id, k) && self.leaving(leg) > leg.arriving());
+        let unsent =
+            || legs.iter().filter(|_| !is_disputed).map(|leg| self.sending_due(t, lot, leg).max(start)).min();
         sent.or_else(unsent)
     }
 
     /// Applies a released action that the fair rules handle themselves; None for any other.
-    pub(in crate::fulfilment) fn take_fair_step(&mut self, t: &mut Traveller, subject: Subject, act: &Act, layout: &Layout) -> Option<Result<(), Refusal>> {
+    pub(in crate::fulfilment) fn take_fair_step(
+        &mut self,
+        t: &mut Traveller,
+        subject: Subject,
+        act: &Act,
+        layout: &Layout,
+    ) -> Option<Result<(), Refusal>> {
         self.dossier(t.booking)?;
         Some(match (subject, act.action) {
             (Subject::Transfer(x), Action::Send) => self.send_pieces(t, x, act),
@@ -190,7 +265,8 @@ impl State {
                 Ok(())
             }
             (Subject::Job(_), Action::SubmitFirstArticle) if act.files.is_empty() => {
-                let accepted = msg!("accepted-first-article-files", "at least one photo or report of the first article");
+                let accepted =
+                    msg!("accepted-first-article-files", "at least one photo or report of the first article");
                 Err(Refusal::of_field(Reason::InvalidField, "files", 0, accepted))
             }
             (Subject::Job(_), Action::SubmitFirstArticle) => {
@@ -215,31 +291,42 @@ impl State {
     pub(in crate::fulfilment) fn as_fair_act(&self, act: &Act) -> Option<FairAct> {
         let t = self.traveller(act.booking).filter(|_| self.is_fair(act.booking))?;
         let action = match (t.subject(act.subject)?, act.action) {
-            (Subject::Job(j), Action::DeclineJob) if t.jobs[j].stage == JobStage::Running => FairAction::StopJob,
+            (Subject::Job(j), Action::DeclineJob) if t.jobs[j].stage == JobStage::Running => {
+                FairAction::StopJob
+            }
             _ => return None,
         };
-        let (text, files, count) = (act.text.clone(), act.files.clone(), (act.pieces > 0).then_some(act.pieces));
+        let (text, files, count) =
+            (act.text.clone(), act.files.clone(), (act.pieces > 0).then_some(act.pieces));
         Some(FairAct { text, files, count, ..FairAct::new(act.booking, action, act.subject) })
     }
 
     pub(crate) fn act_fairly(&mut self, caller: &Caller, act: &FairAct) -> Result<(), Refusal> {
         self.require_format(Format::V18, "this step")?;
         let words = Words { action: None, text: &act.text, files: &act.files };
-        let permit = |state: &State, t: &Traveller, party: &Party, subject| state.permit_new(t, party, act.action, (subject, act.subject));
+        let permit = |state: &State, t: &Traveller, party: &Party, subject| {
+            state.permit_new(t, party, act.action, (subject, act.subject))
+        };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, party, subject| {
             act.check()?;
             match (subject, act.action) {
                 (_, FairAction::Concede) => state.concede(t, &party.account, subject, act.subject),
                 (_, FairAction::Rule) => state.rule(t, subject, act),
-                (Subject::Transfer(x), FairAction::ReportNotReceived) => state.count_arrival(t, x, "count", 0),
+                (Subject::Transfer(x), FairAction::ReportNotReceived) => {
+                    state.count_arrival(t, x, "count", 0)
+                }
                 (Subject::Transfer(x), FairAction::ReportLost) => state.report_lost(t, x, counted(act)?),
                 (Subject::Transfer(x), FairAction::NameProcessor) => state.name_processor(t, x, act),
-                (Subject::Transfer(x), _) if corrects_receipt(party, &t.transfers[x]) => state.count_arrival(t, x, "count", counted(act)?),
+                (Subject::Transfer(x), _) if corrects_receipt(party, &t.transfers[x]) => {
+                    state.count_arrival(t, x, "count", counted(act)?)
+                }
                 (Subject::Transfer(x), _) => state.correct_sent(t, x, counted(act)?),
                 (Subject::Job(j), _) => state.stop_job(t, j, act.count, party.account.is_buyer()),
-                (Subject::Lot(id), _) => {
-                    state.drop_remake(t, id, msg!("event-remake-dropped", "The buyer dropped the remake; its pieces stay credited"))
-                }
+                (Subject::Lot(id), _) => state.drop_remake(
+                    t,
+                    id,
+                    msg!("event-remake-dropped", "The buyer dropped the remake; its pieces stay credited"),
+                ),
                 (Subject::Rejection(r), _) => {
                     state.request_return(t, r);
                     Ok(())
@@ -255,7 +342,11 @@ impl State {
         for found in dossier.disagreements.iter().filter(|found| found.is_open()) {
             let subject = t.subject(found.subject);
             let plant = |account: &Account| match subject? {
-                Subject::Transfer(x) => [&t.transfers[x].from, &t.transfers[x].to].into_iter().find(|stop| stop.keeper == *account)?.plant.as_ref(),
+                Subject::Transfer(x) => [&t.transfers[x].from, &t.transfers[x].to]
+                    .into_iter()
+                    .find(|stop| stop.keeper == *account)?
+                    .plant
+                    .as_ref(),
                 Subject::Rejection(r) => Some(&t.job(t.rejections[r].job)?.plant),
                 _ => Some(&t.job(found.subject)?.plant),
             };
@@ -268,19 +359,34 @@ impl State {
             }
             for account in [&found.supplier, &found.objector] {
                 lines.plant = plant(account);
-                let kind = if found.kind == DisagreementKind::Unsent && account == asked { TodoKind::Send } else { TodoKind::ResolveDispute };
-                lines.add(account, kind, found.answer_by, account != asked || found.is_escalated && kind != TodoKind::Send);
+                let kind = if found.kind == DisagreementKind::Unsent && account == asked {
+                    TodoKind::Send
+                } else {
+                    TodoKind::ResolveDispute
+                };
+                lines.add(
+                    account,
+                    kind,
+                    found.answer_by,
+                    account != asked || found.is_escalated && kind != TodoKind::Send,
+                );
             }
         }
         for job in t.jobs.iter().filter(|job| job.stage < JobStage::Finished) {
             let Some(lot) = self.bookings().get(&job.lot) else { continue };
-            let mut lines = Lines { all, lot: job.lot, subject: job.id, operation: 0, plant: Some(&job.plant) };
+            let mut lines =
+                Lines { all, lot: job.lot, subject: job.id, operation: 0, plant: Some(&job.plant) };
             // The API shows these lines as a choice to stop.
             if job.counter.is_none() && self.buyer_may_stop(lot, job) {
                 lines.add(&t.account(), TodoKind::DecideUnplaced, 0, false);
             }
             if let Some(excuse) = self.excuse(lot, job).filter(|_| self.can_stop(lot, job)) {
-                lines.add(&job.account(), TodoKind::DecideUnplaced, 0, excuse == Excuse::Breakdown && job.counter.is_some());
+                lines.add(
+                    &job.account(),
+                    TodoKind::DecideUnplaced,
+                    0,
+                    excuse == Excuse::Breakdown && job.counter.is_some(),
+                );
             }
         }
         for todo in all.iter_mut().filter(|todo| !todo.is_waiting) {
@@ -298,14 +404,21 @@ impl State {
                 let is_owed = todo.operation > 0 || self.must_send(t, lot);
                 todo.is_waiting = lacks_plant || is_owed && self.held_at(t, lot, todo.operation, &plant) == 0;
             }
-            (TodoKind::Send, Subject::Transfer(x)) if t.transfers[x].is_on_route && t.transfers[x].sent_at == 0 => {
+            (TodoKind::Send, Subject::Transfer(x))
+                if t.transfers[x].is_on_route && t.transfers[x].sent_at == 0 =>
+            {
                 todo.is_waiting = lacks_plant && t.transfers[x].from.is_buyer();
             }
             (TodoKind::SubmitFirstArticle, _) => {
-                let (k, place) = (todo.operation as usize, lot.steps[todo.operation as usize].place.as_ref()?);
-                let first_s = price::reckon(&lot.order.route[k], 1, &self.stations().get(&place.machine)?.machine).work_s;
-                let approval_s = lot.order.options.as_ref().map_or(0, |options| i64::from(options.first_article_s));
-                todo.due = (place.start + place.changeover_s + first_s - approval_s).min(record.finish_by.max(place.start));
+                let (k, place) =
+                    (todo.operation as usize, lot.steps[todo.operation as usize].place.as_ref()?);
+                let first_s =
+                    price::reckon(&lot.order.route[k], 1, &self.stations().get(&place.machine)?.machine)
+                        .work_s;
+                let approval_s =
+                    lot.order.options.as_ref().map_or(0, |options| i64::from(options.first_article_s));
+                todo.due = (place.start + place.changeover_s + first_s - approval_s)
+                    .min(record.finish_by.max(place.start));
             }
             _ => {}
         }

@@ -108,7 +108,9 @@ impl State {
         let (mut stock, step) = (self.stock(t, lot, 0), &lot.steps[0]);
         let earlier = self.record_of(lot.id).lot(lot.id).map_or(0, |record| record.scrapped_before);
         let made = match step.progress {
-            Progress::Finished { pieces_good, .. } => i64::from(pieces_good) + i64::from(step.pieces_scrapped.saturating_sub(earlier)),
+            Progress::Finished { pieces_good, .. } => {
+                i64::from(pieces_good) + i64::from(step.pieces_scrapped.saturating_sub(earlier))
+            }
             _ => 0,
         };
         if let Some(plant) = self.stop_of_step(step) {
@@ -150,11 +152,13 @@ impl State {
 
     /// Replaces a lot's unsent transfers by those that the stages from `first` on need. One that is still needed keeps its id.
     pub(super) fn plan_transfers(&self, t: &mut Traveller, lot: &Booking, first: u32) {
-        let is_derived = |leg: &mut Transfer| leg.lot == lot.id && leg.sent_at == 0 && leg.position != OFF_ACCOUNT;
+        let is_derived =
+            |leg: &mut Transfer| leg.lot == lot.id && leg.sent_at == 0 && leg.position != OFF_ACCOUNT;
         let mut planned: Vec<Transfer> = t.transfers.extract_if(.., is_derived).collect();
         for Need { position, from, to, pieces, is_return } in self.needs(t, lot, first) {
             let key = (position, &from, &to, !is_return);
-            let known = planned.iter().position(|leg| (leg.position, &leg.from, &leg.to, leg.is_on_route) == key);
+            let known =
+                planned.iter().position(|leg| (leg.position, &leg.from, &leg.to, leg.is_on_route) == key);
             let mut leg = known.map(|at| planned.remove(at)).unwrap_or_else(|| {
                 let payer = self.detour_payer(t, lot, position, (&from, &to));
                 let leg = Transfer::new(t.next_subject(), lot.id, Cargo::Material, from, to);
@@ -180,12 +184,21 @@ impl State {
     }
 
     /// Who pays for a trip that a move has added. A member pays for moving pieces between its own plants.
-    fn detour_payer(&self, t: &Traveller, lot: &Booking, position: u32, ends: (&Stop, &Stop)) -> Option<Account> {
+    fn detour_payer(
+        &self,
+        t: &Traveller,
+        lot: &Booking,
+        position: u32,
+        ends: (&Stop, &Stop),
+    ) -> Option<Account> {
         let (from, to) = ends;
         let was_brought = |leg: &Transfer| leg.sent_at != 0 && leg.position == position && leg.to == *from;
-        let is_detour = from.plant.is_some() && to.plant.is_some() && (position == 1 || t.route(lot.id).any(was_brought));
+        let is_detour =
+            from.plant.is_some() && to.plant.is_some() && (position == 1 || t.route(lot.id).any(was_brought));
         let liable = t.lots.get(usize::from(lot.id.lot())).and_then(|tracked| tracked.liable.clone());
-        is_detour.then(|| if from.keeper == to.keeper { from.keeper.clone() } else { liable.unwrap_or(Account::Fee) })
+        is_detour.then(|| {
+            if from.keeper == to.keeper { from.keeper.clone() } else { liable.unwrap_or(Account::Fee) }
+        })
     }
 
     /// Takes a lot's transfers off its account, because it starts again with other material. What is `left` goes back.
@@ -196,21 +209,25 @@ impl State {
         }
         for Holding { stop, pieces, .. } in left {
             let leg = Transfer::new(0, lot, Cargo::Return, stop, buyer_stop(t));
-            self.add_loose_transfer(t, Transfer { pieces: pieces as u32, arranged_by: Arranger::Receiver, ..leg });
+            self.add_loose_transfer(
+                t,
+                Transfer { pieces: pieces as u32, arranged_by: Arranger::Receiver, ..leg },
+            );
         }
         t.lot_mut(lot).is_restarted = true;
         let scrapped = self.bookings().get(&lot).map_or(0, |lot| lot.steps[0].pieces_scrapped);
         let dossier = self.record_mut(lot);
         dossier.losses.retain(|loss| loss.lot != lot);
         let record = dossier.lot_mut(lot);
- (record.inspected, record.scrapped_before) = (0, scrapped);
+        (record.inspected, record.scrapped_before) = (0, scrapped);
     }
 
     /// Adds a transfer that no stage accounts for. Returns its id.
     pub(super) fn add_loose_transfer(&self, t: &mut Traveller, mut leg: Transfer) -> u32 {
         let answer_s = self.fulfilment_rules().answer_s;
         leg.send_by = self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), self.now, answer_s);
-        (leg.id, leg.is_on_route, leg.position, leg.ready_at) = (t.next_subject(), false, OFF_ACCOUNT, self.now);
+        (leg.id, leg.is_on_route, leg.position, leg.ready_at) =
+            (t.next_subject(), false, OFF_ACCOUNT, self.now);
         t.transfers.push(leg);
         t.subjects_given
     }
@@ -255,7 +272,9 @@ fn stage_needs(
     needs: &mut Vec<Need>,
 ) {
     let is_there = |held: &Holding| held.is_treated && Some(&held.stop) == to;
-    stock.sort_by_key(|held| (!is_there(held), held.stop.is_buyer(), !held.is_treated, held.stop.outside_step.is_empty()));
+    stock.sort_by_key(|held| {
+        (!is_there(held), held.stop.is_buyer(), !held.is_treated, held.stop.outside_step.is_empty())
+    });
     let mut onward = Vec::new();
     for held in stock {
         let pieces = held.pieces.min(wanted);
@@ -263,7 +282,8 @@ fn stage_needs(
         if pieces > 0 && !is_there(&held) {
             let mut from = held.stop.clone();
             if !held.is_treated && from.outside_step.is_empty() {
-                let outside = Stop { plant: None, outside_step: outside_step(lot, k).to_owned(), ..from.clone() };
+                let outside =
+                    Stop { plant: None, outside_step: outside_step(lot, k).to_owned(), ..from.clone() };
                 let from = std::mem::replace(&mut from, outside.clone());
                 needs.push(Need { position: 2 * k, from, to: outside, pieces, is_return: false });
             }

@@ -25,7 +25,9 @@ impl State {
             () if asks(&[TodoKind::InspectParts]) => OrderStage::ToInspect,
             () if asks(&[TodoKind::AnswerRejection, TodoKind::ResolveDispute]) => OrderStage::ToResolve,
             () if is_open(true) => OrderStage::Remaking,
-            () if t.transfers.iter().any(|leg| leg.cargo == Cargo::Parts && leg.received_at == 0) => OrderStage::InDelivery,
+            () if t.transfers.iter().any(|leg| leg.cargo == Cargo::Parts && leg.received_at == 0) => {
+                OrderStage::InDelivery
+            }
             () if asks(&[TodoKind::ResolveShort]) => OrderStage::ToResolve,
             () if Whole::of(&lots)?.status() == Status::Cancelled => OrderStage::Cancelled,
             () => OrderStage::Accepted,
@@ -43,13 +45,19 @@ impl State {
         let (good, dossier) = (good_pieces(lot), self.record_of(lot.id));
         let rejections = || t.rejections.iter().filter(|rejection| rejection.lot == lot.id);
         let written_off: u32 = rejections().map(|rejection| dossier.lost(rejection.id)).sum();
-        let is_undecided = |it: &&Rejection| it.remedy.is_none() || dossier.open_disagreement(it.id).is_some();
-        let contested: u32 = rejections().filter(is_undecided).map(|it| it.pieces - dossier.lost(it.id)).sum();
-        let legs = t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, stage_of(lot)) && leg.sent_at != 0);
+        let is_undecided =
+            |it: &&Rejection| it.remedy.is_none() || dossier.open_disagreement(it.id).is_some();
+        let contested: u32 =
+            rejections().filter(is_undecided).map(|it| it.pieces - dossier.lost(it.id)).sum();
+        let legs =
+            t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, stage_of(lot)) && leg.sent_at != 0);
         let on_the_road: u32 = legs.map(|leg| self.leaving(leg) - leg.pieces_received).sum();
         let (contested, quantity) = (contested.min(good), lot.order.quantity as u32);
         let (in_transit, written_off) = (on_the_road.min(good - contested), written_off.min(quantity - good));
-        let returned = t.transfers.iter().rfind(|leg| leg.lot == lot.id && leg.sent_at != 0 && lot.status == Status::Cancelled);
+        let returned = t
+            .transfers
+            .iter()
+            .rfind(|leg| leg.lot == lot.id && leg.sent_at != 0 && lot.status == Status::Cancelled);
         Whereabouts {
             location: returned.map_or_else(|| self.location(t, lot), |leg| leg.to.clone()),
             there: good - contested - in_transit,
@@ -57,6 +65,13 @@ impl State {
             lost: quantity - good - written_off,
             rejected: contested + written_off,
         }
+    }
+
+    /// The pieces that an operation is to make: the lot's, or fewer if its plant has counted fewer.
+    pub fn pieces_to_work(&self, t: &Traveller, lot: &Booking, k: u32) -> u32 {
+        let job = t.job_of(lot.id, k).filter(|_| self.is_fair(lot.id) && stage_of(lot) == k);
+        let held = job.map(|job| self.held_at(t, lot, k, &plant_stop(&job.plant, &job.member)));
+        pieces_to(lot, k).min(held.filter(|held| *held > 0).unwrap_or(u32::MAX))
     }
 
     /// The pieces of a job's lot that its plant holds by the account.
@@ -69,15 +84,20 @@ impl State {
     /// What a company bears of a lot's cost above its promise, without VAT and fee.
     pub fn own_cost_fen(&self, t: &Traveller, lot: &Booking, account: &Account) -> i64 {
         let debts = t.lots.get(usize::from(lot.id.lot())).into_iter().flat_map(|tracked| &tracked.debts);
-        let fen = debts.filter(|debt| debt.payer == *account && lot.status != Status::Cancelled).map(|debt| debt.fen).sum();
+        let fen = debts
+            .filter(|debt| debt.payer == *account && lot.status != Status::Cancelled)
+            .map(|debt| debt.fen)
+            .sum();
         lot.net_pay_fen(fen)
     }
 
     /// What a company can expect from a booking beyond what is posted, with the sign of its statement.
     pub fn expected_fen(&self, t: &Traveller, account: &Account) -> i64 {
-        let one_off = |job: &Job| if job.is_current() { job.one_off_fen - job.one_off_charged_fen } else { 0 };
+        let one_off =
+            |job: &Job| if job.is_current() { job.one_off_fen - job.one_off_charged_fen } else { 0 };
         let mut fen = 0;
-        for lot in self.lots(&t.booking).iter().filter(|lot| lot.is_open() || self.withholds_charges(lot.id)) {
+        for lot in self.lots(&t.booking).iter().filter(|lot| lot.is_open() || self.withholds_charges(lot.id))
+        {
             let jobs = t.jobs.iter().filter(|job| job.lot == lot.id && job.is_current());
             if account.is_buyer() {
                 fen += self.uncharged_fen(lot) + jobs.map(one_off).sum::<i64>();
@@ -86,12 +106,18 @@ impl State {
             for job in jobs.filter(|job| job.account() == *account) {
                 let works = job.operations.iter().filter_map(|k| Some((*k, self.work(lot.id, *k)?)));
                 let unpaid = works.filter(|(_, work)| work.machining.posted.is_none());
-                let pay = unpaid.map(|(k, work)| share(work.machining.quoted_fen, lot.pieces_for(k), lot.order.quantity));
+                let pay = unpaid
+                    .map(|(k, work)| share(work.machining.quoted_fen, lot.pieces_for(k), lot.order.quantity));
                 fen += lot.net_pay_fen(pay.sum::<i64>() + one_off(job));
             }
             for leg in t.route(lot.id).filter(|leg| leg.payer.is_none() && leg.arranger() == *account) {
-                let trip = self.work(lot.id, leg.operation()).map(|work| &work.trip).filter(|_| leg.position % 2 == 1);
-                fen += trip.filter(|trip| trip.posted.is_none()).map_or(0, |trip| lot.net_of_vat_fen(trip.quoted_fen));
+                let trip = self
+                    .work(lot.id, leg.operation())
+                    .map(|work| &work.trip)
+                    .filter(|_| leg.position % 2 == 1);
+                fen += trip
+                    .filter(|trip| trip.posted.is_none())
+                    .map_or(0, |trip| lot.net_of_vat_fen(trip.quoted_fen));
             }
             let works = || (0..lot.steps.len() as u32).filter_map(|k| self.work(lot.id, k));
             let quoted = |work: &crate::ledger::Work| work.machining.quoted_fen + work.trip.quoted_fen;
@@ -108,6 +134,7 @@ impl State {
         let is_unsent = |leg: &Transfer| leg.to.is_buyer() && leg.sent_at == 0;
         self.is_fair(id)
             && is_made
-            && (lots.iter().any(|lot| lot.is_open()) || self.traveller(id).is_some_and(|t| t.transfers.iter().any(is_unsent)))
+            && (lots.iter().any(|lot| lot.is_open())
+                || self.traveller(id).is_some_and(|t| t.transfers.iter().any(is_unsent)))
     }
 }

@@ -23,7 +23,8 @@ fn allow(party: Account, reason: WaitReason, until: i64) -> Allowance {
 impl State {
     /// Counts the time since the last entry, and works out the turns from now on.
     pub(super) fn follow_waiting(&mut self, t: &Traveller, lot: &Booking) {
-        let (now, has_claim) = (self.now, self.ledger.bills().get(&t.booking).is_some_and(|bill| bill.broken.is_some()));
+        let (now, has_claim) =
+            (self.now, self.ledger.bills().get(&t.booking).is_some_and(|bill| bill.broken.is_some()));
         let running = last_started(lot).filter(|_| is_running(lot) && lot.is_open());
         let running_since = running.and_then(|k| lot.steps[k as usize].started_at()).unwrap_or(0);
         let finish_by = running.and_then(|k| self.agreed_end(lot, k)).unwrap_or(0);
@@ -33,7 +34,8 @@ impl State {
             (record.running_since, record.finish_by) = (running_since, finish_by);
         }
         // A new promise allows for every delay so far, but for those that still earn a credit under the old one.
-        if std::mem::replace(&mut record.promised_by, lot.promise.by).clamp(0, lot.promise.by) != lot.promise.by
+        if std::mem::replace(&mut record.promised_by, lot.promise.by).clamp(0, lot.promise.by)
+            != lot.promise.by
             && !record.turns.is_empty()
         {
             record.delays.retain(|delay| has_claim && !delay.party.is_buyer());
@@ -55,12 +57,20 @@ impl State {
     fn turns(&self, t: &Traveller, lot: &Booking) -> Vec<Turn> {
         let (operation, dossier) = (stage_of(lot), self.record_of(lot.id));
         let Some(Allowance { party, reason, until }) = self.allowance(t, lot) else { return Vec::new() };
-        let turn = |from, party: &Account, reason, disputed, is_overdue| Turn { from, party: party.clone(), reason, operation, disputed, is_overdue };
+        let turn = |from, party: &Account, reason, disputed, is_overdue| Turn {
+            from,
+            party: party.clone(),
+            reason,
+            operation,
+            disputed,
+            is_overdue,
+        };
         let mut turns = vec![turn(0, &party, reason, 0, false)];
         let place = lot.steps.get(operation as usize).map(|step| step.place.as_ref());
         let start = place.flatten().map_or(LATEST, |place| place.start);
         if place.is_some() && !is_running(lot) {
-            let (earliest, end) = (earliest_start(lot, operation), if until == 0 { start } else { start.min(until) });
+            let (earliest, end) =
+                (earliest_start(lot, operation), if until == 0 { start } else { start.min(until) });
             for setback in dossier.lot(lot.id).into_iter().flat_map(|record| &record.setbacks) {
                 let was = setback.starts.get(operation as usize).filter(|was| **was != 0);
                 let from = was.map_or(LATEST, |was| earliest.max(*was).max(turns[turns.len() - 1].from));
@@ -72,11 +82,16 @@ impl State {
                 turns.push(turn(end, &party, reason, 0, false));
             }
             // The buyer earns no credit while the plant finds new time for material that came late.
-            if operation == 0 && reason == WaitReason::Start && until > start && self.is_material_late(t, lot, start) {
+            if operation == 0
+                && reason == WaitReason::Start
+                && until > start
+                && self.is_material_late(t, lot, start)
+            {
                 turns.push(turn(start, &t.account(), WaitReason::NewPlace, 0, true));
             }
         }
-        let mut open = dossier.disagreements.iter().filter(|found| found.lot == lot.id && found.is_about_pieces());
+        let mut open =
+            dossier.disagreements.iter().filter(|found| found.lot == lot.id && found.is_about_pieces());
         let blocking = open.find(|found| match t.subject(found.subject) {
             Some(Subject::Transfer(x)) => {
                 found.kind == DisagreementKind::Count
@@ -93,7 +108,9 @@ impl State {
                 turns.retain(|turn| turn.from < from);
                 turns.push(turn(from, &Account::Fee, WaitReason::Disagreement, found.subject, true));
             }
-            None if until != 0 => turns.push(turn(until.max(turns[turns.len() - 1].from), &party, reason, 0, true)),
+            None if until != 0 => {
+                turns.push(turn(until.max(turns[turns.len() - 1].from), &party, reason, 0, true))
+            }
             None => {}
         }
         turns
@@ -138,7 +155,8 @@ impl State {
                 let at = arrivals.map(|leg| self.arrival(leg)).fold(earliest_start(lot, k), i64::max);
                 let restart_s = self.fulfilment_rules().offer_ahead_s;
                 let is_late = at > place.start + STAYS_S;
-                let until = if is_late { self.working_after(Some(&job.plant), at, restart_s) } else { place.start };
+                let until =
+                    if is_late { self.working_after(Some(&job.plant), at, restart_s) } else { place.start };
                 allow(job.account(), WaitReason::Start, until)
             }
         })
@@ -153,11 +171,16 @@ impl State {
         let fair = match brought.map(|other| other.sent_at).max().filter(|at| *at != 0) {
             _ if leg.to.is_buyer() => leg.send_by,
             Some(at) if !leg.from.outside_step.is_empty() => {
-                let wait_s = k.checked_sub(1).map_or(lot.order.wait_before_s, |k| lot.order.route[k as usize].wait_s);
+                let wait_s =
+                    k.checked_sub(1).map_or(lot.order.wait_before_s, |k| lot.order.route[k as usize].wait_s);
                 at + wait_s
             }
             // The buyer could not expect to send this material when it booked.
-            _ if leg.from.is_buyer() && (lot.is_remake || leg.ready_at > lot.created_at.max(lot.amended_at) && t.lots[usize::from(lot.id.lot())].is_restarted) => {
+            _ if leg.from.is_buyer()
+                && (lot.is_remake
+                    || leg.ready_at > lot.created_at.max(lot.amended_at)
+                        && t.lots[usize::from(lot.id.lot())].is_restarted) =>
+            {
                 after(leg.ready_at, rules.answer_s)
             }
             _ if leg.from.is_buyer() => 0,
@@ -194,7 +217,8 @@ impl State {
 
     /// Records that `party` has cost a lot the places that it had as `was`.
     pub(super) fn set_back(&mut self, was: &Booking, party: Account, disputed: u32) {
-        let starts = was.steps.iter().map(|step| step.place.as_ref().map_or(0, |place| place.start)).collect();
+        let starts =
+            was.steps.iter().map(|step| step.place.as_ref().map_or(0, |place| place.start)).collect();
         let setbacks = &mut self.record_mut(was.id).lot_mut(was.id).setbacks;
         if setbacks.last().is_none_or(|last: &Setback| last.starts != starts) {
             setbacks.push(Setback { party, disputed, starts });
@@ -204,7 +228,9 @@ impl State {
 
     /// Records who is behind a disturbance that the present entry has put on a lot.
     pub(super) fn follow_disturbance(&mut self, t: &Traveller, lot: &Booking) {
-        let Some(was) = self.bookings().was(&lot.id).filter(|was| was.disturbances != lot.disturbances).cloned() else {
+        let Some(was) =
+            self.bookings().was(&lot.id).filter(|was| was.disturbances != lot.disturbances).cloned()
+        else {
             return;
         };
         let has_slipped = was.steps.iter().zip(&lot.steps).any(|(old, new)| {
@@ -219,7 +245,12 @@ impl State {
             // A plant that starts late because the pieces came late passes that delay on.
             DisturbanceKind::LatePart => {
                 let delays = self.record_of(lot.id).lot(lot.id).map(|record| record.delays_at(self.now));
-                delays.into_iter().flatten().max_by_key(|delay| delay.seconds).map(|delay| delay.party).or(member)
+                delays
+                    .into_iter()
+                    .flatten()
+                    .max_by_key(|delay| delay.seconds)
+                    .map(|delay| delay.party)
+                    .or(member)
             }
             _ => member,
         };
@@ -232,8 +263,11 @@ impl State {
         let record = self.record_mut(leg.lot).lot_mut(leg.lot);
         record.count_until(now);
         for delay in record.delays.iter_mut().filter(|_| is_waiting && leg.is_on_route) {
-            if (delay.reason, delay.operation, &delay.party) == (WaitReason::Start, leg.operation(), &leg.to.keeper) {
-                (delay.party, delay.reason, delay.disputed) = (Account::Fee, WaitReason::Disagreement, leg.id);
+            if (delay.reason, delay.operation, &delay.party)
+                == (WaitReason::Start, leg.operation(), &leg.to.keeper)
+            {
+                (delay.party, delay.reason, delay.disputed) =
+                    (Account::Fee, WaitReason::Disagreement, leg.id);
             }
         }
     }
@@ -241,17 +275,27 @@ impl State {
     /// The time that is recorded on a lot until now, against the parties that `counts` accepts.
     pub(super) fn delay_s(&self, lot: BookingId, counts: impl Fn(&Delay) -> bool) -> i64 {
         let record = self.dossier(lot).and_then(|dossier| dossier.lot(lot));
-        record.into_iter().flat_map(|record| record.delays_at(self.now)).filter(counts).map(|delay| delay.seconds).sum()
+        record
+            .into_iter()
+            .flat_map(|record| record.delays_at(self.now))
+            .filter(counts)
+            .map(|delay| delay.seconds)
+            .sum()
     }
 
     /// The delay that the buyer has caused itself, on a booking's most delayed lot.
     pub(crate) fn buyers_delay_s(&self, id: BookingId) -> i64 {
-        self.lots(&id).iter().map(|lot| self.delay_s(lot.id, |delay| delay.party.is_buyer())).max().unwrap_or(0)
+        self.lots(&id)
+            .iter()
+            .map(|lot| self.delay_s(lot.id, |delay| delay.party.is_buyer()))
+            .max()
+            .unwrap_or(0)
     }
 
     /// How late a lot is for its buyer's credit: its own delays do not count, and an overdue dispatch does.
     pub(crate) fn creditable_late_s(&self, lot: &Booking) -> i64 {
-        let has_countered = || self.traveller(lot.id).is_some_and(|t| t.jobs.iter().any(|job| job.has_overrun));
+        let has_countered =
+            || self.traveller(lot.id).is_some_and(|t| t.jobs.iter().any(|job| job.has_overrun));
         if fault(Fault::CounterWaivesLateCredit) && has_countered() {
             return 0;
         }
@@ -264,7 +308,8 @@ impl State {
     pub(super) fn is_buyers_fault(&self, t: &Traveller) -> bool {
         let dossier = self.record_of(t.booking);
         let is_own = |(lot, tracked): (&Arc<Booking>, &TrackedLot)| {
-            let [own_s, others_s] = [true, false].map(|own| self.delay_s(lot.id, |delay| delay.party.is_buyer() == own));
+            let [own_s, others_s] =
+                [true, false].map(|own| self.delay_s(lot.id, |delay| delay.party.is_buyer() == own));
             lot.is_open() && (own_s > others_s || dossier.fees.iter().any(|fee| fee.subject == tracked.id))
         };
         !fault(Fault::MissingMaterialCancelsFree) && self.lots(&t.booking).iter().zip(&t.lots).any(is_own)

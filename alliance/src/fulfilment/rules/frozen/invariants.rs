@@ -3,7 +3,12 @@
 use super::*;
 
 /// Every piece is in exactly one place: a lot's legs form one chain, on which it has one position.
-pub(in crate::fulfilment) fn check_custody(state: &State, t: &Traveller, lot: &Booking, require: &mut impl FnMut(bool, &str)) {
+pub(in crate::fulfilment) fn check_custody(
+    state: &State,
+    t: &Traveller,
+    lot: &Booking,
+    require: &mut impl FnMut(bool, &str),
+) {
     let legs: Vec<&Transfer> = t.route(lot.id).collect();
     for pair in legs.windows(2) {
         require(pair[0].to == pair[1].from, "a transfer leaves from where its pieces are not");

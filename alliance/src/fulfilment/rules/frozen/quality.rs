@@ -71,7 +71,12 @@ impl State {
         t.log(self.now, 0, msg!("event-parts-accepted", "The parts of {id} were accepted", id));
     }
 
-    pub(in crate::fulfilment) fn reject_parts(&self, t: &mut Traveller, id: BookingId, act: &Act) -> Result<(), Refusal> {
+    pub(in crate::fulfilment) fn reject_parts(
+        &self,
+        t: &mut Traveller,
+        id: BookingId,
+        act: &Act,
+    ) -> Result<(), Refusal> {
         let lot = self.booking(&id)?;
         within("pieces", act.pieces.into(), 1, good_pieces(lot).into())?;
         self.add_rejection(t, lot, act)?;

@@ -4,13 +4,23 @@ use super::*;
 
 impl State {
     /// When silence counts each open transfer as received, with its index.
-    pub(in crate::fulfilment) fn receipt_timeouts(&self, t: &Traveller, lots: &[Arc<Booking>]) -> Vec<(i64, usize)> {
+    pub(in crate::fulfilment) fn receipt_timeouts(
+        &self,
+        t: &Traveller,
+        lots: &[Arc<Booking>],
+    ) -> Vec<(i64, usize)> {
         let mut options = lots.iter().flat_map(|lot| &lot.order.options);
         let must_deliver = options.any(|options| options.handover == Some(Handover::Deliver));
         let times_out = |leg: &Transfer| {
-            leg.sent_at != 0 || leg.to.is_buyer() && !(must_deliver && leg.cargo == Cargo::Parts) || !leg.is_on_route
+            leg.sent_at != 0
+                || leg.to.is_buyer() && !(must_deliver && leg.cargo == Cargo::Parts)
+                || !leg.is_on_route
         };
-        let open = t.transfers.iter().enumerate().filter(|(_, leg)| leg.received_at == 0 && leg.ready_at != 0 && times_out(leg));
+        let open = t
+            .transfers
+            .iter()
+            .enumerate()
+            .filter(|(_, leg)| leg.received_at == 0 && leg.ready_at != 0 && times_out(leg));
         let receipt_s = i64::from(self.fulfilment_rules().receipt_s);
         open.map(|(x, leg)| (leg.sent_at.max(leg.ready_at).max(leg.due) + receipt_s, x)).collect()
     }
@@ -136,7 +146,12 @@ impl State {
         Ok(())
     }
 
-    pub(in crate::fulfilment) fn receive(&mut self, t: &mut Traveller, x: usize, pieces: u32) -> Result<(), Refusal> {
+    pub(in crate::fulfilment) fn receive(
+        &mut self,
+        t: &mut Traveller,
+        x: usize,
+        pieces: u32,
+    ) -> Result<(), Refusal> {
         let (sent, least) = (t.transfers[x].pieces, t.transfers[x].pieces_received + 1);
         if pieces != 0 && !(least..=sent).contains(&pieces) {
             let accepted = msg!(
@@ -187,7 +202,8 @@ impl State {
     pub(in crate::fulfilment) fn restart_lot(&self, t: &mut Traveller, lot: &Booking, k: u32) {
         self.restart_route(t, lot.id);
         // As in the ledger, what was paid for earlier work on the lost pieces stands.
-        let is_redone = |payout: &Payout| lot.steps.get(payout.operation as usize).is_none_or(Step::is_planned);
+        let is_redone =
+            |payout: &Payout| lot.steps.get(payout.operation as usize).is_none_or(Step::is_planned);
         t.lot_mut(lot.id).payouts.retain(|payout| {
             !is_redone(payout) || (payout.operation, payout.kind) == (k, Kind::Compensation)
         });

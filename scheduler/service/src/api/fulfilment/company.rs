@@ -4,7 +4,7 @@ use super::feishu;
 use crate::api::path;
 use crate::api::status::refused;
 use crate::api::{Core, key};
-use crate::wire::{Mapped, registry, required};
+use crate::wire::{Mapped, required};
 use millpool_alliance::fulfilment::{Company, Fulfil, Rules, Site};
 use millpool_alliance::ledger::Account;
 use millpool_alliance::registry::{Policy, Role};
@@ -107,10 +107,11 @@ pub(crate) async fn apply_preset(
     let Rules { grid_origin, webhook_origins, .. } = read.state.0.fulfilment_rules().clone();
     let rules = Rules { grid_origin, webhook_origins, ..Rules::recommended() };
     let policy = Policy { fulfilment: Some(Arc::new(rules)), ..read.state.0.policy().clone() };
-    let outcome =
-        core.execute(caller, key, Command::PutPolicy { expected_revision: policy.revision, policy }).await?;
+    let outcome = core.execute(caller, key, crate::api::preset_command(&read.state.0, policy)).await?;
     let policy = match &outcome.result {
-        Ok(Reply::Policy(policy)) => Some(registry::policy(policy)),
+        Ok(Reply::Policy(policy)) => {
+            Some(crate::api::policy::shown(policy, &core.applied().policy_extension()))
+        }
         _ => None,
     };
     Ok(v1::ApplyPresetResponse { header: Some(core.header(outcome.revision)), policy })

@@ -1,6 +1,8 @@
 //! `FulfilmentService`. The state machine decides who sees and does what; `view` turns that into messages.
 
 pub(super) mod company;
+pub(super) mod consequences;
+mod dossier;
 mod feishu;
 pub(super) mod lists;
 pub(super) mod steps;

@@ -1,15 +1,19 @@
 //! Reading a booking's fulfilment, and taking a step.
 
-use super::view;
+use super::{consequences, view};
 use crate::api::booking::read_id;
 use crate::api::path;
 use crate::api::status::{failure, refused};
 use crate::api::{Core, key};
-use crate::planner::{Work, fulfilment as planner};
+use crate::planner::fulfilment as planner;
 use crate::wire::{Mapped, required};
 use millpool_alliance::arrange::Layout;
-use millpool_alliance::fulfilment::{Act, Action, Fulfil};
-use millpool_alliance::{BookingId, Caller, Command, Refusal, State};
+use millpool_alliance::details::Drawing;
+use millpool_alliance::fulfilment::{Act, Action, FairAct, FairAction, Fulfil};
+use millpool_alliance::people::Duties;
+use millpool_alliance::registry::Role;
+use millpool_alliance::{BookingId, Caller, Command, Reason, Refusal, State};
+use millpool_messages::msg;
 use millpool_proto::v1;
 use std::mem::take;
 use tonic::Status;
@@ -23,10 +27,20 @@ pub(crate) async fn get(
     let read = core.read(request.consistency).await?;
     let fulfilment = view::fulfilment(&read.state.0.as_of(core.clock.now_s()), &caller, id);
     let fulfilment = fulfilment.ok_or_else(|| refused(&Refusal::unknown_booking(&id)))?;
+    let mut consequences = Vec::new();
+    if request.preview_cancellation {
+        if !matches!(caller.role, Role::Buyer | Role::Operator) {
+            let message = msg!("step-other-party", "this step is another party's to take");
+            return Err(refused(&Refusal::new(Reason::NotAllowed, message)));
+        }
+        let cancel = Command::Cancel { booking: id, reason: String::new() };
+        let change = move |state: &State, caller: &Caller| planner::after(state, caller, cancel);
+        consequences = consequences::preview(&core, &caller, id, change).await?.1;
+    }
     Ok(v1::GetFulfilmentResponse {
         header: Some(core.header(read.revision)),
         fulfilment: Some(fulfilment),
-        ..Default::default()
+        consequences,
     })
 }
 
@@ -51,6 +65,57 @@ fn read_act(request: v1::ActRequest) -> Result<Act, Refusal> {
     act.check().map(|()| act)
 }
 
+fn read_fair_act(request: v1::ActRequest, action: FairAction) -> Result<FairAct, Refusal> {
+    let act = FairAct {
+        booking: BookingId::parse(&request.booking_id)?,
+        action,
+        subject: request.subject_id,
+        text: request.text,
+        files: Mapped::read(request.files)?,
+        count: request.count.or((request.pieces > 0).then_some(request.pieces)),
+        job: request.job_id,
+        liable: Mapped::read(request.liable)?,
+        processor: Mapped::read(request.processor)?,
+    };
+    act.check().map(|()| act)
+}
+
+/// Refuses a step that is not the caller's duty, or whose files it has not uploaded.
+async fn admit(core: &Core, caller: &Caller, duties: Duties, files: &[Drawing]) -> Result<(), Status> {
+    core.require(duties)?;
+    core.missing_file(&caller.id, "files", files).await?.map_or(Ok(()), |missing| Err(refused(&missing)))
+}
+
+/// A step that is ready to be taken.
+enum Step {
+    Plain(Command),
+    /// Its lots are planned on the state that it is applied to.
+    Remake(Act),
+}
+
+async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Result<Step, Status> {
+    if let Ok(action) = FairAction::read(request.action) {
+        let act = read_fair_act(request, action).map_err(|r| refused(&r))?;
+        admit(core, caller, action.duties(), &act.files).await?;
+        return Ok(Step::Plain(Command::of_fair_act(act)));
+    }
+    let mut act = read_act(request).map_err(|r| refused(&r))?;
+    let own_files = if act.action == Action::OpenDrawing { &[][..] } else { &act.files };
+    admit(core, caller, act.action.duties(), own_files).await?;
+    if matches!(act.action, Action::Object | Action::Remake) {
+        core.linearize().await?;
+    }
+    if act.action == Action::Object
+        && let Some(entry) = core.applied().contested_entry(act.booking, act.subject)
+    {
+        act.entry = core.ledger_entry(caller.clone(), entry).await?;
+    }
+    Ok(match act.action {
+        Action::Remake => Step::Remake(act),
+        _ => Step::Plain(Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default())))),
+    })
+}
+
 pub(crate) async fn act(
     core: Core,
     caller: Caller,
@@ -58,43 +123,24 @@ pub(crate) async fn act(
 ) -> Result<v1::ActResponse, Status> {
     let request_id = take(&mut request.request_id);
     let key = (!request.preview).then(|| key(path::Act, &request_id, &request)).transpose()?;
-    let mut act = read_act(request).map_err(|r| refused(&r))?;
-    core.require(act.action.duties())?;
-    let (id, actor) = (act.booking, caller.clone());
-    let own_files = if act.action == Action::OpenDrawing { &[][..] } else { &act.files };
-    if let Some(missing) = core.missing_file(&caller.id, "files", own_files).await? {
-        return Err(refused(&missing));
-    }
-    if key.is_none() || matches!(act.action, Action::Object | Action::Remake) {
-        core.linearize().await?;
-    }
-    if act.action == Action::Object
-        && let Some(entry) = core.applied().contested_entry(id, act.subject)
-    {
-        act.entry = core.ledger_entry(caller.clone(), entry).await?;
-    }
-    let current = || core.applied().as_of(core.clock.now_s());
-    let (revision, state) = match key {
-        None => {
-            let state = current();
-            let preview = core
-                .planner
-                .turns
-                .run(Work::LongQuote, caller.clone(), move || planner::preview(&state, &actor, &act));
-            (core.consensus.revision(), preview.await.map_err(failure)?.map_err(|r| refused(&r))?)
+    let id = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
+    let (step, actor) = (read_step(&core, &caller, request).await?, caller.clone());
+    let current = || (core.applied().as_of(core.clock.now_s()), Vec::new());
+    let (revision, (state, consequences)) = match (key, step) {
+        (None, step) => {
+            let change = move |state: &State, caller: &Caller| match step {
+                Step::Plain(command) => Ok(planner::repaired(planner::after(state, caller, command)?, id)),
+                Step::Remake(act) => planner::preview(state, caller, &act),
+            };
+            let previewed = consequences::preview(&core, &caller, id, change).await?;
+            (core.consensus.revision(), previewed)
         }
-        Some(key) if act.action == Action::Remake => {
+        (Some(key), Step::Remake(act)) => {
             let propose = move |state: &State, caller: &Caller| planner::propose(state, caller, &act);
             (core.planner.commit(actor, key, propose).await.map_err(failure)?.revision, current())
         }
-        Some(key) => {
-            let command = Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default())));
-            (core.execute(actor, key, command).await?.revision, current())
-        }
+        (Some(key), Step::Plain(command)) => (core.execute(actor, key, command).await?.revision, current()),
     };
-    Ok(v1::ActResponse {
-        header: Some(core.header(revision)),
-        fulfilment: view::fulfilment(&state, &caller, id),
-        ..Default::default()
-    })
+    let fulfilment = view::fulfilment(&state, &caller, id);
+    Ok(v1::ActResponse { header: Some(core.header(revision)), fulfilment, consequences })
 }

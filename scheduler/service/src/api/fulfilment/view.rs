@@ -1,10 +1,11 @@
 //! A booking's fulfilment as one party sees it.
 
+use super::dossier::DossierView;
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
 use millpool_alliance::fulfilment::{
-    HeldReport, Job, JobStage, Party, Rejection, Stop, Subject, TimelineEvent, Todo, TodoKind, Transfer,
-    Traveller,
+    HeldReport, Job, JobStage, Party, Processor, Rejection, Stop, Subject, TimelineEvent, Todo, TodoKind,
+    Transfer, Traveller,
 };
 use millpool_alliance::ledger::Account;
 use millpool_alliance::lots::Whole;
@@ -36,7 +37,8 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         booking_id: whole.first.id.to_string(),
         order: Some(if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) }),
         status: wire::status(whole.status()).into(),
-        promised_by_s: promise.by,
+        promised_by_s: state.promised_by(whole),
+        stage: state.order_stage(id).map_or(0, |stage| stage.wire()),
         price_fen: if is_plant { 0 } else { promise.price.total_fen() + shown.price_fen },
         ..shown
     })
@@ -135,6 +137,9 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         slot: lot.order.slot().map(|slot| slot.wire()),
         actions: Vec::new(),
         times: operations().filter_map(times).collect(),
+        is_remake: lot.is_remake,
+        promised_by_s: lot.promise.by,
+        pieces_held: state.pieces_held(job),
         ..Default::default()
     }
 }
@@ -170,7 +175,20 @@ impl<'a> View<'a> {
     }
 
     fn actions(&self, subject: u32) -> Vec<i32> {
-        self.state.actions(self.t, &self.party, subject).wire()
+        let (released, fair): (Vec<i32>, Vec<i32>) = (
+            self.state.actions(self.t, &self.party, subject).wire(),
+            self.state.fair_actions(self.t, &self.party, subject).wire(),
+        );
+        [released, fair].concat()
+    }
+
+    fn dossier(&self) -> Option<DossierView<'_>> {
+        let View { state, t, party, .. } = self;
+        Some(DossierView { state, t, dossier: state.dossier(t.booking)?, party })
+    }
+
+    fn disagreement(&self, subject: u32) -> Option<v1::Disagreement> {
+        self.dossier()?.disagreement(subject)
     }
 
     /// The jobs that the party sees.
@@ -196,9 +214,14 @@ impl<'a> View<'a> {
             drawing: reader.drawing.wire(),
             at_s: reader.at,
         });
+        let dossier = self.dossier();
         let sees_drawings = party.sees_all() || party.job_with_drawings(t).is_some();
         v1::Fulfilment {
             is_tracked: true,
+            has_fair_outcomes: dossier.is_some(),
+            waits: dossier.as_ref().map(DossierView::waits).unwrap_or_default(),
+            delays: dossier.as_ref().map(DossierView::delays).unwrap_or_default(),
+            movements: dossier.as_ref().map(DossierView::movements).unwrap_or_default(),
             price_fen: t
                 .jobs
                 .iter()
@@ -251,7 +274,24 @@ impl<'a> View<'a> {
             self.party.knows_buyer(self.t),
             !self.party.account.is_buyer(),
         );
-        v1::PlantJob { actions: self.actions(job.id), ..shown }
+        // A member's share stands on its first job of the lot.
+        let first = self
+            .t
+            .jobs
+            .iter()
+            .find(|other| other.lot == job.lot && other.member == job.member && other.is_current());
+        let shows_cost = shown.pay_fen != 0 && first.is_some_and(|first| first.id == job.id);
+        let own_cost_fen = if shows_cost {
+            self.state.own_cost_fen(self.t, self.lot_or_first(job.lot), &job.account())
+        } else {
+            0
+        };
+        v1::PlantJob {
+            actions: self.actions(job.id),
+            disagreement: self.disagreement(job.id),
+            own_cost_fen,
+            ..shown
+        }
     }
 
     fn stop(&self, stop: &Stop) -> v1::Stop {
@@ -268,7 +308,7 @@ impl<'a> View<'a> {
                     (details.contact_name.clone(), details.contact_phone.clone());
             }
         }
-        v1::Stop {
+        let shown = v1::Stop {
             plant_id: stop.plant.wire(),
             is_outside,
             name: self.state.stop_name(stop),
@@ -277,7 +317,13 @@ impl<'a> View<'a> {
             contact_name: site.contact_name,
             contact_phone: site.contact_phone,
             position: site.position.filter(|_| !is_outside).wire(),
-            ..Default::default()
+            processor_name: String::new(),
+        };
+        match self.state.dossier(self.t.booking).and_then(|dossier| dossier.processor(stop)).cloned() {
+            Some(Processor { name: processor_name, address, contact_name, contact_phone }) => {
+                v1::Stop { processor_name, address, contact_name, contact_phone, ..shown }
+            }
+            None => shown,
         }
     }
 
@@ -301,7 +347,7 @@ impl<'a> View<'a> {
             tracking_number: leg.tracking_number.clone(),
             price_fen: if self.state.viewer().sees_money() { leg.price_fen } else { 0 },
             actions: self.actions(leg.id),
-            ..Default::default()
+            disagreement: self.disagreement(leg.id),
         }
     }
 
@@ -325,7 +371,8 @@ impl<'a> View<'a> {
             accept_by_s: tracked.accept_by,
             accepted_at_s: tracked.accepted_at,
             actions: self.actions(tracked.id),
-            ..Default::default()
+            is_remake: lot.is_remake,
+            promised_by_s: lot.promise.by,
         })
     }
 
@@ -339,7 +386,8 @@ impl<'a> View<'a> {
             remedy: rejection.remedy.wire(),
             disputed_entry_id: rejection.disputed_entry,
             actions: self.actions(rejection.id),
-            ..Default::default()
+            disagreement: self.disagreement(rejection.id),
+            pieces_overruled: self.state.overruled(rejection),
         }
     }
 
@@ -378,7 +426,10 @@ impl<'a> View<'a> {
     pub(super) fn todo(&self, todo: &Todo) -> v1::Todo {
         let (t, lot) = (self.t, self.lot_or_first(todo.lot));
         let mut shown = v1::Todo {
-            kind: todo.kind.wire(),
+            kind: self
+                .dossier()
+                .and_then(|dossier| dossier.todo_kind(todo))
+                .map_or(todo.kind.wire(), Into::into),
             booking_id: todo.lot.to_string(),
             subject_id: todo.subject,
             is_waiting: todo.is_waiting,
@@ -410,7 +461,7 @@ impl<'a> View<'a> {
                 .flat_map(|job| &job.assignments)
                 .find(|assignment| assignment.operation == todo.operation);
             shown.machine_id = assignment.map(|assignment| assignment.machine_id.clone()).unwrap_or_default();
-            shown.pieces = narrow(lot.pieces_for(todo.operation));
+            shown.pieces = self.state.pieces_to_work(t, lot, todo.operation);
             let next = t.route(todo.lot).find(|leg| leg.operation() > todo.operation);
             shown.transfer = next.filter(|leg| self.sees(leg.id)).map(|leg| self.transfer(leg));
         }

@@ -10,7 +10,7 @@ mod quality;
 mod shop;
 mod stopping;
 
-use millpool_alliance::registry::{Machine, MachineClass, Plant};
+use millpool_alliance::registry::{Machine, MachineClass};
 use shop::*;
 
 const TERMS: CommercialTerms = CommercialTerms {
@@ -25,15 +25,22 @@ const TERMS: CommercialTerms = CommercialTerms {
 /// The shop under the fair rules. Member `a` also has the plant `annex`, at 130 an hour.
 fn fair(terms: CommercialTerms) -> Shop {
     let mut shop = Shop::with_terms(terms);
-    shop.alliance.plant(Plant { east_m: 5000, ..plant("annex", "a") });
-    let mill = Machine { rate_fen_per_hour: 13_000, changeover_default_s: 0, ..machine("annex", "annex", MachineClass::Mill) };
+    shop.alliance.plant(plant("annex", "a"));
+    let mill = Machine {
+        rate_fen_per_hour: 13_000,
+        changeover_default_s: 0,
+        ..machine("annex", "annex", MachineClass::Mill)
+    };
     shop.alliance.lend(mill, &[(MONDAY, MONDAY + 300 * DAY)]);
     shop.turn_on();
     shop
 }
 
 fn sent_by_buyer(order: Order) -> Order {
-    with_options(order, OrderOptions { material_supply: Some(MaterialSupply::BuyerSends), ..Default::default() })
+    with_options(
+        order,
+        OrderOptions { material_supply: Some(MaterialSupply::BuyerSends), ..Default::default() },
+    )
 }
 
 /// Twenty pieces, due at once, whose operations start at these plants six hours apart from 14:00.
@@ -45,7 +52,13 @@ fn booked(edit: fn(Order) -> Order, plants: &[&str]) -> Shop {
 }
 
 impl Shop {
-    fn step(&mut self, name: &str, action: FairAction, subject: u32, count: Option<u32>) -> Result<(), Refusal> {
+    fn step(
+        &mut self,
+        name: &str,
+        action: FairAction,
+        subject: u32,
+        count: Option<u32>,
+    ) -> Result<(), Refusal> {
         let act = FairAct { text: "why".into(), count, ..FairAct::new(self.id, action, subject) };
         self.run(name, Command::of_fair_act(act))
     }
@@ -89,8 +102,13 @@ impl Shop {
     fn repair(&mut self, lot: BookingId, first: u32, plants: &[&str]) {
         let from = self.alliance.now.max(self.alliance.booking(&lot).ready_at()) / HOUR * HOUR + 3 * HOUR;
         let seats = plants.iter().zip(0..);
-        let moves = seats.map(|(plant, n)| move_to(&lot.to_string(), first + n, plant, from + i64::from(n) * 6 * HOUR));
+        let moves = seats
+            .map(|(plant, n)| move_to(&lot.to_string(), first + n, plant, from + i64::from(n) * 6 * HOUR));
         let (base_revision, figures) = (self.alliance.revision, Default::default());
-        self.run("op", Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves: moves.collect(), figures }).unwrap();
+        self.run(
+            "op",
+            Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves: moves.collect(), figures },
+        )
+        .unwrap();
     }
 }

@@ -35,8 +35,10 @@ fn every_payment_names_its_cause_and_a_trip_is_one_line() {
     shop.alliance.plan(PlanKind::Repair, moves).unwrap();
     shop.make(1);
     let records = shop.alliance.state.ledger().tail().values();
-    let entries = records.filter_map(|record| if let Body::Entry(entry) = &record.body { Some(entry) } else { None });
-    let payments: Vec<_> = entries.filter(|entry| matches!(entry.item.kind, Kind::Compensation | Kind::Carriage)).collect();
+    let entries =
+        records.filter_map(|record| if let Body::Entry(entry) = &record.body { Some(entry) } else { None });
+    let payments: Vec<_> =
+        entries.filter(|entry| matches!(entry.item.kind, Kind::Compensation | Kind::Carriage)).collect();
     assert!(payments.iter().all(|entry| !entry.item.note.is_empty()));
     let lines = |name| payments.iter().filter(|entry| entry.posting(&account(name)).is_some()).count();
     assert_eq!([lines("a"), lines("b"), lines("c")], [1, 1, 1]);
@@ -135,12 +137,19 @@ fn a_trip_that_was_made_is_paid_after_a_cancellation() {
     shop.answer("c", TodoKind::Send, Action::Send);
     let trip = shop.alliance.state.work(shop.id, 1).unwrap().trip.quoted_fen;
     shop.cancel("bo").unwrap();
-    assert_eq!((shop.fen(["bo", "c"]), shop.to_send()), ([14_400 + trip, 12_000 + trip], vec!["b bo 20".to_owned()]));
+    assert_eq!(
+        (shop.fen(["bo", "c"]), shop.to_send()),
+        ([14_400 + trip, 12_000 + trip], vec!["b bo 20".to_owned()])
+    );
     shop.answer("b", TodoKind::Send, Action::Send);
     let back = shop.leg(Cargo::Return);
     shop.count("bo", Action::Receive, back, 10).unwrap();
     shop.step("b", FairAction::Concede, back, None).unwrap();
-    assert_eq!(shop.fen(["bo"]), [2400 + (12_000 + trip) / 2], "the buyer pays for the pieces that came back");
+    assert_eq!(
+        shop.fen(["bo"]),
+        [2400 + (12_000 + trip) / 2],
+        "the buyer pays for the pieces that came back"
+    );
 }
 
 #[test]

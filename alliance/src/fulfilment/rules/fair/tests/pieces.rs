@@ -29,10 +29,12 @@ fn what_is_owed_follows_what_is_held() {
     };
     let mut shop = short(16);
     assert_eq!(shop.to_send(), ["bo c 4"]);
-    shop.amend(sent_by_buyer(Order { quantity: 16, ..shaft(1) }), one_lot(16, &[("c", MONDAY + 6 * HOUR)])).unwrap();
+    shop.amend(sent_by_buyer(Order { quantity: 16, ..shaft(1) }), one_lot(16, &[("c", MONDAY + 6 * HOUR)]))
+        .unwrap();
     assert!(shop.to_send().is_empty());
     shop.step("bo", Concede, shop.leg(Cargo::Material), None).unwrap();
-    shop.amend(sent_by_buyer(Order { quantity: 10, ..shaft(1) }), one_lot(10, &[("c", MONDAY + 6 * HOUR)])).unwrap();
+    shop.amend(sent_by_buyer(Order { quantity: 10, ..shaft(1) }), one_lot(10, &[("c", MONDAY + 6 * HOUR)]))
+        .unwrap();
     assert_eq!(shop.to_send(), ["c bo 6"]);
 
     let mut shop = short(12);
@@ -106,7 +108,8 @@ fn a_mistyped_receipt_moves_no_money_and_is_corrected_by_a_counter_entry() {
         }
         assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![]));
         let lines = shop.dossier().movements.clone();
-        let received = lines.iter().filter(|line| (line.subject, line.kind) == (parts, MovementKind::Received));
+        let received =
+            lines.iter().filter(|line| (line.subject, line.kind) == (parts, MovementKind::Received));
         assert_eq!(received.map(|line| line.pieces).collect::<Vec<_>>(), [2, 18]);
     }
 }
@@ -136,7 +139,12 @@ fn a_lost_shipment_never_counts_as_received() {
         shop.on_job("b", Action::ReportMaterialMissing, "b").unwrap();
         shop.wait(20 * DAY);
         assert_eq!((shop.fen(["bo", "b"]), shop.todo("op")), ([12_000, 0], vec![TodoKind::ResolveDispute]));
-        let ruling = FairAct { text: "lost".into(), count: Some(0), liable: Some(liable), ..FairAct::new(shop.id, Rule, trip) };
+        let ruling = FairAct {
+            text: "lost".into(),
+            count: Some(0),
+            liable: Some(liable),
+            ..FairAct::new(shop.id, Rule, trip)
+        };
         shop.run("op", Command::of_fair_act(ruling)).unwrap();
         assert_eq!((shop.fen(["bo", "c", "b"]), shop.to_send()), ([0, earns, 0], vec!["bo c 20".to_owned()]));
     }
@@ -153,7 +161,10 @@ fn the_receiver_of_a_short_shipment_is_paid_for_what_it_made() {
     shop.report("a", started(&shop.id, 1)).unwrap();
     shop.wait(HOUR / 2);
     shop.report("a", made(shop.id, 1, 10, 0)).unwrap();
-    assert_eq!((shop.fen(["bo", "c", "a"]), shop.to_send()), ([12_000, 12_000, 0], vec!["a bo 10".to_owned()]));
+    assert_eq!(
+        (shop.fen(["bo", "c", "a"]), shop.to_send()),
+        ([12_000, 12_000, 0], vec!["a bo 10".to_owned()])
+    );
     shop.step("c", Concede, trip, None).unwrap();
     let promised = shop.alliance.booking(&shop.id).promise.price.total_fen();
     assert_eq!(shop.fen(["bo", "a", "op"]), [promised / 2, 4500, 0]);
@@ -187,7 +198,11 @@ fn work_without_the_buyers_material_is_charged_once_the_buyer_confirms_it() {
     }
     let mut shop = worked();
     shop.wait(60 * DAY);
-    assert_eq!((shop.fen(["bo"]), shop.todo("op")), ([0], vec![TodoKind::ResolveDispute]), "silence proves nothing");
+    assert_eq!(
+        (shop.fen(["bo"]), shop.todo("op")),
+        ([0], vec![TodoKind::ResolveDispute]),
+        "silence proves nothing"
+    );
     shop.step("op", Rule, shop.leg(Cargo::Material), Some(0)).unwrap();
     assert_eq!((shop.fen(["bo", "c"]), shop.to_send()), ([0, 0], vec!["bo c 20".to_owned()]));
 }

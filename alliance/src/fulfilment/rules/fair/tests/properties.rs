@@ -36,14 +36,16 @@ const TRICKS: [Trick; 11] = [
 ];
 
 fn story(seed: u64) -> (Story, Trick) {
-    let (mut dice, trick) = (Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)), TRICKS[seed as usize % TRICKS.len()]);
+    let (mut dice, trick) =
+        (Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)), TRICKS[seed as usize % TRICKS.len()]);
     let mut plants: Vec<_> = (0..=dice.below(3)).map(|_| dice.pick(&["a", "b", "c"])).collect();
     let operations = plants.len();
     let mut order = Order { machines_max: 2, due: MONDAY + DAY, ..sent_by_buyer(shaft(operations)) };
     order.route[dice.below(operations)].outside_step = dice.pick(&["", "", "oven"]).into();
     let mut mishaps = BTreeSet::new();
     for _ in 0..dice.below(5) {
-        let (k, kind) = (dice.below(operations) as u32, dice.pick(&[TodoKind::Start, TodoKind::Finish, TodoKind::Send]));
+        let (k, kind) =
+            (dice.below(operations) as u32, dice.pick(&[TodoKind::Start, TodoKind::Finish, TodoKind::Send]));
         let (lost, quantity, is_remade) = (dice.pick(&[3, 99]), dice.pick(&[14, 26]), dice.below(2) == 0);
         mishaps.insert(dice.pick(&[
             Mishap::Stall(Some(k), kind),
@@ -72,7 +74,9 @@ fn story(seed: u64) -> (Story, Trick) {
     // Each trick needs its occasion.
     match trick {
         Trick::DeclineToAnnex => plants[0] = "a",
-        Trick::TinyCounter => drop(mishaps.insert(Mishap::Stall(Some(operations as u32 - 1), TodoKind::Start))),
+        Trick::TinyCounter => {
+            drop(mishaps.insert(Mishap::Stall(Some(operations as u32 - 1), TodoKind::Start)))
+        }
         Trick::NeverSends => mishaps = [Mishap::Cancelled].into(),
         Trick::FalseObjection => {
             mishaps.remove(&Mishap::BadParts { is_remade: true });
@@ -94,10 +98,15 @@ fn check_balance(play: &Play) -> Verdict {
         return Err(format!("the account leaves {} with {} pieces", job.plant, state.pieces_held(job)));
     }
     let lots = state.lots(&t.booking);
-    let completed = lots.iter().filter(|lot| lot.status == Status::Completed).map(|lot| state.whereabouts(&t, lot));
-    let counted = completed.fold((0, 0), |sum, pieces| (sum.0 + pieces.there + pieces.rejected, sum.1 + pieces.rejected));
+    let completed =
+        lots.iter().filter(|lot| lot.status == Status::Completed).map(|lot| state.whereabouts(&t, lot));
+    let counted = completed
+        .fold((0, 0), |sum, pieces| (sum.0 + pieces.there + pieces.rejected, sum.1 + pieces.rejected));
     if counted != play.parts || !play.has_found_bad_parts() {
-        return Err(format!("the buyer has {:?} parts and bad parts, and the record says {counted:?}", play.parts));
+        return Err(format!(
+            "the buyer has {:?} parts and bad parts, and the record says {counted:?}",
+            play.parts
+        ));
     }
     let transport = state.ledger().totals(&Account::Transport, state.open_month()).closing_fen();
     if transport.abs() > 3 * lots.len() as i64 {
@@ -111,11 +120,19 @@ fn check_waiting(play: &Play) -> Verdict {
     let (state, dossier) = (&play.shop.alliance.state, play.shop.dossier());
     let mut shares = dossier.payments.iter().filter(|paid| paid.cause == PaymentCause::Delay);
     if let Some(paid) = shares.find(|paid| !play.at_fault.contains(paid.account.id())) {
-        return Err(format!("{:?} pays {} fen for others' delay: {:?}", paid.account, -paid.fen, dossier.lots));
+        return Err(format!(
+            "{:?} pays {} fen for others' delay: {:?}",
+            paid.account, -paid.fen, dossier.lots
+        ));
     }
     let lots = state.lots(&play.shop.id);
-    let is_late = lots.iter().all(|lot| lot.status == Status::Completed && lot.amended_at == 0) && lots[0].lateness_s() > Some(0);
-    let is_credited = state.ledger().tail().values().any(|record| matches!(&record.body, Body::Entry(entry) if entry.item.kind == Kind::LateCredit));
+    let is_late = lots.iter().all(|lot| lot.status == Status::Completed && lot.amended_at == 0)
+        && lots[0].lateness_s() > Some(0);
+    let is_credited = state
+        .ledger()
+        .tail()
+        .values()
+        .any(|record| matches!(&record.body, Body::Entry(entry) if entry.item.kind == Kind::LateCredit));
     if is_late && play.parts.0 > play.parts.1 && !is_credited && !play.at_fault.contains("bo") {
         return Err("the buyer waited for others, and got no credit".into());
     }
@@ -125,7 +142,9 @@ fn check_waiting(play: &Play) -> Verdict {
 /// Returns whether the story had an occasion for its trick.
 fn check(seed: u64) -> Verdict<bool> {
     let (story, trick) = story(seed);
-    let told = |fault| format!("seed {seed}, {:?} {:?} {} lots, {trick:?}: {fault}", story.mishaps, story.plants, story.lots);
+    let told = |fault| {
+        format!("seed {seed}, {:?} {:?} {} lots, {trick:?}: {fault}", story.mishaps, story.plants, story.lots)
+    };
     let mut plays = Vec::new();
     for trick in [None, Some(trick)] {
         let play = Play::run(&story, trick).map_err(told)?;
@@ -133,7 +152,9 @@ fn check(seed: u64) -> Verdict<bool> {
         plays.push(play);
     }
     // A trick can take away the occasion for a mishap, and the two ends then do not compare.
-    let Some(name) = plays[1].trickster.filter(|_| plays[0].mishaps == plays[1].mishaps) else { return Ok(false) };
+    let Some(name) = plays[1].trickster.filter(|_| plays[0].mishaps == plays[1].mishaps) else {
+        return Ok(false);
+    };
     let [honest, tricked] = [0, 1].map(|n| wealth(&plays[n].shop, name));
     // Each line is rounded by itself.
     if tricked > honest + 5 || trick == Trick::Typo && tricked != honest {
@@ -147,7 +168,9 @@ fn outcomes_are_fair() {
     let cases = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(110, |cases| cases.parse().unwrap());
     let (mut played, mut faults) = (BTreeSet::new(), Vec::new());
     for seed in 0..cases {
-        match std::panic::catch_unwind(|| check(seed)).unwrap_or_else(|_| Err(format!("seed {seed} breaks an invariant"))) {
+        match std::panic::catch_unwind(|| check(seed))
+            .unwrap_or_else(|_| Err(format!("seed {seed} breaks an invariant")))
+        {
             Ok(has_tricked) => played.extend(has_tricked.then(|| story(seed).1)),
             Err(fault) => faults.push(fault),
         }
@@ -176,19 +199,10 @@ fn the_properties_find_the_faults_of_the_frozen_rules() {
     ] {
         INJECTED.set(Some(fault));
         // These seeds pass without a fault.
-        let found = (0..110).find_map(|seed| std::panic::catch_unwind(|| check(seed).err()).unwrap_or(Some("an invariant".into())));
+        let found = (0..110).find_map(|seed| {
+            std::panic::catch_unwind(|| check(seed).err()).unwrap_or(Some("an invariant".into()))
+        });
         println!("{fault:?}: {found:?}");
         assert!(found.is_some(), "no story finds {fault:?}");
-    }
-}
-
-#[test]
-fn debug_seed() {
-    let Ok(seed) = std::env::var("SEED") else { return };
-    let (story, trick) = story(seed.parse().unwrap());
-    println!("{story:?}");
-    for trick in [None, Some(trick)] {
-        println!("=========== {trick:?}");
-        println!("{:?}", Play::run(&story, trick).err());
     }
 }

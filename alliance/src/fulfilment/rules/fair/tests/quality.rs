@@ -23,7 +23,14 @@ fn object(shop: &mut Shop, rejection: u32) {
 
 fn resolve(shop: &mut Shop, credit_fen: i64) -> Result<(), Refusal> {
     let (account, entry) = (account("bo"), shop.t().rejections[0].disputed_entry);
-    let ruling = Resolution { account, entry, credit_fen, from_alliance: false, remaining_fen: 9000, text: "why".into() };
+    let ruling = Resolution {
+        account,
+        entry,
+        credit_fen,
+        from_alliance: false,
+        remaining_fen: 9000,
+        text: "why".into(),
+    };
     shop.run("op", Command::Billing(Billing::Resolve(ruling).into()))
 }
 
@@ -39,7 +46,8 @@ fn objecting_and_losing_costs_as_much_as_conceding() {
         let (mut shop, rejection) = rejected(20);
         object(&mut shop, rejection);
         assert_eq!(resolve(&mut shop, price + 100).unwrap_err().field, "credit_fen");
-        if by_credit { resolve(&mut shop, price) } else { shop.step("op", Rule, rejection, Some(0)) }.unwrap();
+        if by_credit { resolve(&mut shop, price) } else { shop.step("op", Rule, rejection, Some(0)) }
+            .unwrap();
         assert_eq!((shop.fen(ALL), shop.t().todos.len()), (conceded.fen(ALL), 0));
     }
 }
@@ -58,7 +66,11 @@ fn an_overruled_or_withdrawn_rejection_leaves_good_pieces() {
             resolve(shop, shop.fen(["bo"])[0]).unwrap();
             let (account, entry) = (account("bo"), shop.t().rejections[0].disputed_entry);
             let reversal = RulingReversal { account, entry, credit: None, reason: "why".into() };
-            shop.run("op", Command::Billing(Billing::Accounting(AccountingCommand::ReverseRuling(reversal)).into())).unwrap();
+            shop.run(
+                "op",
+                Command::Billing(Billing::Accounting(AccountingCommand::ReverseRuling(reversal)).into()),
+            )
+            .unwrap();
             shop.step("op", Rule, rejection, Some(20)).unwrap();
         },
     ];
@@ -95,7 +107,8 @@ fn rejected_pieces_go_back_and_return_if_they_are_good() {
 
 #[test]
 fn a_bill_is_final_only_after_acceptance() {
-    let delivered = |order| with_options(order, OrderOptions { handover: Some(Handover::Deliver), ..Default::default() });
+    let delivered =
+        |order| with_options(order, OrderOptions { handover: Some(Handover::Deliver), ..Default::default() });
     let mut shop = fair(CommercialTerms::default());
     let details = millpool_alliance::details::Details {
         contact_name: "仓库".into(),
@@ -107,7 +120,12 @@ fn a_bill_is_final_only_after_acceptance() {
     shop.book(order.clone(), &[("c", MONDAY + 6 * HOUR)]);
     shop.make(0);
     shop.wait(46 * DAY);
-    let moved = Order { details: Some(millpool_alliance::details::Details { delivery_address: "Dock B".into(), ..details }.into()), ..order };
+    let moved = Order {
+        details: Some(
+            millpool_alliance::details::Details { delivery_address: "Dock B".into(), ..details }.into(),
+        ),
+        ..order
+    };
     assert!(shop.amend(Order { quantity: 21, ..moved.clone() }, Layout::default()).is_err());
     shop.amend(moved.clone(), Layout::default()).unwrap();
     assert_eq!(shop.alliance.booking(&shop.id).order.details, moved.details);
@@ -127,7 +145,13 @@ fn a_company_with_uninspected_parts_cannot_be_closed() {
     shop.make(0);
     shop.answer("c", TodoKind::Send, Action::Send);
     let close = |shop: &mut Shop| {
-        let left = Membership { account: account("c"), status: CompanyStatus::Left, since: 0, reason: String::new(), is_revoked: false };
+        let left = Membership {
+            account: account("c"),
+            status: CompanyStatus::Left,
+            since: 0,
+            reason: String::new(),
+            is_revoked: false,
+        };
         shop.run("op", Command::Access(AccessChange::SetStatus(left).into()))
     };
     assert_eq!(close(&mut shop).unwrap_err().reason, Reason::WrongStatus);
@@ -147,7 +171,10 @@ fn a_remake_is_accepted_by_choosing_it_and_has_its_own_date() {
     let (mut shop, rejection) = rejected(2);
     let promised = shop.alliance.booking(&shop.id).promise.by;
     let lot = remake(&mut shop, rejection);
-    assert_eq!((shop.job("a").lot, shop.job("a").stage, shop.job("a").review_by), (lot, JobStage::Accepted, 0));
+    assert_eq!(
+        (shop.job("a").lot, shop.job("a").stage, shop.job("a").review_by),
+        (lot, JobStage::Accepted, 0)
+    );
     assert!(shop.alliance.booking(&lot).promise.by < MONDAY + 2 * DAY);
     let lots = shop.alliance.state.lots(&lot);
     assert_eq!(shop.alliance.state.promised_by(Whole::of(&lots).unwrap()), promised);
@@ -166,7 +193,10 @@ fn a_remake_that_is_not_made_becomes_a_credit() {
         },
         |shop, lot| {
             shop.on_job("c", Action::DeclineJob, "c").unwrap();
-            assert!(!shop.todo("bo").contains(&TodoKind::Send), "earlier steps wait while a later one has no plant");
+            assert!(
+                !shop.todo("bo").contains(&TodoKind::Send),
+                "earlier steps wait while a later one has no plant"
+            );
             shop.until(MONDAY + DAY);
             shop.report("a", started(&lot, 0)).unwrap();
             shop.wait(6 * 60);
@@ -178,14 +208,20 @@ fn a_remake_that_is_not_made_becomes_a_credit() {
         let (mut shop, rejection) = rejected(2);
         let lot = remake(&mut shop, rejection);
         end(&mut shop, lot);
-        assert_eq!((shop.alliance.booking(&lot).status, shop.fen(ALL)), (Status::Cancelled, credited.fen(ALL)));
+        assert_eq!(
+            (shop.alliance.booking(&lot).status, shop.fen(ALL)),
+            (Status::Cancelled, credited.fen(ALL))
+        );
         assert!(!shop.todo("bo").contains(&TodoKind::ResolveShort));
     }
 }
 
 #[test]
 fn a_first_article_needs_evidence_and_its_rejection_can_be_contested() {
-    let mut shop = booked(|order| with_options(order, OrderOptions { first_article: true, ..Default::default() }), &["c"]);
+    let mut shop = booked(
+        |order| with_options(order, OrderOptions { first_article: true, ..Default::default() }),
+        &["c"],
+    );
     shop.until(MONDAY + 6 * HOUR);
     shop.report("c", started(&shop.id, 0)).unwrap();
     let job = shop.job("c").id;

@@ -11,7 +11,11 @@ fn running(plants: &[&str]) -> Shop {
     shop.until(shop.alliance.place(&shop.id, operation as usize).unwrap().1);
     shop.report("c", started(&shop.id, operation)).unwrap();
     shop.wait(15 * 60);
-    shop.report("c", Happening::Progress { booking: shop.id, operation, pieces_good: 5, expected_end: 0, left: None }).unwrap();
+    shop.report(
+        "c",
+        Happening::Progress { booking: shop.id, operation, pieces_good: 5, expected_end: 0, left: None },
+    )
+    .unwrap();
     shop
 }
 
@@ -49,7 +53,9 @@ fn a_stop_in_the_middle_of_a_route_leaves_earlier_work_paid() {
 
 #[test]
 fn a_plant_whose_early_counter_is_refused_stops_at_no_cost() {
-    for (worked_s, run_ms_per_piece, is_free) in [(9 * 60, 540_000, true), (9 * 60, 181_000, false), (5 * HOUR, 540_000, false)] {
+    for (worked_s, run_ms_per_piece, is_free) in
+        [(9 * 60, 540_000, true), (9 * 60, 181_000, false), (5 * HOUR, 540_000, false)]
+    {
         let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a"]);
         shop.until(MONDAY + 6 * HOUR);
         shop.report("a", started(&shop.id, 0)).unwrap();
@@ -60,7 +66,11 @@ fn a_plant_whose_early_counter_is_refused_stops_at_no_cost() {
         shop.on_job("a", Action::DeclineJob, "a").unwrap();
         shop.repair(shop.id, 0, &["c"]);
         shop.make(0);
-        assert_eq!(shop.fen(["bo", "c", "a"]), [9000, 12_000, if is_free { 3000 } else { -3000 }], "its trip to the stand-in is paid");
+        assert_eq!(
+            shop.fen(["bo", "c", "a"]),
+            [9000, 12_000, if is_free { 3000 } else { -3000 }],
+            "its trip to the stand-in is paid"
+        );
     }
 }
 
@@ -69,7 +79,9 @@ fn a_free_cancellation_costs_only_the_finished_pieces() {
     let mut idle = booked(identity, &["c"]);
     idle.until(MONDAY + 6 * HOUR);
     idle.report("c", started(&idle.id, 0)).unwrap();
-    for (mut shop, pays, back) in [(idle, 0, vec!["c bo 20"]), (running(&["c"]), 3000, vec!["c bo 5", "c bo 15"])] {
+    for (mut shop, pays, back) in
+        [(idle, 0, vec!["c bo 20"]), (running(&["c"]), 3000, vec!["c bo 5", "c bo 15"])]
+    {
         shop.wait(10 * HOUR);
         shop.act("c", Action::Counter, shop.job("c").id, |act| act.amount_fen = 900_000).unwrap();
         shop.cancel("bo").unwrap();

@@ -1,0 +1,137 @@
+//! A booking's dossier as one party sees it.
+
+use crate::wire::Mapped;
+use millpool_alliance::State;
+use millpool_alliance::fulfilment::{Dossier, LotRecord, Party, Subject, Todo, TodoKind, Traveller};
+use millpool_alliance::ledger::Account;
+use millpool_proto::v1;
+
+/// A dossier and the party that reads it.
+pub(super) struct DossierView<'a> {
+    pub(super) state: &'a State,
+    pub(super) t: &'a Traveller,
+    pub(super) dossier: &'a Dossier,
+    pub(super) party: &'a Party,
+}
+
+impl DossierView<'_> {
+    fn knows(&self, account: &Account) -> bool {
+        self.party.sees_all() || self.party.account == *account
+    }
+
+    pub(super) fn disagreement(&self, subject: u32) -> Option<v1::Disagreement> {
+        let (found, name) = (self.dossier.disagreement(subject)?, |account| self.state.company_name(account));
+        Some(v1::Disagreement {
+            kind: found.kind.wire(),
+            supplier_name: name(&found.supplier),
+            supplier_pieces: found.supplier_pieces,
+            objector_name: name(&found.objector),
+            objector_pieces: found.objector_pieces,
+            opened_at_s: found.opened_at,
+            answer_by_s: if found.is_escalated {
+                found.answer_by.min(self.state.now())
+            } else {
+                found.answer_by
+            },
+            settled_at_s: found.settled_at,
+            settled_pieces: found.settled_pieces,
+            liable_name: found.liable.as_ref().map(name).unwrap_or_default(),
+            withholds_charges: self.state.is_withholding(found),
+        })
+    }
+
+    /// The lots in which the party has a job, or all of them, with their ids.
+    fn lots(&self) -> impl Iterator<Item = (String, &LotRecord)> {
+        let lots =
+            self.dossier.lots.iter().zip(0..).map(|(record, index)| (self.t.booking.with_lot(index), record));
+        lots.filter(|(id, _)| {
+            self.party.sees_all() || self.party.jobs(self.t).any(|job| job.lot == *id && job.was_offered)
+        })
+        .map(|(id, record)| (id.to_string(), record))
+    }
+
+    pub(super) fn waits(&self) -> Vec<v1::LotWait> {
+        let wait = |(booking_id, record): (String, &LotRecord)| {
+            let turn = record.turn_at(self.state.now())?;
+            let overdue = record
+                .turns
+                .iter()
+                .find(|later| later.is_overdue && later.from >= turn.from && later.party == turn.party);
+            let known = Some(&turn.party).filter(|party| self.knows(party));
+            Some(v1::LotWait {
+                booking_id,
+                account: known.map(Mapped::wire),
+                name: known.map(|party| self.state.company_name(party)).unwrap_or_default(),
+                reason: turn.reason.wire(),
+                allowed_until_s: overdue.map_or(0, |turn| turn.from),
+            })
+        };
+        self.lots().filter_map(wait).collect()
+    }
+
+    pub(super) fn delays(&self) -> Vec<v1::LotDelay> {
+        let mut all = Vec::<v1::LotDelay>::new();
+        for (booking_id, record) in self.lots() {
+            for delay in
+                record.delays_at(self.state.now()).into_iter().filter(|delay| self.knows(&delay.party))
+            {
+                let (account, reason) = (delay.party.wire(), delay.reason.wire());
+                match all
+                    .iter_mut()
+                    .find(|it| (&it.booking_id, &it.account, it.reason) == (&booking_id, &account, reason))
+                {
+                    Some(known) => known.seconds += delay.seconds,
+                    None => all.push(v1::LotDelay {
+                        booking_id: booking_id.clone(),
+                        account,
+                        name: self.state.company_name(&delay.party),
+                        reason,
+                        seconds: delay.seconds,
+                    }),
+                }
+            }
+        }
+        // Shorter ones cost nobody anything.
+        all.retain(|delay| delay.seconds > millpool_alliance::window::STAYS_S);
+        all
+    }
+
+    pub(super) fn movements(&self) -> Vec<v1::PieceMovement> {
+        let lines = self
+            .dossier
+            .movements
+            .iter()
+            .filter(|line| self.party.sees_all() || self.party.is_at(&line.stop));
+        let shown = lines.map(|line| v1::PieceMovement {
+            booking_id: line.lot.to_string(),
+            at_s: line.at,
+            kind: line.kind.wire(),
+            place_name: self.state.stop_name(&line.stop),
+            pieces: line.pieces.try_into().unwrap_or_default(),
+            subject_id: line.subject,
+        });
+        shown.collect()
+    }
+
+    /// The kind of a line that is stored under the nearest released kind.
+    pub(super) fn todo_kind(&self, todo: &Todo) -> Option<v1::TodoKind> {
+        match (todo.kind, self.t.subject(todo.subject)?) {
+            (TodoKind::DecideUnplaced, Subject::Job(_)) => Some(v1::TodoKind::DecideStop),
+            // The dispute of a charge stands for this disagreement.
+            (TodoKind::ResolveDispute, Subject::Rejection(r))
+                if self.is_disputed(self.t.rejections[r].disputed_entry) =>
+            {
+                None
+            }
+            (TodoKind::ResolveDispute, _) if todo.account == Account::Fee => {
+                Some(v1::TodoKind::RuleDisagreement)
+            }
+            (TodoKind::ResolveDispute, _) => Some(v1::TodoKind::AnswerDisagreement),
+            _ => None,
+        }
+    }
+
+    fn is_disputed(&self, entry: u64) -> bool {
+        self.state.ledger().buyers_dispute(entry).is_some_and(|dispute| dispute.resolved_at.is_none())
+    }
+}

@@ -1,0 +1,65 @@
+//! Dossiers and the commands of the rules for fair outcomes as messages.
+
+use super::Mapped;
+use millpool_alliance::Refusal;
+use millpool_alliance::fulfilment::*;
+use millpool_proto::state::v1 as pb;
+use millpool_proto::v1;
+
+structs! {
+    Disagreement => pb::Disagreement {
+        subject, lot, kind, supplier, supplier_pieces, objector, objector_pieces, opened_at, answer_by, is_escalated,
+        settled_at, settled_pieces, liable,
+    }
+    Loss => pb::Loss { subject, lot, operation, pieces, payer, is_unworked }
+    Movement => pb::Movement { lot, at, kind, stop, pieces, subject, operation, is_final }
+    Turn => pb::Turn { from, party, reason, operation, disputed, is_overdue }
+    Delay => pb::Delay { party, reason, operation, disputed, seconds }
+    Setback => pb::Setback { party, disputed, starts }
+    LotRecord => pb::LotRecord {
+        turns, counted_until, delays, setbacks, promised_by, running_since, finish_by, scrapped_before, inspected,
+        is_acceptance_assumed,
+    }
+    CausedPayment => pb::CausedPayment { lot, operation, cause, account, fen }
+    PayLimit => pb::PayLimit { lot, operation, member, fen }
+    DeferredFee => pb::DeferredFee { subject, slot }
+    Mark => pb::Mark { subject, kind, other }
+    NamedStop => pb::NamedStop { stop, processor }
+    Dossier => pb::Dossier {
+        booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors,
+    }
+    FairAct => pb::FairAct { booking, action, subject, text, files, count as count, job, liable, processor }
+    PolicyChange => pb::PolicyChange { policy, extension, expected_revision }
+    Processor => v1::Processor { name, address, contact_name, contact_phone }
+    DossierImage => pb::DossierImage { dossiers, policy }
+}
+
+map!(mod count, Option<u32> => Option<u32>, |own| *own, |wire| Ok(wire));
+
+map! {
+    message "extension", PolicyExtension => pb::PolicyExtension,
+    |own| pb::PolicyExtension { fair_outcomes: own.fair_outcomes },
+    |wire| {
+        let mut extension = PolicyExtension::default();
+        extension.fair_outcomes = wire.fair_outcomes;
+        Ok(extension)
+    }
+}
+
+variants! { DisagreementKind => v1::DisagreementKind { Count, Unsent, Quality, FirstArticle } }
+variants! { MovementKind => v1::MovementKind { Sent, Received, Made, Scrapped, Lost, Rejected, Returned } }
+variants! {
+    WaitReason => v1::WaitReason { Material, Answer, NewPlace, Start, Finish, Trip, OutsideStep, Delivery, Disagreement }
+}
+variants! { PaymentCause => pb::PaymentCause { OwnRates, ExtraCost, Trip, Detour, Loss, Delay } }
+variants! {
+    MarkKind => pb::MarkKind { EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered }
+}
+variants! {
+    FairAction => v1::Action {
+        ReportNotReceived, CorrectCount, ReportLost, Concede, Rule, StopJob, DropRemake, RequestReturn, NameProcessor,
+    }
+}
+variants! {
+    OrderStage => v1::OrderStage { InProduction, InDelivery, ToInspect, ToResolve, Remaking, Accepted, Cancelled }
+}
