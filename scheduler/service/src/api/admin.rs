@@ -320,7 +320,7 @@ pub(super) async fn put_policy(
     if keeps_fulfilment {
         policy.fulfilment = core.read(None).await?.state.0.policy().fulfilment.clone();
     }
-    let state = core.read(None).await?.state.0;
+    let state = core.read(None).await?.state.0.clone();
     let mut extension = state.policy_extension();
     extension.fair_outcomes = is_fair.unwrap_or(extension.fair_outcomes);
     let command = super::policy::command(&state, policy, extension.clone(), request.expected_revision);
