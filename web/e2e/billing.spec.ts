@@ -278,6 +278,18 @@ test('a mistyped rate is questioned in the form and in a table', async ({ page }
   await expect(row(page, '一号立加')).toContainText('¥1,200.00');
 });
 
+test('a tax number with a wrong check digit is questioned', async ({ page }) => {
+  await openAs(page, cluster, MEMBER, '/billing?tab=bank');
+  await button(page, 'Edit').click();
+  await page.getByLabel('Tax number').fill('915000000000000001');
+  await button(page, 'Save').click();
+  await button(page, 'Correct it').click();
+  await expect(page.getByLabel('Tax number')).toHaveAttribute('aria-invalid', 'true');
+  await button(page, 'Save').click();
+  await confirm(page, 'It is right');
+  await expect(region(page, 'Bank and tax details')).toContainText('915000000000000001');
+});
+
 test('an auditor reads the journal, changes nothing and sees a restore as a fork', async ({ page }) => {
   await cluster.restore(cluster.backUp(), 'restored');
 

@@ -12,7 +12,7 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => cluster.stop());
 
-test('a buyer books a slot, loses it to a breakdown and chooses another', async ({ page }) => {
+test('a buyer books a slot, loses it to a breakdown, chooses another and extends it', async ({ page }) => {
   await openAs(page, cluster, 'planner@beibei.example', '/machines');
   await button(page.getByRole('row', { name: /FIVE-AXIS/ }), 'Not for hire').click();
   await page.getByLabel('Take bookings by the hour').check();
@@ -38,6 +38,10 @@ test('a buyer books a slot, loses it to a breakdown and chooses another', async 
   await button(second, '13:30').click();
   await confirm(page, 'Book');
   await expect(page.getByText(/Remote operation opens here on .* 13:20/)).toBeVisible();
+  await button(page, 'Extend the slot').click();
+  await expect(page.getByRole('status', { name: 'Amount' })).toContainText(/18:00.*¥100.00/);
+  await confirm(page, 'Extend');
+  await expect(page.getByRole('region', { name: 'Summary' })).toContainText(/13:30 – 18:00.*¥913.34/);
 
   await openAs(page, cluster, 'planner@beibei.example', '/jobs/b000002');
   await expect(page.getByRole('article')).toContainText('023-05550100');

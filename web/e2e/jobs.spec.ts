@@ -52,7 +52,8 @@ test('an ordinary job costs a plant three actions, on a phone', async ({ page })
   const writes: string[] = [];
   page.on('request', (request) => {
     const method = /Service\/(\w+)$/.exec(request.url())?.[1];
-    if (method && !/^(Get|List)/.test(method)) writes.push(method);
+    // A preview changes nothing, and has no request id.
+    if (method && /[\da-f]{32}/.test(request.postData() ?? '')) writes.push(method);
   });
   await page.setViewportSize({ width: 390, height: 800 });
   await openAs(page, cluster, login);
@@ -81,9 +82,11 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await act(buyer, 'Send material', 'Sent');
   await expect(await todo(plant, 'Start operation 1')).toBeVisible();
   await act(plant, 'Start operation 1', 'Start');
-  await act(plant, 'Submit the first article', 'Submit first article', (dialog) =>
-    dialog.getByLabel('Note').fill('孔径 12.01'),
-  );
+  await act(plant, 'Submit the first article', 'Submit first article', async (dialog) => {
+    await dialog.getByLabel('Note').fill('孔径 12.01');
+    await expect(button(dialog, 'Submit first article')).toBeDisabled();
+    await dialog.getByLabel('Add photos').setInputFiles({ ...drawing('first'), name: '首件报告.pdf' });
+  });
   await act(buyer, 'Check the first article', 'Approve first article', (dialog) =>
     expect(dialog).toContainText('孔径 12.01'),
   );

@@ -8,7 +8,7 @@ import { type Cluster, midMonthClock } from '../support/cluster';
 import { BUYER, OPERATOR, PLANNER } from '../support/jobs';
 import { audit, expect, openTab, row, test, visit } from '../support/screens';
 import { addPerson, book, id, inDays, openAs, report, seedAlliance, step, tokenOf } from '../support/seed';
-import { button } from '../support/shop';
+import { button, confirm } from '../support/shop';
 
 const BUYERS_ACCOUNT = { kind: AccountKind.BUYER, id: 'yubei' };
 
@@ -65,8 +65,14 @@ test('the bills of a buyer and a member', async ({ page, start }) => {
   await button(page, 'Preview change').click();
   await audit(page, 'amend-fee', 'buyer /orders/:id', 'This change costs');
 
-  await openAs(page, cluster, PLANNER, '/billing');
-  await audit(page, 'statement', 'plant /billing', row(page, 'Corrected'));
+  await openAs(page, cluster, PLANNER, '/billing?tab=bank');
+  await button(page, 'Edit').click();
+  await page.getByLabel('VAT rate').fill('13');
+  await audit(page, 'member-vat', 'plant /billing', page.getByRole('dialog'));
+  await confirm(page, 'Save');
+  await openTab(page, 'Statement');
+  await expect(row(page, 'Corrected')).toContainText('按车间记录更正');
+  await audit(page, 'statement', 'plant /billing', page.getByRole('region', { name: 'To invoice' }).getByText('13%'));
   await disputeAndAnswer();
   await openTab(page, 'Audit log');
   await audit(page, 'own-audit-log', 'plant /billing', row(page, 'Dispute answered'));

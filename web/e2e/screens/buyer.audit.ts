@@ -101,6 +101,9 @@ test('machines by the hour', async ({ page, start }) => {
   await page.getByLabel('Contact').fill(CONTACT.contactName);
   await page.getByLabel('Phone or email').fill(CONTACT.contactPhone);
   await confirm(page, 'Book');
+  await button(page, 'Extend the slot').click();
+  await audit(page, 'extend-slot', 'buyer /orders/:id', 'Added to the price');
+  await confirm(page, 'Cancel');
   await report(cluster, 'jialing-five-axis-4', { case: 'down', value: { reason: '主轴故障' } });
   await expect(page.getByText('The slot cannot be kept. Choose another')).toBeVisible();
   await audit(page, 'hourly-alternatives', 'buyer /orders/:id', slotAt('北碚'));

@@ -4,17 +4,16 @@ import type { Page } from '@playwright/test';
 import { AmendmentService } from '../../src/gen/millpool/v1/amendment_pb';
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { ReviewRule } from '../../src/gen/millpool/v1/company_pb';
-import { Action, FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
-import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
+import { Action } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { choose, describePart, describeShaft } from '../support/buyer';
 import { type Cluster, midMonthClock } from '../support/cluster';
 import { photo } from '../support/files';
-import { addShop, BUYER, CONTACT, drawing, insist, PLANNER, region, seedRules, trackedOrder } from '../support/jobs';
+import { addShop, BUYER, CONTACT, drawing, insist, region, seedRules, trackedOrder } from '../support/jobs';
 import { audit, expect, test, visit } from '../support/screens';
 import { book, id, openAs, step, tokenOf, upload } from '../support/seed';
 import { button, confirm } from '../support/shop';
+import { MILLER, stepsOf, TURNER } from '../support/steps';
 
-const [TURNER, MILLER] = [PLANNER, 'planner@beibei.example'];
 const REFERENCE = 'PO-2701 传动轴';
 const CLOCK = { insecureDev: true, args: midMonthClock(2) };
 const COUNTER = {
@@ -39,27 +38,7 @@ async function bookShaft(cluster: Cluster) {
     route: [step('lathe', 180), step('mill', 360)],
     details: { ...CONTACT, drawings: [await revision('A')] },
   });
-  const stored = async (token = buyer) =>
-    (await cluster.client(FulfilmentService, token).getFulfilment({ bookingId })).fulfilment!;
-
-  /** Acts on the first job, transfer or rejection that offers the action, as soon as one does. */
-  const perform = async (token: string, action: Action, fields = {}) => {
-    const find = async () => {
-      const { jobs, transfers, rejections } = await stored(token);
-      return [...jobs, ...transfers, ...rejections].find(({ actions }) => actions.includes(action))?.id;
-    };
-    await expect.poll(find, Action[action]).toBeDefined();
-    const subjectId = await find();
-    await cluster.client(FulfilmentService, token).act({ requestId: id(), bookingId, action, subjectId, ...fields });
-    return subjectId;
-  };
-  const work = (operation: 0 | 1, event: 'started' | 'finished') =>
-    cluster.client(ShopFloorService, [turner, miller][operation]).reportWork({
-      requestId: id(),
-      machineId: ['jialing-lathe-1', 'beibei-mill-1'][operation],
-      report: { case: event, value: { bookingId, operation, piecesGood: 20 } },
-      confirmed: true,
-    });
+  const { stored, perform, work } = stepsOf(cluster, bookingId, buyer, [turner, miller]);
   const agreeAndSend = async () => {
     await perform(miller, Action.COUNTER, COUNTER);
     const { extraFen } = (await stored()).jobs.find((job) => job.counter)!.counter!;

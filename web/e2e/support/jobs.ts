@@ -81,6 +81,15 @@ export async function act(page: Page, heading: string, action: string, fill?: (d
   await confirm(page, ['Start', 'Finish'].includes(action) ? `${action} now` : action);
 }
 
+/** Chooses an action from the menu of a line or a section. */
+export async function chooseMore(page: Page, scope: Locator, action: string) {
+  await button(scope, 'More actions').click();
+  await page.getByRole('menuitem', { name: action }).click();
+}
+
+/** The previewed amount in the open dialog. */
+export const amount = (page: Page): Locator => page.getByRole('dialog').getByRole('status', { name: 'Amount' });
+
 /** Sends a report that the server doubts, and ticks that it is right. */
 export async function insist(dialog: Locator) {
   await dialog.locator('[type=submit]').click();

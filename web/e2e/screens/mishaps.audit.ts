@@ -1,0 +1,104 @@
+/** The screens of jobs that go wrong, under the rules for fair outcomes. */
+
+import type { Page } from '@playwright/test';
+import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
+import { Action } from '../../src/gen/millpool/v1/fulfilment_pb';
+import { midMonthClock } from '../support/cluster';
+import { photo } from '../support/files';
+import { amount, BUYER, chooseMore, OPERATOR, region, seedRules } from '../support/jobs';
+import { audit, expect, test, visit } from '../support/screens';
+import { id, openAs, upload } from '../support/seed';
+import { button, confirm } from '../support/shop';
+import { bookShafts, MILLER, TURNER } from '../support/steps';
+
+const CLOCK = { insecureDev: true, args: midMonthClock(2) };
+
+const line = (page: Page, name: string) => page.getByRole('listitem', { name });
+
+test('a short receipt, a ruling and a remake', async ({ page, start }) => {
+  const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
+  await seedRules(cluster);
+  const { bookingId, buyer, turner, miller, perform, make } = await bookShafts(cluster);
+  await openAs(page, cluster, BUYER, '/todo');
+  await button(line(page, 'Send material'), 'Sent').click();
+  await dialog.getByLabel('Pieces sent').fill('22');
+  await audit(page, 'send-spares', 'buyer /todo', 'This includes 2 spare');
+  await confirm(page, 'Sent');
+  await make(0);
+  await perform(turner, Action.SEND);
+  await perform(miller, Action.RECEIVE, { pieces: 17 });
+
+  await openAs(page, cluster, TURNER, '/todo');
+  await audit(page, 'todo-disagreement', 'plant /todo', 'the operator rules');
+  await button(page, 'Concede').click();
+  await amount(page).getByText('Breakdown').click();
+  await audit(page, 'concede', 'plant /todo', amount(page).getByRole('definition'));
+
+  await openAs(page, cluster, OPERATOR, `/orders/${bookingId}`);
+  await button(page, 'Rule').click();
+  await dialog.getByLabel('Pieces that arrived').fill('19');
+  await dialog.getByLabel('Reason').fill('按装车照片清点');
+  await audit(page, 'ruling', 'operator /orders/:id', amount(page).getByText('earns'));
+  await confirm(page, 'Rule');
+  await make(1, 19);
+
+  await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+  await button(page, 'Change delivery').click();
+  await audit(page, 'change-delivery', 'buyer /orders/:id', dialog);
+  await perform(miller, Action.SEND, { pieces: 19 });
+  await perform(buyer, Action.REJECT_PARTS, { pieces: 2, text: '键槽超差' });
+  await openAs(page, cluster, MILLER, '/todo');
+  await button(line(page, 'Answer a rejection'), 'Remake').click();
+  await audit(page, 'remake-or-credit', 'plant /todo', amount(page).getByRole('table'));
+  await confirm(page, 'Remake');
+
+  await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+  await page.getByText('Account of pieces').click();
+  await audit(page, 'order-remaking', 'buyer /orders/:id', region(page, 'Summary').getByText('Remake promised by'));
+});
+
+test('an outside step, a first article and a stop', async ({ page, start }) => {
+  const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
+  await seedRules(cluster);
+  const admin = cluster.client(AdminService);
+  const policy = (await admin.getPolicy({})).policy!;
+  policy.fulfilment!.fairOutcomes = false;
+  await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
+  await openAs(page, cluster, OPERATOR, '/todo');
+  await button(page, 'Review').click();
+  await audit(page, 'fair-outcomes', 'operator /todo', dialog);
+  await confirm(page, 'Turn on');
+
+  const { bookingId, buyer, turner, miller, perform, work, make } = await bookShafts(cluster, {
+    outsideStep: 'heat treatment',
+    firstArticle: true,
+  });
+  await perform(buyer, Action.SEND);
+  await make(0);
+  await openAs(page, cluster, TURNER, '/todo');
+  await line(page, 'Send workpieces').getByRole('link', { name: 'Delivery note' }).click();
+  await button(page, 'Name the processor').click();
+  await dialog.getByLabel('Company').fill('<b>江津</b>热处理厂');
+  await dialog.getByLabel('Address').fill('江津区工业园 5 号');
+  await audit(page, 'processor', 'shell /delivery-notes/:booking/:id', dialog);
+  await confirm(page, 'Name the processor');
+  await expect(page.getByRole('article')).toContainText(/<b>江津<\/b>热处理厂.*江津区工业园 5 号/);
+  await perform(turner, Action.SEND);
+
+  await work(1, 'started');
+  const files = [await upload(cluster, miller, '首件.png', await photo(page))];
+  await perform(miller, Action.SUBMIT_FIRST_ARTICLE, { files });
+  await perform(buyer, Action.REJECT_FIRST_ARTICLE, { text: '键槽超差' });
+  await openAs(page, cluster, MILLER, '/todo');
+  await button(line(page, 'Submit the first article'), 'Object').click();
+  await dialog.getByLabel('Reason').fill('三坐标复测合格');
+  await confirm(page, 'Object');
+  await visit(page, `/jobs/${bookingId}`);
+  await audit(page, 'job-contested', 'plant /jobs/:id', 'first article not good');
+  await chooseMore(page, line(page, 'Finish operation 2'), 'Stop the job');
+  await audit(page, 'stop-job', 'plant /jobs/:id', amount(page).getByText('earns'));
+  await confirm(page, 'Cancel');
+
+  await openAs(page, cluster, OPERATOR, `/orders/${bookingId}?dialog=cancel`);
+  await audit(page, 'cancel-amounts', 'operator /orders/:id', amount(page).getByText('渝北机器人'));
+});
