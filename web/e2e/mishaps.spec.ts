@@ -72,6 +72,7 @@ test('material goes in two parts, a wrong count is corrected, and a lost shipmen
   await dialog.getByLabel('Reason').fill('承运方无法提供签收单');
   await expect(amount(page)).toContainText(/北碚机械 earns ¥[\d,.]+ less/);
   await confirm(page, 'Rule');
+  await page.getByText('Earlier and later ones').click();
   await expect(page.getByText('Disagreement settled: 0 pcs. 北碚机械 is liable.')).toBeVisible();
   const parts = (await stored()).transfers.find(({ cargo }) => cargo === Cargo.PARTS)!;
   expect(parts.disagreement).toMatchObject({ settledPieces: 0, liableName: '北碚机械' });

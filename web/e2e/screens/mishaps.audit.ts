@@ -23,6 +23,7 @@ test('a short receipt, a ruling and a remake', async ({ page, start }) => {
   await button(line(page, 'Send material'), 'Sent').click();
   await dialog.getByLabel('Pieces sent').fill('22');
   await audit(page, 'send-spares', 'buyer /todo', 'This includes 2 spare');
+  await dialog.getByLabel('Pieces sent').fill('20');
   await confirm(page, 'Sent');
   await make(0);
   await perform(turner, Action.SEND);

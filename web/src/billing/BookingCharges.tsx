@@ -1,4 +1,5 @@
-import { type ReactNode, useEffect } from 'react';
+import { Button } from 'antd';
+import { type ReactNode, useEffect, useState } from 'react';
 import { AccountKind, type StatementLine } from '../gen/millpool/v1/billing_pb';
 import type { Booking } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
@@ -10,7 +11,7 @@ import { Section } from '../ui/Section';
 import { CompanyNames, useAccountName } from './accounts';
 import { useCharges } from './api';
 import { Lines } from './lines/Lines';
-import { splitOf } from './lines/totals';
+import { splitOf, standingLines } from './lines/totals';
 
 function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
   const [t, format, accountName] = [useT(), useFormat(), useAccountName()];
@@ -30,10 +31,20 @@ function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
   );
 }
 
+interface Props {
+  booking: Booking;
+  lastEvent?: number;
+  /** Reversed lines are left out at first. */
+  isNet?: boolean;
+}
+
 /** What a booking has been charged so far, as its buyer sees it. A new timeline event may have changed that. */
-export function BookingCharges({ booking, lastEvent }: { booking: Booking; lastEvent?: number }): ReactNode {
+export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode {
   const [t, format, query] = [useT(), useFormat(), useCharges(booking.id)];
   const { refetch } = query;
+  const [showsAll, setShowsAll] = useState(false);
+  const all = query.data?.lines ?? [];
+  const shown = isNet && !showsAll ? standingLines(all) : all;
   useEffect(() => void refetch(), [refetch, booking.revision, lastEvent]);
   const [title, promised] = [t('Charges', '实际费用'), format.money(booking.promise?.price?.totalFen ?? 0)];
   const none = isOpen(booking)
@@ -58,12 +69,12 @@ export function BookingCharges({ booking, lastEvent }: { booking: Booking; lastE
           ) : (
             <CompanyNames value={charges}>
               <div className="stack">
-                <Lines
-                  isNarrow
-                  label={title}
-                  account={{ kind: AccountKind.BUYER, id: booking.buyer }}
-                  lines={charges.lines}
-                />
+                <Lines isNarrow label={title} account={{ kind: AccountKind.BUYER, id: booking.buyer }} lines={shown} />
+                {shown.length < all.length && (
+                  <Button type="link" onClick={() => setShowsAll(true)}>
+                    {t('Show reversed lines too', '显示已冲销的记录')}
+                  </Button>
+                )}
                 <MemberSplit lines={charges.lines} />
               </div>
             </CompanyNames>

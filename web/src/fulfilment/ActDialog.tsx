@@ -3,7 +3,7 @@ import { Button, Form, Input, Modal } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { isTransient, type Problem } from '../api/problem';
 import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
-import { type Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
+import { Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { Store, useStore } from '../lib/store';
 import type { DraftDrawing } from '../orders/form/draft';
@@ -129,7 +129,7 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
               bookingId: subject.bookingId,
             })}
           </b>
-          <Summary subject={subject} />
+          <Summary subject={subject} withDisagreement={action === Action.CONCEDE || action === Action.RULE} />
         </div>
         {step.hint && <p>{step.hint}</p>}
         <ActFields action={action} subject={subject} fulfilment={fulfilment} />

@@ -97,7 +97,7 @@ export function Consequences({ consequences, posted }: Props): ReactNode {
     const account = consequence.account!;
     const name =
       own && accountKey(own) === accountKey(account) ? '' : consequence.name || accountKindName(account.kind, t);
-    const leadsWithPosted = Boolean(posted) && !name && consequence.lines.length > 0;
+    const leadsWithPosted = Boolean(posted) && !name && consequence.postedFen > 0;
     return (
       <div key={accountKey(account)}>
         <b>

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { Action, type Fulfilment, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
+import { Fold } from '../ui/Fold';
 import { LinkButton } from '../ui/LinkButton';
 import { Section } from '../ui/Section';
 import { Actions, MoreActions } from './Actions';
@@ -58,7 +59,7 @@ function Subjects({
     const isRepeat = lines.length > 0 && actions.length + more.length === 0 && (subject.transfer ?? subject.rejection);
     if (fulfilment.hasFairOutcomes && isRepeat) return null;
     return (
-      <li key={id}>
+      <li key={id} className={actions.length === 0 && !subject.transfer ? 'menu-only' : undefined}>
         <div className="subject">
           {hasLots && (
             <div className="small-print">
@@ -67,7 +68,7 @@ function Subjects({
               </Link>
             </div>
           )}
-          <Summary subject={subject} />
+          <Summary subject={subject} withDisagreement={!lines.some(isDisagreement)} />
         </div>
         <div className="subject-actions">
           <Actions subject={subject} actions={actions} />
@@ -77,17 +78,35 @@ function Subjects({
       </li>
     );
   };
-  const items = subjects.map(line).filter(Boolean);
-  if (items.length === 0 && !children) return null;
+  const isQuiet = (subject: Subject): boolean =>
+    fulfilment.hasFairOutcomes && Boolean(subject.transfer) && choicesOf(subject).actions.length === 0;
+  const items = subjects
+    .filter((subject) => !isQuiet(subject))
+    .map(line)
+    .filter(Boolean);
+  const folded = subjects.filter(isQuiet).map(line).filter(Boolean);
+  if (items.length + folded.length === 0 && !children) return null;
   return (
     <Section title={title}>
       {items.length > 0 && <ul className="subjects">{items}</ul>}
+      {folded.length > 0 && (
+        <Fold title={t(`Earlier and later ones (${folded.length})`, `已完成及后续的收发货（${folded.length}）`)}>
+          <ul className="subjects">{folded}</ul>
+        </Fold>
+      )}
       {children}
     </Section>
   );
 }
 
-export function FulfilmentSections({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
+/** `withWaits` is for a page without a summary, which would show them. */
+export function FulfilmentSections({
+  fulfilment,
+  withWaits,
+}: {
+  fulfilment: Fulfilment;
+  withWaits?: boolean;
+}): ReactNode {
   const t = useT();
   const { jobs, transfers, lots, rejections, heldReports, waits, delays, movements } = fulfilment;
   if (!fulfilment.isTracked) return null;
@@ -100,9 +119,9 @@ export function FulfilmentSections({ fulfilment }: { fulfilment: Fulfilment }): 
       {children}
     </Subjects>
   );
-  const record = waits.length + delays.length + movements.length > 0 && (
+  const record = (withWaits ? waits.length : 0) + delays.length + movements.length > 0 && (
     <div className="subject lot-record">
-      <Waits fulfilment={fulfilment} />
+      {withWaits && <Waits fulfilment={fulfilment} />}
       <Delays fulfilment={fulfilment} />
       <Movements fulfilment={fulfilment} />
     </div>

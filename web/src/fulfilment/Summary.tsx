@@ -69,7 +69,7 @@ function Pay({ job: { payFen, netPayFen, ownCostFen } }: { job: PlantJob }): Rea
   );
 }
 
-function JobSummary({ job }: { job: PlantJob }): ReactNode {
+function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement: boolean }): ReactNode {
   const [t, format, names, { isBuyer }] = [useT(), useFormat(), useCatalogue(), usePermissions()];
   const [tone, stage] = stageOf(job, t);
   const isEnded = job.stage === JobStage.ENDED;
@@ -115,7 +115,7 @@ function JobSummary({ job }: { job: PlantJob }): ReactNode {
         </div>
       )}
       {job.counter && <CounterSummary counter={job.counter} />}
-      <DisagreementNote disagreement={job.disagreement} />
+      {withDisagreement && <DisagreementNote disagreement={job.disagreement} />}
     </>
   );
 }
@@ -211,7 +211,14 @@ function RejectionSummary({
   );
 }
 
-export function Summary({ subject: { rejection, heldReport, lot, transfer, job } }: { subject: Subject }): ReactNode {
+interface Props {
+  subject: Subject;
+  /** A job has several lines and dialogs, and only some are about its disagreement. */
+  withDisagreement?: boolean;
+}
+
+export function Summary({ subject, withDisagreement = false }: Props): ReactNode {
+  const { rejection, heldReport, lot, transfer, job } = subject;
   const [t, format, server] = [useT(), useFormat(), useServerText()];
   if (rejection) return <RejectionSummary rejection={rejection} plant={job?.plantName} />;
   if (heldReport) {
@@ -226,5 +233,9 @@ export function Summary({ subject: { rejection, heldReport, lot, transfer, job }
     );
   }
   if (lot) return <LotSummary lot={lot} />;
-  return transfer ? <TransferSummary transfer={transfer} /> : job && <JobSummary job={job} />;
+  return transfer ? (
+    <TransferSummary transfer={transfer} />
+  ) : (
+    job && <JobSummary job={job} withDisagreement={withDisagreement} />
+  );
 }

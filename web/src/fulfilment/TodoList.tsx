@@ -9,6 +9,7 @@ import { useMachineName } from '../orders/api';
 import { usePermissions } from '../orders/permissions';
 import { LinkButton } from '../ui/LinkButton';
 import { Actions, MoreActions } from './Actions';
+import { DisagreementNote } from './DisagreementNote';
 import { EnquiryLine } from './EnquiryLine';
 import { notePath, useLotPath } from './paths';
 import { Place } from './Place';
@@ -57,7 +58,15 @@ function Elsewhere({ todo: { kind, bookingId, isWaiting, job, lot } }: { todo: T
   );
 }
 
-function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: boolean }): ReactNode {
+interface LineProps {
+  todo: Todo;
+  now: number;
+  hasTitle: boolean;
+  /** The line above it is about the same job, on that job's page. */
+  isRepeat: boolean;
+}
+
+function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
   const [t, format, pathOf, Work] = [useT(), useFormat(), useLotPath(), use(WorkButtons)];
   const [subject, heading] = [subjectOf(todo), headingOf(todo, t)];
   const { actions, more } = choicesOn(todo);
@@ -67,7 +76,12 @@ function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: bool
       <div className="subject">
         <h3>{heading}</h3>
         {hasTitle && todo.bookingId && <Link to={pathOf(todo.bookingId)}>{lotTitle(todo)}</Link>}
-        {todo.slot && todo.lot ? <div>{slotText(todo.slot, t, format)}</div> : <Summary subject={subject} />}
+        {todo.slot && todo.lot ? (
+          <div>{slotText(todo.slot, t, format)}</div>
+        ) : (
+          !isRepeat && <Summary subject={subject} withDisagreement={isDisagreement(todo)} />
+        )}
+        {isRepeat && isDisagreement(todo) && <DisagreementNote disagreement={todo.job?.disagreement} />}
         {isWork(todo) && <WorkFacts todo={todo} />}
         {todo.dispute && <div>{todo.dispute.name + t(': ', '：') + todo.dispute.reason}</div>}
         {todo.dueS > 0 && !isDisagreement(todo) && (
@@ -84,7 +98,7 @@ function Line({ todo, now, hasTitle }: { todo: Todo; now: number; hasTitle: bool
           </LinkButton>
         )}
         <Elsewhere todo={todo} />
-        <MoreActions subject={subject} actions={more} />
+        {!isRepeat && <MoreActions subject={subject} actions={more} />}
       </div>
     </li>
   );
@@ -107,12 +121,17 @@ export function TodoList({ title, todos, enquiries = [], within }: Props): React
       <ul className="subjects">
         {[...todos]
           .sort((a, b) => Number(isNotice(b)) - Number(isNotice(a)))
-          .map((todo) => (
+          .map((todo, index, all) => (
             <Line
               key={`${todo.bookingId} ${todo.kind} ${todo.subjectId} ${todo.operation} ${todo.dispute?.line?.entryId} ${todo.dispute?.account?.kind}`}
               todo={todo}
               now={now}
               hasTitle={todo.bookingId !== within}
+              isRepeat={
+                todo.bookingId === within &&
+                todo.job?.id === todo.subjectId &&
+                all[index - 1]?.subjectId === todo.subjectId
+              }
             />
           ))}
         {enquiries.map((todo) => (

@@ -278,7 +278,7 @@ function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
       text: 'note',
     },
     [Action.NAME_PROCESSOR]: {
-      label: t('Name the processor', '填写外协厂'),
+      label: t('Name the processor', '登记外协厂'),
       hint: t('Its name and address go on the delivery notes.', '外协厂的名称和地址将显示在送货单上。'),
     },
   };

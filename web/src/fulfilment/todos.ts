@@ -79,8 +79,8 @@ export function answersTo(todo: Todo): Action[] {
 /** A line's answers, and its subject's rare actions. */
 export function choicesOn(todo: Todo): Choices {
   const [answers, { actions, more }] = [answersTo(todo), choicesOf(subjectOf(todo))];
-  // Pieces that turn up, or material that was sent after all, also end a disagreement.
-  const others = isDisagreement(todo) && todo.transfer ? [...actions, ...more] : more;
+  // A late receipt, a late dispatch, a remake or a credit also ends a disagreement.
+  const others = isDisagreement(todo) && (todo.transfer ?? todo.rejection) ? [...actions, ...more] : more;
   return { actions: answers, more: others.filter((action) => !answers.includes(action)) };
 }
 
@@ -135,7 +135,7 @@ export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingR
     ],
     [TodoKind.ANSWER_DISAGREEMENT]: [
       t('Answer a disagreement', '分歧待答复'),
-      t('The other side has the disagreement', '等待对方答复分歧'),
+      t('A disagreement is open', '分歧待解决'),
     ],
     [TodoKind.RULE_DISAGREEMENT]: [
       t('Rule on a disagreement', '分歧待裁定'),

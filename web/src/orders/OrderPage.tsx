@@ -4,6 +4,7 @@ import { useLocation, useParams } from 'react-router';
 import { useCharges } from '../billing/api';
 import { BookingCharges } from '../billing/BookingCharges';
 import { useFulfilment } from '../fulfilment/api';
+import { Waits } from '../fulfilment/Record';
 import { FulfilmentSections, NextSteps } from '../fulfilment/Sections';
 import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
 import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
@@ -97,6 +98,11 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           ],
         ]}
       />
+      {fulfilment && fulfilment.waits.length > 0 && (
+        <div className="subject" style={{ marginTop: 12 }}>
+          <Waits fulfilment={fulfilment} />
+        </div>
+      )}
     </section>
   );
 }
@@ -142,7 +148,11 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
             <RouteProgress booking={booking} />
           </section>
           {fulfilment && <FulfilmentSections fulfilment={fulfilment} />}
-          <BookingCharges booking={booking} lastEvent={fulfilment?.timeline.at(-1)?.number} />
+          <BookingCharges
+            booking={booking}
+            isNet={fulfilment?.hasFairOutcomes}
+            lastEvent={fulfilment?.timeline.at(-1)?.number}
+          />
           {!booking.atRisk && <Why booking={booking} />}
           <Disturbances disturbances={booking.disturbances} />
           {sessions.length > 0 && (

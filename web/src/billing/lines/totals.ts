@@ -6,6 +6,15 @@ export function reversedEntries(lines: StatementLine[]): Set<bigint> {
   return new Set(lines.filter(({ item }) => kinds.includes(item!.kind)).map(({ item }) => item!.refersTo));
 }
 
+/** The lines without each pair of an entry and its exact reversal. They have the same total. */
+export function standingLines(lines: StatementLine[]): StatementLine[] {
+  const amounts = new Map(lines.map(({ entryId, amountFen }) => [entryId, amountFen]));
+  const pairs = lines
+    .filter(({ item, amountFen }) => item!.kind === EntryKind.REVERSAL && amounts.get(item!.refersTo) === -amountFen)
+    .flatMap(({ entryId, item }) => [entryId, item!.refersTo]);
+  return lines.filter(({ entryId }) => !pairs.includes(entryId));
+}
+
 export interface Split {
   members: Map<string, bigint>;
   transportFen: bigint;

@@ -179,7 +179,7 @@ export default function JobPage(): ReactNode {
         )}
         {fulfilment && (
           <div className="stack no-print">
-            <FulfilmentSections fulfilment={fulfilment} />
+            <FulfilmentSections fulfilment={fulfilment} withWaits />
           </div>
         )}
       </Page>

@@ -181,14 +181,16 @@ function TimeTaken({ task, queue, times, isFair }: TaskProps & { times: Times; i
             t('Time since the start', '开工至完工'),
             start > 0 && format.duration(Math.max(0, (secondsOf(times.at, zone) || now) - start)),
           ],
-          [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
+          isFair
+            ? [t('Planned run time', '计划加工时间'), listed && format.duration(listed.runS)]
+            : [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
         ]}
       />
       {isFair && (
         <p className="small-print">
           {t(
-            `Pay follows this time, up to the agreed price. Below ${share} of the plan, the planned time is paid instead.`,
-            `按实际工时计费，不超过约定价；不足计划工时的 ${share} 时，改按计划工时计费。`,
+            `Pay follows the time taken, up to the agreed price. Below ${share} of the planned run time, the planned setup and run are paid instead.`,
+            `按实际工时计费，不超过约定价；不足计划加工时间的 ${share} 时，改按计划的调机和加工时间计费。`,
           )}
         </p>
       )}
