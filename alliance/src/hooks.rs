@@ -271,6 +271,16 @@ impl State {
         self.unworked_pieces(lot, operation)
     }
 
+    /// The counts behind a charge that has changed with them; empty under the frozen rules.
+    pub(crate) fn ask_loss_note(&self, lot: &Booking, operation: u32) -> String {
+        self.loss_note(lot, operation)
+    }
+
+    /// The most pieces of a booking's next remake.
+    pub(crate) fn ask_remake_limit(&self, id: BookingId) -> Option<i64> {
+        self.remake_limit(id)
+    }
+
     /// Whether a cancelled lot's trip to an operation was made, and is paid.
     pub(crate) fn ask_has_made_trip(&self, lot: &Booking, operation: u32) -> bool {
         self.has_made_trip(lot, operation)

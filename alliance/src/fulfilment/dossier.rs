@@ -13,6 +13,7 @@ pub enum DisagreementKind {
     Unsent,
     Quality,
     FirstArticle,
+    Finished,
 }
 
 /// Two parties' records of one subject contradict each other. Pieces are those that arrived, or that are good.
@@ -176,6 +177,8 @@ pub struct LotRecord {
     pub inspected: u32,
     /// The parts were accepted by silence.
     pub is_acceptance_assumed: bool,
+    /// The buyer has stopped the running operation, whose plant can state its count until then; else 0.
+    pub stop_by: i64,
 }
 
 /// Why money passes between a member and the alliance.
@@ -247,6 +250,12 @@ pub enum MarkKind {
     Returned,
     /// Rejection: the pieces that were good after all return to the buyer with the transfer `other`.
     Redelivered,
+    /// Job: the buyer cancelled while its operation `other` ran, so its plant can claim finished pieces.
+    Interrupted,
+    /// Rejection: a ruling on its dispute has reduced the price of its pieces.
+    Discounted,
+    /// Rejection: the next remake is for its `other` pieces alone, because the other missing ones are settled.
+    RemakeAlone,
 }
 
 /// A fact about a subject.
@@ -341,7 +350,7 @@ impl LotRecord {
         for (turn, end) in self.turns.clone().into_iter().zip(ends.collect::<Vec<_>>()) {
             let Turn { from, party, reason, operation, disputed, is_overdue } = turn;
             let seconds = (end.min(now) - from.max(self.counted_until)).max(0);
-            if reason == WaitReason::Answer && self.running_since != 0 {
+            if matches!(reason, WaitReason::Answer | WaitReason::Disagreement) && self.running_since != 0 {
                 self.finish_by += seconds;
             }
             // Late dispatch is recorded when the parts leave, because many plants never report it.

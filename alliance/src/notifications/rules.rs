@@ -131,8 +131,10 @@ impl State {
     }
 
     fn notify_booking(&mut self, topic: Topic, whole: &Whole) {
-        let (first, promise) =
-            (whole.first, crate::orders::booking::Promise { by: self.promised_by(*whole), ..whole.promise() });
+        let (first, promise) = (
+            whole.first,
+            crate::orders::booking::Promise { by: self.promised_by(*whole), ..whole.promise() },
+        );
         self.notify(Notification {
             reference: first.order.reference.clone(),
             quantity: whole.quantity(),

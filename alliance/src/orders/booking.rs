@@ -390,6 +390,7 @@ pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
         "disturbance-new-times",
         "disturbance-material-missing",
         "disturbance-alliance-holidays",
+        "disturbance-earlier-job-stopped",
     ];
     disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
 }

@@ -398,12 +398,40 @@ fn any_person(r: &mut Rng) -> Person {
 
 /// A command for holidays, a VAT rate or a slot's extension.
 fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
+    use millpool_alliance::fulfilment::fair_act::{FairAct, FairAction, PolicyChange, PolicyExtension};
+    use millpool_alliance::fulfilment::{dossier::Processor, transfer::Arranger};
     use millpool_alliance::holidays::{Holidays, PutHolidays};
     use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
     use millpool_alliance::{
         calendar::CalendarDay, documents::Extension, fulfilment::slot::ExtendSlot, zone::ZoneOffsets,
     };
-    match r.within(0, 2) {
+    match r.within(0, 4) {
+        4 => {
+            let (policy, expected_revision) = (Default::default(), r.next());
+            let mut extension = PolicyExtension::default();
+            extension.fair_outcomes = r.chance(50);
+            Extension::PolicyChange(PolicyChange { policy, extension, expected_revision }.into())
+        }
+        3 => {
+            let processor = r.chance(50).then(|| Processor {
+                name: any_text(r),
+                address: any_text(r),
+                contact_name: any_text(r),
+                contact_phone: any_text(r),
+            });
+            let act = FairAct {
+                text: any_text(r),
+                files: any_details(r).drawings,
+                count: r.chance(50).then(|| any_u32(r)),
+                job: any_u32(r),
+                liable: r
+                    .chance(50)
+                    .then(|| *r.one(&[Arranger::Sender, Arranger::Receiver, Arranger::Alliance])),
+                processor,
+                ..FairAct::new(BookingId::numbered(r.next()), *r.one(FairAction::ALL), any_u32(r))
+            };
+            Extension::FairAct(act.into())
+        }
         0 => {
             let days = vec![CalendarDay {
                 day: i64::from(any_u32(r) % 40_000),

@@ -2,6 +2,7 @@
 
 mod declines;
 mod learning;
+mod outcomes;
 mod parts;
 
 use crate::harness::*;

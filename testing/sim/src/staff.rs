@@ -160,6 +160,9 @@ impl Staff {
             Action::Send => request.arranged_by = self.random.random_range(0..4),
             Action::Receive => request.pieces = self.random.random_bool(0.2).into(),
             Action::RejectParts => request.pieces = 1,
+            Action::CorrectCount | Action::ReportLost | Action::Rule => {
+                request.count = Some(self.random.random_range(0..3))
+            }
             _ => {}
         }
         let client = if action == Action::Message || self.random.random_bool(0.15) {
@@ -199,6 +202,7 @@ fn weight(action: Action) -> u32 {
         // The simulation has no file store.
         Action::AttachInspection => 0,
         Action::DeclineJob | Action::Message | Action::WithdrawReport => 1,
+        Action::CorrectCount | Action::ReportLost | Action::ReportNotReceived | Action::StopJob => 1,
         Action::Counter => 2,
         _ => 6,
     }

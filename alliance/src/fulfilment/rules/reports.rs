@@ -15,6 +15,7 @@ enum Doubt {
     Material { ready_at: i64 },
     FirstArticle,
     Duration { took_s: i64, planned_s: i64 },
+    LeftBehind { pieces: u32 },
 }
 
 impl Doubt {
@@ -28,6 +29,11 @@ impl Doubt {
                 ready_at
             ),
             Doubt::FirstArticle => msg!("doubt-first-article", "the first article is not approved"),
+            Doubt::LeftBehind { pieces } => msg!(
+                "doubt-left-behind",
+                "{pieces} pieces have yet to be sent here, and would count as missing; report progress to wait for them",
+                pieces
+            ),
             Doubt::Duration { took_s, planned_s } => {
                 msg!(
                     "doubt-duration",
@@ -99,6 +105,11 @@ impl State {
             && job.first_article.is_some_and(|state| state != FirstArticle::Approved)
         {
             return Some(Doubt::FirstArticle);
+        }
+        if let Happening::Finished { pieces_scrapped, .. } = event.what
+            && let pieces @ 1.. = self.left_behind(t, lot, k, (pieces as u32).saturating_add(pieces_scrapped))
+        {
+            return Some(Doubt::LeftBehind { pieces });
         }
         // A start that was entered together with the finish says nothing, so the work may have begun as early as it could.
         let could_begin = match earlier.last().map(|step| &step.progress) {

@@ -295,6 +295,8 @@ impl State {
             }
             if let Some(correction) = correction {
                 item.note.clone_from(&correction.reason);
+            } else if is_finished && !is_new {
+                item.note = self.ask_loss_note(lot, k as u32);
             }
             self.repost(
                 &mut work.machining.posted,

@@ -4,7 +4,7 @@ use super::items::{gross_fen, item_of};
 use crate::base::format::Format;
 use crate::base::id::BookingId;
 use crate::ledger::*;
-use crate::orders::booking::{Status, is_blameless};
+use crate::orders::booking::{Booking, Status, is_blameless};
 use crate::orders::lots::Whole;
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
@@ -63,13 +63,16 @@ impl State {
         if bill.late_credit.is_none() {
             bill.delayed_by = None;
         }
-        if whole.ordered().any(|lot| lot.status != Status::Completed) {
+        if whole.ordered().any(|lot| lot.is_open()) {
             return (0, 0);
         }
-        let late_s = whole.ordered().map(|lot| self.ask_creditable_late_s(lot)).fold(0, i64::max);
+        // Parts that came late earn it even if the rest was cancelled.
+        let is_delivered = |lot: &Booking| !lot.is_remake && lot.status == Status::Completed;
+        let delivered = whole.lots.iter().filter(|lot| is_delivered(lot));
+        let late_s = delivered.map(|lot| self.ask_creditable_late_s(lot)).fold(0, i64::max);
         let lots = || whole.lots.iter().zip(&bill.lots);
         let ordered_fen = lots()
-            .filter(|(lot, _)| !lot.is_remake)
+            .filter(|(lot, _)| is_delivered(lot))
             .map(|(_, billed)| billed.charged().gross_fen)
             .sum::<i64>();
         let (mut fen, mut longest_s) = late_credit(whole, bill, ordered_fen.max(0), late_s);

@@ -5,7 +5,7 @@ use super::delays::credit_fen;
 use super::items::item_of;
 use super::payouts::net_fen;
 use super::scrap::pieces_after;
-use crate::base::id::BookingId;
+use crate::base::id::{BookingId, MemberId};
 use crate::base::refusal::Refusal;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
@@ -88,6 +88,23 @@ impl State {
             let note = format!("{pieces} 件工件未退回 {pieces} pieces were not returned");
             let item = Item { member, note, ..item_of(Kind::LostLotCredit, lot, 0, None) };
             self.charge(item.clone(), item.payee(), -refund);
+        }
+    }
+
+    /// Charges a cancelled lot's buyer for pieces that an operation had finished.
+    pub(crate) fn charge_claim(
+        &mut self,
+        lot: &Booking,
+        (k, member): (u32, MemberId),
+        pieces: u32,
+        fen: i64,
+    ) {
+        if fen > 0 {
+            let note =
+                format!("取消前已完成 {pieces} 件 {pieces} pieces were finished before the cancellation");
+            let item =
+                Item { member: Some(member), note, ..item_of(Kind::OneOffCost, lot, k as usize, None) };
+            self.charge(item.clone(), item.payee(), lot.split(fen));
         }
     }
 

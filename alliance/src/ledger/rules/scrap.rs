@@ -87,8 +87,10 @@ impl State {
                 }
                 let work = &mut bill.lots[index].works[k];
                 if -credit.gross_fen != gross_fen(work.scrap_credit).unwrap_or(0) {
-                    let item =
-                        item_of(Kind::ScrapCredit, lot, k, work.rates.as_ref().map(|rates| &rates.owner));
+                    let item = Item {
+                        note: self.ask_loss_note(lot, k as u32),
+                        ..item_of(Kind::ScrapCredit, lot, k, work.rates.as_ref().map(|rates| &rates.owner))
+                    };
                     self.repost(&mut work.scrap_credit, item, (credit.gross_fen > 0).then_some(-credit));
                 }
             }

@@ -250,6 +250,10 @@ impl State {
     #[doc(hidden)]
     pub fn remake_order(&self, whole: Whole<'_>) -> Result<Order, Refusal> {
         let mut order = whole.remake_order()?;
+        if let Some(pieces) = self.ask_remake_limit(whole.first.id).filter(|pieces| *pieces < order.quantity)
+        {
+            order = order.lot_of(pieces);
+        }
         if let Some(options) =
             order.options.as_mut().filter(|_| self.ask_is_fair(whole.first.id)).map(Arc::make_mut)
         {

@@ -120,7 +120,7 @@ encode! {
 
 // Dossiers.
 encode! { struct PolicyExtension {} later { 1: fair_outcomes } }
-encode! { enum DisagreementKind { Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4 } }
+encode! { enum DisagreementKind { Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4, Finished = 5 } }
 encode! {
     struct Disagreement {
         subject, lot, kind, supplier, supplier_pieces, objector, objector_pieces, opened_at, answer_by, is_escalated, settled_at,
@@ -141,6 +141,7 @@ encode! { struct Setback { party, disputed, starts } }
 encode! {
     struct LotRecord {
         turns, counted_until, delays, setbacks, promised_by, running_since, finish_by, scrapped_before, inspected, is_acceptance_assumed,
+        stop_by,
     }
 }
 encode! { enum PaymentCause { OwnRates = 1, ExtraCost = 2, Trip = 3, Detour = 4, Loss = 5, Delay = 6 } }
@@ -148,7 +149,10 @@ encode! { struct CausedPayment { lot, operation, cause, account, fen } }
 encode! { struct PayLimit { lot, operation, member, fen } }
 encode! { struct DeferredFee { subject, slot } }
 encode! {
-    enum MarkKind { EarlyCounter = 1, Stalled = 2, FirstArticleRejected = 3, CreditAssumed = 4, Returned = 5, Redelivered = 6 }
+    enum MarkKind {
+        EarlyCounter = 1, Stalled = 2, FirstArticleRejected = 3, CreditAssumed = 4, Returned = 5, Redelivered = 6,
+        Interrupted = 7, Discounted = 8, RemakeAlone = 9,
+    }
 }
 encode! { struct Mark { subject, kind, other } }
 encode! { struct Processor { name, address, contact_name, contact_phone } }

@@ -319,5 +319,7 @@ fn invariants_hold_through_every_action() {
 
 #[test]
 fn invariants_hold_through_every_fair_action_and_the_switch() {
-    tell_all(|seed| if seed % 4 == 0 { seed % 60 } else { 0 }, &names(FairAction::ALL));
+    // Random steps rarely get as far as a remake. The stories of the fair rules play those.
+    let common: Vec<_> = FairAction::ALL.iter().filter(|action| **action != FairAction::DropRemake).collect();
+    tell_all(|seed| if seed % 4 == 0 { seed % 60 } else { 0 }, &names(&common));
 }

@@ -54,6 +54,7 @@ pub(super) fn disagreement(it: &Disagreement) -> String {
         DisagreementKind::Count => "pieces that arrived",
         DisagreementKind::Unsent => "material that is not reported as sent",
         DisagreementKind::Quality => "rejected pieces that are good",
+        DisagreementKind::Finished => "finished pieces",
         DisagreementKind::FirstArticle => "good first articles",
     };
     lines([

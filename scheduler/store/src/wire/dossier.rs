@@ -18,7 +18,7 @@ structs! {
     Setback => pb::Setback { party, disputed, starts }
     LotRecord => pb::LotRecord {
         turns, counted_until, delays, setbacks, promised_by, running_since, finish_by, scrapped_before, inspected,
-        is_acceptance_assumed,
+        is_acceptance_assumed, stop_by,
     }
     CausedPayment => pb::CausedPayment { lot, operation, cause, account, fen }
     PayLimit => pb::PayLimit { lot, operation, member, fen }
@@ -46,14 +46,17 @@ map! {
     }
 }
 
-variants! { DisagreementKind => v1::DisagreementKind { Count, Unsent, Quality, FirstArticle } }
+variants! { DisagreementKind => v1::DisagreementKind { Count, Unsent, Quality, FirstArticle, Finished } }
 variants! { MovementKind => v1::MovementKind { Sent, Received, Made, Scrapped, Lost, Rejected, Returned } }
 variants! {
     WaitReason => v1::WaitReason { Material, Answer, NewPlace, Start, Finish, Trip, OutsideStep, Delivery, Disagreement }
 }
 variants! { PaymentCause => pb::PaymentCause { OwnRates, ExtraCost, Trip, Detour, Loss, Delay } }
 variants! {
-    MarkKind => pb::MarkKind { EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered }
+    MarkKind => pb::MarkKind {
+        EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered, Interrupted, Discounted,
+        RemakeAlone,
+    }
 }
 variants! {
     FairAction => v1::Action {

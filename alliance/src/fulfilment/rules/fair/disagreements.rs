@@ -43,7 +43,7 @@ impl State {
             liable: None,
         });
         let summary = match kind {
-            DisagreementKind::Count => msg!(
+            DisagreementKind::Count | DisagreementKind::Finished => msg!(
                 "event-counts-differ",
                 "The counts differ. Either side can concede; after {answer_by}, the operator rules",
                 answer_by
@@ -262,7 +262,9 @@ impl State {
                 self.settle_material(t, x, !is_supplier)
             }
             Subject::Transfer(x) => self.settle_count(t, x, pieces, Some(party.clone())),
+            Subject::Rejection(r) if t.rejections[r].remedy.is_none() => self.withdraw_rejection(t, r),
             Subject::Rejection(r) => self.settle_rejection(t, r, pieces.min(t.rejections[r].pieces), ""),
+            Subject::Job(j) if self.claimed(&t.jobs[j]).is_some() => self.settle_claim(t, j, pieces),
             Subject::Job(j) => {
                 self.settle_first_article(t, j, !is_supplier);
                 Ok(())
@@ -311,6 +313,13 @@ impl State {
             }
             Subject::Rejection(r) => {
                 check_count("count", pieces, 0, t.rejections[r].pieces)?;
+                if self.record_of(t.booking).mark(act.subject, MarkKind::Discounted).is_some() {
+                    let message = msg!(
+                        "rejection-discounted",
+                        "a dispute has reduced the price of these pieces; take that ruling back first"
+                    );
+                    return Err(Refusal::new(Reason::WrongStatus, message));
+                }
                 if act.job != 0 {
                     let job = t.job(act.job).filter(|job| job.lot == t.rejections[r].lot && job.is_current());
                     t.rejections[r].job = job.ok_or_else(|| Refusal::unknown("job_id", act.job))?.id;
@@ -318,7 +327,11 @@ impl State {
                 self.settle_rejection(t, r, pieces, &act.text)
             }
             Subject::Job(j) => {
-                check_count("count", pieces, 0, 1)?;
+                let claimed = self.claimed(&t.jobs[j]);
+                check_count("count", pieces, 0, claimed.unwrap_or(1))?;
+                if claimed.is_some() {
+                    return self.settle_claim(t, j, pieces);
+                }
                 self.settle_first_article(t, j, pieces == 1);
                 Ok(())
             }
@@ -350,6 +363,7 @@ impl State {
                 Some(Subject::Transfer(x)) if t.transfers[x].received_at == 0 => true,
                 Some(Subject::Job(j)) => {
                     found.is_open()
+                        && found.kind == DisagreementKind::FirstArticle
                         && (!t.jobs[j].is_current()
                             || t.jobs[j].first_article == Some(FirstArticle::Approved))
                 }

@@ -78,6 +78,7 @@ impl State {
                 seconds,
             });
             self.carry_payouts_over(t, &lot, &payouts);
+            self.carry_losses_over(t, &lot);
         }
         for Rejection { id, job, lot, pieces, disputed_entry, .. } in t.rejections.clone() {
             if disputed_entry != 0 {
@@ -91,9 +92,29 @@ impl State {
         }
     }
 
+    /// The frozen rules have charged the pieces that a receiver missed to the operation before. A ruling can now correct that.
+    fn carry_losses_over(&mut self, t: &mut Traveller, lot: &Booking) {
+        let is_short = |leg: &&Transfer| leg.received_at != 0 && leg.pieces_received < leg.pieces;
+        for leg in t.route(lot.id).filter(is_short).cloned().collect::<Vec<_>>() {
+            let Some(operation) = leg.operation().checked_sub(1) else { continue };
+            let payer = t.job_of(lot.id, operation).map_or(Account::Fee, Job::account);
+            let (subject, arrived, events) = (leg.id, leg.pieces_received, t.timeline.len());
+            let about = (subject, lot.id, DisagreementKind::Count);
+            self.disagree(t, about, (leg.from.keeper, leg.pieces), (leg.to.keeper, arrived));
+            t.timeline.truncate(events);
+            self.close_disagreement(t, subject, arrived, Some(payer.clone()));
+            let pieces = leg.pieces - arrived;
+            let loss = Loss { subject, lot: lot.id, operation, pieces, payer, is_unworked: false };
+            self.record_mut(lot.id).losses.push(loss);
+        }
+    }
+
     /// The part that may change bookings or what they cost, and so precedes billing.
     pub(in crate::fulfilment) fn prepare_dossier(&mut self, t: &mut Traveller) {
         for lot in self.lots(&t.booking) {
+            if lot.is_remake && lot.created_at == self.now && self.bookings().was(&lot.id).is_none() {
+                self.record_mut(lot.id).marks.retain(|mark| mark.kind != MarkKind::RemakeAlone);
+            }
             if lot.is_remake && lot.is_open() && t.lot_mut(lot.id).is_unplaced {
                 let summary = msg!(
                     "event-remake-credited",

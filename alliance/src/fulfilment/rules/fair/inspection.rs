@@ -22,19 +22,32 @@ impl State {
         legs.any(|leg| leg.received_at == 0 || self.leaving(leg) > leg.arriving())
     }
 
-    /// The parts that the buyer can accept or reject now. That implies the receipt of those that have left, or else of all.
+    /// The transfers whose receipt an inspection implies. None, if parts that have come wait for it. Otherwise those that have
+    /// left, or else all.
+    fn implied_by_inspection(&self, t: &Traveller, lot: &Booking) -> Vec<usize> {
+        let brings = |x: &usize| t.transfers[*x].ends_stage(lot.id, lot.steps.len() as u32);
+        let legs = || (0..t.transfers.len()).filter(brings);
+        let (has_left, has_none) =
+            (legs().any(|x| t.transfers[x].sent_at != 0), self.uninspected(t, lot) == 0);
+        let is_implied = |leg: &Transfer| has_none && leg.received_at == 0 && (leg.sent_at != 0 || !has_left);
+        legs().filter(|x| is_implied(&t.transfers[*x])).collect()
+    }
+
+    fn uninspected(&self, t: &Traveller, lot: &Booking) -> u32 {
+        delivered(t, lot)
+            .saturating_sub(self.record_of(lot.id).lot(lot.id).map_or(0, |record| record.inspected))
+    }
+
+    /// The parts that the buyer can accept or reject now.
     pub(super) fn inspectable(&self, t: &Traveller, lot: &Booking) -> u32 {
-        let legs = || t.route(lot.id).filter(|leg| leg.ends_stage(lot.id, lot.steps.len() as u32));
-        let has_left = legs().any(|leg| leg.sent_at != 0);
-        let pieces: u32 = legs().filter(|leg| leg.sent_at != 0 || !has_left).map(Transfer::arriving).sum();
-        pieces.saturating_sub(self.record_of(lot.id).lot(lot.id).map_or(0, |record| record.inspected))
+        let implied = self.implied_by_inspection(t, lot).into_iter().map(|x| t.transfers[x].pieces);
+        self.uninspected(t, lot) + implied.sum::<u32>()
     }
 
     /// When silence accepts the parts that have come; 0 if none wait for that.
     pub(super) fn acceptance_due(&self, t: &Traveller, lot: &Booking) -> i64 {
-        let inspected = self.record_of(lot.id).lot(lot.id).map_or(0, |record| record.inspected);
         let arrivals = t.route(lot.id).filter(|leg| leg.cargo == Cargo::Parts).map(|leg| leg.received_at);
-        let last = arrivals.max().filter(|_| delivered(t, lot) > inspected);
+        let last = arrivals.max().filter(|_| self.uninspected(t, lot) > 0);
         let seconds = self.working_share_s(self.fulfilment_rules().acceptance_s);
         last.map_or(0, |at| self.deadline(&t.account(), None, at, seconds))
     }
@@ -56,15 +69,11 @@ impl State {
 
     /// Records that the parts which have come were inspected, by the buyer or by silence.
     pub(super) fn inspect(&mut self, t: &mut Traveller, lot: &Booking, is_assumed: bool) {
-        let last = lot.steps.len() as u32;
-        let has_left = t.route(lot.id).any(|leg| leg.ends_stage(lot.id, last) && leg.sent_at != 0);
-        for x in (0..t.transfers.len()).filter(|_| !is_assumed) {
-            if t.transfers[x].ends_stage(lot.id, last) && (t.transfers[x].sent_at != 0 || !has_left) {
+        if !is_assumed {
+            for x in self.implied_by_inspection(t, lot) {
                 self.depart(t, x, true);
                 t.transfers[x].imply_receipt(self.now);
             }
-        }
-        if !is_assumed {
             self.confirm_material(t, lot.id);
         }
         t.lot_mut(lot.id).accepted_at = self.now;
@@ -94,6 +103,16 @@ impl State {
         check_count("pieces", act.pieces, 1, self.inspectable(t, &lot))?;
         self.add_rejection(t, &lot, act)?;
         self.inspect(t, &lot, false);
+        Ok(())
+    }
+
+    /// Takes back a rejection that the plant has not answered. The parts wait for inspection again, so a count can be corrected.
+    pub(super) fn withdraw_rejection(&mut self, t: &mut Traveller, r: usize) -> Result<(), Refusal> {
+        let Rejection { lot, pieces, .. } = t.rejections[r];
+        self.settle_rejection(t, r, pieces, "")?;
+        let standing =
+            t.rejections.iter().filter(|it| it.lot == lot).map(|it| it.pieces - self.overruled(it));
+        self.record_mut(lot).lot_mut(lot).inspected = standing.sum();
         Ok(())
     }
 
@@ -181,6 +200,9 @@ impl State {
         self.settle_rejection(t, r, 0, "")?;
         t.rejections[r].remedy = Some(remedy);
         if remedy == Remedy::Remake {
+            if self.booking(&t.booking)?.accepted_short {
+                self.record_mut(t.booking).set_mark(id, MarkKind::RemakeAlone, pieces);
+            }
             self.put_booking(Booking { accepted_short: false, ..Booking::clone(self.booking(&t.booking)?) });
             return self.book_remake(t, r, layout);
         }
@@ -244,6 +266,9 @@ impl State {
             let entry = std::mem::take(&mut t.rejections[r].disputed_entry);
             state.settle_rejection(t, r, if is_upheld { 0 } else { t.rejections[r].pieces }, "")?;
             t.rejections[r].disputed_entry = entry;
+            if fen > 0 && !is_upheld {
+                state.record_mut(id).set_mark(t.rejections[r].id, MarkKind::Discounted, 0);
+            }
             Ok(is_upheld)
         };
         self.edit_traveller(id, rule).unwrap_or(Ok(false))
@@ -255,6 +280,7 @@ impl State {
         let reopen = |state: &mut State, t: &mut Traveller| {
             let Rejection { id, job, lot, pieces, .. } = t.rejections[r];
             let was_credited = state.record_of(lot).lost(id) > 0;
+            state.record_mut(lot).clear_mark(id, MarkKind::Discounted);
             state.write_off_rejected(t, r, pieces)?;
             t.rejections[r].remedy = Some(Remedy::Dispute);
             let member = t.job(job).map_or(Account::Fee, Job::account);
@@ -312,6 +338,12 @@ impl State {
         found.filter(|found| !found.is_open()).map_or(0, |found| found.settled_pieces)
     }
 
+    /// The most pieces of a booking's next remake.
+    pub(crate) fn remake_limit(&self, id: BookingId) -> Option<i64> {
+        let marks = self.dossier(id)?.marks.iter().filter(|mark| mark.kind == MarkKind::RemakeAlone);
+        marks.map(|mark| i64::from(mark.other)).reduce(|sum, pieces| sum + pieces)
+    }
+
     /// Whether a job is the remake that its own member has chosen, and so accepted.
     pub(in crate::fulfilment) fn owes_remake(&self, t: &Traveller, job: &Job) -> bool {
         let has_chosen = |rejection: &Rejection| {
@@ -335,6 +367,17 @@ impl State {
         self.cancel_lot(&Caller { role: Role::Operator, id: t.buyer.clone() }, &lot, true)?;
         self.put_booking(Booking { accepted_short: true, ..Booking::clone(self.booking(&t.booking)?) });
         Ok(())
+    }
+
+    /// Drops a remake whose material the buyer has not sent in time.
+    pub(in crate::fulfilment) fn drop_unsupplied_remake(
+        &mut self,
+        t: &mut Traveller,
+        id: BookingId,
+    ) -> Result<(), Refusal> {
+        let summary =
+            msg!("event-remake-unsupplied", "No material came for the remake, so its pieces stay credited");
+        self.drop_remake(t, id, summary)
     }
 
     /// Whether a booking's bill must stay open: parts are not accepted, or something about them is undecided.

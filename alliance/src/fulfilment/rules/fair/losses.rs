@@ -8,37 +8,43 @@ impl State {
     pub(super) fn set_loss(&mut self, t: &mut Traveller, loss: Loss) -> Result<(), Refusal> {
         let (id, k) = (loss.lot, loss.operation);
         let more = i64::from(loss.pieces) - i64::from(self.record_of(id).lost(loss.subject));
-        let mut lot = Booking::clone(self.booking(&id)?);
+        let lot = self.booking(&id)?.clone();
         let is_last = k as usize + 1 == lot.steps.len();
-        let (arrived, good) = (pieces_to(&lot, k), i64::from(pieces_to(&lot, k + 1)));
-        if more < 0
-            && self
-                .lots(&id)
-                .iter()
-                .any(|other| other.is_remake && other.id > id && other.status != Status::Cancelled)
-        {
+        if more < 0 && self.is_remade(id) {
             let message = msg!(
                 "count-already-remade",
                 "a remake replaces these pieces, so the count stands; dispute a charge instead"
             );
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
-        if more >= good && !is_last {
+        if more >= i64::from(pieces_to(&lot, k + 1)) && !is_last {
             return self.lose_lot(t, &lot, k, loss.payer);
         }
         let losses = &mut self.record_mut(id).losses;
         losses.retain(|known| known.subject != loss.subject);
         losses.extend((loss.pieces > 0).then_some(loss));
-        let left = (good - more).clamp(0, arrived.into()) as u32;
+        self.change_good(id, k, -more)
+    }
+
+    /// Whether a remake replaces what a lot has lost.
+    pub(super) fn is_remade(&self, id: BookingId) -> bool {
+        self.lots(&id).iter().any(|lot| lot.is_remake && lot.id > id && lot.status != Status::Cancelled)
+    }
+
+    /// Adds to the good pieces of a finished operation, and takes as many from its scrap.
+    pub(super) fn change_good(&mut self, id: BookingId, k: u32, more: i64) -> Result<(), Refusal> {
+        let mut lot = Booking::clone(self.booking(&id)?);
+        let (arrived, good) = (pieces_to(&lot, k), i64::from(pieces_to(&lot, k + 1)));
+        let left = (good + more).clamp(0, arrived.into()) as u32;
         let shifted = |count: u32, by: i64| (i64::from(count) + by).max(0) as u32;
         let (step, later) = lot.steps[k as usize..].split_first_mut().expect("the operation exists");
         let Progress::Finished { pieces_good, .. } = &mut step.progress else { return Ok(()) };
         *pieces_good = left;
         // A count of 0 alone would mean that the plant did not count.
-        step.pieces_scrapped = shifted(step.pieces_scrapped, more).max(if left == 0 { arrived } else { 0 });
+        step.pieces_scrapped = shifted(step.pieces_scrapped, -more).max(if left == 0 { arrived } else { 0 });
         // The next operation has counted them as missing, or must now.
         if let Some(next) = later.first_mut().filter(|next| next.is_finished()) {
-            next.pieces_scrapped = shifted(next.pieces_scrapped, -more);
+            next.pieces_scrapped = shifted(next.pieces_scrapped, more);
         }
         self.put_booking(lot);
         Ok(())
@@ -88,6 +94,26 @@ impl State {
             ),
         );
         Ok(())
+    }
+
+    /// Why an operation has fewer good pieces than its lot, for its ledger lines; empty under the frozen rules.
+    pub(crate) fn loss_note(&self, lot: &Booking, k: u32) -> String {
+        let Some(dossier) = self.dossier(lot.id) else { return String::new() };
+        let mut counts =
+            [("报废", "scrapped"), ("短缺", "missing"), ("拒收", "rejected")].map(|words| (words, 0));
+        for loss in dossier.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k)) {
+            let is_counted =
+                dossier.disagreement(loss.subject).is_some_and(|it| it.kind == DisagreementKind::Count);
+            counts[if is_counted || loss.is_unworked { 1 } else { 2 }].1 += loss.pieces;
+        }
+        let good = pieces_to(lot, k + 1);
+        counts[0].1 = pieces_to(lot, k).saturating_sub(good + counts[1].1 + counts[2].1);
+        let (mut chinese, mut english) = (format!("合格 {good} 件"), format!("{good} good"));
+        for ((zh, en), pieces) in counts.into_iter().filter(|(_, pieces)| *pieces > 0) {
+            chinese += &format!("，{zh} {pieces} 件");
+            english += &format!(", {pieces} {en}");
+        }
+        format!("{chinese} {english}")
     }
 
     /// The blanks that never reached an operation, although the booking counts them.

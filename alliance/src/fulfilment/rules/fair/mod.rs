@@ -6,13 +6,14 @@
 //! | One party's word cannot take another's money | `disagreements`, `losses` |
 //! | Waiting has an owner | `waiting` |
 //! | Nobody gains by backing out | `pay` |
-//! | Every state has a way out | `stopping`, `steps` |
+//! | Every state has a way out | `stopping`, `splitting`, `claims`, `steps` |
 //! | A remake is a debt | `inspection` |
 //! | People see the consequence first | `pay`, `views` |
 //!
 //! A step changes only the record. [`follow`] then derives whom each lot waits for, billing posts the charges, and `pay` posts the
 //! differences between what each member should have and what it has. So correcting a count corrects the money.
 
+mod claims;
 mod disagreements;
 mod faults;
 mod follow;
@@ -23,6 +24,7 @@ mod losses;
 mod pay;
 mod progress;
 mod shipments;
+mod splitting;
 mod steps;
 mod stock;
 mod stopping;

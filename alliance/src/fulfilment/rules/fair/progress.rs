@@ -43,6 +43,20 @@ impl State {
         Ok(())
     }
 
+    /// The machined pieces that a finish of `counted` would leave behind, because they have not been sent to it yet.
+    pub(in crate::fulfilment) fn left_behind(
+        &self,
+        t: &Traveller,
+        lot: &Booking,
+        k: u32,
+        counted: u32,
+    ) -> u32 {
+        let unsent = t.route(lot.id).filter(|leg| k > 0 && leg.ends_stage(lot.id, k) && leg.sent_at == 0);
+        let has_some = t.route(lot.id).any(|leg| leg.ends_stage(lot.id, k) && leg.sent_at != 0);
+        let unsent: u32 = unsent.filter(|_| has_some && self.is_fair(lot.id)).map(|leg| leg.pieces).sum();
+        unsent.min(pieces_to(lot, k).saturating_sub(counted))
+    }
+
     /// A start shows that pieces are there: all that were sent, and if none were, all that were to be.
     fn take_start(&mut self, t: &mut Traveller, lot: &Booking, k: u32, plant: &Stop) -> Result<(), Refusal> {
         for leg in t.transfers.iter_mut().filter(|leg| leg.ends_stage(lot.id, k) && leg.to == *plant) {
@@ -136,7 +150,7 @@ impl State {
         }
         let is_left = |leg: &Transfer| k > 0 && leg.ends_stage(lot.id, k) && leg.sent_at == 0;
         while let Some(x) = t.transfers.iter().position(is_left) {
-            self.write_off_unsent(t, x)?;
+            self.count_arrival(t, x, "pieces", 0)?;
         }
         // A machine's counter may miss pieces, so only a person's count, or a known lack, reduces the lot.
         let mut lot = Booking::clone(self.booking(&lot.id)?);

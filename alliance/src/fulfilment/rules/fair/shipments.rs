@@ -93,7 +93,7 @@ impl State {
         let is_owed = match options.and_then(|options| options.handover) {
             Some(Handover::Deliver) => true,
             Some(Handover::Collect) => false,
-            None => !is_implied,
+            None => !is_implied && leg.arranged_by != Arranger::Receiver,
         };
         if leg.cargo == Cargo::Parts && leg.is_on_route && is_owed && leg.send_by != 0 {
             let (party, seconds) = (leg.from.keeper.clone(), self.now - leg.send_by);
@@ -144,8 +144,8 @@ impl State {
         pieces: u32,
     ) -> Result<(), Refusal> {
         let leg = t.transfers[x].clone();
-        let least = if self.is_receipt_proven(t, &leg) { leg.pieces_received } else { 0 };
-        check_count(field, pieces, least, self.sendable(t, x))?;
+        let (sendable, least) = (self.sendable(t, x), self.least_received(t, &leg));
+        check_count(field, pieces, least, sendable + self.miscounted(&leg))?;
         if leg.received_at != 0 && !leg.is_receipt_implied && pieces == leg.pieces_received {
             return Err(same_count(field, pieces));
         }
@@ -158,6 +158,10 @@ impl State {
                 _ => msg!("event-received", "{to} received {pieces} of {sent} pieces", to, pieces, sent),
             },
         );
+        if pieces > sendable {
+            // The receiver has pieces that the finish report left out.
+            self.change_good(leg.lot, leg.operation() - 1, i64::from(pieces - sendable))?;
+        }
         // Nobody has said how many blanks left, or how many came back from an outside step.
         let is_first_word =
             leg.sent_at == 0 && (leg.cargo == Cargo::Material || leg.from.keeper == leg.to.keeper);
@@ -174,6 +178,38 @@ impl State {
             return Ok(());
         }
         self.compare_counts(t, x)
+    }
+
+    /// The pieces that the sender of a transfer has reported as scrap, or left out of its finish, and that can still turn up.
+    fn miscounted(&self, leg: &Transfer) -> u32 {
+        let (Some(lot), Some(k)) = (self.bookings().get(&leg.lot), leg.operation().checked_sub(1)) else {
+            return 0;
+        };
+        let is_direct =
+            leg.is_on_route && self.stop_of_step(&lot.steps[k as usize]).as_ref() == Some(&leg.from);
+        if !is_direct || stage_of(lot) != k + 1 || self.work(lot.id, k).is_none() || self.is_remade(lot.id) {
+            return 0;
+        }
+        let losses =
+            self.record_of(lot.id).losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k));
+        (pieces_to(lot, k) - pieces_to(lot, k + 1)).saturating_sub(losses.map(|loss| loss.pieces).sum())
+    }
+
+    /// The least that can have come with a transfer. Machining proves the blanks that it used, and not the spare ones.
+    fn least_received(&self, t: &Traveller, leg: &Transfer) -> u32 {
+        let lot =
+            self.bookings().get(&leg.lot).filter(|_| leg.is_receipt_implied && leg.ends_stage(leg.lot, 0));
+        let spare =
+            lot.into_iter().flat_map(|lot| self.spare_blanks(t, lot)).find(|held| held.stop == leg.to);
+        match self.is_receipt_proven(t, leg) {
+            true => leg.pieces_received.saturating_sub(spare.map_or(0, |held| held.pieces as u32)),
+            false => 0,
+        }
+    }
+
+    /// Whether fewer pieces can have come with a transfer than are recorded.
+    pub(super) fn is_doubtable(&self, t: &Traveller, leg: &Transfer) -> bool {
+        !self.is_receipt_proven(t, leg) || self.least_received(t, leg) < leg.pieces_received
     }
 
     /// Whether a later physical step shows that a transfer's pieces came: they were machined, inspected or sent on.
@@ -203,7 +239,11 @@ impl State {
     pub(super) fn correct_sent(&mut self, t: &mut Traveller, x: usize, pieces: u32) -> Result<(), Refusal> {
         let leg = t.transfers[x].clone();
         let is_unsent = self.is_unconfirmed(&leg);
-        let least = if is_unsent || leg.is_receipt_implied { 0 } else { leg.pieces_received };
+        let least = match () {
+            () if is_unsent => 0,
+            () if leg.is_receipt_implied => self.least_received(t, &leg),
+            () => leg.pieces_received,
+        };
         check_count("count", pieces, least, self.sendable(t, x))?;
         if pieces == leg.pieces && !is_unsent {
             return Err(same_count("count", pieces));
@@ -245,11 +285,6 @@ impl State {
         let (id, from) = (t.transfers[x].id, self.stop_name(&t.transfers[x].from));
         t.log(self.now, id, msg!("event-lost", "{pieces} pieces were lost at {from}", pieces, from));
         self.load(t, x, pieces)?;
-        self.write_off_unsent(t, x)
-    }
-
-    /// Writes off all of an unsent transfer, at its sender's cost.
-    pub(super) fn write_off_unsent(&mut self, t: &mut Traveller, x: usize) -> Result<(), Refusal> {
         let leg = &mut t.transfers[x];
         (leg.sent_at, leg.received_at, leg.pieces_received) = (self.now, self.now, 0);
         let sender = leg.from.keeper.clone();
@@ -265,6 +300,9 @@ impl State {
         let was_sent = unsigned.iter().any(|x| t.transfers[*x].sent_at != 0);
         // An order that names no sender says that the material is at the plant.
         let is_contradicted = was_sent || k > 0 || !self.must_send(t, &lot);
+        if !is_contradicted && lot.is_remake {
+            return self.drop_unsupplied_remake(t, id);
+        }
         if !is_contradicted || k == 0 && fault(Fault::MissingMaterialCosts) {
             return self.miss_material(t, id);
         }

@@ -80,7 +80,13 @@ impl State {
                 require(job.is_current(), Denial::Ended)?;
                 let by_plant = party.acts_for(&job.account()).is_ok() && job.stage == JobStage::Running;
                 by_plant && self.can_stop(lot, job)
-                    || party.acts_for(&t.account()).is_ok() && self.buyer_may_stop(lot, job)
+                    || party.acts_for(&t.account()).is_ok()
+                        && self.buyer_may_stop(lot, job)
+                        && self.stop_by(lot, job) == 0
+            }
+            (Subject::Job(j), CorrectCount) => {
+                party.acts_for(&t.jobs[j].account())?;
+                self.may_claim(t, &t.jobs[j])
             }
             (Subject::Lot(id), DropRemake) => {
                 party.acts_for(&t.account())?;
@@ -148,7 +154,7 @@ impl State {
         let can_change_bill = leg.is_on_route && self.ledger.bills().get(&t.booking).is_some();
         let is_short =
             leg.pieces_received < leg.pieces && (can_change_bill || self.leaving(leg) == leg.pieces);
-        leg.received_at != 0 && (is_short || !self.is_receipt_proven(t, leg)) && !fault(Fault::CountIsFinal)
+        leg.received_at != 0 && (is_short || self.is_doubtable(t, leg)) && !fault(Fault::CountIsFinal)
     }
 
     /// Whether the sender can replace its count: until the receiver's count has confirmed it, or a loss is settled.
@@ -159,7 +165,7 @@ impl State {
             .is_some_and(|lot| leg.is_on_route && stage_of(lot) > leg.operation());
         match self.record_of(leg.lot).disagreement(leg.id) {
             Some(found) => found.is_open() && (!is_past || leg.cargo == Cargo::Material),
-            None => leg.received_at == 0 || leg.is_receipt_implied && !self.is_receipt_proven(t, leg),
+            None => leg.received_at == 0 || leg.is_receipt_implied && self.is_doubtable(t, leg),
         }
     }
 
@@ -321,7 +327,9 @@ impl State {
                     state.count_arrival(t, x, "count", counted(act)?)
                 }
                 (Subject::Transfer(x), _) => state.correct_sent(t, x, counted(act)?),
-                (Subject::Job(j), _) => state.stop_job(t, j, act.count, party.account.is_buyer()),
+                (Subject::Job(j), FairAction::CorrectCount) => state.claim_pieces(t, j, counted(act)?),
+                (Subject::Job(j), _) if party.account.is_buyer() => state.stop_for_buyer(t, j, act.count),
+                (Subject::Job(j), _) => state.stop_job(t, j, act.count, false),
                 (Subject::Lot(id), _) => state.drop_remake(
                     t,
                     id,
@@ -377,6 +385,12 @@ impl State {
             let mut lines =
                 Lines { all, lot: job.lot, subject: job.id, operation: 0, plant: Some(&job.plant) };
             // The API shows these lines as a choice to stop.
+            let stop_by = self.stop_by(lot, job);
+            if stop_by != 0 {
+                lines.add(&job.account(), TodoKind::DecideUnplaced, stop_by, false);
+                lines.add(&t.account(), TodoKind::DecideUnplaced, stop_by, true);
+                continue;
+            }
             if job.counter.is_none() && self.buyer_may_stop(lot, job) {
                 lines.add(&t.account(), TodoKind::DecideUnplaced, 0, false);
             }
@@ -410,6 +424,7 @@ impl State {
                 todo.is_waiting = lacks_plant && t.transfers[x].from.is_buyer();
             }
             (TodoKind::SubmitFirstArticle, _) => {
+                todo.is_waiting = self.record_of(lot.id).open_disagreement(todo.subject).is_some();
                 let (k, place) =
                     (todo.operation as usize, lot.steps[todo.operation as usize].place.as_ref()?);
                 let first_s =

@@ -177,7 +177,16 @@ impl State {
                 let answer_s = self.fulfilment_rules().answer_s;
                 let ready_at = if is_return { leg.ready_at } else { leg.send_by };
                 let by = self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), ready_at, answer_s);
-                (leg.send_by, leg.due) = (by, 0);
+                leg.send_by = by;
+            }
+            if leg.to.is_buyer() {
+                leg.due = 0;
+            } else if leg.from.is_buyer() && leg.ready_at != 0 {
+                // Material for a remake or a new start has an allowance beyond the plan.
+                let more_s = self.sending_due(t, lot, &leg) - leg.due;
+                if leg.due != 0 && more_s > 0 {
+                    (leg.send_by, leg.due) = (leg.send_by + more_s, leg.due + more_s);
+                }
             }
             t.transfers.push(leg);
         }

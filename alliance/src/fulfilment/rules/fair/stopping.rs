@@ -1,9 +1,8 @@
 //! Stopping a job. Its finished pieces are paid and go on as the lot, and the rest becomes a lot of its own that is placed again.
 
 use super::shipments::check_count;
+use super::splitting::{part_of, stop_cause};
 use super::*;
-use crate::orders::arrange::ALL_LOTS_MAX;
-use crate::orders::price::{Carbon, Price};
 
 /// A counter is about wrong times if it asks for this much more, basis points.
 const OVERRUN_MIN_BP: i64 = 2000;
@@ -103,19 +102,79 @@ impl State {
         lot.is_open() && job.stage < JobStage::Finished && is_in_order && !fault(Fault::RunningWorkHasNoExit)
     }
 
-    /// Whether the buyer may stop a job: its machine is down for long, it is far behind, or its plant asks for more.
+    /// Whether the buyer may stop a job: its machine is down for long, or it is far behind.
     pub(super) fn buyer_may_stop(&self, lot: &Booking, job: &Job) -> bool {
         self.can_stop(lot, job)
             && (self.excuse(lot, job) == Some(Excuse::Breakdown)
-                || self.record_of(lot.id).mark(job.id, MarkKind::Stalled).is_some()
-                || job.counter.is_some() && job.stage == JobStage::Running)
+                || self.record_of(lot.id).mark(job.id, MarkKind::Stalled).is_some())
+    }
+
+    /// Whether a job gives the buyer cause to cancel: it may stop it, or the plant asks for more while it runs.
+    fn gives_cause(&self, lot: &Booking, job: &Job) -> bool {
+        self.buyer_may_stop(lot, job)
+            || self.can_stop(lot, job) && job.counter.is_some() && job.stage == JobStage::Running
+    }
+
+    /// Until when the plant of a job that the buyer has stopped can state its count; 0 if it is not asked to.
+    pub(super) fn stop_by(&self, lot: &Booking, job: &Job) -> i64 {
+        let record =
+            self.record_of(lot.id).lot(lot.id).filter(|_| job.is_current() && running(lot, job).is_some());
+        record.map_or(0, |record| record.stop_by)
+    }
+
+    /// Whether a job has run long enough to finish more pieces than its plant has reported.
+    fn may_be_ahead(&self, lot: &Booking, job: &Job) -> Option<bool> {
+        let (k, started_at, pieces) = running(lot, job)?;
+        let station = self.stations().get(&lot.steps[k as usize].place.as_ref()?.machine)?;
+        let until = station.down.as_ref().map_or(self.now, |down| down.since.min(self.now));
+        let next = price::reckon(&lot.order.route[k as usize], i64::from(pieces) + 1, &station.machine);
+        Some(pieces < pieces_to(lot, k) && until - started_at >= next.run_s)
+    }
+
+    /// The buyer stops a job. The count is the plant's, so a plant that may be ahead of its reports is asked first.
+    pub(super) fn stop_for_buyer(
+        &mut self,
+        t: &mut Traveller,
+        j: usize,
+        count: Option<u32>,
+    ) -> Result<(), Refusal> {
+        let (lot, job) = (self.booking(&t.jobs[j].lot)?.clone(), &t.jobs[j]);
+        let reported = running(&lot, job).map_or(0, |(_, _, pieces)| pieces);
+        if let Some(count) = count.filter(|count| *count != reported) {
+            let accepted = msg!("accepted-no-count", "none; the plant states how many pieces are finished");
+            return Err(Refusal::of_field(Reason::InvalidField, "count", count, accepted));
+        }
+        if self.may_be_ahead(&lot, job) != Some(true) {
+            return self.stop_job(t, j, None, true);
+        }
+        let by = self.working_after(Some(&job.plant), self.now, self.fulfilment_rules().review_s);
+        self.record_mut(lot.id).lot_mut(lot.id).stop_by = by;
+        let summary = msg!(
+            "event-stop-requested",
+            "The buyer stops the job. The plant states its finished pieces by {by}, or else {reported} count",
+            by,
+            reported
+        );
+        t.log(self.now, job.id, summary);
+        Ok(())
+    }
+
+    /// Carries out the buyer's stop with the last reported count, unless its cause has gone or it is no longer possible.
+    pub(super) fn stop_unanswered(&mut self, t: &mut Traveller, j: usize) -> Result<(), Refusal> {
+        let lot = self.booking(&t.jobs[j].lot)?.clone();
+        self.record_mut(lot.id).lot_mut(lot.id).stop_by = 0;
+        let is_possible = self.clone().stop_job(&mut t.clone(), j, None, true).is_ok();
+        if is_possible && self.buyer_may_stop(&lot, &t.jobs[j]) {
+            self.stop_job(t, j, None, true)?;
+        }
+        Ok(())
     }
 
     /// Whether the buyer may cancel although work runs or is due: it may stop a job, or no plant has had its material.
     pub(crate) fn may_end_work(&self, id: BookingId) -> bool {
         let Some(t) = self.traveller(id).filter(|_| self.is_fair(id)) else { return false };
         let may_stop =
-            |job: &Job| self.bookings().get(&job.lot).is_some_and(|lot| self.buyer_may_stop(lot, job));
+            |job: &Job| self.bookings().get(&job.lot).is_some_and(|lot| self.gives_cause(lot, job));
         let is_unsent = |lot: &Arc<Booking>| {
             !lot.is_open()
                 || self.must_send(t, lot) && t.last_sent(lot.id).is_none() && last_started(lot).is_none()
@@ -129,9 +188,15 @@ impl State {
             for j in 0..t.jobs.len() {
                 let job = t.jobs[j].clone();
                 let Some(lot) = state.bookings().get(&job.lot).cloned() else { continue };
-                let may_stop = state.buyer_may_stop(&lot, &job);
-                if may_stop && running(&lot, &job).is_none_or(|(k, _, pieces)| pieces < pieces_to(&lot, k)) {
+                let run = running(&lot, &job);
+                if state.gives_cause(&lot, &job)
+                    && run.is_none_or(|(k, _, pieces)| pieces < pieces_to(&lot, k))
+                {
+                    let is_ahead = state.may_be_ahead(&lot, &job) == Some(true);
                     state.stop_job(t, j, None, true)?;
+                    if let Some((k, ..)) = run.filter(|_| is_ahead) {
+                        state.invite_claim(t, &job.plant, k);
+                    }
                 } else if job.counter.is_some() && job.stage < JobStage::Finished {
                     t.jobs[j].one_off_fen = job.one_off_charged_fen;
                 }
@@ -153,13 +218,13 @@ impl State {
         let job = t.jobs[j].clone();
         let lot = self.booking(&job.lot)?.clone();
         let (excuse, run) = (self.excuse(&lot, &job), running(&lot, &job));
-        let is_counter_early = self.record_of(lot.id).mark(job.id, MarkKind::EarlyCounter).is_some();
+
         let (cause, party) = match excuse {
             Some(Excuse::Breakdown) => (EndCause::Disturbed, job.account()),
-            _ if is_counter_early => (EndCause::CounterRefused, Account::Fee),
-            _ => (EndCause::TakenBack, job.account()),
+            Some(Excuse::RefusedCounter) => (EndCause::CounterRefused, Account::Fee),
+            None => (EndCause::TakenBack, job.account()),
         };
-        let pieces = run.map_or(0, |(_, _, reported)| finished.filter(|_| !by_buyer).unwrap_or(reported));
+        let pieces = run.map_or(0, |(_, _, reported)| finished.unwrap_or(reported));
         if let Some((k, ..)) = run {
             check_stop(t, self.record_of(lot.id), &lot, k, pieces)?;
         }
@@ -208,69 +273,8 @@ impl State {
         }
         let dossier = self.record_mut(lot.id);
         dossier.marks.retain(|mark| mark.subject != job.id);
+        [lot.id, rest].into_iter().for_each(|id| dossier.lot_mut(id).stop_by = 0);
         Ok(())
-    }
-
-    /// Finishes a running operation with `pieces`, and moves the others into a new lot that has yet to do it.
-    fn split_off_rest(
-        &mut self,
-        t: &mut Traveller,
-        was: &Booking,
-        (k, pieces): (u32, u32),
-        end: EndCause,
-    ) -> Result<BookingId, Refusal> {
-        let (before, lots) = (self.clone(), self.lots(&was.id));
-        within("lots of the booking (count)", lots.len() as i64 + 1, 1, ALL_LOTS_MAX as i64)?;
-        let (id, moved, cause) =
-            (was.id.with_lot(lots.len() as u8), pieces_to(was, k) - pieces, stop_cause(&before, was, k, end));
-        let held =
-            self.stop_of_step(&was.steps[k as usize]).map_or(0, |plant| self.held_at(t, was, k, &plant));
-        let later: Vec<u32> = (k + 1..was.steps.len() as u32).collect();
-        self.unschedule(was.id, &later, cause.kind, &cause.reason);
-        for lot in lots.iter().filter(|lot| !lot.is_split) {
-            self.put_booking(Booking { is_split: true, ..Booking::clone(self.booking(&lot.id)?) });
-        }
-        let (kept, mut rest) = divide(self.booking(&was.id)?, k, moved);
-        rest.id = id;
-        self.record(&mut rest, k, &cause);
-        self.put_booking(kept);
-        self.put_booking(rest);
-        self.split_bill(was, id, k)?;
-
-        let liable = t.lot_mut(was.id).liable.clone();
-        t.lot_mut(id).liable = liable;
-        split_debts(t, was, id, moved);
-        for j in 0..t.jobs.len() {
-            let done: Vec<u32> =
-                t.jobs[j].operations.iter().copied().filter(|operation| *operation < k).collect();
-            if t.jobs[j].lot == was.id && t.jobs[j].is_current() && !done.is_empty() {
-                part_of(t, j, id, done);
-            }
-        }
-        split_transfers(t, was.id, id, moved.min(held.saturating_sub(pieces)));
-        let dossier = self.record_mut(id);
-        *dossier.lot_mut(id) = dossier.lot_mut(was.id).clone();
-
-        let (booking, operation, machine) = (was.id, k, cause.machine.clone());
-        let what = Happening::Finished {
-            booking,
-            operation,
-            pieces_good: pieces,
-            pieces_scrapped: 0,
-            measured_s: 0,
-            energy_wh: 0,
-            energy_measured: false,
-            by_hand: true,
-        };
-        let plant = self.station(&machine)?.machine.plant.clone();
-        self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;
-        self.derive_state(&machine)?;
-        t.log(
-            self.now,
-            0,
-            msg!("event-rest-split", "The other {moved} pieces are placed again as {id}", moved, id),
-        );
-        Ok(id)
     }
 }
 
@@ -298,106 +302,4 @@ fn check_stop(t: &Traveller, dossier: &Dossier, lot: &Booking, k: u32, pieces: u
         return Err(Refusal::new(Reason::WrongStatus, message));
     }
     Ok(())
-}
-
-fn stop_cause<'a>(before: &'a State, lot: &Booking, k: u32, end: EndCause) -> Cause<'a> {
-    let machine = lot.steps[k as usize].place.as_ref().map(|place| place.machine.clone());
-    let kind =
-        if end == EndCause::Disturbed { DisturbanceKind::Breakdown } else { DisturbanceKind::OfferWithdrawn };
-    let reason = msg!("disturbance-job-stopped", "the job was stopped");
-    Cause { kind, machine: machine.expect("a running operation has a place"), reason, before }
-}
-
-/// The job that has some operations of job `j` in a lot: that job itself if those are all of it, and else a new one.
-fn part_of(t: &mut Traveller, j: usize, lot: BookingId, operations: Vec<u32>) -> usize {
-    if t.jobs[j].lot == lot {
-        if t.jobs[j].operations == operations {
-            return j;
-        }
-        t.jobs[j].operations.retain(|k| !operations.contains(k));
-    }
-    let id = t.next_subject();
-    let part = Job {
-        id,
-        lot,
-        operations,
-        pay_fen: 0,
-        one_off_fen: 0,
-        one_off_charged_fen: 0,
-        counter: None,
-        ..t.jobs[j].clone()
-    };
-    t.jobs.push(Job { end_cause: None, stage: JobStage::Running, acknowledge_by: 0, ..part });
-    t.jobs.len() - 1
-}
-
-/// A lot without `moved` of its pieces, and a lot of those pieces that has done the operations before `k`.
-fn divide(lot: &Booking, k: u32, moved: u32) -> (Booking, Booking) {
-    let (mut kept, mut rest) = (lot.clone(), lot.clone());
-    let part = |whole: i64| share(whole, moved.into(), lot.order.quantity);
-    let (price, carbon) = (lot.promise.price, &lot.promise.carbon);
-    let prices = [price.processing_fen, price.setup_fen, price.transport_fen];
-    let grams = [carbon.machine_g, carbon.transport_g, carbon.energy_wh];
-    let shares =
-        [(&mut rest, i64::from(moved), true), (&mut kept, lot.order.quantity - i64::from(moved), false)];
-    for (half, quantity, is_rest) in shares {
-        let own = |whole| if is_rest { part(whole) } else { whole - part(whole) };
-        let ([processing_fen, setup_fen, transport_fen], [machine_g, transport_g, energy_wh]) =
-            (prices.map(own), grams.map(own));
-        half.order = Arc::new(lot.order.lot_of(quantity));
-        half.promise.price = Price { processing_fen, setup_fen, transport_fen };
-        half.promise.carbon = Carbon { machine_g, transport_g, energy_wh, ..carbon.clone() };
-    }
-    for (index, (old, new)) in kept.steps.iter_mut().zip(&mut rest.steps).enumerate() {
-        match (&mut old.progress, &mut new.progress) {
-            _ if index >= k as usize => *new = Step::waiting(),
-            (
-                Progress::Finished { pieces_good: stay, energy_wh: used, .. },
-                Progress::Finished { pieces_good, energy_wh, .. },
-            ) => {
-                *energy_wh = part(*used as i64) as u64;
-                (*stay, *pieces_good, *used) = (stay.saturating_sub(moved), moved, *used - *energy_wh);
-                new.pieces_scrapped = 0;
-            }
-            _ => {}
-        }
-    }
-    rest.accepted_short = false;
-    (kept, rest)
-}
-
-/// Gives a new lot its share of what others owe for the old one.
-fn split_debts(t: &mut Traveller, was: &Booking, rest: BookingId, moved: u32) {
-    let mut debts = t.lot_mut(was.id).debts.clone();
-    for (old, new) in t.lot_mut(was.id).debts.iter_mut().zip(&mut debts) {
-        new.fen = share(old.fen, moved.into(), was.order.quantity);
-        old.fen -= new.fen;
-    }
-    t.lot_mut(rest).debts = debts;
-}
-
-/// Moves `pieces` of each way that a lot has come to the account of a new lot.
-fn split_transfers(t: &mut Traveller, lot: BookingId, rest: BookingId, pieces: u32) {
-    let mut left = Vec::<((u32, Stop), u32)>::new();
-    for x in 0..t.transfers.len() {
-        let leg = &mut t.transfers[x];
-        if leg.lot != lot || !leg.is_on_route || leg.sent_at == 0 {
-            continue;
-        }
-        let way = (leg.position, leg.to.clone());
-        let at = left.iter().position(|(known, _)| *known == way).unwrap_or_else(|| {
-            left.push((way, pieces));
-            left.len() - 1
-        });
-        let moved = left[at].1.min(leg.arriving()).min(leg.pieces);
-        if moved > 0 {
-            let received = if leg.received_at == 0 { 0 } else { moved };
-            (left[at].1, leg.pieces, leg.pieces_received) =
-                (left[at].1 - moved, leg.pieces - moved, leg.pieces_received - received);
-            let copy =
-                Transfer { lot: rest, pieces: moved, pieces_received: received, price_fen: 0, ..leg.clone() };
-            let id = t.next_subject();
-            t.transfers.push(Transfer { id, ..copy });
-        }
-    }
 }

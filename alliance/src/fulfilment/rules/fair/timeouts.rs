@@ -11,6 +11,7 @@ pub(in crate::fulfilment) enum FairTimeout {
     Rejection(usize),
     Disagreement(u32),
     Stall(u32),
+    Stop(usize),
 }
 
 impl State {
@@ -53,6 +54,10 @@ impl State {
                 all.push((found.answer_by, FairTimeout::Disagreement(found.subject)));
             }
         }
+        for (j, job) in t.jobs.iter().enumerate().filter(|(_, job)| job.stage == JobStage::Running) {
+            let lot = lots.iter().find(|lot| lot.id == job.lot);
+            all.extend(lot.map(|lot| (self.stop_by(lot, job), FairTimeout::Stop(j))));
+        }
         for lot in lots {
             all.push((self.acceptance_due(t, lot), FairTimeout::Acceptance(lot.id)));
             let last = dossier.lot(lot.id).and_then(|record| record.turns.last());
@@ -93,6 +98,7 @@ impl State {
                 self.record_mut(t.booking).set_mark(t.rejections[r].id, MarkKind::CreditAssumed, 0);
             }
             FairTimeout::Disagreement(subject) => self.escalate(t, subject),
+            FairTimeout::Stop(j) => self.stop_unanswered(t, j)?,
             FairTimeout::Stall(id) => {
                 self.record_mut(t.booking).set_mark(id, MarkKind::Stalled, 0);
                 t.log(

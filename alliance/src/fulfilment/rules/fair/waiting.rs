@@ -31,7 +31,7 @@ impl State {
         let record = self.record_mut(lot.id).lot_mut(lot.id);
         record.count_until(now);
         if record.running_since != running_since {
-            (record.running_since, record.finish_by) = (running_since, finish_by);
+            (record.running_since, record.finish_by, record.stop_by) = (running_since, finish_by, 0);
         }
         // A new promise allows for every delay so far, but for those that still earn a credit under the old one.
         if std::mem::replace(&mut record.promised_by, lot.promise.by).clamp(0, lot.promise.by)
@@ -102,11 +102,19 @@ impl State {
             }
             _ => found.kind == DisagreementKind::FirstArticle,
         });
+        let has_early_counter =
+            |job: &Job| job.counter.is_some() && dossier.mark(job.id, MarkKind::EarlyCounter).is_some();
         match blocking {
             Some(found) => {
-                let from = if is_running(lot) { until } else { start };
+                let from = if is_running(lot) { 0 } else { start };
                 turns.retain(|turn| turn.from < from);
                 turns.push(turn(from, &Account::Fee, WaitReason::Disagreement, found.subject, true));
+            }
+            // The plant has shown early that the order's times are wrong, and the buyer has not answered.
+            None if reason == WaitReason::Finish
+                && t.job_of(lot.id, operation).is_some_and(has_early_counter) =>
+            {
+                turns.push(turn(until, &t.account(), WaitReason::Answer, 0, true))
             }
             None if until != 0 => {
                 turns.push(turn(until.max(turns[turns.len() - 1].from), &party, reason, 0, true))

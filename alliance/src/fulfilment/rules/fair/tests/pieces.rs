@@ -275,3 +275,55 @@ fn the_switch_carries_open_bookings_over() {
     shop.make(2);
     assert_eq!(shop.fen(["bo", "op"]), [shop.alliance.booking(&shop.id).promise.price.total_fen(), 0]);
 }
+
+#[test]
+fn a_finish_does_not_write_off_pieces_that_the_plant_before_still_holds() {
+    let mut shop = booked(identity, &["a", "c"]);
+    shop.make(0);
+    let earned = shop.fen(["a"]);
+    shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+    shop.until(MONDAY + 12 * HOUR);
+    shop.report("c", started(&shop.id, 1)).unwrap();
+    shop.wait(HOUR);
+    let finish =
+        |shop: &mut Shop, is_confirmed| shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), is_confirmed);
+    assert!(finish(&mut shop, false).unwrap_err().message.contains("8 pieces have yet to be sent"));
+    finish(&mut shop, true).unwrap();
+    assert_eq!(shop.fen(["a"]), earned);
+    assert!(shop.todo("a").contains(&TodoKind::ResolveDispute));
+}
+
+#[test]
+fn the_receipt_corrects_a_mistyped_finish() {
+    let mut shop = booked(identity, &["c"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.make_now("c", 0, 2);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    assert!(shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 21).is_err());
+    shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 20).unwrap();
+    assert_eq!((shop.fen(["bo", "c"]), shop.todo("bo")), ([12_000; 2], vec![TodoKind::InspectParts]));
+}
+
+#[test]
+fn mistyped_spare_blanks_can_be_corrected_after_the_finish() {
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    let material = shop.leg(Cargo::Material);
+    shop.count("bo", Action::Send, material, 200).unwrap();
+    shop.make(0);
+    assert!(shop.step("bo", CorrectCount, material, Some(19)).is_err());
+    shop.step("bo", CorrectCount, material, Some(20)).unwrap();
+    assert_eq!(shop.to_send(), ["c bo 20"]);
+}
+
+#[test]
+fn a_short_receipt_from_before_the_switch_can_be_corrected() {
+    let mut shop = Shop::with_terms(TERMS);
+    shop.book(shaft(1), &[("c", MONDAY + 6 * HOUR)]);
+    shop.make(0);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 2).unwrap();
+    shop.turn_on();
+    assert_eq!(shop.fen(["bo", "c"]), [1200; 2]);
+    shop.step("bo", CorrectCount, shop.leg(Cargo::Parts), Some(20)).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
+}

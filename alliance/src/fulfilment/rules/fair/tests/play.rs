@@ -371,7 +371,10 @@ impl Play {
             self.at_fault.insert(name);
             return must(self.shop.act(name, Action::DeclineJob, job, |_| ()));
         }
-        if self.trick == Some(Trick::NeverSends) && self.tries("bo", Trick::NeverSends) {
+        if self.trick == Some(Trick::NeverSends)
+            && self.tries("bo", Trick::NeverSends)
+            && self.happens(Mishap::Cancelled)
+        {
             self.shop.until(MONDAY + 2 * DAY + 12 * HOUR);
             return must(self.shop.cancel("bo"));
         }

@@ -75,7 +75,7 @@ fn story(seed: u64) -> (Story, Trick) {
     match trick {
         Trick::DeclineToAnnex => plants[0] = "a",
         Trick::TinyCounter => {
-            drop(mishaps.insert(Mishap::Stall(Some(operations as u32 - 1), TodoKind::Start)))
+            mishaps.insert(Mishap::Stall(Some(operations as u32 - 1), TodoKind::Start));
         }
         Trick::NeverSends => mishaps = [Mishap::Cancelled].into(),
         Trick::FalseObjection => {

@@ -55,7 +55,10 @@ fn objecting_and_losing_costs_as_much_as_conceding() {
 #[test]
 fn an_overruled_or_withdrawn_rejection_leaves_good_pieces() {
     let ends: [fn(&mut Shop, u32); 3] = [
-        |shop, rejection| shop.step("bo", Concede, rejection, None).unwrap(),
+        |shop, rejection| {
+            shop.step("bo", Concede, rejection, None).unwrap();
+            shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+        },
         |shop, rejection| {
             object(shop, rejection);
             resolve(shop, 0).unwrap();
@@ -233,4 +236,51 @@ fn a_first_article_needs_evidence_and_its_rejection_can_be_contested() {
     shop.on_job("c", Action::Object, "c").unwrap();
     shop.step("op", Rule, job, Some(1)).unwrap();
     assert_eq!(shop.job("c").first_article, Some(FirstArticle::Approved));
+}
+
+/// The buyer has signed for the first of two boxes, and the second is on its way.
+fn two_boxes() -> Shop {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    let first = shop.leg(Cargo::Parts);
+    shop.count("c", Action::Send, first, 10).unwrap();
+    shop.count("bo", Action::Receive, first, 10).unwrap();
+    shop.count("c", Action::Send, shop.leg(Cargo::Parts), 10).unwrap();
+    shop
+}
+
+#[test]
+fn inspecting_one_box_leaves_the_next_open_and_a_withdrawn_rejection_can_be_made_again() {
+    let mut shop = two_boxes();
+    assert!(shop.count("bo", Action::RejectParts, shop.lot(), 11).is_err());
+    shop.count("bo", Action::RejectParts, shop.lot(), 1).unwrap();
+    shop.step("bo", Concede, shop.t().rejections[0].id, None).unwrap();
+    shop.count("bo", Action::RejectParts, shop.lot(), 4).unwrap();
+    shop.step("bo", ReportNotReceived, shop.leg(Cargo::Parts), None).unwrap();
+    assert_eq!(shop.todo("c"), [TodoKind::AnswerRejection, TodoKind::ResolveDispute]);
+}
+
+#[test]
+fn a_remake_leaves_out_credited_pieces_and_ends_if_no_material_comes() {
+    let mut shop = two_boxes();
+    shop.count("bo", Action::RejectParts, shop.lot(), 3).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+    shop.count("bo", Action::RejectParts, shop.lot(), 1).unwrap();
+    let act = Act::new(shop.id, Action::Remake, shop.t().rejections[1].id);
+    assert!(shop.fulfil("c", Fulfil::Act(act.clone(), one_lot(4, &[("c", MONDAY + DAY)]))).is_err());
+    shop.fulfil("c", Fulfil::Act(act, one_lot(1, &[("c", MONDAY + DAY)]))).unwrap();
+    shop.wait(4 * DAY);
+    shop.act("c", Action::ReportMaterialMissing, shop.t().jobs[1].id, |_| {}).unwrap();
+    assert!(!shop.alliance.booking(&shop.id.with_lot(1)).is_open());
+    assert_eq!(shop.fen(["bo", "c"]), [9600; 2]);
+}
+
+#[test]
+fn a_ruling_by_pieces_does_not_add_to_a_reduced_price() {
+    let (mut shop, rejection) = rejected(20);
+    object(&mut shop, rejection);
+    resolve(&mut shop, 3000).unwrap();
+    let before = shop.fen(ALL);
+    assert!(shop.step("op", Rule, rejection, Some(0)).unwrap_err().message.contains("take that ruling back"));
+    assert_eq!(shop.fen(ALL), before);
 }

@@ -49,6 +49,9 @@ fn a_stop_in_the_middle_of_a_route_leaves_earlier_work_paid() {
     assert_eq!(shop.fen(["a"]), [earned[0] + 600], "with the trip of the finished pieces");
     assert!(!shop.alliance.state.may_work(shop.alliance.booking(&rest), 1, &PlantId::trusted("c")));
     assert_eq!(shop.t().lots[1].liable, Some(account("c")));
+    assert_eq!(shop.t().lots[0].liable, Some(account("c")), "the next plant has given nothing up");
+    let limit = shop.alliance.state.pay_limit_fen(rest, 1, &MemberId::trusted("c"));
+    assert_eq!(limit, Some(9600), "it earns no more for the rest than it would have");
 }
 
 #[test]
@@ -101,11 +104,83 @@ fn a_plant_that_provokes_a_cancellation_gets_no_one_off_cost() {
 }
 
 #[test]
-fn a_buyer_can_stop_a_plant_that_has_gone_quiet() {
-    let mut shop = running(&["c"]);
-    shop.wait(DAY);
-    assert!(shop.cancel("bo").is_err());
-    shop.wait(2 * DAY);
-    shop.step("bo", FairAction::StopJob, shop.job("c").id, Some(0)).unwrap();
-    assert_eq!(shop.fen(["bo"]), [3000], "the buyer cannot lower the plant's count");
+fn a_buyer_can_stop_a_plant_that_has_gone_quiet_and_the_count_is_the_plants() {
+    for (count, fen) in [(Some(18), 10_800), (None, 3000)] {
+        let mut shop = running(&["c"]);
+        shop.wait(DAY);
+        assert!(shop.cancel("bo").is_err());
+        shop.wait(2 * DAY);
+        let job = shop.job("c").id;
+        assert_eq!(shop.step("bo", FairAction::StopJob, job, Some(0)).unwrap_err().field, "count");
+        shop.step("bo", FairAction::StopJob, job, None).unwrap();
+        assert!(shop.todo("c").contains(&TodoKind::DecideUnplaced));
+        match count {
+            Some(_) => shop.step("c", FairAction::StopJob, job, count).unwrap(),
+            None => shop.wait(2 * DAY),
+        }
+        assert_eq!(shop.fen(["bo", "c"]), [fen; 2]);
+    }
+}
+
+#[test]
+fn pieces_that_were_finished_before_a_cancellation_are_paid_once_they_are_confirmed() {
+    for (name, action, count, fen) in [
+        ("bo", FairAction::Concede, None, 10_800),
+        ("c", FairAction::Concede, None, 3000),
+        ("op", FairAction::Rule, Some(5), 6000),
+    ] {
+        let mut shop = running(&["c"]);
+        shop.wait(40 * 60);
+        shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
+        shop.cancel("bo").unwrap();
+        let job = shop.t().jobs.iter().rfind(|job| !job.is_current()).unwrap().id;
+        assert!(shop.step("c", FairAction::CorrectCount, job, Some(16)).is_err());
+        shop.step("c", FairAction::CorrectCount, job, Some(13)).unwrap();
+        assert_eq!(shop.fen(["bo", "c"]), [3000; 2]);
+        shop.step(name, action, job, count).unwrap();
+        assert_eq!(shop.fen(["bo", "c"]), [fen; 2]);
+        assert!(shop.step("c", FairAction::CorrectCount, job, Some(1)).is_err());
+    }
+}
+
+/// A plant starts an order that is due at once, and asks for three times the time.
+fn countered() -> Shop {
+    let mut shop = booked(identity, &["a"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("a", started(&shop.id, 0)).unwrap();
+    let times = vec![OperationTimes { operation: 0, setup_s: 0, run_ms_per_piece: 540_000 }];
+    shop.act("a", Action::Counter, shop.job("a").id, |act| act.times = times).unwrap();
+    shop
+}
+
+#[test]
+fn an_open_counter_gives_neither_side_a_free_stop() {
+    let mut shop = countered();
+    assert!(shop.step("bo", FairAction::StopJob, shop.job("a").id, None).is_err());
+    shop.step("a", FairAction::StopJob, shop.job("a").id, None).unwrap();
+    assert_eq!(shop.t().lots[0].liable, Some(account("a")));
+}
+
+#[test]
+fn an_early_counter_excuses_the_overrun_until_the_buyer_answers() {
+    for (is_refused, fen) in [(false, 9000), (true, 8820)] {
+        let mut shop = countered();
+        if is_refused {
+            shop.on_job("bo", Action::RefuseCounter, "a").unwrap();
+        }
+        shop.wait(3 * HOUR);
+        shop.report("a", made(shop.id, 0, 20, 0)).unwrap();
+        assert_eq!(shop.fen(["bo", "a"]), [fen; 2]);
+    }
+}
+
+#[test]
+fn late_parts_earn_their_credit_although_the_rest_is_cancelled() {
+    let mut shop = booked(identity, &["c"]);
+    shop.wait(7 * DAY);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.wait(HOUR);
+    shop.step("c", FairAction::StopJob, shop.job("c").id, Some(19)).unwrap();
+    shop.cancel("bo").unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [10_260; 2]);
 }

@@ -1,0 +1,57 @@
+//! Pieces that a plant had finished but not reported when the buyer cancelled. They are paid once the buyer or an operator agrees.
+
+use super::shipments::check_count;
+use super::*;
+
+impl State {
+    /// Lets the plant whose operation a cancellation has just stopped claim such pieces.
+    pub(super) fn invite_claim(&mut self, t: &mut Traveller, plant: &PlantId, k: u32) {
+        let is_stopped = |job: &&Job| !job.is_current() && job.plant == *plant && job.operations.contains(&k);
+        let Some(id) = t.jobs.iter().rfind(is_stopped).map(|job| job.id) else { return };
+        self.record_mut(t.booking).set_mark(id, MarkKind::Interrupted, k);
+        let summary = msg!(
+            "event-claim-invited",
+            "If the plant has finished more pieces, it can correct the job's count before it returns them"
+        );
+        t.log(self.now, id, summary);
+    }
+
+    /// Whether a job's plant can still claim pieces: it has not sent them back, and no claim is settled.
+    pub(super) fn may_claim(&self, t: &Traveller, job: &Job) -> bool {
+        let dossier = self.record_of(job.lot);
+        let is_held = |leg: &Transfer| {
+            leg.lot == job.lot && leg.sent_at == 0 && leg.from.plant.as_ref() == Some(&job.plant)
+        };
+        dossier.mark(job.id, MarkKind::Interrupted).is_some()
+            && t.transfers.iter().any(is_held)
+            && self.work(job.lot, 0).is_some()
+    }
+
+    pub(super) fn claim_pieces(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
+        let job = &t.jobs[j];
+        check_count("count", pieces, 1, pieces_to(self.booking(&job.lot)?, job.first()))?;
+        let (about, member) = ((job.id, job.lot, DisagreementKind::Finished), job.account());
+        self.disagree(t, about, (member, pieces), (t.account(), 0));
+        Ok(())
+    }
+
+    /// The pieces of a job's open claim; None if it has none.
+    pub(super) fn claimed(&self, job: &Job) -> Option<u32> {
+        let open = self.record_of(job.lot).open_disagreement(job.id);
+        open.filter(|found| found.kind == DisagreementKind::Finished).map(|found| found.supplier_pieces)
+    }
+
+    /// Charges the buyer the operation's price for the pieces that count as finished.
+    pub(super) fn settle_claim(&mut self, t: &Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
+        let Job { id, lot, ref member, .. } = t.jobs[j];
+        let lot = self.booking(&lot)?.clone();
+        let k = self.record_of(lot.id).mark(id, MarkKind::Interrupted).map_or(0, |mark| mark.other);
+        let quoted_fen = self.work(lot.id, k).map_or(0, |work| work.machining.quoted_fen);
+        let fen =
+            self.pay_limit_fen(lot.id, k, member).unwrap_or(quoted_fen).min(lot.promise.price.total_fen());
+        self.charge_claim(&lot, (k, member.clone()), pieces, share(fen, pieces.into(), lot.order.quantity));
+        self.record_mut(lot.id).clear_mark(id, MarkKind::Interrupted);
+        self.close_disagreement(t, id, pieces, None);
+        Ok(())
+    }
+}

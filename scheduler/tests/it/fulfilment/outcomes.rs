@@ -1,0 +1,118 @@
+//! The rules for fair outcomes through the API: previews, disagreements, privacy and the switch.
+
+use super::*;
+
+/// What a preview says that the party pays or earns at once.
+fn posted(preview: &Value) -> Vec<(&str, i64)> {
+    let consequences = preview["consequences"].as_array().map_or(&[][..], Vec::as_slice);
+    let posted = consequences
+        .iter()
+        .map(|it| (it["account"]["id"].as_str().unwrap_or("fee"), number(&it["postedFen"])));
+    posted.filter(|(_, fen)| *fen != 0).collect()
+}
+
+async fn stage(buyer: &Http) -> Value {
+    buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok()["booking"]["stage"].take()
+}
+
+async fn switch(operator: &Http, is_on: Option<bool>) -> Value {
+    let mut policy = operator.rpc("CapacityService/GetPolicy", json!({})).await.ok()["policy"].take();
+    policy["fulfilment"]["fairOutcomes"] = json!(is_on);
+    write(operator, "CapacityService/PutPolicy", json!({ "policy": policy })).await.ok()["policy"]["fulfilment"]
+        ["fairOutcomes"]
+        .take()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_disputed_count_survives_a_restart_and_the_ruling_costs_what_its_preview_said() {
+    let mut cluster = Cluster::start(1).await;
+    let [operator, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
+    book(&buyer, &shaft(&["lathe", "mill"])).await;
+    make(&acme).await;
+    let earned = charges(&acme).await;
+    let transfer = todo(&beta, "RECEIVE").await["subjectId"].take();
+    act(&beta, "RECEIVE", &transfer, json!({ "pieces": 8, "text": "two missing" })).await.ok();
+    assert_eq!(charges(&acme).await, earned, "the receiver's word alone moved money");
+    assert_eq!(todo(&acme, "ANSWER_DISAGREEMENT").await["subjectId"], transfer);
+
+    let before = read(&operator).await;
+    cluster.operator(0).admin().take_snapshot(millpool_proto::v1::TakeSnapshotRequest {}).await.unwrap();
+    cluster.kill(0);
+    cluster.start_node(0);
+    cluster.leader().await;
+    let after = read(&operator).await;
+    assert_eq!((&after["movements"], &after["transfers"]), (&before["movements"], &before["transfers"]));
+
+    let rule = |party, preview| {
+        act(party, "RULE", &transfer, json!({ "count": 8, "text": "the box held eight", "preview": preview }))
+    };
+    assert!(rule(&beta, false).await.refusal().contains("NOT_ALLOWED"));
+    let (paid, preview) = (charges(&buyer).await, rule(&operator, true).await.ok());
+    assert_eq!(charges(&acme).await, earned, "a preview moved money");
+    let conceded = act(&acme, "CONCEDE", &transfer, json!({ "preview": true })).await.ok();
+    rule(&operator, false).await.ok();
+    let changes = [("acme", charges(&acme).await - earned), ("bo", charges(&buyer).await - paid)];
+    assert_eq!(changes.map(|(_, fen)| fen), [-earned / 5; 2]);
+    assert!(changes.iter().all(|change| posted(&preview).contains(change)), "{preview}");
+    assert_eq!(posted(&conceded), [changes[0]], "a member sees only its own money");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_plant_sees_only_its_own_pieces_and_waits() {
+    let cluster = Cluster::start(1).await;
+    let [_, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
+    book(&buyer, &shaft(&["lathe", "mill"])).await;
+    make(&acme).await;
+    answer(&beta, "RECEIVE", "RECEIVE", json!({})).await.ok();
+    let kinds = |seen: &Value| -> Vec<String> {
+        let movements = seen["movements"].as_array().unwrap().iter();
+        movements.map(|it| it["kind"].as_str().unwrap().replace("MOVEMENT_KIND_", "")).collect()
+    };
+    let (whole, first, second) = (read(&buyer).await, read(&acme).await, read(&beta).await);
+    assert!(kinds(&whole).ends_with(&["MADE", "SENT", "RECEIVED"].map(String::from)), "{whole}");
+    assert_eq!(kinds(&second), ["RECEIVED"]);
+    let owner = |seen: &Value| seen["waits"][0]["account"]["id"].clone();
+    assert_eq!([&whole, &first, &second].map(owner), [json!("beta"), Value::Null, json!("beta")]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stage_follows_the_parts_and_a_cancellation_costs_what_its_preview_said() {
+    let cluster = Cluster::start(1).await;
+    let [_, buyer, acme, ..] = found(&cluster, 0, 120).await;
+    book(&buyer, &shaft(&["lathe"])).await;
+    assert_eq!(stage(&buyer).await, "ORDER_STAGE_IN_PRODUCTION");
+    make(&acme).await;
+    assert_eq!(stage(&buyer).await, "ORDER_STAGE_IN_DELIVERY");
+    answer(&buyer, "RECEIVE", "RECEIVE", json!({})).await.ok();
+    assert_eq!(stage(&buyer).await, "ORDER_STAGE_TO_INSPECT");
+    answer(&buyer, "INSPECT_PARTS", "ACCEPT_PARTS", json!({})).await.ok();
+    assert_eq!(stage(&buyer).await, "ORDER_STAGE_ACCEPTED");
+
+    let id = json!({ "bookingId": book(&buyer, &shaft(&["lathe"])).await["id"] });
+    let request = json!({ "bookingId": id["bookingId"], "previewCancellation": true });
+    let preview = buyer.rpc("FulfilmentService/GetFulfilment", request).await.ok();
+    write(&buyer, "BookingService/CancelBooking", id.clone()).await.ok();
+    let fee = number(&buyer.rpc("BillingService/GetCharges", id).await.ok()["totalFen"]);
+    assert!(fee > 0);
+    assert_eq!(posted(&preview), [("bo", fee)]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_switch_carries_open_bookings_over_and_an_old_client_leaves_it_alone() {
+    let cluster = Cluster::start(1).await;
+    let [operator, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
+    assert_eq!(switch(&operator, None).await, true);
+    assert_ne!(switch(&operator, Some(false)).await, true);
+    book(&buyer, &shaft(&["lathe", "mill"])).await;
+    make(&acme).await;
+    let transfer = todo(&beta, "RECEIVE").await["subjectId"].take();
+    let missing = || act(&beta, "REPORT_NOT_RECEIVED", &transfer, json!({ "text": "nothing came" }));
+    assert!(missing().await.refusal().contains("WRONG_STATUS"));
+    assert_ne!(read(&buyer).await["hasFairOutcomes"], true);
+
+    let before = (charges(&buyer).await, charges(&acme).await);
+    assert_eq!(switch(&operator, Some(true)).await, true);
+    assert_eq!((charges(&buyer).await, charges(&acme).await), before);
+    missing().await.ok();
+    assert_eq!(todo(&acme, "ANSWER_DISAGREEMENT").await["subjectId"], transfer);
+}
