@@ -148,7 +148,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await expect(button(miller, 'Received')).toBeVisible();
     await button(miller, 'Received').click();
     await miller.getByLabel('Pieces received').fill('21');
-    await expect(miller.getByText('from 1 to 20')).toBeVisible();
+    await expect(miller.getByText('from 0 to 20')).toBeVisible();
     await miller.getByLabel('Pieces received').fill('20');
     await confirm(miller, 'Received');
     await expect(button(miller, 'Received')).toHaveCount(0);

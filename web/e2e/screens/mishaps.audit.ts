@@ -2,12 +2,13 @@
 
 import type { Page } from '@playwright/test';
 import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
+import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { Action } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { midMonthClock } from '../support/cluster';
 import { photo } from '../support/files';
 import { amount, BUYER, chooseMore, OPERATOR, region, seedRules } from '../support/jobs';
 import { audit, expect, test, visit } from '../support/screens';
-import { id, openAs, upload } from '../support/seed';
+import { id, openAs, report, upload } from '../support/seed';
 import { button, confirm } from '../support/shop';
 import { bookShafts, MILLER, TURNER } from '../support/steps';
 
@@ -96,10 +97,45 @@ test('an outside step, a first article and a stop', async ({ page, start }) => {
   await confirm(page, 'Object');
   await visit(page, `/jobs/${bookingId}`);
   await audit(page, 'job-contested', 'plant /jobs/:id', 'first article not good');
-  await chooseMore(page, line(page, 'Finish operation 2'), 'Stop the job');
+  await chooseMore(page, region(page, 'Next steps'), 'Stop the job');
   await audit(page, 'stop-job', 'plant /jobs/:id', amount(page).getByText('earns'));
   await confirm(page, 'Cancel');
 
   await openAs(page, cluster, OPERATOR, `/orders/${bookingId}?dialog=cancel`);
   await audit(page, 'cancel-amounts', 'operator /orders/:id', amount(page).getByText('渝北机器人'));
+});
+
+test('a buyer stops and cancels after a breakdown, and the plant claims its pieces', async ({ page, start }) => {
+  const [cluster, dialog] = [await start({ insecureDev: true, args: midMonthClock(60) }), page.getByRole('dialog')];
+  await seedRules(cluster);
+  const { bookingId, buyer, stored, perform, work } = await bookShafts(cluster);
+  const nowS = async () => Math.floor((await (await fetch(`${cluster.url}/auth/session`)).json()).nowMs / 1000);
+  await perform(buyer, Action.SEND);
+  await work(0, 'started');
+  const started = await nowS();
+  await expect.poll(nowS).toBeGreaterThan(started + 300);
+  const down = { reason: '主轴损坏', expectedUntilS: BigInt(started + 20 * 86_400) };
+  await report(cluster, 'jialing-lathe-1', { case: 'down', value: down });
+
+  await openAs(page, cluster, BUYER, '/todo');
+  await button(line(page, 'The job is held up'), 'Stop the job').click();
+  await dialog.getByLabel('Reason').fill('等不了三周');
+  await confirm(page, 'Stop the job');
+  await openAs(page, cluster, TURNER, '/todo');
+  await audit(page, 'todo-stopped', 'plant /todo', 'the last progress report counts');
+  await cluster.client(BookingService, buyer).cancelBooking({ requestId: id(), bookingId });
+  await visit(page, `/jobs/${bookingId}`);
+  await button(page, 'Claim finished pieces').click();
+  await dialog.getByLabel('Finished but not reported').fill('3');
+  await audit(page, 'claim', 'plant /jobs/:id', dialog);
+  await confirm(page, 'Claim finished pieces');
+  await expect(page.getByRole('group', { name: 'Disagreement' })).toContainText('3 pcs finished');
+
+  await openAs(page, cluster, OPERATOR, `/orders/${bookingId}`);
+  await button(page, 'Rule').click();
+  await dialog.getByLabel('Pieces that were finished').fill('1');
+  await dialog.getByLabel('Reason').fill('按开机时长核定');
+  await expect(amount(page)).toContainText(/渝北机器人 pays ¥[\d.]+ more/);
+  await confirm(page, 'Rule');
+  expect((await stored()).jobs.find((job) => job.disagreement)!.disagreement!.settledPieces).toBe(1);
 });

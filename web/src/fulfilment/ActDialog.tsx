@@ -9,6 +9,7 @@ import { Store, useStore } from '../lib/store';
 import type { DraftDrawing } from '../orders/form/draft';
 import { FileFields } from '../orders/form/DrawingFields';
 import { useUploads } from '../orders/form/uploads';
+import { usePermissions } from '../orders/permissions';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
 import { notify } from '../ui/Notice';
@@ -69,7 +70,7 @@ function TextField({ step: { text, reasons }, hasFiles }: { step: Step; hasFiles
 }
 
 function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilment }): ReactNode {
-  const t = useT();
+  const [t, { isBuyer }] = [useT(), usePermissions()];
   // A poll must not change what the person agrees to.
   const [fulfilment] = useState(loaded);
   const [attached] = useState(() => new Store({ drawings: [] as DraftDrawing[] }));
@@ -80,7 +81,7 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   const preview = useActPreview(request, fulfilment);
   const step = {
     ...stepOf(action, t, subject)!,
-    ...(fulfilment.hasFairOutcomes && fairChanges(action, subject, t)),
+    ...(fulfilment.hasFairOutcomes && fairChanges(action, subject, isBuyer, t)),
   };
   // A receipt of nothing is another action.
   const submit = (request && request.action !== action && stepOf(request.action, t)) || step;

@@ -170,6 +170,8 @@ function RuleFields(props: Props): ReactNode {
         <Radio.Group options={[1, 0].map((good) => ({ value: `${good}`, label: claimText(kind, good, t) }))} />
       </Form.Item>
     );
+  if (kind === DisagreementKind.FINISHED)
+    return <PiecesField {...props} name="count" label={t('Pieces that were finished', '实际完成数量')} />;
   if (!transfer)
     return <PiecesField {...props} name="count" label={t('Rejected pieces that are good', '拒收件中的合格数')} />;
   const parties = [
@@ -244,7 +246,13 @@ export function ActFields(props: Props): ReactNode {
     case Action.RECEIVE:
       return <ReceiveFields {...props} />;
     case Action.CORRECT_COUNT:
-      return <PiecesField {...props} name="count" label={t('The right count', '正确数量')} />;
+      return (
+        <PiecesField
+          {...props}
+          name="count"
+          label={transfer ? t('The right count', '正确数量') : t('Finished but not reported', '已完成但未报工的数量')}
+        />
+      );
     case Action.REPORT_LOST:
       return <PiecesField {...props} name="count" label={t('Lost pieces', '丢失数量')} />;
     case Action.STOP_JOB:
@@ -252,7 +260,10 @@ export function ActFields(props: Props): ReactNode {
     case Action.NAME_PROCESSOR:
       return <ProcessorFields />;
     case Action.RULE: {
-      const evidence = [Action.SUBMIT_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE, Action.OBJECT];
+      const evidence =
+        job?.disagreement?.kind === DisagreementKind.FINISHED
+          ? [Action.CORRECT_COUNT]
+          : [Action.SUBMIT_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE, Action.OBJECT];
       return (
         <>
           {!transfer && (

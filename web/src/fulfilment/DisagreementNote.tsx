@@ -10,6 +10,7 @@ export function claimText(kind: DisagreementKind, pieces: number, t: Translate):
   if (kind === DisagreementKind.FIRST_ARTICLE)
     return pieces > 0 ? t('first article good', '首件合格') : t('first article not good', '首件不合格');
   if (kind === DisagreementKind.QUALITY) return t(`${pieces} pcs good`, `合格 ${pieces} 件`);
+  if (kind === DisagreementKind.FINISHED) return t(`${pieces} pcs finished`, `已完成 ${pieces} 件`);
   return t(`${pieces} pcs`, `${pieces} 件`);
 }
 

@@ -23,14 +23,19 @@ export const FREE_ACTIONS: Action[] = [
 export const ROUTINE_ACTIONS: Action[] = [Action.SEND, Action.RECEIVE, Action.ACCEPT_PARTS];
 
 /** What replaces parts of the action's step. */
-export function fairChanges(action: Action, { job }: Subject, t: Translate): Partial<Step> | undefined {
+export function fairChanges(
+  action: Action,
+  { job }: Subject,
+  isBuyer: boolean,
+  t: Translate,
+): Partial<Step> | undefined {
   const changes: Partial<Record<Action, Partial<Step>>> = {
     [Action.REFUSE_COUNTER]: {
       hint:
         job?.stage === JobStage.RUNNING
           ? t(
-              'The job keeps its price. It can be stopped instead: finished pieces are then paid, and the rest is planned again.',
-              '任务维持原价，也可能因此中止：已完成的工件照常计费，其余重新排产。',
+              'The job keeps its price, unless the plant stops it: finished pieces are then paid, and the rest is planned again.',
+              '任务维持原价；如工厂选择中止，已完成的工件照常计费，其余重新排产。',
             )
           : t('Another plant is tried.', '将尝试改排其他工厂。'),
     },
@@ -59,6 +64,14 @@ export function fairChanges(action: Action, { job }: Subject, t: Translate): Par
         '需求方可认可异议，否则由运营方裁定。异议不成立时，本厂承担的费用不低于现在认可。',
       ),
     },
+    [Action.STOP_JOB]: isBuyer
+      ? {
+          hint: t(
+            'Finished pieces are paid and go on, and the rest is planned again. If the plant may have finished more than it has reported, it states its count first.',
+            '已完成的工件照常计费并继续流转，其余重新排产。如工厂可能有尚未报工的完成件，将先请其填报数量。',
+          ),
+        }
+      : undefined,
   };
   return changes[action];
 }

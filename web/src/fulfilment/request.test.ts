@@ -14,7 +14,7 @@ import {
 import { translators } from '../i18n';
 import { initialValues, previewOf, requestOf } from './request';
 import { stepOf } from './steps';
-import { answersTo, choicesOf, choicesOn, headingOf } from './todos';
+import { answersTo, choicesOf, choicesOn, deadlineOf, headingOf } from './todos';
 
 const fulfilment = create(FulfilmentSchema, {
   order: { route: [{}, { runSPerPiece: 480 }, { runSPerPiece: 480 }] },
@@ -95,6 +95,12 @@ test('rare actions are in the menu, unless they answer the line or an open disag
   };
   expect(ruled(0n)).toEqual({ actions: [Action.RULE], more: [] });
   expect(ruled(1n)).toEqual({ actions: [], more: [Action.RULE] });
+});
+
+test('a stop that the buyer has asked for says what silence does', () => {
+  const todo = create(TodoSchema, { kind: TodoKind.DECIDE_STOP, dueS: 1n });
+  expect(headingOf(todo, translators.en)).toContain('state your finished pieces');
+  expect(deadlineOf(todo, '13:00', translators.en)).toBe('After 13:00, the last progress report counts');
 });
 
 test.each(Object.values(translators))('every action and kind of line is named', (t) => {

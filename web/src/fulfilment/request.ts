@@ -73,7 +73,7 @@ export function rangeOf(action: Action, subject: Subject, { hasFairOutcomes }: F
       return [0, Math.max(supplierPieces, objectorPieces)];
     }
     default:
-      return [0, PIECES_MAX];
+      return transfer ? [0, PIECES_MAX] : [1, job?.quantity ?? PIECES_MAX];
   }
 }
 

@@ -224,14 +224,25 @@ function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
       text: 'note',
       isDangerous: true,
     },
-    [Action.CORRECT_COUNT]: {
-      label: t('Correct the count', '更正数量'),
-      hint: t(
-        'This replaces the number that you sent or signed for. The other side sees both.',
-        '更正本方的发货或签收数量，对方可看到更正记录。',
-      ),
-      text: 'note',
-    },
+    [Action.CORRECT_COUNT]:
+      subject?.job && !subject.transfer
+        ? {
+            label: t('Claim finished pieces', '申报已完成件'),
+            hint: t(
+              'For pieces that were finished but not reported when the order was cancelled. They are paid once the buyer agrees or the operator rules so.',
+              '适用于订单取消时已完成但尚未报工的工件，经需求方认可或运营方裁定后计费。',
+            ),
+            text: 'note',
+            files: 'optional',
+          }
+        : {
+            label: t('Correct the count', '更正数量'),
+            hint: t(
+              'This replaces the number that you sent or signed for. The other side sees both.',
+              '更正本方的发货或签收数量，对方可看到更正记录。',
+            ),
+            text: 'note',
+          },
     [Action.REPORT_LOST]: {
       label: t('Report lost pieces', '登记丢失'),
       hint: t('Your company bears their cost.', '丢失件的损失由本企业承担。'),
@@ -241,7 +252,7 @@ function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
     [Action.CONCEDE]: isWithdrawal
       ? {
           label: t('Withdraw rejection', '撤回拒收'),
-          hint: t('The pieces count as accepted.', '撤回后，这些零件视为验收合格。'),
+          hint: t('You can then inspect the parts again.', '撤回后可重新验收。'),
           text: 'note',
         }
       : {

@@ -1,6 +1,6 @@
 /** What a line of a to-do list says and offers. */
 
-import { Action, Cargo, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import { Action, Cargo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
 import { isContested, type Subject, targetOf } from './steps';
 import { cargoName } from './words';
@@ -13,7 +13,7 @@ const ANSWERS: Partial<Record<TodoKind, Action[]>> = {
   [TodoKind.SEND]: [Action.SEND],
   [TodoKind.RECEIVE]: [Action.RECEIVE],
   [TodoKind.ACKNOWLEDGE_DRAWING]: [Action.ACKNOWLEDGE],
-  [TodoKind.ACKNOWLEDGE_END]: [Action.ACKNOWLEDGE],
+  [TodoKind.ACKNOWLEDGE_END]: [Action.ACKNOWLEDGE, Action.CORRECT_COUNT],
   [TodoKind.SUBMIT_FIRST_ARTICLE]: [Action.SUBMIT_FIRST_ARTICLE, Action.OBJECT],
   [TodoKind.APPROVE_FIRST_ARTICLE]: [Action.APPROVE_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE],
   [TodoKind.DECIDE_UNPLACED]: [Action.PAY_MORE, Action.COVER, Action.WAIT, Action.DROP_REMAKE],
@@ -47,8 +47,9 @@ export interface Choices {
 /** All of a subject's actions. */
 export function choicesOf(subject: Subject): Choices {
   const all = targetOf(subject).actions;
-  const settling = isContested(subject) ? [Action.CONCEDE, Action.RULE] : [];
-  const more = RARE.filter((action) => all.includes(action) && !settling.includes(action));
+  const isClaim = subject.job?.stage === JobStage.ENDED && !subject.transfer;
+  const expected = isContested(subject) ? [Action.CONCEDE, Action.RULE] : isClaim ? [Action.CORRECT_COUNT] : [];
+  const more = RARE.filter((action) => all.includes(action) && !expected.includes(action));
   // Declining a running job is the same as stopping it.
   const hidden = all.includes(Action.STOP_JOB) ? [...more, Action.DECLINE_JOB] : more;
   return { actions: all.filter((action) => !hidden.includes(action)), more };
@@ -84,7 +85,8 @@ export function choicesOn(todo: Todo): Choices {
   return { actions: answers, more: others.filter((action) => !answers.includes(action)) };
 }
 
-export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingRevision }: Todo, t: Translate): string {
+export function headingOf(todo: Todo, t: Translate): string {
+  const { kind, slot, isWaiting, dueS, operation, transfer, drawingRevision } = todo;
   if (slot && kind === TodoKind.START) return t('Hand over the machine', '按时租用，待交机');
   if (slot && kind === TodoKind.FINISH) return t('The buyer has the machine', '设备租用中');
   if (slot && kind === TodoKind.DECIDE_UNPLACED) return t('The slot cannot be kept', '预订时段无法保留');
@@ -139,9 +141,15 @@ export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingR
     ],
     [TodoKind.RULE_DISAGREEMENT]: [
       t('Rule on a disagreement', '分歧待裁定'),
-      t('The operator has the disagreement', '等待运营方裁定分歧'),
+      t('A disagreement is open', '分歧待解决'),
     ],
-    [TodoKind.DECIDE_STOP]: [t('The job is held up: stop it or wait', '任务长时间受阻，可中止或继续等待')],
+    [TodoKind.DECIDE_STOP]:
+      dueS > 0
+        ? [
+            t('The buyer has stopped the job: state your finished pieces', '需求方已中止任务，请填报已完成数量'),
+            t('The plant is counting its finished pieces', '等待工厂填报已完成数量'),
+          ]
+        : [t('The job is held up: stop it or wait', '任务长时间受阻，可中止或继续等待')],
     [TodoKind.RESOLVE_DISPUTE]: [
       t('Decide a dispute', '异议待裁定'),
       t('The operator has the dispute', '等待运营方裁定'),
@@ -155,6 +163,8 @@ export function headingOf({ kind, slot, isWaiting, operation, transfer, drawingR
 export function deadlineOf(todo: Todo, time: string, t: Translate): string {
   if (isNotice(todo)) return time;
   if (todo.slot && todo.kind === TodoKind.FINISH) return t(`Ends by itself on ${time}`, `${time} 自动结束`);
+  if (todo.kind === TodoKind.DECIDE_STOP)
+    return t(`After ${time}, the last progress report counts`, `${time} 前未填报，以最近一次进度为准`);
   const outcomes: Partial<Record<TodoKind, string>> = {
     [TodoKind.REVIEW_JOB]: t('declined', '拒单'),
     [TodoKind.ANSWER_COUNTER]: t('refused', '不同意'),
