@@ -158,7 +158,7 @@ pub(crate) enum ActCommand {
     DiscardReport(Step),
     /// Receiver: report that nothing of a transfer has arrived
     ReportNotReceived(Step),
-    /// Sender or receiver: correct the number of pieces that you sent or signed for
+    /// Sender or receiver: correct the pieces that you sent or signed for. Plant: claim those that a cancelled job had finished
     CorrectCount {
         #[command(flatten)]
         step: Step,
@@ -189,7 +189,7 @@ pub(crate) enum ActCommand {
         #[arg(long, value_enum)]
         liable: Option<Party>,
     },
-    /// Plant or buyer: stop a running job. Finished pieces are paid, and the rest is placed again
+    /// Plant or buyer: stop a running job. Finished pieces are paid, and the rest is placed again. The count is the plant's
     #[command(mut_arg("text", |arg| arg.required(true)))]
     StopJob {
         #[command(flatten)]

@@ -402,12 +402,11 @@ impl Play {
             if let Some(quantity) =
                 self.takes(|it| if let Mishap::Amended(quantity) = it { Some(quantity) } else { None })
             {
-                let seats: Vec<_> = self
-                    .story
-                    .plants
-                    .iter()
+                // Like the planner, it keeps the plants that have agreed.
+                let plants = (0..lot.steps.len() as u32).filter_map(|k| t.job_of(lot.id, k));
+                let seats: Vec<_> = plants
                     .zip(0..)
-                    .map(|(plant, k)| (*plant, MONDAY + DAY + 8 * k * HOUR))
+                    .map(|(job, k)| (job.plant.as_str(), MONDAY + DAY + 8 * k * HOUR))
                     .collect();
                 self.story.order.quantity = quantity;
                 return must(self.shop.amend(self.story.order.clone(), one_lot(quantity, &seats)));
