@@ -398,8 +398,9 @@ fn any_person(r: &mut Rng) -> Person {
 
 /// A command for holidays, a VAT rate or a slot's extension.
 fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
-    use millpool_alliance::fulfilment::fair_act::{FairAct, FairAction, PolicyChange, PolicyExtension};
-    use millpool_alliance::fulfilment::{dossier::Processor, transfer::Arranger};
+    use millpool_alliance::fulfilment::{
+        Arranger, FairAct, FairAction, PolicyChange, PolicyExtension, Processor,
+    };
     use millpool_alliance::holidays::{Holidays, PutHolidays};
     use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
     use millpool_alliance::{

@@ -598,7 +598,7 @@ impl Play {
         let is_bad = has >= 2
             && self.parts.1 == 0
             && self.mishaps.iter().any(|it| matches!(it, Mishap::BadParts { .. }));
-        if !is_bad && !(has >= 2 && self.tries("bo", Trick::FalseRejection)) {
+        if !(is_bad || has >= 2 && self.tries("bo", Trick::FalseRejection)) {
             return must(self.shop.act("bo", Action::AcceptParts, id, |_| ()));
         }
         self.unconfirmed("bo", |shop| {
