@@ -108,20 +108,22 @@ test('an outside step, a first article and a stop', async ({ page, start }) => {
 test('a buyer stops and cancels after a breakdown, and the plant claims its pieces', async ({ page, start }) => {
   const [cluster, dialog] = [await start({ insecureDev: true, args: midMonthClock(60) }), page.getByRole('dialog')];
   await seedRules(cluster);
-  const { bookingId, buyer, stored, perform, work } = await bookShafts(cluster);
+  const { bookingId, buyer, turner, stored, perform, work, make } = await bookShafts(cluster);
   const nowS = async () => Math.floor((await (await fetch(`${cluster.url}/auth/session`)).json()).nowMs / 1000);
   await perform(buyer, Action.SEND);
-  await work(0, 'started');
+  await make(0);
+  await perform(turner, Action.SEND);
+  await work(1, 'started');
   const started = await nowS();
-  await expect.poll(nowS).toBeGreaterThan(started + 300);
+  await expect.poll(nowS).toBeGreaterThan(started + 480);
   const down = { reason: '主轴损坏', expectedUntilS: BigInt(started + 20 * 86_400) };
-  await report(cluster, 'jialing-lathe-1', { case: 'down', value: down });
+  await report(cluster, 'beibei-mill-1', { case: 'down', value: down });
 
   await openAs(page, cluster, BUYER, '/todo');
   await button(line(page, 'The job is held up'), 'Stop the job').click();
   await dialog.getByLabel('Reason').fill('等不了三周');
   await confirm(page, 'Stop the job');
-  await openAs(page, cluster, TURNER, '/todo');
+  await openAs(page, cluster, MILLER, '/todo');
   await audit(page, 'todo-stopped', 'plant /todo', 'the last progress report counts');
   await cluster.client(BookingService, buyer).cancelBooking({ requestId: id(), bookingId });
   await visit(page, `/jobs/${bookingId}`);

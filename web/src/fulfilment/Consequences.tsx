@@ -92,7 +92,7 @@ export function Consequences({ consequences, posted }: Props): ReactNode {
   const [t, format, own, seesMoney] = [useT(), useFormat(), useOwnAccount(), useSeesMoney()];
   if (!seesMoney)
     return <span className="muted">{t('Amounts are shown to planners and finance.', '金额仅计划员和财务可见。')}</span>;
-  if (consequences.length === 0) return t('No money moves with this step.', '此操作不产生费用变动。');
+  if (consequences.length === 0) return t('No money moves now.', '此操作暂不产生费用变动。');
   return consequences.map((consequence) => {
     const account = consequence.account!;
     const name =

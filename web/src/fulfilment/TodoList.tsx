@@ -97,7 +97,7 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
             {t('Choose another slot', '改选时段')}
           </LinkButton>
         )}
-        <Elsewhere todo={todo} />
+        {!isDisagreement(todo) && <Elsewhere todo={todo} />}
         {!isRepeat && <MoreActions subject={subject} actions={more} />}
       </div>
     </li>

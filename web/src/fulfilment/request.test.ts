@@ -97,6 +97,17 @@ test('rare actions are in the menu, unless they answer the line or an open disag
   expect(ruled(1n)).toEqual({ actions: [], more: [Action.RULE] });
 });
 
+test('an objection to a rejection is ruled on or conceded from its line', () => {
+  const line = (...actions: Action[]) =>
+    create(TodoSchema, {
+      kind: TodoKind.RESOLVE_DISPUTE,
+      subjectId: 5,
+      rejection: { id: 5, actions, disagreement: {} },
+    });
+  expect(choicesOn(line(Action.RULE))).toEqual({ actions: [Action.RULE], more: [] });
+  expect(choicesOn(line(Action.CREDIT, Action.CONCEDE))).toEqual({ actions: [Action.CONCEDE], more: [Action.CREDIT] });
+});
+
 test('a stop that the buyer has asked for says what silence does', () => {
   const todo = create(TodoSchema, { kind: TodoKind.DECIDE_STOP, dueS: 1n });
   expect(headingOf(todo, translators.en)).toContain('state your finished pieces');

@@ -22,6 +22,7 @@ const ANSWERS: Partial<Record<TodoKind, Action[]>> = {
   [TodoKind.CONFIRM_REPORT]: [Action.CONFIRM_REPORT, Action.DISCARD_REPORT],
   [TodoKind.ANSWER_DISAGREEMENT]: [Action.CONCEDE],
   [TodoKind.RULE_DISAGREEMENT]: [Action.RULE],
+  [TodoKind.RESOLVE_DISPUTE]: [Action.RULE, Action.CONCEDE],
   [TodoKind.DECIDE_STOP]: [Action.STOP_JOB, Action.WAIT],
 };
 
@@ -55,7 +56,8 @@ export function choicesOf(subject: Subject): Choices {
   return { actions: all.filter((action) => !hidden.includes(action)), more };
 }
 
-export function isDisagreement({ kind }: Todo): boolean {
+export function isDisagreement({ kind, rejection }: Todo): boolean {
+  if (kind === TodoKind.RESOLVE_DISPUTE) return rejection?.disagreement?.settledAtS === 0n;
   return kind === TodoKind.ANSWER_DISAGREEMENT || kind === TodoKind.RULE_DISAGREEMENT;
 }
 

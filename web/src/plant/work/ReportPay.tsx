@@ -14,23 +14,28 @@ export type ReportRequest = Exclude<Parameters<typeof shopFloorService.reportWor
 /** Pay follows the clock while the dialog is open. */
 const REFRESH_MS = 5000;
 
-export interface Pay extends Preview<ReportWorkResponse> {
+interface Pay extends Preview<ReportWorkResponse> {
   isFair: boolean;
+}
+
+/** `request` is undefined while there is nothing to preview. */
+export function usePayPreview(request: ReportRequest | undefined): Preview<ReportWorkResponse> {
+  return useStepPreview(
+    useSeesMoney() ? request : undefined,
+    (asked) => shopFloorService.reportWork({ ...asked, confirmed: true, preview: true }),
+    REFRESH_MS,
+  );
 }
 
 /** `bookingId` is undefined for own work, and `request` while the form is incomplete. */
 export function usePay(bookingId: string | undefined, request: ReportRequest | undefined): Pay {
   const [fulfilment, seesMoney] = [useFulfilment(bookingId ?? '', Boolean(bookingId)), useSeesMoney()];
   const isFair = fulfilment.data?.hasFairOutcomes ?? false;
-  const preview = useStepPreview(
-    isFair && seesMoney ? request : undefined,
-    (asked) => shopFloorService.reportWork({ ...asked, confirmed: true, preview: true }),
-    REFRESH_MS,
-  );
+  const preview = usePayPreview(isFair ? request : undefined);
   return { ...preview, isFair, blocks: preview.blocks || (seesMoney && fulfilment.isLoading) };
 }
 
-export function ReportPay({ pay, isFinish }: { pay: Pay; isFinish?: boolean }): ReactNode {
+export function ReportPay({ pay, isFinish }: { pay: Preview<ReportWorkResponse>; isFinish?: boolean }): ReactNode {
   const t = useT();
   const posted = isFinish ? t('Your net pay:', '本次净收入') : undefined;
   return (

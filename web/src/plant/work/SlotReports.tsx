@@ -1,10 +1,11 @@
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
+import { useFulfilmentRules } from '../../api/policy';
 import { useT } from '../../i18n';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { FormDialog } from '../../ui/FormDialog';
 import { shopFloorService } from '../common/data';
-import { ReportPay, usePay } from './ReportPay';
+import { ReportPay, usePayPreview } from './ReportPay';
 
 interface Props {
   of: { bookingId: string; machineId: string };
@@ -21,7 +22,9 @@ function SlotDialog({
   const report = isInUse
     ? ({ case: 'finished', value: { bookingId, piecesGood: 1 } } as const)
     : ({ case: 'started', value: { bookingId } } as const);
-  const pay = usePay(isInUse ? bookingId : undefined, { machineId, report });
+  // A slot never says that it has fair outcomes, so the policy decides.
+  const isFair = useFulfilmentRules()?.fairOutcomes;
+  const pay = usePayPreview(isInUse && isFair ? { machineId, report } : undefined);
   return (
     <FormDialog
       title={`${label} · ${bookingId}`}
