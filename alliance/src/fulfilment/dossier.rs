@@ -254,7 +254,7 @@ pub enum MarkKind {
     Interrupted,
     /// Rejection: a ruling on its dispute has reduced the price of its pieces.
     Discounted,
-    /// Rejection: the next remake is for its `other` pieces alone, because the other missing ones are settled.
+    /// Rejection: the next remake is for its `other` pieces alone. The buyer decides about other missing ones.
     RemakeAlone,
 }
 

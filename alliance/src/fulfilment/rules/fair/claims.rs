@@ -7,8 +7,13 @@ impl State {
     /// Lets the plant whose operation a cancellation has just stopped claim such pieces.
     pub(super) fn invite_claim(&mut self, t: &mut Traveller, plant: &PlantId, k: u32) {
         let is_stopped = |job: &&Job| !job.is_current() && job.plant == *plant && job.operations.contains(&k);
-        let Some(id) = t.jobs.iter().rfind(is_stopped).map(|job| job.id) else { return };
-        self.record_mut(t.booking).set_mark(id, MarkKind::Interrupted, k);
+        let Some(Job { id, lot, member, .. }) = t.jobs.iter().rfind(is_stopped).cloned() else { return };
+        // A cancelled booking without charges keeps no bill, so the price is noted here.
+        let fen = self.work(lot, k).map_or(0, |work| work.machining.quoted_fen);
+        if self.pay_limit_fen(lot, k, &member).is_none() {
+            self.record_mut(lot).pay_limits.push(PayLimit { lot, operation: k, member, fen });
+        }
+        self.record_mut(lot).set_mark(id, MarkKind::Interrupted, k);
         let summary = msg!(
             "event-claim-invited",
             "If the plant has finished more pieces, it can correct the job's count before it returns them"
@@ -22,9 +27,7 @@ impl State {
         let is_held = |leg: &Transfer| {
             leg.lot == job.lot && leg.sent_at == 0 && leg.from.plant.as_ref() == Some(&job.plant)
         };
-        dossier.mark(job.id, MarkKind::Interrupted).is_some()
-            && t.transfers.iter().any(is_held)
-            && self.work(job.lot, 0).is_some()
+        dossier.mark(job.id, MarkKind::Interrupted).is_some() && t.transfers.iter().any(is_held)
     }
 
     pub(super) fn claim_pieces(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
@@ -46,9 +49,8 @@ impl State {
         let Job { id, lot, ref member, .. } = t.jobs[j];
         let lot = self.booking(&lot)?.clone();
         let k = self.record_of(lot.id).mark(id, MarkKind::Interrupted).map_or(0, |mark| mark.other);
-        let quoted_fen = self.work(lot.id, k).map_or(0, |work| work.machining.quoted_fen);
-        let fen =
-            self.pay_limit_fen(lot.id, k, member).unwrap_or(quoted_fen).min(lot.promise.price.total_fen());
+
+        let fen = self.pay_limit_fen(lot.id, k, member).unwrap_or(0).min(lot.promise.price.total_fen());
         self.charge_claim(&lot, (k, member.clone()), pieces, share(fen, pieces.into(), lot.order.quantity));
         self.record_mut(lot.id).clear_mark(id, MarkKind::Interrupted);
         self.close_disagreement(t, id, pieces, None);

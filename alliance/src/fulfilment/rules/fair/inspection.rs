@@ -200,9 +200,7 @@ impl State {
         self.settle_rejection(t, r, 0, "")?;
         t.rejections[r].remedy = Some(remedy);
         if remedy == Remedy::Remake {
-            if self.booking(&t.booking)?.accepted_short {
-                self.record_mut(t.booking).set_mark(id, MarkKind::RemakeAlone, pieces);
-            }
+            self.record_mut(t.booking).set_mark(id, MarkKind::RemakeAlone, pieces);
             self.put_booking(Booking { accepted_short: false, ..Booking::clone(self.booking(&t.booking)?) });
             return self.book_remake(t, r, layout);
         }

@@ -110,14 +110,15 @@ impl State {
                     .map(|(k, work)| share(work.machining.quoted_fen, lot.pieces_for(k), lot.order.quantity));
                 fen += lot.net_pay_fen(pay.sum::<i64>() + one_off(job));
             }
-            for leg in t.route(lot.id).filter(|leg| leg.payer.is_none() && leg.arranger() == *account) {
+            for k in 0..lot.steps.len() as u32 {
+                // Several boxes on one way are one trip.
+                let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.arriving() > 0);
+                let carries = leg.is_some_and(|leg| leg.payer.is_none() && leg.arranger() == *account);
                 let trip = self
-                    .work(lot.id, leg.operation())
+                    .work(lot.id, k)
                     .map(|work| &work.trip)
-                    .filter(|_| leg.position % 2 == 1);
-                fen += trip
-                    .filter(|trip| trip.posted.is_none())
-                    .map_or(0, |trip| lot.net_of_vat_fen(trip.quoted_fen));
+                    .filter(|trip| carries && trip.posted.is_none());
+                fen += trip.map_or(0, |trip| lot.net_of_vat_fen(trip.quoted_fen));
             }
             let works = || (0..lot.steps.len() as u32).filter_map(|k| self.work(lot.id, k));
             let quoted = |work: &crate::ledger::Work| work.machining.quoted_fen + work.trip.quoted_fen;

@@ -163,3 +163,14 @@ fn a_time_too_short_to_be_a_measurement_is_paid_as_planned() {
         assert_eq!(shop.fen(["bo"]), [pays], "{took_s} s");
     }
 }
+
+#[test]
+fn a_plant_expects_one_carriage_however_many_boxes_it_sends() {
+    let mut shop = booked(identity, &["a", "b"]);
+    shop.make(0);
+    let expected = |shop: &Shop| shop.alliance.state.expected_fen(&shop.t(), &account("a"));
+    let whole = expected(&shop);
+    shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 5).unwrap();
+    assert!(whole > 0);
+    assert_eq!(expected(&shop), whole);
+}

@@ -184,3 +184,17 @@ fn late_parts_earn_their_credit_although_the_rest_is_cancelled() {
     shop.cancel("bo").unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [10_260; 2]);
 }
+
+#[test]
+fn pieces_can_be_claimed_although_the_cancelled_order_has_no_charge() {
+    let mut shop = booked(identity, &["c"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.wait(55 * 60);
+    shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
+    shop.cancel("bo").unwrap();
+    let job = shop.t().jobs[0].id;
+    shop.step("c", FairAction::CorrectCount, job, Some(18)).unwrap();
+    shop.step("bo", FairAction::Concede, job, None).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [10_800; 2]);
+}
