@@ -4,7 +4,8 @@ use crate::parse::Clock;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
-    BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, Role, Shift, Size,
+    BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, OrderStage, Role,
+    Shift, Size,
 };
 
 /// Digits in groups of three.
@@ -212,6 +213,14 @@ pub fn booking_status(status: BookingStatus) -> &'static str {
         BookingStatus::Completed => "completed",
         BookingStatus::Cancelled => "cancelled",
         BookingStatus::Expired => "expired",
+    }
+}
+
+/// An order's stage; empty where its status says as much.
+pub(crate) fn order_stage(stage: OrderStage) -> String {
+    match stage {
+        OrderStage::Unspecified | OrderStage::InProduction | OrderStage::Cancelled => String::new(),
+        stage => stage.as_str_name().trim_start_matches("ORDER_STAGE_").replace('_', " ").to_lowercase(),
     }
 }
 

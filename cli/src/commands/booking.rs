@@ -1,12 +1,11 @@
 //! `millpool book`, `confirm`, `show`, `list` and `cancel`: a buyer's bookings.
 
 use super::details::{self, DetailsArgs, DrawingFiles};
-use super::fulfilment::{consequences, words::order_stage};
 use super::order_options::OrderFlags;
 use super::pages::{LimitArgs, Part, gather, notice_rest};
 use super::quote::{SAVED_DRAWINGS, assignments, in_words, notes};
 use super::repeat::RepeatArgs;
-use super::{Context, json_of};
+use super::{Context, consequences, json_of};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::json;
@@ -347,7 +346,7 @@ fn sheet(bookings: &[Booking], output: &Output) -> Sheet {
             (Tone::Strong, booking.id.clone()),
             (Tone::Plain, order.reference),
             status(booking),
-            (Tone::Plain, order_stage(booking.stage())),
+            (Tone::Plain, display::order_stage(booking.stage())),
             (Tone::Plain, pieces(booking)),
             (Tone::Plain, order.material),
             (Tone::Plain, display::time(booking.completes_at_s, &output.clock)),
@@ -450,7 +449,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     });
     let or_nothing = |s: i64| if s == 0 { String::new() } else { at(s) };
     output.particulars(&[
-        ("stage", order_stage(booking.stage())),
+        ("stage", display::order_stage(booking.stage())),
         ("reference", order.reference.clone()),
         ("order", in_words(&order)),
         ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),

@@ -9,6 +9,7 @@ pub mod booking;
 pub mod calendar;
 pub mod catalogue;
 pub(crate) mod companies;
+mod consequences;
 mod details;
 pub(crate) mod doctor;
 pub mod drawings;

@@ -366,11 +366,12 @@ async fn todo_gives_each_line_its_commands_and_local_times() {
         line(TodoKind::Receive, 4),
         line(TodoKind::AnswerDisagreement, 4),
         line(TodoKind::RuleDisagreement, 5),
-        line(TodoKind::DecideStop, 7),
+        Todo { due_s: 0, ..line(TodoKind::DecideStop, 7) },
+        line(TodoKind::DecideStop, 9),
         Todo { held_report: Some(held), ..line(TodoKind::ConfirmReport, 8) },
     ];
     pool.shows(&["todo"], expect![[r#"
-        5 to do, 0 waiting
+        6 to do, 0 waiting
          DUE                      STEP                  BOOKING   ID   DETAILS                                                                COMMAND
         ──────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────────
          2026-11-25 11:30+08:00   receive               B000042    4   10 × workpieces from Hall                                              act receive
@@ -381,7 +382,8 @@ async fn todo_gives_each_line_its_commands_and_local_times() {
          2026-11-25 11:30+08:00   rule disagreement     B000042    5   rejected pieces that are good                                          act rule
                                                                        Works says 3
                                                                        Acme says 0
-         2026-11-25 11:30+08:00   decide stop           B000042    7   the job at Hall is held up                                             act stop-job
+         –                        decide stop           B000042    7   the job at Hall is held up                                             act stop-job
+         2026-11-25 11:30+08:00   decide stop           B000042    9   stopped by the buyer; the plant gives its count                        act stop-job
          2026-11-25 11:30+08:00   confirm report        B000042    8   the material is not received, and is not due before 2026-11-25 10:30
     "#]]).await;
 }

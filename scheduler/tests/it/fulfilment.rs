@@ -172,7 +172,8 @@ async fn a_shaft_survives_a_decline_a_counter_rejects_and_a_restart() {
     cluster.start_node(leader);
     cluster.leader().await;
     answer(&beta, "ANSWER_REJECTION", "REMAKE", json!({})).await.ok();
-    answer(&beta, "REVIEW_JOB", "ACCEPT_JOB", json!({})).await.ok();
+    // Choosing the remake has accepted it. It needs new material.
+    answer(&buyer, "SEND", "SEND", json!({})).await.ok();
     make(&gamma).await;
     make(&beta).await;
     assert!((36_495..=36_500).contains(&charges(&buyer).await));

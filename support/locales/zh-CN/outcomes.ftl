@@ -72,6 +72,6 @@ accepted-no-count = 请不要填写数量，完成数量由工厂填报
 rejection-discounted = 这些工件已通过争议处理降价。请先撤销该裁定
 disturbance-earlier-job-stopped = 前道工序已中止
 doubt-left-behind = 还有 { $pieces } 件尚未发来，完工后将按短缺处理。如需等待，请改报进度
-event-stop-requested = 采购方要求中止任务。请工厂在 { TIME($by) } 前填报已完成数量，否则按 { $reported } 件计
+event-stop-requested = 需求方要求中止任务。请工厂在 { TIME($by) } 前填报已完成数量，否则按 { $reported } 件计
 event-claim-invited = 如工厂实际完成的数量更多，可在退回工件前更正该任务的数量
 event-remake-unsupplied = 补做所需材料未到，这些工件维持退款

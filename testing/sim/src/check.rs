@@ -23,7 +23,7 @@ use millpool_node_agent::outbox::log::Log;
 use millpool_proto::log::v1 as log;
 use millpool_proto::v1;
 use millpool_scheduler::consensus::disk::memory::Purged;
-use millpool_scheduler::wire;
+use millpool_scheduler::wire::{self, Mapped};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
@@ -504,7 +504,12 @@ fn is_true(
         return Err(format!("there is no {id} at {revision}"));
     }
     // Who asks is told, too, what no entry says: an operation's time has passed, say.
+    let stage = state.order_stage(id).map_or(0, |stage| stage.wire());
+    if answered.stage != stage {
+        return Err(format!("its stage was {stage} at that revision, not {}", answered.stage));
+    }
     let shown = v1::Booking {
+        stage: 0,
         at_risk: answered.at_risk && known.iter().any(|lot| lot.at_risk()),
         ..(**answered).clone()
     };

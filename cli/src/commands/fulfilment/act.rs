@@ -1,11 +1,11 @@
 //! `millpool act`: one subcommand for each action of the API.
 
 use super::lists::todo_sheet;
-use super::{consequences, track, words};
+use super::{track, words};
 use crate::client::Client;
-use crate::commands::Context;
 use crate::commands::details::DrawingFiles;
 use crate::commands::repeat::RepeatArgs;
+use crate::commands::{Context, consequences};
 use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand, ValueEnum};
@@ -390,7 +390,7 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
     context.output.answer("ActResponse", &response, |output| {
         let Some(booking) = &response.fulfilment else { return Ok(()) };
         if step.dry_run {
-            track::print_heading(booking, output)?;
+            consequences::print_heading(booking, output)?;
             return consequences::print(&response.consequences, output);
         }
         if let Some(event) = booking.timeline.iter().rfind(|event| event.action() == action) {

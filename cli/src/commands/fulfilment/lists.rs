@@ -131,9 +131,7 @@ fn details(todo: &Todo, output: &Output) -> Option<String> {
             let (_, disagreement) = subjects.into_iter().flatten().find(|(id, _)| *id == todo.subject_id)?;
             words::disagreement(disagreement.as_ref()?)
         }
-        TodoKind::DecideStop if todo.due_s != 0 => {
-            "the buyer has stopped the job; the plant gives its finished pieces".into()
-        }
+        TodoKind::DecideStop if todo.due_s != 0 => "stopped by the buyer; the plant gives its count".into(),
         TodoKind::DecideStop => format!("the job at {} is held up", job?.plant_name),
         _ => job?.plant_name.clone(),
     })

@@ -2,9 +2,8 @@
 
 pub(crate) mod act;
 pub(crate) mod company;
-pub(crate) mod consequences;
 pub(crate) mod lists;
 mod outcome;
 pub(crate) mod report;
 pub(crate) mod track;
-pub(crate) mod words;
+mod words;

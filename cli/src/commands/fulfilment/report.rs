@@ -1,9 +1,9 @@
 //! `millpool report`: manual reports from the shop floor.
 
-use super::{consequences, lists, track, words};
+use super::{lists, track, words};
 use crate::client::Client;
-use crate::commands::Context;
 use crate::commands::repeat::RepeatArgs;
+use crate::commands::{Context, consequences};
 use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};

@@ -2,12 +2,12 @@
 
 use super::lists::{job_sheet, todo_sheet};
 use super::{outcome, words};
+use crate::commands::consequences::print_heading;
 use crate::commands::export::Lang;
-use crate::commands::quote::in_words;
 use crate::commands::{Context, details};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::{display, route};
 use clap::Args;
 use millpool_locales::Locale;
 use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer};
@@ -53,23 +53,6 @@ async fn show(
         }
         Ok(())
     })
-}
-
-pub(super) fn print_heading(booking: &Fulfilment, output: &mut Output) -> Result<(), Failure> {
-    let (order, id) =
-        (booking.order.clone().unwrap_or_default(), output.paint(Tone::Strong, &booking.booking_id));
-    output.line(format!("{id}  {}", display::booking_status(booking.status())))?;
-    Ok(output.particulars(&[
-        ("stage", words::order_stage(booking.stage())),
-        ("reference", order.reference.clone()),
-        ("order", in_words(&order)),
-        ("route", route::in_words(&order).replace('\n', "; ")),
-        ("promised by", display::time(booking.promised_by_s, &output.clock)),
-        (
-            "maximum price",
-            if booking.price_fen == 0 { String::new() } else { display::money(booking.price_fen) },
-        ),
-    ])?)
 }
 
 /// Prints a table under a title, unless it is empty.

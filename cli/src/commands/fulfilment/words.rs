@@ -4,8 +4,8 @@ use crate::display;
 use crate::output::Output;
 use millpool_locales::{Locale, Translator};
 use millpool_proto::v1::{
-    Action, Counter, Disagreement, DisagreementKind, HeldReport, JobStage, OrderStage, PartTransfer,
-    PlantJob, Stop, TypedMessage,
+    Action, Counter, Disagreement, DisagreementKind, HeldReport, JobStage, PartTransfer, PlantJob, Stop,
+    TypedMessage,
 };
 
 /// An enum value without its prefix: `JOB_STAGE_RUNNING` becomes "running", and the unspecified value is empty.
@@ -31,14 +31,6 @@ pub(super) fn stage(job: &PlantJob) -> String {
     match job.stage() {
         JobStage::Ended => format!("ended: {}", name(job.end_cause().as_str_name(), "END_CAUSE_")),
         stage => name(stage.as_str_name(), "JOB_STAGE_"),
-    }
-}
-
-/// An order's stage; empty where its status says as much.
-pub(crate) fn order_stage(stage: OrderStage) -> String {
-    match stage {
-        OrderStage::InProduction | OrderStage::Cancelled => String::new(),
-        stage => name(stage.as_str_name(), "ORDER_STAGE_"),
     }
 }
 

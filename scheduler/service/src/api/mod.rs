@@ -19,6 +19,7 @@ mod capacity;
 mod catalogue;
 mod clocks;
 mod companies;
+mod consequences;
 mod diagnostics;
 mod dispatch;
 mod drawing_readers;

@@ -140,7 +140,7 @@ pub(super) async fn report_work(
     let Some(key) = key else {
         let change =
             move |state: &State, caller: &Caller| crate::planner::fulfilment::after(state, caller, command);
-        let (_, consequences) = super::fulfilment::consequences::preview(&core, &caller, lot, change).await?;
+        let (_, consequences) = super::consequences::preview(&core, &caller, lot, change).await?;
         return Ok(v1::ReportWorkResponse {
             header: Some(core.header(core.consensus.revision())),
             consequences,

@@ -151,6 +151,7 @@ async fn dispatch_lists_name_the_open_steps_of_each_job() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cancelled_job_stays_listed_and_charges_no_pieces() {
     let books = shaft().await;
+    books.answer(BUYER, "SEND", "send").await;
     books.ok(TURNER, "report start b000002 --confirm").await;
     // Only time that has passed is charged.
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;

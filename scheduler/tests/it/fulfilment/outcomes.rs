@@ -15,12 +15,17 @@ async fn stage(buyer: &Http) -> Value {
     buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok()["booking"]["stage"].take()
 }
 
+/// Changes the policy, and returns it as stored.
+async fn edit_policy(operator: &Http, edit: impl FnOnce(&mut Value)) -> Value {
+    let mut policy = operator.rpc("AdminService/GetPolicy", json!({})).await.ok()["policy"].take();
+    edit(&mut policy);
+    let request = json!({ "expectedRevision": policy["revision"], "policy": policy });
+    write(operator, "AdminService/PutPolicy", request).await.ok()["policy"].take()
+}
+
 async fn switch(operator: &Http, is_on: Option<bool>) -> Value {
-    let mut policy = operator.rpc("CapacityService/GetPolicy", json!({})).await.ok()["policy"].take();
-    policy["fulfilment"]["fairOutcomes"] = json!(is_on);
-    write(operator, "CapacityService/PutPolicy", json!({ "policy": policy })).await.ok()["policy"]["fulfilment"]
-        ["fairOutcomes"]
-        .take()
+    let edit = |policy: &mut Value| policy["fulfilment"]["fairOutcomes"] = json!(is_on);
+    edit_policy(operator, edit).await["fulfilment"]["fairOutcomes"].take()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -78,7 +83,8 @@ async fn a_plant_sees_only_its_own_pieces_and_waits() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stage_follows_the_parts_and_a_cancellation_costs_what_its_preview_said() {
     let cluster = Cluster::start(1).await;
-    let [_, buyer, acme, ..] = found(&cluster, 0, 120).await;
+    let [operator, buyer, acme, ..] = found(&cluster, 0, 120).await;
+    edit_policy(&operator, |policy| policy["commercial"]["terms"]["cancellationFeeBp"] = 2000.into()).await;
     book(&buyer, &shaft(&["lathe"])).await;
     assert_eq!(stage(&buyer).await, "ORDER_STAGE_IN_PRODUCTION");
     make(&acme).await;

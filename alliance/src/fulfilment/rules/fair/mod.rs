@@ -34,7 +34,6 @@ mod timeouts;
 mod views;
 mod waiting;
 
-pub(super) use invariants::check_account;
 pub(super) use timeouts::FairTimeout;
 pub use views::OrderStage;
 

@@ -1,7 +1,6 @@
 //! `FulfilmentService`. The state machine decides who sees and does what; `view` turns that into messages.
 
 pub(super) mod company;
-pub(super) mod consequences;
 mod dossier;
 mod feishu;
 pub(super) mod lists;

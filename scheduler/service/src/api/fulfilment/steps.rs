@@ -1,10 +1,10 @@
 //! Reading a booking's fulfilment, and taking a step.
 
-use super::{consequences, view};
+use super::view;
 use crate::api::booking::read_id;
 use crate::api::path;
 use crate::api::status::{failure, refused};
-use crate::api::{Core, key};
+use crate::api::{Core, consequences, key};
 use crate::planner::fulfilment as planner;
 use crate::wire::{Mapped, required};
 use millpool_alliance::arrange::Layout;

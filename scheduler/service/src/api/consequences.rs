@@ -54,7 +54,7 @@ fn between(before: &State, after: &State, caller: &Caller, id: BookingId) -> Vec
 }
 
 /// Tries a change to a booking on a copy of the state. Returns that copy and the consequences.
-pub(in crate::api) async fn preview(
+pub(super) async fn preview(
     core: &Core,
     caller: &Caller,
     id: BookingId,

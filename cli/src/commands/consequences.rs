@@ -1,11 +1,12 @@
 //! What `--dry-run` says about money.
 
-use super::track;
+use super::quote::in_words;
 use crate::commands::Context;
-use crate::display::{amount, money};
+use crate::display::{self, amount, money};
 use crate::failure::Failure;
-use crate::output::{Output, Sheet};
-use millpool_proto::v1::{AccountKind, Consequence, GetChargesRequest, GetFulfilmentRequest};
+use crate::output::{Output, Sheet, Tone};
+use crate::route;
+use millpool_proto::v1::{AccountKind, Consequence, Fulfilment, GetChargesRequest, GetFulfilmentRequest};
 use millpool_tables::billing::labels;
 use millpool_tables::write::Language;
 
@@ -67,7 +68,7 @@ pub(crate) async fn of_cancelling(booking_id: &str, context: &mut Context<'_>) -
         false => 0,
     };
     context.output.answer("GetFulfilmentResponse", &response, |output| {
-        response.fulfilment.iter().try_for_each(|booking| track::print_heading(booking, output))?;
+        response.fulfilment.iter().try_for_each(|booking| print_heading(booking, output))?;
         match fee_fen {
             0 => print(&response.consequences, output),
             fen => {
@@ -76,4 +77,22 @@ pub(crate) async fn of_cancelling(booking_id: &str, context: &mut Context<'_>) -
             }
         }
     })
+}
+
+/// The booking that a preview or a timeline is about.
+pub(super) fn print_heading(booking: &Fulfilment, output: &mut Output) -> Result<(), Failure> {
+    let (order, id) =
+        (booking.order.clone().unwrap_or_default(), output.paint(Tone::Strong, &booking.booking_id));
+    output.line(format!("{id}  {}", display::booking_status(booking.status())))?;
+    Ok(output.particulars(&[
+        ("stage", display::order_stage(booking.stage())),
+        ("reference", order.reference.clone()),
+        ("order", in_words(&order)),
+        ("route", route::in_words(&order).replace('\n', "; ")),
+        ("promised by", display::time(booking.promised_by_s, &output.clock)),
+        (
+            "maximum price",
+            if booking.price_fen == 0 { String::new() } else { display::money(booking.price_fen) },
+        ),
+    ])?)
 }
