@@ -90,9 +90,6 @@ pub(super) fn print_heading(booking: &Fulfilment, output: &mut Output) -> Result
         ("order", in_words(&order)),
         ("route", route::in_words(&order).replace('\n', "; ")),
         ("promised by", display::time(booking.promised_by_s, &output.clock)),
-        (
-            "maximum price",
-            if booking.price_fen == 0 { String::new() } else { display::money(booking.price_fen) },
-        ),
+        ("maximum price", if booking.price_fen == 0 { String::new() } else { money(booking.price_fen) }),
     ])?)
 }

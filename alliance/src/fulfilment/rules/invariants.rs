@@ -20,7 +20,7 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
             if lot.order.is_slot() {
                 require(slots::is_in_place(lot), "its slot has moved without a disturbance");
             } else if state.is_fair(lot.id) {
-                state.check_account(t, lot, &mut require);
+                state.check_pieces(t, lot, &mut require);
             } else {
                 frozen::check_custody(state, t, lot, &mut require);
             }

@@ -7,7 +7,7 @@ use crate::commands::export::Lang;
 use crate::commands::{Context, details};
 use crate::display;
 use crate::failure::Failure;
-use crate::output::{Output, Sheet, Tone};
+use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_locales::Locale;
 use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer};

@@ -4,7 +4,7 @@ use super::*;
 
 impl State {
     /// No stop sends more than it has, and the pieces of a lot that was machined are held, under way or disputed.
-    pub(in crate::fulfilment) fn check_account(
+    pub(in crate::fulfilment) fn check_pieces(
         &self,
         t: &Traveller,
         lot: &Booking,
