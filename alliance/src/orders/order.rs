@@ -6,7 +6,7 @@ use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::base::rounding::div_up;
 use crate::base::window::ceil_tick;
 use crate::capacity::registry::{MachineClass, Size};
-use crate::orders::details::Details;
+use crate::orders::details::{Details, file_of_format_18};
 use crate::orders::nc_program::{self, NcProgram};
 use crate::orders::options::{HourlySlot, OrderOptions};
 use millpool_messages::msg;
@@ -183,6 +183,10 @@ impl Order {
 
     /// The format that it needs and a feature that needs it; `None` if every format can store it.
     pub fn required_format(&self, now: i64) -> Option<(Format, &'static str)> {
+        let files = || self.details.iter().flat_map(|details| &details.drawings);
+        if let Some(feature) = files().find_map(|file| file_of_format_18(&file.name)) {
+            return Some((Format::V18, feature));
+        }
         if self.details.as_ref().is_some_and(|details| {
             !details.part.is_empty() || !details.line.is_empty() || !details.part_revision.is_empty()
         }) {
@@ -191,12 +195,7 @@ impl Order {
         if self.options.is_some() || self.diameter_mm() != 0 {
             return Some((Format::V17, "order.options or round stock"));
         }
-        if self
-            .details
-            .iter()
-            .flat_map(|details| &details.drawings)
-            .any(|file| nc_program::is_program_name(&file.name))
-        {
+        if files().any(|file| nc_program::is_program_name(&file.name)) {
             return Some((Format::V17, "an NC program"));
         }
         self.feature_of_format_16(now).map(|feature| (Format::V16, feature))
@@ -204,6 +203,11 @@ impl Order {
 
     /// Refuses an order that nobody could make at `now`, naming field, value and what is accepted.
     pub fn check(&self, now: i64) -> Result<(), Refusal> {
+        self.check_in(Format::V18, now)
+    }
+
+    /// The same with the file types of `format`.
+    pub(crate) fn check_in(&self, format: Format, now: i64) -> Result<(), Refusal> {
         text("order.reference", &self.reference, 0, 100)?;
         text("order.material", &self.material, 1, 40)?;
         within("order.quantity", self.quantity, 1, QUANTITY_MAX)?;
@@ -223,7 +227,7 @@ impl Order {
         for (k, operation) in self.route.iter().enumerate() {
             operation.check(k, div_up(self.quantity, self.lots_max()))?;
         }
-        self.details.as_deref().map_or(Ok(()), Details::check)?;
+        self.details.as_deref().map_or(Ok(()), |details| details.check_in(format))?;
         self.options.as_deref().map_or(Ok(()), OrderOptions::check)?;
         self.check_diameter()?;
         nc_program::check(self.programs())?;

@@ -20,6 +20,34 @@ const EXTENSIONS: [&str; 12] =
     ["pdf", "step", "stp", "dxf", "png", "jpg", "jpeg", "gif", "webp", "bmp", "tif", "tiff"];
 const PROGRAM_EXTENSIONS: [&str; 14] =
     ["nc", "cnc", "ngc", "tap", "gcode", "mpf", "spf", "eia", "min", "ptp", "prg", "ncc", "h", "txt"];
+/// The types that it stores without reading them, from storage format 18 on.
+const OPAQUE_EXTENSIONS: [&str; 25] = [
+    "dwg",
+    "igs",
+    "iges",
+    "x_t",
+    "x_b",
+    "sldprt",
+    "sldasm",
+    "slddrw",
+    "prt",
+    "asm",
+    "catpart",
+    "catproduct",
+    "catdrawing",
+    "ipt",
+    "iam",
+    "idw",
+    "par",
+    "psm",
+    "exb",
+    "stl",
+    "stpz",
+    "i",
+    "zip",
+    "7z",
+    "rar",
+];
 
 /// Derives the flags, their length checks and the printed labels from one row per text field of `OrderDetails`.
 macro_rules! text_details {
@@ -28,7 +56,7 @@ macro_rules! text_details {
         #[derive(Args, Clone, Debug)]
         #[command(next_help_heading = "Details for the plant")]
         pub(super) struct DetailsArgs {
-            /// A drawing to attach: PDF, STEP, DXF, an image or an NC program, at most 100 MB; repeat for up to 10. Uploaded when you book or amend
+            /// A drawing to attach: a PDF, CAD file, image, NC program or archive, at most 100 MB; repeat for up to 10. Uploaded when you book or amend
             #[arg(long = "drawing", value_name = "FILE")]
             pub(super) drawings: Vec<PathBuf>,
             $($(#[$help])* #[arg(long, value_name = $value)] $flag: Option<String>,)*
@@ -86,8 +114,9 @@ fn drawing_lines(drawings: &[Drawing]) -> String {
 
 /// Whether a file name ends in a supported drawing type.
 pub(super) fn has_drawing_extension(name: &str) -> bool {
-    name.rsplit_once('.')
-        .is_some_and(|(_, end)| EXTENSIONS.iter().any(|known| end.eq_ignore_ascii_case(known)))
+    name.rsplit_once('.').is_some_and(|(_, end)| {
+        EXTENSIONS.iter().chain(&OPAQUE_EXTENSIONS).any(|known| end.eq_ignore_ascii_case(known))
+    })
 }
 
 /// Whether a file name is an NC program's, which may also have no ending or a number.
@@ -164,7 +193,7 @@ fn checked_name(path: &Path) -> io::Result<&str> {
     }
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     if !has_drawing_extension(name) && !is_program_name(name) {
-        let known = [&EXTENSIONS[..], &PROGRAM_EXTENSIONS[..]].concat().join(", .");
+        let known = [&EXTENSIONS[..], &PROGRAM_EXTENSIONS[..], &OPAQUE_EXTENSIONS[..]].concat().join(", .");
         return Err(io::Error::other(format!("unsupported file type; the name must end in .{known}")));
     }
     if name.chars().count() > NAME_CHARS_MAX || name.contains(['\\', '\n', '\t']) || printable(name) != name {

@@ -134,7 +134,7 @@ pub(crate) fn run(args: &InspectArgs, output: &mut Output) -> Result<(), Failure
         let model = with_progress(output, |progress| step::measure(&file, progress));
         let model = model.map_err(|why| invalid(&args.file, why))?;
         if file.is_archive() && !output.json {
-            output.notice("To attach this model to an order, unpack it first.")?;
+            output.notice("An attached archive is not measured; attach the unpacked model for that.")?;
         }
         return show_model(&model, args, output);
     }

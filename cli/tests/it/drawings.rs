@@ -217,3 +217,16 @@ async fn a_download_neither_overwrites_a_file_nor_leaves_a_damaged_one() {
     );
     assert_eq!(std::fs::read(own).unwrap(), b"my copy");
 }
+
+#[tokio::test]
+async fn cad_files_and_archives_keep_their_names_and_content() {
+    let endings = "dwg igs iges x_t x_b SLDPRT sldasm slddrw prt asm CATPart catproduct catdrawing ipt iam idw \
+        par psm exb stl stpZ h i zip 7z rar prt.3 asm.12";
+    for ending in endings.split(' ') {
+        let (pool, folder, name) = (Pool::new(), tempdir().unwrap(), format!("part.{ending}"));
+        let (file, output) = (write(folder.path(), &name, b"model"), folder.path().join("job"));
+        succeeds(&pool, &with_order(&["book", "--drawing", &file])).await;
+        succeeds(&pool, &["drawings", "get", "B000001", "--output", output.to_str().unwrap()]).await;
+        assert_eq!(std::fs::read(output.join(&name)).expect(&name), b"model");
+    }
+}

@@ -11,7 +11,7 @@ use axum::response::IntoResponse as _;
 use bytes::Bytes;
 use futures::{TryStreamExt as _, stream};
 use millpool_alliance::PrincipalId;
-use millpool_alliance::details::DRAWINGS_MAX;
+use millpool_alliance::details::{DRAWINGS_MAX, is_opaque_name};
 use millpool_alliance::refusal::within;
 use millpool_messages::{Message, msg};
 use millpool_parts::nc::Reading;
@@ -117,6 +117,16 @@ pub(crate) async fn attached(
 }
 
 fn respond(app: Arc<App>, caller: &PrincipalId, files: Files) -> Result {
+    if let Some(name) =
+        files.iter().map(|((drawing, _), _)| drawing.name.as_str()).find(|name| is_opaque_name(name))
+    {
+        let message = msg!(
+            "inspect-stored-only",
+            "{name} is stored as it is and not analysed; use an uncompressed STEP file or an NC program",
+            name
+        );
+        return Err(transport(Code::InvalidArgument, message).into());
+    }
     let turn = app.inspections.turn(caller).ok_or_else(busy)?;
     let (lines, receiver) = mpsc::channel(64);
     tokio::spawn(async move {

@@ -105,6 +105,44 @@ async fn an_operator_adds_a_drawing_to_a_buyers_booking() {
     assert_eq!(web.token("operator").get(&path_of(&own)).await.status, 404);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn cad_files_and_archives_reach_the_plant_as_they_are() {
+    let cluster = Cluster::start(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    let buyer = Http::of(&cluster, 0).token("buyer:bo");
+    let endings = "dwg igs iges x_t x_b SLDPRT sldasm slddrw prt asm CATPart catproduct catdrawing ipt iam idw \
+        par psm exb stl stpZ h i zip 7z rar prt.3 asm.12";
+    for ending in endings.split(' ') {
+        // Content that looks like an image must not be served as one.
+        let content = [&b"\x89PNG\r\n\0"[..], ending.as_bytes()].concat();
+        let drawing = buyer.post(&format!("/drawings?name=part.{ending}"), "", content.clone()).await.ok();
+        let booked = book(&buyer, &drawing, 0).await.ok();
+        let path = path_of(&drawing)
+            .replace("/b000001/", &format!("/{}/", booked["booking"]["id"].as_str().unwrap()));
+        let served = buyer.token("member:acme").get(&path).await;
+        assert!(served.bytes == content, "{ending}: {served:?}");
+        assert_eq!(served.header("content-type"), "application/octet-stream", "{ending}");
+        assert!(served.header("content-disposition").starts_with("attachment;"), "{ending}");
+        // A .h file is an NC program, whose time is estimated.
+        if ending != "h" {
+            assert_eq!(buyer.get(&path.replace("drawings", "inspections")).await.status, 400, "{ending}");
+        }
+    }
+    assert_eq!(buyer.post("/drawings?name=empty.zip", "", "").await.refusal(), "400 INVALID_FIELD file");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn cad_files_need_format_18() {
+    let cluster = Cluster::with(1, &[("format-max", "17")]).await;
+    found_alliance(&cluster.operator(0)).await;
+    let buyer = Http::of(&cluster, 0).token("buyer:bo");
+    let refusal = buyer.post("/drawings?name=part.dwg", "", "AC1032").await.refusal();
+    assert!(refusal.contains("WRONG_STATUS"), "{refusal}");
+    let mut renamed = buyer.post("/drawings?name=part.pdf", "", pdf(99)).await.ok();
+    renamed["name"] = json!("part.dwg");
+    assert_eq!(book(&buyer, &renamed, 0).await.refusal(), "400 INVALID_FIELD order.details.drawings[0].name");
+}
+
 /// Uploads at one node and reads at another; then backs up with the CLI and restores into a store of its own.
 async fn survives_backup_and_restore(settings: &[(&str, &str)], restored_store: &str, bytes: usize) {
     let cluster = Cluster::with(3, settings).await;

@@ -1,6 +1,7 @@
 # NC programs and STEP files.
 
 inspect-empty = the file is empty; export it again
+inspect-stored-only = { $name } is stored as it is and not analysed; use an uncompressed STEP file or an NC program
 inspect-too-large = the input has { BYTES($bytes) }, and at most { BYTES($most) } are analysed; split it
 inspect-busy = the server is too busy to analyse this file; try again later
 inspect-absent = this server does not analyse files; enter the values yourself

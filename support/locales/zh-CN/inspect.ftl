@@ -1,6 +1,7 @@
 # NC programs and STEP files.
 
 inspect-empty = 文件为空，请重新导出
+inspect-stored-only = { $name } 仅按原样保存，不作解析；如需解析，请上传未压缩的 STEP 文件或数控程序
 inspect-too-large = 文件共 { BYTES($bytes) }，最多只能解析 { BYTES($most) }，请拆分
 inspect-busy = 服务器繁忙，暂时无法解析此文件，请稍后重试
 inspect-absent = 此服务器未提供文件解析，请手动填写

@@ -8,6 +8,10 @@ pub(super) const HEAD_BYTES: usize = 4096;
 pub fn media_type(name: &str, head: &[u8]) -> Option<&'static str> {
     let head = &head[..head.len().min(HEAD_BYTES)];
     let has = |text: &[u8]| head.windows(text.len()).any(|window| window == text);
+    if millpool_alliance::details::is_opaque_name(name) {
+        // Many of these formats have no signature, or start with free text.
+        return (!head.is_empty()).then_some("application/octet-stream");
+    }
     if millpool_alliance::nc_program::is_program_name(name) {
         // Any dialect may be attached, but nothing that a computer runs.
         let is_executable = [&b"#!"[..], b"MZ", b"\x7fELF", b"<svg", b"<html", b"<!"]
