@@ -161,6 +161,7 @@ Example:
     /// Manage offers of machine time: list, create, except, withdraw
     #[command(subcommand)]
     Offers(offers::OffersCommand),
+    Overtime(crate::commands::overtime::OvertimeArgs),
     /// Manage machine classes, materials and outside steps: show, add, remove
     #[command(subcommand, alias = "catalog")]
     Catalogue(catalogue::CatalogueCommand),
@@ -196,7 +197,7 @@ Example:
     /// Manage companies: list, suspend, reinstate, leave, close, link, unlink
     #[command(subcommand)]
     Companies(crate::commands::companies::CompaniesCommand),
-    /// Manage the alliance's policy: get, put, preset
+    /// Manage the alliance's policy: get, put, preset and more
     #[command(subcommand)]
     Policy(operate::PolicyOrPreset),
     /// Print a shell completion script

@@ -4,8 +4,8 @@ use crate::parse::Clock;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
-    BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, OrderStage, Role,
-    Shift, Size,
+    BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, OrderStage, Price,
+    Role, Shift, Size,
 };
 
 /// Digits in groups of three.
@@ -31,6 +31,15 @@ pub fn amount(fen: i64) -> String {
     let sign = if fen < 0 { "-" } else { "" };
     let fen = fen.unsigned_abs();
     format!("{sign}{}.{:02}", grouped(fen / 100), fen % 100)
+}
+
+/// A price's processing: "900.00 processing including 120.00 for overtime".
+pub(crate) fn processing(price: &Price) -> String {
+    let processing = amount(price.processing_fen);
+    match price.overtime_fen {
+        0 => format!("{processing} processing"),
+        fen => format!("{processing} processing including {} for overtime", amount(fen)),
+    }
 }
 
 /// A duration by its two largest units: "1 h 30 min".

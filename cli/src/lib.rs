@@ -190,6 +190,7 @@ async fn dispatch(command: &Command, locale: Locale, context: &mut Context<'_>) 
         Command::Plants(command) => commands::members::plants_in(locale, command, context).await,
         Command::Machines(command) => commands::machines::run(command, context).await,
         Command::Offers(command) => commands::offers::run(command, context).await,
+        Command::Overtime(args) => commands::overtime::run(args, context).await,
         Command::Catalogue(command) => commands::catalogue::run(command, context).await,
         Command::Calendar(command) => {
             let owner = commands::holidays::Owner::of_invocation(Cli::command(), context)?;

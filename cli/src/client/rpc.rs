@@ -246,6 +246,8 @@ methods! {
     read list_offers ListOffers(ListOffersRequest) -> ListOffersResponse;
     /// Withdraws an offer, or previews that. An empty request id is filled in.
     write withdraw_offer WithdrawOffer(WithdrawOfferRequest) -> WithdrawOfferResponse;
+    /// The overtime to staff, or a booking's.
+    read list_overtime ListOvertime(ListOvertimeRequest) -> ListOvertimeResponse;
 
     /// The names of machine classes, materials and outside steps.
     read get_catalogue GetCatalogue(GetCatalogueRequest) -> GetCatalogueResponse;

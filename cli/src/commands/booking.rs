@@ -526,9 +526,9 @@ fn print_slot(
 
 fn price_in_words(price: &Price) -> String {
     format!(
-        "{} ({} processing, {} setup, {} transport)",
+        "{} ({}, {} setup, {} transport)",
         display::money(price.total_fen),
-        display::amount(price.processing_fen),
+        display::processing(price),
         display::amount(price.setup_fen),
         display::amount(price.transport_fen)
     )

@@ -181,7 +181,26 @@ fn promises(found: &v1::GetPromiseHistoryResponse, output: &mut Output) -> Resul
         ("time spread", display::percent(found.spread_permille.saturating_mul(10))),
         ("overdue and still open", found.overdue.to_string()),
     ])?;
+    if let Some(risks) = &found.risks {
+        output.line("\nLearned risks")?;
+        output.particulars(&risk_rows(risks))?;
+    }
     table("", &sheet, output)
+}
+
+fn risk_rows(risks: &v1::LearnedRisks) -> [(&'static str, String); 3] {
+    let [tail, correction] =
+        [risks.tail_permille, risks.correction_permille].map(|permille| f64::from(permille) / 1000.0);
+    let [interval, length] = [risks.breakdown_interval_s, risks.breakdown_s].map(display::duration);
+    let breakdowns = match risks.breakdown_interval_s {
+        0 => "none on record".to_owned(),
+        _ => format!("one per machine every {interval}, lasting {length} on average"),
+    };
+    [
+        ("overruns", format!("2.3 % of operations take over {tail:.2} times as long as planned")),
+        ("breakdowns", breakdowns),
+        ("correction", format!("the odds of a miss are taken as {correction:.2} times the forecast")),
+    ]
 }
 
 fn refused(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Failure> {
@@ -254,4 +273,25 @@ fn proofs(found: &v1::ProvePlanResponse, output: &mut Output) -> Result<(), Fail
         &proof_sheet(&found.components),
         output,
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn learned_risks_are_shown_in_their_units() {
+        let risks = v1::LearnedRisks {
+            tail_permille: 2400,
+            breakdown_interval_s: 21 * 86_400,
+            breakdown_s: 7 * 3600,
+            correction_permille: 1250,
+        };
+        for ((_, text), expected) in
+            risk_rows(&risks).iter().zip(["2.40 times", "21 d, lasting 7 h", "1.25 times"])
+        {
+            assert!(text.contains(expected), "{text}");
+        }
+        assert_eq!(risk_rows(&v1::LearnedRisks::default())[1].1, "none on record");
+    }
 }

@@ -12,10 +12,14 @@ use crate::output::{Output, Sheet, Tone};
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    CreateOfferRequest, ListOffersRequest, ListOffersResponse, Offer, Shift, Window, WithdrawOfferRequest,
-    WithdrawOfferResponse,
+    CreateOfferRequest, ListOffersRequest, ListOffersResponse, Offer, OvertimeTerms, Shift, Window,
+    WithdrawOfferRequest, WithdrawOfferResponse,
 };
+use millpool_tables::text::narrow;
 use std::path::PathBuf;
+
+/// The highest premium that the API accepts, basis points.
+const PREMIUM_BP_MAX: u64 = 100_000;
 
 /// Windows of machines, lent to the alliance.
 #[derive(Subcommand, Debug)]
@@ -34,6 +38,8 @@ Examples:
   millpool offers create nights-1 --machine dmu50-1 --shift 'mon-fri 18:00-06:00' \\
       --shift 'sat,sun 00:00-24:00' --from now --until +28d --notice 2h \\
       --except 'sat 08:00..+6h'
+  millpool offers create evenings-1 --machine dmu50-1 --shift 'mon-fri 17:00-19:00' \\
+      --standing --premium 50% --notice 4h
   millpool offers create once-1 --machine dmu50-1 --window 'tomorrow 08:00..+10h'")]
     Create(CreateOfferArgs),
     /// Take time out of an offer by replacing it with one that covers the rest
@@ -95,13 +101,33 @@ pub struct CreateOfferArgs {
     /// Minimum notice between assigning work and starting it
     #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
     notice: Option<u32>,
+    /// Offer the time as overtime, at this much above the run rate, e.g. 50%; it is used only when work needs it
+    #[arg(long, value_name = "PERCENT", value_parser = flag(premium_bp))]
+    premium: Option<u32>,
+    /// Let your late own orders use this overtime too
+    #[arg(long, requires = "premium")]
+    own_orders: bool,
+    /// Accept a premium that is questioned as a likely typing error
+    #[arg(long)]
+    confirm: bool,
     /// Read the whole offer from a JSON or TOML file that uses the API's field names
     #[arg(long, value_name = "FILE", conflicts_with_all = [
         "id", "machine", "shifts", "from", "until", "windows", "except", "notice", "standing",
+        "premium", "own_orders",
     ])]
     file: Option<PathBuf>,
     #[command(flatten)]
     repeat: RepeatArgs,
+}
+
+/// A premium in basis points. The sign is required, because `1.5` could mean 50 % more.
+fn premium_bp(text: &str) -> Result<u32, String> {
+    let text = narrow(text);
+    let bp =
+        text.strip_suffix('%').and_then(|number| parse::scaled(number.trim(), 100, parse::Rounding::Exact));
+    bp.filter(|bp| *bp <= PREMIUM_BP_MAX)
+        .map(|bp| bp as u32)
+        .ok_or_else(|| "0% to 1000% with the sign and at most two decimals, e.g. 50%".to_owned())
 }
 
 /// Which offer is to lend less, and when.
@@ -201,8 +227,13 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
     check_exceptions(&offer, &clock)?;
     let mut others = list_offers(&client, &machine, false, LimitArgs { limit: 0 }).await?.offers;
     others.retain(|other| other.machine_id == machine && plain(&other.id) != offer.id);
-    let request = CreateOfferRequest { request_id, offer: Some(offer.clone()) };
+    let request = CreateOfferRequest { request_id, offer: Some(offer.clone()), confirmed: args.confirm };
     let answer = client.create_offer(request).await?;
+    if offer.overtime.is_some()
+        && let Some(stored) = answer.offer.as_ref().filter(|stored| stored.overtime.is_none())
+    {
+        return withdraw_unpriced(&stored.id, &client, &mut context.output).await;
+    }
     context.output.answer("CreateOfferResponse", &answer, |output| {
         show(answer.offer.as_slice(), std::slice::from_ref(&clock), output)?;
         for offer in answer.offer.iter().filter(|offer| !offer.except.is_empty()) {
@@ -222,6 +253,7 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
                 .notice("The offer has no time until the plant has shifts; see 'millpool calendar set'.")?;
         }
         notice_relent(stored, &others, &mut context.output)?;
+        notice_no_premium(stored, &others, &mut context.output)?;
     }
     if answer.plant_unheard {
         context.output.notice(format!(
@@ -231,6 +263,17 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
         ))?;
     }
     notice_lent(&offer.except, others.iter(), &mut context.output)
+}
+
+/// Fails, and withdraws overtime that an older coordinator has stored as ordinary time.
+async fn withdraw_unpriced(id: &str, client: &Client, output: &mut Output<'_>) -> Result<(), Failure> {
+    let request = WithdrawOfferRequest { offer_id: id.to_owned(), ..Default::default() };
+    let outcome = match client.withdraw_offer(request).await {
+        Ok(_) => format!("{id} has been withdrawn"),
+        Err(_) => format!("{id} lends its time without a premium: run 'millpool offers withdraw {id}'"),
+    };
+    output.error(&format!("the coordinator does not know overtime; upgrade every node first. {outcome}"))?;
+    Err(Failure::Refused)
 }
 
 /// An offer's id without the machine that lists put before an ambiguous one.
@@ -268,6 +311,9 @@ fn offer(args: &CreateOfferArgs, clock: &Clock) -> Result<Offer, Failure> {
         except: windows("--except", &args.except, after_s, clock)?,
         notice_s: args.notice.unwrap_or(0),
         standing: args.standing,
+        overtime: args
+            .premium
+            .map(|premium_bp| OvertimeTerms { premium_bp, for_own_orders: args.own_orders }),
         ..Offer::default()
     };
     if offer.standing {
@@ -340,6 +386,21 @@ fn notice_relent(new: &Offer, others: &[Offer], output: &mut Output) -> Result<(
     Ok(())
 }
 
+/// Warns if overtime and an ordinary offer overlap, because the ordinary one prevails.
+fn notice_no_premium(new: &Offer, others: &[Offer], output: &mut Output) -> Result<(), Failure> {
+    for other in others.iter().filter(|other| other.overtime.is_some() != new.overtime.is_some()) {
+        let shared = new.open.iter().find_map(|open| other.open.iter().find_map(|lent| common(open, lent)));
+        let Some(shared) = shared else { continue };
+        output.notice(format!(
+            "Time that both {} and {} lend earns no premium, such as {}.",
+            new.id,
+            other.id,
+            stretches(&[shared], &output.clock)
+        ))?;
+    }
+    Ok(())
+}
+
 /// Lends the rest anew, and only then withdraws the offer: the machine stays open where planned work may stay.
 async fn except(args: &ExceptOfferArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
@@ -359,7 +420,9 @@ async fn except(args: &ExceptOfferArgs, context: &mut Context<'_>) -> Result<(),
             return Err(Failure::Usage(told));
         }
         None => {
-            let request = CreateOfferRequest { request_id: request_id.clone(), offer: Some(rest) };
+            // The premium was accepted with the old offer.
+            let confirmed = rest.overtime.is_some();
+            let request = CreateOfferRequest { request_id: request_id.clone(), offer: Some(rest), confirmed };
             client.create_offer(request).await?;
         }
     }
@@ -469,7 +532,8 @@ fn show_withdrawal(
 
 /// A table of offers, each in the zone of its clock.
 fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), Failure> {
-    let columns = ["OFFER", "MACHINE", "SHIFTS", "FROM", "UNTIL", ">WINDOWS", ">NOTICE", ">OPEN", "STATE"];
+    let columns =
+        ["OFFER", "MACHINE", "SHIFTS", "FROM", "UNTIL", ">WINDOWS", ">NOTICE", ">OPEN", ">PREMIUM", "STATE"];
     let mut sheet = Sheet::new(&columns);
     for (offer, clock) in offers.iter().zip(clocks) {
         let open_s: i64 = offer.open.iter().map(|window| window.end_s - window.start_s).sum();
@@ -481,7 +545,12 @@ fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), F
             true => "standing".to_owned(),
             false => display::time(last.map_or(offer.until_s, |window| window.end_s), clock),
         };
-        let state = if offer.withdrawn { (Tone::Faint, "withdrawn") } else { (Tone::Good, "lent") };
+        let state = match offer.overtime {
+            _ if offer.withdrawn => (Tone::Faint, "withdrawn"),
+            Some(terms) if terms.for_own_orders => (Tone::Good, "overtime, also for own orders"),
+            Some(_) => (Tone::Good, "overtime"),
+            None => (Tone::Good, "lent"),
+        };
         sheet.toned(vec![
             (Tone::Strong, offer.id.clone()),
             (Tone::Plain, offer.machine_id.clone()),
@@ -491,9 +560,14 @@ fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), F
             (Tone::Plain, offer.open.len().to_string()),
             (Tone::Plain, display::duration(i64::from(offer.notice_s))),
             (Tone::Plain, format!("{} h", display::grouped(u64::try_from(open_s).unwrap_or(0) / 3600))),
+            (
+                Tone::Plain,
+                offer.overtime.map_or_else(String::new, |terms| display::percent(terms.premium_bp)),
+            ),
             (state.0, state.1.to_owned()),
         ]);
     }
+    sheet.drop_if_empty(&["PREMIUM"]);
     output.sheet(&sheet)?;
     if !clocks.is_empty() {
         output.notice(zone_note(clocks))?;

@@ -2,6 +2,7 @@
 
 use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
+use super::policy_setting::Setting;
 use super::put::{PutArgs, from_file};
 use super::repeat::RepeatArgs;
 use crate::display;
@@ -12,8 +13,8 @@ use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AddNodeRequest, ApplyPresetRequest, FulfilmentRules, GetPolicyRequest, GetStatusRequest,
     ListPrincipalsRequest, ListPrincipalsResponse, Node, Policy, Principal, PutPolicyRequest,
-    PutPolicyResponse, PutPrincipalRequest, RemoveNodeRequest, RevokePrincipalRequest, Role,
-    TakeSnapshotRequest, TransferLeaderRequest,
+    PutPrincipalRequest, RemoveNodeRequest, RevokePrincipalRequest, Role, TakeSnapshotRequest,
+    TransferLeaderRequest,
 };
 use std::time::Duration;
 
@@ -302,56 +303,51 @@ pub(crate) enum PolicyOrPreset {
         #[command(flatten)]
         repeat: RepeatArgs,
     },
+    /// Switch reserves that follow measured overruns, breakdowns and missed promises
+    AdaptiveReserves {
+        /// The new setting
+        #[arg(value_parser = ["on", "off"])]
+        setting: String,
+        #[command(flatten)]
+        repeat: RepeatArgs,
+    },
+    /// Set the most that overtime to save one promise may cost the member at fault or the alliance
+    OvertimeLimit {
+        /// The limit in CNY; 0 buys none
+        #[arg(value_name = "MONEY", value_parser = flag(limit_fen))]
+        fen: u32,
+        #[command(flatten)]
+        repeat: RepeatArgs,
+    },
+}
+
+fn limit_fen(text: &str) -> Result<u32, String> {
+    u32::try_from(parse::money_fen(text)?).map_err(|_| format!("at most {}", display::money(u32::MAX.into())))
 }
 
 pub(crate) async fn policy_or_preset(
     command: &PolicyOrPreset,
     context: &mut Context<'_>,
 ) -> Result<(), Failure> {
-    let request = match command {
+    let (setting, repeat) = match command {
         PolicyOrPreset::Policy(command) => return policy(command, context).await,
-        PolicyOrPreset::FairOutcomes { setting, repeat } => {
-            return switch_fair_outcomes(setting == "on", repeat, context).await;
+        PolicyOrPreset::Preset { name, repeat } => return apply_preset(name, repeat, context).await,
+        PolicyOrPreset::FairOutcomes { setting, repeat } => (Setting::FairOutcomes(setting == "on"), repeat),
+        PolicyOrPreset::AdaptiveReserves { setting, repeat } => {
+            (Setting::AdaptiveReserves(setting == "on"), repeat)
         }
-        PolicyOrPreset::Preset { name, repeat } => {
-            ApplyPresetRequest { request_id: context.request(repeat).0, name: name.clone() }
-        }
+        PolicyOrPreset::OvertimeLimit { fen, repeat } => (Setting::OvertimeLimitFen(*fen), repeat),
     };
+    let answer = setting.put(repeat, context).await?;
+    context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
+}
+
+async fn apply_preset(name: &str, repeat: &RepeatArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let request = ApplyPresetRequest { request_id: context.request(repeat).0, name: name.to_owned() };
     let response = context.client()?.apply_preset(request).await?;
     context
         .output
         .answer("ApplyPresetResponse", &response, |output| show_policy(response.policy.as_ref(), output))
-}
-
-/// Writes nothing if the policy has that setting already, so the command is safe to repeat.
-async fn switch_fair_outcomes(
-    is_on: bool,
-    repeat: &RepeatArgs,
-    context: &mut Context<'_>,
-) -> Result<(), Failure> {
-    let has_setting =
-        |policy: &Policy| policy.fulfilment.as_ref().is_some_and(FulfilmentRules::fair_outcomes) == is_on;
-    let client = context.client()?;
-    let read = client.get_policy(GetPolicyRequest::default()).await?;
-    let mut policy = read.policy.unwrap_or_default();
-    let answer = if has_setting(&policy) {
-        PutPolicyResponse { header: read.header, policy: Some(policy) }
-    } else {
-        let Some(rules) = policy.fulfilment.as_mut().filter(|rules| rules.enabled) else {
-            return Err(Failure::Usage(
-                "fair outcomes need the fulfilment rules; 'millpool policy preset recommended' turns both on"
-                    .to_owned(),
-            ));
-        };
-        rules.fair_outcomes = Some(is_on);
-        let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
-        client.put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) }).await?
-    };
-    if !answer.policy.as_ref().is_some_and(has_setting) {
-        context.output.error("the coordinator does not know fair outcomes; upgrade every node first")?;
-        return Err(Failure::Refused);
-    }
-    context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
 }
 
 /// Runs `policy get` and `policy put`.
@@ -457,6 +453,10 @@ fn fulfilment_rows(rules: &FulfilmentRules) -> Vec<(&'static str, String)> {
     } else {
         "off; turn them on with 'millpool policy fair-outcomes on'"
     };
+    let overtime_limit = match rules.overtime_limit_fen() {
+        0 => "no overtime is bought to save a promise".to_owned(),
+        fen => format!("{} to save one promise", display::money(fen.into())),
+    };
     vec![
         ("fair outcomes", fair_outcomes.to_owned()),
         ("working time", display::shift(&hours)),
@@ -473,6 +473,8 @@ fn fulfilment_rows(rules: &FulfilmentRules) -> Vec<(&'static str, String)> {
             if rules.service_level_bp > 0 { display::percent(rules.service_level_bp) } else { "none".into() },
         ),
         ("assumed time spread", display::percent(rules.time_spread_bp)),
+        ("adaptive reserves", if rules.adaptive_reserves() { "on" } else { "off" }.into()),
+        ("overtime limit", overtime_limit),
         ("plans with", if rules.learn_times { "learned times" } else { "stated times" }.into()),
         (
             "a plant's own work",

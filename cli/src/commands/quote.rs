@@ -2,6 +2,7 @@
 
 use super::details::{DetailsArgs, DrawingFiles};
 use super::order_options::OrderFlags;
+use super::plant_time::stretches;
 use super::{Context, json_of};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
@@ -9,7 +10,8 @@ use crate::parse::Clock;
 use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
-    Assignment, Note, Obstacle, OperationState, Option as Choice, Order, QuoteRequest, QuoteResponse,
+    Assignment, Note, Obstacle, OperationState, Option as Choice, Order, OvertimeClaim, QuoteRequest,
+    QuoteResponse,
 };
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -120,6 +122,7 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
         "PROMISED BY",
         ">CONFIDENCE",
         ">PRICE",
+        ">OVERTIME",
         ">CARBON",
         "MACHINES",
     ];
@@ -143,20 +146,35 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
             (Tone::Plain, display::time(option.promised_by_s, &output.clock)),
             stated(display::percent(option.confidence_bp / 10 * 10)),
             (Tone::Plain, display::money(option.price.as_ref().map_or(0, |price| price.total_fen))),
+            (Tone::Warn, premium(option)),
             (Tone::Plain, display::carbon(option.carbon.as_ref().map_or(0, |carbon| carbon.total_g))),
             (Tone::Plain, machines(&option.assignments)),
         ]);
     }
-    sheet.drop_if_empty(&["LIKELY BY", "CONFIDENCE"]);
+    sheet.drop_if_empty(&["LIKELY BY", "CONFIDENCE", "OVERTIME"]);
     sheet
+}
+
+/// The premium within an option's price; empty if it needs no overtime.
+fn premium(option: &Choice) -> String {
+    match option.price.map_or(0, |price| price.overtime_fen) {
+        0 if option.overtime.is_empty() => String::new(),
+        fen => format!("{} included", display::amount(fen)),
+    }
+}
+
+fn overtime(option: &Choice, clock: &Clock) -> String {
+    let in_words =
+        |claim: &OvertimeClaim| format!("{} {}", claim.machine_id, stretches(claim.window.as_slice(), clock));
+    option.overtime.iter().map(in_words).collect::<Vec<_>>().join("; ")
 }
 
 fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result<(), Failure> {
     let price = option.price.unwrap_or_default();
     let made_of = format!(
-        "{} = {} processing + {} setup + {} transport",
+        "{} = {} + {} setup + {} transport",
         display::money(price.total_fen),
-        display::amount(price.processing_fen),
+        display::processing(&price),
         display::amount(price.setup_fen),
         display::amount(price.transport_fen)
     );
@@ -172,6 +190,7 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
     });
     output.particulars(&[
         ("price", made_of),
+        ("overtime", overtime(option, &output.clock)),
         ("carbon", carbon),
         ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
         ("valid until", display::time(option.valid_until_s, &output.clock)),

@@ -14,6 +14,7 @@ mod fulfilment;
 mod inspect;
 mod kpi;
 mod orders;
+mod overtime;
 mod people;
 mod plan;
 mod quote;

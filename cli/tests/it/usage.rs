@@ -83,6 +83,7 @@ async fn help_and_completions() {
           plants       Manage plants: list, put
           machines     Manage machines: list, put
           offers       Manage offers of machine time: list, create, except, withdraw
+          overtime     List the overtime that plants have to staff
           catalogue    Manage machine classes, materials and outside steps: show, add, remove
           calendar     Manage a plant's shifts and holidays: show, set, holiday, workday
           block        Block machine time for your own work or maintenance
@@ -99,7 +100,7 @@ async fn help_and_completions() {
           people       Manage web app users: list, invite, approve, reset, sign-out and more
           tokens       Manage your company's tokens: list, create, revoke
           companies    Manage companies: list, suspend, reinstate, leave, close, link, unlink
-          policy       Manage the alliance's policy: get, put, preset
+          policy       Manage the alliance's policy: get, put, preset and more
           completions  Print a shell completion script
           help         Print this message or the help of the given subcommand(s)
 

@@ -411,6 +411,8 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
             let (policy, expected_revision) = (Default::default(), r.next());
             let mut extension = PolicyExtension::default();
             extension.fair_outcomes = r.chance(50);
+            extension.adaptive_reserves = r.chance(50);
+            extension.overtime_limit_fen = r.next() as u32;
             Extension::PolicyChange(PolicyChange { policy, extension, expected_revision }.into())
         }
         3 => {

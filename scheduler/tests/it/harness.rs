@@ -584,7 +584,7 @@ pub fn offer(id: &str, machine: &str, start_s: i64, end_s: i64) -> v1::Offer {
 }
 
 pub fn create_offer(offer: v1::Offer) -> v1::CreateOfferRequest {
-    v1::CreateOfferRequest { request_id: fresh(), offer: Some(offer) }
+    v1::CreateOfferRequest { request_id: fresh(), offer: Some(offer), confirmed: false }
 }
 
 /// Two members with a plant each, 10 km apart: `mill-1` and `mill-2` in `p-1` of `acme`, `mill-3` in `p-2`

@@ -162,9 +162,9 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
     table
 }
 
-/// Offers, one per row.
+/// Offers, one per row. The columns for overtime appear only if there is any.
 pub fn offers(offers: &[Offer], zone: &TimeZone, language: Language) -> Table {
-    let columns = [
+    let mut columns = vec![
         bilingual(msg!("label-export-offer", "offer")),
         bilingual(msg!("label-export-machine", "machine")),
         bilingual(msg!("label-export-shifts-plant-time", "shifts (plant time)")),
@@ -174,22 +174,31 @@ pub fn offers(offers: &[Offer], zone: &TimeZone, language: Language) -> Table {
         bilingual(msg!("label-export-notice-min", "notice (min)")),
         bilingual(msg!("label-export-open-h", "open (h)")),
     ];
+    if offers.iter().any(|offer| offer.overtime.is_some()) {
+        columns.push(bilingual(msg!("label-export-overtime-premium", "overtime premium (%)")));
+        columns.push(bilingual(msg!("label-export-overtime-own-orders", "also for own orders")));
+    }
+    let yes_if = |is_so: bool| -> Value {
+        language.choose(if is_so { bilingual(msg!("label-export-yes", "yes")) } else { "" }).into()
+    };
     let mut table = Table::new(bilingual(msg!("label-export-offers", "Offers")), &columns, language);
     for offer in offers {
         let open_s: i64 = offer.open.iter().map(|window| window.end_s - window.start_s).sum();
         let follows_plant = offer.standing && offer.shifts.is_empty();
-        table.rows.push(vec![
+        let mut row = vec![
             offer.id.as_str().into(),
             offer.machine_id.as_str().into(),
             if follows_plant { PLANT_SHIFTS.into() } else { shifts_text(&offer.shifts).into() },
-            language
-                .choose(if offer.standing { bilingual(msg!("label-export-yes", "yes")) } else { "" })
-                .into(),
+            yes_if(offer.standing),
             time(offer.open.first().map_or(offer.from_s, |window| window.start_s), zone),
             time(offer.open.last().map_or(offer.until_s, |window| window.end_s), zone),
             ratio(offer.notice_s, 60),
             ratio(open_s / 36, 100),
-        ]);
+            offer.overtime.map_or_else(blank, |terms| ratio(terms.premium_bp, 100)),
+            yes_if(offer.overtime.is_some_and(|terms| terms.for_own_orders)),
+        ];
+        row.truncate(columns.len());
+        table.rows.push(row);
     }
     table
 }

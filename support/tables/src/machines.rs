@@ -124,9 +124,10 @@ pub fn id(typed: &str) -> String {
     format!("{}-{}", stem[..stem.len().min(20)].trim_end_matches('-'), digest(&words, 6))
 }
 
-/// The standing offer that an import gave a machine.
+/// The standing offer that an import gave a machine. An import never offers overtime.
 pub(crate) fn imported_offer<'a>(offers: &'a [Offer], machine_id: &str) -> Option<&'a Offer> {
-    let is_imported = |offer: &Offer| offer.id.rsplit('/').next() == Some("imported");
+    let is_imported =
+        |offer: &Offer| offer.id.rsplit('/').next() == Some("imported") && offer.overtime.is_none();
     offers.iter().find(|offer| {
         offer.machine_id == machine_id && !offer.withdrawn && offer.standing && is_imported(offer)
     })

@@ -131,7 +131,11 @@ impl Operator {
         self.note(request_id, began, &answered);
         answered?;
         let request_id = self.client.fresh_request_id();
-        let request = v1::CreateOfferRequest { request_id: request_id.clone(), offer: Some(self.hours(&id)) };
+        let request = v1::CreateOfferRequest {
+            request_id: request_id.clone(),
+            offer: Some(self.hours(&id)),
+            confirmed: false,
+        };
         let began = turmoil::elapsed();
         let answered = self.client.create_offer(request).await.map(|answer| answer.header);
         self.note(request_id, began, &answered);

@@ -398,7 +398,8 @@ impl CapacityService for Service {
         let (header, request) = (self.header(), request.into_inner());
         self.serve("CreateOffer", |state| {
             state.was_done(&request.request_id, &request)?;
-            let offer = request.offer.unwrap();
+            let mut offer = request.offer.unwrap();
+            offer.overtime.take_if(|_| state.predates_overtime);
             state.offers.push(offer.clone());
             let machine = state.machines.iter().find(|machine| machine.id == offer.machine_id);
             let plant_unheard = machine.is_some_and(|machine| machine.plant_id == sample::UNHEARD);

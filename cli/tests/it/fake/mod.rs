@@ -8,6 +8,7 @@ mod calls;
 mod catalogue;
 pub mod drawings;
 mod fulfilment;
+mod overtime;
 mod people;
 pub mod pool;
 pub mod sample;
@@ -19,6 +20,7 @@ use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
 use millpool_proto::v1::drawing_service_server::DrawingServiceServer;
 use millpool_proto::v1::fulfilment_service_server::FulfilmentServiceServer;
+use millpool_proto::v1::overtime_service_server::OvertimeServiceServer;
 use millpool_proto::v1::people_service_server::PeopleServiceServer;
 use millpool_proto::v1::plan_service_server::PlanServiceServer;
 use millpool_proto::v1::remote_service_server::RemoteServiceServer;
@@ -73,6 +75,9 @@ pub struct State {
     pub plants: Vec<Plant>,
     pub machines: Vec<Machine>,
     pub offers: Vec<Offer>,
+    pub overtime: Vec<Overtime>,
+    /// CreateOffer ignores `overtime`.
+    pub predates_overtime: bool,
     pub plan: GetPlanResponse,
     pub indicators: Vec<Indicators>,
     pub policy: Policy,
@@ -176,6 +181,7 @@ impl Cluster {
                 .add_service(CatalogueServiceServer::new(service.clone()))
                 .add_service(DrawingServiceServer::new(service.clone()))
                 .add_service(FulfilmentServiceServer::new(service.clone()))
+                .add_service(OvertimeServiceServer::new(service.clone()))
                 .add_service(PeopleServiceServer::new(service.clone()))
                 .add_service(ShopFloorServiceServer::new(service.clone()))
                 .add_service(PlanServiceServer::new(service.clone()))

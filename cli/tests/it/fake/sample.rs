@@ -56,7 +56,13 @@ fn assignment(operation: u32, machine: &str, plant: &str, start_s: i64, minutes:
 
 pub fn price(total_fen: i64) -> Price {
     let (setup_fen, transport_fen) = (18_000, 6_000);
-    Price { processing_fen: total_fen - setup_fen - transport_fen, setup_fen, transport_fen, total_fen }
+    Price {
+        processing_fen: total_fen - setup_fen - transport_fen,
+        setup_fen,
+        transport_fen,
+        total_fen,
+        overtime_fen: 0,
+    }
 }
 
 pub fn carbon(total_g: i64) -> Carbon {

@@ -158,6 +158,20 @@ fn exported_machines_import_unchanged() {
 }
 
 #[test]
+fn overtime_is_exported_with_its_premium_and_never_imported_as_shifts() {
+    let (machine, mut offer) = stored();
+    offer.overtime.get_or_insert_default().premium_bp = 5000;
+    let (machines, offers) = ([machine], [offer]);
+    let bytes = export::machines(&machines, &offers, Language::English).write(Format::Csv).unwrap();
+    let (_, row) = first(read(&bytes, &machines, &offers));
+    assert!(row.shifts.is_empty() && !row.lend_plant_shifts, "{row:?}");
+
+    let table = export::offers(&offers, &jiff::tz::TimeZone::UTC, Language::English);
+    let csv = String::from_utf8(table.write(Format::Csv).unwrap()).unwrap();
+    assert!(csv.contains("overtime premium (%)") && csv.trim_end().ends_with(",50,"), "{csv}");
+}
+
+#[test]
 fn templates_import_in_both_languages_and_formats() {
     for language in [Language::English, Language::Chinese] {
         for format in [Format::Csv, Format::Xlsx] {

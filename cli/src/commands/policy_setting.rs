@@ -1,0 +1,72 @@
+//! Changing one fulfilment rule, and leaving the rest of the policy as it is.
+
+use super::Context;
+use super::repeat::RepeatArgs;
+use crate::failure::Failure;
+use millpool_proto::v1::{FulfilmentRules, GetPolicyRequest, Policy, PutPolicyRequest, PutPolicyResponse};
+
+/// A rule with its new value.
+#[derive(Clone, Copy)]
+pub(super) enum Setting {
+    FairOutcomes(bool),
+    AdaptiveReserves(bool),
+    OvertimeLimitFen(u32),
+}
+
+impl Setting {
+    /// Writes nothing if the policy has this setting already, so the command is safe to repeat.
+    pub(super) async fn put(
+        self,
+        repeat: &RepeatArgs,
+        context: &mut Context<'_>,
+    ) -> Result<PutPolicyResponse, Failure> {
+        let (client, name) = (context.client()?, self.name());
+        let read = client.get_policy(GetPolicyRequest::default()).await?;
+        let mut policy = read.policy.unwrap_or_default();
+        if self.is_in(&policy) {
+            return Ok(PutPolicyResponse { header: read.header, policy: Some(policy) });
+        }
+        let Some(rules) = policy.fulfilment.as_mut().filter(|rules| rules.enabled) else {
+            return Err(Failure::Usage(format!(
+                "{name} need the fulfilment rules; 'millpool policy preset recommended' turns both on"
+            )));
+        };
+        self.apply(rules);
+        let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
+        let answer = client
+            .put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) })
+            .await?;
+        if !answer.policy.as_ref().is_some_and(|policy| self.is_in(policy)) {
+            context
+                .output
+                .error(&format!("the coordinator does not know {name}; upgrade every node first"))?;
+            return Err(Failure::Refused);
+        }
+        Ok(answer)
+    }
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::FairOutcomes(_) => "fair outcomes",
+            Self::AdaptiveReserves(_) => "adaptive reserves",
+            Self::OvertimeLimitFen(_) => "repairs with overtime",
+        }
+    }
+
+    fn is_in(self, policy: &Policy) -> bool {
+        let rules = policy.fulfilment.clone().unwrap_or_default();
+        match self {
+            Self::FairOutcomes(is_on) => rules.fair_outcomes() == is_on,
+            Self::AdaptiveReserves(is_on) => rules.adaptive_reserves() == is_on,
+            Self::OvertimeLimitFen(fen) => rules.overtime_limit_fen() == fen,
+        }
+    }
+
+    fn apply(self, rules: &mut FulfilmentRules) {
+        match self {
+            Self::FairOutcomes(is_on) => rules.fair_outcomes = Some(is_on),
+            Self::AdaptiveReserves(is_on) => rules.adaptive_reserves = Some(is_on),
+            Self::OvertimeLimitFen(fen) => rules.overtime_limit_fen = Some(fen),
+        }
+    }
+}
