@@ -5,6 +5,7 @@
 //! - [`market`]: the buyers. [`outage`]: the leader's death. [`optimisation`], [`observe`]: what the optimiser does.
 //! - [`shaft`]: one order from booking to inspection. [`staff`]: the to-do lists. [`names`], [`drawings`]: sample data.
 //! - [`visitor`]: sign-ins and prepared tasks. [`hourly`]: booking by the hour, and remote operation.
+//! - [`overtime`]: the evenings that members offer at a premium.
 //! - [`screen`]: progress. [`report`]: the closing table. [`month_end`]: the settlement.
 
 mod args;
@@ -17,6 +18,7 @@ mod names;
 mod observe;
 mod optimisation;
 mod outage;
+mod overtime;
 mod own;
 mod pace;
 mod report;

@@ -8,7 +8,7 @@ use crate::own::{self, Planners};
 use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
 use crate::screen::Screen;
 use crate::week::{Week, office_time};
-use crate::{hourly, month_end, report, shaft, staff, visitor};
+use crate::{hourly, month_end, overtime, report, shaft, staff, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
@@ -87,6 +87,9 @@ pub(crate) async fn set_up(
     visitor::prepare(&cluster, &milling, cluster.clock().now_s()).await.context("preparing the sign-ins")?;
     let planners = Planners::set_up(&cluster, &alliance, &milling.member_id).await?;
     screen.say("most members have entered their own orders; the others block that time");
+    let machines =
+        overtime::offer(&operator, &alliance, &milling.plant_id).await.context("offering overtime")?;
+    screen.say(&format!("{machines} machines offer two hours of overtime a day, at 50 % more"));
     let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
     let start_agents = |cluster: &Cluster, alliance: &Alliance| {
         let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
