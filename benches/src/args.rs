@@ -8,6 +8,8 @@ use std::path::PathBuf;
 
 /// Over the runs that exclude each other.
 const RUNS: &str = "Other workloads (choose one)";
+/// The longest flat reserve that a policy accepts.
+pub(crate) const RESERVE_MAX_MINUTES: u32 = 31 * 24 * 60;
 
 /// Benchmark a three-coordinator cluster started on this machine, or an existing cluster.
 #[derive(Parser, Clone, Debug)]
@@ -50,6 +52,9 @@ pub(crate) struct Args {
     /// Operations per order [default: one, or two for 30 % of orders]
     #[arg(long, value_name = "N", value_parser = count(1..=16))]
     pub(crate) operations: Option<usize>,
+    /// Offer two hours of overtime after each machine's working day, at 50 % more and with four hours' notice
+    #[arg(long, conflicts_with_all = ["endpoints", "run"])]
+    pub(crate) offer_overtime: bool,
     /// When the solver runs: never (off), five seconds in every ten (usual), or continuously (always)
     #[arg(long, value_name = "WHEN", default_value = "usual")]
     pub(crate) solver: Solver,
@@ -141,6 +146,9 @@ pub(crate) struct Args {
     /// With --replay: search iterations per round; there is a round every four simulated hours
     #[arg(long, value_name = "ITERATIONS", default_value_t = 1000, requires = "replay", help_heading = RUNS)]
     pub(crate) effort: u64,
+    /// With --replay: mean time between a machine's breakdowns of 2 to 12 hours; 0 for none [default: 21, or 0 with --conditions]
+    #[arg(long, value_name = "DAYS", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(..=3650))]
+    pub(crate) breakdown_days: Option<u32>,
     /// With --replay: write a chart to this file as SVG
     #[arg(long, value_name = "FILE", requires = "replay", help_heading = RUNS)]
     pub(crate) chart: Option<PathBuf>,
@@ -160,7 +168,7 @@ impl Args {
 #[derive(clap::Args, Clone, Debug)]
 #[command(about = None, long_about = None, next_help_heading = "Replay with wrong times")]
 pub(crate) struct Promises {
-    /// With --replay: measure promises under these conditions and the recommended policy, without breakdowns
+    /// With --replay: measure promises under these conditions and the recommended policy
     #[arg(
         long,
         value_name = "NAME,...",
@@ -178,6 +186,12 @@ pub(crate) struct Promises {
         requires = "conditions"
     )]
     pub(crate) policies: Vec<Contender>,
+    /// The flat reserve of the policy `matched` [default: calibrated in up to three runs]
+    #[arg(long, value_name = "MINUTES", requires = "conditions", value_parser = clap::value_parser!(u32).range(..=i64::from(RESERVE_MAX_MINUTES)))]
+    pub(crate) reserve: Option<u32>,
+    /// The folder that contains machine-shop/orders.csv, for the condition `empirical`
+    #[arg(long, value_name = "DIR", requires = "conditions")]
+    pub(crate) public_data: Option<PathBuf>,
     /// How plants enter their own work; each value is one simulation
     #[arg(
         long,
@@ -190,7 +204,7 @@ pub(crate) struct Promises {
     /// Standard deviation of the logarithm of actual over stated time, in hundredths
     #[arg(long, value_name = "N", default_value_t = 30, requires = "conditions", value_parser = clap::value_parser!(u32).range(..=100))]
     pub(crate) time_error: u32,
-    /// How long plants work beyond their lent time to finish an operation; each value is one simulation
+    /// How long plants work unpaid beyond their lent time to finish an operation; each value is one simulation
     #[arg(
         long,
         value_name = "HOURS,...",
@@ -199,6 +213,15 @@ pub(crate) struct Promises {
         requires = "conditions"
     )]
     pub(crate) overtime: Vec<u8>,
+    /// Whether plants sell overtime; each value is one simulation
+    #[arg(
+        long,
+        value_name = "NAME,...",
+        value_delimiter = ',',
+        default_value = "off",
+        requires = "conditions"
+    )]
+    pub(crate) paid_overtime: Vec<PaidOvertime>,
     /// Pool the results of this many seeds, from --seed on
     #[arg(long, value_name = "N", default_value_t = 1, requires = "conditions", value_parser = count(1..=100))]
     pub(crate) seeds: usize,
@@ -208,10 +231,13 @@ pub(crate) struct Promises {
     /// Simulated time between two optimisation rounds
     #[arg(long, value_name = "HOURS", default_value_t = 4, requires = "conditions", value_parser = count(1..=24))]
     pub(crate) round_hours: usize,
-    /// Every Nth round also runs the bound and the integer program; 0 for none
+    /// Every Nth round after the warm-up also runs the bound and the integer program; 0 for none
     #[arg(long, value_name = "N", default_value_t = 1, requires = "conditions")]
     pub(crate) prove_every: usize,
-    /// The service level of the policy `millpool`, in place of the preset's
+    /// Skip the daily count of plants whose plan is proven optimal; no other result changes
+    #[arg(long, requires = "conditions")]
+    pub(crate) no_plant_proofs: bool,
+    /// The service level of the policy `millpool` and its ablations, in place of the preset's
     #[arg(long, value_name = "BASIS_POINTS", requires = "conditions")]
     pub(crate) service_level: Option<u32>,
     /// Its charge for a plant change, in place of the preset's
@@ -234,6 +260,20 @@ pub(crate) enum Condition {
     Biased,
     /// Errors, buyers that are 0 to 30 % short, repeat parts, declines and late material
     Shop,
+    /// Log errors from Student's t with 3 degrees of freedom and the quartiles of --time-error; ratios are 0.3 to 5, with a mean of 1
+    StudentT,
+    /// The same with the errors of a real shop's cutting times; needs --public-data
+    Empirical,
+}
+
+/// Whether the replay's plants sell overtime.
+#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum PaidOvertime {
+    /// None is on offer
+    Off,
+    /// Two hours after each working day, at 50 % more and with four hours' notice, also for late own orders
+    On,
 }
 
 /// How the plants' own work enters the replay. The hours are the same in all.
@@ -260,6 +300,14 @@ pub(crate) enum Contender {
     Flat,
     /// The recommended preset
     Millpool,
+    /// First come, first served, with the flat reserve that gives the mean promised lead time of `millpool`
+    Matched,
+    /// The preset's reserves, learning and repairs; nothing is optimised, and new orders move no work
+    Reserves,
+    /// The preset without the integer program
+    Search,
+    /// The preset without adaptive reserves
+    NonAdaptive,
 }
 
 fn count(within: impl RangeBounds<u64>) -> RangedU64ValueParser<usize> {

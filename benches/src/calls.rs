@@ -6,6 +6,7 @@ use crate::pace::{Pace, drive};
 use crate::report::Results;
 use crate::sample::{Done, Sample};
 use crate::stage::Stage;
+use crate::targets;
 use crate::watches::Watches;
 use anyhow::Context as _;
 use futures::future::{join_all, try_join_all};
@@ -50,7 +51,15 @@ pub(crate) async fn run(
                 answer => answer.into(),
             }
         });
-        results.add(&pace.name(name), clients, &quoted.await?);
+        let quoted = quoted.await?;
+        results.add(&pace.name(name), clients, &quoted);
+        if args.offer_overtime
+            && !serializable
+            && (clients, args.operations, args.machines) == (1, Some(8), 300)
+        {
+            results
+                .check(&targets::OVERTIME_QUOTE, if quoted.rate() > 0.0 { quoted.ms(0.5) } else { f64::NAN });
+        }
     }
     read(pace, &buyers, &made, results).await?;
     cancel(made).await;

@@ -1,9 +1,12 @@
 //! The state machine without a cluster.
 
 use millpool_alliance::fulfilment::Rules;
+use millpool_alliance::overtime::OvertimeTerms;
 use millpool_alliance::registry::{Policy, Role};
+use millpool_alliance::zone::ZoneOffsets;
 use millpool_alliance::{Caller, Command, Entry, Format, MemberId, Outcome, PrincipalId, Refusal, State};
 use millpool_demo::alliance::{Alliance, TIME_ZONE};
+use millpool_proto::v1;
 use millpool_scheduler_store::operator;
 use millpool_scheduler_store::wire::registry;
 
@@ -31,6 +34,15 @@ pub(crate) fn register(alliance: &Alliance) -> Result<State, Refusal> {
         put(Command::CreateOffer(offer))?;
     }
     Ok(state)
+}
+
+/// Creates an offer that has terms for overtime.
+pub(crate) fn lend_overtime(state: &mut State, mut offer: v1::Offer) -> Result<(), Refusal> {
+    let v1::OvertimeTerms { premium_bp, for_own_orders } = offer.overtime.take().unwrap_or_default();
+    let offer = registry::read_offer(offer)?;
+    let zone = ZoneOffsets::resolve(TIME_ZONE, offer.shift_period(state.now()))?;
+    let command = Command::lend_overtime(offer, zone, OvertimeTerms { premium_bp, for_own_orders });
+    apply(state, state.now(), command).map(drop)
 }
 
 pub(crate) fn set_rules(state: &mut State, rules: Rules) -> Result<(), Refusal> {

@@ -11,6 +11,7 @@
 //! - [`long_lists`]: requests far over their limits. [`drawings`]: large uploads.
 //! - [`live`]: the live plan against an offline search. [`replay`]: simulated weeks, without a cluster.
 //! - [`own_orders`]: a large plant's own orders, without a cluster. [`direct`]: the state machine for such runs.
+//! - [`overtime`]: the offers of paid overtime, for a cluster and for the replay.
 //! - [`report`]: the table and the JSON. [`labels`]: printed wording. [`targets`]: performance targets.
 
 mod agents;
@@ -31,6 +32,7 @@ mod list;
 mod live;
 mod long_lists;
 mod overload;
+mod overtime;
 mod own_orders;
 mod pace;
 mod replay;
@@ -86,12 +88,7 @@ async fn run(args: Args) -> anyhow::Result<bool> {
          the overload measurement at random"
     );
     if let Some(weeks) = args.replay {
-        detached(move || match args.promises.conditions.is_empty() {
-            true => write_json(&args, &replay::run(&args, weeks)?),
-            false => write_json(&args, &replay::promises::run(&args, weeks)?),
-        })
-        .await??;
-        return Ok(true);
+        return detached(move || simulate(&args, weeks)).await?;
     }
     let mut results = Results::new(&args);
     if let Some(rate) = args.live {
@@ -121,6 +118,17 @@ async fn run(args: Args) -> anyhow::Result<bool> {
         stage.tear_down().await?;
     }
     Ok(results.reached_all())
+}
+
+/// Runs a replay, and returns whether every target was reached.
+fn simulate(args: &Args, weeks: i64) -> anyhow::Result<bool> {
+    if args.promises.conditions.is_empty() {
+        write_json(args, &replay::run(args, weeks)?)?;
+        return Ok(true);
+    }
+    let rows = replay::promises::run(args, weeks)?;
+    write_json(args, &rows)?;
+    Ok(rows.iter().flat_map(|row| &row.targets).all(|outcome| outcome.is_reached))
 }
 
 async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyhow::Result<()> {

@@ -2,6 +2,7 @@
 
 use crate::args::{Args, Solver};
 use crate::buyer::Buyer;
+use crate::overtime;
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::{Client, ClientOptions};
 use millpool_demo::alliance::{Alliance, Blueprint};
@@ -9,7 +10,7 @@ use millpool_demo::clock::{AllianceClock, wall_ms};
 use millpool_demo::cluster::{Cluster, NODES, Options, Version};
 use millpool_demo::setup;
 use millpool_demo::small::Orders;
-use millpool_proto::v1::{GetStatusRequest, Policy};
+use millpool_proto::v1::{CreateOfferRequest, GetStatusRequest, Policy};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -73,6 +74,13 @@ impl Stage {
         let counts = operator.get_status(GetStatusRequest {}).await?.counts.unwrap_or_default();
         if counts.machines == 0 {
             setup::create(&operator, &stage.alliance).await.context("creating the alliance")?;
+        }
+        if args.offer_overtime {
+            setup::wait_for_format(&operator, LEADER_WAIT).await?;
+            for offer in overtime::offers(&stage.alliance) {
+                let request = CreateOfferRequest { offer: Some(offer), ..Default::default() };
+                operator.create_offer(request).await.context("offering overtime")?;
+            }
         }
         Ok(stage)
     }

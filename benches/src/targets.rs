@@ -210,6 +210,44 @@ pub(crate) const LISTS: Target = Target {
     limit: Most(3.0),
     unit: "s",
 };
+pub(crate) const PROMISES_KEPT: Target =
+    Target { label: "promises kept", json_name: "promises kept", limit: Least(95.0), unit: "%" };
+pub(crate) const CONFIDENCE_ERROR: Target = Target {
+    label: "difference between promises kept and the stated confidence",
+    json_name: "difference between promises kept and the stated confidence",
+    limit: Most(1.5),
+    unit: "points",
+};
+pub(crate) const OVERTIME_COST: Target = Target {
+    label: "cost saved by overtime",
+    json_name: "cost saved by overtime",
+    limit: Least(7.0),
+    unit: "%",
+};
+pub(crate) const OVERTIME_LEAD: Target = Target {
+    label: "promised lead time saved by overtime",
+    json_name: "promised lead time saved by overtime",
+    limit: Least(5.0),
+    unit: "h",
+};
+pub(crate) const PROMISED_BY_DUE: Target = Target {
+    label: "orders promised by their due date",
+    json_name: "orders promised by their due date",
+    limit: Least(65.0),
+    unit: "%",
+};
+pub(crate) const CHANGED_PLANT: Target = Target {
+    label: "operations that changed plant",
+    json_name: "operations that changed plant",
+    limit: Most(11.0),
+    unit: "%",
+};
+pub(crate) const OVERTIME_QUOTE: Target = Target {
+    label: "median quote of eight operations with overtime on offer",
+    json_name: "median quote of eight operations with overtime on offer",
+    limit: Most(10.0),
+    unit: "ms",
+};
 
 /// A measured value compared with its target.
 #[derive(Clone, Debug, Serialize)]

@@ -43,6 +43,7 @@ pub(super) fn of(scenario: &Scenario, end: &State) -> anyhow::Result<Measures> {
         busy: None,
         accepted: percent(accepted as i64, scenario.orders.len() as i64),
         promises_kept: None,
+        promised_lead_hours: None,
         cost: per_completed_hour(end, cost_fen),
     })
 }

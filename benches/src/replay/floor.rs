@@ -1,6 +1,7 @@
 //! The simulated shop floor. Machines start operations as planned, unless they are down or busy or the part is missing. An
-//! operation takes the time that its [`Fate`](super::reality::Fate) gives it, and an overrun is reported halfway through.
+//! operation takes the time that its [`Fate`](super::reality::Fate) gives it.
 
+use super::running::Running;
 use super::scenario::{Scenario, standard_s};
 use crate::direct::apply;
 use anyhow::Context as _;
@@ -9,7 +10,6 @@ use millpool_alliance::command::{Event, Happening};
 use millpool_alliance::family::Family;
 use millpool_alliance::fulfilment::{Act, Action, DatedReport, Fulfil, JobStage};
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{Booking, BookingId, Command, MachineId, State, Step, Window, price};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,18 +32,23 @@ pub(super) struct Floor {
 }
 
 /// An operation in progress.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 struct Run {
     start: i64,
-    /// Its machine time, seconds.
-    measured_s: i64,
-    /// When it really ends; None if it follows the plan.
-    end: Option<i64>,
-    /// When its overrun will be reported.
-    warns_at: Option<i64>,
+    /// Its machine time if it follows the plan, seconds.
+    stated_s: i64,
+    /// None if it follows the plan.
+    real: Option<Running>,
 }
 
 impl Floor {
+    /// Lets running operations follow their machines' open time. Call it after a change of the state, before time passes.
+    pub(super) fn follow(&mut self, state: &State) {
+        for real in self.runs.values_mut().filter_map(|run| run.real.as_mut()) {
+            real.follow(state);
+        }
+    }
+
     /// Makes the next report, if one is due by `until`. Returns whether it needs a repair.
     pub(super) fn report_next(
         &mut self,
@@ -94,7 +99,7 @@ impl Floor {
         let near = || station.line.iter().take_while(|o| o.start <= until);
         if let Some(running) = near().find(|o| o.phase == Phase::Running) {
             let run = self.runs.get(&running.operation()?)?;
-            let at = run.warns_at.or(run.end).unwrap_or(running.end);
+            let at = run.real.as_ref().map_or(Some(running.end), Running::reports_at)?;
             return (at <= until).then_some((at, station, running));
         }
         let has_part = |o: &Occupation| {
@@ -126,11 +131,13 @@ impl Floor {
             let run = self.start(scenario, station, o, lot, operation as usize, at);
             self.runs.insert((booking, operation), run);
             Happening::Started { booking, operation }
-        } else if self.runs.get_mut(&(booking, operation))?.warns_at.take().is_some() {
-            let expected_end = self.runs.get(&(booking, operation))?.end?;
+        } else if let Some(expected_end) =
+            self.runs.get_mut(&(booking, operation))?.real.as_mut().and_then(|real| real.take_warning(at))
+        {
             Happening::Progress { booking, operation, pieces_good: 0, expected_end, left: None }
         } else {
-            let Run { start, measured_s, .. } = self.runs.remove(&(booking, operation))?;
+            let Run { start, stated_s, real } = self.runs.remove(&(booking, operation))?;
+            let measured_s = real.map_or(stated_s, |real| real.measured_s());
             self.worked.push((station.id().clone(), Window::new(start, at)));
             self.standard_s += standard_s(&lot.order, operation as usize);
             self.busy_s += measured_s;
@@ -169,29 +176,12 @@ impl Floor {
         *self.extra_changeovers_fen.entry(lot.id).or_default() +=
             station.changeover_fen(changeover_s) - station.changeover_fen(o.changeover_s);
         let stated_s = price::reckon(operation, lot.order.quantity, machine).work_s;
-        let Some(fate) = scenario.fates.get(&lot.order.reference) else {
-            return Run { start: at, measured_s: changeover_s + stated_s, end: None, warns_at: None };
-        };
-        let mut measured_s = o.changeover_s + (stated_s as f64 * fate.factors[k]).ceil() as i64;
-        let end_of = |work_s| end_with_overtime(station, Window::new(at, o.end), work_s, scenario.overtime_s);
-        // Own work that interrupts the lot costs a second setup. Overtime delays that work instead.
-        if end_of(measured_s) > o.end + scenario.overtime_s.max(millpool_alliance::window::STAYS_S)
-            && station.spans_own_work(Window::new(at, end_of(measured_s)))
-        {
-            measured_s += operation.setup_s;
-        }
-        let end = end_of(measured_s);
-        let halfway = station.open.go_on(at, measured_s / 2).min(o.end);
-        Run { start: at, measured_s, end: Some(end), warns_at: (end > o.end).then_some(halfway) }
+        let real = scenario.fates.get(&lot.order.reference).map(|fate| {
+            let work_s = o.changeover_s + (stated_s as f64 * fate.factors[k]).ceil() as i64;
+            Running::start(station, o, at, work_s, operation.setup_s, scenario.free_overrun_s)
+        });
+        Run { start: at, stated_s: changeover_s + stated_s, real }
     }
-}
-
-/// When work that was planned in `slot` ends. An overrun pauses at closing time, unless the overtime is enough to finish it.
-fn end_with_overtime(station: &Station, slot: Window, work_s: i64, overtime_s: i64) -> i64 {
-    let paused = station.open.go_on(slot.start, work_s);
-    let closes = station.open.ending_after(slot.end - 1).first().map_or(slot.end, |window| window.end);
-    let left_s = work_s - station.open.work_between(slot.start, closes);
-    ceil_tick(if (1..=overtime_s).contains(&left_s) { paused.min(closes + left_s) } else { paused })
 }
 
 fn act(booking: BookingId, action: Action, job: u32) -> Command {

@@ -5,20 +5,26 @@
 //! - [`scenario`]: the alliance, its orders and its breakdowns. [`floor`]: machines that follow the plan.
 //! - [`simulation`]: one policy on one scenario. [`bound`]: what no policy can beat.
 //! - [`summary`]: the table. [`chart`]: the SVG.
-//! - [`promises`]: the replay with wrong times, which [`reality`] draws.
+//! - [`promises`]: the replay with wrong times, which [`reality`] draws from [`time_errors`]. [`machine_shop`] reads real ones.
+//! - [`running`]: the reports on an operation with a wrong time. [`work`]: its real end. [`numeric`]: quantiles and roots.
 //! - [`own_jobs`]: the plants' own work at short notice. [`own_planning`] enters it, and [`own_floor`] makes it.
 
 mod bound;
 mod chart;
 mod floor;
+mod machine_shop;
+mod numeric;
 mod own_floor;
 mod own_jobs;
 mod own_planning;
 pub(crate) mod promises;
 mod reality;
+mod running;
 mod scenario;
 mod simulation;
 mod summary;
+mod time_errors;
+mod work;
 
 use crate::args::Args;
 use anyhow::{Context as _, anyhow};
@@ -45,6 +51,8 @@ struct Measures {
     accepted: f64,
     /// Percent of the accepted orders. The bound has none.
     promises_kept: Option<f64>,
+    /// The mean time from booking to the promised date. The bound has none.
+    promised_lead_hours: Option<f64>,
     /// Processing, changeovers, transport and tardiness of the completed orders, CNY per standard hour.
     cost: f64,
 }
@@ -107,18 +115,23 @@ fn all_levels(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
 fn level(args: &Args, weeks: i64, demand: u32) -> anyhow::Result<Level> {
     let began = Instant::now();
     let done = |series: &str| eprintln!("demand {demand} %, {:.0?}: {series}", began.elapsed());
-    let scenario = Scenario::new(args.seed, args.machines, weeks, demand)?;
+    let mut scenario = Scenario::new(args.seed, args.machines, weeks, demand)?;
+    if let Some(days) = args.breakdown_days {
+        scenario.redraw_breakdowns(days);
+    }
     let (first_come, _) = simulation::run(&scenario, Policy::FirstCome)?;
     done(SERIES[0]);
-    let (millpool, end) =
-        simulation::run(&scenario, Policy::Millpool { iterations: args.effort, prove_every: 0 })?;
+    let (millpool, end) = simulation::run(
+        &scenario,
+        Policy::Millpool { iterations: args.effort, prove_every: 0, uses_milp: false },
+    )?;
     done(SERIES[1]);
     let bound = bound::of(&scenario, &end)?;
     done(SERIES[2]);
     Ok(Level {
         demand,
         orders: scenario.orders.len(),
-        breakdowns: scenario.breakdowns.len(),
+        breakdowns: scenario.breakdowns.iter().filter(|(_, down)| down.start < scenario.period.end).count(),
         own_work: scenario.utilisation(0),
         first_come,
         millpool,

@@ -1,18 +1,20 @@
 //! Own orders on the simulated shop floor. A machinist follows the dispatch list: an own job starts as planned if the machine is
-//! free, pauses when pool work is ready to start, and then repeats its setup. An overrun is reported halfway through.
+//! free, pauses when pool work is ready to start, and then repeats its setup. An overrun is reported halfway through. Work follows
+//! the working time of the plant's plan, which changes with breakdowns and overtime.
 
 use super::scenario::Scenario;
+use super::work::{FreeOverrun, Work};
 use crate::direct::apply_as;
 use anyhow::Context as _;
 use millpool_alliance::command::Happening;
 use millpool_alliance::line::{Phase, Station};
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{BookingId, Command, MachineId, State, Window, Windows};
+use millpool_alliance::{BookingId, Command, MachineId, State, Window};
 use std::collections::BTreeMap;
 
 pub(super) struct OwnFloor<'a> {
     scenario: &'a Scenario,
-    runs: BTreeMap<MachineId, Run<'a>>,
+    runs: BTreeMap<MachineId, Run>,
     /// When each job was finished, by its index.
     pub(super) finished: BTreeMap<usize, i64>,
     /// The times at which own jobs held their machines.
@@ -20,27 +22,20 @@ pub(super) struct OwnFloor<'a> {
 }
 
 /// A job that has started.
-struct Run<'a> {
+struct Run {
     job: usize,
     id: BookingId,
-    working: &'a Windows,
-    /// When it started or resumed; None while it pauses.
-    since: Option<i64>,
-    /// The work that remained then, with its setup.
-    left_s: i64,
+    /// The index of its machine in the plant's plan.
+    machine_index: usize,
+    work: Work,
+    /// When it started or resumed, and the work that remained then; None while it pauses for pool work.
+    since: Option<(i64, i64)>,
     /// The work that remains when its overrun is reported.
     warns_at_left_s: Option<i64>,
 }
 
-impl Run<'_> {
-    /// When only `left_s` of work will remain.
-    fn reaches(&self, left_s: i64) -> Option<i64> {
-        Some(ceil_tick(self.working.go_on(self.since?, (self.left_s - left_s).max(0))))
-    }
-}
-
-fn runs_pool_work(station: &Station) -> bool {
-    station.line.iter().any(|o| o.phase == Phase::Running)
+fn runs_pool_work(station: &Station, now: i64) -> bool {
+    station.line.iter().take_while(|o| o.start <= now).any(|o| o.phase == Phase::Running)
 }
 
 impl<'a> OwnFloor<'a> {
@@ -51,30 +46,38 @@ impl<'a> OwnFloor<'a> {
     /// The next report's time and machine.
     pub(super) fn next(&self, state: &State) -> Option<(i64, MachineId)> {
         let mut next: Option<(i64, &MachineId)> = None;
-        for station in state.stations().values() {
+        for station in state.stations().values().filter(|station| station.down.is_none()) {
             let at = match self.runs.get(station.id()) {
-                Some(run) => run.reaches(run.warns_at_left_s.unwrap_or(0)),
+                Some(run) => run.work.reaches(run.warns_at_left_s.unwrap_or(0)).map(ceil_tick),
                 None => state.own_line(station).and_then(|line| Some(line.first()?.planned.start)),
             };
-            if let Some(at) =
-                at.filter(|at| next.is_none_or(|(first, _)| *at < first) && !runs_pool_work(station))
-            {
+            if let Some(at) = at.filter(|at| {
+                next.is_none_or(|(first, _)| *at < first) && !runs_pool_work(station, state.now())
+            }) {
                 next = Some((at, station.id()));
             }
         }
         next.map(|(at, machine)| (at, machine.clone()))
     }
 
-    /// Pauses the jobs whose machines have started pool work, and resumes those whose machines have finished it.
-    pub(super) fn follow_pool_work(&mut self, state: &State) {
+    /// Pauses and resumes jobs for pool work and breakdowns. Call it after a change of the state, before time passes.
+    pub(super) fn follow(&mut self, state: &State) {
+        let now = state.now();
         for (machine, run) in &mut self.runs {
-            if !state.stations().get(machine).is_some_and(|station| runs_pool_work(station)) {
-                run.since.get_or_insert(state.now());
-            } else if let Some(since) = run.since.take() {
-                let setup_s = self.scenario.own_jobs[run.job].setup_s();
-                run.left_s -= (run.working.work_between(since, state.now()) - setup_s).max(0);
-                self.worked.push((machine.clone(), Window::new(since, state.now())));
+            let job = &self.scenario.own_jobs[run.job];
+            let Some((station, plan)) = state.stations().get(machine).zip(state.own_plans().get(&job.member))
+            else {
+                continue;
+            };
+            if !runs_pool_work(station, now) {
+                run.since.get_or_insert_with(|| (now, run.work.left_s(now)));
+            } else if let Some((since, left_s)) = run.since.take() {
+                let repeated_s = job.setup_s().min(left_s - run.work.left_s(now));
+                run.work.add(now, repeated_s);
+                self.worked.push((machine.clone(), Window::new(since, now)));
             }
+            let can_work = run.since.is_some() && station.down.is_none();
+            run.work.follow(now, can_work.then_some(&plan.working[run.machine_index].windows));
         }
     }
 
@@ -96,20 +99,17 @@ impl<'a> OwnFloor<'a> {
         let (job, id): (usize, _) = (of.order.reference.parse().ok()?, of.record.id());
         let (left_s, stated_s) = (self.scenario.own_jobs[job].actual_s, of.route[0].work_s());
         let warns_at_left_s = (left_s > stated_s).then_some((left_s / 2).max(left_s - stated_s));
-        let working = &self.scenario.shifts.get(machine)?.open;
-        self.runs.insert(machine.clone(), Run { job, id, working, since: Some(at), left_s, warns_at_left_s });
+        let machine_index = own.book.machine_index(machine)? as usize;
+        let work = Work::start(at, left_s, &own.plan.working[machine_index].windows, FreeOverrun::default());
+        let run = Run { job, id, machine_index, work, since: Some((at, left_s)), warns_at_left_s };
+        self.runs.insert(machine.clone(), run);
         Some((job, Happening::Started { booking: id, operation: 0 }))
     }
 
-    fn warn_or_finish(
-        &mut self,
-        mut run: Run<'a>,
-        machine: &MachineId,
-        at: i64,
-    ) -> Option<(usize, Happening)> {
+    fn warn_or_finish(&mut self, mut run: Run, machine: &MachineId, at: i64) -> Option<(usize, Happening)> {
         let (job, booking, operation) = (run.job, run.id, 0);
         if run.warns_at_left_s.take().is_some() {
-            let expected_end = run.reaches(0)?;
+            let expected_end = run.work.end()?;
             self.runs.insert(machine.clone(), run);
             return Some((
                 job,
@@ -117,7 +117,7 @@ impl<'a> OwnFloor<'a> {
             ));
         }
         self.finished.insert(job, at);
-        self.worked.push((machine.clone(), Window::new(run.since?, at)));
+        self.worked.push((machine.clone(), Window::new(run.since?.0, at)));
         let finished = Happening::Finished {
             booking,
             operation,

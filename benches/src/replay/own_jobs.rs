@@ -1,6 +1,6 @@
 //! The plants' own jobs. Each is one stretch of the time that the demo's alliance keeps for itself, announced at short notice.
 
-use super::reality::normal;
+use super::time_errors::TimeErrors;
 use millpool_alliance::own::{OwnOrder, OwnStep};
 use millpool_alliance::window::floor_tick;
 use millpool_alliance::{MachineId, MemberId, PlantId, Window};
@@ -45,8 +45,8 @@ impl OwnJob {
     }
 }
 
-/// Turns the offers' exceptions that start before `until` into jobs with log-normal errors, sorted by arrival and member.
-pub(super) fn take_from(alliance: &mut Alliance, until: i64, sigma: f64) -> Vec<OwnJob> {
+/// Turns the offers' exceptions that start before `until` into jobs with wrong times, sorted by arrival and member.
+pub(super) fn take_from(alliance: &mut Alliance, until: i64, errors: &TimeErrors) -> Vec<OwnJob> {
     let (mut random, mut jobs) = (StdRng::seed_from_u64(alliance.blueprint.seed ^ 0x6f_776e), Vec::new());
     for plant in &alliance.plants {
         let machines = alliance.machines.iter().zip(&mut alliance.offers);
@@ -60,7 +60,7 @@ pub(super) fn take_from(alliance: &mut Alliance, until: i64, sigma: f64) -> Vec<
                     known_at: floor_tick(block.start - random.random_range(NOTICE_S))
                         .max(alliance.blueprint.start_s),
                     block,
-                    actual_s: (block.length() as f64 * (sigma * normal(&mut random)).exp()).ceil() as i64,
+                    actual_s: (block.length() as f64 * errors.draw(&mut random)).ceil() as i64,
                 });
             }
         }

@@ -1,12 +1,13 @@
 //! What really happens to each order. It is drawn before the replay, so every policy meets the same, and none can see it.
 
+use super::time_errors::{TimeErrors, normal};
 use crate::args::Condition;
 use millpool_alliance::details::Details;
 use millpool_alliance::{Order, PrincipalId};
 use millpool_demo::alliance::BUYERS;
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use std::collections::BTreeMap;
-use std::f64::consts::{FRAC_1_SQRT_2, TAU};
+use std::f64::consts::FRAC_1_SQRT_2;
 use std::sync::Arc;
 
 /// How much longer than stated the average biased buyer's work takes.
@@ -31,11 +32,16 @@ pub(super) struct Fate {
 /// By order reference. An order without a fate goes as planned.
 pub(super) type Fates = BTreeMap<String, Fate>;
 
-/// Draws the fates of `orders`, and turns some into repeats. Half the variance of an error belongs to the part, and repeats with it.
-pub(super) fn draw(orders: &mut [(i64, Arc<Order>)], condition: Condition, sigma: f64, seed: u64) -> Fates {
+/// Draws the fates of `orders`, and turns some into repeats. Half the variance of a log-normal error belongs to the part, and repeats
+/// with it.
+pub(super) fn draw(
+    orders: &mut [(i64, Arc<Order>)],
+    condition: Condition,
+    times: &TimeErrors,
+    seed: u64,
+) -> Fates {
     let random = &mut StdRng::seed_from_u64(seed ^ 0x66_6174_6573);
     let is_shop = condition == Condition::Shop;
-    let sigma = if condition == Condition::Exact { 0.0 } else { sigma * FRAC_1_SQRT_2 };
     let (mut fates, mut parts) = (Fates::new(), Vec::<(usize, Vec<f64>)>::new());
     for index in 0..orders.len() {
         let (first, errors) = if is_shop && index > 0 && random.random_bool(REPEATS) {
@@ -56,7 +62,7 @@ pub(super) fn draw(orders: &mut [(i64, Arc<Order>)], condition: Condition, sigma
         };
         let buyer = first % BUYERS.len();
         let bias = match condition {
-            Condition::Exact | Condition::Errors => 0.0,
+            Condition::Exact | Condition::Errors | Condition::StudentT | Condition::Empirical => 0.0,
             Condition::Biased => BIAS,
             Condition::Shop => 2.0 * BIAS * buyer as f64 / (BUYERS.len() - 1) as f64,
         };
@@ -64,7 +70,13 @@ pub(super) fn draw(orders: &mut [(i64, Arc<Order>)], condition: Condition, sigma
             buyer: PrincipalId::trusted(BUYERS[buyer]),
             factors: errors
                 .iter()
-                .map(|error| (1.0 + bias) * (sigma * (error + normal(random))).exp())
+                .map(|error| match times {
+                    TimeErrors::LogNormal { sigma } => {
+                        (sigma * FRAC_1_SQRT_2 * (error + normal(random))).exp()
+                    }
+                    TimeErrors::HeavyTailed(_) => times.draw(random),
+                })
+                .map(|ratio| (1.0 + bias) * ratio)
                 .collect(),
             declines: errors.iter().map(|_| is_shop && random.random_bool(DECLINES)).collect(),
             has_late_material: is_shop && random.random_bool(LATE_MATERIAL),
@@ -73,9 +85,4 @@ pub(super) fn draw(orders: &mut [(i64, Arc<Order>)], condition: Condition, sigma
         orders[index].1 = Arc::new(order);
     }
     fates
-}
-
-/// A standard normal value, by the Box-Muller transform.
-pub(super) fn normal(random: &mut StdRng) -> f64 {
-    (-2.0 * (1.0 - random.random::<f64>()).ln()).sqrt() * (TAU * random.random::<f64>()).cos()
 }

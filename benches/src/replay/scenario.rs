@@ -3,8 +3,10 @@
 use super::own_jobs::{self, OwnJob};
 use super::percent;
 use super::reality::Fates;
+use super::time_errors::TimeErrors;
 use crate::args::OwnWork;
 use crate::direct::{self, START_S};
+use crate::overtime;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::window::floor_tick;
 use millpool_alliance::{MachineId, Order, Refusal, State, Window, Windows};
@@ -21,8 +23,8 @@ const OWN_TAIL_S: i64 = 5 * DAY_S;
 const DRAIN_DAYS: i64 = 21;
 /// A buyer accepts a promise up to this long after the due date, seconds.
 const PATIENCE_S: i64 = 3 * DAY_S;
-/// Mean time between a machine's breakdowns, seconds.
-const BETWEEN_BREAKDOWNS_S: i64 = 21 * DAY_S;
+/// The default mean time between a machine's breakdowns.
+const BREAKDOWN_DAYS: u32 = 21;
 /// Length of a breakdown, hours.
 const BREAKDOWN_HOURS: RangeInclusive<i64> = 2..=12;
 
@@ -32,12 +34,15 @@ pub(super) struct Scenario {
     pub(super) empty: State,
     /// When orders arrive and utilisation is measured.
     pub(super) period: Window,
+    /// The period without its warm-up.
+    pub(super) measured: Window,
     /// Orders with their arrival times.
     pub(super) orders: Vec<(i64, Arc<Order>)>,
     pub(super) breakdowns: Vec<(MachineId, Window)>,
     pub(super) fates: Fates,
     /// How long plants work beyond their lent time to finish an operation, seconds.
-    pub(super) overtime_s: i64,
+    pub(super) free_overrun_s: i64,
+    pub(super) has_paid_overtime: bool,
     pub(super) own_work: OwnWork,
     /// The own work that is not known from the start.
     pub(super) own_jobs: Vec<OwnJob>,
@@ -56,13 +61,16 @@ impl Scenario {
             days: 7 * weeks + DRAIN_DAYS,
             ..Blueprint::demo(seed, START_S)
         });
+        let period = Window::new(START_S, START_S + 7 * weeks * DAY_S);
         let mut scenario = Scenario {
             empty: direct::register(&alliance)?,
-            period: Window::new(START_S, START_S + 7 * weeks * DAY_S),
+            period,
+            measured: period,
             orders: Vec::new(),
             breakdowns: Vec::new(),
             fates: Fates::new(),
-            overtime_s: 0,
+            free_overrun_s: 0,
+            has_paid_overtime: false,
             own_work: OwnWork::Fixed,
             own_jobs: Vec::new(),
             shifts: BTreeMap::new(),
@@ -72,17 +80,49 @@ impl Scenario {
         };
         let mut random = StdRng::seed_from_u64(!seed);
         scenario.count_hours(&alliance)?;
-        scenario.draw_breakdowns(&mut random);
+        scenario.draw_breakdowns(&mut random, BREAKDOWN_DAYS, period.end);
         scenario.draw_orders(&mut random, &alliance, demand)?;
         Ok(scenario)
     }
 
     /// Lets the plants announce their own work at short notice. This replaces the empty state.
-    pub(super) fn announce_own_work(&mut self, own_work: OwnWork, sigma: f64) -> Result<(), Refusal> {
-        self.own_jobs = own_jobs::take_from(&mut self.alliance, self.period.end + OWN_TAIL_S, sigma);
+    pub(super) fn announce_own_work(
+        &mut self,
+        own_work: OwnWork,
+        errors: &TimeErrors,
+    ) -> Result<(), Refusal> {
+        self.own_jobs = own_jobs::take_from(&mut self.alliance, self.period.end + OWN_TAIL_S, errors);
         (self.own_work, self.empty) = (own_work, direct::register(&self.alliance)?);
         self.orders.retain(|_| own_work != OwnWork::Alone);
         Ok(())
+    }
+
+    /// Replaces the breakdowns with one of each machine every `days` on average, or with none for 0. They continue after the last
+    /// order has arrived, so that it runs the same risk as the first.
+    pub(super) fn redraw_breakdowns(&mut self, days: u32) {
+        self.breakdowns.clear();
+        if days > 0 {
+            let mut random = StdRng::seed_from_u64(self.seed() ^ 0x646f_776e);
+            self.draw_breakdowns(&mut random, days, self.end_s());
+        }
+    }
+
+    /// Adds the offers of paid overtime to the empty state.
+    pub(super) fn offer_overtime(&mut self) -> Result<(), Refusal> {
+        self.has_paid_overtime = true;
+        overtime::offers(&self.alliance)
+            .into_iter()
+            .try_for_each(|offer| direct::lend_overtime(&mut self.empty, offer))
+    }
+
+    pub(super) fn seed(&self) -> u64 {
+        self.alliance.blueprint.seed
+    }
+
+    /// The own orders whose material arrives in the measured weeks, with their indices.
+    pub(super) fn measured_own_orders(&self) -> impl Iterator<Item = (usize, &OwnJob)> {
+        let orders = self.own_jobs.iter().enumerate().filter(|_| self.own_work != OwnWork::Blocks);
+        orders.filter(|(_, job)| (self.measured.start..self.measured.end).contains(&job.block.start))
     }
 
     /// Own work plus `work_s`, as a percentage of the staffed hours.
@@ -109,13 +149,13 @@ impl Scenario {
         Ok(())
     }
 
-    fn draw_breakdowns(&mut self, random: &mut StdRng) {
+    fn draw_breakdowns(&mut self, random: &mut StdRng, days: u32, until: i64) {
         for station in self.empty.stations().values() {
             let mut up = self.period.start;
             loop {
                 let exponential = -(1.0 - random.random::<f64>()).ln();
-                let down = floor_tick(up + (exponential * BETWEEN_BREAKDOWNS_S as f64) as i64);
-                if down >= self.period.end {
+                let down = floor_tick(up + (exponential * (i64::from(days) * DAY_S) as f64) as i64);
+                if down >= until {
                     break;
                 }
                 up = down + 3600 * random.random_range(BREAKDOWN_HOURS);

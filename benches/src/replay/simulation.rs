@@ -7,16 +7,17 @@ use super::scenario::{Scenario, order_standard_s};
 use super::{Measures, cny_per_hour, percent};
 use crate::direct::apply;
 use anyhow::{Context as _, ensure};
-use millpool_alliance::arrange::{Change, Layout};
+use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::Happening;
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{
-    Booking, BookingId, Command, MachineId, MemberId, Move, Order, PlanFigures, PlanKind, PrincipalId, State,
-    Status, Terms, invariants,
+    Booking, BookingId, Command, MachineId, MemberId, Move, Order, PlanFigures, PlanKind, PrincipalId, Reply,
+    State, Status, Terms, invariants,
 };
+use millpool_scheduler_planner::arrange::Fit;
 use millpool_scheduler_planner::optimise::{Optimiser, Problem};
 use millpool_scheduler_planner::pool::Pool;
-use millpool_scheduler_planner::{arrange, proposal, quote, repair};
+use millpool_scheduler_planner::{arrange, overtime, proposal, quote, repair};
 use millpool_scheduler_store::operator;
 use millpool_solver as solver;
 use std::collections::BTreeSet;
@@ -29,15 +30,15 @@ const ROUND_HOURS: usize = 4;
 /// A time limit that the iteration limit always precedes.
 pub(super) const UNLIMITED: Duration = Duration::from_secs(86_400);
 
-/// How orders are planned. Both policies reschedule the work that a breakdown displaces.
+/// How orders are planned. Both policies reschedule the work that a breakdown displaces, and buy overtime that is on offer.
 #[derive(Clone, Copy)]
 pub(super) enum Policy {
     /// Each order gets the cheapest free time that meets its due date, or else the soonest, and stays there. It is split if
     /// it allows that and would be late.
     FirstCome,
     /// In addition, late orders move other work, and each round optimises the plan for this many iterations. Every
-    /// `prove_every`th round also runs the bound and the integer program, and with 0 none does.
-    Millpool { iterations: u64, prove_every: usize },
+    /// `prove_every`th round after the warm-up also runs the bound, and the integer program if `uses_milp`. With 0 none does.
+    Millpool { iterations: u64, prove_every: usize, uses_milp: bool },
 }
 
 pub(super) enum Event<'a> {
@@ -63,6 +64,8 @@ pub(super) struct Simulation<'a> {
     pub(super) own_floor: OwnFloor<'a>,
     /// How often a plant's new own work displaced a lot.
     pub(super) taken_back: usize,
+    /// How often the state machine refused a booking with overtime.
+    pub(super) refused_purchases: usize,
     /// Each lot as it was made, with the confidence that was stated for it.
     pub(super) booked: Vec<(Arc<Booking>, u32)>,
     /// The operations that were ever planned at another plant than they were booked at.
@@ -76,9 +79,9 @@ pub(super) struct Simulation<'a> {
     ticked_at: i64,
 }
 
-/// Runs the scenario until the machines close. Returns the measures and the final state.
+/// Runs the scenario until all work is done. Returns the measures and the final state.
 pub(super) fn run(scenario: &Scenario, policy: Policy) -> anyhow::Result<(Measures, State)> {
-    let mut simulation = Simulation::new(scenario, policy);
+    let mut simulation = Simulation::new(scenario, scenario.empty.clone(), policy);
     let (during, after) =
         events(scenario, ROUND_HOURS).into_iter().partition(|(at, _)| *at <= scenario.period.end);
     simulation.play(during)?;
@@ -86,7 +89,8 @@ pub(super) fn run(scenario: &Scenario, policy: Policy) -> anyhow::Result<(Measur
     simulation.play(after)?;
     simulation.check()?;
 
-    let Simulation { state, floor, .. } = simulation;
+    let Simulation { state, floor, booked, .. } = simulation;
+    let lead_s: i64 = booked.iter().map(|(lot, _)| lot.promise.by - lot.created_at).sum();
     let accepted = state.bookings().len() as i64;
     let kept = completed(&state).filter(|booking| booking.lateness_s() == Some(0)).count();
     let cost_fen: i64 = completed(&state).map(|booking| state.cost_of(booking, 0)).sum();
@@ -95,6 +99,7 @@ pub(super) fn run(scenario: &Scenario, policy: Policy) -> anyhow::Result<(Measur
         busy: Some(scenario.utilisation(in_period.busy_s)),
         accepted: percent(accepted, scenario.orders.len() as i64),
         promises_kept: Some(percent(kept as i64, accepted)),
+        promised_lead_hours: Some(lead_s as f64 / 3600.0 / booked.len().max(1) as f64),
         cost: per_completed_hour(&state, cost_fen + floor.extra_changeovers_fen.values().sum::<i64>()),
     };
     Ok((measures, state))
@@ -134,21 +139,34 @@ pub(super) fn events(scenario: &Scenario, round_hours: usize) -> Vec<(i64, Event
     events
 }
 
+fn book_one_lot(buyer: &PrincipalId, order: &Arc<Order>, placement: Vec<(MachineId, i64)>) -> Command {
+    Command::Book {
+        buyer: buyer.clone(),
+        order: order.clone(),
+        terms: Terms::default(),
+        placement,
+        hold_s: 0,
+    }
+}
+
 impl<'a> Simulation<'a> {
-    pub(super) fn new(scenario: &'a Scenario, policy: Policy) -> Self {
+    /// Starts from `state`, which is the scenario's empty state with the rules to simulate.
+    pub(super) fn new(scenario: &'a Scenario, state: State, policy: Policy) -> Self {
+        let pool = Pool::build(&state, state.now());
         Simulation {
             scenario,
             policy,
-            state: scenario.empty.clone(),
+            state,
             floor: Floor::default(),
             booked: Vec::new(),
             changed_plant: BTreeSet::new(),
             gaps: Vec::new(),
-            pool: Pool::build(&scenario.empty, scenario.empty.now()),
+            pool,
             optimiser: Optimiser::default(),
             rounds: 0,
             own_floor: OwnFloor::new(scenario),
             taken_back: 0,
+            refused_purchases: 0,
             own_repairs: Repairs::default(),
             ticked_at: 0,
         }
@@ -164,8 +182,22 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
+    /// Whether all orders have arrived and all measured work is done.
+    fn is_over(&self) -> bool {
+        self.state.now() > self.scenario.period.end
+            && self.state.open_bookings().next().is_none()
+            && self
+                .scenario
+                .measured_own_orders()
+                .all(|(index, _)| self.own_floor.finished.contains_key(&index))
+    }
+
+    /// Plays events until the simulation is over.
     pub(super) fn play(&mut self, events: Vec<(i64, Event<'_>)>) -> anyhow::Result<()> {
         for (at, event) in events {
+            if self.is_over() {
+                break;
+            }
             self.advance(at)?;
             apply(&mut self.state, at, Command::Tick)?;
             match event {
@@ -192,6 +224,8 @@ impl<'a> Simulation<'a> {
     /// Runs the shop floor up to and including `until`.
     fn advance(&mut self, until: i64) -> anyhow::Result<()> {
         loop {
+            self.floor.follow(&self.state);
+            self.own_floor.follow(&self.state);
             let reaction = self.next_reaction().filter(|(at, _)| *at <= until);
             // An own job that ends when pool work starts is not interrupted.
             let pool_until = match &reaction {
@@ -200,10 +234,7 @@ impl<'a> Simulation<'a> {
             };
             let needs_repair =
                 match (self.floor.report_next(self.scenario, &mut self.state, pool_until)?, reaction) {
-                    (Some(needs_repair), _) => {
-                        self.own_floor.follow_pool_work(&self.state);
-                        needs_repair
-                    }
+                    (Some(needs_repair), _) => needs_repair,
                     (None, Some((at, reaction))) => self.react(at, reaction)?,
                     (None, None) => return Ok(()),
                 };
@@ -255,44 +286,66 @@ impl<'a> Simulation<'a> {
 
     /// Books an order, unless the planner finds no time for it.
     fn book(&mut self, order: &Arc<Order>) -> anyhow::Result<()> {
-        let Simulation { state, pool, policy, scenario, .. } = self;
-        let fate = scenario.fates.get(&order.reference);
+        let fate = self.scenario.fates.get(&order.reference);
         let buyer = fate.map_or_else(|| PrincipalId::trusted("buyer"), |fate| fate.buyer.clone());
-        let (now, terms, mut order) = (state.now(), Terms::default(), Order::clone(order));
-        state.add_learned_times(&buyer, &mut order);
+        let (now, mut order) = (self.state.now(), Order::clone(order));
+        self.state.add_learned_times(&buyer, &mut order);
         let order = &Arc::new(order);
-        pool.catch_up(state);
-        let command = match policy {
-            Policy::FirstCome if order.lots_max() == 1 => {
-                quote::best(state, pool, order, &terms).map(|best| Command::Book {
-                    buyer,
-                    order: order.clone(),
-                    terms,
-                    placement: best.seats,
-                    hold_s: 0,
-                })
+        self.pool.catch_up(&self.state);
+        let (rival, command) = self.place(&buyer, order).unzip();
+        let reply = match (self.buy_overtime(&buyer, order, rival.as_ref()), command) {
+            (Some(reply), _) => reply,
+            (None, Some(command)) => {
+                if let Command::Arrange { layout, .. } = &command {
+                    self.note_plants(&layout.moves);
+                }
+                apply(&mut self.state, now, command)?.result?
             }
-            _ => {
-                let may_move = matches!(policy, Policy::Millpool { .. });
-                let change = Change::Book { buyer, order: order.clone(), terms: terms.clone(), hold_s: 0 };
-                let command =
-                    |layout: &Layout| Command::Arrange { change: change.clone(), layout: layout.clone() };
-                let is_valid = |layout: &Layout| {
-                    (may_move || layout.moves.is_empty())
-                        && proposal::is_valid(state, &operator(), &change, layout)
-                };
-                arrange::best(state, pool, order, &terms, &is_valid).map(|fit| command(&fit.layout))
-            }
+            (None, None) => return Ok(()),
         };
-        let Ok(command) = command else { return Ok(()) };
-        if let Command::Arrange { layout, .. } = &command {
-            self.note_plants(&layout.moves);
-        }
-        let reply = apply(&mut self.state, now, command)?.result?;
         let stated =
             |lot: &Arc<Booking>| (lot.clone(), self.state.confidence_bp(reply.lots(), lot.promise.by));
         self.booked.extend(reply.lots().iter().map(stated));
         Ok(())
+    }
+
+    /// The policy's place for an order without overtime, and the command that books it.
+    fn place(&mut self, buyer: &PrincipalId, order: &Arc<Order>) -> Option<(Fit, Command)> {
+        let (state, pool, terms) = (&self.state, &mut self.pool, Terms::default());
+        let may_move = matches!(self.policy, Policy::Millpool { .. });
+        if !may_move && order.lots_max() == 1 {
+            let best = quote::best(state, pool, order, &terms).ok()?;
+            let lots = vec![Lot { quantity: order.quantity, placement: best.seats.clone() }];
+            let layout = Layout { lots, ..Layout::default() };
+            let fit = Fit { layout, completes_at: best.completes_at, price_fen: best.price.total_fen() };
+            return Some((fit, book_one_lot(buyer, order, best.seats)));
+        }
+        let change =
+            Change::Book { buyer: buyer.clone(), order: order.clone(), terms: terms.clone(), hold_s: 0 };
+        let is_valid = |layout: &Layout| {
+            (may_move || layout.moves.is_empty()) && proposal::is_valid(state, &operator(), &change, layout)
+        };
+        let fit = arrange::best(state, pool, order, &terms, &is_valid).ok()?;
+        let command = Command::Arrange { change, layout: fit.layout.clone() };
+        Some((fit, command))
+    }
+
+    /// Books an order with overtime, if that beats its `rival` and the state machine accepts it.
+    fn buy_overtime(
+        &mut self,
+        buyer: &PrincipalId,
+        order: &Arc<Order>,
+        rival: Option<&Fit>,
+    ) -> Option<Reply> {
+        if !self.scenario.has_paid_overtime {
+            return None;
+        }
+        let purchase = overtime::booking(&self.state, &self.pool, order, &Terms::default(), rival)?;
+        let command = book_one_lot(buyer, order, purchase.option.seats).with_overtime(purchase.claims);
+        let now = self.state.now();
+        let reply = apply(&mut self.state, now, command).and_then(|outcome| outcome.result);
+        self.refused_purchases += usize::from(reply.is_err());
+        reply.ok()
     }
 
     fn note_plants(&mut self, moves: &[Move]) {
@@ -313,20 +366,22 @@ impl<'a> Simulation<'a> {
         for id in repair::backlog(&self.state) {
             self.pool.catch_up(&self.state);
             let booking = self.state.bookings().get(&id);
-            if let Some(moves) =
-                booking.and_then(|booking| repair::moves(&self.state, &mut self.pool, booking))
+            if let Some(repair) =
+                booking.and_then(|booking| overtime::repair(&self.state, &mut self.pool, booking))
             {
-                self.commit(PlanKind::Repair, moves, PlanFigures::default())
-                    .with_context(|| format!("repairing {id}"))?;
+                self.note_plants(&repair.moves);
+                let (now, command) = (self.state.now(), repair.command(id, self.state.revision()));
+                apply(&mut self.state, now, command).with_context(|| format!("repairing {id}"))?;
             }
         }
         Ok(())
     }
 
     fn optimise(&mut self) -> anyhow::Result<()> {
-        let Policy::Millpool { iterations, prove_every } = self.policy else { return Ok(()) };
+        let Policy::Millpool { iterations, prove_every, uses_milp } = self.policy else { return Ok(()) };
         self.rounds += 1;
-        let proves = self.rounds.is_multiple_of(prove_every);
+        let proves =
+            self.rounds.is_multiple_of(prove_every) && self.state.now() >= self.scenario.measured.start;
         if self.state.open_bookings().next().is_none() {
             return Ok(());
         }
@@ -334,12 +389,16 @@ impl<'a> Simulation<'a> {
         let limits = solver::Options {
             iterations: Some(iterations),
             time_limit: UNLIMITED,
-            without: (!proves).then_some(solver::Part::Bound),
+            without: if proves {
+                (!uses_milp).then_some(solver::Part::Master)
+            } else {
+                Some(solver::Part::Bound)
+            },
             ..solver::Options::default()
         };
         let mut pending = self.optimiser.search(&problem, limits)?;
         while let Some(proposal) = pending.propose(&self.state, 0) {
-            self.commit(PlanKind::Optimisation, proposal.moves, proposal.figures)?;
+            self.commit(proposal.moves, proposal.figures)?;
             pending.committed(proposal.figures);
         }
         let PlanFigures { cost_fen, bound_fen, .. } = pending.figures_only().figures;
@@ -347,8 +406,8 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
-    fn commit(&mut self, kind: PlanKind, moves: Vec<Move>, figures: PlanFigures) -> anyhow::Result<()> {
-        let (now, base_revision) = (self.state.now(), self.state.revision());
+    fn commit(&mut self, moves: Vec<Move>, figures: PlanFigures) -> anyhow::Result<()> {
+        let (kind, now, base_revision) = (PlanKind::Optimisation, self.state.now(), self.state.revision());
         self.note_plants(&moves);
         apply(&mut self.state, now, Command::CommitPlan { kind, base_revision, moves, figures })?;
         Ok(())

@@ -22,11 +22,19 @@ pub(super) fn table(levels: &[Level]) -> String {
         "busy %",
         "accepted %",
         "promises kept %",
+        "promised lead h",
         "CNY/h",
     ]);
     for level in levels {
         for (name, m) in SERIES.into_iter().zip(level.series()) {
-            let values = [Some(m.utilisation), m.busy, Some(m.accepted), m.promises_kept, Some(m.cost)];
+            let values = [
+                Some(m.utilisation),
+                m.busy,
+                Some(m.accepted),
+                m.promises_kept,
+                m.promised_lead_hours,
+                Some(m.cost),
+            ];
             let values = values.map(|value| value.map_or("-".to_owned(), |value| format!("{value:.1}")));
             table.add_row(
                 [level.demand.to_string(), level.orders.to_string(), name.to_owned()]

@@ -104,6 +104,42 @@ fn wrong_times_break_flat_promises_and_reserves_keep_more() {
     assert!(broken[3] < broken[2], "{rows}");
 }
 
+/// The rows of a small replay with heavy tails and frequent breakdowns.
+fn disturbed_replay(file: &str, flags: &str) -> Vec<serde_json::Value> {
+    let json = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(file);
+    let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
+    load.args("--replay 1 --machines 23 --effort 20 --round-hours 12 --prove-every 0".split(' '));
+    load.args("--conditions student-t --breakdown-days 5".split(' ')).args(flags.split(' '));
+    let ended = load.arg("--json").arg(&json).output().unwrap();
+    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+    serde_json::from_slice(&std::fs::read(&json).unwrap()).unwrap()
+}
+
+#[test]
+fn both_policies_buy_overtime_at_a_similar_lead_time() {
+    let rows =
+        disturbed_replay("overtime.json", "--demand 20 --paid-overtime on --policies millpool,matched");
+    let [millpool, matched] = [&rows[0], &rows[1]].map(|row| {
+        assert_eq!(row["lots_completed"], row["lots"], "{row}");
+        assert!(row["bought_overtime"]["premium_fen"].as_i64() > Some(0), "{row}");
+        row["promised_lead_s"].as_f64().unwrap() / row["accepted"].as_f64().unwrap()
+    });
+    assert!((matched / millpool - 1.0).abs() < 0.05, "{rows:?}");
+}
+
+#[test]
+fn own_orders_continue_through_breakdowns_and_overtime() {
+    let flags = "--demand 10 --paid-overtime on --policies reserves --own-work orders";
+    let row = &disturbed_replay("own-overtime.json", flags)[0];
+    assert_eq!(row["lots_completed"], row["lots"], "{row}");
+    assert!(2 * row["own_on_time"].as_i64().unwrap() > row["own_orders"].as_i64().unwrap(), "{row}");
+}
+
+#[test]
+fn orders_are_quoted_with_overtime_on_offer() {
+    tells("--clients 1 --machines 23 --offer-overtime", "quote");
+}
+
 #[test]
 fn todo_lists_are_read() {
     tells("--todo 30", "30 open bookings, 30 lines for the buyer");

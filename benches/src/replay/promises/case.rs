@@ -1,0 +1,107 @@
+//! What a row simulates: a setting, which gives the scenario, and a policy.
+
+use crate::args::{Args, Condition, Contender, OwnWork, PaidOvertime};
+use crate::direct::apply;
+use crate::replay::reality;
+use crate::replay::scenario::Scenario;
+use crate::replay::simulation::{Policy, Simulation};
+use crate::replay::time_errors::TimeErrors;
+use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Rules};
+use millpool_alliance::{Command, Refusal};
+use millpool_demo::alliance::DAY_S;
+use serde::Serialize;
+
+/// What the compared policies have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub(super) struct Setting {
+    pub(super) demand: u32,
+    pub(super) condition: Condition,
+    /// The free overrun.
+    pub(super) overtime_hours: u8,
+    pub(super) paid_overtime: PaidOvertime,
+    /// 0 for no breakdowns.
+    pub(super) breakdown_days: u32,
+    pub(super) own_work: OwnWork,
+}
+
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(super) struct Case {
+    #[serde(flatten)]
+    pub(super) setting: Setting,
+    pub(super) policy: Contender,
+    /// The flat reserve, if it is not the default.
+    pub(super) reserve_minutes: Option<u32>,
+}
+
+impl Setting {
+    pub(super) fn scenario(
+        self,
+        args: &Args,
+        weeks: i64,
+        errors: &TimeErrors,
+        seed: u64,
+    ) -> Result<Scenario, Refusal> {
+        let mut scenario = Scenario::new(seed, args.machines, args.promises.warm_up + weeks, self.demand)?;
+        scenario.measured.start += 7 * args.promises.warm_up * DAY_S;
+        scenario.redraw_breakdowns(self.breakdown_days);
+        scenario.free_overrun_s = 3600 * i64::from(self.overtime_hours);
+        scenario.fates = reality::draw(&mut scenario.orders, self.condition, errors, seed);
+        if self.own_work != OwnWork::Fixed {
+            scenario.announce_own_work(self.own_work, errors)?;
+        }
+        if self.paid_overtime == PaidOvertime::On {
+            scenario.offer_overtime()?;
+        }
+        Ok(scenario)
+    }
+}
+
+impl Case {
+    /// The simulation before its first event.
+    pub(super) fn simulation<'a>(
+        self,
+        args: &Args,
+        scenario: &'a Scenario,
+    ) -> Result<Simulation<'a>, Refusal> {
+        let (mut state, rules) = (scenario.empty.clone(), self.rules(args));
+        let mut extension = PolicyExtension::recommended();
+        // The simulated plants report no shipments or counts, which those rules wait for.
+        extension.fair_outcomes = false;
+        extension.adaptive_reserves = rules.service_level_bp > 0 && self.policy != Contender::NonAdaptive;
+        let mut policy = state.policy().clone();
+        policy.fulfilment = Some(rules.into());
+        if let Some(minutes) = self.reserve_minutes {
+            policy.promise_slack_s = 60 * i64::from(minutes);
+        }
+        let change = PolicyChange { expected_revision: policy.revision, policy, extension };
+        apply(&mut state, scenario.empty.now(), Command::of_policy_change(change))?;
+        Ok(Simulation::new(scenario, state, self.planning(args)))
+    }
+
+    fn rules(self, args: &Args) -> Rules {
+        let preset = Rules::recommended();
+        match self.policy {
+            Contender::FirstCome | Contender::Matched | Contender::Flat => {
+                Rules { service_level_bp: 0, plant_change_fen: 0, learn_times: false, ..preset }
+            }
+            Contender::Reserves | Contender::Search | Contender::Millpool | Contender::NonAdaptive => Rules {
+                service_level_bp: args.promises.service_level.unwrap_or(preset.service_level_bp),
+                plant_change_fen: args.promises.plant_change.unwrap_or(preset.plant_change_fen),
+                ..preset
+            },
+        }
+    }
+
+    fn planning(self, args: &Args) -> Policy {
+        match self.policy {
+            Contender::FirstCome | Contender::Matched | Contender::Reserves => Policy::FirstCome,
+            Contender::Flat | Contender::Search | Contender::Millpool | Contender::NonAdaptive => {
+                Policy::Millpool {
+                    iterations: args.effort,
+                    prove_every: args.promises.prove_every,
+                    uses_milp: self.policy != Contender::Search,
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! The measures of one case, pooled over its seeds.
+
+use super::calibration::Dates;
+use crate::replay::scenario::{Scenario, order_standard_s};
+use crate::replay::simulation::Simulation;
+use crate::replay::{cny_per_hour, percent};
+use anyhow::Context as _;
+use millpool_alliance::{Booking, State, Status, Window};
+use millpool_demo::alliance::DAY_S;
+use millpool_scheduler_planner::optimise::Proofs;
+use millpool_solver::ProofStatus;
+use serde::Serialize;
+
+/// Sums over the measured orders of all seeds.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct Totals {
+    pub(super) orders: i64,
+    accepted: i64,
+    /// An order that is never completed has broken its promise. Late material gets a new promise, as the rules say.
+    kept: i64,
+    /// Percent.
+    kept_by_seed: Vec<f64>,
+    /// Promises that the reserve has set, after the due date. The others have time to spare.
+    tight: i64,
+    tight_kept: i64,
+    stated_bp: i64,
+    lots: i64,
+    lots_completed: i64,
+    operations: i64,
+    changed_plant: i64,
+    promised_lead_s: i64,
+    /// Processing and setups by their stated times, changeovers, transport and tardiness of the completed orders, and all premiums.
+    cost_fen: i64,
+    standard_s: i64,
+    /// Percent, of each round with a bound, sorted.
+    gaps: Vec<f64>,
+    plant_days: i64,
+    plant_days_proven: i64,
+    /// CNY per standard hour.
+    cost_by_seed: Vec<f64>,
+    /// How often a plant's new own work displaced a lot.
+    taken_back: usize,
+    /// The own orders whose material arrives in the measured weeks.
+    own_orders: i64,
+    own_on_time: i64,
+    /// Overtime that buyers booked.
+    bought_overtime: Overtime,
+    /// Overtime that repairs added.
+    rescue_overtime: Overtime,
+    /// Purchases of overtime that the state machine refused, warm-up included.
+    refused_purchases: usize,
+    /// At the end of each run; empty without adaptive reserves.
+    correction_permille_by_seed: Vec<f64>,
+    #[serde(skip)]
+    pub(super) dates: Vec<Dates>,
+}
+
+/// Paid overtime that was not dropped.
+#[derive(Debug, Default, Serialize)]
+struct Overtime {
+    seconds: i64,
+    premium_fen: i64,
+}
+
+impl Totals {
+    /// Adds a finished simulation.
+    pub(super) fn add(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) -> anyhow::Result<()> {
+        self.orders += scenario.orders.iter().filter(|(at, _)| *at >= scenario.measured.start).count() as i64;
+        self.refused_purchases += simulation.refused_purchases;
+        self.correction_permille_by_seed
+            .extend(simulation.state.learned_risks().map(|risks| risks.correction_permille as f64));
+        self.add_own_work(scenario, simulation);
+        self.add_bookings(simulation, scenario.measured)
+    }
+
+    pub(super) fn add_proofs(&mut self, state: &State) {
+        let plants = Proofs::of_plants(state).plants;
+        self.plant_days += plants.len() as i64;
+        self.plant_days_proven +=
+            plants.iter().filter(|proof| proof.status == ProofStatus::Optimal).count() as i64;
+    }
+
+    fn add_own_work(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) {
+        self.taken_back += simulation.taken_back;
+        for (index, job) in scenario.measured_own_orders() {
+            self.own_orders += 1;
+            self.own_on_time +=
+                i64::from(simulation.own_floor.finished.get(&index).is_some_and(|at| *at <= job.due()));
+        }
+    }
+
+    fn add_overtime(&mut self, state: &State, booking: &Booking) {
+        for call in state.overtime_of(booking.id) {
+            let sum = if call.is_rescue { &mut self.rescue_overtime } else { &mut self.bought_overtime };
+            sum.seconds += call.window.length();
+            sum.premium_fen += call.fen;
+            self.cost_fen += call.fen;
+        }
+    }
+
+    /// Records a lot as it was booked. An order's further lots follow its first.
+    fn add_dates(&mut self, lot: &Booking) {
+        let since_booking = |at: i64| at - lot.created_at;
+        let planned_s = lot.completes_at().map_or(0, since_booking);
+        if lot.id.lot() == 0 {
+            self.dates.push(Dates {
+                planned_s,
+                promised_s: since_booking(lot.promise.by),
+                due_s: since_booking(lot.order.due),
+                deadline_s: lot.order.deadline.map(since_booking),
+            });
+        } else if let Some(order) = self.dates.last_mut() {
+            order.planned_s = order.planned_s.max(planned_s);
+        }
+    }
+
+    fn add_bookings(&mut self, simulation: &Simulation<'_>, measured: Window) -> anyhow::Result<()> {
+        let (state, accepted, kept) = (&simulation.state, self.accepted, self.kept);
+        let (cost_fen, standard_s) = (self.cost_fen, self.standard_s);
+        for (booked, stated_bp) in
+            simulation.booked.iter().filter(|(lot, _)| lot.created_at >= measured.start)
+        {
+            let lot = state.bookings().get(&booked.id).context("a booking is lost")?;
+            let is_kept = state
+                .lots(&lot.id)
+                .iter()
+                .all(|lot| lot.status == Status::Completed && lot.lateness_s() == Some(0));
+            let is_tight = booked.promise.by > booked.order.due;
+            if lot.id.lot() == 0 {
+                self.accepted += 1;
+                self.kept += i64::from(is_kept);
+                self.tight += i64::from(is_tight);
+                self.tight_kept += i64::from(is_tight && is_kept);
+                self.stated_bp += i64::from(*stated_bp);
+                self.promised_lead_s += booked.promise.by - booked.created_at;
+                self.add_overtime(state, lot);
+            }
+            self.add_dates(booked);
+            self.lots += 1;
+            self.operations += lot.steps.len() as i64;
+            self.changed_plant +=
+                simulation.changed_plant.range((lot.id, 0)..(lot.id, u32::MAX)).count() as i64;
+            if lot.status == Status::Completed {
+                self.lots_completed += 1;
+                self.cost_fen +=
+                    state.cost_of(lot, 0) + simulation.floor.extra_changeovers_fen.get(&lot.id).unwrap_or(&0);
+                self.standard_s += order_standard_s(&lot.order);
+            }
+        }
+        self.kept_by_seed.push(percent(self.kept - kept, self.accepted - accepted));
+        self.cost_by_seed.push(cny_per_hour(self.cost_fen - cost_fen, self.standard_s - standard_s));
+        // The plan is still filling on the first day.
+        let gaps =
+            simulation.gaps.iter().filter(|(at, _)| (measured.start + DAY_S..=measured.end).contains(at));
+        self.gaps.extend(gaps.map(|(_, gap)| gap));
+        self.gaps.sort_by(f64::total_cmp);
+        Ok(())
+    }
+
+    /// Promises kept, percent.
+    pub(super) fn kept(&self) -> Option<f64> {
+        share(self.kept, self.accepted)
+    }
+
+    /// The mean stated confidence, percent.
+    pub(super) fn stated(&self) -> Option<f64> {
+        share(self.stated_bp, 10_000 * self.accepted).filter(|_| self.stated_bp > 0)
+    }
+
+    /// Orders promised by their due date, percent of all orders, so that refusing some cannot raise it.
+    pub(super) fn by_due(&self) -> Option<f64> {
+        share(self.accepted - self.tight, self.orders)
+    }
+
+    /// Operations that changed plant, percent.
+    pub(super) fn changed_plant(&self) -> Option<f64> {
+        share(self.changed_plant, self.operations)
+    }
+
+    /// The mean promised lead time.
+    pub(super) fn lead_hours(&self) -> Option<f64> {
+        (self.accepted > 0).then(|| self.promised_lead_s as f64 / 3600.0 / self.accepted as f64)
+    }
+
+    /// CNY per standard hour.
+    pub(super) fn cost(&self) -> Option<f64> {
+        (self.standard_s > 0).then(|| cny_per_hour(self.cost_fen, self.standard_s))
+    }
+
+    /// The table's columns.
+    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 17] {
+        let corrections = &self.correction_permille_by_seed;
+        let correction =
+            (!corrections.is_empty()).then(|| corrections.iter().sum::<f64>() / corrections.len() as f64);
+        [
+            ("accepted %", share(self.accepted, self.orders)),
+            ("kept %", self.kept()),
+            ("worst seed", self.kept_by_seed.iter().copied().reduce(f64::min).filter(|_| self.accepted > 0)),
+            ("tight kept %", share(self.tight_kept, self.tight)),
+            ("stated %", self.stated()),
+            ("changed plant %", self.changed_plant()),
+            ("lead h", self.lead_hours()),
+            ("by due %", self.by_due()),
+            ("CNY/h", self.cost()),
+            ("bought h", Some(self.bought_overtime.seconds as f64 / 3600.0)),
+            ("bought CNY", Some(self.bought_overtime.premium_fen as f64 / 100.0)),
+            ("rescue h", Some(self.rescue_overtime.seconds as f64 / 3600.0)),
+            ("rescue CNY", Some(self.rescue_overtime.premium_fen as f64 / 100.0)),
+            ("correction", correction),
+            ("median gap %", self.gaps.get(self.gaps.len() / 2).copied()),
+            ("plants proven %", share(self.plant_days_proven, self.plant_days)),
+            ("own on time %", share(self.own_on_time, self.own_orders)),
+        ]
+    }
+}
+
+fn share(part: i64, whole: i64) -> Option<f64> {
+    (whole > 0).then(|| percent(part, whole))
+}
