@@ -8,6 +8,7 @@ use crate::capacity::catalogue::Catalogue;
 use crate::capacity::offer::Offer;
 use crate::capacity::planning::{Planned, Planning};
 use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
+use crate::capacity::zone::ZoneOffsets;
 use crate::documents::Document;
 use crate::documents::Extension;
 use crate::fulfilment::{FairAct, Fulfil, PolicyChange};
@@ -16,6 +17,7 @@ use crate::notifications::Cursor;
 use crate::orders::arrange::{Change, Layout};
 use crate::orders::booking::Booking;
 use crate::orders::order::{Order, Terms};
+use crate::overtime::{Claim, ClaimOvertime, LendOvertime, OvertimeTerms};
 use crate::own::Edit;
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
@@ -285,6 +287,42 @@ impl Command {
     #[doc(hidden)]
     pub fn of_policy_change(change: PolicyChange) -> Command {
         Command::PutDocument(Document::carrying(Extension::PolicyChange(Arc::new(change))))
+    }
+
+    /// The command that offers overtime.
+    #[doc(hidden)]
+    pub fn lend_overtime(offer: Offer, zone: ZoneOffsets, terms: OvertimeTerms) -> Command {
+        Command::carrying(Extension::LendOvertime(Arc::new(LendOvertime { offer, zone, terms })))
+    }
+
+    /// This booking with the overtime that it needs, if any.
+    #[doc(hidden)]
+    pub fn with_overtime(self, claims: Vec<Claim>) -> Command {
+        self.claiming(claims, None)
+    }
+
+    /// The same for a booking, or for the repair of a `rescued` lot.
+    #[doc(hidden)]
+    pub fn claiming(self, claims: Vec<Claim>, rescued: Option<BookingId>) -> Command {
+        match claims.is_empty() {
+            true => self,
+            false => Command::carrying(Extension::ClaimOvertime(Arc::new(ClaimOvertime {
+                command: self,
+                claims,
+                rescued,
+            }))),
+        }
+    }
+
+    /// The booking or repair inside a claim of overtime, or else itself.
+    #[doc(hidden)]
+    pub fn without_overtime(&self) -> &Command {
+        match self {
+            Command::PutDocument(Document { extension: Some(Extension::ClaimOvertime(it)), .. }) => {
+                &it.command
+            }
+            other => other,
+        }
     }
 
     /// Whether it replaces the policy.

@@ -13,7 +13,9 @@ use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
+use crate::overtime::{Call, Payer};
 use crate::people::Membership;
+use crate::schedule::assumptions::{Assumptions, Breakdowns};
 use crate::schedule::line::Station;
 use crate::shopfloor::remote::Session;
 use crate::state::State;
@@ -31,10 +33,12 @@ impl State {
     /// A hold has expired and released its time.
     pub(crate) fn on_hold_expired(&mut self, id: &BookingId) {
         self.ledger.forget(id);
+        self.follow_calls(*id);
     }
 
     /// A buyer is cancelling a booking, which still has its planned time.
     pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) -> Verdict {
+        self.charge_firm_overtime(*id);
         self.charge_cancellation(id);
         self.stop_before_cancelling(id.whole())
     }
@@ -73,6 +77,19 @@ impl State {
         self.fulfilment.purge(id);
         self.dossiers.purge(id);
         self.learning.purge(id);
+        self.overtime.purge(id);
+    }
+
+    /// The premium for a call is due.
+    pub(crate) fn on_overtime_settled(&mut self, lot: &Booking, call: &Call) {
+        self.post_overtime(lot, call);
+    }
+
+    /// A machine has more or less overtime to staff.
+    pub(crate) fn on_overtime_changed(&mut self, machine: &MachineId, summary: &Message) {
+        if let Some(owner) = self.owner_of(machine) {
+            self.alert(&Account::Member(owner.member), summary, |_| {});
+        }
     }
 
     /// An optimised plan was committed.
@@ -204,6 +221,26 @@ impl State {
         self.time_spread_permille(prior_permille)
     }
 
+    /// What forecasts assume, given what the spread alone suggests.
+    pub(crate) fn ask_assumptions(&self, prior: Assumptions) -> Assumptions {
+        self.learned_assumptions(prior)
+    }
+
+    /// How often a machine breaks down, if that is learned.
+    pub(crate) fn ask_breakdowns(&self, machine: &MachineId) -> Option<Breakdowns> {
+        self.breakdowns_of(machine)
+    }
+
+    /// The most that overtime to save one booking's promise may cost.
+    pub(crate) fn ask_overtime_limit_fen(&self) -> i64 {
+        self.policy_extension().overtime_limit_fen.into()
+    }
+
+    /// Who is behind a lot's delay, and so bears overtime on the machine that is `selling` it.
+    pub(crate) fn ask_who_delayed(&self, lot: &Booking, selling: Option<&MachineId>) -> Payer {
+        self.who_delayed(lot, selling)
+    }
+
     /// How long a machine takes, relative to the planned time.
     pub(crate) fn ask_machine_ratio_permille(&self, machine: &MachineId) -> i64 {
         self.machine_ratio_permille(machine)
@@ -215,10 +252,13 @@ impl State {
         line[..line.partition_point(|held| held.latest.start < at)].last().map(|held| held.latest.end)
     }
 
-    /// Alternatives for the time on a machine that new pool work leaves to own work: as late as possible, or as planned.
+    /// Alternatives for the time on a machine that a slot leaves to overtime and to own work: as late as possible, or as planned.
     pub(crate) fn ask_own_times(&self, station: &Station) -> Vec<Windows> {
         let planned = self.own_line(station).map(|line| crate::own::held_time(line, station, i64::MAX));
-        [self.own_time(station)].into_iter().chain(planned).collect()
+        let calls = self.overtime_calls(station.id(), self.now);
+        let with_calls =
+            |own: Windows| Windows::union(own.iter().copied().chain(calls.iter().map(|call| call.window)));
+        [self.own_time(station)].into_iter().chain(planned).map(with_calls).collect()
     }
 
     /// Whether the rights of this copy's reader cover a plant.

@@ -11,6 +11,7 @@
 //! | 1 | `capacity` | members, plants, machines, offers, calendars, the catalogue, the policy |
 //! | 1 | `orders` | orders, prices, bookings, sub-lots, amendments, retention |
 //! | 1 | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
+//! | 1 | `overtime` | time that is staffed on demand, for a premium |
 //! | 1 | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
 //! | 2 | `ledger` | charges, payments, disputes, month end, the records of the audit log |
 //! | 3 | `people` | people who sign in, buyer companies, tokens |
@@ -23,7 +24,7 @@
 //! | 10 | `changelog` | audit records of who changed what |
 //! | 11 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
 //!
-//! The four subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
+//! The five subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
 //! `state` holds, snapshots and rolls back the tables, `command` defines entries and replies, and `hooks` has the only calls
 //! to a higher layer. Start reading at `replication/apply.rs`.
 //!
@@ -55,6 +56,8 @@ pub mod learning;
 pub mod ledger;
 pub mod notifications;
 mod orders;
+#[doc(hidden)]
+pub mod overtime;
 #[doc(hidden)]
 pub mod own;
 #[doc(hidden)]

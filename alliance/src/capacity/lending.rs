@@ -11,6 +11,7 @@ use crate::capacity::registry::{Machine, Member, Plant, Policy, Role, SETUP_FAMI
 use crate::command::{Caller, Disturbed, Reply};
 use crate::orders::booking::Booking;
 use crate::orders::retention::OFFERS_OVER_MAX;
+use crate::overtime::OvertimeTerms;
 use crate::schedule::line::{Phase, Use};
 use crate::schedule::rules::TooSoon;
 use crate::state::State;
@@ -250,7 +251,7 @@ impl State {
             return Err(Refusal::of_field(Reason::InvalidField, "offer.standing", true, accepted));
         }
         offer.check()?;
-        self.add_offer(caller, offer)
+        self.add_offer(caller, offer, None)
     }
 
     /// Refuses one more offer than a machine may have.
@@ -272,7 +273,12 @@ impl State {
     }
 
     /// Stores a checked offer whose windows are calculated.
-    pub(crate) fn add_offer(&mut self, caller: &Caller, mut offer: Offer) -> Result<Reply, Refusal> {
+    pub(crate) fn add_offer(
+        &mut self,
+        caller: &Caller,
+        mut offer: Offer,
+        overtime: Option<OvertimeTerms>,
+    ) -> Result<Reply, Refusal> {
         OfferId::parse(offer.id.as_str())?;
         if !offer.standing {
             offer.check_open()?;
@@ -309,6 +315,7 @@ impl State {
         let machine = offer.machine.clone();
         let offer = Arc::new(offer);
         self.capacity.offers.put(offer.id.clone(), offer.clone());
+        self.overtime.set_terms(&offer.id, overtime);
         self.recompute_open(&machine);
         // More open time can only let a splittable operation end sooner.
         self.recompute([machine].into())?;
@@ -375,13 +382,18 @@ impl State {
         lost
     }
 
-    /// Recomputes a machine's open time: what is offered, less what is blocked or down. What was open before now stays as it
-    /// was: work may have been done there of which nobody has told yet. Offers that were over before all that is on its line
+    /// Recomputes a machine's open time: what is offered, with the overtime that is bought, less what is blocked or down. What was
+    /// open before now stays as it was: work may have been done there of which nobody has told yet. Offers that were over before all that is on its line
     /// count no longer, so that it does not grow for ever. O(offers).
     pub(crate) fn recompute_open(&mut self, machine: &MachineId) {
         let since = self.line_from(machine);
         let counts = |o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn && o.ends_at() > since;
-        let offers: Vec<Arc<Offer>> = self.offers().values().filter(counts).cloned().collect();
+        let (overtime, offers): (Vec<_>, Vec<_>) = self
+            .offers()
+            .values()
+            .filter(counts)
+            .cloned()
+            .partition(|offer| self.overtime_terms(&offer.id).is_some());
         let (lent, notices) = if self.format >= Format::V16 {
             let blocks = self.stations().get(machine).into_iter().flat_map(|s| s.blocks.iter());
             (offer::joined(&offers).without(blocks.map(|block| block.window)), notice::of_offers(&offers))
@@ -389,8 +401,10 @@ impl State {
             (Windows::union(offers.iter().flat_map(|o| o.open.iter().copied())), Arc::default())
         };
         let notice_s = offers.iter().map(|o| o.notice_s).max().unwrap_or(0);
-        self.note_lent(machine, &lent);
         let own_work = self.own_work(machine, &offers, &lent);
+        let bought = self.supply_overtime(machine, &overtime, lent.iter().chain(own_work.iter()).copied());
+        let lent = if bought.is_empty() { lent } else { Windows::union(lent.iter().copied().chain(bought)) };
+        self.note_lent(machine, &lent);
         let now = floor_tick(self.now);
         self.edit_station(machine, |s| {
             let open = lent.without(s.down.as_ref().map(|d| Window::new(d.since, d.until)));
@@ -495,6 +509,7 @@ impl State {
             over.into_iter().enumerate().filter(goes).map(|(_, o)| o.id.clone()).collect();
         for id in gone {
             self.capacity.offers.take(&id);
+            self.overtime.set_terms(&id, None);
         }
     }
 

@@ -136,8 +136,13 @@ impl State {
         }
         // An offer is removed only when it is purged.
         for (id, old, new) in self.offers().changed().filter(|(.., new)| new.is_some()) {
-            let [old, new] = [old, new]
-                .map(|it| it.map(|it| (id.to_string(), self.machine_account(&it.machine), facts::offer(it))));
+            let with_terms = |facts: Facts| match self.overtime_terms(id) {
+                Some(terms) => facts.and("premium_bp", terms.premium_bp),
+                None => facts,
+            };
+            let [old, new] = [old, new].map(|it| {
+                it.map(|it| (id.to_string(), self.machine_account(&it.machine), with_terms(facts::offer(it))))
+            });
             records.row("offer", old, new);
         }
         records.table("calendar", self.capacity.stored().calendars, |it| {
@@ -294,7 +299,9 @@ impl State {
                 );
             }
             Command::PutDocument(Document { extension: Some(Extension::PolicyChange(change)), .. }) => {
-                let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes);
+                let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes)
+                    .and("adaptive_reserves", change.extension.adaptive_reserves)
+                    .and("overtime_limit_fen", change.extension.overtime_limit_fen);
                 records.step("put-policy", "", None, facts)
             }
             Command::Planning(command) => {

@@ -11,7 +11,9 @@ use crate::capacity::registry::Role;
 use crate::command::Caller;
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
+use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
+use crate::overtime::{ClaimOvertime, LendOvertime, OvertimeImage};
 use crate::own::{Edit, OwnImage};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -111,6 +113,14 @@ pub enum Extension {
     PolicyChange(Arc<PolicyChange>),
     /// In an image: the dossiers, and those fields.
     Dossiers(DossierImage),
+    /// In a command: an offer of overtime.
+    LendOvertime(Arc<LendOvertime>),
+    /// In a command: a booking or a repair with overtime.
+    ClaimOvertime(Arc<ClaimOvertime>),
+    /// In an image: all overtime.
+    OvertimeTables(OvertimeImage),
+    /// In an image: what reserves have learned.
+    RiskTables(RiskImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

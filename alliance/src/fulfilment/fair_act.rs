@@ -84,12 +84,16 @@ impl FairAct {
 pub struct PolicyExtension {
     /// New bookings follow the rules for fair outcomes.
     pub fair_outcomes: bool,
+    /// Reserves follow the measured tail, breakdowns, and the promises kept and missed.
+    pub adaptive_reserves: bool,
+    /// The most that overtime to save one booking's promise may cost; 0 buys none.
+    pub overtime_limit_fen: u32,
 }
 
 impl PolicyExtension {
     /// The values of the recommended preset.
     pub fn recommended() -> PolicyExtension {
-        PolicyExtension { fair_outcomes: true }
+        PolicyExtension { fair_outcomes: true, adaptive_reserves: true, overtime_limit_fen: 50_000 }
     }
 }
 

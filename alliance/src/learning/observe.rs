@@ -30,6 +30,7 @@ impl State {
         };
         let planned = order.planned_permille(k) * self.machine_ratio_permille(&place.machine) / ONE;
         self.put_sample(Series::new(SeriesKind::Errors, ""), of, against(sample, planned));
+        self.learn_tail();
         let (kind, own) = match order.program(k).filter(|program| program.cycle_ms > 0) {
             // A plant's times say nothing about the buyer's.
             None => (SeriesKind::Buyer, sample.filter(|_| order.booked_answer().is_none())),

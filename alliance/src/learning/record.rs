@@ -115,6 +115,9 @@ impl State {
         if let Some((&oldest, _)) = days.first().filter(|_| days.len() > PROMISE_DAYS_MAX) {
             days.take(&oldest);
         }
+        if promise.confidence_bp > 0 {
+            self.correct_confidence(promise.confidence_bp, promise.is_kept, sign);
+        }
     }
 
     /// Adds the last optimisation to the plan history, which has at most one for each second.

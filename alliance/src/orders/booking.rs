@@ -43,7 +43,7 @@ impl ToArg for Status {
 pub struct Promise {
     /// Done by this, seconds since the Unix epoch.
     pub by: i64,
-    /// At no more than this.
+    /// At no more than this. A premium for overtime is not part of it; the API adds that.
     pub price: Price,
     /// As quoted, with the grid factors of that time.
     pub carbon: Carbon,
@@ -391,6 +391,7 @@ pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
         "disturbance-material-missing",
         "disturbance-alliance-holidays",
         "disturbance-earlier-job-stopped",
+        "disturbance-overtime-dropped",
     ];
     disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
 }

@@ -36,6 +36,8 @@ pub struct Plan {
 pub struct WorkingTime {
     /// The windows.
     pub windows: Windows,
+    /// The part of them that is overtime for late orders.
+    pub overtime: Windows,
 }
 
 /// When a booking is complete.

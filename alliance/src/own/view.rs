@@ -203,6 +203,11 @@ impl<'a> OwnPlan<'a> {
             .sum()
     }
 
+    /// The overtime that is planned for late orders, seconds.
+    pub fn overtime_s(&self) -> i64 {
+        self.plan.working.iter().map(|working| working.overtime.total()).sum()
+    }
+
     /// The order with this number.
     pub fn numbered(&self, number: u32) -> Option<OrderView<'a>> {
         Some(self.order(self.book.position(number)?))

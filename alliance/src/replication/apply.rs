@@ -78,29 +78,33 @@ impl State {
     }
 
     /// The passes after every command. They follow the rows that it has changed, so no rule has to call them. Passes 1, 2 and
-    /// 7 to 9 also match on the command, so check them when you add one.
+    /// 8 to 10 also match on the command, so check them when you add one.
     ///
     /// Their order is part of the storage formats, because it decides the order of audit records and which refusal is given.
     /// Bookings numbered above `known` are new.
     fn follow_command(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
+        let command = entry.command.without_overtime();
         // 1. Reprice jobs on machines whose rates changed. Later passes use the new rates.
-        self.follow_rates(&entry.command);
+        self.follow_rates(command);
         // 2. Open travellers, release held reports and follow dossiers. This can change bookings, so it precedes billing.
-        self.prepare_travellers(&entry.command, known);
-        // 3. Post the difference between each changed booking and its bill, within the buyer's credit.
+        self.prepare_travellers(command, known);
+        // 3. Drop or pay the overtime of changed bookings. Dropping can displace work.
+        self.follow_overtime();
+        // 4. Post the difference between each changed booking and its bill, within the buyer's credit.
         self.settle_changes(known)?;
-        // 4. Book a plant's answer and update part libraries. The credit check for a one-off cost needs the bill.
+        // 5. Book a plant's answer and update part libraries. The credit check for a one-off cost needs the bill.
         self.follow_parts(known)?;
-        // 5. Derive jobs, transfers, pay and to-do lines from the bookings, bills and enquiries.
+        // 6. Derive jobs, transfers, pay and to-do lines from the bookings, bills and enquiries.
         self.reconcile_travellers();
-        // 6. Count promises kept and missed. The bill says whether an amended promise was already broken.
+        // 7. Count promises and breakdowns. The bill says whether an amended promise was already broken.
         self.record_promises(known);
-        // 7. Log who changed which rows, now that none of them changes again.
+        self.record_outages();
+        // 8. Log who changed which rows, now that none of them changes again.
         self.log_changes(entry);
-        // 8. Queue webhook events for the bookings' final status.
-        self.notify_changes(&entry.command);
-        // 9. Retime own work around the final pool schedule, or refuse pool work for which it cannot give way.
-        self.follow_own_work(&entry.command)
+        // 9. Queue webhook events for the bookings' final status.
+        self.notify_changes(command);
+        // 10. Retime own work around the final pool schedule, or refuse pool work for which it cannot give way.
+        self.follow_own_work(command)
     }
 
     fn perform(&mut self, entry: &Entry) -> Result<Reply, Refusal> {
@@ -166,6 +170,8 @@ impl State {
                 Some(Extension::ExtendSlot(request)) => self.extend_slot(caller, request),
                 Some(Extension::FairAct(act)) => self.act_fairly(caller, act).map(|()| Reply::Stored),
                 Some(Extension::PolicyChange(change)) => self.change_policy(change),
+                Some(Extension::LendOvertime(lent)) => self.lend_overtime(caller, lent),
+                Some(Extension::ClaimOvertime(request)) => self.claim_overtime(request),
                 _ => self.put_document(document),
             },
             Command::Access(change) => self.change_access(*change),

@@ -33,6 +33,7 @@ pub fn violations(state: &State) -> Vec<String> {
             found.push(format!("{plant}: is silent since {since}, and has no agent, or that is to come"));
         }
     }
+    crate::overtime::check(state, &mut found);
     check_derived(state, &mut found);
     found
 }
@@ -71,7 +72,11 @@ fn check_lent(state: &State, station: &Station, found: &mut Vec<String>) {
         if offer.id.plain() != offer.id.as_str() && offer.id != offer.id.qualified(id) {
             found.push(format!("{id}: its offer is stored as {}", offer.id));
         }
-        let next = offer.open.between(state.now(), LATEST).next().filter(|_| !offer.withdrawn);
+        let next = offer
+            .open
+            .between(state.now(), LATEST)
+            .next()
+            .filter(|_| !offer.withdrawn && state.overtime_terms(&offer.id).is_none());
         if next.is_some_and(|window| station.notice_for_s(window) < offer.notice_s) {
             found.push(format!("{id}: needs less notice than its offer {} asks for", offer.id));
         }
@@ -267,6 +272,7 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         state.fulfilment.stale_indexes(&again.fulfilment),
         state.parts.stale_indexes(&again.parts),
         state.own.stale_indexes(&again.own),
+        state.overtime.stale_indexes(&again.overtime),
         state.idempotency.stale_indexes(&again.idempotency),
     ];
     for what in stale.into_iter().flatten().chain((again.hash() != state.hash()).then_some("hash")) {

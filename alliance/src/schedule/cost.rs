@@ -38,13 +38,18 @@ impl State {
         self.cost_among(self.open_bookings(), self.stations().values())
     }
 
-    /// By how much a plan that made these `changes` has lowered [`State::cost_fen`] from what it was `before`, fen.
+    /// By how much a plan that made these `changes` has lowered [`State::cost_fen`] and the premiums for overtime, fen.
     /// O(changed bookings + occupations of changed machines).
     pub fn saved_fen(&self, before: &State, changes: &Changes) -> i64 {
         let cost = |state: &State| {
             let bookings = changes.bookings.keys().filter_map(|id| state.bookings().get(id));
             let stations = changes.machines.iter().filter_map(|id| state.stations().get(id));
+            let calls = changes
+                .bookings
+                .keys()
+                .flat_map(|id| state.overtime_of(*id).iter().filter(move |call| call.lot == *id));
             state.cost_among(bookings.filter(|booking| booking.is_open()), stations)
+                + calls.map(|call| call.fen).sum::<i64>()
         };
         cost(before) - cost(self)
     }

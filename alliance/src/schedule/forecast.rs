@@ -1,14 +1,16 @@
 //! Forecasts: when planned work will really be complete, and so how much reserve its promise needs.
 //!
-//! The distribution of a lot's completion is propagated along its route, without sampling. Each operation may overrun by a
-//! log-normal factor, and then continues in its machine's next open time. It waits for its part and for the work ahead of it.
+//! The distribution of a lot's completion is propagated along its route, without sampling. Each operation may overrun,
+//! and then continues in its machine's next open time. It waits for its part and for the work ahead of it.
 //! If it waits too long it loses its slot, as in [`crate::rescheduling`], and takes the next gap on its machine.
 //!
-//! Promises are computed from it when an entry is applied, so the model and its constants are part of format 17.
+//! Promises are computed from it when an entry is applied, so the model and its constants are part of format 17. Under adaptive
+//! reserves, it also takes learned overruns, breakdowns and a correction, and counts on overtime for displaced work.
 
+use super::assumptions::{Assumptions, Correction, NORMAL, exp_permille};
 use super::distribution::{CERTAIN_BP, Distribution};
 use crate::base::id::BookingId;
-use crate::base::window::{Window, ceil_tick};
+use crate::base::window::{Window, Windows, ceil_tick};
 use crate::orders::booking::{Booking, Place, Step};
 use crate::orders::lots::Whole;
 use crate::orders::order::{Operation, Order, Terms};
@@ -20,10 +22,6 @@ use std::sync::Arc;
 
 /// How many jobs ahead on a machine can delay an operation.
 pub const AHEAD: usize = 2;
-/// The standard normal distribution: thousandths of a standard deviation, with probabilities in basis points. The lower half
-/// counts as 0, because an early finish starts nothing sooner.
-const NORMAL: [(i64, i64); 7] =
-    [(0, 5987), (500, 1747), (1000, 1210), (1600, 655), (2000, 279), (2500, 92), (3200, 30)];
 /// The work within this time of a slot measures the demand for its machine, seconds.
 const NEAR_S: i64 = 86_400;
 /// The share of that work by which later bookings delay a displaced operation.
@@ -47,14 +45,15 @@ pub struct Forecast {
     /// The earliest time that meets the service level, and at least the policy's slack after the plan.
     pub safe_at: i64,
     level_bp: u32,
+    correction: Correction,
     completion: Distribution,
 }
 
 impl Forecast {
-    /// The probability of completion by then, basis points. It is at most the service level, because rare events such as
-    /// breakdowns are not modelled, and so 0 if the policy has none.
+    /// The probability of completion by then, basis points. It is at most the service level, because the rarest events
+    /// are not modelled, and so 0 if the policy has none.
     pub fn confidence_bp(&self, by: i64) -> u32 {
-        (self.completion.probability_bp(by) as u32).min(self.level_bp)
+        (self.correction.stated_bp(self.completion.probability_bp(by)) as u32).min(self.level_bp)
     }
 
     /// The time between the planned and the safe completion, seconds.
@@ -141,8 +140,9 @@ impl State {
                 [Route::of(lot), Route { order: &lot.order, places: places.iter().collect(), steps: &[] }];
             let booked = [lot.id, own.unwrap_or(lot.id)];
             let confidence = |count: usize| {
+                let model = Model::new(self, &routes[..count], &booked);
                 level_bp.min(
-                    Model::new(self, &routes[..count], &booked).completion(0).probability_bp(lot.promise.by)
+                    model.assumed.correction.stated_bp(model.completion(0).probability_bp(lot.promise.by))
                         as u32,
                 )
             };
@@ -165,20 +165,26 @@ impl State {
     ) -> Forecast {
         let (level_bp, mut completion) =
             (self.service_level_bp().unwrap_or(0), Distribution::certain(planned_at));
+        let mut correction = Correction::NONE;
         if level_bp > 0 {
             let (routes, booked): (Vec<_>, Vec<_>) =
                 (routes.collect(), booked.iter().map(|lot| lot.id).collect());
             let model = Model::new(self, &routes, &booked);
             completion = (0..routes.len()).fold(completion, |all, lot| all.later(&model.completion(lot)));
+            correction = model.assumed.correction;
         }
-        let safe_at = completion.quantile(level_bp.into()).max(planned_at + self.policy.promise_slack_s);
-        Forecast { planned_at, likely_at: completion.quantile(CERTAIN_BP / 2), safe_at, level_bp, completion }
+        let safe_at = completion
+            .quantile(correction.model_bp(level_bp.into()))
+            .max(planned_at + self.policy.promise_slack_s);
+        Forecast {
+            planned_at,
+            likely_at: completion.quantile(CERTAIN_BP / 2),
+            safe_at,
+            level_bp,
+            correction,
+            completion,
+        }
     }
-}
-
-/// e to the power of `x`, both in thousandths, by its Taylor series; `x` is 0 to 3,200.
-fn exp_permille(x: i64) -> i64 {
-    (1..=14).rev().fold(1_000_000, |rest, n| 1_000_000 + rest * x / (1000 * n)) / 1000
 }
 
 /// A machine's open time within a window, seconds.
@@ -193,8 +199,7 @@ struct Model<'a> {
     routes: &'a [Route<'a>],
     /// The lots whose occupations `routes` replaces.
     booked: &'a [BookingId],
-    /// Actual over planned time in thousandths, with probabilities in basis points.
-    factors: [(i64, i64); NORMAL.len()],
+    assumed: Assumptions,
 }
 
 /// An operation that has not started.
@@ -204,19 +209,21 @@ struct Slot<'a> {
     window: Window,
     work_s: i64,
     queue_s: i64,
+    /// The time that it can use if it is displaced.
+    fallback: Windows,
 }
 
 impl Slot<'_> {
-    fn end_from(&self, start: i64) -> Option<i64> {
-        let end = self.station.open.finish(start, self.work_s, self.operation.splittable)?;
+    fn end_from(&self, open: &Windows, start: i64) -> Option<i64> {
+        let end = open.finish(start, self.work_s, self.operation.splittable)?;
         (!self.station.spans_own_work(Window::new(start, end))).then_some(end)
     }
 }
 
 impl<'a> Model<'a> {
     fn new(state: &'a State, routes: &'a [Route<'a>], booked: &'a [BookingId]) -> Self {
-        let spread = state.forecast_spread_permille();
-        Model { state, routes, booked, factors: NORMAL.map(|(z, bp)| (exp_permille(z * spread / 1000), bp)) }
+        let assumed = state.ask_assumptions(Assumptions::of_spread(state.forecast_spread_permille()));
+        Model { state, routes, booked, assumed }
     }
 
     fn completion(&self, lot: usize) -> Distribution {
@@ -234,8 +241,14 @@ impl<'a> Model<'a> {
                 Some(_) => self.overrun(station, window, &Distribution::certain(place.end)),
                 None => {
                     let work_s = open_s(station, window);
-                    let slot =
-                        Slot { operation, station, window, work_s, queue_s: self.queue_s(station, window) };
+                    let slot = Slot {
+                        operation,
+                        station,
+                        window,
+                        work_s,
+                        queue_s: self.queue_s(station, window),
+                        fallback: self.fallback(station, window),
+                    };
                     // Work whose time has passed without a report has yet to start.
                     let soonest = if place.end <= self.state.now { ceil_tick(self.state.now) } else { 0 };
                     let ready =
@@ -243,6 +256,9 @@ impl<'a> Model<'a> {
                     self.overrun(station, window, &ready.map(|ready| self.delayed_end(&slot, ready)))
                 }
             };
+            if !steps.get(k).is_some_and(Step::is_finished) {
+                ends = self.with_breakdown(station, window, ends);
+            }
         }
         ends.map(|end| end + order.final_wait_s())
     }
@@ -251,7 +267,7 @@ impl<'a> Model<'a> {
     fn overrun(&self, station: &Station, window: Window, ends: &Distribution) -> Distribution {
         let work_s = open_s(station, Window::new(window.start.max(self.state.now), window.end));
         let ratio = self.state.ask_machine_ratio_permille(station.id());
-        ends.combine(&self.factors, |end, factor| {
+        ends.combine(&self.assumed.factors, |end, factor| {
             let extra_s = (work_s * (factor * ratio / 1000 - 1000) / 1000).max(0);
             // An end in closed time is in overtime, or on a stand-in.
             match extra_s == 0 || station.open.opens_after(end - 1).is_some() {
@@ -259,6 +275,35 @@ impl<'a> Model<'a> {
                 false => ceil_tick(station.open.go_on(end, extra_s).min(end + extra_s + PAUSE_MAX_S)),
             }
         })
+    }
+
+    /// Adds to `ends` a breakdown that begins during the rest of `window`, or lasts into it.
+    fn with_breakdown(&self, station: &Station, window: Window, ends: Distribution) -> Distribution {
+        let Some(breakdowns) = self.state.ask_breakdowns(station.id()) else { return ends };
+        let (now, length_s) = (self.state.now, breakdowns.length_s);
+        let exposed_s = open_s(station, Window::new(window.start.max(now), window.end))
+            + length_s.min(window.start - now).max(0);
+        let bp = (exposed_s * CERTAIN_BP / breakdowns.interval_s).min(CERTAIN_BP / 2);
+        // On average, half of an outage lies outside the time that the work needs.
+        ends.combine(&[(0, CERTAIN_BP - bp), (length_s / 2, bp)], |end, lost_s| match lost_s {
+            0 => end,
+            _ => ceil_tick(station.open.go_on(end, lost_s).min(end + WAIT_MAX_S)),
+        })
+    }
+
+    /// A machine's open time, with the overtime that a repair can buy once work has missed `window`.
+    fn fallback(&self, station: &Station, window: Window) -> Windows {
+        let (limit_fen, known_at) = (self.assumed.rescue_fen, window.start.max(self.state.now));
+        let periods = self.state.overtime_periods(station.id(), Window::new(known_at, known_at + WAIT_MAX_S));
+        if limit_fen == 0 || periods.is_empty() {
+            return station.open.clone();
+        }
+        let usable = periods
+            .iter()
+            .filter(|it| known_at <= it.firm_at() && it.premium_fen(&station.machine) <= limit_fen);
+        Windows::union(
+            station.open.ending_after(window.start).iter().copied().chain(usable.map(|it| it.window)),
+        )
     }
 
     /// Whether an occupation is unfinished work of another booking.
@@ -310,11 +355,13 @@ impl<'a> Model<'a> {
         if ready <= window.start {
             return window.end;
         }
-        if let Some(end) = slot.end_from(ready).filter(|_| ready <= window.start + PUT_OFF_MAX_S) {
+        if let Some(end) =
+            slot.end_from(&station.open, ready).filter(|_| ready <= window.start + PUT_OFF_MAX_S)
+        {
             return end;
         }
         let latest = ready + window.length() + WAIT_MAX_S;
-        let from = ceil_tick(station.open.go_on(ready, slot.queue_s));
+        let from = ceil_tick(slot.fallback.go_on(ready, slot.queue_s));
         self.next_gap(slot, from).map_or(latest, |end| end.clamp(window.end, latest))
     }
 
@@ -329,9 +376,9 @@ impl<'a> Model<'a> {
     fn next_gap(&self, slot: &Slot<'_>, mut from: i64) -> Option<i64> {
         let station = slot.station;
         for _ in 0..GAPS_MAX {
-            let open = station.open.ending_after(from).first()?;
+            let open = slot.fallback.ending_after(from).first()?;
             let start = open.start.max(from);
-            let Some(end) = slot.end_from(start) else {
+            let Some(end) = slot.end_from(&slot.fallback, start) else {
                 from = open.end;
                 continue;
             };
@@ -343,13 +390,5 @@ impl<'a> Model<'a> {
             }
         }
         None
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_exponential_is_exact_to_a_thousandth() {
-        assert_eq!([0, 300, 1000, 3200].map(super::exp_permille), [1000, 1349, 2718, 24_532]);
     }
 }

@@ -1,5 +1,6 @@
 //! The plan: each machine's schedule, the rules that every plan obeys, and its cost.
 
+pub(crate) mod assumptions;
 pub mod cost;
 mod distribution;
 pub mod forecast;

@@ -59,7 +59,9 @@ impl State {
         let Some(station) = self.stations().get(&cause.machine) else { return BTreeSet::new() };
         let is_due = |o: &&Occupation| o.phase == Phase::Planned && o.splittable && o.start <= self.now;
         // An outage may be prolonged again and again, by half an hour each time.
-        let lent = self.offers().values().filter(|offer| offer.machine == cause.machine && !offer.withdrawn);
+        let lent = self.offers().values().filter(|offer| {
+            offer.machine == cause.machine && !offer.withdrawn && self.overtime_terms(&offer.id).is_none()
+        });
         let is_long = station.down.as_ref().is_some_and(|down| {
             Windows::union(lent.flat_map(|offer| offer.open.between(down.since, down.until))).total()
                 > PUT_OFF_MAX_S

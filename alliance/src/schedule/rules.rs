@@ -68,7 +68,7 @@ impl State {
 
     /// Refuses an order that is invalid, or that the cluster's format cannot store.
     pub fn check_order(&self, order: &Order) -> Result<(), Refusal> {
-        order.check(self.now)?;
+        order.check_in(self.format, self.now)?;
         self.check_material_ids(order)?;
         if let Some(options) = &order.options {
             self.check_members("order.options.excluded_members", &options.excluded_members)?;
@@ -142,6 +142,7 @@ impl State {
         total: i64,
         completes_at: Option<i64>,
     ) -> Result<i64, Refusal> {
+        let total = total + lots.first().map_or(0, |lot| self.agreed_overtime_fen(lot.id));
         if let Some(most) = [order.budget_fen, terms.price_max_fen].into_iter().flatten().min()
             && total > most
         {
@@ -265,7 +266,10 @@ impl State {
         // A changeover that was left for a follower which moves as well is in nobody's way.
         let mut touched = match kind {
             PlanKind::Repair => self.recompute(machines.clone())?,
-            PlanKind::Optimisation => BTreeSet::new(),
+            PlanKind::Optimisation => {
+                self.leave_overtime(moves);
+                BTreeSet::new()
+            }
         };
         for m in moves {
             self.seat(&m.booking, m.operation, &m.machine, m.start)?;

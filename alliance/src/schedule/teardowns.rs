@@ -43,7 +43,9 @@ impl State {
     /// Applies the rule to every machine after the policy has turned it on or off. No work moves.
     pub(crate) fn recompute_own_work(&mut self) {
         for station in self.stations().values().cloned().collect::<Vec<_>>() {
-            let lends = |offer: &&Arc<Offer>| offer.machine == *station.id() && !offer.withdrawn;
+            let lends = |offer: &&Arc<Offer>| {
+                offer.machine == *station.id() && !offer.withdrawn && self.overtime_terms(&offer.id).is_none()
+            };
             let offers: Vec<Arc<Offer>> = self.offers().values().filter(lends).cloned().collect();
             let own_work = self.own_work(station.id(), &offers, &station.open);
             if own_work != station.own_work {

@@ -145,6 +145,8 @@ impl State {
             unless_empty(self.vat.image()).map(Extension::VatTables),
             unless_empty(self.slots.image()).map(Extension::SlotTables),
             unless_empty(self.dossiers.image()).map(Extension::Dossiers),
+            unless_empty(self.overtime.image()).map(Extension::OvertimeTables),
+            unless_empty(self.risks.image()).map(Extension::RiskTables),
         ];
         image
             .documents
@@ -155,13 +157,15 @@ impl State {
 
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
-        let (mut holidays, mut vat, mut slots, mut dossiers) = Default::default();
+        let (mut holidays, mut vat, mut slots, mut dossiers, mut overtime, mut risks) = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
                 Extension::VatTables(tables) => vat = tables.clone(),
                 Extension::SlotTables(tables) => slots = tables.clone(),
                 Extension::Dossiers(tables) => dossiers = tables.clone(),
+                Extension::OvertimeTables(tables) => overtime = tables.clone(),
+                Extension::RiskTables(tables) => risks = tables.clone(),
                 _ => {}
             }
         }
@@ -188,6 +192,8 @@ impl State {
             access: people::access::Tables::load(&mut image.access),
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
             dossiers: fulfilment::Dossiers::load(&mut dossiers),
+            overtime: crate::overtime::Tables::load(&mut overtime),
+            risks: learning::risks::Tables::load(&mut risks),
             parts: parts::Tables::load(&mut image.parts),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),

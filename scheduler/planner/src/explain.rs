@@ -158,7 +158,7 @@ fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Opt
             k
         ));
     }
-    Some((completes_at, booking.promise.price.total_fen()))
+    Some((completes_at, booking.promise.price.total_fen() + state.agreed_overtime_fen(booking.id)))
 }
 
 /// How long each step waits for its machine after its part is there, seconds.

@@ -4,10 +4,10 @@ use super::notes::Note;
 use super::pool::Pool;
 use super::proposal::{self, Proposal};
 use super::quote::Quoted;
-use super::repair;
+use super::{overtime, repair};
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::fulfilment::{Act, Action, Fulfil};
-use millpool_alliance::{BookingId, Caller, Command, Entry, Order, PlanFigures, PlanKind, Refusal, State};
+use millpool_alliance::{BookingId, Caller, Command, Entry, Order, Refusal, State};
 use millpool_messages::{List, msg};
 use std::collections::BTreeSet;
 
@@ -44,18 +44,12 @@ pub fn preview(state: &State, caller: &Caller, act: &Act) -> Result<State, Refus
 pub fn repaired(mut state: State, booking: BookingId) -> State {
     for id in state.lots(&booking).iter().map(|lot| lot.id) {
         let lot = state.bookings().get(&id).filter(|lot| repair::is_needed(&state, lot));
-        let Some(moves) =
-            lot.and_then(|lot| repair::moves(&state, &mut Pool::build(&state, state.now()), lot))
+        let Some(repair) =
+            lot.and_then(|lot| overtime::repair(&state, &mut Pool::build(&state, state.now()), lot))
         else {
             continue;
         };
-        let repair = Command::CommitPlan {
-            kind: PlanKind::Repair,
-            base_revision: state.revision(),
-            moves,
-            figures: PlanFigures::default(),
-        };
-        state = after(&state, &crate::operator(), repair).unwrap_or(state);
+        state = after(&state, &crate::operator(), repair.command(id, state.revision())).unwrap_or(state);
     }
     state
 }

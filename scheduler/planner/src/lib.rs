@@ -10,7 +10,7 @@
 //! - [`arrange`]: sub-lots and rush orders; [`proposal`]: their entries, and amendments; `slow`: where those searches run;
 //! - [`fulfilment`]: steps that need a search, and notes on the fulfilment rules;
 //! - [`list`]: many orders as one problem; `reserve`: placements and moves that respect the service level;
-//! - `own`: members' own orders;
+//! - `own`: members' own orders; `overtime`: buying it for a new order, or to save a promise;
 //! - [`notes`] and [`explain`]: messages for the buyer; [`open_time`]: operations against calendars;
 //! - `local_quotes`: quotes from any node's applied state; `turns`: fair scheduling of such slow work;
 //! - `handle`, `request` and `queue`: how requests reach the planner; `live` and `in_flight`: its state.
@@ -27,6 +27,8 @@ pub mod lost_hours;
 pub mod notes;
 pub mod open_time;
 pub mod optimise;
+#[doc(hidden)]
+pub mod overtime;
 #[doc(hidden)]
 pub mod own;
 pub mod pool;

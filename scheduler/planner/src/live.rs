@@ -1,6 +1,7 @@
 //! The live state: the applied state plus in-flight proposals, and the pool derived from it.
 
-use super::arrange::one_lot;
+use super::arrange::{self, Fit, one_lot};
+use super::overtime;
 use super::pool::Pool;
 use super::quote::{self, Quoted};
 use super::reachable::{check_untouched, takes};
@@ -112,10 +113,11 @@ impl Live {
                 }
             }
         }
-        let is_repair = matches!(entry.command, Command::CommitPlan { kind: PlanKind::Repair, .. });
+        let is_repair =
+            matches!(entry.command.without_overtime(), Command::CommitPlan { kind: PlanKind::Repair, .. });
         let takes_room = is_repair
             || matches!(
-                entry.command,
+                entry.command.without_overtime(),
                 Command::Book { .. } | Command::Arrange { change: Change::Book { .. }, .. }
             );
         if outcome.changes.plan && !takes_room {
@@ -137,7 +139,7 @@ impl Live {
         entry: Entry,
         disconnected: &BTreeSet<PlantId>,
     ) -> Result<Entry, Refusal> {
-        match &entry.command {
+        match entry.command.without_overtime() {
             Command::Arrange { change: Change::Book { hold_s, .. }, layout } => {
                 self.check_layout(&entry, *hold_s, layout, disconnected)?
             }
@@ -260,17 +262,35 @@ impl Live {
         }
         wanted.order.check(now)?;
         within("hold_s", wanted.hold_s, 0, HOLD_MAX_S)?;
-        let best = quote::best(&self.state.as_of(confirmed_at), self.pool(), &wanted.order, &wanted.terms)
-            .map_err(|refusal| after_hold(refusal, wanted.hold_s))?;
-        if write.on_time_only
-            && best.completes_at > quote::on_time_by(View::of(&self.state), &wanted.order, &wanted.terms)
-        {
-            return Err(Refusal::new(
-                Reason::LaterThanTerms,
-                msg!("late-as-one-lot", "as one lot it is later than its due date"),
-            ));
+        let (state, BookingRequest { order, terms, .. }) = (self.state.as_of(confirmed_at), wanted);
+        let best = quote::best(&state, self.pool(), order, terms)
+            .map_err(|refusal| after_hold(refusal, wanted.hold_s));
+        // The slow path comes before overtime, because moving other work costs the buyer nothing.
+        match &best {
+            Ok(best)
+                if write.on_time_only
+                    && best.completes_at > quote::on_time_by(View::of(&state), order, terms) =>
+            {
+                return Err(Refusal::new(
+                    Reason::LaterThanTerms,
+                    msg!("late-as-one-lot", "as one lot it is later than its due date"),
+                ));
+            }
+            Err(refusal) if write.on_time_only && arrange::may_overcome(refusal) => {
+                return Err(refusal.clone());
+            }
+            _ => {}
         }
-        self.accept(write.entry(at, wanted.at(best.seats)))
+        let rival =
+            best.as_ref().ok().filter(|_| state.has_overtime()).map(|best| Fit::of(order, best.clone()));
+        if let Some(found) = overtime::booking(&state, self.pool(), order, terms, rival.as_ref()) {
+            let booked =
+                self.accept(write.entry(at, wanted.at(found.option.seats).with_overtime(found.claims)));
+            if booked.is_ok() || best.is_err() {
+                return booked;
+            }
+        }
+        self.accept(write.entry(at, wanted.at(best?.seats)))
     }
 
     pub(super) fn plan_entry(
@@ -310,7 +330,8 @@ impl Live {
     fn repair(&mut self, booking: &Booking, at: i64, disconnected: &BTreeSet<PlantId>) -> Option<Entry> {
         let state = self.state.as_of(at).without_word_of(disconnected);
         let mut excess_fen = None;
-        let Some(moves) = repair::moves_within_limit(View::of(&state), self.pool(), booking, &mut excess_fen)
+        let Some(repair) =
+            overtime::repair_within_limit(View::of(&state), self.pool(), booking, &mut excess_fen)
         else {
             // The buyer is told, and decides.
             let unplaced = Some(Unplaced { lot: booking.id, extra_fen: excess_fen.unwrap_or(0) })
@@ -318,7 +339,8 @@ impl Live {
             let command = Command::Fulfil(Box::new(Fulfil::Unplaced(unplaced)));
             return Some(Entry { at, caller: crate::operator(), request: None, command });
         };
-        Some(self.plan_entry(PlanKind::Repair, moves, PlanFigures::default(), at))
+        let command = repair.command(booking.id, self.state.revision());
+        Some(Entry { at, caller: crate::operator(), request: None, command })
     }
 
     /// Whether a repair may help any booking. It scans all open bookings, but only after time was freed or the retry interval

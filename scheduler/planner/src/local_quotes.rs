@@ -5,8 +5,9 @@
 //! pool and half of the cores.
 
 use super::failure::Failure;
+use super::overtime::{self, Purchase};
 use super::pool::Pool;
-use super::quote::{self, Quoted};
+use super::quote::{self, Candidate, Quoted};
 use super::turns::{Turns, Work};
 use crate::clock::Clock;
 use crate::consensus::View;
@@ -43,28 +44,47 @@ impl Quotes {
         newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
         order: Order,
     ) -> Result<Found, Failure> {
-        let (work, pool) = match quote::is_long(&order) {
+        let ((work, pool), clock) = (self.queue_of(&order), self.clock);
+        let quoted = move |state: &State, pool: &Pool| quote::quoted(state, pool, &order, clock.now_s());
+        self.turns.run(work, caller, move || search(&pool, newest, quoted)).await
+    }
+
+    /// What overtime adds to the `plain` options of a valid order.
+    #[doc(hidden)]
+    pub async fn overtime(
+        &self,
+        caller: Caller,
+        newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
+        order: Order,
+        plain: Vec<Candidate>,
+    ) -> Result<Vec<Purchase>, Failure> {
+        let ((work, pool), clock) = (self.queue_of(&order), self.clock);
+        let options = move |state: &State, pool: &Pool| {
+            overtime::options(&state.as_of(clock.now_s()), pool, &order, &plain)
+        };
+        self.turns.run(work, caller, move || search(&pool, newest, options).1).await
+    }
+
+    fn queue_of(&self, order: &Order) -> (Work, Arc<RwLock<Option<Pool>>>) {
+        match quote::is_long(order) {
             true => (Work::LongQuote, self.pool_of_long.clone()),
             false => (Work::Quote, self.pool.clone()),
-        };
-        let clock = self.clock;
-        self.turns.run(work, caller, move || search(&pool, newest, &order, clock.now_s())).await
+        }
     }
 }
 
 /// Searches under the read lock if the pool is current, and else updates it first. If the state keeps changing, it searches
 /// under the write lock.
-fn search(
+fn search<T>(
     pool: &RwLock<Option<Pool>>,
     newest: impl Fn() -> Arc<View<Replica>>,
-    order: &Order,
-    now: i64,
-) -> Found {
+    find: impl FnOnce(&State, &Pool) -> T,
+) -> (Arc<View<Replica>>, T) {
     for _ in 0..TRIES {
         let kept = pool.read().unwrap_or_else(PoisonError::into_inner);
         let view = newest();
         if let Some(pool) = kept.as_ref().filter(|pool| pool.is_of(&view.state.0)) {
-            let quoted = quote::quoted(&view.state.0, pool, order, now);
+            let quoted = find(&view.state.0, pool);
             return (view, quoted);
         }
         drop(kept);
@@ -73,7 +93,7 @@ fn search(
     }
     let mut kept = pool.write().unwrap_or_else(PoisonError::into_inner);
     let view = newest();
-    let quoted = quote::quoted(&view.state.0, update(&mut kept, &view.state.0), order, now);
+    let quoted = find(&view.state.0, update(&mut kept, &view.state.0));
     (view, quoted)
 }
 

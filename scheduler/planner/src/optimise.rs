@@ -6,6 +6,7 @@ mod exact;
 mod export;
 mod groups;
 mod optimiser;
+mod overtime;
 mod penalty;
 mod pending;
 mod proofs;
@@ -77,7 +78,9 @@ impl Problem {
     }
 
     fn if_movable(state: View<'_>) -> Option<Problem> {
-        Some(Problem::build(state)).filter(|problem| problem.movable() > 0)
+        let may_leave_overtime =
+            || state.open_bookings().any(|lot| overtime::loose_calls(state, lot).next().is_some());
+        Some(Problem::build(state)).filter(|problem| problem.movable() > 0 || may_leave_overtime())
     }
 
     fn build(state: View<'_>) -> Problem {

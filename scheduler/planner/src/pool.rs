@@ -7,6 +7,7 @@
 mod agreements;
 mod jobs;
 mod notice;
+mod overtime;
 mod own;
 #[cfg(test)]
 mod own_work_tests;
@@ -22,7 +23,7 @@ use millpool_alliance::own::Held;
 use millpool_alliance::pieces::Pieces;
 use millpool_alliance::registry::{Machine, MachineClass};
 use millpool_alliance::window::{ceil_tick, floor_tick};
-use millpool_alliance::{MachineId, Order, PlantId, State, TICK_S, Windows, price};
+use millpool_alliance::{BookingId, MachineId, Move, Order, PlantId, State, TICK_S, Window, Windows, price};
 use millpool_solver as solver;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasherDefault;
@@ -51,6 +52,8 @@ pub struct Pool {
     opened: Vec<Option<(Windows, Windows, i64)>>,
     /// By machine: its plant's own steps.
     own: Vec<Option<Arc<[Held]>>>,
+    /// By machine: the overtime that was bought.
+    calls: Vec<Vec<Window>>,
     /// Own steps from this time on count at their latest places.
     cut: i64,
     /// Machines on which only the own steps that have started by a time count.
@@ -110,6 +113,7 @@ impl Pool {
             assumed_power_w: stations.iter().map(|s| state.policy().assumed_power_w(&s.machine)).collect(),
             opened: vec![None; stations.len()],
             own: stations.iter().map(|s| state.own_line(s).cloned()).collect(),
+            calls: stations.iter().map(|s| overtime::calls(state, s)).collect(),
             cut: state.own_cut(),
             yielding: BTreeMap::new(),
             stations,
@@ -134,6 +138,7 @@ impl Pool {
     pub(crate) fn reload(&mut self, state: View<'_>, machine: &MachineId) {
         if let (Some(&m), Some(station)) = (self.index.get(machine), state.stations().get(machine)) {
             self.own[m] = state.own_line(station).cloned();
+            self.calls[m] = overtime::calls(state, station);
             self.replace(m, station.clone());
         }
     }
@@ -163,6 +168,7 @@ impl Pool {
         for (m, station) in state.stations().values().enumerate() {
             if !self.is_current(state, m, station) {
                 self.own[m] = state.own_line(station).cloned();
+                self.calls[m] = overtime::calls(state, station);
                 self.replace(m, station.clone());
             }
         }
@@ -190,6 +196,7 @@ impl Pool {
         // Work in progress may end within a minute, but new work starts on a whole one.
         let from = started.iter().map(|o| ceil_tick(o.end)).fold(self.from, i64::max);
         let (open, own_work) = self.open_and_teardowns(m);
+        let open = self.without_spare_overtime(m, open);
         let opened = Some((open.clone(), own_work.clone(), from));
         if self.opened[m] != opened {
             let windows = open.between(from, i64::MAX);
@@ -287,6 +294,12 @@ impl Pool {
     pub fn seats(&self, placement: &solver::Placement) -> Vec<(MachineId, i64)> {
         let seat = |s: &solver::Step| (self.machine(s.machine).clone(), self.second(s.start));
         placement.steps.iter().map(seat).collect()
+    }
+
+    /// The moves of a lot's operations from index `from` on to a placement.
+    pub(crate) fn moves(&self, booking: BookingId, from: usize, placement: &solver::Placement) -> Vec<Move> {
+        let seats = (from as u32..).zip(self.seats(placement));
+        seats.map(|(operation, (machine, start))| Move { booking, operation, machine, start }).collect()
     }
 }
 

@@ -47,7 +47,11 @@ impl Candidate {
         self.forecast_in(View::of(state), order)
     }
 
-    fn forecast_in(&self, state: View<'_>, order: &Order) -> Forecast {
+    pub(crate) fn forecast_in(&self, state: View<'_>, order: &Order) -> Forecast {
+        state.forecast_order(order, &self.places())
+    }
+
+    pub(crate) fn places(&self) -> Vec<Place> {
         let times = self.ends.iter().zip(&self.changeovers_s);
         let places = self.seats.iter().cloned().zip(times);
         let places = places.map(|((machine, start), (&end, &changeover_s))| Place {
@@ -56,7 +60,7 @@ impl Candidate {
             end,
             changeover_s,
         });
-        state.forecast_order(order, &places.collect::<Vec<_>>())
+        places.collect()
     }
 
     /// The option that would result in these lots.
@@ -324,7 +328,7 @@ fn priced(state: View<'_>, pool: &Pool, order: &Order, ways: Vec<Way>) -> Result
     ways.into_iter().map(|way| candidate(state, pool, order, way)).collect()
 }
 
-fn candidate(
+pub(crate) fn candidate(
     state: View<'_>,
     pool: &Pool,
     order: &Order,

@@ -26,7 +26,7 @@ pub const LESS_LATE_S: i64 = 3600;
 /// No other work gives way to a booking that is within this of the service level, basis points.
 const TOLERATED_BP: u32 = 200;
 
-/// Whether a booking is at risk or has a stranded step, and still has a step that can move.
+/// Whether a booking is at risk or has a stranded step, and still has a step that can move or may get overtime.
 pub fn is_needed(state: &State, booking: &Booking) -> bool {
     needs_repair(View::of(state), booking)
 }
@@ -34,6 +34,7 @@ pub fn is_needed(state: &State, booking: &Booking) -> bool {
 fn needs_repair(state: View<'_>, booking: &Booking) -> bool {
     let can_move = !booking.order.is_slot() && booking.steps.last().is_some_and(|s| s.is_planned());
     can_move && (booking.at_risk() || booking.steps.iter().any(|step| is_stranded(state, booking, step)))
+        || state.rescue_budget_fen(booking).is_some()
 }
 
 /// The bookings that a repair may help, the most urgent promise first.
@@ -46,7 +47,7 @@ pub fn backlog(state: &State) -> Vec<BookingId> {
 }
 
 /// Whether a step is past its planned start without having started.
-fn is_due(state: View<'_>, step: &Step) -> bool {
+pub(super) fn is_due(state: View<'_>, step: &Step) -> bool {
     step.is_planned() && step.place.as_ref().is_some_and(|place| place.start <= state.now())
 }
 
@@ -196,7 +197,7 @@ fn ahead_of_others(
 }
 
 /// Whether the buyer has agreed to a new date, which the repair will set.
-fn awaits_promise(state: View<'_>, booking: &Booking) -> bool {
+pub(super) fn awaits_promise(state: View<'_>, booking: &Booking) -> bool {
     let lot =
         state.traveller(booking.id).and_then(|traveller| traveller.lots.get(usize::from(booking.id.lot())));
     lot.is_some_and(|lot| lot.repromise_by != 0)
@@ -219,7 +220,12 @@ fn moves_of(
 }
 
 /// Takes those of `steps` that are planned out of the pool, so that they can be placed together.
-fn lift(state: View<'_>, pool: &mut Pool, booking: &Booking, steps: Range<usize>) -> BTreeSet<MachineId> {
+pub(super) fn lift(
+    state: View<'_>,
+    pool: &mut Pool,
+    booking: &Booking,
+    steps: Range<usize>,
+) -> BTreeSet<MachineId> {
     let mut lifted: BTreeMap<MachineId, Station> = BTreeMap::new();
     for k in steps {
         let step = &booking.steps[k];
@@ -239,7 +245,12 @@ fn lift(state: View<'_>, pool: &mut Pool, booking: &Booking, steps: Range<usize>
 }
 
 /// Some steps of a booking as a job that may go anywhere.
-fn job_of(state: View<'_>, pool: &Pool, booking: &Booking, steps: Range<usize>) -> Option<solver::Job> {
+pub(super) fn job_of(
+    state: View<'_>,
+    pool: &Pool,
+    booking: &Booking,
+    steps: Range<usize>,
+) -> Option<solver::Job> {
     let from = steps.start;
     let mut bare = booking.clone();
     for step in bare.steps[steps.clone()].iter_mut().filter(|step| step.is_planned()) {
@@ -277,12 +288,7 @@ fn place(
     // A stranded step counts as displaced.
     let stands = booking.steps[from..].iter().all(|s| s.place.is_some() && !is_stranded(state, booking, s));
     job.budget = pool.budget_from(state, booking, from).filter(|_| stands);
-    let moves = |placement: &solver::Placement| -> Vec<Move> {
-        let seats = (from as u32..).zip(pool.seats(placement));
-        seats
-            .map(|(operation, (machine, start))| Move { booking: booking.id, operation, machine, start })
-            .collect()
-    };
+    let moves = |placement: &solver::Placement| pool.moves(booking.id, from, placement);
     let is_tracked = state.traveller(booking.id).is_some();
     let mut search = |job: &solver::Job, room: i64| {
         let front = |job: &solver::Job| {

@@ -116,7 +116,7 @@ pub(crate) fn choose(
             if found.is_empty() && !rank.is_promised_late && rank.fen == placement.charge {
                 return Some(placement);
             }
-            by = placement.completion - 1 - (placement.completion - job.release) / 8;
+            by = sooner_than(&placement, job);
             found.push((rank, placement));
         }
     }
@@ -124,6 +124,11 @@ pub(crate) fn choose(
         found.extend(rooms(state).filter_map(|room| search(room, job.deadline, Aim::Soonest)).map(judge));
     }
     found.into_iter().min_by_key(|(rank, _)| *rank).map(|(_, placement)| placement)
+}
+
+/// The deadline for the next search, an eighth of the lead time before a placement ends.
+pub(crate) fn sooner_than(placement: &Placement, job: &Job) -> solver::Tick {
+    placement.completion - 1 - (placement.completion - job.release) / 8
 }
 
 pub(crate) fn rank(
@@ -134,17 +139,29 @@ pub(crate) fn rank(
     aim: Aim,
     placement: &Placement,
 ) -> Rank {
+    let grams = if aim == Aim::Greenest { placement.carbon } else { 0 };
+    rank_places(state, order, terms, &places(pool, &placement.steps), placement.charge, grams)
+}
+
+/// The rank of an order's places, at a price and with the emissions that count.
+pub(crate) fn rank_places(
+    state: View<'_>,
+    order: &Order,
+    terms: &Terms,
+    places: &[Place],
+    price_fen: i64,
+    grams: i64,
+) -> Rank {
     let (target, limit) = (target(order, terms), limit(order, terms));
-    let places = places(pool, &placement.steps);
-    let (forecast, harm_bp) = (state.forecast_order(order, &places), state.harm_bp(&places, None));
+    let (forecast, harm_bp) = (state.forecast_order(order, places), state.harm_bp(places, None));
     let tardiness_fen =
         (forecast.safe_at.min(limit) - target).max(0) / TICK_S * state.policy().tardiness_fen_per_minute;
     Rank {
         confidence_bp: Reverse(forecast.confidence_bp(limit)),
         is_promised_late: forecast.safe_at > target,
         is_planned_late: forecast.planned_at > target,
-        grams: if forecast.planned_at > target || aim != Aim::Greenest { 0 } else { placement.carbon },
-        fen: placement.charge + tardiness_fen + risk_fen(state, harm_bp) / 2,
+        grams: if forecast.planned_at > target { 0 } else { grams },
+        fen: price_fen + tardiness_fen + risk_fen(state, harm_bp) / 2,
         safe_at: forecast.safe_at,
     }
 }
@@ -153,12 +170,12 @@ pub(crate) fn rank(
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Rank {
     confidence_bp: Reverse<u32>,
-    is_promised_late: bool,
+    pub(crate) is_promised_late: bool,
     is_planned_late: bool,
     grams: i64,
     /// Price, promised tardiness and the risk to other promises. That counts half, because this buyer pays for avoiding it.
     fen: i64,
-    safe_at: i64,
+    pub(crate) safe_at: i64,
 }
 
 /// What a loss of confidence below the service level weighs against cost, fen.
@@ -191,13 +208,17 @@ fn place_at(
 
 /// The forecast for the new lots of a layout. Their changeovers are estimates if other work moves.
 pub(crate) fn of_layout(state: View<'_>, order: &Order, layout: &Layout) -> Forecast {
+    state.forecast_order(order, &places_of_layout(state, order, layout))
+}
+
+pub(crate) fn places_of_layout(state: View<'_>, order: &Order, layout: &Layout) -> Vec<Place> {
     let places = layout.lots.iter().flat_map(|lot| {
         lot.placement
             .iter()
             .enumerate()
             .filter_map(move |(k, seat)| place_at(state, order, k, lot.quantity, seat))
     });
-    state.forecast_order(order, &places.collect::<Vec<_>>())
+    places.collect()
 }
 
 /// The confidence in a lot's promise if its operations from index `from` on had these steps, basis points.

@@ -5,12 +5,15 @@ use super::arrange;
 use super::failure::Failure;
 use super::handle::Handle;
 use super::notes;
+use super::overtime;
+use super::pool::Pool;
 use super::proposal::{self, Proposal};
 use super::quote::Quoted;
 use super::request::{BookingRequest, Intent};
 use super::turns::Work;
 use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
+use millpool_alliance::overtime::Claim;
 use millpool_alliance::{Command, Order, Outcome, Reason, Refusal, State};
 use std::sync::Arc;
 
@@ -24,6 +27,19 @@ type Response = Result<Arc<Outcome>, Failure>;
 fn is_stale(answer: &Response) -> bool {
     let is_conflict = |reason| matches!(reason, Reason::PlacementConflict | Reason::PromiseWorsened);
     matches!(answer, Err(Failure::Refused(refusal)) if is_conflict(refusal.reason))
+}
+
+fn is_overtime_better(state: &State, wanted: &BookingRequest, fit: &arrange::Fit) -> bool {
+    let confirmed = state.as_of(state.now() + wanted.hold_s);
+    state.has_overtime()
+        && overtime::booking(
+            &confirmed,
+            &Pool::build(state, state.now()),
+            &wanted.order,
+            &wanted.terms,
+            Some(fit),
+        )
+        .is_some()
 }
 
 impl Handle {
@@ -41,6 +57,23 @@ impl Handle {
         }
     }
 
+    /// Books a quoted option with its overtime if that is still on offer, else like [`Handle::book`].
+    #[doc(hidden)]
+    pub async fn book_overtime(
+        &self,
+        caller: Caller,
+        request: Option<Request>,
+        mut booking: BookingRequest,
+        claims: Vec<Claim>,
+    ) -> Response {
+        let seats = booking.quoted.take().unwrap_or_default();
+        let command = booking.at(seats).with_overtime(claims);
+        match self.put(caller.clone(), request.clone(), Intent::Do(Box::new(command))).await {
+            Err(Failure::Refused(_)) => self.book(caller, request, booking).await,
+            answer => self.conclude(caller, request, answer).await,
+        }
+    }
+
     async fn put_layout(
         &self,
         caller: &Caller,
@@ -53,7 +86,7 @@ impl Handle {
     }
 
     /// Books an order that is late or refused as one lot. If the search finds nothing better, or cannot run because too many
-    /// wait for it, the order is booked late or refused after all.
+    /// wait for it, the order gets overtime, or is booked late or refused after all.
     pub(super) async fn book_late(
         &self,
         caller: &Caller,
@@ -64,10 +97,19 @@ impl Handle {
         for ahead_s in AHEAD_S {
             let state = self.state(Some(caller.clone()), ahead_s).await?;
             let (buyer, wanted) = (caller.clone(), booking.clone());
-            let search = move || proposal::booking(&state, &buyer, &wanted);
-            let Ok(searched) = self.turns.run(Work::LongQuote, caller.clone(), search).await else { break };
-            advice = searched.advice;
-            let Some(fit) = searched.fit.ok().filter(|fit| !fit.is_plain()) else { break };
+            let search = move || {
+                let searched = proposal::booking(&state, &buyer, &wanted);
+                let fit = searched
+                    .fit
+                    .ok()
+                    .filter(|fit| !fit.is_plain() && !is_overtime_better(&state, &wanted, fit));
+                (fit, searched.advice)
+            };
+            let Ok((fit, note)) = self.turns.run(Work::LongQuote, caller.clone(), search).await else {
+                break;
+            };
+            advice = note;
+            let Some(fit) = fit else { break };
             let answer = self.put_layout(caller, request, &booking, fit.layout).await;
             if !is_stale(&answer) {
                 return answer;

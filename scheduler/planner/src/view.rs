@@ -10,6 +10,7 @@ use millpool_alliance::forecast::Forecast;
 use millpool_alliance::fulfilment::{Rules, Stop, Traveller};
 use millpool_alliance::learning::{MeasuredTimes, Series, SeriesKind};
 use millpool_alliance::line::Station;
+use millpool_alliance::overtime::{Call, Claim, Period};
 use millpool_alliance::own::{Edit, Held, OwnChange, OwnPlan};
 use millpool_alliance::price::{Carbon, Price, Trip};
 use millpool_alliance::registry::{Machine, Plant, Policy};
@@ -83,6 +84,15 @@ impl<'a> View<'a> {
         fn time_series(kind: SeriesKind, owner: &str) -> Option<&'a Series>;
         fn measured_times(buyer: &PrincipalId, part: &str, k: usize, stated: &Operation) -> Option<MeasuredTimes>;
 
+        // Overtime.
+        fn has_overtime() -> bool;
+        fn available_overtime(station: &Station, until: i64) -> Vec<Period>;
+        fn overtime_for(used: &Claim) -> Option<Period>;
+        fn overtime_calls(machine: &MachineId, after: i64) -> Vec<&'a Call>;
+        fn overtime_of(lot: BookingId) -> &'a [Call];
+        fn agreed_overtime_fen(lot: BookingId) -> i64;
+        fn rescue_budget_fen(lot: &Booking) -> Option<i64>;
+
         // Plants' own orders.
         fn own_plan(member: &MemberId) -> Option<OwnPlan<'a>>;
         fn own_line(station: &Station) -> Option<&'a Arc<[Held]>>;
@@ -149,10 +159,24 @@ impl<'a> View<'a> {
     /// A copy in which these moves are committed.
     pub(crate) fn after_moves(self, kind: PlanKind, moves: &[Move]) -> Result<(Scratch, Outcome), Refusal> {
         let (base_revision, figures) = (self.revision(), PlanFigures::default());
-        let command = Command::CommitPlan { kind, base_revision, moves: moves.to_vec(), figures };
+        self.after_plan(Command::CommitPlan { kind, base_revision, moves: moves.to_vec(), figures })
+    }
+
+    /// The same for a whole command of the planner.
+    pub(crate) fn after_plan(self, command: Command) -> Result<(Scratch, Outcome), Refusal> {
         let mut after = self.0.clone();
-        let outcome = after.attempt(base_revision + 1, &self.entry(command))?;
+        let outcome = after.attempt(self.revision() + 1, &self.entry(command))?;
         Ok((Scratch(after), outcome))
+    }
+
+    /// A copy in which this overtime is open, for forecasts.
+    pub(crate) fn with_open_overtime(self, claims: &[Claim]) -> Scratch {
+        Scratch(self.0.with_open_overtime(claims))
+    }
+
+    /// A copy in which a lot's running work has this overtime.
+    pub(crate) fn with_rescue(self, lot: BookingId, claims: &[Claim]) -> Result<Scratch, Refusal> {
+        self.0.with_rescue(lot, claims).map(Scratch)
     }
 }
 

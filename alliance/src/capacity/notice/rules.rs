@@ -24,6 +24,7 @@ impl State {
         let place = self.booking(id)?.steps.get(operation).and_then(|step| step.place.as_ref());
         let Some(Place { machine, start, end, .. }) = place else { return Ok(()) };
         let (station, window) = (self.station(machine)?, Window::new(*start, *end));
+        self.check_others_overtime(*id, machine, window)?;
         match station.too_soon(self.now).find(|soon| soon.overlaps(&window)) {
             None => Ok(()),
             Some(soon) => Err(Refusal::new(

@@ -59,6 +59,7 @@ impl State {
                 let machine = Machine { id: id.clone(), plant: import.plant.clone(), ..row.machine.clone() };
                 let mut outcome = self.import_machine(caller, machine)?;
                 if let Some(offer) = offer {
+                    self.overtime.set_terms(&offer.id, None);
                     self.store_offer(offer);
                     relent.insert(id.clone());
                     if outcome == Imported::Unchanged {
@@ -127,7 +128,9 @@ impl State {
             self.check_offer_count(machine)?;
         }
         // Importing must not lend time again that the owner has taken out of one of the machine's offers.
-        let others = self.offers().values().filter(|o: &&Arc<Offer>| o.machine == *machine && !o.withdrawn);
+        let others = self.offers().values().filter(|o: &&Arc<Offer>| {
+            o.machine == *machine && !o.withdrawn && self.overtime_terms(&o.id).is_none()
+        });
         let except: BTreeSet<_> = others.flat_map(|o| &o.except).filter(|w| w.end > self.now).collect();
         within(
             "exceptions of the machine's offers (count)",

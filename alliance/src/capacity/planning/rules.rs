@@ -11,6 +11,7 @@ use crate::capacity::offer::{self, Offer, STANDING_REACH_S};
 use crate::capacity::zone::ZoneOffsets;
 use crate::command::{Caller, Disturbed, Reply};
 use crate::orders::booking::DisturbanceKind;
+use crate::overtime::OvertimeTerms;
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::totals::DAY_S;
 use crate::state::State;
@@ -63,7 +64,7 @@ impl State {
     pub(crate) fn plan(&mut self, caller: &Caller, command: Planning) -> Result<Reply, Refusal> {
         self.require_format(Format::V16, "a calendar, block, machine import or standing offer")?;
         let planned = match command {
-            Planning::Lend { offer, zone } => return self.lend(caller, offer, &zone),
+            Planning::Lend { offer, zone } => return self.lend(caller, offer, &zone, None),
             Planning::PutCalendar { calendar, expected_revision, zone, accept_disturbance } => {
                 self.put_calendar(caller, calendar, expected_revision, &zone)?.accepted(accept_disturbance)?
             }
@@ -90,7 +91,13 @@ impl State {
         Ok(self.calendar(plant))
     }
 
-    fn lend(&mut self, caller: &Caller, mut offer: Offer, zone: &ZoneOffsets) -> Result<Reply, Refusal> {
+    pub(crate) fn lend(
+        &mut self,
+        caller: &Caller,
+        mut offer: Offer,
+        zone: &ZoneOffsets,
+        overtime: Option<OvertimeTerms>,
+    ) -> Result<Reply, Refusal> {
         offer.check()?;
         let plant = self.station(&offer.machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "offer.machine_id", &offer.machine)?;
@@ -103,7 +110,7 @@ impl State {
             within("offer.from_s", offer.from, 0, LATEST)?;
         }
         offer.recalculate(0, &calendar, zone)?;
-        self.add_offer(caller, offer)
+        self.add_offer(caller, offer, overtime)
     }
 
     fn put_calendar(

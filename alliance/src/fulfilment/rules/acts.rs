@@ -4,7 +4,7 @@ use super::access::Denial;
 use super::*;
 use crate::base::stored_text::dashed;
 use crate::orders::arrange::Layout;
-use crate::orders::details::{DRAWING_BYTES_MAX, Drawing, check_drawing_name};
+use crate::orders::details::{DRAWING_BYTES_MAX, Drawing, check_drawing_name_in};
 
 const TEXT_LENGTH_MAX: usize = 500;
 const FILES_MAX: i64 = 6;
@@ -16,10 +16,15 @@ const MESSAGE_BYTES_MAX: usize = 16 << 20;
 impl Act {
     /// Refuses text and files that are missing or break a limit.
     pub fn check(&self) -> Result<(), Refusal> {
+        self.check_in(Format::V18)
+    }
+
+    fn check_in(&self, format: Format) -> Result<(), Refusal> {
         use Action::*;
         let needs_text = matches!(self.action, DeclineJob | RejectFirstArticle | RejectParts | Object)
             || self.action == Message && self.files.is_empty();
         check_words(
+            format,
             &self.text,
             needs_text,
             &self.files,
@@ -30,6 +35,7 @@ impl Act {
 
 /// Refuses a step's text and files if they are missing or break a limit.
 pub(super) fn check_words(
+    format: Format,
     text: &str,
     needs_text: bool,
     files: &[Drawing],
@@ -38,7 +44,7 @@ pub(super) fn check_words(
     lines("text", text, needs_text.into(), TEXT_LENGTH_MAX)?;
     within("files (count)", files.len() as i64, needs_file.into(), FILES_MAX)?;
     for (index, file) in files.iter().enumerate() {
-        check_drawing_name(&format!("files[{index}].name"), &file.name)?;
+        check_drawing_name_in(format, &format!("files[{index}].name"), &file.name)?;
         within(
             format_args!("files[{index}].bytes"),
             file.bytes.try_into().unwrap_or(i64::MAX),
@@ -64,7 +70,7 @@ impl State {
             state.permit(t, party, act.action, subject)
         };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, _, subject| {
-            act.check()?;
+            act.check_in(state.format)?;
             state
                 .take_fair_step(t, subject, act, layout)
                 .unwrap_or_else(|| state.take_step(t, subject, act, layout))

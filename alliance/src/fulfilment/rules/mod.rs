@@ -4,6 +4,7 @@
 mod access;
 mod acts;
 mod amendments;
+mod blame;
 mod companies;
 mod counters;
 mod fair;

@@ -17,9 +17,10 @@ use std::sync::Arc;
 const FREE_SHIFT_S: i64 = 3600;
 
 impl State {
-    /// What a buyer would pay for cancelling a booking now.
+    /// What a buyer would pay for cancelling a booking now, with the premium for firm overtime.
     pub fn cancellation_fee_fen(&self, id: &BookingId) -> i64 {
-        self.cancelled_slots(id).iter().map(|slot| slot.left.gross_fen).sum()
+        self.cancelled_slots(id).iter().map(|slot| slot.left.gross_fen).sum::<i64>()
+            + self.firm_overtime_fen(*id)
     }
 
     /// The slots that a cancellation now would be charged for, without their entries.

@@ -11,6 +11,7 @@ use crate::orders::booking::{Booking, Progress, Status};
 use crate::orders::lots::Whole;
 use crate::orders::price::{self, div_up};
 use crate::orders::retention::FORGOTTEN_MAX;
+use crate::overtime::Payer;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
@@ -167,7 +168,11 @@ impl State {
         self.settle_delay(whole, &mut bill);
 
         let is_open = lots.iter().any(|lot| lot.is_open());
-        bill.committed_fen = if is_open { bill.promise.price_fen - bill.charged_fen() } else { 0 };
+        let unpaid =
+            self.overtime_of(*id).iter().filter(|call| call.payer == Payer::Buyer && !call.is_settled);
+        let overtime_fen: i64 = unpaid.map(|call| call.fen).sum();
+        bill.committed_fen =
+            if is_open { bill.promise.price_fen + overtime_fen - bill.charged_fen() } else { 0 };
         bill.final_at = match bill.final_at {
             _ if is_open || whole.shortfall().is_ok() || self.ask_awaits_acceptance(*id) => 0,
             0 => self.now + CORRECTABLE_S,

@@ -6,6 +6,7 @@ use crate::base::id::{BookingId, MemberId};
 use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
+use crate::overtime::{Call, Payer};
 use crate::state::State;
 
 /// The net amounts of a finished operation.
@@ -88,6 +89,32 @@ impl State {
     pub(crate) fn charge_one_off(&mut self, lot: &Booking, operation: u32, member: MemberId, fen: i64) {
         let item = Item { member: Some(member), ..item_of(Kind::OneOffCost, lot, operation as usize, None) };
         self.charge(item.clone(), item.payee(), lot.split(fen));
+    }
+
+    /// Pays a plant its premium. The released kinds cannot grow, so a buyer's is a one-off cost and any other is compensation.
+    pub(crate) fn post_overtime(&mut self, lot: &Booking, call: &Call) {
+        let Some(owner) = self.owner_of(&call.machine).filter(|_| call.fen > 0) else { return };
+        let (minutes, operation) = (call.window.length() / 60, call.operation);
+        let note = match (&call.payer, call.is_rescue) {
+            (Payer::Buyer, _) => format!("加班费 {minutes} 分钟 Overtime premium, {minutes} min"),
+            (_, true) => {
+                format!("加班费 {minutes} 分钟（赶回交期） Overtime to keep the promise, {minutes} min")
+            }
+            (_, false) => format!(
+                "加班费 {minutes} 分钟（已排班未使用） Firm overtime that the work missed, {minutes} min"
+            ),
+        };
+        let payer = match &call.payer {
+            Payer::Member(member) => Account::Member(member.clone()),
+            Payer::Alliance => Account::Fee,
+            Payer::Buyer => {
+                let item = Item { note, ..item_of(Kind::OneOffCost, lot, operation as usize, Some(&owner)) };
+                self.charge(item.clone(), item.payee(), lot.split(call.fen));
+                return;
+            }
+        };
+        let (payee, fen) = (Account::Member(owner.member), lot.net_pay_fen(call.fen));
+        self.pay_out_for(lot, Payout { kind: Kind::Compensation, operation, payer, payee, fen }, note);
     }
 
     /// Changes an operation's price by an agreed amount. If it is finished, it is charged again.

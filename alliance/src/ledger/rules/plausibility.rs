@@ -21,6 +21,8 @@ const CLASS_FACTOR: i64 = 8;
 const ADVANCE_MAX_FEN: i64 = 10_000_000;
 /// The oldest unquestioned value date, days.
 const VALUE_DATE_DAYS: i64 = 180;
+/// Usual premiums for overtime, basis points. Chinese labour law pays 50, 100 and 200 % more for evenings, rest days and holidays.
+const PREMIUMS_BP: RangeInclusive<u32> = 500..=20_000;
 /// The rates of VAT in China, basis points.
 const VAT_RATES_BP: [u32; 7] = [0, 100, 300, 500, 600, 900, 1300];
 
@@ -54,6 +56,17 @@ fn question_rate(field: &str, fen: i64, old: Option<i64>, median: Option<i64>) -
 }
 
 impl State {
+    /// Questions a premium for overtime.
+    #[doc(hidden)]
+    pub fn question_premium(bp: u32) -> Result<(), Refusal> {
+        if PREMIUMS_BP.contains(&bp) {
+            return Ok(());
+        }
+        let (low, high) = PREMIUMS_BP.into_inner();
+        let accepted = msg!("accepted-if-confirmed-premium", "{low} to {high} basis points, or this premium if you confirm it", low, high; bp);
+        question("offer.overtime.premium_bp", bp, accepted)
+    }
+
     /// Questions a machine's new rates. What the state machine refuses anyway is left to it.
     pub fn question_rates(&self, caller: &Caller, machine: &Machine) -> Result<(), Refusal> {
         let is_foreign = self.owner_of(&machine.id).is_some_and(|owner| {

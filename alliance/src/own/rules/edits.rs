@@ -118,6 +118,7 @@ impl State {
         edit.taken_back.iter().try_for_each(|taken| self.take_back(member, taken))?;
         self.roll_working_time(&book, &mut plan);
         plan.arrivals = self.own_arrivals(&book, &plan);
+        self.choose_overtime(&book, &mut plan, Trigger::Member, edit.from.max(self.now));
         self.retime(&book, &mut plan, Trigger::Member, edit.from.max(self.now));
         if by_member {
             for (outlook, record) in plan.outlooks.iter_mut().zip(&book.orders) {

@@ -45,6 +45,10 @@ impl State {
         for plant in self.changed_calendars().filter_map(|id| self.plants().get(id)) {
             raise(&plant.member, Impact::WorkingTime);
         }
+        for member in self.changed_supplies().filter_map(|id| self.owner_of_station(self.stations().get(id)?))
+        {
+            raise(member, Impact::Everything);
+        }
         for plan in self.own.plans.values() {
             match command {
                 _ if command.puts_policy() || matches!(command, Command::PutPlant { .. }) => {
@@ -85,7 +89,8 @@ impl State {
     fn machine_impacts(&self) -> BTreeMap<MemberId, Impact> {
         let mut impacts = BTreeMap::new();
         for (_, old, new) in self.stations().changed() {
-            let impact = old.zip(new).map_or(Some(Impact::Everything), |(old, new)| impact_of(old, new));
+            let impact =
+                old.zip(new).map_or(Some(Impact::Everything), |(old, new)| impact_of(self, old, new));
             for member in old.into_iter().chain(new).filter_map(|station| self.owner_of_station(station)) {
                 impact.into_iter().for_each(|impact| raise(&mut impacts, member, impact));
             }
@@ -159,7 +164,18 @@ impl State {
             self.roll_working_time(&book, &mut plan);
         }
         let (before, broken_pins) = (plan.outlooks.clone(), count_broken_pins(&plan));
-        self.retime(&book, &mut plan, Trigger::Events, self.now + self.policy.lead_s);
+        let from = self.now + self.policy.lead_s;
+        self.retime(&book, &mut plan, Trigger::Events, from);
+        if self.has_overtime()
+            && (impact == Impact::Everything || self.overtime_needs_review(&book, &plan, &before))
+        {
+            let is_disturbed = plan.outlooks.iter().zip(&before).any(|(new, old)| new.is_worse_than(old));
+            // Another sequence may need less overtime.
+            plan.disturbed_revision = if is_disturbed { self.revision } else { plan.disturbed_revision };
+            if self.choose_overtime(&book, &mut plan, Trigger::Events, from) {
+                self.retime(&book, &mut plan, Trigger::Events, from);
+            }
+        }
         let pins = count_broken_pins(&plan).saturating_sub(broken_pins);
         if pins > 0 || plan.outlooks.iter().zip(&before).any(|(new, old)| new.is_worse_than(old)) {
             plan.disturbed_revision = self.revision;
@@ -217,6 +233,8 @@ impl State {
         timing.forward(plan, trigger, ceil_tick(from));
         timing.set_targets(plan, self.policy.promise_slack_s, self.covered_overrun_permille());
         timing.backward(plan);
+        plan.next_due =
+            self.overtime_reviews(book, plan).filter(|at| *at > self.now).fold(plan.next_due, i64::min);
     }
 
     pub(super) fn own_arrivals(&self, book: &Book, plan: &Plan) -> Vec<Arrival> {
@@ -241,10 +259,13 @@ fn raise(impacts: &mut BTreeMap<MemberId, Impact>, member: &MemberId, impact: Im
     *known = impact.max(*known);
 }
 
-fn impact_of(old: &Station, new: &Station) -> Option<Impact> {
+fn impact_of(state: &State, old: &Station, new: &Station) -> Option<Impact> {
+    // Overtime for the pool is no working time of own work.
+    let is_lent_otherwise =
+        old.open != new.open && (!state.has_overtime() || state.regular_time(old) != state.regular_time(new));
     if (&old.machine.plant, old.machine.class) != (&new.machine.plant, new.machine.class) {
         Some(Impact::Everything)
-    } else if (&old.open, &old.blocks, &old.down) != (&new.open, &new.blocks, &new.down) {
+    } else if is_lent_otherwise || (&old.blocks, &old.down) != (&new.blocks, &new.down) {
         Some(Impact::WorkingTime)
     } else {
         old.line

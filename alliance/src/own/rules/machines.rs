@@ -133,8 +133,10 @@ impl State {
         for (working, (resource, station)) in plan.working.iter_mut().zip(machines) {
             let ahead =
                 station.and_then(|station| self.working_time(book, resource, station)).unwrap_or_default();
-            working.windows =
-                Windows::union(working.windows.between(kept_from, now).chain(ahead.iter().copied()));
+            let allowed = station.map(|station| self.still_allowed(station, &working.overtime));
+            working.overtime = allowed.unwrap_or_default().without(ahead.iter().copied());
+            let ahead = ahead.iter().chain(working.overtime.iter()).copied();
+            working.windows = Windows::union(working.windows.between(kept_from, now).chain(ahead));
         }
         plan.rolled_at = now;
     }
@@ -146,7 +148,8 @@ impl State {
         let shifts =
             [&resource.shifts[..], &calendar.shifts, &default].into_iter().find(|it| !it.is_empty())?;
         let shifts = calendar.windows(shifts, period, &book.site(plant)?.zone).ok()?;
-        let lent = station.open.between(period.start, period.end).filter(|_| resource.shifts.is_empty());
+        let regular = self.regular_time(station);
+        let lent = regular.between(period.start, period.end).filter(|_| resource.shifts.is_empty());
         let down = station.down.iter().map(|down| Window::new(down.since, down.until));
         let closed = station.blocks.iter().map(|block| block.window).chain(down);
         Some(Windows::union(shifts.iter().copied().chain(lent)).without(closed))

@@ -6,6 +6,7 @@ mod invariants;
 mod links;
 mod machines;
 mod orders;
+mod overtime;
 mod progress;
 mod reports;
 

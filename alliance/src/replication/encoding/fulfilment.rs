@@ -119,7 +119,7 @@ encode! {
 }
 
 // Dossiers.
-encode! { struct PolicyExtension {} later { 1: fair_outcomes } }
+encode! { struct PolicyExtension {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
 encode! { enum DisagreementKind { Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4, Finished = 5 } }
 encode! {
     struct Disagreement {

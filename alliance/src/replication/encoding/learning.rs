@@ -1,6 +1,7 @@
 //! The encoding of the learning types. The order of fields and the numbers are part of the storage formats.
 
 use crate::base::encoding::encode;
+use crate::learning::risks::{Outages, PoolRisks};
 use crate::learning::*;
 
 encode! { enum SeriesKind { Part = 1, Buyer = 2, Programs = 3, Machine = 4, Pool = 5, Errors = 6 } }
@@ -12,3 +13,5 @@ encode! { struct PlanPoint { at, base_revision, committed_revision, cost_before_
 encode! { struct Demand { class, reason, requirement, requests, work_s } }
 encode! { struct MemberHours { day, member, class, outcome, requirement, operations, work_s } }
 encode! { struct ReviewCursor { reports, since, last_booking, held } }
+encode! { struct PoolRisks { since, machines, outages, outage_s, samples, overruns_permille, correction_ppm } }
+encode! { struct Outages { machine, windows } }

@@ -4,6 +4,7 @@ mod access;
 mod fulfilment;
 mod learning;
 mod ledger;
+mod overtime;
 mod own;
 mod parts;
 mod slots;

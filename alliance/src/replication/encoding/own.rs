@@ -35,7 +35,7 @@ encode! {
         member, tasks, sequence, outlooks, working, arrivals, rolled_at, next_due, disturbed_revision,
     }
 }
-encode! { struct WorkingTime { windows } }
+encode! { struct WorkingTime { windows } later { 1: overtime } }
 encode! { struct Arrival { booking, at } }
 encode! {
     struct Task {

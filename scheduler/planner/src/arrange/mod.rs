@@ -31,6 +31,15 @@ pub struct Fit {
 }
 
 impl Fit {
+    /// An option of one lot.
+    pub(crate) fn of(order: &Order, plain: quote::Candidate) -> Fit {
+        Fit {
+            completes_at: plain.completes_at,
+            price_fen: plain.price.total_fen(),
+            layout: one_lot(order, plain.seats),
+        }
+    }
+
     /// Whether it is promised by its due time, reserve included.
     pub(crate) fn is_on_time(&self, state: View<'_>, order: &Order, terms: &Terms) -> bool {
         quote::is_on_time(state, order, terms, self.completes_at, || {
@@ -65,11 +74,7 @@ pub fn best(
 ) -> Result<Fit, Refusal> {
     let state = View::of(state);
     pool.hold_own_work(state.own_cut());
-    let plain = quote::best_option(state, pool, order, terms).map(|plain| Fit {
-        completes_at: plain.completes_at,
-        price_fen: plain.price.total_fen(),
-        layout: one_lot(order, plain.seats),
-    });
+    let plain = quote::best_option(state, pool, order, terms).map(|plain| Fit::of(order, plain));
     let target = quote::on_time_by(state, order, terms);
     let is_final = plain.as_ref().map_or_else(|r| !may_overcome(r), |plain| plain.completes_at <= target);
     if is_final || state.format() < Format::V16 {

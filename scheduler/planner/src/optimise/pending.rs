@@ -1,7 +1,7 @@
 //! Committing a search result to a plan that has changed in the meantime.
 
 use super::trial::{Tried, try_group};
-use super::{Improvement, MOVES_PER_ENTRY, Problem, descent};
+use super::{Improvement, MOVES_PER_ENTRY, Problem, descent, overtime};
 use crate::view::{Scratch, View};
 use millpool_alliance::{Move, PlanFigures, State};
 use std::collections::VecDeque;
@@ -27,6 +27,7 @@ pub struct Pending {
     has_met_reserves: bool,
     seed: u64,
     has_descended: bool,
+    has_left_overtime: bool,
     /// The solver's figures.
     found: PlanFigures,
     /// The problem's cost less the committed savings, fen.
@@ -45,6 +46,7 @@ impl Pending {
             has_met_reserves: false,
             seed,
             has_descended: false,
+            has_left_overtime: false,
             found,
             cost_fen: found.cost_before_fen,
             plan_revision,
@@ -54,7 +56,7 @@ impl Pending {
     /// The next groups that `state` accepts, that leave all reserves, and that each restore a promise or save at least
     /// [`super::SAVING_MIN_FEN`] beyond the charge for their plant changes; None when there are no more.
     /// Conflicting groups follow, rebased for a commit within `ready_in_s` seconds. If reserves stood in the way, a descent
-    /// that respects them comes last.
+    /// that respects them comes next. Lots that can leave their overtime come last.
     pub fn propose(&mut self, state: &State, ready_in_s: i64) -> Option<Improvement> {
         if !self.proposed.is_empty() {
             // The last proposal was refused. A smaller one is less likely to meet the next booking.
@@ -69,20 +71,21 @@ impl Pending {
                 return Some(self.improvement(self.proposed.concat(), saved_fen));
             }
             let at_commit = current.view().as_of(current.view().now() + ready_in_s);
-            if self.has_descended {
+            if self.has_left_overtime {
                 return None;
-            } else if !self.conflicting.is_empty() && self.rebases < REBASES_MAX {
+            } else if !self.has_descended && !self.conflicting.is_empty() && self.rebases < REBASES_MAX {
                 self.rebases += 1;
                 self.queue = Problem::if_movable(at_commit.view())?
                     .rebase(&std::mem::take(&mut self.conflicting))
                     .into();
-            } else if self.has_met_reserves {
+            } else if !self.has_descended && self.has_met_reserves {
                 self.has_descended = true;
                 self.queue =
                     descent::steps(&Problem::if_movable(at_commit.view())?, current.clone(), self.seed)
                         .into();
             } else {
-                return None;
+                self.has_left_overtime = true;
+                self.queue = overtime::exits(at_commit.view()).into();
             }
         }
     }

@@ -26,13 +26,19 @@ pub(super) struct Score {
     broken_pins: usize,
     /// Weighted minutes after the due dates.
     lateness: i64,
+    /// Minutes of overtime.
+    overtime: i64,
     /// Weighted minutes after the start of the reserves.
     reserve_used: i64,
 }
 
 impl Score {
     fn of(own: &OwnPlan<'_>) -> Score {
-        let mut score = Score { lateness: own.weighted_lateness_s() / TICK_S, ..Score::default() };
+        let mut score = Score {
+            lateness: own.weighted_lateness_s() / TICK_S,
+            overtime: own.overtime_s() / TICK_S,
+            ..Score::default()
+        };
         for of in own.orders().filter(|of| of.status != OwnStatus::Done) {
             let end = of.outlook.completes_at.unwrap_or(0);
             let weight = of.order.priority.weight();
@@ -45,9 +51,9 @@ impl Score {
         score
     }
 
-    /// The score without reserves, which never justify breaking a buyer's promise.
+    /// The score without overtime and reserves, which never justify breaking a buyer's promise.
     pub(super) fn without_reserves(self) -> Score {
-        Score { reserve_used: 0, ..self }
+        Score { overtime: 0, reserve_used: 0, ..self }
     }
 
     pub(super) fn is_clearly_below(self, other: Score) -> bool {
@@ -55,6 +61,7 @@ impl Score {
         self < other
             && (self.broken_pins < other.broken_pins
                 || saves(self.lateness, other.lateness)
+                || saves(self.overtime, other.overtime)
                 || saves(self.reserve_used, other.reserve_used))
     }
 }

@@ -307,7 +307,6 @@ pub(super) async fn put_policy(
     let keeps_rules = request.policy.as_ref().is_some_and(|policy| policy.commercial.is_none());
     let keeps_fulfilment = request.policy.as_ref().is_some_and(|policy| policy.fulfilment.is_none());
     let keeps_totp = request.policy.as_ref().is_some_and(|policy| policy.operators_need_totp.is_none());
-    let is_fair = request.policy.as_ref().and_then(|policy| policy.fulfilment.as_ref()?.fair_outcomes);
     let mut policy =
         required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
     // An older client drops the rules that it does not know.
@@ -321,8 +320,7 @@ pub(super) async fn put_policy(
         policy.fulfilment = core.read(None).await?.state.0.policy().fulfilment.clone();
     }
     let state = core.read(None).await?.state.0.clone();
-    let mut extension = state.policy_extension();
-    extension.fair_outcomes = is_fair.unwrap_or(extension.fair_outcomes);
+    let extension = super::policy::requested(&state, body.policy.as_ref());
     let command = super::policy::command(&state, policy, extension.clone(), request.expected_revision);
     let outcome = core.execute(caller, key, command).await?;
     let policy = match &outcome.result {

@@ -1,214 +1,24 @@
-//! `BookingService`.
+//! `BookingService`, apart from quotes.
 
 use super::order::{self, Automatic};
 use super::path;
 use super::status::{self, refused};
 use super::{Core, key, page_of};
-use crate::consensus::View;
+use crate::planner::BookingRequest;
 use crate::planner::notes;
-use crate::planner::pool::booked_ahead_s;
-use crate::planner::quote::{Candidate, Quoted, is_long};
-use crate::planner::{BookingRequest, Failure};
-use crate::replica::Replica;
 use crate::wire::{Mapped as _, booking as wire};
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::lots::Whole;
+use millpool_alliance::overtime::Claim;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{
-    Booking, BookingId, Command, MachineId, Order, Outcome, Reason, Refusal, State, Terms,
-};
+use millpool_alliance::{Booking, BookingId, Command, MachineId, Outcome, Reason, Refusal, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
-
-pub(super) async fn quote(
-    core: Core,
-    caller: Caller,
-    request: v1::QuoteRequest,
-) -> Result<v1::QuoteResponse, Status> {
-    let automatic = Automatic::of(request.order.as_ref());
-    let order = order::read_new(&core, &caller, request.order).map_err(|r| refused(&r))?;
-    // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
-    if is_long(&order) {
-        return quote_applied(&core, caller, &order, &automatic).await;
-    }
-    let quoted = core.planner.quote(caller.clone(), order.clone()).await;
-    let quoted = improved(&core, caller.clone(), &order, &automatic, quoted).await;
-    core.consensus
-        .with_view(|view| quote_answer(&core, &caller, &view.state.0, view.revision, &order, quoted))
-}
-
-/// A quote on what this node has applied, whoever leads.
-pub(super) async fn quote_here(
-    core: Core,
-    caller: Caller,
-    request: v1::QuoteRequest,
-) -> Result<v1::QuoteResponse, Status> {
-    core.read(request.consistency).await?;
-    let automatic = Automatic::of(request.order.as_ref());
-    let order = order::read_new(&core, &caller, request.order).map_err(|r| refused(&r))?;
-    quote_applied(&core, caller, &order, &automatic).await
-}
-
-/// A quote with what the slow path finds if it is late or refused, and with its notes.
-async fn improved(
-    core: &Core,
-    caller: Caller,
-    order: &Order,
-    automatic: &Automatic,
-    plain: Result<Quoted, Failure>,
-) -> Result<Quoted, Failure> {
-    let (consensus, clock) = (core.consensus.clone(), core.clock);
-    let newest = move || {
-        let view = consensus.state();
-        view.state.0.seen_at(view.revision).as_of(clock.now_s())
-    };
-    let mut quoted = core.planner.improve_quote(caller, order, plain, newest).await?;
-    let soonest = quoted.options.first().map(|(option, _)| option);
-    let first =
-        soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
-    quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
-    Ok(quoted)
-}
-
-async fn search_applied(
-    core: &Core,
-    caller: &Caller,
-    order: &Order,
-    automatic: &Automatic,
-) -> Result<(Arc<View<Replica>>, Result<Quoted, Failure>), Status> {
-    let consensus = core.consensus.clone();
-    let quoted = core.quotes.quote(caller.clone(), move || consensus.state(), order.clone()).await;
-    let (view, quoted) = quoted.map_err(status::failure)?;
-    Ok((view, improved(core, caller.clone(), order, automatic, quoted.map_err(Failure::Refused)).await))
-}
-
-async fn quote_applied(
-    core: &Core,
-    caller: Caller,
-    order: &Order,
-    automatic: &Automatic,
-) -> Result<v1::QuoteResponse, Status> {
-    let (view, quoted) = search_applied(core, &caller, order, automatic).await?;
-    quote_answer(core, &caller, &view.state.0, view.revision, order, quoted)
-}
-
-/// A quote with at least one option: an order that no machine can make is refused.
-pub(super) async fn quote_or_refuse(
-    core: &Core,
-    caller: Caller,
-    order: Option<v1::Order>,
-) -> Result<v1::QuoteResponse, Status> {
-    let automatic = Automatic::of(order.as_ref());
-    let order = order::read_new(core, &caller, order).map_err(|r| refused(&r))?;
-    let (view, quoted) = search_applied(core, &caller, &order, &automatic).await?;
-    let quoted = quoted.inspect_err(|failure| core.insights.count(&caller.id, &order, failure));
-    quote_answer(core, &caller, &view.state.0, view.revision, &order, Ok(quoted.map_err(status::failure)?))
-}
-
-/// `revision` is the applied one.
-fn quote_answer(
-    core: &Core,
-    caller: &Caller,
-    state: &State,
-    revision: u64,
-    order: &Order,
-    quoted: Result<Quoted, Failure>,
-) -> Result<v1::QuoteResponse, Status> {
-    if let Err(failure) = &quoted {
-        core.insights.count(&caller.id, order, failure);
-    }
-    match quoted {
-        Ok(mut quoted) => {
-            quoted.notes.extend(crate::planner::fulfilment::notes(state, caller, order, &quoted));
-            quoted.notes.extend(crate::planner::learned_notes(state, &caller.id, order));
-            Ok(options(core, state, revision, order, &quoted))
-        }
-        // That nothing fits is an answer to a quote, not a failure of it.
-        Err(Failure::Refused(refusal)) if refusal.reason == Reason::NoEligibleMachine => {
-            Ok(v1::QuoteResponse {
-                header: Some(core.header(revision)),
-                options: Vec::new(),
-                obstacles: refusal.obstacles.iter().map(wire::obstacle).collect(),
-                ..Default::default()
-            })
-        }
-        Err(failure) => {
-            Err(status::failure(crate::planner::with_learned_note(state, &caller.id, order, failure)))
-        }
-    }
-}
-
-pub(super) fn options(
-    core: &Core,
-    state: &State,
-    revision: u64,
-    order: &Order,
-    quoted: &Quoted,
-) -> v1::QuoteResponse {
-    // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
-    let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
-        let window = millpool_alliance::Window::new(*start, *end);
-        let lead = state.stations().get(machine).map(|s| booked_ahead_s(state, s, window));
-        start - lead.unwrap_or(0)
-    };
-    let operations = order.route.len();
-    let forecasts = quoted.options.iter().map(|(c, _)| c.forecast(state, order));
-    let option =
-        |((c, promised_by_s), forecast): (&(Candidate, i64), millpool_alliance::forecast::Forecast)| {
-            v1::Option {
-                best_for: c.best_for.iter().map(|o| wire::objective(*o).into()).collect(),
-                assignments: c
-                    .seats
-                    .iter()
-                    .enumerate()
-                    .map(|(k, (machine, start))| v1::Assignment {
-                        operation: (k % operations) as u32,
-                        sub_lot: if c.sub_lots.is_empty() { 0 } else { (k / operations + 1) as u32 },
-                        sub_lot_quantity: c
-                            .sub_lots
-                            .get(k / operations)
-                            .map_or(0, |quantity| *quantity as u32),
-                        machine_id: machine.to_string(),
-                        plant_id: wire::plant_of(state, machine),
-                        start_s: *start,
-                        end_s: c.ends[k],
-                        changeover_s: c.changeovers_s[k] as u32,
-                        ..v1::Assignment::default()
-                    })
-                    .collect(),
-                completes_at_s: c.completes_at,
-                promised_by_s: *promised_by_s,
-                price: Some(wire::price(&c.price)),
-                carbon: Some(wire::carbon(&c.carbon)),
-                valid_until_s: c
-                    .seats
-                    .iter()
-                    .zip(&c.ends)
-                    .map(bookable_until)
-                    .fold(quoted.now + state.policy().quote_valid_s, i64::min),
-                // An older leader would drop them, and take a retried booking for another request.
-                commercial_terms: (state.format() >= millpool_alliance::Format::V16)
-                    .then(|| state.policy().commercial.terms.wire()),
-                flexible_promised_by_s: match state.service_level_bp() {
-                    Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
-                    None => state.promise_by(order, &Terms::default(), c.completes_at),
-                },
-                likely_by_s: state.service_level_bp().map_or(0, |_| forecast.likely_at.min(*promised_by_s)),
-                confidence_bp: forecast.confidence_bp(*promised_by_s),
-            }
-        };
-    v1::QuoteResponse {
-        header: Some(core.header(revision)),
-        options: quoted.options.iter().zip(forecasts).map(option).collect(),
-        obstacles: Vec::new(),
-        notes: order::shown(quoted.notes.clone()),
-    }
-}
 
 pub(super) async fn book(
     core: Core,
@@ -230,17 +40,18 @@ pub(super) async fn book_under(
 ) -> Result<v1::BookResponse, Status> {
     let automatic = Automatic::of(request.order.as_ref());
     let mut read = read_wish(&core, &caller, request);
-    if let Ok((wish, _)) = &read
+    if let Ok((wish, ..)) = &read
         && let Some(missing) = core.missing_drawing(&caller.id, &wish.order).await?
     {
         read = Err(missing);
     }
-    let terms = read.as_ref().map(|(wish, _)| wish.terms.clone()).unwrap_or_default();
+    let terms = read.as_ref().map(|(wish, ..)| wish.terms.clone()).unwrap_or_default();
     let outcome = match read {
-        Ok((wish, lots)) => {
+        Ok((wish, lots, claims)) => {
             let (buyer, order) = (caller.id.clone(), wish.order.clone());
             let booked = match lots.is_empty() {
-                true => core.planner.book(caller, Some(key), wish).await,
+                true if claims.is_empty() => core.planner.book(caller, Some(key), wish).await,
+                true => Box::pin(core.planner.book_overtime(caller, Some(key), wish, claims)).await,
                 false => Box::pin(core.planner.book_lots(caller, Some(key), wish, lots)).await,
             };
             booked
@@ -267,16 +78,16 @@ pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {
     Ok(terms)
 }
 
-/// What is to be booked, and the sub-lots of its option if that has several.
+/// What is to be booked, and the sub-lots and the overtime of its option.
 fn read_wish(
     core: &Core,
     caller: &Caller,
     request: v1::BookRequest,
-) -> Result<(BookingRequest, Vec<Lot>), Refusal> {
+) -> Result<(BookingRequest, Vec<Lot>, Vec<Claim>), Refusal> {
     let order = order::read_new(core, caller, request.order)?;
     order::check_contact(&order)?;
     let mut terms = read_terms(request.terms)?;
-    let (mut quoted, mut lots) = (None, Vec::new());
+    let (mut quoted, mut lots, mut claims) = (None, Vec::new(), Vec::new());
     let current = || core.consensus.with_view(|view| view.state.0.policy().commercial.terms.wire());
     let shown =
         [request.commercial_terms, request.option.as_ref().and_then(|option| option.commercial_terms)];
@@ -288,6 +99,7 @@ fn read_wish(
         return Err(Refusal::new(Reason::RevisionMismatch, message));
     }
     if let Some(option) = request.option {
+        claims = Vec::read(option.overtime)?;
         for lot in option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).filter(|lot| lot[0].sub_lot > 0)
         {
             lots.push(Lot {
@@ -310,7 +122,7 @@ fn read_wish(
         }
     }
     let (buyer, hold_s) = (caller.id.clone(), request.hold_s.into());
-    Ok((BookingRequest { buyer, order: Arc::new(order), terms, quoted, hold_s }, lots))
+    Ok((BookingRequest { buyer, order: Arc::new(order), terms, quoted, hold_s }, lots, claims))
 }
 
 fn read_seats(assignments: &[v1::Assignment], operations: usize) -> Result<Vec<(MachineId, i64)>, Refusal> {

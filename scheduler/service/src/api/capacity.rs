@@ -3,9 +3,11 @@
 use super::path;
 use super::status::refused;
 use super::{Core, PAGE_TOKEN_LENGTH_MAX, key, paged};
+use crate::wire::Mapped as _;
 use crate::wire::{registry as wire, required};
 use millpool_alliance::command::{Caller, Disturbed};
 use millpool_alliance::offer::Offer;
+use millpool_alliance::overtime::OvertimeTerms;
 use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::{Machine, Plant, Role};
 use millpool_alliance::zone::ZoneOffsets;
@@ -140,9 +142,16 @@ pub(super) async fn create_offer(
     let key = key(path::CreateOffer, &request.request_id, &body)?;
     // Its open windows are worked out here, whatever the client says of them.
     let stated = |offer| v1::Offer { open: Vec::new(), ..offer };
+    let overtime = request.offer.as_ref().and_then(|offer| offer.overtime);
     let offer = required("offer", request.offer).map(stated).and_then(wire::read_offer);
     let offer = offer.map_err(|r| refused(&r))?;
-    let command = lend(&core.applied(), core.clock.now_s(), offer);
+    let command = Option::<OvertimeTerms>::read(overtime).and_then(|terms| {
+        terms
+            .iter()
+            .filter(|_| !request.confirmed)
+            .try_for_each(|it| State::question_premium(it.premium_bp))?;
+        lend(&core.applied(), core.clock.now_s(), offer, terms)
+    });
     let outcome = core.execute_if(caller, key, command).await?;
     let is_unheard = |state: &State| match &outcome.result {
         Ok(Reply::Offer(offer, _)) => {
@@ -153,13 +162,18 @@ pub(super) async fn create_offer(
     };
     Ok(v1::CreateOfferResponse {
         header: Some(core.header(outcome.revision)),
-        offer: offered(&outcome.result),
+        offer: offered(&core, &outcome.result),
         plant_unheard: core.consensus.with_view(|view| is_unheard(&view.state.0)),
     })
 }
 
 /// The command that creates an offer, with the time zone of the machine's plant resolved.
-fn lend(state: &State, now: i64, mut offer: Offer) -> Result<Command, Refusal> {
+fn lend(
+    state: &State,
+    now: i64,
+    mut offer: Offer,
+    overtime: Option<OvertimeTerms>,
+) -> Result<Command, Refusal> {
     let station = state.stations().get(&offer.machine);
     let station = station.ok_or_else(|| Refusal::unknown("offer.machine_id", &offer.machine))?;
     let plant = &station.machine.plant;
@@ -167,22 +181,29 @@ fn lend(state: &State, now: i64, mut offer: Offer) -> Result<Command, Refusal> {
     if offer.standing {
         state.require_format(Format::V16, "a standing offer")?;
     }
-    if state.format() < Format::V16 {
+    if state.format() < Format::V16 && overtime.is_none() {
         return offer.expand(&plant.time_zone).map(|()| Command::CreateOffer(offer));
     }
     offer.check()?;
     let zone = ZoneOffsets::resolve(&plant.time_zone, offer.shift_period(now.max(state.now())))?;
-    Ok(Command::Planning(Box::new(Planning::Lend { offer, zone })))
+    Ok(match overtime {
+        Some(terms) => Command::lend_overtime(offer, zone, terms),
+        None => Command::Planning(Box::new(Planning::Lend { offer, zone })),
+    })
 }
 
 /// An offer under the id that it was given.
-fn plain(offer: &Offer) -> v1::Offer {
-    v1::Offer { id: offer.id.plain().to_owned(), ..wire::offer(offer) }
+fn plain(state: &State, offer: &Offer) -> v1::Offer {
+    v1::Offer {
+        id: offer.id.plain().to_owned(),
+        overtime: state.overtime_terms(&offer.id).wire(),
+        ..wire::offer(offer)
+    }
 }
 
-fn offered(result: &Result<Reply, Refusal>) -> Option<v1::Offer> {
+fn offered(core: &Core, result: &Result<Reply, Refusal>) -> Option<v1::Offer> {
     match result {
-        Ok(Reply::Offer(offer, _)) => Some(plain(offer)),
+        Ok(Reply::Offer(offer, _)) => Some(plain(&core.applied(), offer)),
         _ => None,
     }
 }
@@ -199,7 +220,7 @@ pub(super) async fn withdraw_offer(
         let disturbed = state.preview_withdraw(&caller, &id).map_err(|r| refused(&r))?;
         return Ok(v1::WithdrawOfferResponse {
             header: Some(core.header(state.revision())),
-            offer: state.find_offer(&caller, &id).ok().map(|o| plain(o)),
+            offer: state.find_offer(&caller, &id).ok().map(|o| plain(&state, o)),
             disturbed: disturbed.iter().map(|d| shown(&state, &caller, d)).collect(),
         });
     }
@@ -215,7 +236,7 @@ pub(super) async fn withdraw_offer(
     };
     Ok(v1::WithdrawOfferResponse {
         header: Some(core.header(outcome.revision)),
-        offer: offered(&outcome.result),
+        offer: offered(&core, &outcome.result),
         disturbed,
     })
 }
@@ -342,7 +363,7 @@ pub(super) async fn list_offers(
     let (shown, next_page_token) = paged(sorted.into_iter(), &request.page, |(token, _)| token.clone())?;
     Ok(v1::ListOffersResponse {
         header: Some(core.header(view.revision)),
-        offers: shown.into_iter().map(|(_, o)| v1::Offer { id: id(o), ..wire::offer(o) }).collect(),
+        offers: shown.into_iter().map(|(_, o)| v1::Offer { id: id(o), ..plain(state, o) }).collect(),
         next_page_token,
     })
 }

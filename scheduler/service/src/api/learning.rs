@@ -127,6 +127,12 @@ pub(super) async fn promises(
         overdue: overdue.map(|lot| lot.id.whole()).collect::<BTreeSet<_>>().len() as u32,
         service_level_bp: state.service_level_bp().unwrap_or(0),
         spread_permille: state.forecast_spread_permille() as u32,
+        risks: state.learned_risks().map(|risks| v1::LearnedRisks {
+            tail_permille: risks.tail_permille as u32,
+            breakdown_interval_s: risks.breakdown_interval_s,
+            breakdown_s: risks.breakdown_s,
+            correction_permille: risks.correction_permille as u32,
+        }),
     })
 }
 

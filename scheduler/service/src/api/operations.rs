@@ -99,9 +99,13 @@ operations! {
         PutHolidays put_holidays(PutHolidaysRequest) -> PutHolidaysResponse,
             [Buyer(Planner), Operator], leader(super::holidays::put);
     }
+    OvertimeService in overtime_service_server {
+        ListOvertime list_overtime(ListOvertimeRequest) -> ListOvertimeResponse,
+            [Buyer(Any), Member(Any), Operator, Auditor], local(super::overtime::list), at |_| Seen;
+    }
     BookingService in booking_service_server {
         Quote quote(QuoteRequest) -> QuoteResponse,
-            [Buyer(Planner), Operator], leader_or_local(booking::quote, booking::quote_here);
+            [Buyer(Planner), Operator], leader_or_local(super::quote::quote, super::quote::quote_here);
         Book book(BookRequest) -> BookResponse,
             [Buyer(Planner), Operator], leader(booking::book);
         ConfirmBooking confirm_booking(ConfirmBookingRequest) -> ConfirmBookingResponse,

@@ -113,8 +113,19 @@ fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static st
         path::PutHolidays => Some("a holiday calendar of the alliance or a buyer"),
         path::PutPolicy => {
             let request = v1::PutPolicyRequest::decode(&message.encode_to_vec()[..]).ok()?;
-            request.policy?.fulfilment?.fair_outcomes?.then_some("policy.fulfilment.fair_outcomes")
+            let rules = request.policy?.fulfilment?;
+            let fields = [
+                (rules.fair_outcomes(), "policy.fulfilment.fair_outcomes"),
+                (rules.adaptive_reserves(), "policy.fulfilment.adaptive_reserves"),
+                (rules.overtime_limit_fen() > 0, "policy.fulfilment.overtime_limit_fen"),
+            ];
+            fields.into_iter().find_map(|(is_set, field)| is_set.then_some(field))
         }
+        path::CreateOffer => v1::CreateOfferRequest::decode(&message.encode_to_vec()[..])
+            .ok()?
+            .offer?
+            .overtime
+            .map(|_| "overtime"),
         path::ExtendSlot => Some("extending a slot"),
         path::PutBillingProfile => {
             let request = v1::PutBillingProfileRequest::decode(&message.encode_to_vec()[..]).ok()?;

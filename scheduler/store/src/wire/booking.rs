@@ -5,6 +5,7 @@ use super::order::booked;
 use super::{Mapped, narrow, unknown_enum};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
+use millpool_alliance::overtime::Payer;
 use millpool_alliance::price::{Carbon, Price};
 use millpool_alliance::{
     Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, Place, Progress, Promise, Refusal, State,
@@ -16,7 +17,7 @@ pub use super::order::{drawing, order, read_order};
 
 structs! {
     Terms => v1::Terms { objective, promised_by: promised_by_s as optional, price_max_fen as optional }
-    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen }
+    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen, overtime_fen }
     Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g }
     Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
     Disturbance => v1::Disturbance {
@@ -145,12 +146,28 @@ pub fn lot_assignment(state: &State, lot: &Booking, index: usize) -> Option<v1::
     Some(shown)
 }
 
+/// A price with a premium for overtime, which counts as machine hours.
+#[doc(hidden)]
+pub fn price_with_overtime(base: &Price, overtime_fen: i64) -> v1::Price {
+    v1::Price {
+        overtime_fen,
+        ..price(&Price { processing_fen: base.processing_fen + overtime_fen, ..*base })
+    }
+}
+
+/// A promise with the premium that the buyer has accepted, which goes with the first lot.
+fn full_promise(state: &State, lot: &Booking, base: &Promise) -> v1::Promise {
+    let overtime_fen = if lot.id.lot() == 0 { state.agreed_overtime_fen(lot.id) } else { 0 };
+    v1::Promise { price: Some(price_with_overtime(&base.price, overtime_fen)), ..promise(base) }
+}
+
 /// A booking with all of its lots, as the change that is reported left it.
 pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     let mut shown = booking(state, whole.first);
+    let premiums = state.overtime_of(whole.first.id).iter().filter(|call| call.payer == Payer::Buyer);
     shown.delivery = whole.delivery().map(|delivery| v1::Delivery {
         pieces_good: narrow(delivery.pieces_good),
-        amount_due_fen: delivery.amount_due_fen,
+        amount_due_fen: delivery.amount_due_fen + premiums.map(|call| call.fen).sum::<i64>(),
         accepted_short: whole.first.accepted_short,
     });
     if !whole.first.is_split {
@@ -165,7 +182,11 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     shown.order.iter_mut().for_each(|order| order.quantity = narrow(whole.quantity()));
     v1::Booking {
         status: status(whole.status()).into(),
-        promise: Some(promise(&Promise { by: state.promised_by(whole), ..whole.promise() })),
+        promise: Some(full_promise(
+            state,
+            whole.first,
+            &Promise { by: state.promised_by(whole), ..whole.promise() },
+        )),
         completes_at_s: whole.completes_at().unwrap_or(0),
         at_risk: whole.lots.iter().any(|lot| lot.at_risk()),
         ..shown
@@ -197,7 +218,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         order: Some(order(&b.order)),
         status: status(b.status).into(),
         assignments: (0..b.steps.len()).filter_map(|k| lot_assignment(state, b, k)).collect(),
-        promise: Some(promise(&b.promise)),
+        promise: Some(full_promise(state, b, &b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
         disturbances: disturbances(state, b),

@@ -19,6 +19,7 @@ oneof! {
     mod extension, "document.extension", Extension => Carried {
         OwnEdit, OwnTables, FairAct, PolicyChange, Dossiers,
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
+        LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
     }
 }
 

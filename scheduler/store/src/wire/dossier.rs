@@ -38,10 +38,16 @@ map!(mod count, Option<u32> => Option<u32>, |own| *own, |wire| Ok(wire));
 
 map! {
     message "extension", PolicyExtension => pb::PolicyExtension,
-    |own| pb::PolicyExtension { fair_outcomes: own.fair_outcomes },
+    |own| pb::PolicyExtension {
+        fair_outcomes: own.fair_outcomes,
+        adaptive_reserves: own.adaptive_reserves,
+        overtime_limit_fen: own.overtime_limit_fen,
+    },
     |wire| {
         let mut extension = PolicyExtension::default();
         extension.fair_outcomes = wire.fair_outcomes;
+        extension.adaptive_reserves = wire.adaptive_reserves;
+        extension.overtime_limit_fen = wire.overtime_limit_fen;
         Ok(extension)
     }
 }

@@ -14,7 +14,8 @@ structs! {
         enabled, workdays, workday_start_s, workday_end_s, offer_ahead_s, review_s, answer_s, material_transit_s,
         first_article_s, receipt_s, acceptance_s, backdate_s, timeline_keep_s, stand_in_limit_bp,
         early_overrun_bp, duration_min_bp, plant_change_fen, assumed_power_w, grid_origin, webhook_origins,
-        service_level_bp, time_spread_bp, learn_times, own_work_breaks_setup; fair_outcomes
+        service_level_bp, time_spread_bp, learn_times, own_work_breaks_setup;
+        fair_outcomes, adaptive_reserves, overtime_limit_fen
     }
     OrderOptions => v1::OrderOptions {
         preferred_plants: preferred_plant_ids, answer,

@@ -26,6 +26,7 @@ pub mod ledger;
 mod mapped;
 mod notifications;
 mod order;
+mod overtime;
 mod own;
 mod own_dispatch;
 mod parts;

@@ -35,7 +35,7 @@ structs! {
     Plan => pb::OwnPlan {
         member, tasks, sequence, outlooks, working, arrivals, rolled_at, next_due, disturbed_revision,
     }
-    WorkingTime => pb::OwnWorkingTime { windows as windows("own.working") }
+    WorkingTime => pb::OwnWorkingTime { windows as windows("own.working"), overtime as windows("own.overtime") }
     Arrival => pb::OwnArrival { booking, at }
     Task => pb::OwnTask {
         stage, machine, start, end, latest_start, latest_end, setup_s, run_s, pieces, pieces_before, pieces_made,

@@ -34,7 +34,7 @@ structs! {
     Shift => v1::Shift { weekdays, start_minute as unsigned, end_minute as unsigned }
     Offer => v1::Offer {
         id, machine: machine_id, shifts, from: from_s, until: until_s, windows, except, notice_s as unsigned,
-        open as windows("offer.open"), withdrawn, revision, standing,
+        open as windows("offer.open"), withdrawn, revision, standing; overtime
     }
     Disturbed => v1::DisturbedOperation {
         window as present("disturbed.window"), booking: booking_id, operation, machine: machine_id,

@@ -5,6 +5,7 @@ mod files;
 mod holidays;
 mod jobs;
 mod month_end;
+mod overtime;
 mod parts;
 mod slots;
 mod trust;

@@ -14,7 +14,7 @@ impl FairAct {
     pub fn check(&self) -> Result<(), Refusal> {
         let needs_text =
             matches!(self.action, FairAction::ReportLost | FairAction::Rule | FairAction::StopJob);
-        check_words(&self.text, needs_text, &self.files, false)
+        check_words(Format::V18, &self.text, needs_text, &self.files, false)
     }
 }
 

@@ -39,7 +39,11 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         status: wire::status(whole.status()).into(),
         promised_by_s: state.promised_by(whole),
         stage: state.order_stage(id).map_or(0, |stage| stage.wire()),
-        price_fen: if is_plant { 0 } else { promise.price.total_fen() + shown.price_fen },
+        price_fen: if is_plant {
+            0
+        } else {
+            promise.price.total_fen() + state.agreed_overtime_fen(id) + shown.price_fen
+        },
         ..shown
     })
 }

@@ -5,7 +5,7 @@ use super::registry::{self, Lists};
 use super::{rows, stored};
 use crate::api::background::{RETRY_AFTER, spawn};
 use crate::api::order::{self, Automatic};
-use crate::api::{Core, booking};
+use crate::api::{Core, quote};
 use crate::planner::Failure;
 use crate::planner::list::{Item, ListPlan};
 use crate::planner::quote::Quoted;
@@ -101,7 +101,7 @@ fn show(core: &Core, list: &List, orders: &[v1::ListedOrder], plan: ListPlan) {
         notes.extend(Automatic::of(orders[item.row].order.as_ref()).notes(&item.order));
         let quoted = Quoted { now, options: vec![(planned.option, planned.promised_by)], notes: Vec::new() };
         let row = &mut content.rows[item.row];
-        row.option = booking::options(core, &state, state.revision(), &item.order, &quoted).options.pop();
+        row.option = quote::options(core, &state, state.revision(), &item.order, &quoted, &[]).options.pop();
         row.notes = order::shown(notes);
         content.items.push(item);
     }

@@ -77,7 +77,7 @@ pub(in crate::api) async fn quote(
     let (buyer, quote) =
         respond(&core, caller, None, move |state, caller, _| prepare(state, caller, &wanted)).await?;
     let v1::QuoteResponse { header, options, notes, .. } =
-        booking::quote_or_refuse(&core, buyer, quote.order.clone()).await?;
+        crate::api::quote::quote_or_refuse(&core, buyer, quote.order.clone()).await?;
     Ok(v1::QuoteOwnOrderResponse { header, options, notes: [quote.notes, notes].concat(), ..quote })
 }
 

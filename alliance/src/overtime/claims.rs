@@ -1,0 +1,185 @@
+//! Buying overtime, for a new booking or to save a promise.
+
+use super::types::{CLAIMS_MAX, Call, Claim, ClaimOvertime, Payer};
+use crate::base::format::Format;
+use crate::base::id::{BookingId, MachineId};
+use crate::base::refusal::{Refusal, within};
+use crate::base::window::{Window, ceil_tick, floor_tick};
+use crate::command::{Command, PlanKind, Reply};
+use crate::orders::booking::{Booking, DisturbanceKind, Status};
+use crate::schedule::rescheduling::Cause;
+use crate::schedule::rules::{conflict, unchanged};
+use crate::state::State;
+use millpool_messages::msg;
+
+fn unavailable(machine: &MachineId, start: i64) -> Refusal {
+    conflict(msg!(
+        "overtime-unavailable",
+        "the overtime on {machine} at {start} is taken, withdrawn or within its notice period; ask for a new quote",
+        machine,
+        start
+    ))
+}
+
+fn no_rescue() -> Refusal {
+    conflict(msg!("overtime-no-rescue", "this overtime saves no promise within the policy's limit"))
+}
+
+#[doc(hidden)]
+impl State {
+    /// The calls of a lot's booking.
+    pub fn overtime_of(&self, lot: BookingId) -> &[Call] {
+        self.overtime.purchases.get(&lot.whole()).map_or(&[], |purchase| &purchase.calls)
+    }
+
+    /// The premium that a booking's buyer has accepted. Its promised price is this plus that of its lots.
+    pub fn agreed_overtime_fen(&self, lot: BookingId) -> i64 {
+        self.overtime.purchases.get(&lot.whole()).map_or(0, |purchase| purchase.agreed_fen)
+    }
+
+    /// What overtime to save a lot's promise may still cost; None if it gets none. A buyer's own delay is not made up for.
+    pub fn rescue_budget_fen(&self, lot: &Booking) -> Option<i64> {
+        let limit_fen = Some(self.ask_overtime_limit_fen()).filter(|fen| *fen > 0 && self.has_overtime())?;
+        let spent_fen: i64 =
+            self.overtime_of(lot.id).iter().filter(|call| call.is_rescue).map(|call| call.fen).sum();
+        let can_be_saved = lot.status == Status::Confirmed && lot.at_risk() && self.now < lot.work_due();
+        (can_be_saved && !lot.order.is_slot() && self.ask_who_delayed(lot, None) != Payer::Buyer)
+            .then_some(limit_fen - spent_fen)
+    }
+
+    /// A copy in which a lot's running work has this overtime.
+    pub fn with_rescue(&self, lot: BookingId, claims: &[Claim]) -> Result<State, Refusal> {
+        let mut state = self.clone();
+        state.open_for_rescue(lot, claims)?;
+        state.keep();
+        Ok(state)
+    }
+
+    pub(crate) fn claim_overtime(&mut self, request: &ClaimOvertime) -> Result<Reply, Refusal> {
+        self.require_format(Format::V18, "overtime")?;
+        within("option.overtime (count)", request.claims.len() as i64, 1, CLAIMS_MAX as i64)?;
+        match (&request.command, request.rescued) {
+            (Command::Book { buyer, order, terms, placement, hold_s }, None) => {
+                let id = BookingId::numbered(self.bookings_given + 1);
+                // A plant learns of a hold only when it is confirmed.
+                let fen = self.open_claims(id, &request.claims, *hold_s, None)?;
+                self.overtime.edit(id, |purchase| purchase.agreed_fen = fen);
+                let reply = self.book(buyer.clone(), order.clone(), terms, placement, *hold_s)?;
+                self.check_used(id, &request.claims).map(|()| reply)
+            }
+            (Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves, figures }, Some(id)) => {
+                unchanged(&id, self.plan_revision, *base_revision)?;
+                self.open_for_rescue(id, &request.claims)?;
+                let reply = self.commit_plan(PlanKind::Repair, self.revision, moves, *figures)?;
+                if self.booking(&id)?.at_risk() {
+                    return Err(no_rescue());
+                }
+                self.check_used(id, &request.claims).map(|()| reply)
+            }
+            _ => Err(no_rescue()),
+        }
+    }
+
+    /// Makes calls of claims, and returns their premium.
+    fn open_claims(
+        &mut self,
+        lot: BookingId,
+        claims: &[Claim],
+        hold_s: i64,
+        rescued: Option<&Booking>,
+    ) -> Result<i64, Refusal> {
+        let mut total_fen = 0;
+        for claim @ Claim { machine, window } in claims {
+            let period = self
+                .overtime_for(claim)
+                .filter(|it| it.window == *window && hold_s <= it.firm_at() - self.now);
+            let station = self.station(machine)?;
+            // Other work that pauses across this time would run in it.
+            let is_taken = station
+                .line
+                .iter()
+                .any(|o| o.window().overlaps(window) && o.operation().is_none_or(|(id, _)| id != lot));
+            let period = period.filter(|_| !is_taken).ok_or_else(|| unavailable(machine, window.start))?;
+            let call = Call {
+                machine: machine.clone(),
+                window: *window,
+                firm_at: period.firm_at(),
+                fen: period.premium_fen(&station.machine),
+                lot,
+                operation: 0,
+                payer: rescued.map_or(Payer::Buyer, |lot| self.ask_who_delayed(lot, Some(machine))),
+                is_rescue: rescued.is_some(),
+                is_settled: false,
+            };
+            total_fen += call.fen;
+            self.overtime.edit(lot, |purchase| purchase.calls.push(call));
+            self.recompute_open(machine);
+            self.recompute([machine.clone()].into())?;
+        }
+        Ok(total_fen)
+    }
+
+    /// Opens overtime for a lot at risk. Running work that pauses across it ends that much sooner.
+    fn open_for_rescue(&mut self, id: BookingId, claims: &[Claim]) -> Result<(), Refusal> {
+        let (before, now) = (self.clone(), floor_tick(self.now));
+        let lot = before.booking(&id)?;
+        if Some(self.open_claims(id, claims, 0, Some(lot))?) > before.rescue_budget_fen(lot) {
+            return Err(no_rescue());
+        }
+        for (machine, k) in lot.in_work() {
+            let Some(place) = self.last_in_hand(&id, k) else { continue };
+            if !claims.iter().any(|claim| claim.machine == *machine && claim.window.start < place.end) {
+                continue;
+            }
+            let open: Vec<Window> = before.station(machine)?.open.between(now, place.end).collect();
+            let after_closing_s = place.end - open.last().map_or(now, |last| last.end);
+            let left_s = open.iter().map(Window::length).sum::<i64>() + after_closing_s;
+            let end = ceil_tick(self.station(machine)?.open.go_on(now, left_s)).min(place.end);
+            let reason = msg!("disturbance-overrun", "the operation takes longer than planned");
+            let cause =
+                Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
+            self.ends_at(&id, k, place, end, &cause);
+        }
+        Ok(())
+    }
+
+    fn check_used(&self, id: BookingId, claims: &[Claim]) -> Result<(), Refusal> {
+        let idle = claims.iter().find(|claim| self.work_during(id, &claim.machine, claim.window).is_none());
+        idle.map_or(Ok(()), |claim| Err(unavailable(&claim.machine, claim.window.start)))
+    }
+
+    /// The first operation of a lot's booking whose place overlaps this time.
+    pub(super) fn work_during(
+        &self,
+        id: BookingId,
+        machine: &MachineId,
+        during: Window,
+    ) -> Option<(BookingId, u32)> {
+        self.lots(&id).iter().find_map(|lot| {
+            let mut places = lot
+                .steps
+                .iter()
+                .map(|step| step.place.as_ref().filter(|_| lot.is_open() || !step.is_planned()));
+            let k = places.position(|place| {
+                place.is_some_and(|it| {
+                    it.machine == *machine && during.overlaps(&Window::new(it.start, it.end))
+                })
+            })?;
+            Some((lot.id, k as u32))
+        })
+    }
+
+    /// Refuses new work in another booking's overtime that may still be dropped.
+    pub(crate) fn check_others_overtime(
+        &self,
+        id: BookingId,
+        machine: &MachineId,
+        work: Window,
+    ) -> Result<(), Refusal> {
+        let is_others = |call: &&Call| {
+            call.window.overlaps(&work) && call.lot.whole() != id.whole() && self.now <= call.firm_at
+        };
+        let found = self.overtime_calls(machine, work.start).into_iter().find(is_others);
+        found.map_or(Ok(()), |call| Err(unavailable(machine, call.window.start)))
+    }
+}

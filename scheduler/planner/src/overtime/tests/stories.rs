@@ -1,0 +1,90 @@
+//! Seeded stories. Every entry of the planner must be accepted, and the state's invariants are checked after each.
+
+use super::*;
+use millpool_alliance::State;
+use millpool_alliance::command::Happening;
+use millpool_alliance::encoding::checksum;
+use millpool_alliance::line::Phase;
+
+const MACHINES: [&str; 3] = ["m1", "m2", "l1"];
+
+/// Reports the start or finish that is due on a machine, and sometimes an overrun.
+fn work(alliance: &mut Alliance, machine: &str, overrun_s: i64) {
+    let (station, now) = (alliance.station(machine).clone(), alliance.now);
+    if let Some(down) = &station.down {
+        return drop((down.until <= now).then(|| alliance.happens(machine, Happening::Up)));
+    }
+    let next = station.line.iter().filter(|o| o.phase != Phase::Done).find_map(|o| Some((o, o.operation()?)));
+    let Some((o, (id, k))) = next else { return };
+    let has_part = alliance.booking(&id).steps[..k as usize].iter().all(|step| step.is_finished());
+    if o.phase == Phase::Running && o.end <= now {
+        alliance.happened(machine, o.end, finished(&id, k));
+        work(alliance, machine, overrun_s);
+    } else if o.phase == Phase::Planned && o.start <= now && has_part {
+        alliance.happened(machine, o.start, started(&id, k));
+        alliance.happens(
+            machine,
+            progress(&id, k, if overrun_s > 0 { station.open.go_on(o.end, overrun_s) } else { o.end }),
+        );
+    }
+}
+
+fn play(seed: u64) -> Alliance {
+    let (mut alliance, mut count) = (shop(), 0_u64);
+    let mut below = |limit: i64| {
+        count += 1;
+        (checksum(&(seed, count)) >> 8) as i64 % limit
+    };
+    alliance.lend(machine("m2", "yb-1", Mill), &daily(8, 16));
+    alliance.ok(operator(), evenings("m2", &daily(16, 23), false));
+    alliance.ok(operator(), evenings("l1", &daily(16, 18), false));
+    if seed.is_multiple_of(2) {
+        with_service_level(&mut alliance);
+        configure(&mut alliance, |_, extension| extension.fair_outcomes = seed.is_multiple_of(4));
+    }
+    for now in (time(0, 6)..time(4, 0)).step_by(1800) {
+        alliance.tick(now);
+        MACHINES.iter().for_each(|machine| work(&mut alliance, machine, (below(8) - 4) * HOUR));
+        repair_all(&mut alliance);
+        match below(40) {
+            0..4 => {
+                let steps = [Lathe, Mill].into_iter().skip(below(2) as usize);
+                let route = steps.map(|class| Operation {
+                    splittable: below(2) == 0,
+                    ..operation(class, ["a", "b"][below(2) as usize], 20 + below(300))
+                });
+                let order = order(route.collect());
+                let objective = [Objective::Cheapest, Objective::Fastest][below(2) as usize];
+                buy(&mut alliance, Order { due: now + (6 + below(40)) * HOUR, ..order }, terms(objective));
+            }
+            4 => drop(alliance.happens(MACHINES[below(3) as usize], down(now + (1 + below(6)) * HOUR))),
+            5 => drop(
+                alliance.state.open_bookings().last().map(|lot| lot.id).map(|id| cancel(&mut alliance, id)),
+            ),
+            6..10 => optimise(&mut alliance),
+            _ => {}
+        }
+        repair_all(&mut alliance);
+    }
+    alliance
+}
+
+#[test]
+fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
+    let (mut bought, mut rescues) = (0, 0);
+    for seed in 0..24 {
+        let alliance = play(seed);
+        let state = &alliance.state;
+        for id in state.bookings().values().map(|lot| lot.id) {
+            let calls = state.overtime_of(id).iter();
+            let due_fen: i64 =
+                calls.clone().filter(|it| it.is_settled && it.payer == Payer::Buyer).map(|it| it.fen).sum();
+            let rescue_fen: i64 = calls.filter(|it| it.is_rescue).map(|it| it.fen).sum();
+            assert_eq!(premium_paid_by_buyer(&alliance, id), due_fen, "{seed} {id}");
+            assert!(due_fen <= state.agreed_overtime_fen(id) && rescue_fen <= 50_000, "{seed} {id}");
+            (bought, rescues) = (bought + i32::from(due_fen > 0), rescues + i32::from(rescue_fen > 0));
+        }
+        assert_eq!(State::from_image(state.image()).hash(), state.hash());
+    }
+    assert!(bought >= 24 && rescues >= 3, "{bought} {rescues}");
+}

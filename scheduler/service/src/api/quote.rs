@@ -1,0 +1,263 @@
+//! Quotes of `BookingService`.
+
+use super::Core;
+use super::order::{self, Automatic};
+use super::status::{self, refused};
+use crate::consensus::View;
+use crate::planner::overtime::Purchase;
+use crate::planner::pool::booked_ahead_s;
+use crate::planner::quote::{Candidate, OPTIONS_MAX, Quoted, is_long};
+use crate::planner::{Failure, arrange, notes};
+use crate::replica::Replica;
+use crate::wire::{Mapped as _, booking as wire};
+use millpool_alliance::window::LATEST;
+use millpool_alliance::{Caller, MachineId, Objective, Order, Reason, State, Terms};
+use millpool_proto::v1;
+use std::sync::Arc;
+use tonic::Status;
+
+/// A quote, and the overtime of those of its options that have any.
+type Found = Result<(Quoted, Vec<Purchase>), Failure>;
+
+pub(super) async fn quote(
+    core: Core,
+    caller: Caller,
+    request: v1::QuoteRequest,
+) -> Result<v1::QuoteResponse, Status> {
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read_new(&core, &caller, request.order).map_err(|r| refused(&r))?;
+    // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
+    if is_long(&order) {
+        return quote_applied(&core, caller, &order, &automatic).await;
+    }
+    let quoted = core.planner.quote(caller.clone(), order.clone()).await;
+    let quoted = improved(&core, caller.clone(), &order, &automatic, quoted).await;
+    core.consensus
+        .with_view(|view| quote_answer(&core, &caller, &view.state.0, view.revision, &order, quoted))
+}
+
+/// A quote on what this node has applied, whoever leads.
+pub(super) async fn quote_here(
+    core: Core,
+    caller: Caller,
+    request: v1::QuoteRequest,
+) -> Result<v1::QuoteResponse, Status> {
+    core.read(request.consistency).await?;
+    let automatic = Automatic::of(request.order.as_ref());
+    let order = order::read_new(&core, &caller, request.order).map_err(|r| refused(&r))?;
+    quote_applied(&core, caller, &order, &automatic).await
+}
+
+/// A quote with what the slow path finds if it is late or refused, and with its notes.
+async fn improved(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+    plain: Result<Quoted, Failure>,
+) -> Found {
+    let (consensus, clock) = (core.consensus.clone(), core.clock);
+    let newest = move || {
+        let view = consensus.state();
+        view.state.0.seen_at(view.revision).as_of(clock.now_s())
+    };
+    let quoted = core.planner.improve_quote(caller.clone(), order, plain, newest).await;
+    let (mut quoted, purchases) = with_overtime(core, caller, order, quoted).await?;
+    let soonest = quoted.options.first().map(|(option, _)| option);
+    let first =
+        soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
+    quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
+    Ok((quoted, purchases))
+}
+
+/// Adds the options with overtime, which can also overcome a refusal. An overloaded node leaves them out.
+async fn with_overtime(core: &Core, caller: Caller, order: &Order, quoted: Result<Quoted, Failure>) -> Found {
+    let may_help = match &quoted {
+        Err(Failure::Refused(refusal)) => {
+            arrange::may_overcome(refusal) || refusal.reason == Reason::NoEligibleMachine
+        }
+        other => other.is_ok(),
+    };
+    let mut purchases = Vec::new();
+    if may_help && core.consensus.with_view(|view| view.state.0.has_overtime()) {
+        let plain =
+            quoted.iter().flat_map(|quoted| &quoted.options).map(|(option, _)| option.clone()).collect();
+        let consensus = core.consensus.clone();
+        purchases = core
+            .quotes
+            .overtime(caller, move || consensus.state(), order.clone(), plain)
+            .await
+            .unwrap_or_default();
+    }
+    if purchases.is_empty() {
+        return Ok((quoted?, purchases));
+    }
+    let mut quoted =
+        quoted.unwrap_or(Quoted { now: core.clock.now_s(), options: Vec::new(), notes: Vec::new() });
+    let options = &mut quoted.options;
+    while options.len() + purchases.len() > OPTIONS_MAX
+        && let Some(unmarked) = options.iter().rposition(|(option, _)| option.best_for.is_empty())
+    {
+        options.remove(unmarked);
+    }
+    for Purchase { option, forecast, .. } in &purchases {
+        options.iter_mut().for_each(|(other, _)| other.best_for.retain(|it| !option.best_for.contains(it)));
+        let terms =
+            Terms { objective: *option.best_for.first().unwrap_or(&Objective::Cheapest), ..Terms::default() };
+        options.push((
+            option.clone(),
+            core.consensus.with_view(|view| view.state.0.promise_for(order, &terms, forecast)),
+        ));
+    }
+    for objective in [Objective::Cheapest, Objective::Greenest] {
+        options.iter_mut().for_each(|(option, _)| option.best_for.retain(|it| *it != objective));
+        let best = options.iter_mut().map(|(option, _)| option).min_by_key(|option| {
+            let fen =
+                option.price.total_fen() + purchase_of(&purchases, option).map_or(0, |it| it.premium_fen);
+            (if objective == Objective::Greenest { option.carbon.total_g() } else { 0 }, fen)
+        });
+        best.into_iter().for_each(|option| option.best_for.push(objective));
+    }
+    options.sort_by_key(|(option, _)| option.completes_at);
+    Ok((quoted, purchases))
+}
+
+fn purchase_of<'a>(purchases: &'a [Purchase], option: &Candidate) -> Option<&'a Purchase> {
+    purchases.iter().find(|it| (&it.option.seats, &it.option.ends) == (&option.seats, &option.ends))
+}
+
+async fn search_applied(
+    core: &Core,
+    caller: &Caller,
+    order: &Order,
+    automatic: &Automatic,
+) -> Result<(Arc<View<Replica>>, Found), Status> {
+    let consensus = core.consensus.clone();
+    let quoted = core.quotes.quote(caller.clone(), move || consensus.state(), order.clone()).await;
+    let (view, quoted) = quoted.map_err(status::failure)?;
+    Ok((view, improved(core, caller.clone(), order, automatic, quoted.map_err(Failure::Refused)).await))
+}
+
+async fn quote_applied(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+) -> Result<v1::QuoteResponse, Status> {
+    let (view, quoted) = search_applied(core, &caller, order, automatic).await?;
+    quote_answer(core, &caller, &view.state.0, view.revision, order, quoted)
+}
+
+/// A quote with at least one option: an order that no machine can make is refused.
+pub(super) async fn quote_or_refuse(
+    core: &Core,
+    caller: Caller,
+    order: Option<v1::Order>,
+) -> Result<v1::QuoteResponse, Status> {
+    let automatic = Automatic::of(order.as_ref());
+    let order = order::read_new(core, &caller, order).map_err(|r| refused(&r))?;
+    let (view, quoted) = search_applied(core, &caller, &order, &automatic).await?;
+    let quoted = quoted.inspect_err(|failure| core.insights.count(&caller.id, &order, failure));
+    quote_answer(core, &caller, &view.state.0, view.revision, &order, Ok(quoted.map_err(status::failure)?))
+}
+
+/// `revision` is the applied one.
+fn quote_answer(
+    core: &Core,
+    caller: &Caller,
+    state: &State,
+    revision: u64,
+    order: &Order,
+    quoted: Found,
+) -> Result<v1::QuoteResponse, Status> {
+    if let Err(failure) = &quoted {
+        core.insights.count(&caller.id, order, failure);
+    }
+    match quoted {
+        Ok((mut quoted, purchases)) => {
+            quoted.notes.extend(crate::planner::fulfilment::notes(state, caller, order, &quoted));
+            quoted.notes.extend(crate::planner::learned_notes(state, &caller.id, order));
+            Ok(options(core, state, revision, order, &quoted, &purchases))
+        }
+        // That nothing fits is an answer to a quote, not a failure of it.
+        Err(Failure::Refused(refusal)) if refusal.reason == Reason::NoEligibleMachine => {
+            Ok(v1::QuoteResponse {
+                header: Some(core.header(revision)),
+                options: Vec::new(),
+                obstacles: refusal.obstacles.iter().map(wire::obstacle).collect(),
+                ..Default::default()
+            })
+        }
+        Err(failure) => {
+            Err(status::failure(crate::planner::with_learned_note(state, &caller.id, order, failure)))
+        }
+    }
+}
+
+pub(super) fn options(
+    core: &Core,
+    state: &State,
+    revision: u64,
+    order: &Order,
+    quoted: &Quoted,
+    purchases: &[Purchase],
+) -> v1::QuoteResponse {
+    // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
+    let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
+        let window = millpool_alliance::Window::new(*start, *end);
+        let lead = state.stations().get(machine).map(|s| booked_ahead_s(state, s, window));
+        start - lead.unwrap_or(0)
+    };
+    let operations = order.route.len();
+    let option = |(c, promised_by_s): &(Candidate, i64)| {
+        let purchase = purchase_of(purchases, c);
+        let forecast = purchase.map_or_else(|| c.forecast(state, order), |it| it.forecast.clone());
+        let claims = purchase.map_or(&[][..], |it| &it.claims);
+        v1::Option {
+            best_for: c.best_for.iter().map(|o| wire::objective(*o).into()).collect(),
+            assignments: c
+                .seats
+                .iter()
+                .enumerate()
+                .map(|(k, (machine, start))| v1::Assignment {
+                    operation: (k % operations) as u32,
+                    sub_lot: if c.sub_lots.is_empty() { 0 } else { (k / operations + 1) as u32 },
+                    sub_lot_quantity: c.sub_lots.get(k / operations).map_or(0, |quantity| *quantity as u32),
+                    machine_id: machine.to_string(),
+                    plant_id: wire::plant_of(state, machine),
+                    start_s: *start,
+                    end_s: c.ends[k],
+                    changeover_s: c.changeovers_s[k] as u32,
+                    ..v1::Assignment::default()
+                })
+                .collect(),
+            completes_at_s: c.completes_at,
+            promised_by_s: *promised_by_s,
+            price: Some(wire::price_with_overtime(&c.price, purchase.map_or(0, |it| it.premium_fen))),
+            overtime: claims.iter().map(|claim| claim.wire()).collect(),
+            carbon: Some(wire::carbon(&c.carbon)),
+            valid_until_s: c
+                .seats
+                .iter()
+                .zip(&c.ends)
+                .map(bookable_until)
+                .chain(claims.iter().filter_map(|claim| Some(state.overtime_for(claim)?.firm_at())))
+                .fold(quoted.now + state.policy().quote_valid_s, i64::min),
+            // An older leader would drop them, and take a retried booking for another request.
+            commercial_terms: (state.format() >= millpool_alliance::Format::V16)
+                .then(|| state.policy().commercial.terms.wire()),
+            flexible_promised_by_s: match state.service_level_bp() {
+                Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
+                None => state.promise_by(order, &Terms::default(), c.completes_at),
+            },
+            likely_by_s: state.service_level_bp().map_or(0, |_| forecast.likely_at.min(*promised_by_s)),
+            confidence_bp: forecast.confidence_bp(*promised_by_s),
+        }
+    };
+    v1::QuoteResponse {
+        header: Some(core.header(revision)),
+        options: quoted.options.iter().map(option).collect(),
+        obstacles: Vec::new(),
+        notes: order::shown(quoted.notes.clone()),
+    }
+}

@@ -1,0 +1,13 @@
+accepted-if-confirmed-premium = a premium of { SCALE($bp, by: 100) }% is outside the usual { SCALE($low, by: 100) } to { SCALE($high, by: 100) }%. Check for a typing error
+overtime-already-lent = all of this time on { $machine } is lent without a premium, or is blocked. Offer hours outside the lent shifts
+overtime-unavailable = the overtime on { $machine } on { TIME($start) } is no longer available. Ask for a new quote
+overtime-no-rescue = this overtime saves no promise within the policy’s limit
+overtime-alert-planned = Overtime is planned on { $machine } from { TIME($start) } to { TIME($until) }
+overtime-alert-dropped = The overtime on { $machine } from { TIME($start) } to { TIME($until) } is no longer needed
+overtime-alert-own = The overtime for your own orders has changed. The work page lists the evenings to staff
+disturbance-overtime-dropped = overtime for other work was dropped
+unit-basis-points = { SCALE($n, by: 100) }%
+field-premium_bp = the overtime premium
+    .unit = basis-points
+field-overtime_limit_fen = the limit for overtime that saves a promise
+    .unit = fen

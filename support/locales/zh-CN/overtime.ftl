@@ -1,0 +1,13 @@
+accepted-if-confirmed-premium = 加班加价 { SCALE($bp, by: 100) }% 超出常见范围（{ SCALE($low, by: 100) }% 至 { SCALE($high, by: 100) }%），请核对是否输错
+overtime-already-lent = 设备 { $machine } 的这些时段已按正常价格共享或已被占用，请选择共享班次以外的时间
+overtime-unavailable = 设备 { $machine } 在 { TIME($start) } 的加班时段已不可预订，请重新询价
+overtime-no-rescue = 在规则限额内，这次加班无法赶回交期
+overtime-alert-planned = 设备 { $machine } 已安排加班：{ TIME($start) } 至 { TIME($until) }
+overtime-alert-dropped = 设备 { $machine } 在 { TIME($start) } 至 { TIME($until) } 的加班已取消
+overtime-alert-own = 自有订单的加班安排有变动，请到工作页查看需要排班的时段
+disturbance-overtime-dropped = 其他订单的加班已取消
+unit-basis-points = { SCALE($n, by: 100) }%
+field-premium_bp = 加班加价比例
+    .unit = basis-points
+field-overtime_limit_fen = 赶交期加班费上限
+    .unit = fen
