@@ -68,7 +68,7 @@ test('the buyer settles a doubtful unit and control', async ({ page }) => {
     .getByLabel('Drop drawings')
     .setInputFiles([
       file('pin.nc', 'T0101\nG21 G99 G97 S1000 M3\nG0 X12000 Z1000\nG1 Z-15000 F0.1\nG4 P60\nM30\n'),
-      file('pin.stpZ', 'PK'),
+      file('pin.stp.gz', 'PK'),
     ]);
   const [programs, time] = [page.getByRole('group', { name: 'NC programs' }), page.getByLabel('Time per piece')];
   await expect(page.getByText('This file is compressed')).toBeVisible();

@@ -3,7 +3,7 @@ import { Button } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
 import { type Translate, useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
-import { isArchive, isModel, isProgram } from '../../inspect/files';
+import { isModel, isProgram, needsUnpacking } from '../../inspect/files';
 import { fileSize } from '../../lib/bytes';
 import { FileDrop } from '../../ui/FileDrop';
 import type { DraftDrawing } from './draft';
@@ -13,15 +13,15 @@ import { DRAWINGS_MAX, type Objection, type Uploads } from './uploads';
 const FileFindings = lazy(() => import('../../inspect/FileFindings'));
 
 export function objectionText(objection: Objection, { name, size }: File, t: Translate, max = DRAWINGS_MAX): string {
-  if (objection === 'type' && isArchive(name))
+  if (objection === 'type' && needsUnpacking(name))
     return t(
       'This file is compressed. Unpack it, and add the files inside.',
       '这是压缩文件，请先用解压软件打开，再上传其中的文件。',
     );
   return {
     type: t(
-      'Not a drawing. Use PDF, STEP, DXF, an image or an NC program.',
-      '不支持此格式，请上传 PDF、STEP、DXF、图片或数控程序。',
+      'Not a drawing. Use a PDF, a CAD file, an image, an NC program, or a ZIP, 7z or RAR archive.',
+      '不支持此格式，请上传 PDF、CAD 文件、图片、数控程序或 ZIP、7z、RAR 压缩包。',
     ),
     empty: t('The file is empty. Export it again.', '文件为空，请重新导出。'),
     size: t(`It has ${fileSize(size)}; the limit is 100 MB.`, `文件大小为 ${fileSize(size)}，不能超过 100 MB。`),
@@ -107,8 +107,8 @@ export function DrawingFields(props: Pick<Props, 'uploads' | 'onFiles'>): ReactN
         {...props}
         title={t('Drop drawings here, or browse', '拖入图纸，或点击选择')}
         hint={t(
-          'STEP fills in the size, and an NC program the time. Also PDF, DXF or images; up to 100 MB each',
-          'STEP 自动填尺寸，数控程序自动算工时；也可传 PDF、DXF 或图片，单个不超过 100 MB',
+          'STEP fills in the size, and an NC program the time. Also PDF, CAD files, images or archives; up to 100 MB each',
+          'STEP 自动填尺寸，数控程序自动算工时；也可传 PDF、CAD 文件、图片或压缩包，单个不超过 100 MB',
         )}
         drawings={draft.drawings}
         onChange={(drawings) => change({ drawings })}

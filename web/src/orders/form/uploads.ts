@@ -4,11 +4,17 @@ import { CSRF_HEADER, errorOf } from '../../api/http';
 import { type Problem, problemOf } from '../../api/problem';
 import { persistently } from '../../api/retry';
 import { DrawingSchema } from '../../gen/millpool/v1/booking_pb';
-import { isProgram } from '../../inspect/files';
+import { isCreoVersion, isProgram } from '../../inspect/files';
 import type { Store } from '../../lib/store';
 import type { Draft, DraftDrawing } from './draft';
 
-export const DRAWING_TYPES: string[] = 'pdf step stp dxf png jpg jpeg gif webp bmp tif tiff'
+const DRAWINGS = 'pdf step stp dxf png jpg jpeg gif webp bmp tif tiff';
+const CAD_FILES =
+  'dwg igs iges x_t x_b sldprt sldasm slddrw prt asm catpart catproduct catdrawing ipt iam idw par psm exb stl stpz';
+const HEIDENHAIN_PROGRAMS = 'h i';
+const ARCHIVES = 'zip 7z rar';
+
+export const DRAWING_TYPES: string[] = `${DRAWINGS} ${CAD_FILES} ${HEIDENHAIN_PROGRAMS} ${ARCHIVES}`
   .split(' ')
   .map((ending) => `.${ending}`);
 const BYTES_MAX = 100 * 2 ** 20;
@@ -33,7 +39,8 @@ export interface Uploads {
 }
 
 export function objectionTo({ name, size }: File): Objection | undefined {
-  if (!isProgram(name) && !DRAWING_TYPES.some((ending) => name.toLowerCase().endsWith(ending))) return 'type';
+  if (!isProgram(name) && !isCreoVersion(name) && !DRAWING_TYPES.some((ending) => name.toLowerCase().endsWith(ending)))
+    return 'type';
   if (size === 0) return 'empty';
   return size > BYTES_MAX ? 'size' : undefined;
 }
