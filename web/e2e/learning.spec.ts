@@ -29,6 +29,7 @@ test('each role sees what was learned from finished work', async ({ page }) => {
 
   await openAs(page, cluster, OPERATOR, '/insights?tab=promises');
   await expect(page.getByRole('group', { name: 'Promises kept' })).toContainText('1 / 1');
+  await expect(region(page, 'Learned risks')).toContainText(/Long overruns[\d.]+×.*None on record/);
   await page.getByRole('tab', { name: 'Proofs' }).click();
   await button(page, 'Check the plan').click();
   await expect(region(page, 'Each plant’s next day')).toContainText('All other work is fixed');
@@ -36,8 +37,13 @@ test('each role sees what was learned from finished work', async ({ page }) => {
   await page.goto(`${cluster.url}/settings?tab=policy`);
   await page.getByLabel('Service level').fill('90');
   await page.getByLabel('Plan with learned times').uncheck();
+  await expect(page.getByLabel('Overtime limit')).toHaveValue('500');
+  await page.getByLabel('Overtime limit').fill('0');
+  await page.getByLabel('Adaptive reserves').uncheck();
   await button(page, 'Save policy').click();
   await expect(page.getByText('Saved.')).toBeVisible();
   const { policy } = await cluster.client(AdminService).getPolicy({});
   expect(policy!.fulfilment).toMatchObject({ serviceLevelBp: 9000, learnTimes: false, ownWorkBreaksSetup: true });
+  expect(policy!.fulfilment!.adaptiveReserves).toBeFalsy();
+  expect(policy!.fulfilment!.overtimeLimitFen).toBeFalsy();
 });

@@ -9,6 +9,7 @@ import { Figures } from '../../ui/Figures';
 import { Loaded } from '../../ui/Loaded';
 import { PlainTable } from '../../ui/PlainTable';
 import { Section } from '../../ui/Section';
+import { Risks } from './Risks';
 
 function achieved({ kept, decided }: PromiseCount): number | undefined {
   return decided ? kept / decided : undefined;
@@ -66,6 +67,7 @@ function History({ history }: { history: GetPromiseHistoryResponse }): ReactNode
           },
         ]}
       />
+      {history.risks && <Risks risks={history.risks} />}
       <Section
         title={title}
         hint={t(

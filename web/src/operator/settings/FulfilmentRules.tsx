@@ -98,6 +98,16 @@ export function FulfilmentRules({
             <Checkbox disabled={!canWrite}>{t('Plan with learned times', '参考实际工时排产')}</Checkbox>
           </Form.Item>
           <Form.Item
+            name="adaptiveReserves"
+            valuePropName="checked"
+            extra={t(
+              'Reserves follow long overruns, breakdowns, and the promises kept and missed.',
+              '根据严重超时、设备故障和实际按期情况调整交期余量。',
+            )}
+          >
+            <Checkbox disabled={!canWrite}>{t('Adaptive reserves', '自动调整交期余量')}</Checkbox>
+          </Form.Item>
+          <Form.Item
             name="ownWorkBreaksSetup"
             valuePropName="checked"
             extra={t(

@@ -5,6 +5,7 @@ import { translators } from '../../i18n';
 import { chinaTime, scaled } from '../../lib/units';
 import { entryOf, merged } from './catalogueEdit';
 import { commercialGroup } from './commercialFields';
+import { fulfilmentFields } from './fulfilmentFields';
 import { policyGroups } from './policyFields';
 import { policyOf, rebased, textsOf } from './policyForm';
 
@@ -81,4 +82,16 @@ test("a conflict keeps both people's credit limits", () => {
   expect(rebased(texts({ a: '1', b: '1' }), texts({ a: '1', c: '2' }), texts({ a: '3', b: '1', d: '3' }))).toEqual(
     texts({ a: '3', d: '3', c: '2' }),
   );
+});
+
+test('overtime and adaptive reserves stay absent until edited, and are turned off explicitly', () => {
+  const rules = fulfilmentFields(translators.en);
+  const absent = create(PolicySchema, { fulfilment: { enabled: true } });
+  const texts = textsOf(absent, rules);
+  expect(policyOf(absent, texts, rules)).toEqual(absent);
+  const on = create(PolicySchema, { fulfilment: { enabled: true, adaptiveReserves: true, overtimeLimitFen: 50_000 } });
+  expect(policyOf(on, { ...texts, adaptiveReserves: false }, rules).fulfilment).toMatchObject({
+    adaptiveReserves: false,
+    overtimeLimitFen: 0,
+  });
 });

@@ -33,6 +33,16 @@ export function fulfilmentFields(t: Translate): PolicyField[] {
       help: t('How far actual times vary, until finished work shows it.', '完工记录不足时，假定实际工时的波动幅度。'),
     },
     {
+      path: 'overtime_limit_fen',
+      label: t('Overtime limit per order', '每单保交期加班费上限'),
+      help: t(
+        'What the member at fault or the alliance may pay to keep a promise. 0 buys none.',
+        '为保交期而加班时，责任企业或联盟最多承担的金额；填 0 则不安排。',
+      ),
+      unit: yuan(t),
+      max: 10_000_000,
+    },
+    {
       path: 'workdays',
       label: t('Working days a week', '每周工作日'),
       help: t('Counted from Monday.', '从周一算起。'),
