@@ -7,10 +7,11 @@ import type { Block, Calendar } from '../../gen/millpool/v1/plant_pb';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
-import { useDispatchList } from '../common/data';
+import { useDispatchList, useOffers } from '../common/data';
 import { period, type Span } from '../common/period';
 import { addDays, midnight, secondsOf, wallDate, weekdayOf } from '../common/time';
 import { useZone } from '../plants/chosen';
+import { offeredOvertime, subtract } from './overtime';
 import { likelyAction, type Selection, type TimeAction } from './selection';
 import { weekdayName } from './shifts';
 import { useDrag } from './useDrag';
@@ -24,7 +25,7 @@ interface Props {
   onDay(date: string): void;
 }
 
-/** Machines by time, with lent time, blocks and booked work. */
+/** Machines by time, with lent time, overtime, blocks and booked work. */
 export function Board({ dates, machines, plan, calendar, onSelect, onDay }: Props): ReactNode {
   const [t, format, zone, now, jobs] = [useT(), useFormat(), useZone(), useNow(), useDispatchList().data?.jobs];
   const dayOf = (date: string) => ({ startS: midnight(date, zone), endS: midnight(addDays(date, 1), zone) });
@@ -35,7 +36,14 @@ export function Board({ dates, machines, plan, calendar, onSelect, onDay }: Prop
     left: `${share(startS) * 100}%`,
     width: `${(share(endS) - share(startS)) * 100}%`,
   });
-  const lentOf = (id: string): Span[] => plan.rows.find((row) => row.machineId === id)?.open ?? [];
+  const offers = useOffers().data ?? [];
+  const overtimeOf = (id: string): Span[] =>
+    offeredOvertime(
+      offers.filter(({ machineId }) => machineId === id),
+      view,
+    );
+  const lentOf = (id: string): Span[] =>
+    subtract(plan.rows.find((row) => row.machineId === id)?.open ?? [], overtimeOf(id));
   const blocksOf = (id: string): Block[] =>
     calendar.blocks.filter(({ machineId, window }) => machineId === id && share(window!.endS) > share(window!.startS));
 
@@ -147,6 +155,14 @@ export function Board({ dates, machines, plan, calendar, onSelect, onDay }: Prop
                 className="board-lent"
                 style={place(span)}
                 title={`${t('Lent', '共享')} · ${period(format, span, zone)}`}
+              />
+            ))}
+            {overtimeOf(id).map((span, index) => (
+              <div
+                key={index}
+                className="board-overtime"
+                style={place(span)}
+                title={`${t('Overtime on offer', '可加班')} · ${period(format, span, zone)}`}
               />
             ))}
             {down && <div className="board-down" style={place({ startS: now, endS: downUntilS })} />}

@@ -19,6 +19,7 @@ function Legend(): ReactNode {
   const t = useT();
   const kinds = [
     ['board-lent', t('Lent', '已共享')],
+    ['board-overtime', t('Overtime on offer', '可加班')],
     ['board-block', t('Blocked', '已占用')],
     ['board-down', t('Down', '停机')],
     ['board-work held', t('On hold', '预留')],

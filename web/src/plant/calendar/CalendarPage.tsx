@@ -42,7 +42,7 @@ export default function CalendarPage(): ReactNode {
                 label: t('Shifts and holidays', '班次与节假日'),
                 children: <ShiftsTab calendar={calendar} />,
               },
-              { key: 'offers', label: t('Offers', '共享时段'), children: <OffersTab calendar={calendar} /> },
+              { key: 'offers', label: t('Offers', '共享与加班'), children: <OffersTab calendar={calendar} /> },
             ]}
           />
         )}

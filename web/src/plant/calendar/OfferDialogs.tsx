@@ -77,12 +77,19 @@ export function WithdrawDialog({ offer, summary, onClose }: WithdrawProps): Reac
   const offerId = offer.id.includes('/') ? offer.id : `${offer.machineId}/${offer.id}`;
   const preview = usePreview({ offerId }, (change) => capacityService.withdrawOffer({ ...change, preview: true }));
   return (
-    <Dialog title={t('Withdraw this offer?', '撤回该共享时段？')} onClose={onClose}>
+    <Dialog
+      title={
+        offer.overtime
+          ? t('Withdraw this overtime?', '撤回该可加班时段？')
+          : t('Withdraw this offer?', '撤回该共享时段？')
+      }
+      onClose={onClose}
+    >
       <WriteForm
         preview={preview}
         action={t('Withdraw', '撤回')}
         isDangerous
-        done={t('Offer withdrawn', '共享时段已撤回')}
+        done={t('Offer withdrawn', '时段已撤回')}
         send={(_, requestId, acceptDisturbance) =>
           capacityService.withdrawOffer({ offerId, requestId, acceptDisturbance })
         }

@@ -59,7 +59,8 @@ export function NextStep({ hasMachines }: { hasMachines: boolean }): ReactNode {
     );
   }
 
-  const isLent = offers.data?.some(({ open }) => open.some(({ endS }) => endS > nowS())) ?? false;
+  const isLent =
+    offers.data?.some(({ open, overtime }) => !overtime && open.some(({ endS }) => endS > nowS())) ?? false;
   return (
     <Loaded query={offers}>
       {() => <Loaded query={calendar}>{({ shifts }) => show(isLent, shifts.length > 0)}</Loaded>}
