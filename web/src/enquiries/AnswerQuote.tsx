@@ -10,6 +10,7 @@ import { useFormat } from '../lib/format';
 import { bookingService } from '../orders/api';
 import type { JustBooked } from '../orders/OrderPage';
 import { Terms } from '../orders/Terms';
+import { OvertimeNote } from '../overtime/OvertimeNote';
 import { Facts } from '../ui/Facts';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
@@ -27,21 +28,25 @@ const totalOf = ({ order, option }: Offer): number => Number(option.price?.total
 function OfferFacts(offer: Offer): ReactNode {
   const [t, format, { order, option }] = [useT(), useFormat(), offer];
   return (
-    <Facts
-      large
-      items={[
-        [
-          oneOffOf(order) ? t('Total with one-off cost', '总价（含一次性费用）') : t('Total', '总价'),
-          format.money(totalOf(offer)),
-        ],
-        [t('Each', '折合单价'), format.money(Math.round(totalOf(offer) / order.quantity))],
-        [t('Promised by', '承诺完工时间'), format.dateTime(option.promisedByS)],
-        [
-          t('After your due date', '晚于期望交期'),
-          option.promisedByS > order.dueS && format.duration(option.promisedByS - order.dueS),
-        ],
-      ]}
-    />
+    <>
+      {' '}
+      <Facts
+        large
+        items={[
+          [
+            oneOffOf(order) ? t('Total with one-off cost', '总价（含一次性费用）') : t('Total', '总价'),
+            format.money(totalOf(offer)),
+          ],
+          [t('Each', '折合单价'), format.money(Math.round(totalOf(offer) / order.quantity))],
+          [t('Promised by', '承诺完工时间'), format.dateTime(option.promisedByS)],
+          [
+            t('After your due date', '晚于期望交期'),
+            option.promisedByS > order.dueS && format.duration(option.promisedByS - order.dueS),
+          ],
+        ]}
+      />
+      <OvertimeNote option={option} />
+    </>
   );
 }
 

@@ -10,9 +10,11 @@ import { Consequences, Previewed } from '../fulfilment/Consequences';
 import { useStepPreview } from '../fulfilment/preview';
 import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
 import { Cargo, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
+import { OvertimePayer } from '../gen/millpool/v1/overtime_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { useParam } from '../lib/useParam';
+import { useOvertime } from '../overtime/api';
 import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
@@ -47,6 +49,18 @@ function CancellationFee({ fen }: { fen: bigint }): ReactNode {
         '释放的时段再次售出后，相应部分将予以退还。',
       )}
     />
+  );
+}
+
+function FirmPremium({ bookingId }: { bookingId: string }): ReactNode {
+  const [t, format] = [useT(), useFormat()];
+  const owed = useOvertime({ bookingId }).filter(
+    ({ isFirm, isSettled, payer }) => isFirm && !isSettled && payer === OvertimePayer.BUYER,
+  );
+  if (owed.length === 0) return null;
+  const premium = format.money(owed.reduce((sum, { premiumFen }) => sum + premiumFen, 0n));
+  return (
+    <p>{t(`The premium of ${premium} for firm overtime is still owed.`, `已确定的加班仍须支付加班费 ${premium}。`)}</p>
   );
 }
 
@@ -99,6 +113,7 @@ function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () =>
         )}{' '}
         {hasBegun(booking) && begun}
       </p>
+      <FirmPremium bookingId={booking.id} />
       {mayCost && <Loaded query={fee}>{(charges) => <CancellationFee fen={charges.cancellationFeeFen} />}</Loaded>}
       <Previewed preview={preview}>
         {({ consequences }) =>

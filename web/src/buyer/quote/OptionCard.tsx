@@ -6,8 +6,9 @@ import { useT } from '../../i18n';
 import { confidenceText } from '../../learning/confidence';
 import { useFormat } from '../../lib/format';
 import { PriceFacts } from '../../orders/PriceFacts';
+import { OvertimeNote } from '../../overtime/OvertimeNote';
 import { Pill, type Tone } from '../../ui/Pill';
-import { objectiveName, OBJECTIVES } from '../objectives';
+import { objectiveName, winsOf } from '../objectives';
 
 const TONES: Partial<Record<Objective, Tone>> = {
   [Objective.FASTEST]: 'info',
@@ -27,7 +28,7 @@ interface Props {
 
 export function OptionCard({ option, quantity, dueS, onChoose, disabled, hasMadePart }: Props): ReactNode {
   const [t, format, plantName] = [useT(), useFormat(), useFullPlantName()];
-  const wins = OBJECTIVES.filter((objective) => option.bestFor.includes(objective));
+  const wins = winsOf(option);
   const title = wins.map((objective) => objectiveName(objective, t)).join(', ') || t('Alternative', '其他方案');
   const plants = [...new Set(option.assignments.map(({ plantId }) => plantName(plantId)))];
   const subLots = Math.max(...option.assignments.map(({ subLot }) => subLot));
@@ -45,6 +46,7 @@ export function OptionCard({ option, quantity, dueS, onChoose, disabled, hasMade
             {objectiveName(objective, t)}
           </Pill>
         ))}
+        {option.overtime.length > 0 && <Pill>{t('With overtime', '含加班')}</Pill>}
       </div>
       <div className="headline">
         <div>
@@ -71,6 +73,7 @@ export function OptionCard({ option, quantity, dueS, onChoose, disabled, hasMade
           {subLots > 1 && t(`, in ${subLots} sub-lots`, `，分 ${subLots} 个子批次`)}
         </div>
       </div>
+      <OvertimeNote option={option} />
       {onChoose && (
         <Button block type="primary" disabled={disabled} onClick={onChoose}>
           {t('Choose', '选择此方案')}

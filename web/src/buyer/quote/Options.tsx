@@ -3,7 +3,7 @@ import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { Terms } from '../../orders/Terms';
 import { makersOption } from '../../parts/preference';
-import { objectiveName, OBJECTIVES } from '../objectives';
+import { objectiveName, OBJECTIVES, winsOf } from '../objectives';
 import { OptionCard } from './OptionCard';
 import { Scope } from './Scope';
 
@@ -18,13 +18,11 @@ interface Props {
 export function Options({ options, order, disabled, onChoose }: Props): ReactNode {
   const t = useT();
   const familiar = makersOption(options, order);
-  const best = OBJECTIVES.map((objective) => options.find(({ bestFor }) => bestFor.includes(objective)));
+  const best = OBJECTIVES.map((objective) => options.find((option) => winsOf(option).includes(objective)));
   const winners = [...new Set([familiar, ...best].flatMap((option) => option ?? []))];
   const others = options.filter((option) => !winners.includes(option));
-  const several = winners.find(({ bestFor }) => bestFor.length > 1);
-  const wins = OBJECTIVES.filter((objective) => several?.bestFor.includes(objective)).map((objective) =>
-    objectiveName(objective, t),
-  );
+  const several = winners.map(winsOf).find((objectives) => objectives.length > 1);
+  const wins = (several ?? []).map((objective) => objectiveName(objective, t));
   const list = new Intl.ListFormat(t('en-GB', 'zh-CN')).format(wins).toLowerCase();
   const cards = (shown: Option[]): ReactNode => (
     <div className="option-cards">

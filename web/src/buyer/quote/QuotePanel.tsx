@@ -89,7 +89,7 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
         <ProblemAlert
           problem={problem}
           style={{ margin: 0 }}
-          onRetry={problem.field ? undefined : () => void quote.refresh()}
+          onRetry={problem.field && !EXPLAINED.includes(problem.reason) ? undefined : () => void quote.refresh()}
         />
         {EXPLAINED.includes(problem.reason) && advice(false)}
       </>
@@ -110,6 +110,11 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
           showIcon
           title={t('No machine can make this yet', '暂无设备可以承接')}
           description={reasons.length ? reasons : closed}
+          action={
+            <Button size="small" onClick={() => void quote.refresh()}>
+              {t('Try again', '重试')}
+            </Button>
+          }
         />
         {advice(true)}
       </>

@@ -22,6 +22,7 @@ import { freshDraft, rememberContact } from '../../orders/form/savedDraft';
 import { useUploads } from '../../orders/form/uploads';
 import { Notes } from '../../orders/Notes';
 import { Terms } from '../../orders/Terms';
+import { OvertimeNote } from '../../overtime/OvertimeNote';
 import { required } from '../../plant/common/fields';
 import { Pill } from '../../ui/Pill';
 import { ProblemAlert } from '../../ui/ProblemAlert';
@@ -60,6 +61,7 @@ function OptionFacts({ option, quote, purchase, dueS }: Quoted & { option: Optio
       ) : (
         <Pill tone="good">{t('On time', '可按期')}</Pill>
       )}
+      <OvertimeNote option={option} />
     </span>
   );
 }
