@@ -42,6 +42,9 @@ test('a buyer books a slot, loses it to a breakdown, chooses another and extends
   await expect(page.getByRole('status', { name: 'Amount' })).toContainText(/18:00.*¥100.00/);
   await confirm(page, 'Extend');
   await expect(page.getByRole('region', { name: 'Summary' })).toContainText(/13:30 – 18:00.*¥913.34/);
+  await page.getByRole('link', { name: 'Book more time' }).click();
+  await second.getByRole('button').last().click();
+  await expect(page.getByLabel('Phone or email')).toHaveValue('023-05550100');
 
   await openAs(page, cluster, 'planner@beibei.example', '/jobs/b000002');
   await expect(page.getByRole('article')).toContainText('023-05550100');

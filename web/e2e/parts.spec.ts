@@ -22,6 +22,7 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await page.getByLabel('Time per piece').clear();
   await page.locator('input[type=file]').setInputFiles(drawing('A'));
   await button(page, 'I do not know the times').click();
+  await dialog.getByLabel('must be able to do my steps').check();
   await expect(dialog.getByLabel('嘉陵精密')).toBeChecked();
   await dialog.getByLabel('Phone or email').fill(CONTACT.contactPhone);
   await dialog.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
@@ -32,6 +33,7 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await (await todo(page, 'Answer an enquiry')).getByRole('link').click();
   await expect(page.getByRole('link', { name: '传动轴.pdf' })).toBeVisible();
   await button(page, 'State route and times').click();
+  await expect(dialog.getByLabel('Setup time')).toHaveValue('30');
   await dialog.getByLabel('Time per piece').fill('9');
   await dialog.getByLabel('One-off cost').fill('180');
   await dialog.getByLabel('Remark').fill('需要软爪');

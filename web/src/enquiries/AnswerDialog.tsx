@@ -53,7 +53,13 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
   const [form] = Form.useForm<Values>();
   const [draft, setDraft] = useState<Draft>(() => {
     const given = draftOf(plant.order ?? enquiry.order!);
-    return given.steps.length ? given : { ...given, steps: [machineStep()] };
+    if (plant.order) return given;
+    // The buyer's steps have no times, so each gets the usual suggestion for its setup.
+    const { setupMin } = machineStep();
+    const steps = given.steps.map((step) =>
+      step.kind === 'machine' ? { ...step, setupMin: step.setupMin || setupMin } : step,
+    );
+    return { ...given, steps: steps.length ? steps : [machineStep()] };
   });
   const { order, missing, errors } = readDraft(draft, materials, t);
   const { route, waitBeforeS, outsideStepBefore } = order ?? {};

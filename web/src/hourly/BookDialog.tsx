@@ -1,10 +1,12 @@
 import { Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { useNavigate } from 'react-router';
+import { usePerson } from '../auth/session';
 import { useCompany } from '../fulfilment/api';
 import type { BookSlotResponse, FreeSlots, ListSlotsResponse } from '../gen/millpool/v1/slot_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
+import { freshDraft, rememberContact } from '../orders/form/savedDraft';
 import { Terms } from '../orders/Terms';
 import { Facts } from '../ui/Facts';
 import { FormDialog } from '../ui/FormDialog';
@@ -41,7 +43,9 @@ export function BookDialog({
   const [t, format, navigate, company] = [useT(), useFormat(), useNavigate(), useCompany()];
   const { lengthS, commercialTerms, cancellationFeeFen } = found;
   const { totalFen = 0n, setupFen = 0n } = free.price ?? {};
-  const { contactName, contactPhone } = company.data?.company?.sites[0] ?? {};
+  const [person, site] = [usePerson(), company.data?.company?.sites[0]];
+  const last = freshDraft(person);
+  const { contactName, contactPhone } = last.contactPhone || !site ? last : site;
   const rules = [
     { required: true, whitespace: true, message: t('The plant needs this to reach you.', '请填写，以便工厂联系您。') },
   ];
@@ -58,6 +62,8 @@ export function BookDialog({
   }
 
   function open({ booking }: BookSlotResponse): void {
+    const details = booking?.order?.details;
+    if (details) rememberContact(person, { ...details, address: last.address || (site?.address ?? '') });
     notify(t('The slot is booked', '时段预订成功'));
     void navigate(`/orders/${booking?.id}`);
   }
