@@ -77,6 +77,7 @@ test('the operator’s rules bind a quote and a cancellation', async ({ page }) 
   await button(page, 'Cancel order').click();
   const [fee] = /¥\d+\.\d\d/.exec(await dialog.getByText('Cancelling now costs').innerText())!;
   await confirm(page, 'Cancel order');
+  await page.getByText('Itemised bill').click();
   await expect(row(page, 'Cancellation fee')).toContainText(fee);
   await page.getByRole('link', { name: 'Billing' }).click();
   await expect(figure(page, 'Charges')).toHaveText(fee);
@@ -111,6 +112,7 @@ test('a member corrects its times and sees its income', async ({ page }) => {
 
 test('a buyer reads the evidence, disputes a line and compares with owning', async ({ page }) => {
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+  await page.getByText('Itemised bill').click();
   await expect(region(page, 'Split across members').getByRole('term')).toHaveText([
     '嘉陵精密',
     '北碚机械',
@@ -155,6 +157,9 @@ test('the operator closes the month, records a payment once and resolves the dis
   await openAs(page, cluster, OPERATOR, '/billing');
   const [dialog, transfer] = [page.getByRole('dialog'), row(page, '渝北机器人 → Alliance')];
   await button(page, 'Close month').click();
+  await expect(dialog.getByRole('note').getByRole('listitem')).toHaveText([
+    /registered name, tax number, bank, account number/,
+  ]);
   await button(dialog, 'Close month').click();
   await expect(dialog).toContainText('Tick this to close it early');
   await page.getByLabel('Close early').check();
@@ -226,6 +231,7 @@ test('an amendment that frees booked time is charged the fee in its preview', as
   await button(page, 'Preview change').click();
   const [fee] = /¥\d+\.\d\d/.exec(await page.getByText('This change costs').innerText())!;
   await button(page, 'Confirm change').click();
+  await page.getByText('Itemised bill').click();
   await expect(row(page, 'Amendment fee')).toContainText(fee);
 });
 

@@ -50,6 +50,7 @@ test('the bills of a buyer and a member', async ({ page, start }) => {
   const { bookingId, buyer, disputeAndAnswer } = await seedCharges(cluster);
   const open = await book(cluster, buyer, { dueS: inDays(45) });
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+  await page.getByText('Itemised bill').click();
   await button(row(page, 'Corrected'), 'Details').click();
   await audit(page, 'evidence', 'buyer /orders/:id', page.getByRole('dialog').getByText('1 h 43 min'));
   await visit(page, '/billing?tab=worth');
@@ -83,6 +84,9 @@ test('the settlement', async ({ page, start }) => {
   const { bookingId, disputeAndAnswer } = await seedCharges(cluster);
   const [entryId, billing, account] = [await disputeAndAnswer(), cluster.client(BillingService), BUYERS_ACCOUNT];
   const [{ month }] = (await billing.listMonths({})).months;
+  await openAs(page, cluster, OPERATOR, '/billing');
+  await button(page, 'Close month').click();
+  await audit(page, 'close-month', 'operator /billing', 'Not set yet');
   await billing.closeMonth({ requestId: id(), month, early: true });
   await openAs(page, cluster, OPERATOR, '/billing?tab=ageing');
   await audit(page, 'ageing', 'operator /billing', row(page, '渝北机器人'));

@@ -6,12 +6,14 @@ import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { isOpen } from '../orders/status';
 import { type Fact, Facts } from '../ui/Facts';
+import { Fold } from '../ui/Fold';
 import { Loaded } from '../ui/Loaded';
 import { Section } from '../ui/Section';
 import { CompanyNames, useAccountName } from './accounts';
 import { useCharges } from './api';
+import { itemName } from './lines/describe';
 import { Lines } from './lines/Lines';
-import { splitOf, standingLines } from './lines/totals';
+import { netAmounts, splitOf, standingLines } from './lines/totals';
 
 function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
   const [t, format, accountName] = [useT(), useFormat(), useAccountName()];
@@ -68,15 +70,28 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
             <div>{charges.unbilled ? unbilled : none}</div>
           ) : (
             <CompanyNames value={charges}>
-              <div className="stack">
-                <Lines isNarrow label={title} account={{ kind: AccountKind.BUYER, id: booking.buyer }} lines={shown} />
-                {shown.length < all.length && (
-                  <Button type="link" onClick={() => setShowsAll(true)}>
-                    {t('Show reversed lines too', '显示已冲销的记录')}
-                  </Button>
-                )}
-                <MemberSplit lines={charges.lines} />
-              </div>
+              <Facts
+                items={[
+                  ...netAmounts(all, (item) => itemName(item, t)).map(([name, fen]): Fact => [name, format.money(fen)]),
+                  [t('Total', '合计'), <b>{format.money(charges.totalFen)}</b>],
+                ]}
+              />
+              <Fold title={t('Itemised bill', '费用明细')}>
+                <div className="stack">
+                  <Lines
+                    isNarrow
+                    label={title}
+                    account={{ kind: AccountKind.BUYER, id: booking.buyer }}
+                    lines={shown}
+                  />
+                  {shown.length < all.length && (
+                    <Button type="link" onClick={() => setShowsAll(true)}>
+                      {t('Show reversed lines too', '显示已冲销的记录')}
+                    </Button>
+                  )}
+                  <MemberSplit lines={charges.lines} />
+                </div>
+              </Fold>
             </CompanyNames>
           )
         }

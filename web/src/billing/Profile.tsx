@@ -1,4 +1,3 @@
-import { useQuery } from '@tanstack/react-query';
 import { Button, Form, Input, Select } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { usePerson } from '../auth/session';
@@ -12,11 +11,11 @@ import { Loaded } from '../ui/Loaded';
 import { NumberField } from '../ui/NumberField';
 import { Section } from '../ui/Section';
 import { useConfirmation } from '../ui/useConfirmation';
-import { accountKey, type AccountRef } from './accounts';
-import { accountingService, useMonths } from './api';
+import type { AccountRef } from './accounts';
+import { accountingService, useMonths, useProfile } from './api';
 import { monthName } from './dates';
+import { profileFields, type TextField } from './profileFields';
 
-type TextField = 'legalName' | 'taxNumber' | 'address' | 'bankName' | 'bankAccount';
 type Values = Record<TextField | 'days', string> & { vat?: string; vatFromMonth?: string };
 
 const DEFAULT_DAYS = 30;
@@ -27,16 +26,6 @@ const FIELDS: Record<string, keyof Values> = {
   'profile.vat_bp': 'vat',
   vat_from_month: 'vatFromMonth',
 };
-
-function fields(t: Translate): [TextField, string][] {
-  return [
-    ['legalName', t('Registered name', '单位名称')],
-    ['taxNumber', t('Tax number', '纳税人识别号')],
-    ['address', t('Address and phone', '地址、电话')],
-    ['bankName', t('Bank', '开户银行')],
-    ['bankAccount', t('Account number', '银行账号')],
-  ];
-}
 
 const daysLabel = (t: Translate): string => t('Days to pay after a close', '结账后付款天数');
 
@@ -94,7 +83,7 @@ function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: (
       fieldOf={({ field }) => FIELDS[field]}
       onClose={onClose}
     >
-      {fields(t).map(([name, label]) => (
+      {profileFields(t).map(([name, label]) => (
         <Form.Item key={name} name={name} label={label}>
           <Input autoComplete="off" />
         </Form.Item>
@@ -117,10 +106,7 @@ function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: (
 /** What statements show of a company, or for the clearing account of their issuer. */
 export function Profile({ account }: { account: AccountRef }): ReactNode {
   const [t, { role }, [editing, edit]] = [useT(), usePerson(), useState<BillingProfile>()];
-  const query = useQuery({
-    queryKey: ['billing', 'profile', accountKey(account)],
-    queryFn: async () => (await accountingService.getBillingProfile({ account })).profile!,
-  });
+  const query = useProfile(account);
   return (
     <Section
       title={t('Bank and tax details', '开户及税务信息')}
@@ -140,7 +126,7 @@ export function Profile({ account }: { account: AccountRef }): ReactNode {
         {(profile) => (
           <Facts
             items={[
-              ...fields(t).map(([name, label]): Fact => [label, profile[name] || '–']),
+              ...profileFields(t).map(([name, label]): Fact => [label, profile[name] || '–']),
               [
                 vatLabel(t),
                 account.kind === AccountKind.MEMBER &&

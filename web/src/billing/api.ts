@@ -8,6 +8,7 @@ import { AccountingService } from '../gen/millpool/v1/accounting_pb';
 import { Role } from '../gen/millpool/v1/admin_pb';
 import {
   AccountKind,
+  type BillingProfile,
   BillingService,
   type Dispute,
   type GetChargesResponse,
@@ -28,6 +29,16 @@ export function useOwnAccount(): AccountRef | undefined {
 
 export function useMonths(): UseQueryResult<ListMonthsResponse> {
   return useQuery({ queryKey: ['billing', 'months'], queryFn: () => billingService.listMonths({}) });
+}
+
+/** The clearing account, whose profile is that of the statements' issuer. */
+export const ISSUER: AccountRef = { kind: AccountKind.BANK, id: '' };
+
+export function useProfile(account: AccountRef): UseQueryResult<BillingProfile> {
+  return useQuery({
+    queryKey: ['billing', 'profile', account.kind, account.id],
+    queryFn: async () => (await accountingService.getBillingProfile({ account })).profile!,
+  });
 }
 
 export function useCharges(bookingId: string): UseQueryResult<GetChargesResponse> {

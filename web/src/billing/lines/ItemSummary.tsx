@@ -4,7 +4,7 @@ import { useT } from '../../i18n';
 import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
 import { causeOf } from './cause';
-import { kindName, operationName, sourceName } from './describe';
+import { itemName, operationName, sourceName } from './describe';
 
 /** Entries whose note is a person's own words. */
 const WRITTEN = [EntryKind.PAYMENT, EntryKind.PAYMENT_REVERSAL, EntryKind.DISPUTE_CREDIT, EntryKind.CREDIT_REVERSAL];
@@ -25,7 +25,7 @@ export function ItemSummary({
   return (
     <div className="billing-text">
       <div className="row" style={{ rowGap: 2 }}>
-        <span>{kindName(item.kind, t)}</span>
+        <span>{itemName(item, t)}</span>
         {evidence && (
           <Pill tone={evidence.source === UsageSource.PLANNED ? 'warning' : 'neutral'}>
             {sourceName(evidence.source, t)}

@@ -12,7 +12,7 @@ import { isCompany, useAccountName } from '../accounts';
 import { useCharges } from '../api';
 import { monthName, useStamp } from '../dates';
 import { accountWords } from '../statement/words';
-import { kindName, operationName } from './describe';
+import { itemName, operationName } from './describe';
 import { EvidenceFacts } from './EvidenceFacts';
 import { CorrectionForm, DisputeForm, type LineProps, PaymentReversalForm } from './LineForms';
 import { reversedEntries } from './totals';
@@ -61,7 +61,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
     <Modal
       open
       centered
-      title={joined(kindName(item.kind, t), t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`))}
+      title={joined(itemName(item, t), t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`))}
       footer={actions || null}
       onCancel={onClose}
     >

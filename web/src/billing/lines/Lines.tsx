@@ -11,7 +11,7 @@ import { useDisputes } from '../api';
 import { useStamp } from '../dates';
 import { DisputeStatus } from '../Disputes';
 import { accountWords } from '../statement/words';
-import { kindName } from './describe';
+import { itemName } from './describe';
 import { ItemSummary } from './ItemSummary';
 import { LineDialog } from './LineDialog';
 import { reversedEntries } from './totals';
@@ -44,8 +44,10 @@ export function Lines({ label, account, lines, search, isNarrow }: Props): React
     return (!isBuyer && buyer) || (isMember ? '' : member);
   }
   function isFound(line: StatementLine): boolean {
-    const { reference, bookingId, kind } = line.item!;
-    return !search || matches(search, reference, bookingId, kindName(kind, t), otherParty(line), `${line.entryId}`);
+    const { reference, bookingId } = line.item!;
+    return (
+      !search || matches(search, reference, bookingId, itemName(line.item!, t), otherParty(line), `${line.entryId}`)
+    );
   }
 
   const hasTax = !isNarrow && (isBuyer || isMember) && lines.some(({ taxFen }) => taxFen);

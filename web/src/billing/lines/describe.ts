@@ -28,6 +28,12 @@ export function kindName(kind: EntryKind, t: Translate): string {
   }[kind];
 }
 
+/** The ledger has no kind for an overtime premium, and marks one in its note. */
+export function itemName({ kind, note }: LedgerItem, t: Translate): string {
+  const isPremium = [EntryKind.ONE_OFF_COST, EntryKind.COMPENSATION].includes(kind) && note.startsWith('加班费');
+  return isPremium ? t('Overtime premium', '加班费') : kindName(kind, t);
+}
+
 export function sourceName(source: UsageSource, t: Translate): string {
   return {
     [UsageSource.UNSPECIFIED]: '',

@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { EntryKind, StatementLineSchema } from '../../gen/millpool/v1/billing_pb';
-import { reversedEntries, splitOf, standingLines } from './totals';
+import { netAmounts, reversedEntries, splitOf, standingLines } from './totals';
 
 const line = (entryId: bigint, kind: EntryKind, memberId: string, amountFen: bigint, refersTo = 0n) =>
   create(StatementLineSchema, { entryId, amountFen, item: { kind, memberId, refersTo } });
@@ -34,4 +34,13 @@ test('a credit does not mark its line as reversed', () => {
 test('only an exact reversal is left out with its entry', () => {
   const partial = line(8n, EntryKind.REVERSAL, 'b', -200n, 2n);
   expect(standingLines([...lines, partial]).map(({ entryId }) => entryId)).toEqual([2n, 3n, 5n, 6n, 7n, 8n]);
+});
+
+test('a net bill has no line for a reversal', () => {
+  expect(netAmounts(lines, ({ kind }) => EntryKind[kind])).toEqual([
+    ['MACHINING', 2800n],
+    ['TRANSPORT', 300n],
+    ['DISPUTE_CREDIT', -100n],
+    ['LATE_CREDIT', -50n],
+  ]);
 });

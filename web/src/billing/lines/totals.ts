@@ -1,9 +1,10 @@
-import { EntryKind, type StatementLine } from '../../gen/millpool/v1/billing_pb';
+import { EntryKind, type LedgerItem, type StatementLine } from '../../gen/millpool/v1/billing_pb';
+
+const REVERSALS = [EntryKind.REVERSAL, EntryKind.PAYMENT_REVERSAL, EntryKind.CREDIT_REVERSAL];
 
 /** The entries that a later one of these lines takes back. */
 export function reversedEntries(lines: StatementLine[]): Set<bigint> {
-  const kinds = [EntryKind.REVERSAL, EntryKind.PAYMENT_REVERSAL, EntryKind.CREDIT_REVERSAL];
-  return new Set(lines.filter(({ item }) => kinds.includes(item!.kind)).map(({ item }) => item!.refersTo));
+  return new Set(lines.filter(({ item }) => REVERSALS.includes(item!.kind)).map(({ item }) => item!.refersTo));
 }
 
 /** The lines without each pair of an entry and its exact reversal. They have the same total. */
@@ -13,6 +14,17 @@ export function standingLines(lines: StatementLine[]): StatementLine[] {
     .filter(({ item, amountFen }) => item!.kind === EntryKind.REVERSAL && amounts.get(item!.refersTo) === -amountFen)
     .flatMap(({ entryId, item }) => [entryId, item!.refersTo]);
   return lines.filter(({ entryId }) => !pairs.includes(entryId));
+}
+
+/** The net amount under each name. A reversal counts under the name of the entry that it takes back. */
+export function netAmounts(lines: StatementLine[], nameOf: (item: LedgerItem) => string): [string, bigint][] {
+  const items = new Map(lines.map(({ entryId, item }) => [entryId, item]));
+  const amounts = new Map<string, bigint>();
+  for (const { item, amountFen } of lines) {
+    const name = nameOf((REVERSALS.includes(item!.kind) && items.get(item!.refersTo)) || item!);
+    amounts.set(name, (amounts.get(name) ?? 0n) + amountFen);
+  }
+  return [...amounts].filter(([, fen]) => fen !== 0n);
 }
 
 export interface Split {

@@ -1,6 +1,8 @@
 import { CheckOutlined } from '@ant-design/icons';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { ISSUER, useProfile } from '../../billing/api';
+import { missingFields } from '../../billing/profileFields';
 import { Role } from '../../gen/millpool/v1/admin_pb';
 import { PersonStatus } from '../../gen/millpool/v1/people_pb';
 import { useHolidays } from '../../holidays/api';
@@ -14,6 +16,7 @@ export function FirstSteps(): ReactNode {
   const has = (role: Role): boolean =>
     people?.some((person) => person.role === role && person.status !== PersonStatus.APPLIED) ?? false;
   const holidays = useHolidays('').data?.holidays;
+  const issuer = useProfile(ISSUER).data;
   const steps = [
     {
       title: t('Enter the holidays', '设置节假日'),
@@ -23,6 +26,15 @@ export function FirstSteps(): ReactNode {
       ),
       to: '/settings?tab=holidays',
       isDone: Boolean(holidays?.revision),
+    },
+    {
+      title: t('Enter bank and tax details', '填写开户及税务信息'),
+      text: t(
+        'The alliance issues the statements. Buyers need its name, tax number and account to pay them.',
+        '对账单由联盟出具，需求方凭联盟的名称、税号和账号付款。',
+      ),
+      to: '/billing?tab=bank',
+      isDone: issuer && missingFields(issuer, t).length === 0,
     },
     {
       title: t('Add a member', '添加成员企业'),

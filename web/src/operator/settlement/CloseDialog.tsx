@@ -1,7 +1,10 @@
-import { Checkbox, Form } from 'antd';
+import { Alert, Checkbox, Form } from 'antd';
 import type { ReactNode } from 'react';
-import { billingService } from '../../billing/api';
+import { Link } from 'react-router';
+import { usePolicy } from '../../api/policy';
+import { billingService, ISSUER, useProfile } from '../../billing/api';
 import { monthName } from '../../billing/dates';
+import { missingFields } from '../../billing/profileFields';
 import type { Settlement } from '../../gen/millpool/v1/billing_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
@@ -12,6 +15,36 @@ interface Props {
   settlement: Settlement;
   hasEnded: boolean;
   onClose: () => void;
+}
+
+/** What the month's statements would lack. */
+function Missing({ onLeave }: { onLeave: () => void }): ReactNode {
+  const [t, issuer, policy] = [useT(), useProfile(ISSUER).data, usePolicy().data];
+  if (!issuer || !policy) return null;
+  const [fields, terms] = [missingFields(issuer, t).join(t(', ', '、')), policy.commercial?.terms];
+  const item = (to: string, text: string): ReactNode => (
+    <li key={text}>
+      <Link to={to} onClick={onLeave}>
+        {text}
+      </Link>
+    </li>
+  );
+  const items = [
+    fields && item('/billing?tab=bank', t(`The alliance’s ${fields.toLowerCase()}`, `联盟的${fields}`)),
+    !terms?.vatBp && item('/settings?tab=policy', t('VAT, which is 0%', '增值税税率（目前为 0%）')),
+    !terms?.feeBp && item('/settings?tab=policy', t('The alliance’s fee, which is 0%', '联盟服务费（目前为 0%）')),
+  ].filter(Boolean);
+  if (items.length === 0) return null;
+  return (
+    <Alert
+      type="warning"
+      role="note"
+      showIcon
+      style={{ marginBottom: 16 }}
+      title={t('Not set yet', '以下内容尚未设置')}
+      description={<ul style={{ margin: 0, paddingLeft: 20 }}>{items}</ul>}
+    />
+  );
 }
 
 export function CloseDialog({ settlement: { month, totalFen, openDisputes }, hasEnded, onClose }: Props): ReactNode {
@@ -39,6 +72,7 @@ export function CloseDialog({ settlement: { month, totalFen, openDisputes }, has
           '结账后对账单即为定稿，不能反结账。此后的更正和异议调整计入未结账的当期。',
         )}
       </p>
+      <Missing onLeave={onClose} />
       {!hasEnded && (
         <Form.Item
           name="early"

@@ -1,11 +1,11 @@
 import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
-import { useDisputes } from '../../billing/api';
+import { ISSUER, useDisputes } from '../../billing/api';
 import { AuditLog } from '../../billing/audit/AuditLog';
 import { Disputes } from '../../billing/Disputes';
 import { MonthPage } from '../../billing/MonthPage';
 import { Profile } from '../../billing/Profile';
-import { AccountKind, type Dispute } from '../../gen/millpool/v1/billing_pb';
+import type { Dispute } from '../../gen/millpool/v1/billing_pb';
 import { useT } from '../../i18n';
 import { PageTabs } from '../../ui/PageTabs';
 import { useCanWrite } from '../data';
@@ -50,7 +50,7 @@ export default function SettlementPage(): ReactNode {
               {
                 key: 'bank',
                 label: t('Bank details', '开户信息'),
-                children: <Profile account={{ kind: AccountKind.BANK, id: '' }} />,
+                children: <Profile account={ISSUER} />,
               },
               { key: 'journal', label: t('Journal', '记账凭证'), children: <Journal month={shown.month} /> },
               { key: 'audit', label: t('Audit log', '审计日志'), children: <AuditLog month={shown.month} /> },
