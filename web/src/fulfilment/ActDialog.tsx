@@ -6,6 +6,7 @@ import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
 import { Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { Store, useStore } from '../lib/store';
+import { joined } from '../lib/text';
 import type { DraftDrawing } from '../orders/form/draft';
 import { FileFields } from '../orders/form/DrawingFields';
 import { useUploads } from '../orders/form/uploads';
@@ -20,7 +21,7 @@ import { fairChanges } from './fairSteps';
 import { initialValues, previewOf, requestOf, type Values } from './request';
 import { type Step, stepOf, type Subject } from './steps';
 import { Summary } from './Summary';
-import { lotTitle } from './words';
+import { lotTitle, operationsName } from './words';
 
 const FILES_MAX = 6;
 const TEXT_MAX = 500;
@@ -31,6 +32,16 @@ const FIELDS: Record<string, keyof Values> = {
   amount_fen: 'amount',
   job_id: 'jobId',
 };
+
+/** Actions on a job that do not depend on its terms, so their dialogs only name it. */
+const PLAIN_ACTIONS = [
+  Action.MESSAGE,
+  Action.ATTACH_INSPECTION,
+  Action.SUBMIT_FIRST_ARTICLE,
+  Action.APPROVE_FIRST_ARTICLE,
+  Action.REJECT_FIRST_ARTICLE,
+  Action.WITHDRAW_REPORT,
+];
 
 interface Props {
   action: Action;
@@ -130,7 +141,11 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
               bookingId: subject.bookingId,
             })}
           </b>
-          <Summary subject={subject} withDisagreement={action === Action.CONCEDE || action === Action.RULE} />
+          {subject.job && PLAIN_ACTIONS.includes(action) ? (
+            joined(subject.job.plantName, operationsName(subject.job.operations, t))
+          ) : (
+            <Summary subject={subject} withDisagreement={action === Action.CONCEDE || action === Action.RULE} />
+          )}
         </div>
         {step.hint && <p>{step.hint}</p>}
         <ActFields action={action} subject={subject} fulfilment={fulfilment} />

@@ -52,10 +52,10 @@ function lotNamer({ bookingId, jobs }: Fulfilment): (lotId: string) => string | 
   return (lotId) => hasLots && lotId;
 }
 
-/** Whom each open lot waits for, and until when. */
-export function Waits({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
-  const [t, format, now, lotName] = [useT(), useFormat(), useNow(30_000), lotNamer(fulfilment)];
-  return fulfilment.waits.map((wait, index) => {
+/** Whom a lot waits for, and until when. */
+export function Waits({ waits }: { waits: LotWait[] }): ReactNode {
+  const [t, format, now] = [useT(), useFormat(), useNow(30_000)];
+  return waits.map((wait, index) => {
     const [who, what] = [ownerName(wait, t), reasonName(wait.reason, t)];
     const [until, isOver] = [format.dateTime(wait.allowedUntilS), wait.allowedUntilS < now];
     const allowance = isOver
@@ -64,7 +64,6 @@ export function Waits({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
     return (
       <div key={index} className={wait.allowedUntilS > 0 && isOver ? 'overdue' : undefined}>
         {joined(
-          lotName(wait.bookingId),
           who ? t(`Waiting for ${who}: ${what}`, `等待${who}${what}`) : t(`Waiting for ${what}`, `等待${what}`),
           wait.allowedUntilS > 0 && allowance,
         )}

@@ -24,7 +24,7 @@ import { Place } from './Place';
 import type { Subject } from './steps';
 import { arrangerName, cargoName, operationsName, piecesText, stageOf, stopName, transferState } from './words';
 
-function CounterSummary({ counter }: { counter: Counter }): ReactNode {
+export function CounterSummary({ counter }: { counter: Counter }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   return (
     <div className="quoted">
@@ -43,7 +43,7 @@ function CounterSummary({ counter }: { counter: Counter }): ReactNode {
   );
 }
 
-function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigint } }): ReactNode {
+export function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigint } }): ReactNode {
   const [t, by] = [useT(), useFormat().dateTime(of.promisedByS)];
   return (
     of.isRemake && (
@@ -54,8 +54,20 @@ function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigint } }):
   );
 }
 
-function Pay({ job: { payFen, netPayFen, ownCostFen } }: { job: PlantJob }): ReactNode {
+export function FirstArticleMark({ job }: { job: PlantJob }): ReactNode {
+  const t = useT();
+  const firstArticle = {
+    [FirstArticle.UNSPECIFIED]: null,
+    [FirstArticle.REQUIRED]: <Pill tone="warning">{t('First article required', '需首件确认')}</Pill>,
+    [FirstArticle.SUBMITTED]: <Pill tone="warning">{t('First article submitted', '首件已提交')}</Pill>,
+    [FirstArticle.APPROVED]: <Pill tone="good">{t('First article approved', '首件已确认')}</Pill>,
+  }[job.firstArticle];
+  return job.stage !== JobStage.ENDED && firstArticle;
+}
+
+export function Pay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: PlantJob }): ReactNode {
   const [t, { money }] = [useT(), useFormat()];
+  if (payFen <= 0 || stage === JobStage.ENDED) return null;
   const [net, own] = [money(netPayFen), money(ownCostFen)];
   const note = ownCostFen
     ? t(` (${net} for the work, less ${own} that you bear)`, `（加工净收入 ${net}，减本企业承担 ${own}）`)
@@ -69,23 +81,29 @@ function Pay({ job: { payFen, netPayFen, ownCostFen } }: { job: PlantJob }): Rea
   );
 }
 
+export function ProvisionalNote({ job }: { job: PlantJob }): ReactNode {
+  const [t, offered] = [useT(), useFormat().dateTime(job.offerAtS)];
+  if (job.stage !== JobStage.PROVISIONAL || !job.offerAtS) return null;
+  return (
+    <div className="muted">
+      {t(
+        `The plant may change until the offer on ${offered}, which releases the drawings.`,
+        `${offered} 正式派单并开放图纸，此前工厂仍可能调整。`,
+      )}
+    </div>
+  );
+}
+
 function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement: boolean }): ReactNode {
   const [t, format, names, { isBuyer }] = [useT(), useFormat(), useCatalogue(), usePermissions()];
   const [tone, stage] = stageOf(job, t);
   const isEnded = job.stage === JobStage.ENDED;
   const start = job.stage < JobStage.RUNNING && job.assignments[0]?.startS;
-  const offered = format.dateTime(job.offerAtS);
-  const firstArticle = {
-    [FirstArticle.UNSPECIFIED]: null,
-    [FirstArticle.REQUIRED]: <Pill tone="warning">{t('First article required', '需首件确认')}</Pill>,
-    [FirstArticle.SUBMITTED]: <Pill tone="warning">{t('First article submitted', '首件已提交')}</Pill>,
-    [FirstArticle.APPROVED]: <Pill tone="good">{t('First article approved', '首件已确认')}</Pill>,
-  }[job.firstArticle];
   return (
     <>
       <div className="row">
         <Pill tone={tone}>{stage}</Pill>
-        {!isEnded && firstArticle}
+        <FirstArticleMark job={job} />
         {!isEnded && <RemakeMark of={job} />}
         <span>
           {joined(
@@ -105,38 +123,34 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
               !!start && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
             )}
       </div>
-      {job.payFen > 0 && !isEnded && <Pay job={job} />}
-      {job.stage === JobStage.PROVISIONAL && job.offerAtS > 0 && (
-        <div className="muted">
-          {t(
-            `The plant may change until the offer on ${offered}, which releases the drawings.`,
-            `${offered} 正式派单并开放图纸，此前工厂仍可能调整。`,
-          )}
-        </div>
-      )}
+      <Pay job={job} />
+      <ProvisionalNote job={job} />
       {job.counter && <CounterSummary counter={job.counter} />}
       {withDisagreement && <DisagreementNote disagreement={job.disagreement} />}
     </>
   );
 }
 
-function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
-  const { pieces, piecesReceived, sentAtS, receivedAtS, priceFen } = transfer;
+export function TransferHead({ transfer }: { transfer: PartTransfer }): ReactNode {
+  const [t, { pieces, piecesReceived }] = [useT(), transfer];
   const [tone, state] = transferState(transfer, t);
+  return (
+    <>
+      <Pill tone={tone}>{state}</Pill>
+      {joined(cargoName(transfer.cargo, t), t(`${pieces} pcs`, `${pieces} 件`))}
+      {piecesReceived > 0 && piecesReceived < pieces && !transfer.disagreement && (
+        <Pill tone="bad">{t(`Only ${piecesReceived} received`, `实收 ${piecesReceived} 件`)}</Pill>
+      )}
+      {transfer.isTentative && <Pill tone="warning">{t('The receiver has not accepted yet', '收货工厂尚未接单')}</Pill>}
+    </>
+  );
+}
+
+export function TransferFacts({ transfer }: { transfer: PartTransfer }): ReactNode {
+  const [t, format, { sentAtS, receivedAtS, priceFen }] = [useT(), useFormat(), transfer];
   const time = (label: string, at: bigint): string | false => at > 0 && `${label} ${format.dateTime(at)}`;
   return (
     <>
-      <div className="row">
-        <Pill tone={tone}>{state}</Pill>
-        {joined(cargoName(transfer.cargo, t), t(`${pieces} pcs`, `${pieces} 件`))}
-        {piecesReceived > 0 && piecesReceived < pieces && !transfer.disagreement && (
-          <Pill tone="bad">{t(`Only ${piecesReceived} received`, `实收 ${piecesReceived} 件`)}</Pill>
-        )}
-        {transfer.isTentative && (
-          <Pill tone="warning">{t('The receiver has not accepted yet', '收货工厂尚未接单')}</Pill>
-        )}
-      </div>
       <Place label={t('From', '发货')} stop={transfer.from} />
       <Place label={t('To', '收货')} stop={transfer.to} />
       <div className="muted">
@@ -149,6 +163,17 @@ function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
           receivedAtS ? time(t('arrived', '到货'), receivedAtS) : time(t('arrive by', '应到'), transfer.dueS),
         )}
       </div>
+    </>
+  );
+}
+
+function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
+  return (
+    <>
+      <div className="row">
+        <TransferHead transfer={transfer} />
+      </div>
+      <TransferFacts transfer={transfer} />
       <DisagreementNote disagreement={transfer.disagreement} />
     </>
   );
@@ -182,8 +207,8 @@ function LotSummary({ lot }: { lot: LotStatus }): ReactNode {
   );
 }
 
-function RejectionSummary({
-  rejection: { pieces, piecesOverruled, reason, remedy, disagreement },
+export function RejectionHead({
+  rejection: { pieces, piecesOverruled, remedy },
   plant,
 }: {
   rejection: Rejection;
@@ -198,16 +223,12 @@ function RejectionSummary({
   }[remedy];
   const isVoid = piecesOverruled >= pieces;
   return (
-    <>
-      <div className="row">
-        <Pill tone={remedy || isVoid ? 'neutral' : 'warning'}>
-          {isVoid ? t('Accepted after all', '已改为合格') : answer}
-        </Pill>
-        {joined(t(`${pieces} pcs rejected`, `拒收 ${pieces} 件`), plant)}
-      </div>
-      <div className="quoted">{reason}</div>
-      <DisagreementNote disagreement={disagreement} />
-    </>
+    <div className="row">
+      <Pill tone={remedy || isVoid ? 'neutral' : 'warning'}>
+        {isVoid ? t('Accepted after all', '已改为合格') : answer}
+      </Pill>
+      {joined(t(`${pieces} pcs rejected`, `拒收 ${pieces} 件`), plant)}
+    </div>
   );
 }
 
@@ -220,7 +241,15 @@ interface Props {
 export function Summary({ subject, withDisagreement = false }: Props): ReactNode {
   const { rejection, heldReport, lot, transfer, job } = subject;
   const [t, format, server] = [useT(), useFormat(), useServerText()];
-  if (rejection) return <RejectionSummary rejection={rejection} plant={job?.plantName} />;
+  if (rejection) {
+    return (
+      <>
+        <RejectionHead rejection={rejection} plant={job?.plantName} />
+        <div className="quoted">{rejection.reason}</div>
+        <DisagreementNote disagreement={rejection.disagreement} />
+      </>
+    );
+  }
   if (heldReport) {
     return (
       <>

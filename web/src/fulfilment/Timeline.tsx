@@ -10,7 +10,7 @@ import { Section } from '../ui/Section';
 import { Actions } from './Actions';
 import { Files } from './Files';
 
-const EVENTS_AT_FIRST = 8;
+const ALWAYS_SHOWN = [Action.MESSAGE, Action.ATTACH_INSPECTION];
 
 export function Events({ bookingId, events }: { bookingId: string; events: TimelineEvent[] }): ReactNode {
   const [format, server] = [useFormat(), useServerText()];
@@ -29,11 +29,20 @@ export function Events({ bookingId, events }: { bookingId: string; events: Timel
   );
 }
 
-/** An order's events and messages, the newest first. Messages and files are never folded away. */
-export function Timeline({ fulfilment: { bookingId, timeline, jobs } }: { fulfilment: Fulfilment }): ReactNode {
+interface Props {
+  fulfilment: Fulfilment;
+  /** How many of the newest events are shown at first. */
+  latest?: number;
+}
+
+/** An order's events and messages, the newest first. Messages, inspection reports and the last note stay unfolded. */
+export function Timeline({ fulfilment: { bookingId, timeline, jobs }, latest = 1 }: Props): ReactNode {
   const [t, { isBuyer }] = [useT(), usePermissions()];
-  const [limit, setLimit] = useState(EVENTS_AT_FIRST);
-  const events = [...timeline].reverse().filter(({ text, files }, index) => index < limit || text || files.length > 0);
+  const [limit, setLimit] = useState(latest);
+  const lastNote = timeline.findLast(({ text, files }) => text || files.length > 0);
+  const events = [...timeline]
+    .reverse()
+    .filter((event, index) => index < limit || event === lastNote || ALWAYS_SHOWN.includes(event.action));
   // One button for each correspondent. The map keeps the last job, so ended ones go first.
   const reachable = jobs
     .filter(({ actions }) => actions.includes(Action.MESSAGE))

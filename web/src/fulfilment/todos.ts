@@ -1,6 +1,6 @@
 /** What a line of a to-do list says and offers. */
 
-import { Action, Cargo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import { Action, Cargo, type Fulfilment, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
 import { isContested, type Subject, targetOf } from './steps';
 import { cargoName } from './words';
@@ -85,6 +85,21 @@ export function choicesOn(todo: Todo): Choices {
   // A late receipt, a late dispatch, a remake or a credit also ends a disagreement.
   const others = isDisagreement(todo) && (todo.transfer ?? todo.rejection) ? [...actions, ...more] : more;
   return { actions: answers, more: others.filter((action) => !answers.includes(action)) };
+}
+
+/** The lines at the top of an order's or a job's page. The order page has its own notice for a short delivery. */
+export function nextSteps({ todos }: Fulfilment): Todo[] {
+  return todos.filter(
+    (todo) => (!todo.isWaiting || isWork(todo) || isDisagreement(todo)) && todo.kind !== TodoKind.RESOLVE_SHORT,
+  );
+}
+
+/** A subject's actions that neither its `lines` nor the timeline offer. */
+export function choicesBeside(subject: Subject, lines: Todo[]): Choices {
+  const offered = lines.map(choicesOn).flatMap(({ actions, more }) => [...actions, ...more]);
+  const isLeft = (action: Action): boolean => action !== Action.MESSAGE && !offered.includes(action);
+  const { actions, more } = choicesOf(subject);
+  return { actions: actions.filter(isLeft), more: more.filter(isLeft) };
 }
 
 export function headingOf(todo: Todo, t: Translate): string {

@@ -103,5 +103,5 @@ export function lotTitle({
   part?: string;
   bookingId: string;
 }): string {
-  return joined(reference, part !== reference && part, bookingId);
+  return joined(reference || part, bookingId);
 }

@@ -111,7 +111,7 @@ export function SlotDetails({ booking, slot }: { booking: Booking; slot: HourlyS
       )}
       <div className="order-columns">
         <div className="stack">
-          {fulfilment && <Timeline fulfilment={fulfilment} />}
+          {fulfilment && <Timeline fulfilment={fulfilment} latest={8} />}
           {!isOpen(booking) && <BookingCharges booking={booking} lastEvent={fulfilment?.timeline.at(-1)?.number} />}
           {sessions.length > 0 && (
             <Section title={t('Remote sessions', '远程操作记录')}>

@@ -3,7 +3,9 @@ import type { ReactNode } from 'react';
 import { useCatalogue } from '../api/catalogue';
 import { usePerson } from '../auth/session';
 import { useMemberNames } from '../company/members';
+import { Revisions } from '../fulfilment/Revisions';
 import type { Booking } from '../gen/millpool/v1/booking_pb';
+import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { fileSize } from '../lib/bytes';
 import { useFormat } from '../lib/format';
@@ -18,7 +20,7 @@ import { stockText } from './stock';
 import { Terms } from './Terms';
 
 /** The order page's side column: part, price, drawings and delivery. */
-export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
+export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
   const [{ isBuyer }, { companyId }] = [usePermissions(), usePerson()];
   const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
@@ -33,7 +35,7 @@ export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
     [t('Note', '备注'), details?.note],
   ];
   return (
-    <div className="stack">
+    <>
       <section className="panel">
         <h2>{t('Part', '零件')}</h2>
         <Facts
@@ -62,29 +64,33 @@ export function OrderFacts({ booking }: { booking: Booking }): ReactNode {
         <PriceFacts price={booking.promise?.price} carbon={booking.promise?.carbon} />
         <Terms terms={booking.commercialTerms} />
       </section>
-      <section className="panel">
-        <h2>{t('Drawings', '图纸')}</h2>
-        {!details?.drawings.length && <div className="muted">{t('None attached.', '未上传图纸。')}</div>}
-        {details?.drawings.map(({ sha256, name, bytes }, index) => (
-          <div key={index} className="drawing-link">
-            <PaperClipOutlined aria-hidden />
-            {booking.buyer === companyId ? (
-              <a href={`/drawings/${booking.id}/${sha256}`} download>
-                {name}
-              </a>
-            ) : (
-              <span>{name}</span>
-            )}
-            <span className="muted figure">{fileSize(bytes)}</span>
-          </div>
-        ))}
-      </section>
+      {fulfilment?.drawingRevisions.some(({ drawings }) => drawings.length > 0) ? (
+        <Revisions fulfilment={fulfilment} />
+      ) : (
+        <section className="panel">
+          <h2>{t('Drawings', '图纸')}</h2>
+          {!details?.drawings.length && <div className="muted">{t('None attached.', '未上传图纸。')}</div>}
+          {details?.drawings.map(({ sha256, name, bytes }, index) => (
+            <div key={index} className="drawing-link">
+              <PaperClipOutlined aria-hidden />
+              {booking.buyer === companyId ? (
+                <a href={`/drawings/${booking.id}/${sha256}`} download>
+                  {name}
+                </a>
+              ) : (
+                <span>{name}</span>
+              )}
+              <span className="muted figure">{fileSize(bytes)}</span>
+            </div>
+          ))}
+        </section>
+      )}
       {delivery.some(([, value]) => value) && (
         <section className="panel">
           <h2>{t('Delivery', '收货信息')}</h2>
           <Facts items={delivery} />
         </section>
       )}
-    </div>
+    </>
   );
 }

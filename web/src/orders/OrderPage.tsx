@@ -4,8 +4,10 @@ import { useLocation, useParams } from 'react-router';
 import { useCharges } from '../billing/api';
 import { BookingCharges } from '../billing/BookingCharges';
 import { useFulfilment } from '../fulfilment/api';
-import { Waits } from '../fulfilment/Record';
-import { FulfilmentSections, NextSteps } from '../fulfilment/Sections';
+import { Story } from '../fulfilment/story/Story';
+import { Timeline } from '../fulfilment/Timeline';
+import { TodoList } from '../fulfilment/TodoList';
+import { nextSteps } from '../fulfilment/todos';
 import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
 import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { SlotDetails } from '../hourly/SlotDetails';
@@ -16,8 +18,10 @@ import { useFormat } from '../lib/format';
 import { useSessions } from '../remote/api';
 import SessionList from '../remote/SessionList';
 import { Facts } from '../ui/Facts';
-import { Loaded } from '../ui/Loaded';
+import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
+import { Section } from '../ui/Section';
+import { BookingOvertime } from './BookingOvertime';
 import { Disturbances } from './Disturbances';
 import Explanation from './Explanation';
 import { HoldNotice } from './HoldNotice';
@@ -98,11 +102,6 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           ],
         ]}
       />
-      {fulfilment && fulfilment.waits.length > 0 && (
-        <div className="subject" style={{ marginTop: 12 }}>
-          <Waits fulfilment={fulfilment} />
-        </div>
-      )}
     </section>
   );
 }
@@ -139,22 +138,25 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
     <div className="stack">
       <Notices booking={booking} isFair={fulfilment?.hasFairOutcomes} />
       <Summary booking={booking} fulfilment={fulfilment} />
-      {fulfilment && <NextSteps fulfilment={fulfilment} />}
       <div className="order-columns">
         <div className="stack">
+          {fulfilment && (
+            <TodoList title={t('Next steps', '下一步')} todos={nextSteps(fulfilment)} within={booking.id} />
+          )}
           {booking.atRisk && <Why booking={booking} />}
-          <section className="panel">
-            <h2>{t('Progress', '生产进度')}</h2>
-            <RouteProgress booking={booking} />
-          </section>
-          {fulfilment && <FulfilmentSections fulfilment={fulfilment} />}
+          {fulfilment?.isTracked ? (
+            <Story fulfilment={fulfilment} />
+          ) : (
+            <Section title={t('Progress', '生产进度')}>
+              <RouteProgress booking={booking} />
+            </Section>
+          )}
+          <BookingOvertime bookingId={booking.id} />
           <BookingCharges
             booking={booking}
             isNet={fulfilment?.hasFairOutcomes}
             lastEvent={fulfilment?.timeline.at(-1)?.number}
           />
-          {!booking.atRisk && <Why booking={booking} />}
-          <Disturbances disturbances={booking.disturbances} />
           {sessions.length > 0 && (
             <section className="panel">
               <h2>{t('Remote sessions', '远程操作记录')}</h2>
@@ -162,7 +164,12 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
             </section>
           )}
         </div>
-        <OrderFacts booking={booking} />
+        <div className="stack">
+          {fulfilment?.isTracked && <Timeline fulfilment={fulfilment} />}
+          <OrderFacts booking={booking} fulfilment={fulfilment} />
+          {!booking.atRisk && <Why booking={booking} />}
+          <Disturbances disturbances={booking.disturbances} />
+        </div>
       </div>
     </div>
   );
@@ -172,7 +179,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
 export default function OrderPage(): ReactNode {
   const [t, format, { id = '' }, { isBuyer }] = [useT(), useFormat(), useParams(), usePermissions()];
   const query = useBooking(id);
-  const fulfilment = useFulfilment(id, Boolean(query.data)).data;
+  const { data: fulfilment, isFetched } = useFulfilment(id, Boolean(query.data));
   // The stage changes without the booking, so the polled one is newer.
   const booking = query.data && { ...query.data, stage: fulfilment?.stage || query.data.stage };
   // The buyer's area follows all of its orders already.
@@ -196,6 +203,8 @@ export default function OrderPage(): ReactNode {
         {(loaded) =>
           loaded.order?.options?.slot ? (
             <SlotDetails key={loaded.id} booking={loaded} slot={loaded.order.options.slot} />
+          ) : !isFetched ? (
+            <Loading />
           ) : (
             <Details booking={booking!} fulfilment={fulfilment} />
           )

@@ -7,8 +7,11 @@ import { useCatalogue } from '../../api/catalogue';
 import { problemOf } from '../../api/problem';
 import { useFulfilment } from '../../fulfilment/api';
 import { Place } from '../../fulfilment/Place';
-import { FulfilmentSections, NextSteps } from '../../fulfilment/Sections';
-import { WorkButtons } from '../../fulfilment/TodoList';
+import { Revisions } from '../../fulfilment/Revisions';
+import { Story } from '../../fulfilment/story/Story';
+import { Timeline } from '../../fulfilment/Timeline';
+import { TodoList, WorkButtons } from '../../fulfilment/TodoList';
+import { nextSteps } from '../../fulfilment/todos';
 import { BookingStatus } from '../../gen/millpool/v1/booking_pb';
 import { type Fulfilment, JobStage } from '../../gen/millpool/v1/fulfilment_pb';
 import type { Job } from '../../gen/millpool/v1/shopfloor_pb';
@@ -149,7 +152,7 @@ export default function JobPage(): ReactNode {
         hint={isGone && fulfilment?.order?.reference}
         actions={
           <>
-            <Button onClick={() => void navigate('/work')}>{t('Dispatch list', '返回派工单')}</Button>
+            <Button onClick={() => void navigate('/work')}>{t('All work', '返回任务列表')}</Button>
             {job.data && !isGone && (
               <Button type="primary" icon={<PrinterOutlined aria-hidden />} data-prints onClick={() => print()}>
                 {t('Print', '打印')}
@@ -160,7 +163,7 @@ export default function JobPage(): ReactNode {
       >
         {fulfilment && (
           <WorkButtons value={TodoReports}>
-            <NextSteps fulfilment={fulfilment} lotId={bookingId} />
+            <TodoList title={t('Next steps', '下一步')} todos={nextSteps(fulfilment)} within={bookingId} />
           </WorkButtons>
         )}
         {isGone ? (
@@ -179,7 +182,9 @@ export default function JobPage(): ReactNode {
         )}
         {fulfilment && (
           <div className="stack no-print">
-            <FulfilmentSections fulfilment={fulfilment} withWaits />
+            <Story fulfilment={fulfilment} />
+            <Timeline fulfilment={fulfilment} />
+            <Revisions fulfilment={fulfilment} />
           </div>
         )}
       </Page>
