@@ -2,7 +2,6 @@ import {
   AccountBookOutlined,
   AppstoreOutlined,
   ClockCircleOutlined,
-  ControlOutlined,
   FileExcelOutlined,
   ProfileOutlined,
   ThunderboltOutlined,
@@ -10,9 +9,11 @@ import {
 import { lazy, type ReactNode } from 'react';
 import { Route } from 'react-router';
 import { useMay } from '../auth/rights';
+import { ENQUIRIES } from '../enquiries/nav';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useNavWithTodos } from '../fulfilment/nav';
 import { useBookingWatch } from '../orders/live';
+import { useRemoteNav } from '../remote/nav';
 import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { OnMemberSide } from '../shell/Company';
@@ -34,6 +35,7 @@ const TodoPage = lazy(() => import('./TodoPage'));
 
 const NAV: NavItem[] = [
   { to: '/quote', label: (t) => t('Quote', '在线报价'), icon: <ThunderboltOutlined />, duties: [Duty.PLANNER] },
+  ENQUIRIES,
   { to: '/hourly', label: (t) => t('Hourly', '租机时'), icon: <ClockCircleOutlined />, duties: [Duty.PLANNER] },
   { to: '/orders', label: (t) => t('Orders', '我的订单'), icon: <ProfileOutlined /> },
   { to: '/parts', label: (t) => t('Parts', '零件库'), icon: <AppstoreOutlined />, duties: [Duty.PLANNER] },
@@ -44,18 +46,12 @@ const NAV: NavItem[] = [
     icon: <AccountBookOutlined />,
     duties: [Duty.PLANNER, Duty.FINANCE],
   },
-  {
-    to: '/sessions',
-    label: (t) => t('Remote', '远程操作'),
-    icon: <ControlOutlined />,
-    duties: [Duty.PLANNER, Duty.SHOP_FLOOR],
-  },
 ];
 
 export default function Area(): ReactNode {
   useBookingWatch('');
   return (
-    <Frame nav={useNavWithTodos(NAV)} banner={<RiskBanner />}>
+    <Frame nav={useNavWithTodos([...NAV, useRemoteNav()])} banner={<RiskBanner />}>
       <AreaRoutes home={useMay(Duty.PLANNER) ? '/quote' : '/orders'}>
         <Route path="/todo" element={<TodoPage />} />
         <Route path="/quote" element={<QuotePage />} />

@@ -16,7 +16,6 @@ import { type Draft, emptyDraft, reorderOf } from '../orders/form/draft';
 import { savedDraft } from '../orders/form/savedDraft';
 import { stockText } from '../orders/stock';
 import { FormDialog } from '../ui/FormDialog';
-import { LinkButton } from '../ui/LinkButton';
 import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Pager } from '../ui/Pager';
@@ -111,7 +110,6 @@ export default function LibraryPage(): ReactNode {
     <>
       <SearchBox label={t('Part number or material', '图号或材料')} value={words} onChange={setWords} />
       <Button onClick={() => setEdited(emptyDraft())}>{t('Add a part', '添加零件')}</Button>
-      <LinkButton to="/enquiries">{t('Enquiries', '询价记录')}</LinkButton>
     </>
   );
   const hint = t(

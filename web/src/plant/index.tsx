@@ -2,16 +2,17 @@ import {
   AccountBookOutlined,
   BarChartOutlined,
   CalendarOutlined,
-  DesktopOutlined,
   ProfileOutlined,
   ScheduleOutlined,
   ToolOutlined,
 } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
-import { Navigate, Route, useParams } from 'react-router';
+import { Navigate, Route, useParams, useSearchParams } from 'react-router';
+import { ENQUIRIES } from '../enquiries/nav';
 import { Duty } from '../gen/millpool/v1/people_pb';
-import { useNavWithTodos } from '../fulfilment/nav';
+import { useTodos } from '../fulfilment/api';
 import { DefaultZone } from '../lib/format';
+import { useRemoteNav } from '../remote/nav';
 import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
@@ -24,7 +25,6 @@ import './plant.css';
 const BillingPage = lazy(() => import('../access/OwnBilling'));
 const CalendarPage = lazy(() => import('./calendar/CalendarPage'));
 const JobPage = lazy(() => import('./job/JobPage'));
-const JobsPage = lazy(() => import('./job/JobsPage'));
 const MachinesPage = lazy(() => import('./machines/MachinesPage'));
 const OwnImportPage = lazy(async () => ({ default: (await import('../own/import/OwnImportPage')).OwnImportPage }));
 const PlanningPage = lazy(() => import('../own/PlanningPage'));
@@ -33,15 +33,10 @@ const ReportsPage = lazy(() => import('./reports/ReportsPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
 const SessionsPage = lazy(() => import('./SessionsPage'));
 const WorkPage = lazy(() => import('./work/WorkPage'));
-const TodoPage = lazy(() => import('./TodoPage'));
 
+const WORK: NavItem = { to: '/work', label: (t) => t('Work', '任务'), icon: <ProfileOutlined /> };
 const NAV: NavItem[] = [
-  {
-    to: '/work',
-    label: (t) => t('Work', '派工单'),
-    icon: <ProfileOutlined />,
-    duties: [Duty.PLANNER, Duty.SHOP_FLOOR],
-  },
+  ENQUIRIES,
   { to: '/planning', label: (t) => t('Plan', '排产'), icon: <ScheduleOutlined />, duties: [Duty.PLANNER] },
   { to: '/calendar', label: (t) => t('Calendar', '日历'), icon: <CalendarOutlined />, duties: [Duty.PLANNER] },
   { to: '/machines', label: (t) => t('Machines', '设备'), icon: <ToolOutlined />, duties: [Duty.PLANNER] },
@@ -52,12 +47,6 @@ const NAV: NavItem[] = [
     icon: <AccountBookOutlined />,
     duties: [Duty.PLANNER, Duty.FINANCE],
   },
-  {
-    to: '/sessions',
-    label: (t) => t('Remote', '远程操作'),
-    icon: <DesktopOutlined />,
-    duties: [Duty.PLANNER, Duty.SHOP_FLOOR],
-  },
   { to: '/plants', label: (t) => t('Plants', '工厂'), icon: null, duties: [Duty.PLANNER], hidden: true },
 ];
 
@@ -66,7 +55,14 @@ function OrderAsJob(): ReactNode {
   return <Navigate to={`/jobs/${encodeURIComponent(useParams().id ?? '')}`} replace />;
 }
 
+/** Bookmarked searches open on the work page. */
+function JobSearch(): ReactNode {
+  const filters = new URLSearchParams({ stage: 'all', ...Object.fromEntries(useSearchParams()[0]) });
+  return <Navigate to={`/work?${filters}`} replace />;
+}
+
 export default function Area(): ReactNode {
+  const count = useTodos(1).data?.dueCount;
   const banner = (
     <>
       <PlantBar />
@@ -75,12 +71,10 @@ export default function Area(): ReactNode {
   );
   return (
     <DefaultZone value={useZone()}>
-      <Frame nav={useNavWithTodos(NAV)} banner={banner}>
+      <Frame nav={[{ ...WORK, count }, ...NAV, useRemoteNav()]} banner={banner}>
         <AreaRoutes home="/work">
           <Route element={<NeedsPlant />}>
-            <Route path="/todo" element={<TodoPage />} />
             <Route path="/work" element={<WorkPage />} />
-            <Route path="/jobs" element={<JobsPage />} />
             <Route path="/orders/:id" element={<OrderAsJob />} />
             <Route path="/jobs/:id" element={<JobPage />} />
             <Route path="/planning" element={<PlanningPage />} />
@@ -90,6 +84,8 @@ export default function Area(): ReactNode {
             <Route path="/reports" element={<ReportsPage />} />
             <Route path="/plants" element={<PlantsPage />} />
           </Route>
+          <Route path="/todo" element={<Navigate to="/work" replace />} />
+          <Route path="/jobs" element={<JobSearch />} />
           <Route path="/billing" element={<BillingPage />} />
           <Route path="/sessions" element={<SessionsPage />} />
           <Route path="/sessions/:id" element={<SessionPage />} />

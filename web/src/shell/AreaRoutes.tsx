@@ -16,11 +16,11 @@ const EnquiriesPage = lazy(() => import('../enquiries/EnquiriesPage'));
 const EnquiryPage = lazy(() => import('../enquiries/EnquiryPage'));
 const ReceiptPage = lazy(() => import('../fulfilment/ReceiptPage'));
 
-/** A company starts at its to-do list, which only the fulfilment rules fill. Operators and auditors start at the plan. */
+/** A buyer starts at its to-do list, which only the fulfilment rules fill. */
 function Home({ otherwise }: { otherwise: string }): ReactNode {
   const [policy, { role }] = [usePolicy(), usePerson()];
   if (!useMay(Duty.PLANNER, Duty.SHOP_FLOOR)) return <Navigate to="/billing" replace />;
-  if (role === Role.OPERATOR || role === Role.AUDITOR) return <Navigate to={otherwise} replace />;
+  if (role !== Role.BUYER) return <Navigate to={otherwise} replace />;
   if (policy.isPending) return <Loading />;
   return <Navigate to={policy.data?.fulfilment?.enabled ? '/todo' : otherwise} replace />;
 }

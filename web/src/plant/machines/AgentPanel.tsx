@@ -45,7 +45,7 @@ function Connection({ status }: { status: GetAgentStatusResponse }): ReactNode {
       <span className="muted">
         {t(
           'This plant has no agent and needs none. Machine states follow what you report on the dispatch list.',
-          '本厂未接入采集代理，不影响接单；设备状态随派工单上的报工更新。',
+          '本厂未接入采集代理，不影响接单；设备状态随人工报工更新。',
         )}
       </span>
     </>

@@ -88,11 +88,7 @@ export function StartDialog(props: TaskProps): ReactNode {
   const [other, planned] = [titleOf(first), format.dateTime(item.startS, zone)];
   const [doubt, onRefusal] = useDoubt();
   const warnings = [
-    hasNewDrawing(task) &&
-      t(
-        'The drawing has a new revision. Acknowledge it on the to-do list first.',
-        '图纸已升版，请先在待办中确认新图纸。',
-      ),
+    hasNewDrawing(task) && t('The drawing has a new revision. Acknowledge it first.', '图纸已升版，请先确认新图纸。'),
     task.todo?.isWaiting &&
       !item.waitsForPart &&
       t(

@@ -3,9 +3,14 @@ import { Button } from 'antd';
 import { lazy, type ReactNode } from 'react';
 import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
+import { MoreActions } from '../../fulfilment/Actions';
 import { Place } from '../../fulfilment/Place';
+import { FirstArticleMark, Pay, RemakeMark } from '../../fulfilment/Summary';
+import { choicesOn, headingOf, subjectOf } from '../../fulfilment/todos';
+import { lotTitle, stageOf } from '../../fulfilment/words';
 import type { PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
-import { useT } from '../../i18n';
+import type { Todo } from '../../gen/millpool/v1/fulfilment_pb';
+import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { stepTitle } from '../../own/status';
 import { useOpenDialog } from '../../ui/DialogHost';
@@ -32,6 +37,7 @@ interface Props {
 function Marks({ task, now }: { task: Task; now: number }): ReactNode {
   const t = useT();
   const { item } = task;
+  if (task.offered) return <Pill tone="warning">{stageOf(task.offered, t)[1]}</Pill>;
   const isRunning = item.running && !item.overtaken;
   if (item.own?.isAssumed) return isRunning && <Pill tone="good">{t('Running, by the plan', '按计划加工中')}</Pill>;
   return (
@@ -45,6 +51,8 @@ function Marks({ task, now }: { task: Task; now: number }): ReactNode {
       {(item.waitsForPart || (!isBegun(task) && task.todo?.isWaiting && !hasNewDrawing(task))) && (
         <Pill tone="warning">{t('Waits for parts', '待来料')}</Pill>
       )}
+      {task.todo?.job && <FirstArticleMark job={task.todo.job} />}
+      {task.todo?.job && <RemakeMark of={task.todo.job} />}
       {item.lostS > 0n && <Pill tone="warning">{t('Redo', '返工')}</Pill>}
     </>
   );
@@ -71,11 +79,21 @@ function Pause({ task }: { task: Task }): ReactNode {
   return <b>{t(`Pause at ${at} for ${other}, then continue.`, `${at} 暂停，先做联盟任务 ${other}，之后继续。`)}</b>;
 }
 
+function labelOf({ todo }: Task, t: Translate): string | undefined {
+  return todo && `${headingOf(todo, t)}: ${lotTitle(todo)}`;
+}
+
+/** What a job offers besides reports. */
+function JobActions({ todo }: { todo: Todo }): ReactNode {
+  const [subject, { actions, more }] = [subjectOf(todo), choicesOn(todo)];
+  return <MoreActions subject={subject} actions={[...actions, ...more]} />;
+}
+
 function SlotRow({ task }: { task: Task }): ReactNode {
   const [t, format, zone, { item, job }] = [useT(), useFormat(), useZone(), task];
   const from = format.time(item.startS, zone);
   return (
-    <li className={`work-task ${item.running ? 'running' : ''}`}>
+    <li aria-label={labelOf(task, t)} className={`work-task ${item.running ? 'running' : ''}`}>
       <div className="work-what">
         <div className="row">
           <Link to={`/jobs/${item.bookingId}`}>
@@ -91,6 +109,7 @@ function SlotRow({ task }: { task: Task }): ReactNode {
       </div>
       <div className="work-actions">
         <SlotReports of={item} isInUse={item.running} />
+        {task.todo && <JobActions todo={task.todo} />}
       </div>
     </li>
   );
@@ -118,7 +137,10 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
         item.setupFamily && t(`family ${item.setupFamily}`, `换型族 ${item.setupFamily}`),
       ];
   return (
-    <li className={`work-task ${item.overtaken ? 'overtaken' : item.running ? 'running' : ''}`}>
+    <li
+      aria-label={labelOf(task, t)}
+      className={`work-task ${item.overtaken ? 'overtaken' : item.running ? 'running' : ''}`}
+    >
       <div className="work-what">
         <div className="row">
           {item.own ? (
@@ -131,6 +153,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
           <Marks task={task} now={now} />
         </div>
         <div className="muted">{facts.filter(Boolean).join(' · ')}</div>
+        {task.todo?.job && <Pay job={task.todo.job} />}
         {pausesFor && <Pause task={pausesFor} />}
         {(item.waitS > 0 || outside) && (
           <div className="muted">
@@ -162,12 +185,14 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
       <div className="work-actions">
         {item.own?.isAssumed ? (
           <span className="muted">{t('No report needed', '无需报工')}</span>
+        ) : task.offered ? (
+          <span className="muted">{t('Starts once the job is agreed', '接单后方可开工')}</span>
         ) : isBegun(task) ? (
           <>
             {!item.own && button('scrap', t('Scrap', '报废'))}
             {(!item.overtaken || isMachineFree) &&
               button('progress', item.overtaken ? t('Resume', '继续加工') : t('Progress', '报进度'))}
-            {button('finish', t('Finish', '完工'), true)}
+            {button('finish', t('Finish', '完工'), !task.todo?.isWaiting)}
           </>
         ) : (
           <>
@@ -175,6 +200,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
             {button('start', t('Start', '开工'), isNext && !task.todo?.isWaiting)}
           </>
         )}
+        {task.todo && <JobActions todo={task.todo} />}
       </div>
     </li>
   );

@@ -3,7 +3,7 @@ import { isWork } from '../../fulfilment/todos';
 import { type DispatchItem, DispatchItemSchema } from '../../gen/millpool/v1/agent_pb';
 import type { Assignment } from '../../gen/millpool/v1/booking_pb';
 import type { Machine, PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
-import { Action, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
+import { Action, JobStage, type PlantJob, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
 import { type GetDispatchListResponse, type Job, JobSchema } from '../../gen/millpool/v1/shopfloor_pb';
 import { matches } from '../../lib/search';
 
@@ -13,6 +13,8 @@ export interface Task {
   job: Job | undefined;
   /** Its start or finish on the to-do list, under the fulfilment rules. */
   todo?: Todo;
+  /** Its job, while the plant has not accepted it. */
+  offered?: PlantJob;
 }
 
 /** One machine's work in the order in which it needs attention: overtaken, running, and then by start. */
@@ -87,10 +89,12 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
     ...item,
     overtaken: isPoolRun(item) && lastBegun.get(item.machineId) !== item,
   }));
+  const offers = todos.flatMap(({ job }) => (job?.stage === JobStage.OFFERED ? [job] : []));
   const tasks = [...(list?.overtaken ?? []), ...items].map((item) => ({
     item,
     job: jobOf.get(item.bookingId),
     todo: todos.find((todo) => isWork(todo) && isSameOperation(todo, item)),
+    offered: offers.find((job) => job.bookingId === item.bookingId && job.operations.includes(item.operation)),
   }));
   const rank = (entry: Task | PlannedChangeover): number => {
     if (!isTask(entry)) return Number(entry.window?.startS);
@@ -107,6 +111,12 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
   }));
   const isQuiet = ({ machine, entries }: Queue): number => Number(entries.length === 0 && !machine.down);
   return queues.sort((a, b) => isQuiet(a) - isQuiet(b));
+}
+
+/** The lines of a to-do list that no queue shows. */
+export function todosBeside(queues: Queue[], todos: Todo[]): Todo[] {
+  const queued = new Set(queues.flatMap(({ entries }) => entries.filter(isTask).map(({ todo }) => todo)));
+  return todos.filter((todo) => !queued.has(todo));
 }
 
 export function entriesMatching({ entries }: Queue, search: string): Queue['entries'] {
