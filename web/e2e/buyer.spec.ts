@@ -91,6 +91,30 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await expect(page.getByLabel('Delivery address')).toHaveValue('重庆市渝北区工业园 8 号');
 });
 
+test('CAD files and archives are attached, and download unchanged', async ({ page }) => {
+  await openAs(page, cluster, (await newBuyer()).login);
+  for (const endings of [
+    'dwg igs iges x_t x_b SLDPRT sldasm slddrw prt',
+    'asm CATPart catproduct catdrawing ipt iam idw par psm',
+    'exb stl stpZ i zip 7z rar prt.3',
+  ]) {
+    const files = endings.split(' ').map((ending) => file(`支架.${ending}`, `content of ${ending}`));
+    await page.getByRole('link', { name: 'Quote', exact: true }).click();
+    await page.getByLabel('Drop drawings').setInputFiles(files);
+    await describePart(page, { quantity: '1' });
+    await choose(page);
+    await expect(page.getByRole('group', { name: 'NC programs' })).toHaveCount(0);
+    await page.getByRole('button', { name: 'Book for' }).click();
+    for (const { name, buffer } of files) {
+      const response = await page.request.get(
+        cluster.url + (await page.getByRole('link', { name, exact: true }).getAttribute('href')),
+      );
+      expect(response.headers()['content-disposition']).toMatch(/^attachment/);
+      expect(await response.body()).toEqual(buffer);
+    }
+  }
+});
+
 test('errors appear at their field, and a refusal says what would help', async ({ page }) => {
   await openAs(page, cluster, 'buyer@yubei.example');
   await page.getByLabel('Material', { exact: true }).fill('铝合');
@@ -263,6 +287,8 @@ test('a remote session records each command once, and each side has its own comm
   await addPerson(cluster, 'planner@turn-mill.example', Role.MEMBER, 'turn-mill');
   await report(booking, { case: 'started', value: { bookingId: booking.id } });
   await openAs(page, cluster, buyer.login, `/orders/${booking.id}`);
+  await expect(button(page, 'Operate remotely')).toBeVisible();
+  await expect(page.getByRole('navigation')).not.toContainText('Remote');
   await button(page, 'Operate remotely').click();
   await expect(page.getByRole('region', { name: 'Machine' })).toContainText('Producing');
   const path = new URL(page.url()).pathname;

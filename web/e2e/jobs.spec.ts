@@ -56,7 +56,8 @@ test('an ordinary job costs a plant three actions, on a phone', async ({ page })
     if (method && /[\da-f]{32}/.test(request.postData() ?? '')) writes.push(method);
   });
   await page.setViewportSize({ width: 390, height: 800 });
-  await openAs(page, cluster, login);
+  await openAs(page, cluster, login, '/todo');
+  await expect(page).toHaveURL(/\/work$/);
 
   await button(page, 'Start').click();
   await confirm(page, 'Start now');
@@ -93,8 +94,8 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await act(plant, 'Finish operation 1', 'Finish', insist);
   await act(plant, 'Send finished parts', 'Sent');
 
-  await plant.getByRole('link', { name: 'Search jobs' }).click();
   await plant.getByRole('searchbox').fill('法兰');
+  await button(plant, 'Search past jobs too').click();
   await expect(plant.getByText('No job matches')).toBeVisible();
   await plant.getByRole('searchbox').fill('渝北 支架');
   await expect(plant.getByRole('listitem')).toContainText('Finished');
@@ -150,8 +151,8 @@ test('reports are questioned, withdrawn and backdated, and a cancelled job stays
   await confirm(page, 'Start now');
   await cluster.client(BookingService).cancelBooking({ requestId: id(), bookingId });
   await expect(page.getByRole('article')).toHaveCount(0);
-  await button(page, 'Dispatch list').click();
-  await expect(region(page, 'Notices').getByRole('listitem', { name: 'Stop work' })).toContainText('Cancelled');
+  await button(page, 'All work').click();
+  await expect(region(page, 'Your turn').getByRole('listitem', { name: 'Stop work' })).toContainText('Cancelled');
   await act(page, 'Stop work', 'Acknowledge');
   await expect(region(page, 'Your turn').getByRole('listitem')).toHaveText([
     /Send returned pieces.*18 pcs.*渝北区工业园/,
@@ -162,6 +163,8 @@ test('a late answer changes nothing, and an order that nobody takes is cancelled
   const login = await addShop(cluster, 'jialing', '嘉陵精密', 'mill', 120, ReviewRule.ALL);
   const { id: bookingId } = await bookJob();
   await openAs(page, cluster, login);
+  await expect(region(page, 'MILL 1')).toContainText('Offered');
+  await expect(button(page, 'Start')).toHaveCount(0);
   await button(page, 'Accept').click();
   const accept = button(page.getByRole('dialog'), 'Accept');
   await expect(accept).toBeVisible();

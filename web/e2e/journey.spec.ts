@@ -107,13 +107,13 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
   });
 
   await test.step('the plant reads the job sheet, starts and finishes', async () => {
-    await planner.getByRole('link', { name: 'Work', exact: true }).click();
-    await planner.getByRole('link', { name: REFERENCE }).click();
+    await planner.getByRole('link', { name: /^Work/ }).click();
+    await planner.getByRole('region', { name: '一号立加' }).getByRole('link', { name: REFERENCE }).click();
     await expect(planner.getByRole('article')).toContainText(/渝北机器人.*重庆市渝北区工业园 8 号/);
     await expect(planner.getByRole('img', { name: /法兰盘\.pdf, page 1/ })).toHaveAttribute('aria-busy', 'false');
-    await button(planner, 'Dispatch list').click();
+    await button(planner, 'All work').click();
     // The job sheet has a Start button too.
-    await expect(planner.getByRole('heading', { name: 'Dispatch list', level: 1 })).toBeVisible();
+    await expect(planner.getByRole('heading', { name: 'Work', level: 1 })).toBeVisible();
     await button(planner, 'Start').click();
     await confirm(planner, 'Start now');
     await expect(status).toHaveText('In production');

@@ -31,7 +31,9 @@ test('material goes in two parts, a wrong count is corrected, and a lost shipmen
   const { bookingId, turner, miller, stored, perform, work, make } = await bookShafts(cluster);
   const dialog = page.getByRole('dialog');
   await openAs(page, cluster, TURNER);
-  await expect(region(page, 'Waiting').getByRole('listitem', { name: 'Operation 1 comes later' })).toBeVisible();
+  await expect(region(page, 'LATHE 1').getByRole('listitem', { name: 'Operation 1 comes later' })).toContainText(
+    'Waits for parts',
+  );
 
   await openAs(page, cluster, BUYER);
   await act(page, 'Send material', 'Sent', () => dialog.getByLabel('Pieces sent').fill('12'));
@@ -72,7 +74,6 @@ test('material goes in two parts, a wrong count is corrected, and a lost shipmen
   await dialog.getByLabel('Reason').fill('承运方无法提供签收单');
   await expect(amount(page)).toContainText(/北碚机械 earns ¥[\d,.]+ less/);
   await confirm(page, 'Rule');
-  await page.getByText('Earlier and later ones').click();
   await expect(page.getByText('Disagreement settled: 0 pcs. 北碚机械 is liable.')).toBeVisible();
   const parts = (await stored()).transfers.find(({ cargo }) => cargo === Cargo.PARTS)!;
   expect(parts.disagreement).toMatchObject({ settledPieces: 0, liableName: '北碚机械' });
@@ -109,11 +110,19 @@ test('a remake shows its cost, keeps the order’s promise and can be dropped al
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
   await expect(region(page, 'Summary')).toContainText('Remake promised by');
-  await chooseMore(
-    page,
-    region(page, 'Pieces').getByRole('listitem').filter({ hasText: 'Remake, by' }),
-    'Drop the remake',
-  );
+  await expect(page.getByRole('group', { name: `Lot ${bookingId}`, exact: true }).getByRole('listitem')).toHaveText([
+    /Material/,
+    /Finished嘉陵精密/,
+    /Workpieces/,
+    /Finished北碚机械/,
+    /ReceivedFinished parts/,
+    /Remake agreed2 pcs rejected/,
+  ]);
+  await expect(region(page, 'Charges').getByRole('term').last()).toHaveText('Total');
+  await page.setViewportSize({ width: 1360, height: 860 });
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThanOrEqual(2 * 860);
+  await page.setViewportSize({ width: 390, height: 800 });
+  await chooseMore(page, page.locator('.story-row', { hasText: 'Remake, by' }), 'Drop the remake');
   await confirm(page, 'Drop the remake');
   await expect(page.getByText('Completed', { exact: true })).toBeVisible();
   expect((await stored()).lots[0]).toMatchObject({ piecesThere: 18, piecesRejected: 2 });

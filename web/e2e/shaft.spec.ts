@@ -34,7 +34,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
   for (const [index, page] of [decliner, turner, miller, buyer].entries()) {
     page.on('pageerror', (error) => errors.push(error.message));
     await openAs(page, cluster, logins[index], '/', node);
-    await expect(page).toHaveURL(/\/todo$/);
+    await expect(page).toHaveURL(page === buyer ? /\/todo$/ : /\/work$/);
   }
   const stored = async () =>
     (await cluster.client(FulfilmentService, undefined, node).getFulfilment({ bookingId: 'b000001' })).fulfilment!;
@@ -120,6 +120,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     }
     await expect(turner.getByRole('article')).toContainText(/Send to北碚机械.*北碚工业园/);
     await expect(turner.getByRole('article')).not.toContainText('Another plant');
+    await turner.getByRole('button', { name: 'Show all' }).click();
     await expect(region(miller, 'Timeline')).toContainText(MARKUP);
     await expect(region(turner, 'Timeline')).not.toContainText('键槽');
     await expect(region(buyer, 'Drawing revisions')).toContainText(
@@ -133,7 +134,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
       await insist(dialog);
     });
     await (await todo(turner, 'Send workpieces')).getByRole('link', { name: 'Delivery note' }).click();
-    // The to-do list has a Sent button too.
+    // The work page has a Sent button too.
     await expect(turner.getByRole('article')).toBeVisible();
     await button(turner, 'Sent').click();
     await turner.getByText('Carrier and tracking').click();
@@ -175,6 +176,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
 
   await test.step('the month is settled', async () => {
     await buyer.goto(`${cluster.nodes[node].url}/orders/b000001`);
+    await buyer.getByText('Itemised bill').click();
     await expect(buyer.getByRole('row', { name: 'One-off cost' })).toContainText('¥150.00');
     await expect(region(buyer, 'Charges').getByRole('row', { name: 'credit' }).first()).toContainText('-¥');
     const { totalFen } = await cluster.client(BillingService, undefined, node).getCharges({ bookingId: 'b000001' });

@@ -6,7 +6,15 @@ import { seriousViolations } from '../support/axe';
 import { expect, test } from '../support/test';
 
 /** Routes that only lead to other routes. */
-const WITHOUT_SCREEN = ['src *', 'shell /', 'access *', 'plant /orders/:id', 'buyer /planning'];
+const WITHOUT_SCREEN = [
+  'src *',
+  'shell /',
+  'access *',
+  'plant /orders/:id',
+  'plant /todo',
+  'plant /jobs',
+  'buyer /planning',
+];
 
 function sources(folder: string, suffix: string) {
   const root = join(import.meta.dirname, folder);

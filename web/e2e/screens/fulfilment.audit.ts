@@ -60,13 +60,13 @@ async function bookShaft(cluster: Cluster) {
 test('a review, a counter and a quote under the rules', async ({ page, start }) => {
   const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
   await bookShaft(cluster);
-  await openAs(page, cluster, MILLER, '/todo');
-  await audit(page, 'todo-review', 'plant /todo', 'Counts as declined');
+  await openAs(page, cluster, MILLER, '/work');
+  await audit(page, 'todo-review', 'plant /work', 'Counts as declined');
   await button(line(page, 'Review a new job'), 'Counter').click();
   await dialog.getByLabel('Time per piece').fill('8');
   await dialog.getByLabel('One-off cost').fill('150元');
   await dialog.getByLabel('Reason').fill(COUNTER.text);
-  await audit(page, 'counter', 'plant /todo', dialog);
+  await audit(page, 'counter', 'plant /work', dialog);
   await confirm(page, 'Counter');
 
   await openAs(page, cluster, BUYER, '/todo');
@@ -98,24 +98,24 @@ test('work, transport and a cancellation', async ({ page, start }) => {
   const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
   const { bookingId, turner, perform, work, agreeAndSend, reviseDrawing } = await bookShaft(cluster);
   await agreeAndSend();
-  await openAs(page, cluster, TURNER, '/todo');
-  await audit(page, 'todo-plant', 'plant /todo', line(page, 'Start operation 1'));
+  await openAs(page, cluster, TURNER, '/work');
+  await audit(page, 'todo-plant', 'plant /work', line(page, 'Start operation 1'));
   await work(0, 'started');
   await reviseDrawing();
   await visit(page, `/jobs/${bookingId}`);
   await expect(page.getByRole('img', { name: /page 1/ })).toHaveAttribute('aria-busy', 'false');
   await audit(page, 'job-tracked', 'plant /jobs/:id', 'Drawings, revision 2');
-  await visit(page, '/todo');
+  await visit(page, '/work');
   await button(line(page, 'Finish operation 1'), 'Finish').click();
   await insist(dialog);
-  await audit(page, 'finish-doubted', 'plant /todo', dialog.getByText('北碚工业园'));
+  await audit(page, 'finish-doubted', 'plant /work', dialog.getByText('北碚工业园'));
   await confirm(page, 'Finish now');
   const transfer = await perform(turner, Action.SEND, { pieces: 20, carrier: '<i>厂车</i>' });
   await visit(page, `/delivery-notes/${bookingId}/${transfer}`);
   await audit(page, 'delivery-note', 'shell /delivery-notes/:booking/:id', '<i>厂车</i>');
   await visit(page, '/jobs');
   await page.getByRole('searchbox').fill('渝北 传动轴');
-  await audit(page, 'job-search', 'plant /jobs', page.getByRole('listitem').getByText('Finished'));
+  await audit(page, 'job-search', 'plant /work', page.getByRole('listitem').getByText('Finished'));
 
   await openAs(page, cluster, MILLER, `/receipts/${bookingId}/${transfer}`);
   await audit(page, 'receipt', 'shell /receipts/:booking/:id', button(page, 'Received'));
@@ -153,5 +153,7 @@ test('a rejection and the finished order', async ({ page, start }) => {
   await perform(miller, Action.CREDIT);
   await visit(page, `/orders/${bookingId}`);
   await expect(region(page, 'Drawing revisions')).toContainText('Opened by 北碚机械');
+  await page.locator('summary', { hasText: 'Workpieces' }).click();
+  await page.getByText('Itemised bill').click();
   await audit(page, 'order-tracked', 'buyer /orders/:id', region(page, 'Charges').getByRole('row', { name: 'credit' }));
 });

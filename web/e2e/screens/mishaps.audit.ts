@@ -30,11 +30,11 @@ test('a short receipt, a ruling and a remake', async ({ page, start }) => {
   await perform(turner, Action.SEND);
   await perform(miller, Action.RECEIVE, { pieces: 17 });
 
-  await openAs(page, cluster, TURNER, '/todo');
-  await audit(page, 'todo-disagreement', 'plant /todo', 'the operator rules');
+  await openAs(page, cluster, TURNER, '/work');
+  await audit(page, 'todo-disagreement', 'plant /work', 'the operator rules');
   await button(page, 'Concede').click();
   await amount(page).getByText('Breakdown').click();
-  await audit(page, 'concede', 'plant /todo', amount(page).getByRole('definition'));
+  await audit(page, 'concede', 'plant /work', amount(page).getByRole('definition'));
 
   await openAs(page, cluster, OPERATOR, `/orders/${bookingId}`);
   await button(page, 'Rule').click();
@@ -49,9 +49,9 @@ test('a short receipt, a ruling and a remake', async ({ page, start }) => {
   await audit(page, 'change-delivery', 'buyer /orders/:id', dialog);
   await perform(miller, Action.SEND, { pieces: 19 });
   await perform(buyer, Action.REJECT_PARTS, { pieces: 2, text: '键槽超差' });
-  await openAs(page, cluster, MILLER, '/todo');
+  await openAs(page, cluster, MILLER, '/work');
   await button(line(page, 'Answer a rejection'), 'Remake').click();
-  await audit(page, 'remake-or-credit', 'plant /todo', amount(page).getByRole('table'));
+  await audit(page, 'remake-or-credit', 'plant /work', amount(page).getByRole('table'));
   await confirm(page, 'Remake');
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
@@ -77,7 +77,7 @@ test('an outside step, a first article and a stop', async ({ page, start }) => {
   });
   await perform(buyer, Action.SEND);
   await make(0);
-  await openAs(page, cluster, TURNER, '/todo');
+  await openAs(page, cluster, TURNER, '/work');
   await line(page, 'Send workpieces').getByRole('link', { name: 'Delivery note' }).click();
   await button(page, 'Name the processor').click();
   await dialog.getByLabel('Company').fill('<b>江津</b>热处理厂');
@@ -91,7 +91,7 @@ test('an outside step, a first article and a stop', async ({ page, start }) => {
   const files = [await upload(cluster, miller, '首件.png', await photo(page))];
   await perform(miller, Action.SUBMIT_FIRST_ARTICLE, { files });
   await perform(buyer, Action.REJECT_FIRST_ARTICLE, { text: '键槽超差' });
-  await openAs(page, cluster, MILLER, '/todo');
+  await openAs(page, cluster, MILLER, '/work');
   await button(line(page, 'Submit the first article'), 'Object').click();
   await dialog.getByLabel('Reason').fill('三坐标复测合格');
   await confirm(page, 'Object');
@@ -123,8 +123,8 @@ test('a buyer stops and cancels after a breakdown, and the plant claims its piec
   await button(line(page, 'The job is held up'), 'Stop the job').click();
   await dialog.getByLabel('Reason').fill('等不了三周');
   await confirm(page, 'Stop the job');
-  await openAs(page, cluster, MILLER, '/todo');
-  await audit(page, 'todo-stopped', 'plant /todo', 'the last progress report counts');
+  await openAs(page, cluster, MILLER, '/work');
+  await audit(page, 'todo-stopped', 'plant /work', 'the last progress report counts');
   await cluster.client(BookingService, buyer).cancelBooking({ requestId: id(), bookingId });
   await visit(page, `/jobs/${bookingId}`);
   await button(page, 'Claim finished pieces').click();

@@ -138,6 +138,16 @@ export class Cluster {
     await this.ready();
   }
 
+  /** Restarts a single node that runs on `midMonthClock`, with its clock further ahead. */
+  async skipAhead(seconds: number): Promise<void> {
+    const { args } = this.nodes[0];
+    const [scale, epoch] = [Number(args[args.indexOf('--clock-scale') + 1]), args.indexOf('--clock-epoch-ms') + 1];
+    await this.kill(0);
+    args[epoch] = `${Number(args[epoch]) - Math.round((seconds * 1000) / (scale - 1))}`;
+    this.startNode(0);
+    await this.ready();
+  }
+
   /** The first node's web listener. */
   get url(): string {
     return this.nodes[0].url;

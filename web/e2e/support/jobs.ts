@@ -67,10 +67,13 @@ export function drawing(revision: string) {
 
 export const region = (page: Page, name: string): Locator => page.getByRole('region', { name });
 
-/** Goes to the to-do list, and returns the line with this heading. */
+/** Goes to the to-do list or a plant's work page, and returns the line with this heading. */
 export async function todo(page: Page, heading: string): Promise<Locator> {
-  await page.getByRole('navigation').getByRole('link', { name: 'To do' }).click();
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText('To do');
+  await page
+    .getByRole('navigation')
+    .getByRole('link', { name: /^(To do|Work)/ })
+    .click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(/^(To do|Work)$/);
   return page.getByRole('listitem', { name: heading });
 }
 
