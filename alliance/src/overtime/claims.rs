@@ -37,14 +37,27 @@ impl State {
         self.overtime.purchases.get(&lot.whole()).map_or(0, |purchase| purchase.agreed_fen)
     }
 
-    /// What overtime to save a lot's promise may still cost; None if it gets none. A buyer's own delay is not made up for.
-    pub fn rescue_budget_fen(&self, lot: &Booking) -> Option<i64> {
-        let limit_fen = Some(self.ask_overtime_limit_fen()).filter(|fen| *fen > 0 && self.has_overtime())?;
+    /// The part of it that no call uses, because the work has left its overtime. A repair spends it first.
+    pub fn spare_overtime_fen(&self, lot: BookingId) -> i64 {
+        let calls = self.overtime_of(lot).iter().filter(|call| !call.is_rescue);
+        self.agreed_overtime_fen(lot) - calls.map(|call| call.fen).sum::<i64>()
+    }
+
+    /// What overtime to save a lot's promise may still cost others; None if it gets none. A buyer's own delay is not made up for.
+    fn others_budget_fen(&self, lot: &Booking) -> Option<i64> {
+        let limit_fen = Some(self.ask_overtime_limit_fen()).filter(|fen| *fen > 0)?;
         let spent_fen: i64 =
             self.overtime_of(lot.id).iter().filter(|call| call.is_rescue).map(|call| call.fen).sum();
-        let can_be_saved = lot.status == Status::Confirmed && lot.at_risk() && self.now < lot.work_due();
-        (can_be_saved && !lot.order.is_slot() && self.ask_who_delayed(lot, None) != Payer::Buyer)
-            .then_some(limit_fen - spent_fen)
+        (self.ask_who_delayed(lot, None) != Payer::Buyer).then_some(limit_fen - spent_fen)
+    }
+
+    /// The most that a repair can spend on overtime to save a lot's promise; None if that is not at risk, or cannot be saved.
+    pub fn rescue_budget_fen(&self, lot: &Booking) -> Option<i64> {
+        let is_confirmed = lot.status == Status::Confirmed && !lot.order.is_slot();
+        if !(self.has_overtime() && is_confirmed && lot.at_risk() && self.now < lot.work_due()) {
+            return None;
+        }
+        self.others_budget_fen(lot).max(Some(self.spare_overtime_fen(lot.id)).filter(|fen| *fen > 0))
     }
 
     /// A copy in which a lot's running work has this overtime.
@@ -62,16 +75,17 @@ impl State {
             (Command::Book { buyer, order, terms, placement, hold_s }, None) => {
                 let id = BookingId::numbered(self.bookings_given + 1);
                 // A plant learns of a hold only when it is confirmed.
-                let fen = self.open_claims(id, &request.claims, *hold_s, None)?;
+                let fen =
+                    self.open_claims(id, &request.claims, *hold_s, None)?.iter().map(|call| call.fen).sum();
                 self.overtime.edit(id, |purchase| purchase.agreed_fen = fen);
                 let reply = self.book(buyer.clone(), order.clone(), terms, placement, *hold_s)?;
                 self.check_used(id, &request.claims).map(|()| reply)
             }
             (Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves, figures }, Some(id)) => {
                 unchanged(&id, self.plan_revision, *base_revision)?;
-                self.open_for_rescue(id, &request.claims)?;
+                let is_others = self.open_for_rescue(id, &request.claims)?;
                 let reply = self.commit_plan(PlanKind::Repair, self.revision, moves, *figures)?;
-                if self.booking(&id)?.at_risk() {
+                if is_others && self.booking(&id)?.at_risk() {
                     return Err(no_rescue());
                 }
                 self.check_used(id, &request.claims).map(|()| reply)
@@ -80,15 +94,15 @@ impl State {
         }
     }
 
-    /// Makes calls of claims, and returns their premium.
+    /// Makes calls of claims.
     fn open_claims(
         &mut self,
         lot: BookingId,
         claims: &[Claim],
         hold_s: i64,
         rescued: Option<&Booking>,
-    ) -> Result<i64, Refusal> {
-        let mut total_fen = 0;
+    ) -> Result<Vec<Call>, Refusal> {
+        let mut calls = Vec::new();
         for claim @ Claim { machine, window } in claims {
             let period = self
                 .overtime_for(claim)
@@ -100,30 +114,35 @@ impl State {
                 .iter()
                 .any(|o| o.window().overlaps(window) && o.operation().is_none_or(|(id, _)| id != lot));
             let period = period.filter(|_| !is_taken).ok_or_else(|| unavailable(machine, window.start))?;
+            let fen = period.premium_fen(&station.machine);
+            let rescued = rescued.filter(|_| fen.max(1) > self.spare_overtime_fen(lot));
             let call = Call {
                 machine: machine.clone(),
                 window: *window,
                 firm_at: period.firm_at(),
-                fen: period.premium_fen(&station.machine),
+                fen,
                 lot,
                 operation: 0,
                 payer: rescued.map_or(Payer::Buyer, |lot| self.ask_who_delayed(lot, Some(machine))),
                 is_rescue: rescued.is_some(),
                 is_settled: false,
             };
-            total_fen += call.fen;
+            calls.push(call.clone());
             self.overtime.edit(lot, |purchase| purchase.calls.push(call));
             self.recompute_open(machine);
             self.recompute([machine.clone()].into())?;
         }
-        Ok(total_fen)
+        Ok(calls)
     }
 
-    /// Opens overtime for a lot at risk. Running work that pauses across it ends that much sooner.
-    fn open_for_rescue(&mut self, id: BookingId, claims: &[Claim]) -> Result<(), Refusal> {
+    /// Opens overtime for a lot at risk. Running work that pauses across it ends that much sooner. Returns whether
+    /// others than the buyer bear any of it.
+    fn open_for_rescue(&mut self, id: BookingId, claims: &[Claim]) -> Result<bool, Refusal> {
         let (before, now) = (self.clone(), floor_tick(self.now));
         let lot = before.booking(&id)?;
-        if Some(self.open_claims(id, claims, 0, Some(lot))?) > before.rescue_budget_fen(lot) {
+        let calls = self.open_claims(id, claims, (lot.hold_expires_at - self.now).max(0), Some(lot))?;
+        let others_fen = calls.iter().filter(|call| call.is_rescue).map(|call| call.fen).reduce(|a, b| a + b);
+        if !lot.at_risk() || others_fen > before.rescue_budget_fen(lot).and(before.others_budget_fen(lot)) {
             return Err(no_rescue());
         }
         for (machine, k) in lot.in_work() {
@@ -140,7 +159,7 @@ impl State {
                 Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
             self.ends_at(&id, k, place, end, &cause);
         }
-        Ok(())
+        Ok(others_fen.is_some())
     }
 
     fn check_used(&self, id: BookingId, claims: &[Claim]) -> Result<(), Refusal> {

@@ -15,6 +15,7 @@ mod tables;
 mod types;
 
 pub(crate) use settlement::check;
+pub(crate) use supply::STEP_S;
 pub use tables::OvertimeImage;
 pub(crate) use tables::{Stored, Tables};
 pub use types::{

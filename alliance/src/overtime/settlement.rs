@@ -1,15 +1,30 @@
-//! Calls follow their work. One that is not firm is dropped when its work leaves it. A firm one is paid when its operation
-//! finishes or its lot closes, and if the work never came, by whoever kept it away.
+//! Calls follow their work. One that is not firm is dropped when its work leaves it, and a firm one is paid when its lot closes.
+//! If the work misses a firm call, or the lot is late after all, the buyer's premium falls on whoever caused that.
 
 use super::types::{Call, OvertimePurchase, Payer};
 use crate::base::id::{BookingId, MachineId};
+use crate::base::window::Window;
 use crate::command::Move;
-use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Status, Step};
+use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+fn uses(lot: &Booking, call: &Call) -> bool {
+    let mut places = lot.steps.iter().flat_map(|step| &step.place);
+    places.any(|place| {
+        place.machine == call.machine && call.window.overlaps(&Window::new(place.start, place.end))
+    })
+}
+
+/// Whether a call's operation has started on its machine before the call's end.
+fn has_begun(lot: &Booking, call: &Call) -> bool {
+    let step = lot.steps.get(call.operation as usize);
+    let here = step.filter(|step| step.place.as_ref().is_some_and(|place| place.machine == call.machine));
+    here.and_then(|step| step.started_at()).is_some_and(|at| at < call.window.end)
+}
 
 impl State {
     /// The pass after every command.
@@ -24,6 +39,7 @@ impl State {
 
     fn changed_with_overtime(&self) -> BTreeSet<BookingId> {
         let changed = self.changes.bookings.keys().map(|id| id.whole());
+        let changed = changed.chain(self.overtime.purchases.changed().map(|(id, ..)| *id));
         changed.filter(|id| self.overtime.purchases.get(id).is_some()).collect()
     }
 
@@ -43,10 +59,12 @@ impl State {
                 closed.insert(call.machine);
                 continue;
             }
-            let step = lot.steps.get(call.operation as usize);
-            if !call.is_settled && (!lot.is_open() || step.is_none_or(Step::is_finished)) {
-                (call.payer, call.is_settled) = (self.final_payer(&lot, &call), true);
-                self.on_overtime_settled(&lot, &call);
+            if !call.is_settled {
+                (call.payer, call.is_settled) =
+                    (self.present_payer(&lot, &call, work.is_some()), !lot.is_open());
+                if call.is_settled {
+                    self.on_overtime_settled(&lot, &call);
+                }
             }
             kept.push(call);
         }
@@ -64,36 +82,57 @@ impl State {
         self.give_way([machine.clone()].into(), BTreeSet::new(), &cause);
     }
 
-    /// Who bears a firm call in the end.
-    fn final_payer(&self, lot: &Booking, call: &Call) -> Payer {
-        let step = lot.steps.get(call.operation as usize);
-        let here = step.filter(|step| step.place.as_ref().is_some_and(|place| place.machine == call.machine));
-        let has_come = here.and_then(Step::started_at).is_some_and(|at| at < call.window.end);
-        let is_outage = |it: &Disturbance| {
-            it.kind == DisturbanceKind::Breakdown
-                && it.machine == call.machine
-                && (call.firm_at..call.window.end).contains(&it.at)
-        };
-        if has_come && !lot.disturbances.iter().any(is_outage) || lot.amended_at > call.firm_at {
-            return call.payer.clone();
+    /// Who bears a call after this entry. The cause of a miss is taken when it happens, because later events hide it.
+    fn present_payer(&self, lot: &Booking, call: &Call, is_used: bool) -> Payer {
+        let seller = self.stations().get(&call.machine).and_then(|it| self.plants().get(&it.machine.plant));
+        let seller = seller.map(|plant| Payer::Member(plant.member.clone()));
+        let was_used = self.bookings().was(&lot.id).is_some_and(|was| uses(was, call));
+        // A stop finishes the pieces that are made, and moves the rest to a new lot.
+        let rest = self.lots(&lot.id).pop().filter(|last| self.bookings().was(&last.id).is_none());
+        let is_missed =
+            was_used && !is_used && lot.amended_at != self.now && (rest.is_some() || !has_begun(lot, call));
+        let is_late = lot.status == Status::Completed && lot.lateness_s() > Some(0);
+        let payer = if is_used && !was_used && !call.is_rescue { Payer::Buyer } else { call.payer.clone() };
+        if !is_missed && !is_late {
+            return payer;
         }
-        match self.ask_who_delayed(lot, Some(&call.machine)) {
-            // A buyer never pays more than it has accepted.
-            Payer::Buyer => call.payer.clone(),
-            other => other,
+        match self.ask_who_delayed(rest.as_deref().unwrap_or(lot), Some(&call.machine)) {
+            culprit if is_missed && Some(&culprit) == seller.as_ref() => culprit,
+            _ if payer != Payer::Buyer => payer,
+            // What a cancelling buyer owes is settled by now.
+            Payer::Buyer if lot.status == Status::Cancelled => Payer::Alliance,
+            culprit => culprit,
         }
     }
 
-    /// The calls that a buyer pays for if it cancels now.
+    /// The calls that a buyer pays for if it cancels now. A free cancellation spares it those whose work has yet to start.
     fn owed_calls(&self, id: BookingId) -> impl Iterator<Item = &Call> {
         let is_owed = move |call: &&Call| {
+            let is_ahead =
+                self.bookings().get(&call.lot).is_some_and(|lot| uses(lot, call) && !has_begun(lot, call));
             !call.is_settled
                 && call.payer == Payer::Buyer
                 && call.firm_at < self.now
-                && self.work_during(id, &call.machine, call.window).is_some()
-                && !self.ask_waives_fee(id)
+                && !(is_ahead && self.ask_waives_fee(id))
         };
         self.overtime_of(id).iter().filter(is_owed)
+    }
+
+    /// The accepted premium that stays in the price when an amendment replaces a booking's lots with these.
+    #[doc(hidden)]
+    pub fn kept_overtime_fen(&self, lots: &[Arc<Booking>]) -> i64 {
+        let calls = lots.first().into_iter().flat_map(|first| self.overtime_of(first.id));
+        let stays = |call: &&Call| call.firm_at < self.now || lots.iter().any(|lot| uses(lot, call));
+        calls.filter(|call| !call.is_rescue).filter(stays).map(|call| call.fen).sum()
+    }
+
+    /// Drops the overtime that an amended booking no longer needs, from the plan and from its price.
+    pub(crate) fn amend_overtime(&mut self, id: BookingId) {
+        if self.overtime.purchases.get(&id).is_some() {
+            self.follow_calls(id);
+            let fen = self.kept_overtime_fen(&self.lots(&id));
+            self.overtime.edit(id, |purchase| purchase.agreed_fen = fen);
+        }
     }
 
     /// Their premium.

@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 const PREMIUM_MAX_BP: i64 = 100_000;
 /// Overtime is sold in steps of this length, seconds.
-const STEP_S: i64 = 1800;
+pub(crate) const STEP_S: i64 = 1800;
 /// Work that starts less than this into a period pays from its start, because the machinist waits, seconds.
 const PAID_WAIT_S: i64 = 2 * 3600;
 
@@ -171,23 +171,31 @@ impl State {
                 .supplies
                 .put(machine.clone(), Arc::new(Supply { machine: machine.clone(), periods }));
         }
-        self.end_withdrawn_calls(machine, &offered)
+        self.trim_calls(machine, &offered)
     }
 
-    /// Ends the calls whose time is no longer all `offered`, with their premium. Returns the time of the others.
-    fn end_withdrawn_calls(&mut self, machine: &MachineId, offered: &Windows) -> Vec<Window> {
+    /// Cuts the time that is no longer `offered`, or is down, out of a machine's calls, with its share of their premium. Returns
+    /// what is left from now on.
+    fn trim_calls(&mut self, machine: &MachineId, offered: &Windows) -> Vec<Window> {
         let (now, mut open) = (floor_tick(self.now), Vec::new());
+        let down = self.stations().get(machine).and_then(|station| station.down.as_ref());
+        let down = down.map(|down| Window::new(down.since, down.until));
         for call in self.overtime_calls(machine, now).into_iter().cloned().collect::<Vec<_>>() {
-            let ahead = Window::new(call.window.start.max(now), call.window.end);
-            if offered.finish(ahead.start, ahead.length(), false).is_some() {
-                open.push(ahead);
-            } else if !call.is_settled {
-                let window = Window::new(call.window.start, ahead.start);
-                let fen = (i128::from(call.fen) * i128::from(window.length())
-                    / i128::from(call.window.length())) as i64;
+            let Window { start, end } = call.window;
+            let left =
+                Windows::union(offered.between(start, end).chain([Window::new(start, now)])).without(down);
+            open.extend(left.between(now, end));
+            if left.total() < end - start && !call.is_settled {
+                let fen = |part: &Window| {
+                    (i128::from(call.fen) * i128::from(part.length()) / i128::from(end - start)) as i64
+                };
                 self.overtime.edit(call.lot, |purchase| {
                     purchase.calls.retain(|other| *other != call);
-                    purchase.calls.extend((window.length() > 0).then_some(Call { window, fen, ..call }));
+                    purchase.calls.extend(left.iter().map(|part| Call {
+                        window: *part,
+                        fen: fen(part),
+                        ..call.clone()
+                    }));
                 });
             }
         }

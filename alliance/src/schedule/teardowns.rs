@@ -84,10 +84,15 @@ impl State {
         operation.filter(|_| o.splittable).map_or(0, |operation| operation.setup_s)
     }
 
-    /// Moves the end of a running lot whose remaining time has gained or lost own work.
+    /// Moves the end of a running lot whose remaining time has gained or lost own work, or has lost overtime.
     pub(crate) fn retime_running(&mut self, cause: &Cause) {
         let stations = cause.before.stations().get(&cause.machine).zip(self.stations().get(&cause.machine));
-        let Some((was, station)) = stations.filter(|(was, station)| was.own_work != station.own_work) else {
+        let [old_calls, calls] = [cause.before, &*self].map(|state| {
+            Windows::union(state.overtime_calls(&cause.machine, self.now).iter().map(|call| call.window))
+        });
+        let Some((was, station)) =
+            stations.filter(|(was, station)| was.own_work != station.own_work || old_calls != calls)
+        else {
             return;
         };
         let Some(o) =
@@ -98,7 +103,9 @@ impl State {
         let Some((id, k)) = o.operation() else { return };
         let Some(place) = self.last_in_hand(&id, k) else { return };
         let (now, setup_s) = (floor_tick(self.now), self.repeated_setup_s(o));
-        if was.own_work.between(now, o.end).eq(station.own_work.between(now, o.end)) {
+        if was.own_work.between(now, o.end).eq(station.own_work.between(now, o.end))
+            && old_calls.between(now, o.end).eq(calls.between(now, o.end))
+        {
             return;
         }
         let mut resumptions: Vec<i64> =

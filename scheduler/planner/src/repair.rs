@@ -358,7 +358,7 @@ fn place(
 
 /// Which offered jobs stay at their plants.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Keep {
+pub(super) enum Keep {
     All,
     Undisturbed,
     Nothing,
@@ -381,7 +381,7 @@ fn attempts(state: View<'_>, booking: &Booking) -> &'static [(Keep, bool)] {
 }
 
 /// The job of the steps from `from` on, with some tied to their plants; None if one cannot stay there.
-fn keeping(
+pub(super) fn keeping(
     state: View<'_>,
     pool: &Pool,
     booking: &Booking,

@@ -91,6 +91,7 @@ impl<'a> View<'a> {
         fn overtime_calls(machine: &MachineId, after: i64) -> Vec<&'a Call>;
         fn overtime_of(lot: BookingId) -> &'a [Call];
         fn agreed_overtime_fen(lot: BookingId) -> i64;
+        fn spare_overtime_fen(lot: BookingId) -> i64;
         fn rescue_budget_fen(lot: &Booking) -> Option<i64>;
 
         // Plants' own orders.

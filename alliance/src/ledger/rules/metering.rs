@@ -1,6 +1,7 @@
 //! Metering: the chargeable setup and run time of an operation, from its reports and its machine's states.
 
 use super::explained;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{TICK_S, Window};
@@ -96,15 +97,29 @@ impl State {
                 continue;
             };
             let at = event.at.min(self.now).max(started_at);
+            let known = self.bookings().get(&id).zip(self.work(id, k));
+            let down_s = known.map_or(0, |(lot, work)| self.outage_s(lot, k as usize, work, at));
             self.edit_work(id, k, |work| match event.what {
                 Happening::Gap { seconds } => work.has_gap |= seconds.min(at - started_at) > TICK_S,
                 Happening::Down { .. } if work.down_since == 0 => work.down_since = at,
                 Happening::Up if work.down_since != 0 => {
-                    work.down_s += (at - std::mem::take(&mut work.down_since)).max(0)
+                    (work.down_s, work.down_since) = (work.down_s + down_s, 0)
                 }
                 _ => {}
             });
         }
+    }
+
+    /// What the present breakdown has cost an operation until a time. From format 18, that leaves out the closed hours in which
+    /// it pauses anyway, because they are deducted too.
+    fn outage_s(&self, lot: &Booking, k: usize, work: &Work, until: i64) -> i64 {
+        let outage =
+            Window::new(if work.down_since == 0 { until } else { work.down_since.min(until) }, until);
+        let account = lot.steps[k].place.as_ref().and_then(|place| self.accounts().get(&place.machine));
+        let pausing = account.filter(|_| self.format >= Format::V18 && lot.order.route[k].splittable);
+        let pairs = pausing.into_iter().flat_map(|account| account.lent.windows(2));
+        outage.length()
+            - pairs.map(|pair| overlap_s(Window::new(pair[0].end, pair[1].start), outage)).sum::<i64>()
     }
 
     /// Fixes the usage of an operation that has just ended. `made` counts good and scrapped pieces, or is 0.
@@ -152,7 +167,7 @@ impl State {
             let run_s = price::reckon(wanted, pieces, &self.stations().get(&place.machine)?.machine).run_s;
             return Some(Usage { source: Source::Planned, setup_s: planned_setup_s, run_s, excluded_s: 0 });
         }
-        let still_down_s = if work.down_since == 0 { 0 } else { (finished_at - work.down_since).max(0) };
+        let still_down_s = self.outage_s(lot, k, work, finished_at);
         // A person often reports because the agent is away, and its last state is then stale.
         let seen_down_s = if source == Source::Manual { 0 } else { seen.down_s };
         let lost_s = seen_down_s.max(work.down_s + still_down_s) + seen.away_s;

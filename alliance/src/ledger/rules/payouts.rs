@@ -101,7 +101,7 @@ impl State {
                 format!("加班费 {minutes} 分钟（赶回交期） Overtime to keep the promise, {minutes} min")
             }
             (_, false) => format!(
-                "加班费 {minutes} 分钟（已排班未使用） Firm overtime that the work missed, {minutes} min"
+                "加班费 {minutes} 分钟（因延误改由责任方承担） Overtime that a delay made useless, {minutes} min"
             ),
         };
         let payer = match &call.payer {

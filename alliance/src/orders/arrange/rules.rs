@@ -182,6 +182,7 @@ impl State {
             &Booking { created_at: old.created_at, amended_at: self.now, ..first },
             layout,
         )?;
+        self.amend_overtime(old.id);
         self.promise_lots(&old.id, order, terms, None)
     }
 

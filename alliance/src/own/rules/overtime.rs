@@ -1,11 +1,12 @@
 //! Overtime for late own orders, where the plant allows it. It only adds working time: nothing is bought or posted.
 //!
-//! The choice starts from all overtime on offer, and takes away what makes no order less late, in halves.
+//! The choice starts from all overtime on offer, and takes away what makes no order less late: first whole periods, and
+//! then their ends, both by bisection.
 
 use crate::base::id::MachineId;
 use crate::base::window::{Window, Windows, ceil_tick};
 use crate::ledger::Account;
-use crate::overtime::Period;
+use crate::overtime::{Period, STEP_S};
 use crate::own::book::Book;
 use crate::own::plan::{Outlook, Plan};
 use crate::own::timing::Trigger;
@@ -147,7 +148,8 @@ impl State {
             })
         });
         let mut groups = std::collections::VecDeque::from([chosen.clone()]);
-        for _ in 0..(EFFORT_MAX / plan.tasks.len().max(1)).clamp(TRIALS.0, TRIALS.1) {
+        let mut trials = 0..(EFFORT_MAX / plan.tasks.len().max(1)).clamp(TRIALS.0, TRIALS.1);
+        for _ in trials.by_ref() {
             let Some(mut group) = groups.pop_front() else { break };
             let rest: Vec<Evening> =
                 chosen.iter().filter(|it| group.binary_search(it).is_err()).copied().collect();
@@ -157,6 +159,18 @@ impl State {
                 // Earlier evenings go first, because later ones can still be dropped.
                 let later = group.split_off(group.len() / 2);
                 groups.extend([group, later]);
+            }
+        }
+        for index in 0..chosen.len() {
+            let mut too_soon = chosen[index].1.start;
+            while chosen[index].1.end - too_soon > STEP_S && trials.next().is_some() {
+                let mut shorter = chosen.clone();
+                shorter[index].1.end =
+                    too_soon + ((chosen[index].1.end - too_soon) / STEP_S / 2).max(1) * STEP_S;
+                match with(&shorter).0 <= least_s {
+                    true => chosen = shorter,
+                    false => too_soon = shorter[index].1.end,
+                }
             }
         }
         chosen

@@ -1,6 +1,6 @@
 //! Overtime for a new order, as one lot with nothing moved. It is ranked like any other placement, with its premium in the price.
 
-use super::search::{Opened, Way, rooms};
+use super::search::{AHEAD_S, Opened, Way, rooms};
 use crate::arrange::Fit;
 use crate::pool::Pool;
 use crate::quote::{self, Candidate};
@@ -14,8 +14,6 @@ use std::collections::BTreeSet;
 
 /// Overtime makes an order the fastest only if it is promised this much sooner, seconds.
 const SOONER_MIN_S: i64 = 3600;
-/// Overtime is considered for this long after an order can start, seconds.
-const AHEAD_S: i64 = 31 * 86_400;
 
 /// An option with overtime.
 #[derive(Clone, Debug)]
@@ -169,7 +167,18 @@ impl Search<'_> {
                 (aim != Aim::Soonest).then(|| search(room, Some(pool.work_by(order, by)), aim)).flatten();
             let second =
                 first.as_ref().and_then(|first| search(room, Some(reserve::sooner_than(first, &job)), aim));
-            let found = [first, second, search(room, job.deadline, Aim::Soonest)].into_iter().flatten();
+            let soonest = search(room, job.deadline, Aim::Soonest);
+            // An order that is late anyway may be much cheaper for being a little later.
+            let later = soonest.iter().filter(|_| aim != Aim::Soonest && price_max_fen.is_none()).flat_map(
+                |soonest| {
+                    let last = pool.work_by(order, until).min(job.deadline.unwrap_or(solver::Tick::MAX));
+                    [1, 2].map(|thirds| {
+                        search(room, Some(soonest.completion + (last - soonest.completion) * thirds / 3), aim)
+                    })
+                },
+            );
+            let later: Vec<_> = later.collect();
+            let found = [first, second, soonest].into_iter().chain(later).flatten();
             ways.extend(found.filter_map(|placement| opened.way(placement, room)));
         }
         ways.dedup_by(|a, b| a.claims == b.claims && a.placement.steps == b.placement.steps);

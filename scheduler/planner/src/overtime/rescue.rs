@@ -1,13 +1,15 @@
-//! Overtime in a repair. It is bought only if the repair without it breaks the promise, or leaves it in clear doubt.
+//! Overtime in a repair. It is bought only if the repair without it breaks the promise, leaves it in clear doubt, or must
+//! change a plant to keep it. A lot that awaits a new date, or has no other place, gets only what its buyer has accepted.
 
-use super::search::{Opened, Way, rooms};
+use super::search::{AHEAD_S, Opened, Way, rooms};
 use crate::pool::Pool;
-use crate::repair::{self as plain, moves_within_limit};
+use crate::repair::{self as plain, Keep, moves_within_limit};
 use crate::reserve;
 use crate::view::View;
 use millpool_alliance::overtime::Claim;
 use millpool_alliance::{Booking, BookingId, Command, Move, PlanFigures, PlanKind, State, Window};
 use millpool_solver::{self as solver, Job};
+use std::collections::BTreeSet;
 
 /// A promise that is this far below the service level is in doubt, basis points.
 const DOUBT_BP: u32 = 1000;
@@ -48,22 +50,64 @@ pub(crate) fn repair_within_limit(
 ) -> Option<Repair> {
     let without =
         moves_within_limit(state, pool, lot, excess_fen).map(|moves| Repair { moves, claims: Vec::new() });
-    let is_reachable = lot.steps.iter().all(|step| step.is_finished() || state.silent_since(step).is_none());
-    let Some(budget_fen) =
-        state.rescue_budget_fen(lot).filter(|_| is_reachable && !plain::awaits_promise(state, lot))
-    else {
-        return without;
-    };
-    let rival = without.as_ref().and_then(|repair| judge(state, lot, repair));
-    if rival.is_some_and(|(_, short_bp)| short_bp <= DOUBT_BP) {
+    if !state.has_overtime()
+        || lot.steps.iter().any(|step| !step.is_finished() && state.silent_since(step).is_some())
+    {
         return without;
     }
     pool.hold_own_work(state.own_cut());
-    let found = [for_planned_work(state, pool, lot, budget_fen), for_running_work(state, pool, lot)];
-    let found = found.into_iter().flatten().filter_map(|repair| Some((judge(state, lot, &repair)?, repair)));
-    let better =
-        found.filter(|((fen, short_bp), _)| rival.is_none_or(|rival| *fen < rival.0 && *short_bp < rival.1));
-    better.min_by_key(|(rank, _)| *rank).map(|(_, repair)| repair).or(without)
+    if plain::awaits_promise(state, lot) {
+        return within_price(state, pool, lot, without.as_ref()).or(without);
+    }
+    save(state, pool, lot, without.as_ref()).or(without).or_else(|| within_price(state, pool, lot, None))
+}
+
+/// A repair with overtime that keeps the promise, if it is better than the one `without`.
+fn save(state: View<'_>, pool: &mut Pool, lot: &Booking, without: Option<&Repair>) -> Option<Repair> {
+    let budget_fen = state.rescue_budget_fen(lot)?;
+    let changes_fen = |repair: &Repair| reserve::plant_changes_fen(state, &repair.moves);
+    let rival = without.and_then(|repair| Some((judge(state, lot, repair)?, changes_fen(repair))));
+    if rival.is_some_and(|((_, short_bp), changes_fen)| short_bp <= DOUBT_BP && changes_fen == 0) {
+        return None;
+    }
+    let planned =
+        with_lifted(state, pool, lot, |pool, from, job| place(state, pool, lot, from, job, budget_fen));
+    let found = planned.into_iter().chain(for_running_work(state, pool, lot));
+    let better = found.filter_map(|repair| Some((judge(state, lot, &repair)?, repair))).filter(
+        |((fen, short_bp), repair)| {
+            rival.is_none_or(|(rival, changes)| {
+                *fen < rival.0 && (*short_bp < rival.1 || changes_fen(repair) < changes)
+            })
+        },
+    );
+    better.min_by_key(|(rank, _)| *rank).map(|(_, repair)| repair)
+}
+
+/// The soonest place for a displaced lot within the premium that its buyer has accepted, if it beats the one `without`.
+fn within_price(state: View<'_>, pool: &mut Pool, lot: &Booking, without: Option<&Repair>) -> Option<Repair> {
+    let spare_fen =
+        Some(state.spare_overtime_fen(lot.id)).filter(|fen| *fen > 0 && lot.completes_at().is_none())?;
+    let found = with_lifted(state, pool, lot, |base, from, job| {
+        let job = plain::keeping(state, base, lot, from, Job { deadline: None, ..job }, Keep::All)?;
+        let mut opened = Opened::new(state, base, &machines(&job), state.now() + AHEAD_S)?;
+        let way = opened
+            .way(solver::place_best(&opened.pool.shop, &opened.pool.lines, &job, solver::Aim::Soonest)?, 0)?;
+        let rank =
+            |way: &Way| ((way.premium_fen - spare_fen).max(0), way.placement.completion, way.premium_fen);
+        let ((excess_fen, ..), way) = opened.thin(&job, (rank(&way), way), rank);
+        (excess_fen == 0)
+            .then(|| Repair { moves: base.moves(lot.id, from, &way.placement), claims: way.claims })
+    })?;
+    let completes_at = |repair: &Repair| {
+        let (after, _) = state.after_plan(repair.clone().command(lot.id, state.revision())).ok()?;
+        after.view().bookings().get(&lot.id)?.completes_at()
+    };
+    let end = completes_at(&found)?;
+    without.and_then(completes_at).is_none_or(|rival| end + plain::LESS_LATE_S <= rival).then_some(found)
+}
+
+fn machines(job: &Job) -> BTreeSet<usize> {
+    job.ops.iter().flat_map(|op| &op.modes).map(|mode| mode.machine).collect()
 }
 
 /// A repair's cost with premiums and risk, and the confidence that it lacks; None if it is refused or breaks the promise.
@@ -77,8 +121,13 @@ fn judge(state: View<'_>, lot: &Booking, repair: &Repair) -> Option<(i64, u32)> 
     Some((fen + reserve::risk_fen(state, short_bp), short_bp))
 }
 
-/// Places the steps that can move again, with overtime.
-fn for_planned_work(state: View<'_>, pool: &mut Pool, lot: &Booking, budget_fen: i64) -> Option<Repair> {
+/// Takes the steps that can move out of the pool, and gives `place` the index of the first and their job.
+fn with_lifted(
+    state: View<'_>,
+    pool: &mut Pool,
+    lot: &Booking,
+    place: impl FnOnce(&Pool, usize, Job) -> Option<Repair>,
+) -> Option<Repair> {
     let begun = lot.steps.iter().rposition(|step| !step.is_planned()).map_or(0, |last| last + 1);
     let due = lot
         .steps
@@ -86,23 +135,26 @@ fn for_planned_work(state: View<'_>, pool: &mut Pool, lot: &Booking, budget_fen:
         .rposition(|step| plain::is_due(state, step))
         .map_or(begun, |last| begun.max(last + 1));
     let from = (begun..lot.steps.len()).find(|k| lot.steps[*k].place.is_none()).unwrap_or(due);
-    if from == lot.steps.len() {
+    if from == lot.steps.len() || lot.order.is_slot() {
         return None;
     }
     let lifted = plain::lift(state, pool, lot, from..lot.steps.len());
-    let found = place(state, pool, lot, from, budget_fen);
+    let (deadline, budget) = (Some(pool.tick(lot.work_due()).max(0)), pool.budget_from(state, lot, from));
+    let job = plain::job_of(state, pool, lot, from..lot.steps.len());
+    let found = job.and_then(|job| place(pool, from, Job { deadline, budget, ..job }));
     lifted.iter().for_each(|machine| pool.reload(state, machine));
     found
 }
 
-fn place(state: View<'_>, base: &Pool, lot: &Booking, from: usize, budget_fen: i64) -> Option<Repair> {
-    let job = Job {
-        deadline: Some(base.tick(lot.work_due()).max(0)),
-        budget: base.budget_from(state, lot, from),
-        ..plain::job_of(state, base, lot, from..lot.steps.len())?
-    };
-    let machines = job.ops.iter().flat_map(|op| &op.modes).map(|mode| mode.machine).collect();
-    let mut opened = Opened::new(state, base, &machines, lot.work_due())?;
+fn place(
+    state: View<'_>,
+    base: &Pool,
+    lot: &Booking,
+    from: usize,
+    job: Job,
+    budget_fen: i64,
+) -> Option<Repair> {
+    let mut opened = Opened::new(state, base, &machines(&job), lot.work_due())?;
     let pool = &opened.pool;
     let front = |job: &Job| {
         let mut found = solver::place(&pool.shop, &pool.lines, job, solver::Cost::Plan);

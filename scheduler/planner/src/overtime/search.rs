@@ -9,6 +9,8 @@ use millpool_alliance::{TICK_S, Window, Windows};
 use millpool_solver::{self as solver, Job, Placement};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Overtime is considered for this long after an order can start, seconds.
+pub(super) const AHEAD_S: i64 = 31 * 86_400;
 /// Most claims of one placement that are tried without.
 const CLOSINGS_MAX: usize = 8;
 

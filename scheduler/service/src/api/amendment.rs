@@ -7,6 +7,7 @@ use super::status::{self, refused};
 use super::{Core, key};
 use crate::planner::notes;
 use crate::planner::proposal::{self, Proposal};
+use crate::wire::booking::price_with_overtime;
 use crate::wire::{booking as wire, unknown_enum};
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::lots::Whole;
@@ -62,9 +63,19 @@ pub(super) async fn amend(
     let (revision, lots, fee_fen) = change(&core, caller, key, propose).await?;
     let notes =
         Whole::of(&lots).map(|whole| [notes::of_booking(whole, &terms), automatic.notes(&whole.first.order)]);
+    let (state, mut booking) = (core.applied().as_of(core.clock.now_s()), shown_lots(&core, &lots)?);
+    // The state has not dropped the overtime of lots that are only previewed.
+    if let Some((whole, promise)) = Whole::of(&lots).zip(booking.promise.as_mut())
+        && state
+            .bookings()
+            .get(&whole.first.id)
+            .is_some_and(|stored| stored.amended_at < whole.first.amended_at)
+    {
+        promise.price = Some(price_with_overtime(&whole.promise().price, state.kept_overtime_fen(&lots)));
+    }
     Ok(v1::AmendBookingResponse {
         header: Some(core.header(revision)),
-        booking: Some(shown_lots(&core, &lots)?),
+        booking: Some(booking),
         fee_fen,
         notes: order::shown(notes.into_iter().flatten().flatten()),
     })

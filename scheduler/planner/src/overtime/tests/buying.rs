@@ -1,6 +1,7 @@
 //! Buyers' overtime.
 
 use super::*;
+use millpool_alliance::fulfilment::{Act, Action, Fulfil};
 
 /// Three hours from Monday at 14, which need one of overtime.
 fn afternoon() -> Order {
@@ -153,4 +154,71 @@ fn optimisation_leaves_overtime_when_time_is_freed() {
 #[test]
 fn time_that_is_already_lent_is_no_overtime() {
     assert_eq!(shop().refused(operator(), evenings("l1", &daily(14, 16), false)).field, "offer.shifts");
+}
+
+#[test]
+fn a_buyer_pays_no_premium_for_a_broken_promise() {
+    let (mut alliance, id) = booked();
+    at(&mut alliance, time(0, 14), "m1", started(&id, 0));
+    at(&mut alliance, time(1, 9), "m1", finished(&id, 0));
+    assert_eq!((premium_paid_by_buyer(&alliance, id), balances(&alliance)[3]), (0, 0));
+}
+
+#[test]
+fn an_outage_takes_its_share_of_the_premium() {
+    let (mut alliance, id) = booked();
+    at(&mut alliance, time(0, 14), "m1", started(&id, 0));
+    at(&mut alliance, time(0, 16) + 30 * MINUTE, "m1", down(time(0, 19)));
+    assert_eq!(alliance.state.overtime_of(id).iter().map(|call| call.fen).sum::<i64>(), 9000);
+}
+
+#[test]
+fn withdrawing_an_evening_delays_the_work_that_is_running() {
+    let (mut alliance, id) = booked();
+    at(&mut alliance, time(0, 14), "m1", started(&id, 0));
+    alliance.ok(
+        operator(),
+        Command::WithdrawOffer { offer: OfferId::trusted("late-m1"), accept_disturbance: true },
+    );
+    assert_eq!((alliance.place(&id, 0).unwrap().2, causes(&alliance, &id).len()), (time(1, 9), 1));
+}
+
+#[test]
+fn an_amendment_keeps_only_a_firm_premium_in_the_price() {
+    for (hour, fen) in [(12, 0), (13, 18_000)] {
+        let (mut alliance, id) = booked();
+        alliance.tick(time(0, hour));
+        let later = Order { release: time(2, 8), due: time(3, 0), ..afternoon() };
+        let terms = Terms { price_max_fen: Some(117_000 + fen), ..Terms::default() };
+        let proposal =
+            crate::proposal::amendment(&alliance.state, &buyer("bo"), id, later.into(), &terms).unwrap();
+        assert_eq!(alliance.state.kept_overtime_fen(&proposal.lots), fen);
+        alliance.ok(buyer("bo"), proposal.command);
+        assert_eq!(
+            [alliance.state.agreed_overtime_fen(id), alliance.state.cancellation_fee_fen(&id)],
+            [fen; 2]
+        );
+        cancel(&mut alliance, id).unwrap();
+        assert_eq!(premium_paid_by_buyer(&alliance, id), fen);
+    }
+}
+
+#[test]
+fn a_declining_plant_earns_nothing_and_missing_material_costs_the_buyer() {
+    for (action, yuan) in [(Action::DeclineJob, 0), (Action::ReportMaterialMissing, 180)] {
+        let mut alliance = shop();
+        configure(&mut alliance, |policy, extension| {
+            policy.fulfilment = Some(Rules { service_level_bp: 0, ..Rules::recommended() }.into());
+            extension.fair_outcomes = true;
+        });
+        let id = buy(&mut alliance, afternoon(), Terms::default()).unwrap();
+        alliance.tick(time(0, 14));
+        let job = alliance.state.traveller(id).unwrap().job_of(id, 0).unwrap().id;
+        let act = Act { text: "no".into(), ..Act::new(id, action, job) };
+        alliance.ok(operator(), Command::Fulfil(Box::new(Fulfil::Act(act, Default::default()))));
+        repair_all(&mut alliance);
+        assert_eq!(alliance.state.cancellation_fee_fen(&id), 100 * yuan);
+        cancel(&mut alliance, id).unwrap();
+        assert_eq!(balances(&alliance), [yuan, yuan, 0, 0], "{action:?}");
+    }
 }

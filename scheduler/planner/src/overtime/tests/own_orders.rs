@@ -30,7 +30,7 @@ fn only_a_late_order_gets_overtime_and_only_where_it_is_allowed() {
         enter(&mut alliance, due);
         alliance.ok(operator(), evenings("l1", &daily(16, 18), is_allowed));
         let expected = if is_used {
-            (time(0, 17), vec![Window::new(time(0, 16), time(0, 18))])
+            (time(0, 17), vec![Window::new(time(0, 16), time(0, 17))])
         } else {
             (time(1, 1), vec![])
         };

@@ -1,6 +1,7 @@
 //! Overtime that saves a promise, and who bears it.
 
 use super::*;
+use millpool_alliance::command::Happening;
 
 /// Turning from 8 to 10 at `yb`, and milling from 12 to 16 at `ya`, promised for 20.
 fn two_plants(alliance: &mut Alliance) -> BookingId {
@@ -103,4 +104,32 @@ fn whoever_keeps_the_work_from_a_firm_evening_pays_for_it() {
         (payers(&alliance, id), premium_paid_by_buyer(&alliance, id)),
         (vec![(at_fault("yb"), fen)], 0)
     );
+}
+
+#[test]
+fn a_lot_that_fits_only_with_overtime_gets_another_evening_within_its_price() {
+    let mut alliance = shop();
+    configure(&mut alliance, |_, extension| extension.overtime_limit_fen = 0);
+    let id = buy(&mut alliance, order(vec![operation(Mill, "a", 600)]), terms(Objective::Fastest)).unwrap();
+    at(&mut alliance, time(0, 7), "m1", down(time(1, 7)));
+    repair_all(&mut alliance);
+    assert_eq!(
+        (alliance.place(&id, 0).unwrap().2, payers(&alliance, id)),
+        (time(1, 18), vec![(Payer::Buyer, 36_000)])
+    );
+}
+
+#[test]
+fn a_night_during_a_breakdown_is_deducted_from_pay_once() {
+    let mut alliance = shop();
+    let id = buy(&mut alliance, milling(600, time(7, 0)), Terms::default()).unwrap();
+    at(&mut alliance, EIGHT, "m1", started(&id, 0));
+    at(&mut alliance, TEN, "m1", down(time(1, 8)));
+    at(&mut alliance, time(1, 8), "m1", Happening::Up);
+    let mut finish = finished(&id, 0);
+    if let Happening::Finished { by_hand, .. } = &mut finish {
+        *by_hand = true;
+    }
+    at(&mut alliance, time(1, 16), "m1", finish);
+    assert_eq!(balances(&alliance), [3600, 3600, 0, 0]);
 }
