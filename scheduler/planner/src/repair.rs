@@ -23,7 +23,7 @@ pub use {backlog as wanting, is_held_offline as is_unheard, is_needed as is_want
 
 /// Work that stays late moves only if it ends at least this much sooner, seconds.
 pub const LESS_LATE_S: i64 = 3600;
-/// No other work gives way to a booking that is within this of the service level, basis points.
+/// No other work gives way to a booking that keeps its plants and is within this of the service level, basis points.
 const TOLERATED_BP: u32 = 200;
 
 /// Whether a booking is at risk or has a stranded step, and still has a step that can move or may get overtime.
@@ -164,18 +164,23 @@ fn ahead_of_others(
 ) -> Option<Vec<Move>> {
     let level = state.service_level_bp()?;
     let after = |moves: &[Move]| state.after_moves(PlanKind::Repair, moves).ok();
+    let changes_plant = reserve::plant_changes_fen(state, alone) > 0;
     let (queued, _) = after(alone)?;
     let queued = Some(queued.view())
-        .filter(|&queued| reserve::confidence(queued, &booking.id) + TOLERATED_BP < level)?;
+        .filter(|&queued| reserve::confidence(queued, &booking.id) + TOLERATED_BP < level || changes_plant)?;
     let end = queued.bookings().get(&booking.id)?.steps.last()?.place.as_ref()?.end;
+    let by = if changes_plant { booking.work_due() } else { booking.work_due().min(end - LESS_LATE_S) };
     let job = solver::Job {
-        deadline: Some(pool.tick(booking.work_due().min(end - LESS_LATE_S)).max(0)),
+        deadline: Some(pool.tick(by).max(0)),
         budget: None,
         ..job_of(state, pool, booking, from..booking.steps.len())?
     };
     let gain = |moves: Vec<Move>| {
-        let (pushed, _) = after(&moves)?;
-        let behind = moves.iter().flat_map(|m| reserve::affected(pushed.view(), m));
+        let (pushed, outcome) = after(&moves)?;
+        let behind = moves
+            .iter()
+            .filter(|m| outcome.changes.bookings.contains_key(&m.booking))
+            .flat_map(|m| reserve::affected(pushed.view(), m));
         let lots: BTreeSet<BookingId> =
             behind.chain(alone.iter().flat_map(|m| reserve::affected(queued, m))).collect();
         let fen = |after: View<'_>, moves: &[Move]| {
@@ -191,8 +196,16 @@ fn ahead_of_others(
         .into_iter()
         .filter_map(|kept| keeping(state, pool, booking, from, job.clone(), kept))
         .collect();
-    let found =
-        jobs.iter().flat_map(|job| arrange::expedite(state, pool, booking, from, job)).filter_map(gain);
+    let mut plans: Vec<Vec<Move>> = Vec::new();
+    for job in &jobs {
+        let ejected = arrange::expedite(state, pool, booking, from, job);
+        for moves in ejected.into_iter().chain(arrange::shift(state, pool, booking, from, job)) {
+            if !plans.contains(&moves) {
+                plans.push(moves);
+            }
+        }
+    }
+    let found = plans.into_iter().filter_map(gain);
     found.filter(|(fen, _)| *fen > 0).max_by_key(|(fen, _)| *fen).map(|(_, moves)| moves)
 }
 

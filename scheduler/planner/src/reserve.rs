@@ -122,6 +122,15 @@ pub(crate) fn choose(
     }
     if found.iter().all(|(rank, _)| rank.is_promised_late) {
         found.extend(rooms(state).filter_map(|room| search(room, job.deadline, Aim::Soonest)).map(judge));
+        if let Some((rank, soonest)) = found.iter().min_by_key(|(rank, _)| *rank) {
+            let deadlines = a_little_later(soonest, job, pool.work_by(order, rank.safe_at));
+            found.extend(
+                rooms(state)
+                    .flat_map(|room| deadlines.map(|by| search(room, Some(by), aim)))
+                    .flatten()
+                    .map(judge),
+            );
+        }
     }
     found.into_iter().min_by_key(|(rank, _)| *rank).map(|(_, placement)| placement)
 }
@@ -129,6 +138,12 @@ pub(crate) fn choose(
 /// The deadline for the next search, an eighth of the lead time before a placement ends.
 pub(crate) fn sooner_than(placement: &Placement, job: &Job) -> solver::Tick {
     placement.completion - 1 - (placement.completion - job.release) / 8
+}
+
+/// Deadlines between the `soonest` placement and a promise. An order that is late anyway may be much cheaper by one of them.
+pub(crate) fn a_little_later(soonest: &Placement, job: &Job, promised: solver::Tick) -> [solver::Tick; 2] {
+    let last = promised.min(job.deadline.unwrap_or(promised));
+    [1, 2].map(|thirds| soonest.completion + (last - soonest.completion) * thirds / 3)
 }
 
 pub(crate) fn rank(

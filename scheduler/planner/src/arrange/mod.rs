@@ -7,6 +7,7 @@
 mod draft;
 mod expedite;
 mod rush;
+mod shift;
 mod split;
 
 use super::pool::Pool;
@@ -18,6 +19,7 @@ use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::order::LOTS_MAX;
 use millpool_alliance::{BookingId, Format, MachineId, Order, Reason, Refusal, State, Terms};
 use millpool_solver as solver;
+pub(crate) use shift::shift;
 
 /// A layout with its completion and price.
 #[derive(Clone, Debug)]

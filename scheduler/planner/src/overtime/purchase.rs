@@ -168,16 +168,10 @@ impl Search<'_> {
             let second =
                 first.as_ref().and_then(|first| search(room, Some(reserve::sooner_than(first, &job)), aim));
             let soonest = search(room, job.deadline, Aim::Soonest);
-            // An order that is late anyway may be much cheaper for being a little later.
-            let later = soonest.iter().filter(|_| aim != Aim::Soonest && price_max_fen.is_none()).flat_map(
-                |soonest| {
-                    let last = pool.work_by(order, until).min(job.deadline.unwrap_or(solver::Tick::MAX));
-                    [1, 2].map(|thirds| {
-                        search(room, Some(soonest.completion + (last - soonest.completion) * thirds / 3), aim)
-                    })
-                },
-            );
-            let later: Vec<_> = later.collect();
+            let if_late = soonest.as_ref().filter(|_| aim != Aim::Soonest && price_max_fen.is_none());
+            let deadlines =
+                if_late.map(|soonest| reserve::a_little_later(soonest, &job, pool.work_by(order, until)));
+            let later = deadlines.into_iter().flatten().map(|by| search(room, Some(by), aim));
             let found = [first, second, soonest].into_iter().chain(later).flatten();
             ways.extend(found.filter_map(|placement| opened.way(placement, room)));
         }

@@ -228,7 +228,9 @@ impl Pool {
             let station = &self.stations[m];
             // New work cannot start this early, so the step could not return if it moved. This also fixes work at an offline
             // plant, which works from its last dispatch list.
-            if place.start < movable_from(station) || self.is_in_overtime(m, place) {
+            if place.start < movable_from(station)
+                || self.is_in_overtime(m, Window::new(place.start, place.end))
+            {
                 let costed = price::reckon(operation, booking.order.quantity, &station.machine);
                 let fixed = solver::Fixed { machine: m, start: self.tick(place.start) };
                 return Some(self.op(

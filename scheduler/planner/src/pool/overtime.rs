@@ -4,7 +4,7 @@
 use super::Pool;
 use crate::view::View;
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::{Place, Window, Windows};
+use millpool_alliance::{Window, Windows};
 
 pub(super) fn calls(state: View<'_>, station: &Station) -> Vec<Window> {
     state.overtime_calls(station.id(), state.now()).iter().map(|call| call.window).collect()
@@ -25,8 +25,8 @@ impl Pool {
         open.without(used.without(line.iter().map(Occupation::window)).iter().copied())
     }
 
-    pub(super) fn is_in_overtime(&self, m: usize, place: &Place) -> bool {
-        self.calls[m].iter().any(|call| call.overlaps(&Window::new(place.start, place.end)))
+    pub(crate) fn is_in_overtime(&self, m: usize, work: Window) -> bool {
+        self.calls[m].iter().any(|call| call.overlaps(&work))
     }
 
     /// Lets the work in some overtime move, until its machine is reloaded.

@@ -5,9 +5,13 @@ use crate::pool::Pool;
 use crate::request::BookingRequest;
 use crate::{proposal, quote, repair};
 use millpool_alliance::fulfilment::Rules;
-use millpool_alliance::registry::{Machine, MachineClass::Mill, Policy};
+use millpool_alliance::registry::{
+    Machine,
+    MachineClass::{Grinder, Mill},
+    Policy,
+};
 use millpool_alliance::sample::*;
-use millpool_alliance::{BookingId, Command, Move, Objective, Order, Terms};
+use millpool_alliance::{BookingId, Command, Move, Objective, Order, PlanKind, Terms};
 use millpool_solver as solver;
 
 /// Friday at 08:00, when jobs that are booked on Monday are still provisional.
@@ -165,7 +169,30 @@ fn work_with_time_to_spare_gives_way_to_displaced_work() {
         let other = alliance.try_book_on(all_day, Terms::default(), &[("m2", START)], 0).unwrap();
         alliance.happens("m1", down(START + 3 * DAY));
         let moves = repair::moves(&alliance.state, &mut pool(&alliance), alliance.booking(&urgent)).unwrap();
-        alliance.plan(millpool_alliance::PlanKind::Repair, moves).unwrap();
+        alliance.plan(PlanKind::Repair, moves).unwrap();
         assert_eq!([urgent, other].map(|id| alliance.booking(&id).at_risk()), [!is_kept, false]);
     }
+}
+
+#[test]
+fn displaced_work_keeps_its_turn_in_a_long_queue() {
+    let mut alliance = shop(9500);
+    alliance.lend(machine("g1", "ya-1", Grinder), &[(START, START + 20 * DAY)]);
+    // Each of 40 jobs in a row may end ten hours later than planned, except the 30th.
+    let queue = Vec::from_iter((0..40).map(|n| {
+        let (start, slack_s) = (START + 2 * n * HOUR, if n == 29 { 0 } else { 10 * HOUR });
+        let due = start + 2 * HOUR + slack_s;
+        let order = Order { due, deadline: Some(due), ..order(vec![operation(Grinder, "a", 120)]) };
+        alliance.try_book_on(order, Terms::default(), &[("g1", start)], 0).unwrap()
+    }));
+    let tight = alliance.place(&queue[29], 0);
+    at(&mut alliance, START, "g1", started(&queue[0], 0));
+    at(&mut alliance, START + HOUR, "g1", progress(&queue[0], 0, START + 4 * HOUR));
+    let moves = repair::moves(&alliance.state, &mut pool(&alliance), alliance.booking(&queue[1])).unwrap();
+    alliance.plan(PlanKind::Repair, moves).unwrap();
+    assert!(queue.iter().all(|id| !alliance.booking(id).at_risk()));
+    assert_eq!(
+        (alliance.place(&queue[1], 0).unwrap().1, alliance.place(&queue[29], 0)),
+        (START + 4 * HOUR, tight)
+    );
 }
