@@ -112,11 +112,19 @@ fn drawing_lines(drawings: &[Drawing]) -> String {
     drawings.iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
+fn ends_in(name: &str, extensions: &[&str]) -> bool {
+    name.rsplit_once('.')
+        .is_some_and(|(_, end)| extensions.iter().any(|known| end.eq_ignore_ascii_case(known)))
+}
+
 /// Whether a file name ends in a supported drawing type.
 pub(super) fn has_drawing_extension(name: &str) -> bool {
-    name.rsplit_once('.').is_some_and(|(_, end)| {
-        EXTENSIONS.iter().chain(&OPAQUE_EXTENSIONS).any(|known| end.eq_ignore_ascii_case(known))
-    })
+    ends_in(name, &EXTENSIONS) || ends_in(name, &OPAQUE_EXTENSIONS)
+}
+
+/// Whether an import takes a file from its folder. Native models and archives go to a plant only if the buyer names them.
+pub(super) fn is_taken_from_folder(name: &str) -> bool {
+    ends_in(name, &EXTENSIONS)
 }
 
 /// Whether a file name is an NC program's, which may also have no ending or a number.

@@ -3,7 +3,7 @@
 use super::counted;
 use super::reading::file_name;
 use crate::client::Client;
-use crate::commands::details::{DrawingFiles, has_drawing_extension};
+use crate::commands::details::{DrawingFiles, is_taken_from_folder};
 use crate::failure::Failure;
 use millpool_proto::v1::{Drawing, Order};
 use millpool_tables::orders::{self, TableOrder};
@@ -19,7 +19,7 @@ pub(super) fn find(
         std::fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
     let mut paths: Vec<PathBuf> =
         paths.map_err(|error| format!("--drawings {}: {error}", folder.display()))?;
-    paths.retain(|path| path.is_file() && has_drawing_extension(&file_name(path)));
+    paths.retain(|path| path.is_file() && is_taken_from_folder(&file_name(path)));
     paths.sort();
     let mut names: Vec<String> = paths.iter().map(|path| file_name(path)).collect();
     let matched = orders::drawings(orders, &names);
