@@ -203,9 +203,11 @@ fn the_constants_of_format_17_never_change() {
             CERTAIN_BP = 10_000, TOTAL = CERTAIN_BP * CERTAIN_BP,
             BANDS_BP = [0, 3000, 5000, 6000, 7000, 7800, 8400, 8800, 9100, 9350, 9550, 9700, 9820, 9900, 9960, 9990, CERTAIN_BP],
         }
+        "schedule/assumptions.rs" {
+            NORMAL = [(0, 5987), (500, 1747), (1000, 1210), (1600, 655), (2000, 279), (2500, 92), (3200, 30)],
+        }
         "schedule/forecast.rs" {
             AHEAD = 2,
-            NORMAL = [(0, 5987), (500, 1747), (1000, 1210), (1600, 655), (2000, 279), (2500, 92), (3200, 30)],
             NEAR_S = 86_400, QUEUE_PERCENT = 10, LOST_BP = 200, WAIT_MAX_S = 4 * 86_400, GAPS_MAX = 32,
             PAUSE_MAX_S = 3 * 86_400,
         }

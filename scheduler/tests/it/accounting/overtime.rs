@@ -6,7 +6,7 @@ use super::*;
 async fn overtime_is_offered_quoted_staffed_and_paid() {
     let mut books = Books::open().await;
     // The lent week ends at 08:00.
-    let offer = "offers create late --machine acme --window 2027-01-22T08:00..+2h --notice 25h --premium";
+    let offer = "offers create late --machine acme --window 2027-01-22T08:00Z..+2h --notice 25h --premium";
     shows(&books.run(MEMBER, &format!("{offer} 500%"), 1).await, &["--confirm"]);
     books.ok(MEMBER, &format!("{offer} 50%")).await;
     shows(&books.ok(MEMBER, "offers list").await, &["50 %"]);

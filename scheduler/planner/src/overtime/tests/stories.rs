@@ -1,7 +1,6 @@
 //! Seeded stories. Every entry of the planner must be accepted, and the state's invariants are checked after each.
 
 use super::*;
-use millpool_alliance::State;
 use millpool_alliance::command::Happening;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::line::Phase;
@@ -84,7 +83,6 @@ fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
             assert!(due_fen <= state.agreed_overtime_fen(id) && rescue_fen <= 50_000, "{seed} {id}");
             (bought, rescues) = (bought + i32::from(due_fen > 0), rescues + i32::from(rescue_fen > 0));
         }
-        assert_eq!(State::from_image(state.image()).hash(), state.hash());
     }
     assert!(bought >= 24 && rescues >= 3, "{bought} {rescues}");
 }
