@@ -152,9 +152,12 @@ Example:
     /// Manage alliance members: list, put
     #[command(subcommand)]
     Members(members::MembersCommand),
-    /// Manage plants: list, put
+    /// Manage plants: list, show, put
     #[command(subcommand)]
-    Plants(members::PlantsCommand),
+    Plants(members::PlantsOrShow),
+    /// Manage a plant's prices for material, outside steps and delivery: show, set, remove
+    #[command(subcommand)]
+    Prices(crate::commands::prices::PricesCommand),
     /// Manage machines: list, put
     #[command(subcommand)]
     Machines(machines::MachinesCommand),

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
     BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, OrderStage, Price,
-    Role, Shift, Size,
+    Role, Shift, Size, Supplies, SupplyAmounts,
 };
 
 /// Digits in groups of three.
@@ -36,10 +36,28 @@ pub fn amount(fen: i64) -> String {
 /// A price's processing: "900.00 processing including 120.00 for overtime".
 pub(crate) fn processing(price: &Price) -> String {
     let processing = amount(price.processing_fen);
-    match price.overtime_fen {
-        0 => format!("{processing} processing"),
-        fen => format!("{processing} processing including {} for overtime", amount(fen)),
+    let mut parts = supplies(None, price.supplies);
+    parts.extend((price.overtime_fen != 0).then(|| format!("{} for overtime", amount(price.overtime_fen))));
+    if parts.is_empty() {
+        return format!("{processing} processing");
     }
+    format!("{processing} processing including {}", parts.join(" and "))
+}
+
+/// Each supply that is chosen or priced: "512.00 for material", or only "material" if it has no amount.
+pub(crate) fn supplies(chosen: Option<Supplies>, amounts: Option<SupplyAmounts>) -> Vec<String> {
+    let (chosen, amounts) = (chosen.unwrap_or_default(), amounts.unwrap_or_default());
+    [
+        ("material", chosen.material, amounts.material_fen),
+        ("outside steps", chosen.outside_steps, amounts.outside_steps_fen),
+        ("delivery", chosen.delivery, amounts.delivery_fen),
+    ]
+    .into_iter()
+    .filter_map(|(name, is_chosen, fen)| match fen {
+        0 => is_chosen.then(|| name.to_owned()),
+        _ => Some(format!("{} for {name}", amount(fen))),
+    })
+    .collect()
 }
 
 /// A duration by its two largest units: "1 h 30 min".

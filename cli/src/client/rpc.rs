@@ -35,6 +35,7 @@ write!(
     ResolveShortDeliveryRequest,
     PutMemberRequest,
     PutPlantRequest,
+    SavePlantRequest,
     PutMachineRequest,
     CreateOfferRequest,
     WithdrawOfferRequest,
@@ -83,6 +84,8 @@ write!(
     PutHourlyMachineRequest,
     ExtendSlotRequest,
     PutHolidaysRequest,
+    PutPriceListRequest,
+    MarkMessagesReadRequest,
 );
 
 /// Fills in an empty request id, and answers with the id.
@@ -236,6 +239,16 @@ methods! {
     read create_join_token CreateJoinToken(CreateJoinTokenRequest) -> CreateJoinTokenResponse;
     /// One page of plants.
     read list_plants ListPlants(ListPlantsRequest) -> ListPlantsResponse;
+    /// A plant's page.
+    read get_plant_profile GetPlantProfile(GetPlantProfileRequest) -> GetPlantProfileResponse;
+    /// A plant's prices for material, outside steps and delivery.
+    read get_price_list GetPriceList(GetPriceListRequest) -> GetPriceListResponse;
+    /// Replaces them. An empty request id is filled in.
+    write put_price_list PutPriceList(PutPriceListRequest) -> PutPriceListResponse;
+    /// What any plant provides besides machining.
+    read list_supplies ListSupplies(ListSuppliesRequest) -> ListSuppliesResponse;
+    /// Creates or changes a plant with its site. An empty request id is filled in.
+    write save_plant SavePlant(SavePlantRequest) -> SavePlantResponse;
     /// Creates or replaces a machine. An empty request id is filled in.
     write put_machine PutMachine(PutMachineRequest) -> PutMachineResponse;
     /// One page of machines.
@@ -311,6 +324,8 @@ methods! {
     read get_fulfilment GetFulfilment(GetFulfilmentRequest) -> GetFulfilmentResponse;
     /// Takes a fulfilment step, or previews it. An empty request id is filled in.
     write act Act(ActRequest) -> ActResponse;
+    /// Marks a job's messages as read. An empty request id is filled in.
+    write mark_messages_read MarkMessagesRead(MarkMessagesReadRequest) -> MarkMessagesReadResponse;
     /// One page of jobs.
     read list_jobs ListJobs(ListJobsRequest) -> ListJobsResponse;
     /// A company's settings.

@@ -27,6 +27,7 @@ and the quantity can only increase; the reference, details, due date, deadline a
 
 Examples:
   millpool amend b000042 --quantity 600 --dry-run
+  millpool amend b000042 --with-material --with-delivery=false
   millpool amend b000042 --drawing bracket-v2.pdf --deliver-to 'Gate 3, Acme Pumps'
   millpool amend b000042 --quantity 600 --machines-max auto --by 2027-01-20 --at-most 40000
   millpool amend b000042 --op 'lathe run=6m' --op 'heat-treatment wait=2d' --op 'grinder run=3m'"
@@ -161,6 +162,7 @@ fn comparison(before: &Booking, after: &Booking, clock: &Clock) -> Sheet {
             ("late by", late_by(booking)),
             ("promised by", display::time(promise.by_s, clock)),
             ("maximum price", display::money(promise.price.unwrap_or_default().total_fen)),
+            ("of which", display::supplies(None, promise.price.unwrap_or_default().supplies).join("\n")),
         ]
         .into_iter()
         .chain(details::fields(&order))

@@ -254,7 +254,11 @@ pub(super) fn warn_if_dropped(
     let stored = booking.and_then(|booking| booking.order.as_ref());
     let has_options =
         |order: &Order| super::order_options::fields(order).iter().any(|(_, text)| !text.is_empty());
-    if has_options(sent) && stored.is_some_and(|stored| !has_options(stored)) {
+    let has_supplies = |order: &Order| !crate::display::supplies(order.supplies, None).is_empty();
+    let is_ignored = |stored: &Order| {
+        (has_options(sent) && !has_options(stored)) || (has_supplies(sent) && !has_supplies(stored))
+    };
+    if stored.is_some_and(is_ignored) {
         output.notice("warning: the coordinator ignored the choices of material, delivery and companies. Upgrade it, then use 'millpool amend'.")?;
     }
     if has_details(sent) && stored.is_some_and(|stored| !has_details(stored)) {

@@ -395,18 +395,21 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
 
 /// Prints the enquiries of a to-do list.
 pub(super) fn print_todos(todos: &[v1::EnquiryTodo], output: &mut Output) -> Result<(), Failure> {
-    let mut sheet = Sheet::new(&["DUE", "STEP", "DETAILS", "COMMAND"]);
+    let mut sheet = Sheet::new(&["DUE", "STEP", "BUYER", "DETAILS", "COMMAND"]);
     for todo in todos {
         let step = if todo.is_waiting { "waiting: enquiry" } else { "enquiry" };
+        let name = if todo.part.is_empty() { &todo.title } else { &todo.part };
         let details =
-            format!("{} {} pieces of {}, answers: {}", todo.part, todo.quantity, todo.material, todo.answers);
+            format!("{name} {} pieces of {}, answers: {}", todo.quantity, todo.material, todo.answers);
         sheet.row([
             display::time(todo.due_s / 60 * 60, &output.clock),
             step.to_owned(),
+            todo.buyer_name.clone(),
             details.trim().to_owned(),
             format!("enquiry show {}", todo.enquiry_id),
         ]);
     }
+    sheet.drop_if_empty(&["BUYER"]);
     if !sheet.is_empty() {
         output.sheet(&sheet)?;
     }

@@ -130,6 +130,29 @@ Example:
     Invite(InvitePlantArgs),
 }
 
+/// All subcommands of `plants`. [`PlantsCommand`] is public, so it cannot gain a variant.
+#[derive(Subcommand, Debug)]
+pub(crate) enum PlantsOrShow {
+    #[command(flatten)]
+    Plants(Box<PlantsCommand>),
+    /// Show a plant's page: its machines, certificates, supplies and record
+    Show {
+        /// The plant
+        plant: String,
+    },
+}
+
+pub(crate) async fn plants_or_show(
+    locale: Locale,
+    command: &PlantsOrShow,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    match command {
+        PlantsOrShow::Plants(command) => plants_in(locale, command, context).await,
+        PlantsOrShow::Show { plant } => super::plant_profile::show(plant, context).await,
+    }
+}
+
 /// Which plants.
 #[derive(Args, Debug)]
 pub struct ListPlantsArgs {
@@ -174,7 +197,7 @@ pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Resul
 }
 
 /// The same, with the agents' faults in this language.
-pub(crate) async fn plants_in(
+async fn plants_in(
     locale: Locale,
     command: &PlantsCommand,
     context: &mut Context<'_>,
@@ -206,6 +229,7 @@ pub(crate) async fn plants_in(
         PlantsCommand::Put(args) => {
             let (request_id, clock) = context.request(&args.put.repeat);
             let (plant, there) = plant(args, &client, &clock).await?;
+            let is_new = args.put.expected(plant.revision) == 0;
             let answer = if args.put.was_done(&there.plant, &plant) {
                 there
             } else {
@@ -215,9 +239,23 @@ pub(crate) async fn plants_in(
             };
             context.output.answer("PutPlantResponse", &answer, |output| {
                 show_plants(answer.plant.as_slice(), &[], output)
-            })
+            })?;
+            if let Some(plant) = answer.plant.as_ref().filter(|_| is_new) {
+                context.output.notice(site_warning(plant))?;
+            }
+            Ok(())
         }
     }
+}
+
+/// How to complete a plant that was created without a site.
+fn site_warning(plant: &Plant) -> String {
+    let Plant { id, member_id, .. } = plant;
+    let position = if (plant.east_m, plant.north_m) == (0, 0) { " --position LAT,LON" } else { "" };
+    format!(
+        "warning: {id} can get work, but has no address or contact to send material to. Add them (operators also give \
+         --member {member_id}):\n  millpool company site {id} --address TEXT --contact NAME --phone TEXT{position}"
+    )
 }
 
 async fn list_plants(client: &Client, member: &str, limit: LimitArgs) -> Result<ListPlantsResponse, Failure> {

@@ -1,10 +1,11 @@
 //! An order's flags together with its choices about material, delivery, quality and companies.
 
+use crate::display;
 use crate::failure::Failure;
 use crate::order::OrderArgs;
 use crate::parse::{self, Clock};
 use clap::{ArgMatches, Args, Command, FromArgMatches, ValueEnum};
-use millpool_proto::v1::{Handover, MaterialSupply, Order};
+use millpool_proto::v1::{Handover, MaterialSupply, Order, Supplies};
 
 /// Every flag that shapes a quote.
 #[derive(Args, Debug)]
@@ -21,7 +22,9 @@ pub(super) struct OrderFlags {
 
 impl OrderFlags {
     pub(super) fn read(&self, clock: &Clock) -> Result<Order, Failure> {
-        Ok(self.complete(self.order.read(clock)?))
+        let mut order = self.complete(self.order.read(clock)?);
+        order.supplies = order.supplies.filter(|supplies| *supplies != Supplies::default());
+        Ok(order)
     }
 
     /// Whether neither a file nor `--op` gives a route.
@@ -29,16 +32,21 @@ impl OrderFlags {
         self.order.order.is_none() && self.order.operations.is_empty()
     }
 
-    /// A booked order with the flags applied. A file without `options` keeps the booked ones.
+    /// A booked order with the flags applied. A file without `options` or `supplies` keeps the booked ones.
     pub(super) fn amend(&self, booked: Order, clock: &Clock) -> Result<Order, Failure> {
-        let options = booked.options.clone();
+        let (options, supplies) = (booked.options.clone(), booked.supplies);
         let classes = |order: &Order| order.route.iter().map(|step| step.class).collect::<Vec<_>>();
         let booked_classes = classes(&booked);
         let mut order = self.order.amend(booked, clock)?;
+        let keeps_options = order.options.is_none();
         order.options = order.options.or_else(|| options.clone());
+        order.supplies = order.supplies.or(supplies);
         // The booked NC programs do not belong to another route.
         if classes(&order) != booked_classes && order.options == options {
             order.options.iter_mut().for_each(|options| options.programs.clear());
+        }
+        if keeps_options {
+            yield_to(order.supplies.unwrap_or_default(), &mut order);
         }
         Ok(self.complete(order))
     }
@@ -47,6 +55,7 @@ impl OrderFlags {
         if let Some(mm) = self.diameter.0.filter(|mm| *mm > 0 || order.details.is_some()) {
             order.details.get_or_insert_default().diameter_mm = mm;
         }
+        self.options.apply_supplies(&mut order);
         self.options.apply(&mut order);
         order
     }
@@ -80,6 +89,16 @@ impl Args for Diameter {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Order")]
 struct OptionArgs {
+    /// The first plant supplies the material, priced by --mass, and you send nothing
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    #[arg(conflicts_with_all = ["send_material", "material_at"])]
+    with_material: Option<bool>,
+    /// The price includes the route's outside steps, such as heat treatment
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    with_outside_steps: Option<bool>,
+    /// The price includes delivery; it implies --handover deliver
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    with_delivery: Option<bool>,
     /// You send the material from the release on, and the plan allows time for that [default: it is at the first plant by
     /// the release]
     #[arg(long, conflicts_with = "material_at")]
@@ -115,7 +134,36 @@ enum HandoverFlag {
     Collect = Handover::Collect as isize,
 }
 
+/// Replaces the options that contradict these supplies.
+fn yield_to(supplies: Supplies, order: &mut Order) {
+    if supplies.material {
+        let options = order.options.get_or_insert_default();
+        options.set_material_supply(MaterialSupply::Unspecified);
+        options.material_plant_id.clear();
+    }
+    if supplies.delivery {
+        order.options.get_or_insert_default().set_handover(Handover::Deliver);
+    }
+}
+
 impl OptionArgs {
+    /// Sets the supplies. The buyer's own material turns the plant's off, and collecting the parts turns delivery off.
+    fn apply_supplies(&self, order: &mut Order) {
+        let has_own_material = self.send_material || self.material_at.is_some();
+        let collects = matches!(self.handover, Some(HandoverFlag::Collect));
+        let material = self.with_material.or(has_own_material.then_some(false));
+        let delivery = self.with_delivery.or(collects.then_some(false));
+        let over = |old: Supplies| Supplies {
+            material: material.unwrap_or(old.material),
+            outside_steps: self.with_outside_steps.unwrap_or(old.outside_steps),
+            delivery: delivery.unwrap_or(old.delivery),
+        };
+        if material.or(self.with_outside_steps).or(delivery).is_some() {
+            order.supplies = Some(over(order.supplies.unwrap_or_default()));
+            yield_to(over(Supplies::default()), order);
+        }
+    }
+
     fn apply(&self, order: &mut Order) {
         let mut options = order.options.clone().unwrap_or_default();
         if self.send_material || self.material_at.is_some() {
@@ -141,7 +189,7 @@ impl OptionArgs {
 }
 
 /// An order's options as labels and texts, which are empty where nothing is chosen.
-pub(super) fn fields(order: &Order) -> [(&'static str, String); 6] {
+pub(super) fn fields(order: &Order) -> [(&'static str, String); 7] {
     let options = order.options.clone().unwrap_or_default();
     let supply = match options.material_supply() {
         MaterialSupply::Unspecified => String::new(),
@@ -154,6 +202,7 @@ pub(super) fn fields(order: &Order) -> [(&'static str, String); 6] {
         Handover::Collect => "collected by the buyer",
     };
     [
+        ("price includes", display::supplies(order.supplies, None).join(", ")),
         ("raw material", supply),
         ("parts", handover.to_owned()),
         ("first article", if options.first_article { "needs approval" } else { "" }.to_owned()),

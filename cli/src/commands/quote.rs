@@ -51,6 +51,10 @@ pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Fail
     DrawingFiles::check(drawings)?;
     let quote =
         context.client()?.quote(QuoteRequest { order: Some(order.clone()), consistency: None }).await?;
+    let wanted = display::supplies(order.supplies, None);
+    if !wanted.is_empty() && quote.options.first().is_some_and(|option| included(&order, option).is_empty()) {
+        context.output.notice(format!("warning: these prices include no {}.", wanted.join(" or ")))?;
+    }
     if let Some(path) = &args.save {
         let mut kept = json!({
             "order": json_of("Order", &order)?,
@@ -122,6 +126,7 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
         "PROMISED BY",
         ">CONFIDENCE",
         ">PRICE",
+        "INCLUDES",
         ">OVERTIME",
         ">CARBON",
         "MACHINES",
@@ -146,13 +151,25 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
             (Tone::Plain, display::time(option.promised_by_s, &output.clock)),
             stated(display::percent(option.confidence_bp / 10 * 10)),
             (Tone::Plain, display::money(option.price.as_ref().map_or(0, |price| price.total_fen))),
+            (Tone::Plain, included(order, option)),
             (Tone::Warn, premium(option)),
-            (Tone::Plain, display::carbon(option.carbon.as_ref().map_or(0, |carbon| carbon.total_g))),
+            (Tone::Plain, emissions(option)),
             (Tone::Plain, machines(&option.assignments)),
         ]);
     }
-    sheet.drop_if_empty(&["LIKELY BY", "CONFIDENCE", "OVERTIME"]);
+    sheet.drop_if_empty(&["LIKELY BY", "CONFIDENCE", "INCLUDES", "OVERTIME"]);
     sheet
+}
+
+/// The supplies within an option's price, one per line. An older coordinator ignores the order's and prices none.
+fn included(order: &Order, option: &Choice) -> String {
+    let amounts = option.price.and_then(|price| price.supplies);
+    display::supplies(amounts.and(order.supplies), amounts).join("\n")
+}
+
+fn emissions(option: &Choice) -> String {
+    let carbon = option.carbon.clone().unwrap_or_default();
+    display::carbon(carbon.total_g) + if carbon.is_estimated { " (estimated)" } else { "" }
 }
 
 /// The premium within an option's price; empty if it needs no overtime.

@@ -21,5 +21,6 @@ mod quote;
 mod registry;
 mod remote;
 mod retries;
+mod supplies;
 mod usage;
 mod watch;

@@ -80,7 +80,8 @@ async fn help_and_completions() {
           audit        Check the tamper-evident log: checkpoint, export, verify, records
           value        Show what sharing is worth: income, ownership
           members      Manage alliance members: list, put
-          plants       Manage plants: list, put
+          plants       Manage plants: list, show, put
+          prices       Manage a plant's prices for material, outside steps and delivery: show, set, remove
           machines     Manage machines: list, put
           offers       Manage offers of machine time: list, create, except, withdraw
           overtime     List the overtime that plants have to staff

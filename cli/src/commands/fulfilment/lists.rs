@@ -1,7 +1,7 @@
 //! `millpool todo` and `millpool jobs`.
 
 use super::company::CompanyArgs;
-use super::words;
+use super::{inbox, words};
 use crate::commands::pages::{LimitArgs, gather, notice_rest};
 use crate::commands::{Context, findings, json_of, json_of_all};
 use crate::display;
@@ -10,8 +10,8 @@ use crate::output::{Output, Sheet, Tone};
 use clap::{Args, ValueEnum};
 use millpool_locales::Locale;
 use millpool_proto::v1::{
-    Action, JobStage, ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse, PlantJob, Todo,
-    TodoKind,
+    Action, IncompletePlant, JobStage, ListJobsRequest, ListJobsResponse, ListTodosRequest,
+    ListTodosResponse, PlantJob, Todo, TodoKind,
 };
 
 /// List what your company has to do or is waiting for.
@@ -29,7 +29,7 @@ pub(crate) struct TodoArgs {
 }
 
 pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (client, mut counts) = (context.client()?, None);
+    let (client, mut first_page) = (context.client()?, None);
     let (header, todos, next_page_token) = gather(args.limit, async |page| {
         let request = ListTodosRequest {
             account: args.company.account(),
@@ -38,12 +38,11 @@ pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<
             consistency: None,
         };
         let page = client.list_todos(request).await?;
-        counts.get_or_insert((page.due_count, page.waiting_count, page.enquiries));
+        first_page.get_or_insert_with(|| page.clone());
         Ok((page.header, page.todos, page.next_page_token))
     })
     .await?;
-    let (due_count, waiting_count, enquiries) = counts.unwrap_or_default();
-    let list = ListTodosResponse { header, todos, next_page_token, due_count, waiting_count, enquiries };
+    let list = ListTodosResponse { header, todos, next_page_token, ..first_page.unwrap_or_default() };
     // Warnings about the installation belong to the operator's own list.
     let warnings = match args.company.account().is_none() && args.plant.is_none() {
         true => findings::known(&client, &mut context.output).await?,
@@ -55,14 +54,35 @@ pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<
         all["warnings"] = json_of_all("Finding", &warnings)?;
         output.value(&all)?;
     } else {
-        output.line(format!("{due_count} to do, {waiting_count} waiting"))?;
+        output.line(format!("{} to do, {} waiting", list.due_count, list.waiting_count))?;
         findings::print(&warnings, &translator, output)?;
         crate::commands::enquiries::print_todos(&list.enquiries, output)?;
         if !list.todos.is_empty() {
             output.sheet(&todo_sheet(&list.todos, output))?;
         }
+        let sections = [
+            ("Unread messages", inbox::sheet(&list.unread, output)),
+            ("Incomplete plants", incomplete_sheet(&list.incomplete_plants)),
+        ];
+        for (title, sheet) in sections.iter().filter(|(_, sheet)| !sheet.is_empty()) {
+            output.line(format!("\n{title}"))?;
+            output.sheet(sheet)?;
+        }
     }
     notice_rest(list.todos.len(), &list.next_page_token, &mut context.output)
+}
+
+fn incomplete_sheet(plants: &[IncompletePlant]) -> Sheet {
+    let mut sheet = Sheet::new(&["PLANT", "MISSING", "GETS WORK", "COMMAND"]);
+    for plant in plants {
+        sheet.row([
+            plant.name.clone(),
+            plant.missing.join(", ").replace('_', " "),
+            if plant.is_draft { "no: draft" } else { "yes, with a warning" }.to_owned(),
+            format!("company site {}", plant.plant_id),
+        ]);
+    }
+    sheet
 }
 
 pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
@@ -237,8 +257,9 @@ pub(super) fn job_sheet(
     cell: fn(&PlantJob) -> String,
     output: &Output,
 ) -> Sheet {
-    let mut sheet =
-        Sheet::new(&["BOOKING", ">ID", "PLANT", "STAGE", "OP", "START", ">PIECES", ">PAY", column]);
+    let mut sheet = Sheet::new(&[
+        "BOOKING", ">ID", "PLANT", "STAGE", "OP", "START", ">PIECES", ">PAY", "INCLUDES", column,
+    ]);
     for job in jobs {
         let first_article = words::name(job.first_article().as_str_name(), "FIRST_ARTICLE_");
         let mut stage = vec![words::stage(job)];
@@ -258,10 +279,14 @@ pub(super) fn job_sheet(
                 format!("{} of {}", job.pieces_arriving, job.quantity)
             },
             pay(job),
+            words::lines(display::supplies(
+                job.supplies,
+                job.supply_amounts.filter(|_| job.stage() != JobStage::Ended),
+            )),
             cell(job),
         ]);
     }
-    sheet.drop_if_empty(&["ID", "PAY", column]);
+    sheet.drop_if_empty(&["ID", "PAY", "INCLUDES", column]);
     sheet
 }
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod act;
 pub(crate) mod company;
+mod inbox;
 pub(crate) mod lists;
 mod outcome;
 pub(crate) mod report;

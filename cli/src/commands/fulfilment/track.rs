@@ -1,7 +1,7 @@
 //! `millpool track` and `millpool timeline`: one booking as the caller's company sees it.
 
 use super::lists::{job_sheet, todo_sheet};
-use super::{outcome, words};
+use super::{inbox, outcome, words};
 use crate::commands::consequences::print_heading;
 use crate::commands::export::Lang;
 use crate::commands::{Context, details};
@@ -26,6 +26,7 @@ pub(crate) struct TrackArgs {
 #[derive(Args, Debug)]
 #[command(after_help = "\
 'millpool act message' writes a message, and 'millpool drawings get --all' downloads the files.
+The messages that are shown count as read for your whole company; --json leaves them unread.
 Events count operations from 1, as the web app does; OP columns and --op count from 0.")]
 pub(crate) struct TimelineArgs {
     /// The booking, e.g. b000042
@@ -210,7 +211,9 @@ fn drawings(booking: &Fulfilment, output: &Output) -> Sheet {
 
 pub(crate) async fn timeline(args: &TimelineArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let locale = if matches!(args.lang, Lang::Zh) { Locale::Chinese } else { Locale::English };
+    let mut shown = Vec::new();
     show(&args.booking, context, |booking, output| {
+        shown.extend_from_slice(&booking.unread);
         let translator = words::translator(locale, output);
         let mut sheet = Sheet::new(&["TIME", "BY", "EVENT"]);
         for event in &booking.timeline {
@@ -226,5 +229,6 @@ pub(crate) async fn timeline(args: &TimelineArgs, context: &mut Context<'_>) -> 
         }
         section("Timeline", sheet, output)
     })
-    .await
+    .await?;
+    inbox::mark_read(shown, context).await
 }

@@ -28,8 +28,14 @@ impl FulfilmentService for Service {
     async fn list_todos(&self, _: Request<ListTodosRequest>) -> Result<Response<ListTodosResponse>, Status> {
         let header = self.header();
         self.serve("ListTodos", |state| {
-            let todos = state.fulfilment.todos.clone();
-            Ok(ListTodosResponse { header, due_count: todos.len() as u32, todos, ..Default::default() })
+            let Fulfilment { todos, unread, .. } = state.fulfilment.clone();
+            Ok(ListTodosResponse {
+                header,
+                due_count: todos.len() as u32,
+                todos,
+                unread,
+                ..Default::default()
+            })
         })
         .await
     }

@@ -11,6 +11,7 @@ mod fulfilment;
 mod overtime;
 mod people;
 pub mod pool;
+mod profiles;
 pub mod sample;
 
 use millpool_proto::v1::admin_service_server::AdminServiceServer;
@@ -20,9 +21,11 @@ use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
 use millpool_proto::v1::drawing_service_server::DrawingServiceServer;
 use millpool_proto::v1::fulfilment_service_server::FulfilmentServiceServer;
+use millpool_proto::v1::inbox_service_server::InboxServiceServer;
 use millpool_proto::v1::overtime_service_server::OvertimeServiceServer;
 use millpool_proto::v1::people_service_server::PeopleServiceServer;
 use millpool_proto::v1::plan_service_server::PlanServiceServer;
+use millpool_proto::v1::plant_profile_service_server::PlantProfileServiceServer;
 use millpool_proto::v1::remote_service_server::RemoteServiceServer;
 use millpool_proto::v1::shop_floor_service_server::ShopFloorServiceServer;
 use millpool_proto::v1::*;
@@ -73,6 +76,8 @@ pub struct State {
     pub notes: Vec<Note>,
     pub members: Vec<Member>,
     pub plants: Vec<Plant>,
+    pub profile: PlantProfile,
+    pub price_list: PriceList,
     pub machines: Vec<Machine>,
     pub offers: Vec<Offer>,
     pub overtime: Vec<Overtime>,
@@ -181,6 +186,8 @@ impl Cluster {
                 .add_service(CatalogueServiceServer::new(service.clone()))
                 .add_service(DrawingServiceServer::new(service.clone()))
                 .add_service(FulfilmentServiceServer::new(service.clone()))
+                .add_service(InboxServiceServer::new(service.clone()))
+                .add_service(PlantProfileServiceServer::new(service.clone()))
                 .add_service(OvertimeServiceServer::new(service.clone()))
                 .add_service(PeopleServiceServer::new(service.clone()))
                 .add_service(ShopFloorServiceServer::new(service.clone()))

@@ -61,7 +61,7 @@ pub fn price(total_fen: i64) -> Price {
         setup_fen,
         transport_fen,
         total_fen,
-        overtime_fen: 0,
+        ..Default::default()
     }
 }
 
@@ -72,6 +72,7 @@ pub fn carbon(total_g: i64) -> Carbon {
         total_g,
         energy_wh: total_g * 2,
         grid_factors: vec!["CN-CQ/2022".to_owned()],
+        ..Default::default()
     }
 }
 
