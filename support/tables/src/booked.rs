@@ -1,7 +1,7 @@
 //! Duplicate detection for imports: matches a table's orders to existing bookings by order number, part and line.
 
 use crate::catalogue::Names;
-use crate::orders::{TableOrder, Written, copy_route};
+use crate::orders::{TableOrder, Written, copy_route, supply};
 use crate::text::{digest, fold, unpadded};
 use crate::values::{Clock, When};
 use jiff::Timestamp;
@@ -180,6 +180,11 @@ impl<'a> Booked<'a> {
                 (new.details.get_or_insert_default(), work.details.clone().unwrap_or_default());
             (details.part_revision, details.drawings) = (kept.part_revision, kept.drawings);
         }
+        new.supplies = old.supplies;
+        if differences.contains(&"material supply") {
+            new.options = new.options.or(old.options);
+        }
+        supply::apply(&mut new, table.with_material);
         // A booking keeps its first line number or date. Otherwise a new line with that name would reuse its request id.
         if let Some(details) = old.details.filter(|details| !details.line.is_empty()) {
             new.details.get_or_insert_default().line = details.line;
@@ -295,6 +300,7 @@ impl<'a> Booked<'a> {
             ("part", is_same_part(table, old)),
             ("quantity", new.quantity == old.quantity),
             ("material", fold(&new.material) == fold(&old.material)),
+            ("material supply", table.with_material.is_none_or(|new| new == supply::has_material(old))),
             ("size", new.size == old.size),
             ("mass", new.mass_g == old.mass_g),
             ("route", table.is_repeat || self.same_route(new, old)),

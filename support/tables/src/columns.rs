@@ -95,6 +95,8 @@ pub(crate) enum Field {
     Phone,
     DeliveryAddress,
     PlantNote,
+    /// Who supplies the material. It has no header names, so files from before it existed keep their prices.
+    MaterialSupply,
     // Work orders.
     /// Pieces of the order that are made.
     Done,
@@ -176,7 +178,7 @@ impl Kind {
             return Role::ALL.into_iter().flat_map(Role::fields).collect();
         }
         let unnamed: &[Field] = if self == Self::Orders {
-            &[F::Handling, F::Unit, F::Outsourced, F::PartRevision, F::Done]
+            &[F::Handling, F::Unit, F::Outsourced, F::PartRevision, F::Done, F::MaterialSupply]
         } else {
             &[F::MoreShifts]
         };
@@ -298,6 +300,7 @@ impl Field {
             F::Phone => "phone",
             F::DeliveryAddress => "delivery-address",
             F::PlantNote => "note-to-plant",
+            F::MaterialSupply => "material-supply",
             F::Done => "done",
             F::Remaining => "remaining",
             F::Machine => "machine",
@@ -375,6 +378,7 @@ impl Field {
     /// The columns that an API field, such as `order.route[0].setup_s`, can come from.
     pub fn of_api(path: &str) -> &'static [Self] {
         const FIELDS: &[(&str, &[Field])] = &[
+            ("supplies", &[F::MaterialSupply]),
             ("contact_name", &[F::Contact]),
             ("contact_phone", &[F::Phone]),
             ("delivery_address", &[F::DeliveryAddress]),

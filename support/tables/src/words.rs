@@ -5,6 +5,18 @@ use crate::text::{fold, key};
 /// Says that a step is done by a subcontractor.
 pub(crate) const OUTSOURCED: &str = "外协 委外 外包 外发 外加工 outsourc subcon";
 
+/// Whether a cell says that the plant supplies the material, or that the buyer does. Yes and no say neither, because a
+/// header can ask either way.
+pub(crate) fn plant_supplies(text: &str) -> Option<bool> {
+    const PLANT: &str = "包工包料 包料 包料加工 含料 连工带料 連工帶料 代料 乙供 乙供料 乙方供料 工厂 工厂供料 加工方 加工方供料 供应商 供应商供料 \
+        plant supplier vendor turnkey included withmaterial plantsupplied vendorsupplied";
+    const BUYER: &str = "来料加工 來料加工 来料 包工不包料 不包料 不含料 纯加工 清包 客供 客供料 客户 客户供料 甲供 甲供料 甲方供料 需求方 需求方供料 \
+        需求方发料 buyer customer freeissue consigned notincluded labouronly laboronly buyersupplied customersupplied";
+    [(PLANT, true), (BUYER, false)]
+        .into_iter()
+        .find_map(|(words, is_plant)| is_one_of(text, words).then_some(is_plant))
+}
+
 /// Whether a text is one of the words.
 pub(crate) fn is_one_of(text: &str, list: &str) -> bool {
     let text = key(text);

@@ -23,7 +23,7 @@ use crate::review::PROBLEM_COLUMN;
 use crate::sheet::{Row, Sheet};
 use crate::step_names::StepNames;
 use crate::text::excerpt;
-use crate::words::{is_one_of, mentions, spaced};
+use crate::words::{is_one_of, mentions, plant_supplies, spaced};
 use crate::workbook::Workbook;
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::Catalogue;
@@ -301,6 +301,21 @@ fn apply_mapping(
     }
 }
 
+/// Points out an ignored column that asks for the plant's material.
+fn note_unread_supply(title: &str, values: &[&str], findings: &Findings) {
+    let is_about_material = |text: &str| mentions(text, "料 material turnkey");
+    if values.iter().any(|value| {
+        plant_supplies(value) == Some(true) && (is_about_material(title) || is_about_material(value))
+    }) {
+        let note = msg!(
+            "table-supply-unread",
+            "column '{title}' is not read; to have plants supply the material, read it as 'material-supply'",
+            title = excerpt(title)
+        );
+        findings.note(0, note);
+    }
+}
+
 fn finish(draft: Draft, findings: &Findings) -> Header {
     let has_step_columns = draft.has(&[Field::StepTime]);
     let repeating: Vec<_> =
@@ -326,6 +341,9 @@ fn finish(draft: Draft, findings: &Findings) -> Header {
                 let message =
                     msg!("table-steps-across", "the steps are side by side; give each step its own row");
                 findings.problem(Finding::new(place(&header, header.row, Some(&column)), message));
+            }
+            if findings.kind == Kind::Orders {
+                note_unread_supply(&column.title, &values, findings);
             }
             header.ignored.push(column);
             continue;

@@ -108,6 +108,7 @@ pub(super) fn complete(rows: &Rows, order: &mut Order, known: &Order) {
         }
     }
     order.excluded_plants.extend_from_slice(&known.excluded_plants);
+    order.supplies = known.supplies;
     copy_route(order, known);
 }
 

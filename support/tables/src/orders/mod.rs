@@ -6,6 +6,7 @@ mod library;
 mod lines;
 pub(crate) mod load;
 mod route;
+pub(crate) mod supply;
 pub(crate) mod times;
 
 pub use drawings::drawings;
@@ -56,6 +57,8 @@ pub struct TableOrder {
     pub(crate) is_repeat: bool,
     /// The part's revision as the table gives it.
     pub(crate) revision: String,
+    /// Whether the plant supplies the material; None if the table does not say.
+    pub(crate) with_material: Option<bool>,
 }
 
 /// A step as it was read.
@@ -171,6 +174,8 @@ pub fn review_with_library(
             }
         };
         contents.push(digest(&content(&order, &times, &names.classes), 10));
+        let with_material = supply::read(rows);
+        supply::apply(&mut order, with_material);
         let identity = references.assign(rows, &contents, &mut order);
         if !operations.is_empty() {
             orders.push((
@@ -185,6 +190,7 @@ pub fn review_with_library(
                     identity,
                     is_repeat: known.is_some(),
                     revision: library::revision(rows),
+                    with_material,
                 },
             ));
         }

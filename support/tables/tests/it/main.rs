@@ -10,6 +10,7 @@ mod orders;
 mod own;
 mod own_readings;
 mod repeats;
+mod supplies;
 mod unread;
 
 use jiff::tz::TimeZone;

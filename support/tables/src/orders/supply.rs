@@ -1,0 +1,37 @@
+//! Who supplies an order's material.
+
+use super::grouping::Rows;
+use crate::columns::Field;
+use crate::words::plant_supplies;
+use millpool_messages::msg;
+use millpool_proto::v1::{MaterialSupply, Order};
+
+/// Whether the plant is to supply the material, if the table says so.
+pub(super) fn read(rows: &Rows) -> Option<bool> {
+    rows.agreed(&[Field::MaterialSupply], |record| record.parse(Field::MaterialSupply, parse))
+}
+
+fn parse(text: &str) -> Result<bool, String> {
+    plant_supplies(text).ok_or_else(|| {
+        msg!("table-expected-supply", "who supplies the material: plant (包工包料) or buyer (来料加工)")
+            .into_sentence()
+    })
+}
+
+/// Applies a table's choice, if it has one. Material from the plant replaces the buyer's way of sending it.
+pub(crate) fn apply(order: &mut Order, with_material: Option<bool>) {
+    if let Some(material) = with_material.filter(|material| *material != has_material(order)) {
+        order.supplies.get_or_insert_default().material = material;
+    }
+    if has_material(order)
+        && let Some(options) = &mut order.options
+    {
+        options.set_material_supply(MaterialSupply::Unspecified);
+        options.material_plant_id.clear();
+    }
+}
+
+/// Whether the plant supplies the material.
+pub(crate) fn has_material(order: &Order) -> bool {
+    order.supplies.is_some_and(|supplies| supplies.material)
+}

@@ -1,0 +1,54 @@
+//! The column that says who supplies the material.
+
+use crate::{book, catalogue, clock};
+use millpool_proto::v1::{Booking, BookingStatus, MaterialSupply, Order, OrderOptions, Supplies};
+use millpool_tables::booked::{Booked, Standing};
+use millpool_tables::orders::{self, TableOrder};
+use millpool_tables::{Mapping, Review, Topic};
+
+fn review(title: &str, value: &str, is_mapped: bool) -> Review<Vec<TableOrder>> {
+    let mut mapping = Mapping::default();
+    if is_mapped {
+        mapping.answer(Topic::Columns, title, "material-supply");
+    }
+    let text = format!(
+        "order,qty,material,size,due,process,run (min/piece),{title}\nA,5,steel,9x9x9,2027-02-01,mill,5,{value}\n"
+    );
+    orders::review(&book(text), &catalogue(), &[], &clock(), &mapping)
+}
+
+fn line(value: &str) -> TableOrder {
+    review("供料方式", value, true).content.unwrap().remove(0)
+}
+
+#[test]
+fn the_column_is_read_only_when_it_is_mapped() {
+    for (value, is_supplied) in
+        [("包工包料", true), ("Turnkey", true), ("来料加工", false), ("free-issue", false), ("", false)]
+    {
+        assert_eq!(line(value).order.supplies.unwrap_or_default().material, is_supplied, "{value}");
+    }
+    assert!(review("是否来料", "是", true).content.is_none(), "yes does not say who");
+
+    let unmapped = review("供料方式", "包工包料", false);
+    assert!(unmapped.notes.iter().any(|note| note.english().contains("material-supply")));
+    assert_eq!(unmapped.content.unwrap()[0].order.supplies, None);
+}
+
+#[test]
+fn an_amendment_changes_only_the_material_supply() {
+    let (catalogue, clock) = (catalogue(), clock());
+    let delivered = Supplies { delivery: true, ..Default::default() };
+    let checked = OrderOptions { first_article: true, ..Default::default() };
+    let options =
+        Some(OrderOptions { material_supply: MaterialSupply::BuyerSends.into(), ..checked.clone() });
+    let order = Some(Order { supplies: Some(delivered), options, ..line("").order });
+    let bookings = [Booking { order, status: BookingStatus::Confirmed.into(), ..Default::default() }];
+    let booked = Booked::new(&bookings, &catalogue, &clock);
+
+    assert_eq!(booked.standing(&line("")), Standing::Same(&bookings[0]));
+    assert_eq!(booked.standing(&line("包料")), Standing::Changed(&bookings[0], vec!["material supply"]));
+    let amended = booked.amended(&line("包料"), &bookings[0]);
+    assert_eq!(amended.supplies, Some(Supplies { material: true, ..delivered }));
+    assert_eq!(amended.options, Some(checked));
+}
