@@ -27,6 +27,7 @@ mod screen;
 mod shaft;
 mod staff;
 mod stage;
+mod supplies;
 mod visitor;
 mod week;
 

@@ -8,7 +8,7 @@ use crate::own::{self, Planners};
 use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
 use crate::screen::Screen;
 use crate::week::{Week, office_time};
-use crate::{hourly, month_end, overtime, report, shaft, staff, visitor};
+use crate::{hourly, month_end, overtime, report, shaft, staff, supplies, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
@@ -90,6 +90,9 @@ pub(crate) async fn set_up(
     let machines =
         overtime::offer(&operator, &alliance, &milling.plant_id).await.context("offering overtime")?;
     screen.say(&format!("{machines} machines offer two hours of overtime a day, at 50 % more"));
+    let plants =
+        supplies::offer(&operator, &alliance, &milling.plant_id).await.context("entering price lists")?;
+    screen.say(&format!("{plants} plants have prices for material, outside steps and delivery"));
     let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
     let start_agents = |cluster: &Cluster, alliance: &Alliance| {
         let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
