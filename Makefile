@@ -283,6 +283,10 @@ bench-list: build ## Plan and book lists of 200 and 2,000 orders on 60 machines
 	$(say) "Order lists"
 	@$(RELEASE_BIN)/millpool-load --list 2000 $(LOAD)
 
+bench-basket: bins-$(STRESS_PROFILE) ## Price ten parts at four quantities among 300 machines; accepts PROFILE=dev
+	$(say) "Baskets"
+	@$(STRESS_BIN)/millpool-load --baskets 10 --machines 300 --solver off $(LOAD)
+
 bench-long-lists: build ## Time to refuse lists of 100,000 items, under booking load
 	$(say) "Long lists"
 	@$(RELEASE_BIN)/millpool-load --long-lists 100000 $(LOAD)

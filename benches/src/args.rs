@@ -104,6 +104,9 @@ pub(crate) struct Args {
     /// Book this many rush orders, each of which must move other work, when the first week is full
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
     pub(crate) rush: Option<usize>,
+    /// Price this many baskets of ten parts at four quantities
+    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    pub(crate) baskets: Option<usize>,
     /// Plan and book a list of this many orders in three row orders, and a list of a tenth of them
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(10..=5000))]
     pub(crate) list: Option<usize>,

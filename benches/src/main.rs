@@ -8,7 +8,7 @@
 //! - [`kills`]: the leader killed under load. [`overload`]: many times more than it bears. [`year`]: many bookings known.
 //!   [`soak`]: most of what it bears, for long.
 //! - [`rush`]: orders that move other work. [`list`]: an order list. [`ledger`]: statements and month end after a year.
-//! - [`long_lists`]: requests far over their limits. [`drawings`]: large uploads.
+//! - [`long_lists`]: requests far over their limits. [`drawings`]: large uploads. [`basket`]: prices for several parts.
 //! - [`live`]: the live plan against an offline search. [`replay`]: simulated weeks, without a cluster.
 //! - [`own_orders`]: a large plant's own orders, without a cluster. [`direct`]: the state machine for such runs.
 //! - [`overtime`]: the offers of paid overtime, for a cluster and for the replay.
@@ -17,6 +17,7 @@
 mod agents;
 mod args;
 mod asked;
+mod basket;
 mod beside;
 mod buyer;
 mod calls;
@@ -146,6 +147,8 @@ async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyho
         ledger::run(stage, args, bookings, results).await
     } else if let Some(bookings) = args.year {
         year::run(stage, args, bookings, results).await
+    } else if let Some(baskets) = args.baskets {
+        basket::run(stage, args, baskets, results).await
     } else if let Some(orders) = args.rush {
         rush::run(stage, args, orders, results).await
     } else if let Some(bookings) = args.todo {

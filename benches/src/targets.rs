@@ -192,6 +192,12 @@ pub(crate) const BESIDE_DRAWING: Target = Target {
     limit: Most(500.0),
     unit: "ms",
 };
+pub(crate) const BASKET: Target = Target {
+    label: "pricing ten parts at four quantities, slowest basket",
+    json_name: "slowest basket",
+    limit: Most(2.0),
+    unit: "s",
+};
 pub(crate) const RUSH: Target = Target {
     label: "p99 latency of a rush order",
     json_name: "p99 of a rush order",

@@ -39,6 +39,11 @@ fn a_list_is_booked() {
 }
 
 #[test]
+fn baskets_are_priced() {
+    tells("--baskets 2 --machines 23", "2 baskets of 10 parts");
+}
+
+#[test]
 fn long_lists_are_refused() {
     tells("--long-lists 10001", "refusing BlockTime, machines, JSON");
 }

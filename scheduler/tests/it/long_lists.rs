@@ -292,6 +292,26 @@ fn with_lists_of(n: usize, current: &v1::Policy) -> Vec<(&'static str, Vec<u8>)>
         ..Default::default()
     };
     let points = v1::CompareOwnershipRequest { hours_per_year: vec![1; n], ..Default::default() };
+    let basket = |lines| {
+        let basket = Some(v1::Basket { lines, ..Default::default() });
+        (path::PriceBasket, v1::PriceBasketRequest { basket }.encode_to_vec())
+    };
+    let choices = v1::RepriceQuotationRequest { choices: vec![Default::default(); n], ..Default::default() };
+    let offers = v1::BookQuotationRequest { offers: vec![Default::default(); n], ..Default::default() };
+    let rates: Vec<_> = ids(n)
+        .into_iter()
+        .map(|name| v1::SupplyRate { name, fen_per_kg: 800, ..Default::default() })
+        .collect();
+    let price_list = |materials, outside_steps| {
+        let price_list = Some(v1::PriceList { materials, outside_steps, ..Default::default() });
+        let request = v1::PutPriceListRequest {
+            request_id: fresh(),
+            plant_id: "p-1".into(),
+            price_list,
+            ..Default::default()
+        };
+        (path::PutPriceList, request.encode_to_vec())
+    };
     vec![
         booking(|order| order.route = vec![operation("a", 1); n]),
         booking(|order| order.route[0].certificates = ids(n)),
@@ -325,6 +345,12 @@ fn with_lists_of(n: usize, current: &v1::Policy) -> Vec<(&'static str, Vec<u8>)>
         (path::OpenEnquiry, enquiry.encode_to_vec()),
         (path::ImportMachines, import.encode_to_vec()),
         (path::CompareOwnership, points.encode_to_vec()),
+        basket(vec![Default::default(); n]),
+        basket(vec![v1::BasketLine { order: Some(plain()), quantities: vec![1; n] }]),
+        (path::RepriceQuotation, choices.encode_to_vec()),
+        (path::BookQuotation, offers.encode_to_vec()),
+        price_list(rates.clone(), Vec::new()),
+        price_list(Vec::new(), rates),
     ]
 }
 

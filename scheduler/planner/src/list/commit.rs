@@ -43,9 +43,14 @@ impl Handle {
         let Some(_permit) = acquire(&self.lists.planning, control).await else {
             return Ok(ListPlan::default());
         };
-        let state = self.state(Some(caller.clone()), 2 * self.round_s(&items)).await?;
-        let state = state.as_of(state.now() + state.policy().quote_valid_s);
+        let state = self.preview_state(caller, &items).await?;
         self.search_list(state, caller, Booked::new(), control, |search| search.preview(items)).await
+    }
+
+    /// The live state at the last moment at which a preview of these orders must still be bookable.
+    pub(super) async fn preview_state(&self, caller: &Caller, items: &[Item]) -> Result<State, Failure> {
+        let state = self.state(Some(caller.clone()), 2 * self.round_s(items)).await?;
+        Ok(state.as_of(state.now() + state.policy().quote_valid_s))
     }
 
     /// Books planned orders within their terms, and reports each row's result. It is safe to repeat after a failure.

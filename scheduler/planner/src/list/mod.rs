@@ -2,10 +2,11 @@
 //!
 //! `problem` poses the list with all other work fixed, `construct` builds a first schedule, and `improve` runs the solver on it.
 //! `trial` books a schedule on a copy of the state, so a preview shows the state machine's own promises. `commit` repeats those
-//! entries on the log, and plans again what has lost its time.
+//! entries on the log, and plans again what has lost its time. `basket` prices a short list while its buyer waits.
 //!
 //! Orders are sorted by their content and the search is limited by counts, so the order of the rows has no effect.
 
+mod basket;
 mod commit;
 mod construct;
 mod improve;

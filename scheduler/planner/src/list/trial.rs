@@ -99,6 +99,16 @@ impl<'a> Trial<'a> {
         self.book_as_planned(items).is_empty().then_some(self.plan)
     }
 
+    /// Places each order as if it were the only one. The results cannot be booked together.
+    pub(super) fn each_alone(mut self, items: Vec<Item>) -> ListPlan {
+        self.orders = items.len();
+        for item in items {
+            self.place_all(vec![(item, Need::Unplaced, None)]);
+            self.state = self.search.state.0.clone();
+        }
+        self.plan
+    }
+
     /// Books a schedule. Also returns whether its punctual orders could all be booked where it has them.
     pub(super) fn follow(mut self, problem: &Problem<'_>, schedule: &Schedule) -> (ListPlan, bool) {
         self.orders = problem.jobs.len() + problem.others.len();

@@ -1,7 +1,7 @@
 //! The limit of each list in a request, for `list_length`. The rules that own the limits enforce them again, so a row here only
 //! makes a refusal earlier: it must not refuse what the handler accepts.
 
-use super::{order_list, path};
+use super::{order_list, path, quotations};
 use millpool_alliance::calendar::{BLOCKS_MAX, CALENDAR_DAYS_MAX};
 use millpool_alliance::catalogue::{ITEMS_MAX, NAMES_MAX};
 use millpool_alliance::details::DRAWINGS_MAX;
@@ -106,6 +106,9 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (path::PlanOrderList, "orders") => {
             Limit { wording: Wording::Own(order_list::wrong_size), ..list(1, order_list::ORDERS_MAX) }
         }
+        (_, "basket.lines") | (path::BookQuotation, "offers") => list(1, quotations::LINES_MAX),
+        (_, "basket.lines.quantities") => list(0, quotations::QUANTITIES_MAX),
+        (path::RepriceQuotation, "choices") => list(0, quotations::LINES_MAX),
         (path::BookSlot, "slot.details.drawings") => {
             list(0, DRAWINGS_MAX).named("order.details.drawings (count)")
         }
@@ -142,6 +145,7 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (_, "catalogue.outside_steps.aliases") => {
             list(0, NAMES_MAX).named("catalogue.outside_steps (count of ids and aliases)")
         }
+        (_, "price_list.materials" | "price_list.outside_steps") => list(0, 200),
         (_, "policy.grid_factors") => list(0, 256),
         (_, "policy.commercial.credit_limits") => list(0, 2000),
         (_, "policy.fulfilment.webhook_origins") => list(0, 32),

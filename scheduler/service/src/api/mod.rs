@@ -49,10 +49,13 @@ mod people;
 mod plan;
 mod plant;
 mod plant_limit;
+mod plant_profile;
 mod policy;
+mod price_lists;
 mod programs;
 mod proofs;
 mod quota;
+mod quotations;
 mod quote;
 mod remote;
 mod routing;
@@ -181,6 +184,7 @@ pub struct Core {
     insights: Arc<insights::Insights>,
     order_lists: Arc<order_list::Registry>,
     own_drafts: Arc<own_work::Registry>,
+    quotation_locks: Arc<quotations::Locks>,
     /// Serialises the leader's writes of people.
     people_writes: Arc<Mutex<()>>,
     /// Who is behind this request; None for the node's own work.
@@ -219,6 +223,7 @@ impl Core {
             insights: Arc::new(insights::Insights::new(clock.now_s())),
             order_lists: Arc::default(),
             own_drafts: Arc::default(),
+            quotation_locks: Arc::default(),
             first_token: Arc::default(),
             ca_pem: Arc::default(),
             checks: Checks::default(),
@@ -234,6 +239,7 @@ impl Core {
         tokio::spawn(core.clone().keep_reporting_demand());
         order_list::maintain(core.clone());
         own_work::drafts::maintain(core.clone());
+        quotations::maintain(core.clone());
         core
     }
 

@@ -24,7 +24,7 @@ use super::{
     import_mapping, indicators, insights, instance, join, order_list, people, plan, plant, programs, remote,
     shop_floor,
 };
-use super::{companies, own_work, tokens};
+use super::{companies, own_work, quotations, tokens};
 
 operations! {
     ProofService in proof_service_server {
@@ -99,6 +99,22 @@ operations! {
         PutHolidays put_holidays(PutHolidaysRequest) -> PutHolidaysResponse,
             [Buyer(Planner), Operator], leader(super::holidays::put);
     }
+    PlantProfileService in plant_profile_service_server {
+        SavePlant save_plant(SavePlantRequest) -> SavePlantResponse,
+            [Member(Planner), Operator], leader(super::plant_profile::save), at |r| Plant(r.plant.as_ref().map_or("", |plant| &plant.id));
+        GetPlantProfile get_plant_profile(GetPlantProfileRequest) -> GetPlantProfileResponse,
+            [Buyer(Any), Member(Any), Operator, Auditor], local(super::plant_profile::get), at |r| Plant(&r.plant_id);
+        GetPriceList get_price_list(GetPriceListRequest) -> GetPriceListResponse,
+            [Member(Planner | Finance), Operator, Auditor], local(super::price_lists::get), at |r| Plant(&r.plant_id);
+        PutPriceList put_price_list(PutPriceListRequest) -> PutPriceListResponse,
+            [Member(Planner), Operator], leader(super::price_lists::put), at |r| Plant(&r.plant_id);
+        ListSupplies list_supplies(ListSuppliesRequest) -> ListSuppliesResponse,
+            [Buyer(Any), Operator, Auditor], local(super::price_lists::offered);
+    }
+    InboxService in inbox_service_server {
+        MarkMessagesRead mark_messages_read(MarkMessagesReadRequest) -> MarkMessagesReadResponse,
+            [Buyer(Any), Member(Any), Operator], leader(super::fulfilment::inbox::mark_read), at |r| Subject(&r.booking_id, r.job_id);
+    }
     OvertimeService in overtime_service_server {
         ListOvertime list_overtime(ListOvertimeRequest) -> ListOvertimeResponse,
             [Buyer(Any), Member(Any), Operator, Auditor], local(super::overtime::list), at |_| Seen;
@@ -130,6 +146,22 @@ operations! {
             [Buyer(Planner), Operator], leader(order_list::book);
         CancelOrderList cancel_order_list(CancelOrderListRequest) -> CancelOrderListResponse,
             [Buyer(Planner), Operator], leader(order_list::cancel);
+    }
+    QuotationService in quotation_service_server {
+        PriceBasket price_basket(PriceBasketRequest) -> PriceBasketResponse,
+            [Buyer(Planner), Operator], leader(quotations::pricing::price);
+        SaveQuotation save_quotation(SaveQuotationRequest) -> SaveQuotationResponse,
+            [Buyer(Planner), Operator], leader(quotations::saving::save);
+        ListQuotations list_quotations(ListQuotationsRequest) -> ListQuotationsResponse,
+            [Buyer(Any), Operator], local(quotations::list);
+        GetQuotation get_quotation(GetQuotationRequest) -> GetQuotationResponse,
+            [Buyer(Any), Operator], local(quotations::get);
+        DeleteQuotation delete_quotation(DeleteQuotationRequest) -> DeleteQuotationResponse,
+            [Buyer(Planner), Operator], leader(quotations::delete);
+        RepriceQuotation reprice_quotation(RepriceQuotationRequest) -> RepriceQuotationResponse,
+            [Buyer(Planner), Operator], leader(quotations::ordering::reprice);
+        BookQuotation book_quotation(BookQuotationRequest) -> BookQuotationResponse,
+            [Buyer(Planner), Operator], leader(quotations::ordering::book);
     }
     OwnWorkService in own_work_service_server {
         PlanOwnWork plan_own_work(PlanOwnWorkRequest) -> PlanOwnWorkResponse,

@@ -17,17 +17,21 @@ pub use transport::upload_timeout;
 pub use writer::write_object;
 
 use crate::status::{failed_with, reasons, refused};
+use crate::wire::Mapped as _;
 use bytes::Bytes;
 use failure::{unavailable, uncopied, unwritten};
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _, TryStreamExt as _};
 use millpool_alliance::details::{DRAWING_BYTES_MAX, Drawing};
+use millpool_alliance::documents::DocumentKind;
 use millpool_alliance::program::Sha256;
 use millpool_alliance::{PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
+use millpool_proto::state::v1::StoredQuotationHead;
 use mirror::Mirror;
 use object_store::path::Path as Key;
 use object_store::{ObjectStore, ObjectStoreExt as _};
+use prost::Message as _;
 use sha2::Digest as _;
 use std::collections::BTreeMap;
 use std::io;
@@ -263,9 +267,11 @@ impl DrawingStore {
     }
 }
 
-/// Every drawing that a booking, a library or an enquiry refers to, once, with its owner.
+/// Every drawing that a booking, a quotation, a library or an enquiry refers to, once, with its owner.
 pub fn referenced(state: &State) -> Vec<(PrincipalId, Drawing)> {
+    let quoted = quoted(state);
     let mut all = BTreeMap::new();
+    all.extend(quoted.iter().map(|(owner, file)| ((*owner, file.sha256), file)));
     for booking in state.bookings().values() {
         for drawing in booking.order.details.iter().flat_map(|details| &details.drawings) {
             all.insert((&booking.buyer, drawing.sha256), drawing);
@@ -281,6 +287,21 @@ pub fn referenced(state: &State) -> Vec<(PrincipalId, Drawing)> {
         }
     }
     all.into_iter().map(|((owner, _), drawing)| (owner.clone(), drawing.clone())).collect()
+}
+
+/// The drawings of saved quotations, with their owners.
+fn quoted(state: &State) -> Vec<(&PrincipalId, Drawing)> {
+    let mut all = Vec::new();
+    for (key, document) in state.documents().iter() {
+        if (key.kind, key.part) == (DocumentKind::Quotation, 0)
+            && let Ok(StoredQuotationHead { head: Some(head) }) =
+                StoredQuotationHead::decode(&document.content[..])
+        {
+            let files = head.drawings.into_iter().filter_map(|file| Drawing::read(file).ok());
+            all.extend(files.map(|file| (&key.owner.id, file)));
+        }
+    }
+    all
 }
 
 /// Refuses a file that is over the limit.

@@ -1,0 +1,142 @@
+//! Quotations and their numbers as documents. Documents have no compare-and-set, so the leader changes a company's only under
+//! that company's lock.
+
+use super::DAY_S;
+use crate::api::status::{failure, refused};
+use crate::api::{Core, operator};
+use millpool_alliance::calendar::format_day;
+use millpool_alliance::command::{Caller, Request};
+use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
+use millpool_alliance::{Command, Reason, Refusal, State};
+use millpool_messages::msg;
+use millpool_proto::state::v1::{QuotationCounter, QuotationHead, StoredQuotation, StoredQuotationHead};
+use millpool_proto::v1;
+use prost::Message as _;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::sync::{Mutex, OwnedMutexGuard};
+use tonic::Status;
+
+const QUOTATION_PART: u32 = 0;
+/// The counter has a part of its own, so that no number in a request can name it.
+const COUNTER_PART: u32 = 1;
+
+/// The companies' locks.
+#[derive(Default)]
+pub(in crate::api) struct Locks(Mutex<BTreeMap<Caller, Arc<Mutex<()>>>>);
+
+/// Takes a company's lock, and waits until this node has applied all acknowledged writes.
+pub(super) async fn lock(core: &Core, owner: &Caller) -> Result<OwnedMutexGuard<()>, Status> {
+    let lock = {
+        let mut locks = core.quotation_locks.0.lock().await;
+        locks.retain(|_, lock| Arc::strong_count(lock) > 1);
+        locks.entry(owner.clone()).or_default().clone()
+    };
+    let guard = lock.lock_owned().await;
+    core.linearize().await?;
+    core.must_lead()?;
+    Ok(guard)
+}
+
+/// A decoded quotation.
+pub(super) struct Saved {
+    pub(super) owner: Caller,
+    pub(super) head: QuotationHead,
+    pub(super) quotation: v1::Quotation,
+}
+
+impl Saved {
+    pub(super) fn load(state: &State, owner: &Caller, number: &str) -> Result<Saved, Status> {
+        let document = state.documents().get(&key(owner, number, QUOTATION_PART));
+        let stored = document.and_then(|document| StoredQuotation::decode(&document.content[..]).ok());
+        let Some(StoredQuotation { head: Some(head), quotation: Some(quotation) }) = stored else {
+            let accepted = msg!("accepted-quotation-number", "the number of one of your saved quotations");
+            return Err(refused(&Refusal::of_field(Reason::UnknownId, "number", number, accepted)));
+        };
+        Ok(Saved { owner: owner.clone(), head, quotation })
+    }
+
+    pub(super) async fn store(&self, core: &Core, request: Option<Request>) -> Result<(), Status> {
+        let stored =
+            StoredQuotation { head: Some(self.head.clone()), quotation: Some(self.quotation.clone()) };
+        put(core, key(&self.owner, &self.quotation.number, QUOTATION_PART), stored.encode_to_vec(), request)
+            .await
+    }
+}
+
+fn key(owner: &Caller, name: &str, part: u32) -> DocumentKey {
+    DocumentKey::new(DocumentKind::Quotation, owner.clone(), name.to_owned(), part)
+}
+
+async fn put(
+    core: &Core,
+    key: DocumentKey,
+    content: Vec<u8>,
+    request: Option<Request>,
+) -> Result<(), Status> {
+    // An idempotency record belongs to the entry's caller.
+    let caller = if request.is_some() { key.owner.clone() } else { operator() };
+    let command = Command::PutDocument(Document::new(key, content));
+    core.planner.execute(caller, request, command).await.map(drop).map_err(failure)
+}
+
+pub(super) async fn delete(core: &Core, owner: &Caller, number: &str) -> Result<(), Status> {
+    let key = key(owner, number, QUOTATION_PART);
+    if core.applied().documents().get(&key).is_none() {
+        return Ok(());
+    }
+    put(core, key, Vec::new(), None).await
+}
+
+fn head_of(document: &Document) -> Option<(&DocumentKey, QuotationHead)> {
+    if document.key.kind != DocumentKind::Quotation || document.key.part != QUOTATION_PART {
+        return None;
+    }
+    Some((&document.key, StoredQuotationHead::decode(&document.content[..]).ok()?.head?))
+}
+
+/// The heads of all quotations.
+pub(super) fn heads(state: &State) -> impl Iterator<Item = (&DocumentKey, QuotationHead)> {
+    state.documents().values().filter_map(|document| head_of(document))
+}
+
+/// The heads of one company's quotations.
+pub(super) fn heads_of<'a>(
+    state: &'a State,
+    owner: &'a Caller,
+) -> impl Iterator<Item = (&'a DocumentKey, QuotationHead)> {
+    let rest = state.documents().from(key(owner, "", QUOTATION_PART));
+    rest.take_while(move |(key, _)| key.owner == *owner).filter_map(|(_, document)| head_of(document))
+}
+
+/// Uses up a company's next number. Numbers never repeat, even if the time zone changes, because they identify lines' bookings.
+pub(super) async fn take_number(core: &Core, owner: &Caller, now: i64) -> Result<String, Status> {
+    let (state, key) = (core.applied(), key(owner, "counter", COUNTER_PART));
+    let last = state.documents().get(&key).and_then(|last| QuotationCounter::decode(&last.content[..]).ok());
+    let day = (now + i64::from(state.policy().commercial.offset_s())).div_euclid(DAY_S);
+    let date: u32 = format_day(day).replace('-', "").parse().unwrap_or(0);
+    let next = match last {
+        Some(last) if last.date >= date => QuotationCounter { count: last.count + 1, ..last },
+        _ => QuotationCounter { date, count: 1 },
+    };
+    put(core, key, next.encode_to_vec(), None).await?;
+    Ok(format!("Q{}-{:03}", next.date, next.count))
+}
+
+/// A sort key and page token that puts later numbers first.
+pub(super) fn newest_first(number: &str) -> String {
+    let (date, count) = number.trim_start_matches('Q').split_once('-').unwrap_or_default();
+    let [date, count] = [date, count].map(|digits| u32::MAX - digits.parse::<u32>().unwrap_or(0));
+    format!("{date:08x}{count:08x}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::newest_first;
+
+    #[test]
+    fn numbers_sort_by_date_and_then_by_count() {
+        let numbers = ["Q20270101-001", "Q20261231-1000", "Q20261231-999", "Q20261231-001"];
+        assert!(numbers.map(newest_first).is_sorted());
+    }
+}
