@@ -1,6 +1,6 @@
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useMemo } from 'react';
-import { type CatalogueEntry, CatalogueService } from '../gen/millpool/v1/catalogue_pb';
+import { type CatalogueEntry, CatalogueService, type GetCatalogueResponse } from '../gen/millpool/v1/catalogue_pb';
 import { MachineClass } from '../gen/millpool/v1/common_pb';
 import { type Translate, translators, useT } from '../i18n';
 import { clientOf } from './client';
@@ -63,13 +63,16 @@ export interface Names {
   outsideStepName(id: string): string;
 }
 
-export function useCatalogue(): Names {
-  const t = useT();
-  const { data } = useQuery({
+export function useCatalogueQuery(): UseQueryResult<GetCatalogueResponse> {
+  return useQuery({
     queryKey: ['catalogue'],
     queryFn: () => catalogueService.getCatalogue({}),
     staleTime: 60_000,
   });
+}
+
+export function useCatalogue(): Names {
+  const [t, { data }] = [useT(), useCatalogueQuery()];
   return useMemo(() => {
     const { classes = [], materials = [], outsideSteps = [] } = data?.catalogue ?? {};
     const className = namer(classes, t);

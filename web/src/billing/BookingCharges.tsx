@@ -11,9 +11,8 @@ import { Loaded } from '../ui/Loaded';
 import { Section } from '../ui/Section';
 import { CompanyNames, useAccountName } from './accounts';
 import { useCharges } from './api';
-import { itemName } from './lines/describe';
 import { Lines } from './lines/Lines';
-import { netAmounts, splitOf, standingLines } from './lines/totals';
+import { netBill, splitOf, standingLines } from './lines/totals';
 
 function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
   const [t, format, accountName] = [useT(), useFormat(), useAccountName()];
@@ -61,7 +60,12 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
       title={title}
       hint={
         !booking.order?.options?.slot &&
-        t(`By the time used, and at most the promised ${promised}.`, `按实际工时计费，不超过承诺价 ${promised}。`)
+        (booking.order?.supplies
+          ? t(
+              `Machining is charged by the time used. The total is at most the promised ${promised}.`,
+              `加工费按实际工时计，合计不超过承诺价 ${promised}。`,
+            )
+          : t(`By the time used, and at most the promised ${promised}.`, `按实际工时计费，不超过承诺价 ${promised}。`))
       }
     >
       <Loaded query={query}>
@@ -72,7 +76,7 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
             <CompanyNames value={charges}>
               <Facts
                 items={[
-                  ...netAmounts(all, (item) => itemName(item, t)).map(([name, fen]): Fact => [name, format.money(fen)]),
+                  ...netBill(all, t).map(([name, fen]): Fact => [name, format.money(fen)]),
                   [t('Total', '合计'), <b>{format.money(charges.totalFen)}</b>],
                 ]}
               />

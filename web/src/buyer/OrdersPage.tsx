@@ -3,6 +3,7 @@ import { Button, Empty, Input, Progress, Select, Table, type TableColumnsType } 
 import type { ReactNode } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
+import { ForPlanners } from '../auth/Only';
 import { type Booking, BookingStatus, OrderStage } from '../gen/millpool/v1/booking_pb';
 import { hoursOf, slotText } from '../hourly/words';
 import { useT } from '../i18n';
@@ -154,6 +155,9 @@ export default function OrdersPage(): ReactNode {
   const exported = `/tables/export/bookings.xlsx?lang=${t.language}&zone=${encodeURIComponent(browserZone)}`;
   const actions = !!query.data?.length && (
     <>
+      <ForPlanners>
+        <Button onClick={() => navigate('/quotations')}>{t('Quotations', '我的报价单')}</Button>
+      </ForPlanners>
       <Button onClick={() => navigate('/times')}>{t('Actual times', '实际工时')}</Button>
       <Button icon={<DownloadOutlined aria-hidden />} href={exported} download>
         {t('Export to Excel', '导出 Excel')}

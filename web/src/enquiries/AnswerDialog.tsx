@@ -91,7 +91,7 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
     >
       <Form.Item>
         <DraftContext value={{ draft, missing, errors, change: (changes) => setDraft({ ...draft, ...changes }) }}>
-          <RouteFields />
+          <RouteFields isForPlant />
         </DraftContext>
       </Form.Item>
       {rules && <OneOffField />}

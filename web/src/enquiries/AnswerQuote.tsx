@@ -3,12 +3,13 @@ import { useQuery } from '@tanstack/react-query';
 import { Alert, Button } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { useNavigate } from 'react-router';
-import { Scope } from '../buyer/quote/Scope';
 import { type BookResponse, Objective, type Option, type Order, OrderSchema } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { bookingService } from '../orders/api';
 import type { JustBooked } from '../orders/OrderPage';
+import { PriceFacts } from '../orders/PriceFacts';
+import { Scope } from '../orders/Scope';
 import { Terms } from '../orders/Terms';
 import { OvertimeNote } from '../overtime/OvertimeNote';
 import { Facts } from '../ui/Facts';
@@ -109,7 +110,8 @@ export function AnswerQuote({ answer }: { answer: Order }): ReactNode {
                 )}
               </div>
             )}
-            <Scope />
+            {chosen.order.supplies && <PriceFacts price={chosen.option.price} />}
+            <Scope order={chosen.order} />
             <Terms terms={chosen.option.commercialTerms} />
             <p>
               {t(

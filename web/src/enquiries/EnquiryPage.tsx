@@ -54,10 +54,17 @@ function PartSection({ enquiry, isPlant }: Props): ReactNode {
             ],
             [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
             [t('Due date', '期望交期'), format.date(order.dueS)],
-            [t('Material supply', '供料方式'), !!options?.materialSupply && supplyName(options.materialSupply, t)],
+            [
+              t('Material supply', '供料方式'),
+              (!!options?.materialSupply || order.supplies?.material) &&
+                supplyName(options?.materialSupply, t, order.supplies?.material),
+            ],
             [
               t('Finished parts', '交货方式'),
-              joined(options?.handover ? handoverName(options.handover, t) : '', details?.deliveryAddress),
+              joined(
+                options?.handover ? handoverName(options.handover, t, order.supplies?.delivery) : '',
+                details?.deliveryAddress,
+              ),
             ],
             [t('First article', '首件确认'), options?.firstArticle && t('Required', '需要')],
             [t('Contact', '联系人'), joined(details?.contactName, details?.contactPhone)],

@@ -1,3 +1,4 @@
+import { create } from '@bufbuild/protobuf';
 import { Alert, Button, Modal } from 'antd';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useCatalogue } from '../api/catalogue';
@@ -5,6 +6,7 @@ import { useWrite } from '../api/useWrite';
 import { useFulfilment } from '../fulfilment/api';
 import type { AmendBookingResponse } from '../gen/millpool/v1/amendment_pb';
 import type { Booking, Drawing, Order } from '../gen/millpool/v1/booking_pb';
+import { SuppliesSchema } from '../gen/millpool/v1/supplies_pb';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
@@ -24,6 +26,7 @@ import { RouteFields } from './form/RouteFields';
 import { SupplyFields } from './form/SupplyFields';
 import { useUploads } from './form/uploads';
 import { Notes } from './Notes';
+import { Scope } from './Scope';
 import { hasBegun } from './status';
 
 function Changes({ before, after }: { before: Booking; after: Booking }): ReactNode {
@@ -94,6 +97,8 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
   const [draft, uploads] = [useStore(store), useUploads(store)];
   const [preview, setPreview] = useState<AmendBookingResponse>();
   const { order, missing, errors } = readDraft(draft, materials, t);
+  // Absent supplies would keep the booked ones.
+  if (order) order.supplies ??= create(SuppliesSchema);
   const bookingId = booking.id;
   const previewing = useWrite((order: Order) =>
     amendmentService.amendBooking({ bookingId, order, baseOrder, preview: true }),
@@ -161,6 +166,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
       {preview?.booking ? (
         <div className="stack">
           <Changes before={booking} after={preview.booking} />
+          {(baseOrder.supplies ?? preview.booking.order?.supplies) && <Scope order={preview.booking.order!} />}
           {preview.feeFen > 0 && <AmendmentFee fen={preview.feeFen} />}
           <Notes notes={preview.notes} />
           <ProblemAlert problem={amending.problem} />

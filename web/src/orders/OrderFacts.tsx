@@ -1,5 +1,6 @@
 import { PaperClipOutlined } from '@ant-design/icons';
 import type { ReactNode } from 'react';
+import { Link } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
 import { usePerson } from '../auth/session';
 import { useMemberNames } from '../company/members';
@@ -13,22 +14,27 @@ import { partName } from '../parts/name';
 import { joined } from '../lib/text';
 import { type Fact, Facts } from '../ui/Facts';
 import { useBuyerName, usePlants } from './api';
-import { handoverName, supplyName } from './options';
+import { handoverName, releaseName, supplyName } from './options';
 import { usePermissions } from './permissions';
 import { PriceFacts } from './PriceFacts';
+import { Scope } from './Scope';
 import { stockText } from './stock';
 import { Terms } from './Terms';
 
 /** The order page's side column: part, price, drawings and delivery. */
 export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
-  const [{ isBuyer }, { companyId }] = [usePermissions(), usePerson()];
+  const [{ isBuyer, mayAct }, { companyId }] = [usePermissions(), usePerson()];
   const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
   const order = booking.order!;
-  const { options, details } = order;
+  const { options, details, supplies } = order;
+  const quotation = /^(Q\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
   const memberNames = useMemberNames();
   const delivery: Fact[] = [
-    [t('Finished parts', '交货方式'), !!options?.handover && handoverName(options.handover, t)],
+    [
+      t('Finished parts', '交货方式'),
+      (!!options?.handover || supplies?.delivery) && handoverName(options?.handover, t, supplies?.delivery),
+    ],
     [t('Contact', '联系人'), details?.contactName],
     [t('Phone or email', '电话或邮箱'), details?.contactPhone],
     [t('Address', '收货地址'), details?.deliveryAddress],
@@ -42,15 +48,22 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
           items={[
             [t('Buyer', '需求方'), buyerName],
             [t('Part number', '图号'), partName(details)],
+            [
+              t('Quotation', '报价单'),
+              quotation && (isBuyer && mayAct ? <Link to={`/quotations/${quotation}`}>{quotation}</Link> : quotation),
+            ],
             [t('Material', '材料'), names.materialName(order.material)],
             [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
             [t('Stock', '毛坯尺寸'), stockText(order)],
             [t('Mass each', '单重'), `${format.number(Number(order.massG) / 1000, 3)} kg`],
             [
               t('Material supply', '供料方式'),
-              joined(supplyName(options?.materialSupply, t), plantName(options?.materialPlantId ?? '')),
+              joined(
+                supplyName(options?.materialSupply, t, supplies?.material),
+                plantName(options?.materialPlantId ?? ''),
+              ),
             ],
-            [t('Material ready on', '来料日期'), order.releaseS > 0 && format.date(order.releaseS)],
+            [releaseName(t, supplies?.material), order.releaseS > 0 && format.date(order.releaseS)],
             [t('Latest acceptable date', '最迟交期'), order.deadlineS > 0 && format.date(order.deadlineS)],
             [t('Budget', '预算上限'), order.budgetFen > 0 && format.money(order.budgetFen)],
             [t('Excluded plants', '排除的工厂'), order.excludedPlants.map(plantName).join('\n')],
@@ -62,6 +75,9 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
       <section className="panel">
         <h2>{t('Promised price and terms', '承诺价与条款')}</h2>
         <PriceFacts price={booking.promise?.price} carbon={booking.promise?.carbon} />
+        <div className="order-scope">
+          <Scope order={order} />
+        </div>
         <Terms terms={booking.commercialTerms} />
       </section>
       {fulfilment?.drawingRevisions.some(({ drawings }) => drawings.length > 0) ? (

@@ -5,6 +5,7 @@ import { classId, useCatalogue } from '../api/catalogue';
 import { type Assignment, type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
+import { PlantLink } from '../profile/PlantLink';
 import { OpenSessionButton } from '../remote/OpenSessionButton';
 import { Pill } from '../ui/Pill';
 import { useMachineName, usePlants } from './api';
@@ -29,7 +30,8 @@ function AssignmentLine({ booking, assignment }: { booking: Booking; assignment:
         {status}
         {subLot > 0 && <strong>{t(`Sub-lot ${subLot}`, `子批次 ${subLot}`)}</strong>}
         <span>
-          {plantName(assignment.plantId)} · {machineName(assignment.machineId)}
+          <PlantLink id={assignment.plantId} name={plantName(assignment.plantId)} /> ·{' '}
+          {machineName(assignment.machineId)}
         </span>
         <span className="figure pieces">
           {t(`${piecesGood} of ${quantity} good`, `合格 ${piecesGood} / ${quantity} 件`)}

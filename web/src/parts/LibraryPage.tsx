@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../api/catalogue';
 import { usePerson } from '../auth/session';
+import AddDialog from '../basket/AddDialog';
 import { Files } from '../fulfilment/Files';
 import type { Order } from '../gen/millpool/v1/booking_pb';
 import type { LibraryPart } from '../gen/millpool/v1/parts_pb';
@@ -38,6 +39,7 @@ function withMeasuredTimes({ order, measured }: LibraryPart): Order {
 function PartCard({ part, onEdit }: { part: LibraryPart; onEdit: (draft: Draft) => void }): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
   const [person, navigate, [isRemoving, setRemoving]] = [usePerson(), useNavigate(), useState(false)];
+  const [isAdding, setAdding] = useState(false);
   const [order, name] = [part.order!, partName(part.order?.details)];
   function repeat(repeated: Order): void {
     savedDraft(person).set(reorderOf(repeated));
@@ -47,6 +49,7 @@ function PartCard({ part, onEdit }: { part: LibraryPart; onEdit: (draft: Draft) 
     part.isLatest ? '' : t('Earlier revision', '旧版本'),
     names.materialName(order.material),
     stockText(order),
+    order.supplies?.material && t('Material from the plant', '包工包料'),
     part.isSaved ? t('Saved by you', '手动保存') : t('As last ordered', '同最近一次订单'),
   );
   const actions = (
@@ -59,6 +62,7 @@ function PartCard({ part, onEdit }: { part: LibraryPart; onEdit: (draft: Draft) 
           {t('Order with measured times', '按实测工时下单')}
         </Button>
       )}
+      <Button onClick={() => setAdding(true)}>{t('Add to basket', '加入采购清单')}</Button>
       <Button onClick={() => onEdit(reorderOf(order))}>{t('Edit', '编辑')}</Button>
       <Button onClick={() => setRemoving(true)}>{t('Remove', '删除')}</Button>
     </>
@@ -77,6 +81,7 @@ function PartCard({ part, onEdit }: { part: LibraryPart; onEdit: (draft: Draft) 
           );
         })}
       </div>
+      {isAdding && <AddDialog draft={reorderOf(order)} onClose={() => setAdding(false)} />}
       {isRemoving && (
         <FormDialog
           danger

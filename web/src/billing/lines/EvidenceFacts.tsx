@@ -5,6 +5,7 @@ import { useFormat } from '../../lib/format';
 import { Facts } from '../../ui/Facts';
 import { useStamp } from '../dates';
 import { exactDuration, gridFactorText, sourceName } from './describe';
+import { suppliesIn } from './supplies';
 
 /** The times, rates and pieces from which a machining charge can be recalculated. */
 export function EvidenceFacts({ item, evidence }: { item: LedgerItem; evidence: Evidence }): ReactNode {
@@ -14,6 +15,11 @@ export function EvidenceFacts({ item, evidence }: { item: LedgerItem; evidence: 
     `${exactDuration(seconds, t)} × ${format.money(rate)}${t('/h', '/小时')}`;
   const energySource = evidence.energyMeasured ? t(' (measured)', '（实测）') : t(' (modelled)', '（估算）');
   const notes = [
+    suppliesIn(item).amounts &&
+      t(
+        'This covers machine time only. Material, outside steps and delivery are added at the plant’s listed prices.',
+        '以上仅为加工费的依据；材料、外协和送货按工厂价目另计，已含在本笔金额中。',
+      ),
     evidence.source === UsageSource.PLANNED &&
       t(
         'Planned times were used, because telemetry had a gap, no plausible duration was reported, or the machine was booked by the hour.',

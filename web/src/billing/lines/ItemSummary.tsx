@@ -1,10 +1,12 @@
 import type { ReactNode } from 'react';
 import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
 import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
 import { causeOf } from './cause';
-import { itemName, operationName, sourceName } from './describe';
+import { itemName, operationName, sourceName, suppliesText } from './describe';
+import { suppliesIn } from './supplies';
 
 /** Entries whose note is a person's own words. */
 const WRITTEN = [EntryKind.PAYMENT, EntryKind.PAYMENT_REVERSAL, EntryKind.DISPUTE_CREDIT, EntryKind.CREDIT_REVERSAL];
@@ -19,7 +21,8 @@ export function ItemSummary({
   company?: string;
   children?: ReactNode;
 }): ReactNode {
-  const t = useT();
+  const [t, format] = [useT(), useFormat()];
+  const { amounts, rest: note } = suppliesIn(item);
   const evidence = item.kind === EntryKind.MACHINING ? item.evidence : undefined;
   const refersTo = item.refersTo > 0 && t(`see entry ${item.refersTo}`, `原凭证 ${item.refersTo}`);
   return (
@@ -34,7 +37,8 @@ export function ItemSummary({
         {evidence?.capped && <Pill tone="info">{t('Capped', '按承诺价封顶')}</Pill>}
         {children}
       </div>
-      {item.note && <div className="muted">{WRITTEN.includes(item.kind) ? item.note : causeOf(item.note, t)}</div>}
+      {amounts && <div className="muted">{suppliesText(item, t, format)}</div>}
+      {note && <div className="muted">{WRITTEN.includes(item.kind) ? note : causeOf(note, t)}</div>}
       <div className="small-print">
         {joined(item.reference, item.valueDate, item.bookingId, operationName(item, t), company, refersTo)}
       </div>

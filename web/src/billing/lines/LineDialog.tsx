@@ -12,9 +12,10 @@ import { isCompany, useAccountName } from '../accounts';
 import { useCharges } from '../api';
 import { monthName, useStamp } from '../dates';
 import { accountWords } from '../statement/words';
-import { itemName, operationName } from './describe';
+import { itemName, operationName, suppliesText } from './describe';
 import { EvidenceFacts } from './EvidenceFacts';
 import { CorrectionForm, DisputeForm, type LineProps, PaymentReversalForm } from './LineForms';
+import { suppliesIn } from './supplies';
 import { reversedEntries } from './totals';
 
 const FORMS = { dispute: DisputeForm, correct: CorrectionForm, reverse: PaymentReversalForm };
@@ -90,7 +91,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
             [t('VAT', '税额'), money(line.taxFen)],
             [t('Alliance fee', '联盟服务费'), money(line.feeFen)],
             [line.paidFen ? words.paid : words.amount, <strong>{format.money(line.paidFen || line.amountFen)}</strong>],
-            [t('Note', '备注'), item.note],
+            [t('Note', '备注'), joined(suppliesText(item, t, format), suppliesIn(item).rest)],
             [t('Dispute', '异议原因'), dispute?.reason],
             [t('Decision', '处理意见'), dispute?.resolution],
           ]}

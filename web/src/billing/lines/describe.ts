@@ -3,6 +3,9 @@
 import type { GridFactor } from '../../gen/millpool/v1/admin_pb';
 import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
 import type { Translate } from '../../i18n';
+import type { Format } from '../../lib/format';
+import { supplyCharges } from '../../orders/supplies';
+import { suppliesIn } from './supplies';
 
 export function kindName(kind: EntryKind, t: Translate): string {
   return {
@@ -28,10 +31,22 @@ export function kindName(kind: EntryKind, t: Translate): string {
   }[kind];
 }
 
-/** The ledger has no kind for an overtime premium, and marks one in its note. */
-export function itemName({ kind, note }: LedgerItem, t: Translate): string {
+/** The ledger has no kind for an overtime premium or for supplies, and marks them in its note. */
+export function itemName(item: LedgerItem, t: Translate): string {
+  const { kind, note } = item;
+  const supplies = kind === EntryKind.MACHINING ? supplyCharges(suppliesIn(item).amounts, t) : [];
   const isPremium = [EntryKind.ONE_OFF_COST, EntryKind.COMPENSATION].includes(kind) && note.startsWith('加班费');
-  return isPremium ? t('Overtime premium', '加班费') : kindName(kind, t);
+  return isPremium
+    ? t('Overtime premium', '加班费')
+    : [kindName(kind, t), ...supplies.map(([name]) => name.toLowerCase())].join(t(', ', '、'));
+}
+
+/** The supplies within a charge, with their amounts; empty if it has none. */
+export function suppliesText(item: LedgerItem, t: Translate, format: Format): string {
+  const parts = supplyCharges(suppliesIn(item).amounts, t)
+    .map(([name, fen]) => `${name.toLowerCase()} ${format.money(fen)}`)
+    .join(t(', ', '、'));
+  return parts && t(`Includes ${parts} (with VAT)`, `其中${parts}（含税）`);
 }
 
 export function sourceName(source: UsageSource, t: Translate): string {

@@ -1,4 +1,8 @@
 import { EntryKind, type LedgerItem, type StatementLine } from '../../gen/millpool/v1/billing_pb';
+import type { Translate } from '../../i18n';
+import { supplyCharges } from '../../orders/supplies';
+import { itemName, kindName } from './describe';
+import { suppliesIn } from './supplies';
 
 const REVERSALS = [EntryKind.REVERSAL, EntryKind.PAYMENT_REVERSAL, EntryKind.CREDIT_REVERSAL];
 
@@ -25,6 +29,22 @@ export function netAmounts(lines: StatementLine[], nameOf: (item: LedgerItem) =>
     amounts.set(name, (amounts.get(name) ?? 0n) + amountFen);
   }
   return [...amounts].filter(([, fen]) => fen !== 0n);
+}
+
+/** The net amounts by name, with supplies apart from the machining charges that contain them. */
+export function netBill(lines: StatementLine[], t: Translate): [string, bigint][] {
+  const machining = kindName(EntryKind.MACHINING, t);
+  const bill = new Map([[machining, 0n]]);
+  const add = (name: string, fen: bigint): void => void bill.set(name, (bill.get(name) ?? 0n) + fen);
+  for (const { item } of standingLines(lines).filter(({ item }) => item!.kind === EntryKind.MACHINING)) {
+    for (const [name, fen] of supplyCharges(suppliesIn(item!).amounts, t)) {
+      add(name, fen);
+      add(machining, -fen);
+    }
+  }
+  const nameOf = (item: LedgerItem): string => (item.kind === EntryKind.MACHINING ? machining : itemName(item, t));
+  for (const [name, fen] of netAmounts(lines, nameOf)) add(name, fen);
+  return [...bill].filter(([, fen]) => fen !== 0n);
 }
 
 export interface Split {

@@ -1,27 +1,15 @@
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
-import { useCatalogue } from '../../api/catalogue';
-import { RowRefusal } from '../../api/problem';
-import type { OrderListRow, OrderRefusal } from '../../gen/millpool/v1/order_list_pb';
+import type { OrderListRow } from '../../gen/millpool/v1/order_list_pb';
 import { useT } from '../../i18n';
-import { useServerText } from '../../i18n/server';
 import { useFormat } from '../../lib/format';
-import { obstacleText } from '../../orders/advice';
 import { usePlants } from '../../orders/api';
+import { Refusal } from '../../orders/Refusal';
 import { Pill } from '../../ui/Pill';
 import { PlainTable } from '../../ui/PlainTable';
 
 function promisedByS({ booking, option }: OrderListRow): bigint {
   return booking?.promise?.byS ?? option?.promisedByS ?? 0n;
-}
-
-function Refusal({ refusal }: { refusal: OrderRefusal }): ReactNode {
-  const [t, server, names, [obstacle]] = [useT(), useServerText(), useCatalogue(), refusal.obstacles];
-  return (
-    <span className="import-error">
-      {obstacle ? obstacleText(obstacle, t, names) : server.problem(new RowRefusal(refusal))}
-    </span>
-  );
 }
 
 /** Each order's promise or refusal. Refused orders come first, then late ones. */

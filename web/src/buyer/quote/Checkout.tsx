@@ -14,12 +14,13 @@ import { CONTACT_FIELDS, ContactFields } from '../../orders/form/ContactFields';
 import { DraftContext, useDraftForm } from '../../orders/form/Field';
 import { fieldOf } from '../../orders/form/read';
 import { freshDraft, rememberContact, savedDraft } from '../../orders/form/savedDraft';
+import { Notes, PLANT_NOTES } from '../../orders/Notes';
 import type { JustBooked } from '../../orders/OrderPage';
+import { Scope } from '../../orders/Scope';
 import { Terms } from '../../orders/Terms';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { book, objectiveOf, type Purchase } from './book';
 import { OptionCard } from './OptionCard';
-import { Scope } from './Scope';
 import { useDoubts } from './useDoubts';
 import type { Quote } from './useQuote';
 
@@ -168,7 +169,8 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
         >
           <ContactFields />
         </DraftContext>
-        <Scope />
+        <Notes notes={quote.response?.notes.filter(({ code }) => PLANT_NOTES.includes(code)) ?? []} />
+        <Scope order={order} />
         <Terms terms={option.commercialTerms} />
         {isStale && before && !isHoldTooLong ? (
           <Alert

@@ -1,10 +1,10 @@
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
-import { useFullPlantName } from '../../company/members';
 import { Objective, type Option } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { confidenceText } from '../../learning/confidence';
 import { useFormat } from '../../lib/format';
+import { PlantLinks } from '../../orders/PlantLinks';
 import { PriceFacts } from '../../orders/PriceFacts';
 import { OvertimeNote } from '../../overtime/OvertimeNote';
 import { Pill, type Tone } from '../../ui/Pill';
@@ -27,10 +27,9 @@ interface Props {
 }
 
 export function OptionCard({ option, quantity, dueS, onChoose, disabled, hasMadePart }: Props): ReactNode {
-  const [t, format, plantName] = [useT(), useFormat(), useFullPlantName()];
+  const [t, format] = [useT(), useFormat()];
   const wins = winsOf(option);
   const title = wins.map((objective) => objectiveName(objective, t)).join(', ') || t('Alternative', '其他方案');
-  const plants = [...new Set(option.assignments.map(({ plantId }) => plantName(plantId)))];
   const subLots = Math.max(...option.assignments.map(({ subLot }) => subLot));
   const total = Number(option.price?.totalFen);
   const planned = format.dateTime(option.likelyByS || option.completesAtS);
@@ -69,7 +68,7 @@ export function OptionCard({ option, quantity, dueS, onChoose, disabled, hasMade
         <PriceFacts price={option.price} carbon={option.carbon} />
         <div>
           <span className="muted">{t('Made at ', '承制工厂：')}</span>
-          {plants.join(t(', ', '、'))}
+          <PlantLinks ids={option.assignments.map(({ plantId }) => plantId)} />
           {subLots > 1 && t(`, in ${subLots} sub-lots`, `，分 ${subLots} 个子批次`)}
         </div>
       </div>

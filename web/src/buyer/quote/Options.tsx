@@ -1,21 +1,23 @@
 import type { ReactNode } from 'react';
 import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
+import { Scope } from '../../orders/Scope';
 import { Terms } from '../../orders/Terms';
 import { makersOption } from '../../parts/preference';
 import { objectiveName, OBJECTIVES, winsOf } from '../objectives';
 import { OptionCard } from './OptionCard';
-import { Scope } from './Scope';
 
 interface Props {
   options: Option[];
   order: Order;
   disabled: boolean;
   onChoose: (option: Option) => void;
+  /** What else can be done with the quote. */
+  children: ReactNode;
 }
 
 /** The fastest, cheapest and greenest options side by side, and the compromises between them folded away. */
-export function Options({ options, order, disabled, onChoose }: Props): ReactNode {
+export function Options({ options, order, disabled, onChoose, children }: Props): ReactNode {
   const t = useT();
   const familiar = makersOption(options, order);
   const best = OBJECTIVES.map((objective) => options.find((option) => winsOf(option).includes(objective)));
@@ -42,6 +44,7 @@ export function Options({ options, order, disabled, onChoose }: Props): ReactNod
   return (
     <>
       {cards(winners)}
+      {children}
       {several && (
         <div className="muted">{t(`One option is the ${list} at once.`, `同一个方案同时做到了${list}。`)}</div>
       )}
@@ -51,7 +54,7 @@ export function Options({ options, order, disabled, onChoose }: Props): ReactNod
           {cards(others)}
         </details>
       )}
-      <Scope />
+      <Scope order={order} />
       <Terms terms={options[0]?.commercialTerms} />
     </>
   );

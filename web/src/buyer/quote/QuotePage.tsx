@@ -28,6 +28,8 @@ import { QuotePanel } from './QuotePanel';
 import { useQuote } from './useQuote';
 import './quote.css';
 
+const AddDialog = lazy(() => import('../../basket/AddDialog'));
+const SingleQuotationDialog = lazy(() => import('../../basket/SingleQuotationDialog'));
 const AskDialog = lazy(() => import('../../enquiries/AskDialog'));
 const Checkout = lazy(() => import('./Checkout'));
 
@@ -40,9 +42,10 @@ export default function QuotePage(): ReactNode {
     useCatalogue(),
   ];
   const store = savedDraft(person);
-  const [draft, uploads] = [withDefaults(useStore(store), Boolean(useFulfilmentRules())), useUploads(store)];
+  const [draft, uploads] = [withDefaults(useStore(store), useFulfilmentRules()), useUploads(store)];
   const [chosen, setChosen] = useState<Option>();
-  const [isAsking, setAsking] = useState(false);
+  const [dialog, setDialog] = useState<'enquiry' | 'basket' | 'quotation'>();
+  const close = (): void => setDialog(undefined);
   const site = useCompany().data?.company?.sites[0];
   const [blanks, setBlanks] = useState(0);
   const { order, missing, errors } = readDraft(draft, materials, t);
@@ -76,13 +79,20 @@ export default function QuotePage(): ReactNode {
 
   function ask(): void {
     fillContact();
-    setAsking(true);
+    setDialog('enquiry');
   }
 
   function clear(): void {
     uploads.list.forEach(uploads.remove);
     store.set(freshDraft(person));
     setBlanks(blanks + 1);
+  }
+
+  /** The parts of one purchase mostly share their date and supplies. */
+  function nextPart(): void {
+    clear();
+    change({ due: draft.due, supplies: draft.supplies, options: { handover: draft.options.handover } });
+    window.scrollTo(0, 0);
   }
 
   const hint = (
@@ -131,10 +141,18 @@ export default function QuotePage(): ReactNode {
                 <RouteFields />
               </section>
             </div>
-            <QuotePanel quote={quote} isComplete={order !== undefined} isUploading={uploads.isBusy} onChoose={choose} />
+            <QuotePanel
+              quote={quote}
+              isComplete={order !== undefined}
+              isUploading={uploads.isBusy}
+              onChoose={choose}
+              onKeep={setDialog}
+            />
           </div>
           <Suspense>
-            {isAsking && <AskDialog onClose={() => setAsking(false)} />}
+            {dialog === 'enquiry' && <AskDialog onClose={close} />}
+            {dialog === 'basket' && <AddDialog draft={draft} onAdded={nextPart} onClose={close} />}
+            {dialog === 'quotation' && <SingleQuotationDialog draft={draft} onClose={close} />}
             {chosen && order && (
               <Checkout order={order} chosen={chosen} quote={quote} onClose={() => setChosen(undefined)} />
             )}

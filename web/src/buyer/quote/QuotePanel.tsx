@@ -1,18 +1,19 @@
 import { CheckCircleFilled, EditOutlined, LoadingOutlined } from '@ant-design/icons';
 import { Alert, Button } from 'antd';
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import type { Option } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { obstacleText } from '../../orders/advice';
-import Explanation from '../../orders/Explanation';
 import { machineStep } from '../../orders/form/draft';
 import { useDraftForm } from '../../orders/form/Field';
-import { Notes } from '../../orders/Notes';
+import { Notes, REPLACED_NOTES } from '../../orders/Notes';
 import { Loading } from '../../ui/Loaded';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { Options } from './Options';
 import type { Quote } from './useQuote';
+
+const Explanation = lazy(() => import('../../orders/Explanation'));
 
 /** Refusals that Explain has advice for. */
 const EXPLAINED = ['NO_CAPACITY', 'LATER_THAN_TERMS', 'PRICE_ABOVE_TERMS'];
@@ -71,16 +72,19 @@ interface Props {
   isComplete: boolean;
   isUploading: boolean;
   onChoose: (option: Option) => void;
+  onKeep: (where: 'basket' | 'quotation') => void;
 }
 
-function Result({ quote, isUploading, onChoose }: Props): ReactNode {
+function Result({ quote, isUploading, onChoose, onKeep }: Props): ReactNode {
   const [t, names] = [useT(), useCatalogue()];
   const { asked, response, problem, isCurrent } = quote;
   const advice = (remediesOnly: boolean): ReactNode =>
     asked &&
     isCurrent && (
       <div className="panel">
-        <Explanation about={{ order: asked.order }} version={asked.key} remediesOnly={remediesOnly} />
+        <Suspense fallback={<Loading />}>
+          <Explanation about={{ order: asked.order }} version={asked.key} remediesOnly={remediesOnly} />
+        </Suspense>
       </div>
     );
   if (problem) {
@@ -122,13 +126,22 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
   }
   return (
     <>
-      <Options options={options} order={asked.order} disabled={!isCurrent || isUploading} onChoose={onChoose} />
+      <Options options={options} order={asked.order} disabled={!isCurrent || isUploading} onChoose={onChoose}>
+        <div className="draft-grid">
+          <Button disabled={isUploading} onClick={() => onKeep('basket')}>
+            {t('Add to basket', '加入采购清单')}
+          </Button>
+          <Button disabled={isUploading} onClick={() => onKeep('quotation')}>
+            {t('Create quotation', '生成报价单')}
+          </Button>
+        </div>
+      </Options>
       {isUploading && (
         <div className="muted">
           {t('You can choose once the drawings are uploaded.', '图纸上传完成后即可选择方案。')}
         </div>
       )}
-      <Notes notes={notes.filter(({ code }) => code !== 'SCOPE')} />
+      <Notes notes={notes.filter(({ code }) => !REPLACED_NOTES.includes(code))} />
       {notes.some(({ code }) => code === 'LATE') && advice(false)}
     </>
   );

@@ -5,6 +5,7 @@ import { useT } from '../../i18n';
 import { machineStep, type Step } from './draft';
 import { useDraftForm } from './Field';
 import { MachineStepFields, OutsideStepFields } from './StepFields';
+import { OutsideSupplyField } from './SupplyFields';
 
 const OPERATIONS_MAX = 16;
 
@@ -12,8 +13,8 @@ function countOperations(steps: Step[]): number {
   return steps.filter(({ kind }) => kind === 'machine').length;
 }
 
-/** The route's operations and outside steps, in order. */
-export function RouteFields(): ReactNode {
+/** The route's operations and outside steps, in order. A plant does not choose what the price includes. */
+export function RouteFields({ isForPlant }: { isForPlant?: boolean }): ReactNode {
   const [t, { draft, change }] = [useT(), useDraftForm()];
   const { steps } = draft;
   const operations = countOperations(steps);
@@ -57,6 +58,7 @@ export function RouteFields(): ReactNode {
           </div>
         );
       })}
+      {!isForPlant && <OutsideSupplyField />}
       <div className="row">
         <Button
           icon={<PlusOutlined aria-hidden />}

@@ -7,7 +7,7 @@ import { StepProgram } from '../../inspect/StepProgram';
 import type { OPERATION } from './bindings';
 import { CatalogueInput } from './CatalogueInput';
 import type { MachineStep, OutsideStep } from './draft';
-import { Field, More, TextField } from './Field';
+import { Field, More, TextField, useDraftForm } from './Field';
 import { searchCatalogue } from './materials';
 
 interface Props<S> {
@@ -100,7 +100,7 @@ export function MachineStepFields({ at, step, onChange }: Props<MachineStep>): R
 }
 
 export function OutsideStepFields({ at, step, onChange }: Props<OutsideStep>): ReactNode {
-  const [t, { outsideSteps }] = [useT(), useCatalogue()];
+  const [t, { outsideSteps }, { draft }] = [useT(), useCatalogue(), useDraftForm()];
   return (
     <div className="draft-grid">
       <Field name={`${at}.name`} label={t('Process', '外协内容')}>
@@ -119,7 +119,11 @@ export function OutsideStepFields({ at, step, onChange }: Props<OutsideStep>): R
         label={t('Turnaround', '所需时间')}
         kind="number"
         unit={t('hours', '小时')}
-        hint={t('Planned for, but not priced', '计入交期，不计入报价')}
+        hint={
+          draft.supplies.outsideSteps
+            ? t('Planned for', '计入交期')
+            : t('Planned for, but not priced', '计入交期，不计入报价')
+        }
         value={step.waitHours}
         onChange={(waitHours) => onChange({ ...step, waitHours })}
       />

@@ -1,13 +1,47 @@
 import { Checkbox, Select } from 'antd';
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import { useFulfilmentRules } from '../../api/policy';
 import { useFullPlantName } from '../../company/members';
 import { Handover, MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { useT } from '../../i18n';
 import { usePlants } from '../api';
-import { handoverName, supplyName } from '../options';
+import { handoverName, releaseName, supplyName } from '../options';
 import type { Draft } from './draft';
 import { DraftField, Field, useDraftForm } from './Field';
+
+const SupplyOffers = lazy(() => import('./SupplyOffers'));
+
+/** The choice of a supply, beside the API's ways of sending. */
+const PRICED = 'priced';
+
+function Offers({ about }: { about: keyof Draft['supplies'] }): ReactNode {
+  return (
+    useDraftForm().draft.supplies[about] && (
+      <div className="supply-offers">
+        <Suspense>
+          <SupplyOffers about={about} />
+        </Suspense>
+      </div>
+    )
+  );
+}
+
+/** Whether the price includes the route's outside steps. */
+export function OutsideSupplyField(): ReactNode {
+  const [t, rules, { draft, change }] = [useT(), useFulfilmentRules(), useDraftForm()];
+  if (!rules?.fairOutcomes || draft.steps.every(({ kind }) => kind === 'machine')) return null;
+  return (
+    <>
+      <Checkbox
+        checked={draft.supplies.outsideSteps}
+        onChange={({ target }) => change({ supplies: { ...draft.supplies, outsideSteps: target.checked } })}
+      >
+        {t('Include outside steps in the price', '外协由工厂代办，计入报价')}
+      </Checkbox>
+      <Offers about="outsideSteps" />
+    </>
+  );
+}
 
 /** How the material arrives and the parts leave. Without the fulfilment rules, there is only the material's date. */
 export function SupplyFields(): ReactNode {
@@ -25,13 +59,16 @@ export function SupplyFields(): ReactNode {
     firstArticle,
     fixPlants,
   } = draft.options;
-  const set = (options: Draft['options']): void => change({ options: { ...draft.options, ...options } });
+  const { material, delivery } = draft.supplies;
+  const set = (options: Draft['options'], supplies?: Draft['supplies']): void =>
+    change({ options: { ...draft.options, ...options }, supplies: { ...draft.supplies, ...supplies } });
+  const priced = (label: string) => (rules?.fairOutcomes ? [{ value: PRICED, label }] : []);
   const release = (
     <DraftField
       name="release"
-      label={t('Material ready on', '来料日期')}
+      label={releaseName(t, material)}
       kind="date"
-      hint={t('Empty means now', '留空表示已备好')}
+      hint={t('Empty means now', material ? '留空表示尽快' : '留空表示已备好')}
     />
   );
   if (!rules) return <div className="draft-grid">{release}</div>;
@@ -40,22 +77,35 @@ export function SupplyFields(): ReactNode {
       <Field
         name="materialSupply"
         label={t('Material supply', '供料方式')}
-        hint={t('Not in the price', '报价不含材料')}
+        hint={
+          material
+            ? t('In the price', '报价含材料，无需发料')
+            : t('Not in the price', rules.fairOutcomes ? '报价不含材料，可选包工包料' : '报价不含材料')
+        }
       >
         {(control) => (
-          <Select
+          <Select<MaterialSupply | typeof PRICED>
             {...control}
-            value={materialSupply}
-            labelRender={() => supplyName(materialSupply, t)}
-            options={[MaterialSupply.BUYER_SENDS, MaterialSupply.AT_PLANT].map((value) => ({
-              value,
-              label: supplyName(value, t),
-            }))}
-            onChange={(value) => set({ materialSupply: value, materialPlantId: '' })}
+            value={material ? PRICED : materialSupply}
+            labelRender={() => supplyName(materialSupply, t, material)}
+            options={[
+              ...[MaterialSupply.BUYER_SENDS, MaterialSupply.AT_PLANT].map((value) => ({
+                value,
+                label: supplyName(value, t),
+              })),
+              ...priced(supplyName(undefined, t, true)),
+            ]}
+            onChange={(value) =>
+              set(
+                { materialSupply: value === PRICED ? undefined : value, materialPlantId: '' },
+                { material: value === PRICED },
+              )
+            }
           />
         )}
       </Field>
       {release}
+      <Offers about="material" />
       {materialSupply === MaterialSupply.AT_PLANT && (
         <Field name="materialPlantId" label={t('Plant that has the material', '材料所在工厂')} wide>
           {(control) => (
@@ -71,11 +121,17 @@ export function SupplyFields(): ReactNode {
       )}
       <Field name="handover" label={t('Finished parts', '交货方式')}>
         {(control) => (
-          <Select
+          <Select<Handover | typeof PRICED>
             {...control}
-            value={handover || Handover.DELIVER}
-            options={[Handover.DELIVER, Handover.COLLECT].map((value) => ({ value, label: handoverName(value, t) }))}
-            onChange={(value) => set({ handover: value })}
+            labelRender={() => handoverName(handover, t, delivery)}
+            value={delivery ? PRICED : handover || Handover.DELIVER}
+            options={[
+              ...[Handover.DELIVER, Handover.COLLECT].map((value) => ({ value, label: handoverName(value, t) })),
+              ...priced(handoverName(undefined, t, true)),
+            ]}
+            onChange={(value) =>
+              set({ handover: value === PRICED ? Handover.DELIVER : value }, { delivery: value === PRICED })
+            }
           />
         )}
       </Field>
@@ -87,6 +143,7 @@ export function SupplyFields(): ReactNode {
           {t('Keep the quoted plants', '锁定报价工厂')}
         </Checkbox>
       </div>
+      <Offers about="delivery" />
     </div>
   );
 }

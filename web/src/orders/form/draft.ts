@@ -2,7 +2,13 @@
 
 import { classId } from '../../api/catalogue';
 import { type Operation, type Order, PauseRule } from '../../gen/millpool/v1/booking_pb';
-import { Handover, MaterialSupply, type NcProgram, type OrderOptions } from '../../gen/millpool/v1/fulfilment_terms_pb';
+import {
+  type FulfilmentRules,
+  Handover,
+  MaterialSupply,
+  type NcProgram,
+  type OrderOptions,
+} from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { nowS } from '../../lib/clock';
 import { edgesOf, lengthAxisOf } from '../stock';
 import { DETAILS, OPERATION, ORDER, type Typed, typedOf } from './bindings';
@@ -54,6 +60,8 @@ export interface Draft extends Typed<typeof ORDER & typeof DETAILS> {
   drawings: DraftDrawing[];
   /** Only what was chosen; see `withDefaults`. */
   options: Partial<Omit<OrderOptions, '$typeName' | '$unknown'>>;
+  /** What the price is to include. It overrides the options' material supply and handover. */
+  supplies: { material?: boolean; outsideSteps?: boolean; delivery?: boolean };
 }
 
 export function machineStep(changes: Partial<MachineStep> = {}): MachineStep {
@@ -80,20 +88,21 @@ export function emptyDraft(): Draft {
     drawings: [],
     lengthAxis: 0,
     options: {},
+    supplies: {},
   };
 }
 
 /** A new order's draft, with the options that apply with or without the fulfilment rules. */
-export function withDefaults(draft: Draft, hasRules: boolean): Draft {
+export function withDefaults(draft: Draft, rules: FulfilmentRules | undefined): Draft {
   const { materialSupply, handover, excludedMembers, allowedMembers, preferredPlantIds } = draft.options;
-  const options = hasRules
+  const options = rules
     ? {
         ...draft.options,
         materialSupply: materialSupply || MaterialSupply.BUYER_SENDS,
         handover: handover || Handover.DELIVER,
       }
     : { preferredPlantIds, excludedMembers, allowedMembers };
-  return { ...draft, options };
+  return { ...draft, options, supplies: rules?.fairOutcomes ? draft.supplies : {} };
 }
 
 function outsideSteps(name: string, waitS: number): OutsideStep[] {
@@ -116,6 +125,7 @@ function stepsOf(operation: Operation, read?: NcProgram): Step[] {
 export function draftOf(order: Order): Draft {
   const exact = { due: Number(order.dueS), release: Number(order.releaseS), deadline: Number(order.deadlineS) };
   const { details, size } = order;
+  const { material, outsideSteps: outside, delivery } = order.supplies ?? {};
   const lengthAxis = lengthAxisOf(order);
   return {
     ...typedOf(ORDER, { ...order, machinesMax: order.machinesMax || 1 }),
@@ -142,6 +152,7 @@ export function draftOf(order: Order): Draft {
     ],
     excludedPlants: order.excludedPlants,
     options: { ...order.options },
+    supplies: { material, outsideSteps: outside, delivery },
     drawings: details?.drawings.map(({ sha256, name, bytes }) => ({ sha256, name, bytes: Number(bytes) })) ?? [],
   };
 }

@@ -50,6 +50,11 @@ function lineage(entry: CatalogueEntry | undefined, entries: CatalogueEntry[]): 
   return [entry, ...lineage(group, entries)];
 }
 
+/** The ids under which a price list may have this material or step, most specific first. */
+export function idsOf(text: string, entries: CatalogueEntry[]): string[] {
+  return [fold(text), ...lineage(entryOf(text, entries), entries).map(({ id }) => id)];
+}
+
 /** Entries that match in any language: exact names first, then parts of names, then members of matching groups. */
 export function searchCatalogue(text: string, entries: CatalogueEntry[]): CatalogueEntry[] {
   const typed = fold(text);

@@ -9,7 +9,7 @@ import {
   OrderSchema,
 } from '../../gen/millpool/v1/booking_pb';
 import type { CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
-import { MaterialSupply, NcProgramSchema } from '../../gen/millpool/v1/fulfilment_terms_pb';
+import { Handover, MaterialSupply, NcProgramSchema } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import type { Translate } from '../../i18n';
 import { parseNumber, symbolFault, SYMBOLS } from '../../lib/number';
 import { type Bindings, DETAILS, MINUTES, namesByApi, OPERATION, ORDER, type Range } from './bindings';
@@ -21,6 +21,8 @@ import { dayOf, timeOf } from './units';
 export interface Reading {
   /** Present if nothing is missing or wrong. */
   order?: Order;
+  /** The order in any case, with 0 for each number that is missing or wrong. */
+  asTyped: Order;
   missing: string[];
   errors: Record<string, string>;
 }
@@ -116,7 +118,13 @@ export function readDraft(draft: Draft, materials: CatalogueEntry[], t: Translat
     diameter === undefined
       ? [edge('length'), edge('width'), edge('height')]
       : [0, 1, 2].map((axis) => (axis === draft.lengthAxis ? edge('length') : diameter));
-  const { options } = draft;
+  const hasOutside = draft.steps.some((step) => step.kind === 'outside' && step.name.trim());
+  const supplies = { ...draft.supplies, outsideSteps: hasOutside && draft.supplies.outsideSteps };
+  const options = {
+    ...draft.options,
+    ...(supplies.material && { materialSupply: MaterialSupply.UNSPECIFIED, materialPlantId: '' }),
+    ...(supplies.delivery && { handover: Handover.DELIVER }),
+  };
   const programs = draft.steps
     .filter((step) => step.kind === 'machine')
     .flatMap(({ program }, operation) => (program ? [{ ...program, operation }] : []));
@@ -128,6 +136,7 @@ export function readDraft(draft: Draft, materials: CatalogueEntry[], t: Translat
       programs.length > 0 || Object.values(options).some(Boolean)
         ? { ...options, programs: programs.map((program) => create(NcProgramSchema, program)) }
         : undefined,
+    supplies: Object.values(supplies).some(Boolean) ? supplies : undefined,
     massG: BigInt(read.number('massKg', massKg, mass)),
     dueS: read.time(draft, 'due'),
     releaseS: read.time(draft, 'release'),
@@ -138,7 +147,14 @@ export function readDraft(draft: Draft, materials: CatalogueEntry[], t: Translat
   });
   read.bound(order, ORDER, draft);
   const { missing, errors } = read;
-  return { order: missing.length || Object.keys(errors).length ? undefined : order, missing, errors };
+  return { order: missing.length || Object.keys(errors).length ? undefined : order, asTyped: order, missing, errors };
+}
+
+/** Optional further quantities, whose fields are named as `quantities.0`. */
+export function readQuantities(typed: string[], t: Translate): { quantities: number[]; errors: Reading['errors'] } {
+  const [read, range] = [new Reader(t), { ...ORDER.quantity.range, required: false }];
+  const quantities = typed.map((text, index) => read.number(`quantities.${index}`, text, range)).filter(Boolean);
+  return { quantities, errors: read.errors };
 }
 
 const ORDER_FIELDS: Record<string, string> = {

@@ -1,0 +1,39 @@
+/** What plants provide besides machining, in words. */
+
+import type { Order } from '../gen/millpool/v1/booking_pb';
+import type { SupplyAmounts } from '../gen/millpool/v1/supplies_pb';
+import type { Translate } from '../i18n';
+
+export type Amounts = Pick<SupplyAmounts, 'materialFen' | 'outsideStepsFen' | 'deliveryFen'>;
+
+/** The amounts that are not zero, by name. */
+export function supplyCharges(amounts: Amounts | undefined, t: Translate): [name: string, fen: bigint][] {
+  if (!amounts) return [];
+  const all: [string, bigint][] = [
+    [t('Material', '材料费'), amounts.materialFen],
+    [t('Outside steps', '外协费'), amounts.outsideStepsFen],
+    [t('Delivery', '送货费'), amounts.deliveryFen],
+  ];
+  return all.filter(([, fen]) => fen !== 0n);
+}
+
+export function suppliesFen(amounts: Amounts | undefined): bigint {
+  return amounts ? amounts.materialFen + amounts.outsideStepsFen + amounts.deliveryFen : 0n;
+}
+
+/** What an order's price includes besides machining, and what it leaves to the buyer. */
+export function scopeOf(order: Order, t: Translate): { included: string[]; excluded: string[] } {
+  const { material, outsideSteps, delivery } = order.supplies ?? {};
+  const [included, excluded]: [string[], string[]] = [[], []];
+  const [hasFirst, hasLater] = [!!order.outsideStepBefore, order.route.some(({ outsideStep }) => outsideStep)];
+  const outside = t('outside steps', '外协工序');
+  if (material) included.push(t('material', '材料'));
+  else excluded.push(t('material and its transport', '材料及其运费'));
+  if (outsideSteps && (hasLater || (hasFirst && material))) {
+    included.push(outside);
+    if (hasFirst && !material) excluded.push(t('the outside step before machining', '加工前的外协工序'));
+  } else if (hasFirst || hasLater) excluded.push(outside);
+  if (delivery) included.push(t('delivery', '送货'));
+  else excluded.push(t('final delivery', '成品运费'));
+  return { included, excluded };
+}
