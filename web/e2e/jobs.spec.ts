@@ -245,12 +245,14 @@ test('the operator sets the rules, and a plant its review rule and webhook', asy
   await expect.poll(rules).toMatchObject({ workdays: 5, reviewS: 7200, webhookOrigins: [origin] });
 
   await openAs(page, cluster, login, '/company');
+  await page.getByRole('link', { name: 'Addresses, review rules' }).click();
   await button(page, 'Edit').click();
-  await page.getByLabel('Latitude').fill('106.45，29.6');
+  await page.getByLabel('Position').fill('106.45，29.6');
   await page.getByLabel('Review above an amount').check();
   await page.getByLabel('Pay above').fill('500');
   await confirm(page, 'Save');
   await expect(region(page, '嘉陵精密')).toContainText(/29.6, 106.45.*¥500.00/);
+  await page.goBack();
   await button(page, 'Add a channel').click();
   await page.getByLabel('Name').fill('生产群');
   await page.getByLabel('Webhook URL').fill(origin.replace('http', 'https'));

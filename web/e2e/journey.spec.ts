@@ -5,6 +5,7 @@ import { choose, describePart, signIn } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { insist } from './support/jobs';
 import { drawingPdf } from './support/pdf';
+import { fillSite } from './support/profile';
 import { PASSWORD } from './support/seed';
 import { button, chooseCsv, confirm } from './support/shop';
 import { expect, test } from './support/test';
@@ -60,6 +61,7 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
 
   await test.step('the planner creates the plant and imports its machines', async () => {
     await planner.getByLabel('Plant name').fill('沙坪坝一厂');
+    await fillSite(planner);
     await button(planner, 'Create plant').click();
     await button(planner, 'Add machines').click();
     await button(planner, 'Import from Excel').click();

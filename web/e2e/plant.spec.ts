@@ -7,6 +7,7 @@ import { startFaultyAgent } from './support/agent';
 import { drag, pointAt } from './support/board';
 import { photo } from './support/files';
 import { drawingPdf } from './support/pdf';
+import { fillSite } from './support/profile';
 import { id, inDays, upload } from './support/seed';
 import { button, chinaTime, chooseCsv, confirm, nextWeek, Pool, type Shop, stayInOneWeek } from './support/shop';
 import { expect, test } from './support/test';
@@ -41,15 +42,15 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   const dialog = page.getByRole('dialog');
   await shop.open(page);
   await page.getByLabel('Plant name').fill('沙坪坝一厂');
-  await page.getByLabel('East of the origin').fill('１２．５ km');
+  await fillSite(page, '沙坪坝');
   await button(page, 'Create plant').click();
-  await expect(page.getByText('without “km”')).toBeVisible();
-  await page.getByLabel('East of the origin').fill('１２．５');
+  await expect(page.getByText('Enter two numbers')).toBeVisible();
+  await page.getByLabel('Position').fill('１０６．４５，29.6');
   await button(page, 'Create plant').click();
   await button(page, 'Add machines').click();
   const capacity = pool.cluster.client(CapacityService);
   const [plant] = (await capacity.listPlants({ memberId: shop.id })).plants;
-  expect(plant).toMatchObject({ name: '沙坪坝一厂', eastM: 12_500n, timeZone: 'Asia/Shanghai', gridRegion: 'CN-CQ' });
+  expect(plant).toMatchObject({ name: '沙坪坝一厂', timeZone: 'Asia/Shanghai', gridRegion: 'CN-CQ' });
 
   const [header, mill] = ['设备编号,设备名称,设备类型,行程,单价', 'FX_01,一号立加,加工中心,800x500x500,120'];
   const lathe = 'CK_02,二号数车,数控车床,Φ320x750,90';
@@ -112,8 +113,8 @@ test('machines and plants are added in forms, and the chosen plant is remembered
   await page.getByRole('link', { name: 'Manage plants' }).click();
   await button(page, 'Add a plant').click();
   await dialog.getByLabel('Plant name').fill('璧山分厂');
-  await confirm(page, 'Create plant');
-  await expect(page.getByRole('cell', { name: '璧山分厂' })).toBeVisible();
+  await confirm(page, 'Save as draft');
+  await expect(page.getByRole('heading', { name: '璧山分厂 (draft)' })).toBeVisible();
   await page.goto(`${pool.cluster.url}/machines`);
   await expect(page.getByText('No machines yet')).toBeVisible();
   await page.getByRole('combobox', { name: 'Plant' }).selectOption('嘉陵精密');

@@ -16,12 +16,6 @@ test('the settings of a plant and a buyer', async ({ page, start }) => {
   await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
 
   await openAs(page, cluster, await addShop(cluster, 'jialing', '嘉陵精密', 'mill'), '/company');
-  await button(page, 'Edit').click();
-  await page.getByLabel('Latitude').fill('106.45，29.6');
-  await page.getByLabel('Review above an amount').check();
-  await page.getByLabel('Pay above').fill('500');
-  await audit(page, 'site-dialog', 'shell /company', dialog);
-  await confirm(page, 'Save');
   await button(page, 'Add a channel').click();
   await page.getByLabel('Name').fill('生产群');
   await page.getByLabel('Webhook URL').fill(origin.replace('http', 'https'));
@@ -35,6 +29,10 @@ test('the settings of a plant and a buyer', async ({ page, start }) => {
   await audit(page, 'company-plant', 'shell /company', `${origin}/…`);
 
   await openAs(page, cluster, BUYER, '/company');
+  await button(region(page, 'Your address'), 'Edit').click();
+  await page.getByLabel('Position').fill('106.45，29.6');
+  await audit(page, 'site-dialog', 'shell /company', dialog);
+  await confirm(page, 'Save');
   await button(region(page, 'Who may make'), 'Edit').click();
   await dialog.getByLabel('Excluded companies').fill('嘉陵');
   await expect(page.locator('.ant-select-item-option-active')).toContainText('嘉陵精密');

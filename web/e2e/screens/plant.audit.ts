@@ -8,6 +8,7 @@ import { photo } from '../support/files';
 import { answer } from '../support/import';
 import { BUYER, CONTACT, PLANNER, region } from '../support/jobs';
 import { drawingPdf } from '../support/pdf';
+import { fillSite } from '../support/profile';
 import { audit, expect, invalid, openTab, row, test, visit } from '../support/screens';
 import {
   addPerson,
@@ -30,10 +31,9 @@ test('a new plant and its machine list', async ({ page, start }) => {
   await addPerson(cluster, PLANNER, Role.MEMBER, 'jialing');
   await openAs(page, cluster, PLANNER, '/work');
   await page.getByLabel('Plant name').fill('沙坪坝一厂');
-  await page.getByLabel('East of the origin').fill('12.5 km');
-  await button(page, 'Create plant').click();
-  await audit(page, 'first-run', 'plant /work', 'without “km”');
-  await page.getByLabel('East of the origin').fill('12.5');
+  await fillSite(page, '沙坪坝');
+  await audit(page, 'first-run', 'plant /work', 'Enter two numbers');
+  await page.getByLabel('Position').fill('106.45, 29.6');
   await button(page, 'Create plant').click();
   await button(page, 'Add machines').click();
 
@@ -79,8 +79,13 @@ test('machines and plants', async ({ page, start }) => {
   await visit(page, '/plants');
   await button(page, 'Add a plant').click();
   await dialog.getByLabel('Plant name').fill('璧山分厂');
-  await confirm(page, 'Create plant');
-  await audit(page, 'plants', 'plant /plants', row(page, '璧山分厂'));
+  await dialog.getByLabel('Position').fill('106.23, 29.59');
+  await dialog.getByLabel('Review above an amount').check();
+  await audit(page, 'plant-dialog', 'plant /plants', dialog);
+  await confirm(page, 'Save as draft');
+  await audit(page, 'plants', 'plant /plants', '璧山分厂 (draft)');
+  await visit(page, '/work');
+  await audit(page, 'plant-draft', 'plant /work', 'Incomplete plants');
 });
 
 /** One plant with one machine of each class. Returns the buyer's token. */

@@ -6,10 +6,12 @@ import { POLL_MS, useCompany } from '../fulfilment/api';
 import { Role } from '../gen/millpool/v1/admin_pb';
 import { HolidaySection } from '../holidays/HolidaySection';
 import { useT } from '../i18n';
+import { LinkButton } from '../ui/LinkButton';
 import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
+import { Section } from '../ui/Section';
+import { BuyerAddress } from './BuyerAddress';
 import { Channels } from './Channels';
-import { SiteSection } from './Sites';
 import { Suppliers } from './Suppliers';
 
 export default function CompanyPage(): ReactNode {
@@ -35,9 +37,14 @@ export default function CompanyPage(): ReactNode {
                   )}
                 />
               )}
-              {role === Role.MEMBER &&
-                company.sites.map((site) => <SiteSection key={site.plantId} company={company} site={site} />)}
-              {role === Role.BUYER && <SiteSection company={company} site={company.sites[0]} />}
+              {role === Role.MEMBER && (
+                <Section title={t('Plants', '工厂')}>
+                  <LinkButton to="/plants">
+                    {t('Addresses, review rules and prices', '地址、接单方式与价目表')}
+                  </LinkButton>
+                </Section>
+              )}
+              {role === Role.BUYER && <BuyerAddress company={company} />}
               {role === Role.BUYER && <Suppliers company={company} />}
               {role === Role.BUYER && <HolidaySection buyerId={companyId} mayEdit />}
               <Channels company={company} />

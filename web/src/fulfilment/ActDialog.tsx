@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { isTransient, type Problem } from '../api/problem';
 import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
 import { Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
+import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
 import { useT } from '../i18n';
 import { Store, useStore } from '../lib/store';
 import { joined } from '../lib/text';
@@ -17,6 +18,7 @@ import { notify } from '../ui/Notice';
 import { ActFields } from './ActFields';
 import { ActOutcome, PROMISING, useActPreview } from './ActOutcome';
 import { fulfilmentService, useFulfilment } from './api';
+import { Events } from './Events';
 import { fairChanges } from './fairSteps';
 import { initialValues, previewOf, requestOf, type Values } from './request';
 import { type Step, stepOf, type Subject } from './steps';
@@ -78,6 +80,19 @@ function TextField({ step: { text, reasons }, hasFiles }: { step: Step; hasFiles
       )}
     </>
   );
+}
+
+/** The job's unread messages, which a reply marks as read. */
+function Unread({
+  jobId,
+  fulfilment: { bookingId, unread, timeline },
+}: {
+  jobId?: number;
+  fulfilment: Fulfilment;
+}): ReactNode {
+  const count = unread.find((messages) => messages.jobId === jobId)?.count ?? 0;
+  const messages = timeline.filter(({ action, subjectId }) => action === Action.MESSAGE && subjectId === jobId);
+  return count > 0 && <Events bookingId={bookingId} events={messages.slice(-count)} />;
 }
 
 function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilment }): ReactNode {
@@ -147,7 +162,16 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
             <Summary subject={subject} withDisagreement={action === Action.CONCEDE || action === Action.RULE} />
           )}
         </div>
+        {action === Action.MESSAGE && <Unread jobId={subject.job?.id} fulfilment={fulfilment} />}
         {step.hint && <p>{step.hint}</p>}
+        {action === Action.REMAKE && fulfilment.order?.supplies?.material && (
+          <p>
+            {t(
+              'The plant of the first operation provides new blanks. The buyer sends no material.',
+              '本单包工包料，补做的毛坯由首道工序的工厂重新备料，需求方不发料。',
+            )}
+          </p>
+        )}
         <ActFields action={action} subject={subject} fulfilment={fulfilment} />
         {request && <ActOutcome request={request} preview={preview} subject={subject} before={fulfilment} />}
         <TextField step={step} hasFiles={drawings.length > 0} />
@@ -176,4 +200,15 @@ export default function ActDialog(props: Props): ReactNode {
       <Loaded query={query}>{() => null}</Loaded>
     </Modal>
   );
+}
+
+export function ReplyDialog({
+  unread: { bookingId, jobId },
+  onClose,
+}: {
+  unread: UnreadMessages;
+  onClose(): void;
+}): ReactNode {
+  const job = useFulfilment(bookingId).data?.jobs.find(({ id }) => id === jobId);
+  return <ActDialog action={Action.MESSAGE} subject={{ bookingId, job }} onClose={onClose} />;
 }

@@ -24,7 +24,7 @@ import { Files } from './Files';
 import { OneOffField } from './OneOffField';
 import { makersOf, openTimes, rangeOf, RUN_MINUTES, SETUP_MINUTES } from './request';
 import { disagreementOf, type Subject } from './steps';
-import { Events } from './Timeline';
+import { Events } from './Events';
 import { arrangerName, operationsName } from './words';
 
 const OPERATION_MAX_S = 30 * 86_400;

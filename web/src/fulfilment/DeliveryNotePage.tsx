@@ -19,7 +19,7 @@ import { LoadedTransfer } from './LoadedTransfer';
 import { receiptPath } from './paths';
 import { Place } from './Place';
 import { choicesOf } from './todos';
-import { arrangerName, cargoName, outsideStop } from './words';
+import { arrangerName, cargoName, destinationOf, outsideStop } from './words';
 
 /** It shows no prices, because drivers and other companies read it. */
 function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): ReactNode {
@@ -61,8 +61,12 @@ function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): Re
         />
       )}
       <dl>
-        {fact(t('From', '发货单位'), <Place stop={transfer.from} />, true)}
-        {fact(t('To', '收货单位'), <Place stop={transfer.to} />, true)}
+        {fact(
+          t('From', '发货单位'),
+          <Place stop={transfer.from} isDestination={destinationOf(transfer) === 'from'} />,
+          true,
+        )}
+        {fact(t('To', '收货单位'), <Place stop={transfer.to} isDestination={destinationOf(transfer) === 'to'} />, true)}
         {fact(t('Order', '订单号'), order.reference)}
         {fact(t('Part number', '图号'), partName(order.details))}
         {fact(t('Goods', '货物'), joined(cargoName(transfer.cargo, t), names.materialName(order.material)))}

@@ -22,7 +22,9 @@ export function EnquiryLine({ todo }: { todo: EnquiryTodo }): ReactNode {
   const [t, format, names, { role }] = [useT(), useFormat(), useCatalogue(), usePerson()];
   const [heading, due] = [headingOf(todo, role === Role.MEMBER, t), format.dateTime(todo.dueS)];
   const part = joined(
-    todo.part,
+    todo.buyerName,
+    todo.title,
+    todo.part !== todo.title && todo.part,
     names.materialName(todo.material),
     `${format.number(todo.quantity)} ${t('pcs', '件')}`,
   );

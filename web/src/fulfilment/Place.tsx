@@ -9,10 +9,19 @@ import './fulfilment.css';
 
 const PHONE = /^\+?\d[\d -]{4,}$/;
 
+interface Props {
+  label?: string;
+  stop: Stop | undefined;
+  /** Somebody has yet to drive there, so a missing address is pointed out. */
+  isDestination?: boolean;
+}
+
 /** One end of a transfer, with its address and contact. */
-export function Place({ label, stop }: { label?: string; stop: Stop | undefined }): ReactNode {
+export function Place({ label, stop, isDestination }: Props): ReactNode {
   const [t, names] = [useT(), useCatalogue()];
   const { address, position, contactName, contactPhone = '' } = stop ?? {};
+  // The sender chooses an outside step's processor, and a stop without a name is not known yet.
+  const lacksAddress = isDestination && !address && Boolean(stop?.name) && !stop?.isOutside;
   return (
     <div className="place">
       {label && <span className="muted">{label}</span>}
@@ -28,6 +37,11 @@ export function Place({ label, stop }: { label?: string; stop: Stop | undefined 
             contactPhone
           )}
         </div>
+        {lacksAddress && (
+          <div className="place-warning">
+            {t('No address is given. Ask for it before the goods leave.', '未填写地址，请先联系确认，再安排运输。')}
+          </div>
+        )}
       </div>
     </div>
   );

@@ -22,7 +22,17 @@ import { Pill } from '../ui/Pill';
 import { DisagreementNote } from './DisagreementNote';
 import { Place } from './Place';
 import type { Subject } from './steps';
-import { arrangerName, cargoName, operationsName, piecesText, stageOf, stopName, transferState } from './words';
+import { SuppliesNote } from './Supplies';
+import {
+  arrangerName,
+  cargoName,
+  destinationOf,
+  operationsName,
+  piecesText,
+  stageOf,
+  stopName,
+  transferState,
+} from './words';
 
 export function CounterSummary({ counter }: { counter: Counter }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -65,7 +75,7 @@ export function FirstArticleMark({ job }: { job: PlantJob }): ReactNode {
   return job.stage !== JobStage.ENDED && firstArticle;
 }
 
-export function Pay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: PlantJob }): ReactNode {
+export function Pay({ job: { payFen, netPayFen, ownCostFen, stage, supplies } }: { job: PlantJob }): ReactNode {
   const [t, { money }] = [useT(), useFormat()];
   if (payFen <= 0 || stage === JobStage.ENDED) return null;
   const [net, own] = [money(netPayFen), money(ownCostFen)];
@@ -74,7 +84,7 @@ export function Pay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: Pl
     : netPayFen !== payFen && t(` (${net} after VAT and fee)`, `（扣除税费后 ${net}）`);
   return (
     <div>
-      {ownCostFen ? t('Real pay', '实际所得') : t('Planned pay', '预计加工费')}{' '}
+      {ownCostFen ? t('Real pay', '实际所得') : t('Planned pay', supplies ? '预计收入' : '预计加工费')}{' '}
       <b className="figure">{money(ownCostFen ? netPayFen - ownCostFen : payFen)}</b>
       {note && <span className="muted">{note}</span>}
     </div>
@@ -124,6 +134,7 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
             )}
       </div>
       <Pay job={job} />
+      <SuppliesNote job={job} />
       <ProvisionalNote job={job} />
       {job.counter && <CounterSummary counter={job.counter} />}
       {withDisagreement && <DisagreementNote disagreement={job.disagreement} />}
@@ -151,8 +162,8 @@ export function TransferFacts({ transfer }: { transfer: PartTransfer }): ReactNo
   const time = (label: string, at: bigint): string | false => at > 0 && `${label} ${format.dateTime(at)}`;
   return (
     <>
-      <Place label={t('From', '发货')} stop={transfer.from} />
-      <Place label={t('To', '收货')} stop={transfer.to} />
+      <Place label={t('From', '发货')} stop={transfer.from} isDestination={destinationOf(transfer) === 'from'} />
+      <Place label={t('To', '收货')} stop={transfer.to} isDestination={destinationOf(transfer) === 'to'} />
       <div className="muted">
         {joined(
           arrangerName(transfer.arrangedBy, t),

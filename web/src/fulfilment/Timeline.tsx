@@ -1,33 +1,15 @@
 import { Button } from 'antd';
-import { type ReactNode, useState } from 'react';
-import { Action, type Fulfilment, JobStage, type TimelineEvent } from '../gen/millpool/v1/fulfilment_pb';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { useLocation } from 'react-router';
+import { Action, type Fulfilment, JobStage } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
-import { useServerText } from '../i18n/server';
-import { useFormat } from '../lib/format';
-import { joined } from '../lib/text';
 import { usePermissions } from '../orders/permissions';
 import { Section } from '../ui/Section';
 import { Actions } from './Actions';
-import { Files } from './Files';
+import { Events } from './Events';
+import { MESSAGES_HASH } from './paths';
 
 const ALWAYS_SHOWN = [Action.MESSAGE, Action.ATTACH_INSPECTION];
-
-export function Events({ bookingId, events }: { bookingId: string; events: TimelineEvent[] }): ReactNode {
-  const [format, server] = [useFormat(), useServerText()];
-  if (events.length === 0) return null;
-  return (
-    <ol className="timeline">
-      {events.map((event) => (
-        <li key={event.number} className="subject">
-          <div className="small-print">{joined(format.dateTime(event.atS), event.authorName)}</div>
-          <div>{server.text(event.summary, event.typedSummary)}</div>
-          {event.text && <div className="quoted">{event.text}</div>}
-          <Files bookingId={bookingId} files={event.files} hasPreviews />
-        </li>
-      ))}
-    </ol>
-  );
-}
 
 interface Props {
   fulfilment: Fulfilment;
@@ -36,9 +18,14 @@ interface Props {
 }
 
 /** An order's events and messages, the newest first. Messages, inspection reports and the last note stay unfolded. */
-export function Timeline({ fulfilment: { bookingId, timeline, jobs }, latest = 1 }: Props): ReactNode {
+export function Timeline({ fulfilment: { bookingId, timeline, jobs, unread }, latest = 1 }: Props): ReactNode {
   const [t, { isBuyer }] = [useT(), usePermissions()];
   const [limit, setLimit] = useState(latest);
+  const { hash, key } = useLocation();
+  const start = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (hash === MESSAGES_HASH) start.current?.scrollIntoView({ block: 'center' });
+  }, [hash, key]);
   const lastNote = timeline.findLast(({ text, files }) => text || files.length > 0);
   const events = [...timeline]
     .reverse()
@@ -63,7 +50,8 @@ export function Timeline({ fulfilment: { bookingId, timeline, jobs }, latest = 1
       title={t('Timeline and messages', '动态与留言')}
       actions={<div className="subject-actions">{buttons}</div>}
     >
-      <Events bookingId={bookingId} events={events} />
+      <div ref={start} />
+      <Events bookingId={bookingId} events={events} unread={unread} />
       {events.length < timeline.length && (
         <Button type="link" onClick={() => setLimit(Infinity)}>
           {t(`Show all ${timeline.length} events`, `显示全部 ${timeline.length} 条`)}

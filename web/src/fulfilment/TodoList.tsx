@@ -1,6 +1,7 @@
-import { type ComponentType, createContext, type ReactNode, use } from 'react';
+import { type ComponentType, createContext, lazy, type ReactNode, Suspense, use } from 'react';
 import { Link } from 'react-router';
 import { type EnquiryTodo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
 import { slotText } from '../hourly/words';
 import { useT } from '../i18n';
 import { useNow } from '../lib/clock';
@@ -16,6 +17,8 @@ import { Place } from './Place';
 import { Summary } from './Summary';
 import { choicesOn, deadlineOf, headingOf, isDisagreement, isNotice, isWork, subjectOf } from './todos';
 import { lotTitle } from './words';
+
+const UnreadLine = lazy(() => import('./UnreadLine'));
 
 /** The buttons that report a start or a finish. The plant's pages provide them. */
 export const WorkButtons = createContext<ComponentType<{ todo: Todo }>>(() => null);
@@ -108,13 +111,14 @@ interface Props {
   title: string;
   todos: Todo[];
   enquiries?: EnquiryTodo[];
+  unread?: UnreadMessages[];
   /** The lot that the page is about, whose lines need not name it. */
   within?: string;
 }
 
-export function TodoList({ title, todos, enquiries = [], within }: Props): ReactNode {
+export function TodoList({ title, todos, enquiries = [], unread = [], within }: Props): ReactNode {
   const now = useNow(30_000);
-  if (todos.length + enquiries.length === 0) return null;
+  if (todos.length + enquiries.length + unread.length === 0) return null;
   return (
     <section className="panel no-print" aria-label={title}>
       <h2>{title}</h2>
@@ -134,6 +138,11 @@ export function TodoList({ title, todos, enquiries = [], within }: Props): React
               }
             />
           ))}
+        <Suspense>
+          {unread.map((messages) => (
+            <UnreadLine key={`${messages.bookingId} ${messages.jobId}`} unread={messages} />
+          ))}
+        </Suspense>
         {enquiries.map((todo) => (
           <EnquiryLine key={todo.enquiryId} todo={todo} />
         ))}

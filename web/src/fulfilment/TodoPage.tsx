@@ -17,10 +17,12 @@ interface Props {
   hasNotices?: boolean;
   /** Replaces the note that the list is empty. */
   empty?: ReactNode;
+  /** Shown below the list. */
+  children?: ReactNode;
 }
 
 /** A role's home: what it has to do, and then what it waits for. */
-export function TodoPage({ actions, notice, hasNotices, empty }: Props): ReactNode {
+export function TodoPage({ actions, notice, hasNotices, empty, children }: Props): ReactNode {
   const [t, [token]] = [useT(), useParam('page')];
   const query = useTodos(TODO_PAGE_SIZE, { token });
   const nothing = !hasNotices && (
@@ -39,13 +41,14 @@ export function TodoPage({ actions, notice, hasNotices, empty }: Props): ReactNo
       }
     >
       <Loaded query={query}>
-        {({ todos, enquiries, dueCount, waitingCount, nextPageToken }) => (
+        {({ todos, enquiries, unread, dueCount, waitingCount, nextPageToken }) => (
           <div className="stack">
             {notice}
             {dueCount === 0 && ((waitingCount === 0 && empty) || nothing)}
             <TodoList
               title={t(`Your turn (${dueCount})`, `待我处理（${dueCount}）`)}
               todos={todos.filter(({ isWaiting }) => !isWaiting)}
+              unread={unread}
               enquiries={enquiries.filter(({ isWaiting }) => !isWaiting)}
             />
             <TodoList
@@ -54,6 +57,7 @@ export function TodoPage({ actions, notice, hasNotices, empty }: Props): ReactNo
               enquiries={enquiries.filter(({ isWaiting }) => isWaiting)}
             />
             <Pager next={nextPageToken} />
+            {children}
           </div>
         )}
       </Loaded>

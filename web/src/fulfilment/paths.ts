@@ -2,6 +2,9 @@ import { usePerson } from '../auth/session';
 import { Role } from '../gen/millpool/v1/admin_pb';
 import type { PartTransfer } from '../gen/millpool/v1/fulfilment_pb';
 
+/** Opens a lot's page at its messages. */
+export const MESSAGES_HASH = '#messages';
+
 /** The page of a lot: its job for a plant, and its whole order for everyone else. */
 export function useLotPath(): (lotId: string) => string {
   const isPlant = usePerson().role === Role.MEMBER;

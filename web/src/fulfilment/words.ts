@@ -78,6 +78,12 @@ export function stopName(stop: Stop | undefined, t: Translate, stepName: (id: st
   return withCompany(stop?.name ?? '', stop?.companyName) || t('To be confirmed', '待定');
 }
 
+/** The end that the driver has to find: the sender's if the receiver collects. Undefined after the receipt. */
+export function destinationOf({ arrangedBy, receivedAtS }: PartTransfer): 'from' | 'to' | undefined {
+  if (receivedAtS) return undefined;
+  return arrangedBy === Arranger.RECEIVER ? 'from' : 'to';
+}
+
 export function outsideStop({ from, to }: PartTransfer): Stop | undefined {
   return [to, from].find((stop) => stop?.isOutside);
 }

@@ -2,9 +2,11 @@ import { Alert } from 'antd';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { useDisputes } from '../billing/api';
+import { TODO_PAGE_SIZE, useTodos } from '../fulfilment/api';
 import { TodoPage } from '../fulfilment/TodoPage';
 import { useT } from '../i18n';
 import { useBookingsAtRisk } from '../orders/live';
+import { IncompletePlants } from '../profile/IncompletePlants';
 import { useFindings } from './cluster/findings';
 import { Warnings } from './cluster/Warnings';
 import { useLacksFairOutcomes, useMachines } from './data';
@@ -25,7 +27,12 @@ export default function OperatorTodoPage(): ReactNode {
       <Warnings />
     </>
   );
+  const incomplete = useTodos(TODO_PAGE_SIZE).data?.incompletePlants ?? [];
   const isPrompted = useLacksFairOutcomes();
   const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes || isPrompted);
-  return <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />} />;
+  return (
+    <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />}>
+      <IncompletePlants plants={incomplete} />
+    </TodoPage>
+  );
 }

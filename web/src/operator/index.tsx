@@ -22,6 +22,7 @@ import PlanPage from './plan/PlanPage';
 
 const OrdersPage = lazy(() => import('./orders/OrdersPage'));
 const OrderPage = lazy(() => import('../orders/OrderPage'));
+const PlantProfilePage = lazy(() => import('../profile/PlantProfilePage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
 const SettlementPage = lazy(() => import('./settlement/SettlementPage'));
 const AccountPage = lazy(() => import('./settlement/AccountPage'));
@@ -51,6 +52,7 @@ export default function Area(): ReactNode {
         <Route path="/plan" element={<PlanPage />} />
         <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
+        <Route path="/plants/:plantId" element={<PlantProfilePage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />
         <Route path="/billing" element={<SettlementPage />} />
         <Route path="/billing/:account" element={<AccountPage />} />

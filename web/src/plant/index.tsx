@@ -28,7 +28,9 @@ const JobPage = lazy(() => import('./job/JobPage'));
 const MachinesPage = lazy(() => import('./machines/MachinesPage'));
 const OwnImportPage = lazy(async () => ({ default: (await import('../own/import/OwnImportPage')).OwnImportPage }));
 const PlanningPage = lazy(() => import('../own/PlanningPage'));
+const PlantProfilePage = lazy(() => import('../profile/PlantProfilePage'));
 const PlantsPage = lazy(() => import('./plants/PlantsPage'));
+const PriceListPage = lazy(() => import('./prices/PriceListPage'));
 const ReportsPage = lazy(() => import('./reports/ReportsPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
 const SessionsPage = lazy(() => import('./SessionsPage'));
@@ -83,6 +85,8 @@ export default function Area(): ReactNode {
             <Route path="/machines" element={<MachinesPage />} />
             <Route path="/reports" element={<ReportsPage />} />
             <Route path="/plants" element={<PlantsPage />} />
+            <Route path="/plants/:plantId" element={<PlantProfilePage />} />
+            <Route path="/plants/:plantId/prices" element={<PriceListPage />} />
           </Route>
           <Route path="/todo" element={<Navigate to="/work" replace />} />
           <Route path="/jobs" element={<JobSearch />} />

@@ -8,9 +8,11 @@ import { useFormat } from '../../lib/format';
 import { joined, withCompany } from '../../lib/text';
 import { useMachineName } from '../../orders/api';
 import { usePermissions } from '../../orders/permissions';
+import { PlantLink } from '../../profile/PlantLink';
 import { OpenSessionButton } from '../../remote/OpenSessionButton';
 import { Pill } from '../../ui/Pill';
 import { CounterSummary, FirstArticleMark, Pay, ProvisionalNote } from '../Summary';
+import { Included } from '../Supplies';
 import { stageOf } from '../words';
 
 function OperationLine({ job, index, operation }: { job: PlantJob; index: number; operation?: Operation }): ReactNode {
@@ -63,7 +65,9 @@ export function JobStep({ job, route, isNext }: Props): ReactNode {
     <>
       <div className="row">
         <Pill tone={tone}>{stage}</Pill>
-        <b>{withCompany(job.plantName, job.memberName)}</b>
+        <b>
+          <PlantLink id={job.plantId} name={withCompany(job.plantName, job.memberName)} />
+        </b>
         <FirstArticleMark job={job} />
       </div>
       {job.operations.map((index) => (
@@ -71,6 +75,7 @@ export function JobStep({ job, route, isNext }: Props): ReactNode {
       ))}
       <ProvisionalNote job={job} />
       {!isNext && <Pay job={job} />}
+      {!isNext && <Included job={job} />}
       {!isNext && job.counter && <CounterSummary counter={job.counter} />}
     </>
   );

@@ -6,9 +6,11 @@ import { useNavigate, useParams } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { problemOf } from '../../api/problem';
 import { useFulfilment } from '../../fulfilment/api';
+import { MESSAGES_HASH } from '../../fulfilment/paths';
 import { Place } from '../../fulfilment/Place';
 import { Revisions } from '../../fulfilment/Revisions';
 import { Story } from '../../fulfilment/story/Story';
+import { Duties, hasSupplies } from '../../fulfilment/Supplies';
 import { Timeline } from '../../fulfilment/Timeline';
 import { TodoList, WorkButtons } from '../../fulfilment/TodoList';
 import { nextSteps } from '../../fulfilment/todos';
@@ -21,6 +23,7 @@ import { partName } from '../../parts/name';
 import { joined } from '../../lib/text';
 import { supplyName } from '../../orders/options';
 import { stockText } from '../../orders/stock';
+import { LinkButton } from '../../ui/LinkButton';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { sheetFact as fact } from '../../ui/SheetFact';
@@ -49,6 +52,12 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
   ];
   const revision = fulfilment?.drawingRevisions.at(-1)?.number;
   const remake = fulfilment?.jobs.find(({ bookingId, isRemake }) => isRemake && bookingId === job.bookingId);
+  const supplying =
+    fulfilment?.jobs.filter((one) => one.bookingId === job.bookingId && one.plantId === plant.id && hasSupplies(one)) ??
+    [];
+  const supplier = supplying.some(({ supplies }) => supplies?.material)
+    ? t('This plant provides it', '本厂备料')
+    : order.supplies?.material && t('The first plant provides it', '首道工序的工厂备料');
   const pieces = job.piecesArriving || order.quantity;
   const blank = `${stockText(order)}, ${format.number(Number(order.massG) / 1000, 3)} kg`;
   return (
@@ -79,11 +88,18 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
           {fact(t('Part number', '图号'), partName(details))}
           {fact(
             t('Material supply', '供料方式'),
-            joined(
-              supplyName(options?.materialSupply, t),
-              order.releaseS > 0 && format.date(order.releaseS, plant.timeZone),
-            ),
+            supplier ||
+              joined(
+                supplyName(options?.materialSupply, t),
+                order.releaseS > 0 && format.date(order.releaseS, plant.timeZone),
+              ),
           )}
+          {supplying.length > 0 &&
+            fact(
+              t('Besides machining', '本厂另需负责'),
+              supplying.map((one) => <Duties key={one.id} job={one} order={order} />),
+              true,
+            )}
           {incoming.length > 0 &&
             fact(
               t('Comes from', '来料方'),
@@ -141,6 +157,7 @@ export default function JobPage(): ReactNode {
   });
   const tracking = useFulfilment(bookingId);
   const fulfilment = tracking.data?.isTracked ? tracking.data : undefined;
+  const unread = fulfilment?.unread.reduce((sum, { count }) => sum + count, 0);
   // A job that has gone to another plant, or was cancelled, must not stay printable.
   const isGone =
     (job.isError && problemOf(job.error).reason === 'UNKNOWN_ID') ||
@@ -152,6 +169,11 @@ export default function JobPage(): ReactNode {
         hint={isGone && fulfilment?.order?.reference}
         actions={
           <>
+            {!!unread && (
+              <LinkButton danger to={MESSAGES_HASH}>
+                {t(`Unread messages (${unread})`, `${unread} 条未读留言`)}
+              </LinkButton>
+            )}
             <Button onClick={() => void navigate('/work')}>{t('All work', '返回任务列表')}</Button>
             {job.data && !isGone && (
               <Button type="primary" icon={<PrinterOutlined aria-hidden />} data-prints onClick={() => print()}>
@@ -180,7 +202,8 @@ export default function JobPage(): ReactNode {
         ) : (
           <Loaded query={job}>{(data) => <Sheet job={data} fulfilment={fulfilment} />}</Loaded>
         )}
-        {fulfilment && (
+        {/* Without the sheet above them, the messages would be on the screen for a moment, and count as read. */}
+        {fulfilment && job.isFetched && (
           <div className="stack no-print">
             <Story fulfilment={fulfilment} />
             <Timeline fulfilment={fulfilment} />

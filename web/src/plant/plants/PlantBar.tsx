@@ -5,12 +5,15 @@ import { ForPlanners } from '../../auth/Only';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
+import { Pill } from '../../ui/Pill';
 import { choosePlant, useChosenPlant, usePlants } from './chosen';
+import { useIncomplete } from './incomplete';
 
 /** Which plant the pages are about, and its clock. */
 export function PlantBar(): ReactNode {
   const [t, format, now] = [useT(), useFormat(), useNow()];
   const [plants = [], plant] = [usePlants().data, useChosenPlant()];
+  const isDraft = useIncomplete(plant?.id)?.isDraft;
   if (!plant) return null;
   return (
     <div className="plant-bar no-print">
@@ -26,9 +29,13 @@ export function PlantBar(): ReactNode {
       ) : (
         <b>{plant.name}</b>
       )}
-      <span className="muted figure" title={plant.timeZone}>
-        {t('Plant time', '工厂时间')} {format.time(now, plant.timeZone)}
-      </span>
+      {isDraft ? (
+        <Pill tone="warning">{t('Draft', '草稿')}</Pill>
+      ) : (
+        <span className="muted figure" title={plant.timeZone}>
+          {t('Plant time', '工厂时间')} {format.time(now, plant.timeZone)}
+        </span>
+      )}
       <ForPlanners>
         <Link to="/plants">{t('Manage plants', '工厂管理')}</Link>
       </ForPlanners>

@@ -1,24 +1,37 @@
-import { AutoComplete, Form, Input } from 'antd';
+import { create } from '@bufbuild/protobuf';
+import { Alert, AutoComplete, Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import { usePerson } from '../../auth/session';
-import type { Plant } from '../../gen/millpool/v1/capacity_pb';
+import { AddressFields, addressOf, type AddressValues, addressValues } from '../../company/AddressFields';
+import { useCompany } from '../../fulfilment/api';
+import { type Plant, PlantSchema } from '../../gen/millpool/v1/capacity_pb';
+import { type Company, ReviewRule, SiteSchema } from '../../gen/millpool/v1/company_pb';
 import { useT } from '../../i18n';
-import { capacityService } from '../common/data';
-import { IdField, NameField, NumberField, required, rule } from '../common/fields';
-import { idOf, scaled } from '../common/typed';
-import { WriteForm } from '../common/WriteForm';
-import { choosePlant, DEFAULT_ZONE, usePlants } from './chosen';
+import { MONEY } from '../../lib/units';
+import { lackText } from '../../profile/IncompletePlants';
+import { Loaded } from '../../ui/Loaded';
+import { NameField, required, rule } from '../common/fields';
+import { useValues, WriteForm } from '../common/WriteForm';
+import { choosePlant, DEFAULT_ZONE } from './chosen';
+import { useIncomplete } from './incomplete';
+import { ReviewFields } from './ReviewFields';
+import { savePlant } from './save';
 
-type Values = Record<'id' | 'name' | 'timeZone' | 'gridRegion' | 'east' | 'north', string>;
+interface Values extends AddressValues, Record<'name' | 'timeZone' | 'gridRegion', string> {
+  review: ReviewRule;
+  reviewAbove?: string;
+}
 
 const FIELDS = {
-  'plant.id': 'id',
-  plant_id: 'id',
   'plant.name': 'name',
   'plant.time_zone': 'timeZone',
   'plant.grid_region': 'gridRegion',
-  'plant.east_m': 'east',
-  'plant.north_m': 'north',
+  'plant.east_m': 'position',
+  'plant.north_m': 'position',
+  'site.address': 'address',
+  'site.contact_name': 'contactName',
+  'site.contact_phone': 'contactPhone',
+  'site.position': 'position',
 };
 
 // eslint-disable-next-line compat/compat -- The list is optional.
@@ -32,54 +45,16 @@ function isZone(timeZone: string): boolean {
   }
 }
 
-/** Edits `plant`, or creates one. */
-export default function PlantForm({ plant, onClose }: { plant?: Plant; onClose?: () => void }): ReactNode {
-  const [t, person] = [useT(), usePerson()];
-  const count = usePlants().data?.length ?? 0;
-  const initial: Values = {
-    id: plant?.id ?? `${person.companyId.slice(0, 36)}-${count + 1}`,
-    name: plant?.name ?? (count === 0 ? person.companyName : ''),
-    timeZone: plant?.timeZone ?? DEFAULT_ZONE,
-    gridRegion: plant?.gridRegion ?? 'CN-CQ',
-    east: `${Number(plant?.eastM ?? 0) / 1000}`,
-    north: `${Number(plant?.northM ?? 0) / 1000}`,
-  };
-
-  async function send(values: Values, requestId: string): Promise<void> {
-    const id = idOf(values.id);
-    await capacityService.putPlant({
-      requestId,
-      expectedRevision: plant?.revision,
-      plant: {
-        id,
-        memberId: person.companyId,
-        name: values.name.trim(),
-        timeZone: values.timeZone,
-        gridRegion: values.gridRegion.trim(),
-        eastM: BigInt(scaled(values.east, 1000)),
-        northM: BigInt(scaled(values.north, 1000)),
-      },
-    });
-    if (!plant) choosePlant(id);
-  }
-
+function RegionFields(): ReactNode {
+  const t = useT();
   const noZone = t(
     'Choose a time zone from the list, such as Asia/Shanghai.',
     '请从列表中选择时区，如 Asia/Shanghai。',
   );
-  const range = { min: -10_000, max: 10_000 };
   return (
-    <WriteForm
-      initial={initial}
-      fields={FIELDS}
-      action={plant ? t('Save', '保存') : t('Create plant', '创建工厂')}
-      done={t('Plant saved', '工厂已保存')}
-      send={send}
-      onClose={onClose}
-    >
+    <details className="plant-notes">
+      <summary>{t('For a plant outside Chongqing', '工厂不在重庆？')}</summary>
       <div className="plant-fields">
-        <NameField label={t('Plant name', '工厂名称')} />
-        <IdField label={t('Plant code', '工厂编号')} isFixed={Boolean(plant)} />
         <Form.Item
           name="timeZone"
           label={t('Time zone', '时区')}
@@ -96,15 +71,83 @@ export default function PlantForm({ plant, onClose }: { plant?: Plant; onClose?:
         >
           <Input maxLength={40} />
         </Form.Item>
-        <NumberField name="east" label={t('East of the origin (km)', '原点以东（公里）')} {...range} />
-        <NumberField name="north" label={t('North of the origin (km)', '原点以北（公里）')} {...range} />
       </div>
-      <p className="muted plant-help">
-        {t(
-          'The position sets transport time and cost between plants. West and south are negative. You can instead give a latitude and longitude with the address, in the company settings.',
-          '位置用于计算工厂之间的运输时间和运费。以西、以南填负数；也可稍后在“企业设置”中随地址填写经纬度。',
+    </details>
+  );
+}
+
+/** The empty fields, named as in `IncompletePlant.missing`. */
+function missingIn(values: Values, plant: Plant | undefined): string[] {
+  const { address, contactName, contactPhone, position } = addressOf(values);
+  const place = position ?? (plant?.eastM || plant?.northM);
+  return Object.entries({ address, contact_name: contactName, contact_phone: contactPhone, position: place })
+    .filter(([, value]) => !value)
+    .map(([field]) => field);
+}
+
+interface Props {
+  plant?: Plant;
+  onClose?: () => void;
+}
+
+function LoadedForm({ plant: before, company, onClose }: Props & { company: Company }): ReactNode {
+  const [t, person, [form], incomplete] = [useT(), usePerson(), Form.useForm<Values>(), useIncomplete(before?.id)];
+  const stored = company.sites.find(({ plantId }) => plantId === before?.id);
+  const initial: Values = {
+    ...addressValues(stored),
+    name: before?.name ?? (company.sites.length === 0 ? person.companyName : ''),
+    timeZone: before?.timeZone ?? DEFAULT_ZONE,
+    gridRegion: before?.gridRegion ?? 'CN-CQ',
+    review: stored?.review ?? ReviewRule.UNSPECIFIED,
+    reviewAbove: MONEY.show(Number(stored?.reviewAboveFen ?? 0)),
+  };
+  const typed = useValues(form, initial);
+  const missing = missingIn(typed, before);
+  const isDraft = missing.length > 0 && (!before || Boolean(incomplete?.isDraft));
+
+  async function send(values: Values, requestId: string): Promise<void> {
+    const plant = {
+      ...(before ?? create(PlantSchema, { memberId: person.companyId })),
+      name: values.name.trim(),
+      timeZone: values.timeZone,
+      gridRegion: values.gridRegion.trim(),
+    };
+    const reviewAboveFen = BigInt(MONEY.read(values.reviewAbove ?? '0'));
+    const site = create(SiteSchema, { ...addressOf(values), review: values.review, reviewAboveFen });
+    const id = await savePlant({ requestId, plant, site, before, company });
+    if (!before) choosePlant(id);
+  }
+
+  const action = before ? t('Save', '保存') : t('Create plant', '创建工厂');
+  return (
+    <WriteForm
+      form={form}
+      initial={initial}
+      fields={FIELDS}
+      action={isDraft ? t('Save as draft', '存为草稿') : action}
+      done={t('Plant saved', '工厂已保存')}
+      send={send}
+      onClose={onClose}
+    >
+      <NameField label={t('Plant name', '工厂名称')} />
+      <AddressFields
+        positionUse={t(
+          'It sets transport times and prices, and cannot change while the plant has open work.',
+          '用于计算运输时间和运费，有在制任务时不能修改。',
         )}
-      </p>
+      />
+      <ReviewFields review={typed.review} />
+      <RegionFields />
+      {missing.length > 0 && (
+        <div className="plant-help">
+          <Alert role="note" type="warning" showIcon title={lackText({ missing, isDraft }, t)} />
+        </div>
+      )}
     </WriteForm>
   );
+}
+
+/** Edits `plant`, or creates one. */
+export default function PlantForm(props: Props): ReactNode {
+  return <Loaded query={useCompany()}>{({ company }) => <LoadedForm {...props} company={company!} />}</Loaded>;
 }

@@ -46,10 +46,16 @@ function Lists({
   const todos = todosBeside(queues, list.todos).filter(({ bookingId, reference, part, job }) =>
     matches(search, bookingId, reference, part, job?.buyerName, job?.material),
   );
-  const enquiries = list.enquiries.filter(({ part, material }) => matches(search, part, material));
+  const enquiries = list.enquiries.filter(({ title, part, buyerName, material }) =>
+    matches(search, title, part, buyerName, material),
+  );
+  const unread = list.unread.filter(({ bookingId, reference, part, authorName }) =>
+    matches(search, bookingId, reference, part, authorName),
+  );
   const lines = (title: string, isWaiting: boolean): ReactNode => (
     <TodoList
       title={title}
+      unread={isWaiting ? [] : unread}
       todos={todos.filter((todo) => todo.isWaiting === isWaiting)}
       enquiries={enquiries.filter((todo) => todo.isWaiting === isWaiting)}
     />
@@ -60,6 +66,7 @@ function Lists({
   const shown = mayReport ? queues : [];
   const isIdle =
     !search &&
+    unread.length === 0 &&
     [...todos, ...enquiries].every(({ isWaiting }) => isWaiting) &&
     shown.every(({ entries }) => entries.length === 0);
   return (

@@ -5,10 +5,13 @@ import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { Loaded } from '../../ui/Loaded';
 import { useCalendar, useOffers } from '../common/data';
+import { usePlant } from '../plants/chosen';
+import { useIncomplete } from '../plants/incomplete';
 
 /** What a plant with an empty dispatch list has to do to get work. */
 export function NextStep({ hasMachines }: { hasMachines: boolean }): ReactNode {
   const [t, navigate, offers, calendar] = [useT(), useNavigate(), useOffers(), useCalendar()];
+  const isDraft = useIncomplete(usePlant().id)?.isDraft;
 
   function step(isLent: boolean, hasShifts: boolean): [string, string, string, string] {
     if (!hasMachines) {
@@ -22,10 +25,15 @@ export function NextStep({ hasMachines }: { hasMachines: boolean }): ReactNode {
     if (isLent) {
       return [
         t('No work at the moment', '暂无派工任务'),
-        t(
-          'Your machines are lent. Work appears here as soon as a buyer books it.',
-          '设备已共享，需求方下单后任务会自动出现在这里。',
-        ),
+        isDraft
+          ? t(
+              'Buyers can book your machines once the plant’s details are complete.',
+              '工厂资料补全后，需求方才能下单。',
+            )
+          : t(
+              'Your machines are lent. Work appears here as soon as a buyer books it.',
+              '设备已共享，需求方下单后任务会自动出现在这里。',
+            ),
         t('See the calendar', '查看日历'),
         '/calendar',
       ];

@@ -1,12 +1,16 @@
 import { Alert, Button } from 'antd';
-import type { ReactNode } from 'react';
-import { Link } from 'react-router';
-import { useFulfilmentRules } from '../../api/policy';
-import { useMayEditCompany } from '../../auth/rights';
-import { useCompany, useTodos } from '../../fulfilment/api';
+import { lazy, type ReactNode } from 'react';
+import { useMay } from '../../auth/rights';
+import { useTodos } from '../../fulfilment/api';
 import type { Plant } from '../../gen/millpool/v1/capacity_pb';
+import type { IncompletePlant } from '../../gen/millpool/v1/company_pb';
+import { Duty } from '../../gen/millpool/v1/people_pb';
 import { useT } from '../../i18n';
+import { IncompletePlants } from '../../profile/IncompletePlants';
+import { useOpenDialog } from '../../ui/DialogHost';
 import { choosePlant, usePlant, usePlants } from '../plants/chosen';
+
+const PlantDialog = lazy(() => import('../plants/PlantDialog'));
 
 function OtherPlant({ plant: { id, name } }: { plant: Plant }): ReactNode {
   const [t, count] = [useT(), useTodos(1, { plantId: id, everyMs: 10_000 }).data?.dueCount];
@@ -22,24 +26,23 @@ function OtherPlant({ plant: { id, name } }: { plant: Plant }): ReactNode {
   );
 }
 
-/** What needs attention outside this plant's work: a missing address, and the company's other plants. */
+/** What needs attention outside this plant's work: missing details, and the company's other plants. */
 export function Reminders(): ReactNode {
-  const [t, plant, plants, mayEdit] = [useT(), usePlant(), usePlants().data, useMayEditCompany()];
-  const [rules, sites] = [useFulfilmentRules(), useCompany().data?.company?.sites];
+  const [t, plant, plants, mayEdit] = [useT(), usePlant(), usePlants().data, useMay(Duty.PLANNER)];
+  const [open, incomplete = []] = [useOpenDialog(), useTodos(1).data?.incompletePlants];
+  const complete = ({ plantId }: IncompletePlant): ReactNode => {
+    const own = plants?.find(({ id }) => id === plantId);
+    return (
+      own && (
+        <Button type="primary" onClick={() => open((close) => <PlantDialog plant={own} onClose={close} />)}>
+          {t('Complete', '去补全')}
+        </Button>
+      )
+    );
+  };
   return (
     <>
-      {rules && mayEdit && sites?.some(({ address }) => !address) && (
-        <Alert
-          role="note"
-          type="warning"
-          showIcon
-          title={
-            <Link to="/company">
-              {t('Add your plant’s address, so that material can reach it.', '请填写工厂地址，以便对方发料。')}
-            </Link>
-          }
-        />
-      )}
+      {mayEdit && <IncompletePlants plants={incomplete} action={complete} />}
       {plants?.map((other) => other.id !== plant.id && <OtherPlant key={other.id} plant={other} />)}
     </>
   );

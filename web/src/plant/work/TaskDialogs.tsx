@@ -25,6 +25,7 @@ import {
   nextTask,
   piecesSoFar,
   type Queue,
+  startsFromOwnBlanks,
   type Task,
   titleOf,
 } from './tasks';
@@ -91,6 +92,7 @@ export function StartDialog(props: TaskProps): ReactNode {
     hasNewDrawing(task) && t('The drawing has a new revision. Acknowledge it first.', '图纸已升版，请先确认新图纸。'),
     task.todo?.isWaiting &&
       !item.waitsForPart &&
+      !startsFromOwnBlanks(task) &&
       t(
         'An earlier step has not been reported. Start only if the pieces are here.',
         '前序环节尚未完成，请确认工件已到再开工。',

@@ -6,6 +6,7 @@ import { useCatalogue } from '../../api/catalogue';
 import { MoreActions } from '../../fulfilment/Actions';
 import { Place } from '../../fulfilment/Place';
 import { FirstArticleMark, Pay, RemakeMark } from '../../fulfilment/Summary';
+import { SuppliesNote } from '../../fulfilment/Supplies';
 import { choicesOn, headingOf, subjectOf } from '../../fulfilment/todos';
 import { lotTitle, stageOf } from '../../fulfilment/words';
 import type { PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
@@ -19,7 +20,7 @@ import { period } from '../common/period';
 import { useZone } from '../plants/chosen';
 import { SlotReports } from './SlotReports';
 import type { TaskAction } from './TaskDialogs';
-import { hasNewDrawing, isBegun, piecesSoFar, type Task, titleOf } from './tasks';
+import { hasNewDrawing, isBegun, piecesSoFar, startsFromOwnBlanks, type Task, titleOf } from './tasks';
 
 const OrderSheet = lazy(() => import('../../own/orders/OrderSheet'));
 
@@ -49,7 +50,9 @@ function Marks({ task, now }: { task: Task; now: number }): ReactNode {
       {!isBegun(task) && item.startS < now && <Pill tone="warning">{t('Due to start', '应开工')}</Pill>}
       {hasNewDrawing(task) && <Pill tone="bad">{t('New drawing', '图纸已升版')}</Pill>}
       {(item.waitsForPart || (!isBegun(task) && task.todo?.isWaiting && !hasNewDrawing(task))) && (
-        <Pill tone="warning">{t('Waits for parts', '待来料')}</Pill>
+        <Pill tone="warning">
+          {startsFromOwnBlanks(task) ? t('Prepare the blanks', '本厂备料') : t('Waits for parts', '待来料')}
+        </Pill>
       )}
       {task.todo?.job && <FirstArticleMark job={task.todo.job} />}
       {task.todo?.job && <RemakeMark of={task.todo.job} />}
@@ -154,6 +157,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
         </div>
         <div className="muted">{facts.filter(Boolean).join(' · ')}</div>
         {task.todo?.job && <Pay job={task.todo.job} />}
+        {task.todo?.job && <SuppliesNote job={task.todo.job} order={job?.order} />}
         {pausesFor && <Pause task={pausesFor} />}
         {(item.waitS > 0 || outside) && (
           <div className="muted">

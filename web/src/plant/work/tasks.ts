@@ -137,6 +137,11 @@ export function entriesMatching({ entries }: Queue, search: string): Queue['entr
     );
 }
 
+/** It is the first operation on blanks that the plant itself provides, so nothing is sent to it. */
+export function startsFromOwnBlanks({ item, todo }: Task): boolean {
+  return item.operation === 0 && Boolean(todo?.job?.supplies?.material);
+}
+
 export function hasNewDrawing({ todo }: Task): boolean {
   return todo?.job?.actions.includes(Action.ACKNOWLEDGE) ?? false;
 }
