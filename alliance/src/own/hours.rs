@@ -69,14 +69,14 @@ impl Hours {
     }
 
     /// Follows work that pauses for the pool work before `until`, and repeats its setup after each pause. Returns when it last
-    /// resumes, and the work that is left then.
+    /// resumes, and the work that is left then. A gap shorter than the setup stays unused, so less pool work never delays it.
     fn resume(&self, mut at: i64, mut left_s: i64, setup_s: i64, until: i64) -> (i64, i64) {
         for pool in self.pool.ending_after(at).iter().take_while(|pool| pool.start <= until) {
             let room_s = (self.offset(pool.start) - self.offset(at)).max(0);
             if left_s <= room_s {
                 break;
             }
-            (at, left_s) = (pool.end, left_s - room_s + if room_s > 0 { setup_s } else { 0 });
+            (at, left_s) = (pool.end, left_s - (room_s - setup_s).max(0));
         }
         (at, left_s)
     }
@@ -89,9 +89,11 @@ impl Hours {
         self.end_at(offset).unwrap_or_else(|| horizon + offset - self.offset(horizon))
     }
 
-    /// What is left of such work at `now`.
+    /// What is left of such work at `now`. The next setup is counted just before its pause, so time alone never moves the end.
     pub(super) fn left_at(&self, at: i64, left_s: i64, setup_s: i64, now: i64) -> i64 {
         let (at, left_s) = self.resume(at, left_s, setup_s, now);
-        (left_s - (self.offset(now) - self.offset(at)).max(0)).max(0)
+        let room_s = self.pool.ending_after(at).first().map(|pool| self.offset(pool.start) - self.offset(at));
+        let most_s = room_s.filter(|room_s| *room_s < left_s).map_or(left_s, |room_s| room_s - setup_s);
+        (left_s - (self.offset(now) - self.offset(at)).min(most_s).max(0)).max(0)
     }
 }

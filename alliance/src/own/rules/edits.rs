@@ -116,6 +116,7 @@ impl State {
         self.put_own_orders(&mut book, &mut plan, edit)?;
         self.move_pool_work(&edit.pool_moves())?;
         edit.taken_back.iter().try_for_each(|taken| self.take_back(member, taken))?;
+        self.drop_idle_overtime();
         self.roll_working_time(&book, &mut plan);
         plan.arrivals = self.own_arrivals(&book, &plan);
         self.choose_overtime(&book, &mut plan, Trigger::Member, edit.from.max(self.now));
@@ -213,6 +214,12 @@ impl State {
         self.displace(&booking, operation, &cause);
         self.give_way([machine.clone()].into(), [booking].into(), &cause);
         Ok(())
+    }
+
+    /// Drops the overtime that pool work has left, before own work is timed: other work that ran in it now ends later.
+    fn drop_idle_overtime(&mut self) {
+        let changed = |state: &State| Vec::from_iter(state.changes.bookings.keys().map(|id| id.whole()));
+        while changed(self).into_iter().any(|id| self.follow_calls(id)) {}
     }
 
     /// Refuses an applied edit if one of its pins does not hold, and says what the step waits for.

@@ -2,18 +2,19 @@
 //!
 //! A booking, an optimisation or a repair is a choice. It is refused if it would move frozen or pinned own work, use an order's
 //! reserve, or make a late order later. Anything else is a fact: own work gives way, and the member is told what became late.
-//! So is a repair that saves a promise after a breakdown, for the member whose machine broke down.
+//! So is a repair that saves a promise after a breakdown, for the member whose machine broke down, and one that leaves
+//! overtime in which other work runs, for the member who lent it.
 
 use crate::base::id::{BookingId, MemberId};
 use crate::base::refusal::{Reason, Refusal};
-use crate::base::window::ceil_tick;
-use crate::command::{Command, PlanKind};
+use crate::base::window::{LATEST, ceil_tick};
+use crate::command::{Command, Move, PlanKind};
 use crate::fulfilment::Fulfil;
 use crate::ledger::Account;
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::orders::lots::Whole;
 use crate::own::book::Book;
-use crate::own::plan::{Arrival, Plan};
+use crate::own::plan::{Arrival, Plan, Task};
 use crate::own::rows::Rows;
 use crate::own::timing::{ROLL_S, Trigger};
 use crate::schedule::line::{Occupation, Station};
@@ -66,6 +67,13 @@ impl State {
                 moves.iter().filter(|m| self.bookings().get(&m.booking).is_some_and(|lot| !lot.at_risk()));
             let members = saved.filter_map(|m| self.member_with_breakdown(self.bookings().was(&m.booking)?));
             members.for_each(|member| raise(member, Impact::WorkingTime));
+            for (_, old, new) in self.stations().changed() {
+                let closed =
+                    old.zip(new).filter(|(old, new)| has_closed_under_work(old, new, moves, self.now));
+                if let Some(member) = closed.and_then(|(_, station)| self.owner_of_station(station)) {
+                    raise(member, Impact::WorkingTime);
+                }
+            }
         }
         self.follow_impacts(impacts, is_choice(command))
     }
@@ -79,11 +87,23 @@ impl State {
         self.owner_of_station(self.stations().get(&breakdown.machine)?)
     }
 
-    /// A member's edit can move pool work to other members' machines.
+    /// A member's edit can move pool work to other members' machines. It has timed the member's own work, but the passes
+    /// after it can change pool work again.
     pub(super) fn follow_own_edit(&mut self, member: &MemberId) -> Result<(), Refusal> {
         let mut impacts = self.machine_impacts();
-        impacts.remove(member);
+        if impacts.remove(member).is_some() && self.is_own_work_delayed(member) {
+            raise(&mut impacts, member, Impact::WorkingTime);
+        }
         self.follow_impacts(impacts, true)
+    }
+
+    /// Whether pool work keeps a step from ending when its plan says.
+    fn is_own_work_delayed(&self, member: &MemberId) -> bool {
+        self.own_rows(member).is_some_and(|(book, before)| {
+            let mut plan = before.clone();
+            self.own_timing(&book, &plan).forward(&mut plan, Trigger::Pool, LATEST);
+            plan.tasks.iter().zip(&before.tasks).any(|(new, old)| ends_later(new, old))
+        })
     }
 
     fn machine_impacts(&self) -> BTreeMap<MemberId, Impact> {
@@ -136,8 +156,7 @@ impl State {
         timing.forward(&mut plan, Trigger::Pool, frozen_until);
         let is_displaced = |t: usize| {
             let (old, new) = (&before.tasks[t], &plan.tasks[t]);
-            (new.end > old.end || new.end == 0 && old.end != 0)
-                && (old.start < frozen_until || timing.is_fixed(before, t))
+            ends_later(new, old) && (old.start < frozen_until || timing.is_fixed(before, t))
         };
         if (0..plan.tasks.len()).any(is_displaced)
             || plan.outlooks.iter().zip(&before.outlooks).any(|(new, old)| new.is_worse_than(old))
@@ -274,6 +293,18 @@ fn impact_of(state: &State, old: &Station, new: &Station) -> Option<Impact> {
             .ne(new.line.iter().map(Occupation::window))
             .then_some(Impact::Times)
     }
+}
+
+/// Whether a machine has lost open time during work that `moves` leave in its place.
+fn has_closed_under_work(old: &Station, new: &Station, moves: &[Move], now: i64) -> bool {
+    let closed = old.open.without(new.open.iter().copied());
+    let stays = |o: &&Occupation| moves.iter().all(|m| o.operation() != Some((m.booking, m.operation)));
+    let mut ahead = old.line.iter().filter(|o| o.end > now).filter(stays);
+    ahead.any(|o| closed.between(o.start.max(now), o.end).next().is_some())
+}
+
+fn ends_later(new: &Task, old: &Task) -> bool {
+    new.end > old.end || new.end == 0 && old.end != 0
 }
 
 /// Whether a command places pool work where the planner has chosen.

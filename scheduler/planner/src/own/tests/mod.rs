@@ -1,5 +1,6 @@
 //! Own work through the planner and the state machine. Every entry is also checked against the state's invariants.
 
+mod dropped_overtime;
 mod giving_way;
 mod progress;
 mod property_tests;

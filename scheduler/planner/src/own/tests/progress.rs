@@ -148,3 +148,20 @@ fn a_running_step_without_a_machine_avoids_pool_work() {
     add(&mut alliance, [order]);
     assert_eq!(minutes(&alliance, "A", 0), (0, 240));
 }
+
+#[test]
+fn a_gap_shorter_than_the_setup_does_not_delay_a_paused_step() {
+    let mut alliance = shop(false);
+    let [_, booking, _] = [(120, 60), (180, 10), (190, 50)].map(|(start, length)| {
+        alliance
+            .book(order(vec![operation(MachineClass::Mill, "a", length)]), &[("m1", EIGHT + start * MINUTE)])
+    });
+    apply(&mut alliance, export([60, 10], true)).unwrap();
+    let moved = millpool_alliance::Move { booking, operation: 0, machine: machine_id("m2"), start: hour(3) };
+    alliance.plan(millpool_alliance::PlanKind::Repair, vec![moved]).unwrap();
+    for minute in [0, 110, 185] {
+        alliance.tick(EIGHT + minute * MINUTE);
+        alliance.book(milling(1), &[("m2", hour(24) + minute * MINUTE)]);
+        assert_eq!(minutes(&alliance, "A", 1), (0, 450), "at minute {minute}");
+    }
+}
