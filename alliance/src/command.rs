@@ -325,6 +325,16 @@ impl Command {
         }
     }
 
+    /// Whether it stores a plant.
+    #[doc(hidden)]
+    pub fn puts_plant(&self) -> bool {
+        matches!(
+            self,
+            Command::PutPlant { .. }
+                | Command::PutDocument(Document { extension: Some(Extension::SavePlant(_)), .. })
+        )
+    }
+
     /// Whether it replaces the policy.
     #[doc(hidden)]
     pub fn puts_policy(&self) -> bool {

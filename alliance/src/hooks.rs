@@ -78,6 +78,8 @@ impl State {
         self.dossiers.purge(id);
         self.learning.purge(id);
         self.overtime.purge(id);
+        self.supplies.purge(id);
+        self.reminders.purge(id);
     }
 
     /// The premium for a call is due.
@@ -211,6 +213,11 @@ impl State {
         self.is_fair(id)
     }
 
+    /// Whether new bookings follow those rules.
+    pub(crate) fn ask_has_fair_policy(&self) -> bool {
+        self.policy.fulfilment.is_some() && self.policy_extension().fair_outcomes
+    }
+
     /// Whether an amendment can change only where a booking's parts go.
     pub(crate) fn ask_is_readdressable(&self, id: BookingId) -> bool {
         self.is_readdressable(id)
@@ -324,6 +331,16 @@ impl State {
     /// Whether a cancelled lot's trip to an operation was made, and is paid.
     pub(crate) fn ask_has_made_trip(&self, lot: &Booking, operation: u32) -> bool {
         self.has_made_trip(lot, operation)
+    }
+
+    /// Whether a lot's pieces have left for the outside step after an operation.
+    pub(crate) fn ask_has_left_for_step(&self, lot: BookingId, operation: u32) -> bool {
+        self.has_left_for_step(lot, operation)
+    }
+
+    /// Whether a plant gets no work until its site is complete.
+    pub(crate) fn ask_is_draft(&self, plant: &PlantId) -> bool {
+        self.is_draft(plant)
     }
 
     /// How late a lot is for its buyer's credit under the fair rules.

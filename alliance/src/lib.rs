@@ -12,6 +12,7 @@
 //! | 1 | `orders` | orders, prices, bookings, sub-lots, amendments, retention |
 //! | 1 | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
 //! | 1 | `overtime` | time that is staffed on demand, for a premium |
+//! | 1 | `supplies` | material, outside steps and delivery that plants provide |
 //! | 1 | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
 //! | 2 | `ledger` | charges, payments, disputes, month end, the records of the audit log |
 //! | 3 | `people` | people who sign in, buyer companies, tokens |
@@ -19,12 +20,12 @@
 //! | 5 | `parts` | buyers' part libraries; enquiries to plants for a route and times |
 //! | 6 | `learning` | actual against stated times; the histories of promises, plans and demand |
 //! | 7 | `own` | members' own orders, and their times around the pool's work |
-//! | 8 | `documents` | import mappings and order lists |
+//! | 8 | `documents` | import mappings, order lists and quotations |
 //! | 9 | `notifications` | the outbox for webhooks |
 //! | 10 | `changelog` | audit records of who changed what |
 //! | 11 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
 //!
-//! The five subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
+//! The six subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
 //! `state` holds, snapshots and rolls back the tables, `command` defines entries and replies, and `hooks` has the only calls
 //! to a higher layer. Start reading at `replication/apply.rs`.
 //!
@@ -69,6 +70,8 @@ pub mod sample;
 mod schedule;
 mod shopfloor;
 pub mod state;
+#[doc(hidden)]
+pub mod supplies;
 
 pub use base::{
     digest, encoding, family, format, id, injected, refusal, restoration, stored_text, table, window,

@@ -104,6 +104,27 @@ impl Facts {
     }
 }
 
+/// Each rate of a price list, by its kind of record and its name.
+pub(super) fn rates(
+    list: &crate::supplies::PriceList,
+) -> std::collections::BTreeMap<(&'static str, String), Facts> {
+    let sections = [
+        ("material-price", &list.materials[..]),
+        ("step-price", &list.outside_steps[..]),
+        ("delivery-price", list.delivery.as_slice()),
+    ];
+    let rates = sections.into_iter().flat_map(|(kind, rates)| rates.iter().map(move |rate| (kind, rate)));
+    rates
+        .map(|(kind, rate)| {
+            let facts = Facts::of("per_kg_fen", rate.fen_per_kg)
+                .number("per_piece_fen", rate.fen_per_piece)
+                .number("minimum_fen", rate.minimum_fen)
+                .number("lead_days", rate.lead_days.into());
+            ((kind, rate.name.clone()), facts)
+        })
+        .collect()
+}
+
 pub(super) fn plant(plant: &Plant) -> Facts {
     Facts::of("name", &plant.name)
         .and("member", &plant.member)

@@ -152,6 +152,16 @@ impl State {
             let subject = it.buyer.as_ref().map_or("alliance", |id| id.as_str()).to_owned();
             (subject, it.buyer.clone().map(Account::Buyer), Facts::default().days(&it.days))
         });
+        for (plant, old, new) in self.supplies.stored().lists.changed() {
+            let [mut old, mut new] =
+                [old, new].map(|it| it.map(|it| facts::rates(&it.list)).unwrap_or_default());
+            for key in old.keys().chain(new.keys()).cloned().collect::<std::collections::BTreeSet<_>>() {
+                let subject = format!("{plant} {}", key.1).trim_end().to_owned();
+                let [old, new] = [old.remove(&key), new.remove(&key)]
+                    .map(|facts| Some((subject.clone(), self.plant_account(plant), facts?)));
+                records.row(key.0, old, new);
+            }
+        }
         records.table("hourly", self.fulfilment.stored().hourly, |it| {
             (it.machine.to_string(), self.machine_account(&it.machine), facts::hourly(it))
         });

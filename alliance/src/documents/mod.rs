@@ -9,12 +9,14 @@ use crate::base::id::PrincipalId;
 use crate::capacity::holidays::{HolidayImage, PutHolidays};
 use crate::capacity::registry::Role;
 use crate::command::Caller;
+use crate::fulfilment::reminders::{MarkRead, ReminderImage, SavePlant};
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
 use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
 use crate::overtime::{ClaimOvertime, LendOvertime, OvertimeImage};
 use crate::own::{Edit, OwnImage};
+use crate::supplies::{PlantPrices, SupplyImage};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -31,6 +33,8 @@ pub enum DocumentKind {
     OrderList,
     /// A command or tables of format 18 or later, in a form that is not offered to other programs.
     Extension,
+    /// A buyer's numbered quotation. Since format 18.
+    Quotation,
 }
 
 /// Identifies a document.
@@ -121,6 +125,16 @@ pub enum Extension {
     OvertimeTables(OvertimeImage),
     /// In an image: what reserves have learned.
     RiskTables(RiskImage),
+    /// In a command: a plant's new price list.
+    PutPrices(Arc<PlantPrices>),
+    /// In an image: price lists, and the supplies of lots.
+    SupplyTables(SupplyImage),
+    /// In a command: a plant with its site.
+    SavePlant(Arc<SavePlant>),
+    /// In a command: messages that were read.
+    MarkRead(MarkRead),
+    /// In an image: draft plants and unread messages.
+    ReminderTables(ReminderImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

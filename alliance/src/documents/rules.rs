@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 /// Most documents of one kind in the alliance.
 const DOCUMENTS_MAX: i64 = 4096;
+const QUOTATIONS_MAX: i64 = 20_000;
 const PART_MAX: i64 = 127;
 
 impl State {
@@ -24,6 +25,10 @@ impl State {
         if key.kind == super::DocumentKind::Extension {
             return Err(Refusal::unknown("document.kind", "extension"));
         }
+        let is_quotation = key.kind == super::DocumentKind::Quotation;
+        if is_quotation {
+            self.require_format(Format::V18, "a quotation")?;
+        }
         text("document.name", &key.name, 1, 64)?;
         within("document.part", key.part.into(), 0, PART_MAX)?;
         within("request (bytes)", document.content.len() as i64, 0, DOCUMENT_BYTES_MAX as i64)?;
@@ -33,7 +38,12 @@ impl State {
         }
         let others =
             self.documents.documents.values().filter(|other| other.key.kind == key.kind && other.key != *key);
-        within("documents (count)", others.count() as i64 + 1, 1, DOCUMENTS_MAX)?;
+        within(
+            "documents (count)",
+            others.count() as i64 + 1,
+            1,
+            if is_quotation { QUOTATIONS_MAX } else { DOCUMENTS_MAX },
+        )?;
         self.documents.documents.put(key.clone(), Arc::new(document));
         Ok(Reply::Stored)
     }

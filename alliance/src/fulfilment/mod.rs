@@ -14,6 +14,7 @@ mod dossier;
 mod dossiers;
 mod fair_act;
 mod job;
+pub mod reminders;
 mod rules;
 pub mod slot;
 mod tables;
@@ -39,7 +40,7 @@ pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
 pub(crate) use rules::check;
-pub use rules::{OrderStage, Party, Whereabouts};
+pub use rules::{OrderStage, Party, PlantRecord, Whereabouts};
 pub use slot::{FreeSlots, HourlyMachine, SlotCalendar, SlotRequest, SlotSearch};
 pub use tables::FulfilmentImage;
 pub(crate) use tables::{Stored, Tables};

@@ -68,6 +68,7 @@ pub struct Order {
     /// Material.
     pub material: String,
     /// The catalogue ids of `material` when the order arrived, most specific first; none before format 16.
+    /// Entries that start with a control character say what the plants supply; keep them as they are.
     pub material_ids: Vec<String>,
     /// Outer size of the raw workpiece.
     pub size: Size,
@@ -183,6 +184,9 @@ impl Order {
 
     /// The format that it needs and a feature that needs it; `None` if every format can store it.
     pub fn required_format(&self, now: i64) -> Option<(Format, &'static str)> {
+        if self.supplies().any() {
+            return Some((Format::V18, "order.supplies"));
+        }
         let files = || self.details.iter().flat_map(|details| &details.drawings);
         if let Some(feature) = files().find_map(|file| file_of_format_18(&file.name)) {
             return Some((Format::V18, feature));

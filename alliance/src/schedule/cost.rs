@@ -23,6 +23,7 @@ impl State {
             let machine = &station.machine;
             let operation = &booking.order.route[k];
             total += price::reckon(operation, booking.order.quantity, machine).cost_fen;
+            total += self.supplies_fen_at(booking, k, &machine.plant).unwrap_or(0);
             total += station.changeover_fen(place.changeover_s);
             if let Some(before) = k.checked_sub(1).and_then(|p| booking.steps[p].place.as_ref()) {
                 total += self.trip(&before.machine, &place.machine).fen;
@@ -92,8 +93,19 @@ impl State {
         State { now: self.now.max(now), ..self.clone() }
     }
 
-    /// Price and carbon of making `order` on these machines, one an operation.
+    /// Price and carbon of making `order` on these machines, one an operation. Its supplies count as processing.
     pub fn price(&self, order: &Order, machines: &[MachineId]) -> Result<(Price, Carbon), Refusal> {
+        let (mut price, carbon) = self.price_of_work(order, machines)?;
+        price.processing_fen += self.supplies_on(order, machines.iter()).total_fen();
+        Ok((price, carbon))
+    }
+
+    /// The same without supplies.
+    pub(super) fn price_of_work(
+        &self,
+        order: &Order,
+        machines: &[MachineId],
+    ) -> Result<(Price, Carbon), Refusal> {
         let mut chain: Vec<(&Machine, &Plant)> = Vec::with_capacity(machines.len());
         for id in machines {
             let machine = &self.station(id)?.machine;

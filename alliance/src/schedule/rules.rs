@@ -49,6 +49,7 @@ impl State {
         let (status, hold_expires_at) = self.held_for(hold_s, placement.iter().map(|(_, start)| *start));
         self.bookings_given += 1;
         let id = BookingId::numbered(self.bookings_given);
+        self.promise_supplies(id, &order, placement)?;
         self.put_booking(Booking {
             status,
             promise: Promise { by: i64::MAX, price, carbon },
@@ -70,6 +71,7 @@ impl State {
     pub fn check_order(&self, order: &Order) -> Result<(), Refusal> {
         order.check_in(self.format, self.now)?;
         self.check_material_ids(order)?;
+        self.check_supplies(order)?;
         if let Some(options) = &order.options {
             self.check_members("order.options.excluded_members", &options.excluded_members)?;
             self.check_members("order.options.allowed_members", &options.allowed_members)?;
@@ -547,7 +549,14 @@ impl State {
     pub fn as_placed(&self, booking: &Booking) -> Option<(Price, Carbon)> {
         let machines: Option<Vec<MachineId>> =
             booking.steps.iter().map(|s| s.place.as_ref().map(|p| p.machine.clone())).collect();
-        self.price(&booking.order, &machines?).ok()
+        let (mut price, carbon) = self.price_of_work(&booking.order, machines.as_ref()?).ok()?;
+        if booking.order.supplies().any() {
+            for (k, machine) in machines?.iter().enumerate() {
+                let plant = &self.station(machine).ok()?.machine.plant;
+                price.processing_fen += self.supplies_fen_at(booking, k, plant).unwrap_or(0);
+            }
+        }
+        Some((price, carbon))
     }
 
     /// The first planned operation that starts before its release or before its part can be there.

@@ -147,6 +147,8 @@ impl State {
             unless_empty(self.dossiers.image()).map(Extension::Dossiers),
             unless_empty(self.overtime.image()).map(Extension::OvertimeTables),
             unless_empty(self.risks.image()).map(Extension::RiskTables),
+            unless_empty(self.supplies.image()).map(Extension::SupplyTables),
+            unless_empty(self.reminders.image()).map(Extension::ReminderTables),
         ];
         image
             .documents
@@ -158,6 +160,7 @@ impl State {
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
         let (mut holidays, mut vat, mut slots, mut dossiers, mut overtime, mut risks) = Default::default();
+        let (mut supplies, mut reminders) = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
@@ -166,6 +169,8 @@ impl State {
                 Extension::Dossiers(tables) => dossiers = tables.clone(),
                 Extension::OvertimeTables(tables) => overtime = tables.clone(),
                 Extension::RiskTables(tables) => risks = tables.clone(),
+                Extension::SupplyTables(tables) => supplies = tables.clone(),
+                Extension::ReminderTables(tables) => reminders = tables.clone(),
                 _ => {}
             }
         }
@@ -194,6 +199,8 @@ impl State {
             dossiers: fulfilment::Dossiers::load(&mut dossiers),
             overtime: crate::overtime::Tables::load(&mut overtime),
             risks: learning::risks::Tables::load(&mut risks),
+            supplies: crate::supplies::Tables::load(&mut supplies),
+            reminders: fulfilment::reminders::Tables::load(&mut reminders),
             parts: parts::Tables::load(&mut image.parts),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),

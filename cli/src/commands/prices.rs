@@ -129,7 +129,8 @@ async fn change(
         let catalogue = client.get_catalogue(Default::default()).await?.catalogue.unwrap_or_default();
         match target.kind {
             Kind::Material => edit(&mut list.materials, &catalogue.materials, target, values)?,
-            _ => edit(&mut list.outside_steps, &catalogue.outside_steps, target, values)?,
+            // The names of one catalogue step can have different prices.
+            _ => edit(&mut list.outside_steps, &[], target, values)?,
         }
     }
     let response = if list == before {
@@ -159,10 +160,12 @@ fn edit(
         return Err(Failure::Usage("name the material or outside step, as in 'material 40Cr'".to_owned()));
     };
     let wanted = key(name);
-    let entry = entries.iter().find(|entry| entry.aliases.iter().any(|alias| key(alias) == wanted));
-    let found = rates.iter().position(|rate| {
-        key(&rate.name) == wanted || key(&rate.id) == wanted || entry.is_some_and(|entry| entry.id == rate.id)
-    });
+    let entry = entries
+        .iter()
+        .find(|entry| entry.aliases.iter().chain([&entry.id]).any(|alias| key(alias) == wanted));
+    let found = rates
+        .iter()
+        .position(|rate| key(&rate.name) == wanted || entry.is_some_and(|entry| entry.id == rate.id));
     match (found, values) {
         (Some(at), Some(values)) => rates[at] = values.apply(Some(rates[at].clone()), None)?,
         (None, Some(values)) => rates.push(values.apply(None, Some(name))?),

@@ -8,7 +8,7 @@ use super::{overtime, repair};
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::fulfilment::{Act, Action, Fulfil};
 use millpool_alliance::{BookingId, Caller, Command, Entry, Order, Refusal, State};
-use millpool_messages::{List, msg};
+use millpool_messages::{List, Message, msg};
 use std::collections::BTreeSet;
 
 /// The state after a command.
@@ -59,12 +59,8 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, quoted: &Quoted) -> V
     if state.policy().fulfilment.is_none() {
         return Vec::new();
     }
-    let scope = msg!(
-        "note-scope",
-        "The price covers setup, machining and transport between plants. It excludes material, its delivery, outside steps and \
-         the delivery of the parts. The date is when the parts are ready to leave."
-    );
-    let mut notes = vec![Note::new("SCOPE", scope)];
+    let mut notes = vec![Note::new("SCOPE", scope(order))];
+    notes.extend(plant_notes(state, order, quoted));
     let seats = quoted.options.iter().flat_map(|(option, _)| &option.seats);
     let mut machines = seats.filter_map(|(id, _)| state.stations().get(id)).map(|station| &station.machine);
     let reviewing = machines.clone().filter(|machine| state.review_ends(order, machine).is_some());
@@ -113,4 +109,75 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, quoted: &Quoted) -> V
         ));
     }
     notes
+}
+
+/// What a price includes.
+fn scope(order: &Order) -> Message {
+    let all: Vec<u32> = (0..order.route.len() as u32).collect();
+    let chosen = order.supplies_of(&all);
+    if !chosen.any() {
+        return msg!(
+            "note-scope",
+            "The price covers setup, machining and transport between plants. It excludes material, its delivery, outside steps and \
+             the delivery of the parts. The date is when the parts are ready to leave."
+        );
+    }
+    let material = match chosen.material {
+        true => msg!("note-scope-material", "It includes the material, so you send nothing."),
+        false => msg!("note-scope-no-material", "It excludes the material, its treatment and its delivery."),
+    };
+    let steps = match chosen.outside_steps {
+        true => msg!("note-scope-steps", "It includes the route's outside steps."),
+        false => msg!("note-scope-no-steps", "It includes no outside step."),
+    };
+    let delivery = match chosen.delivery {
+        true => msg!("note-scope-delivery", "It includes the delivery of the parts."),
+        false => msg!("note-scope-no-delivery", "It excludes the delivery of the parts."),
+    };
+    msg!(
+        "note-scope-supplies",
+        "The price covers setup, machining and transport between plants. {material} {steps} {delivery} The date is when the parts are ready to leave.",
+        material,
+        steps,
+        delivery
+    )
+}
+
+/// The notes on a quote's plants: incomplete sites, and the areas that they deliver to.
+#[doc(hidden)]
+pub fn plant_notes(state: &State, order: &Order, quoted: &Quoted) -> Vec<Note> {
+    let (mut incomplete, mut areas) = (BTreeSet::new(), BTreeSet::new());
+    let seats = quoted.options.iter().flat_map(|(option, _)| option.seats.iter().zip(1..));
+    for ((machine, _), number) in seats.filter(|_| state.policy().fulfilment.is_some()) {
+        let Some(plant) = state.stations().get(machine).map(|station| &station.machine.plant) else {
+            continue;
+        };
+        if !state.missing_of_site(plant).is_empty() {
+            incomplete.insert(state.plant_name(plant));
+        }
+        let delivers = order.supplies().delivery && number % order.route.len() == 0;
+        let rate = state.price_list(plant).and_then(|list| list.delivery.as_ref());
+        areas.extend(
+            rate.filter(|rate| delivers && !rate.name.is_empty())
+                .map(|rate| (state.plant_name(plant), &rate.name)),
+        );
+    }
+    let incomplete = (!incomplete.is_empty()).then(|| {
+        let text = msg!(
+            "note-plant-incomplete",
+            "The address, contact or position of {plants} is missing. Ask the plant before you send or collect anything.",
+            plants = List::new(&incomplete, ", ")
+        );
+        Note::new("PLANT_INCOMPLETE", text)
+    });
+    let areas = areas.into_iter().map(|(plant, area)| {
+        let text = msg!(
+            "note-delivery-area",
+            "The delivery price of {plant} is for {area}. It may ask for more to deliver elsewhere.",
+            plant,
+            area
+        );
+        Note::new("DELIVERY_AREA", text)
+    });
+    incomplete.into_iter().chain(areas).collect()
 }

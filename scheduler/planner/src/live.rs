@@ -97,8 +97,8 @@ impl Live {
     fn after_apply(&mut self, entry: &Entry, outcome: &Outcome) {
         match &entry.command {
             Command::PutCatalogue { .. } | Command::RaiseFormat { .. } => self.pool = None,
-            Command::PutPlant { .. } | Command::PutMachine { .. } => self.pool = None,
-            command if command.puts_policy() => self.pool = None,
+            Command::PutMachine { .. } => self.pool = None,
+            command if command.puts_policy() || command.puts_plant() => self.pool = None,
             Command::Fulfil(command) if matches!(**command, Fulfil::PutCompany(_)) => self.pool = None,
             command
                 if command.own_edit().is_some()

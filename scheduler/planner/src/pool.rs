@@ -11,6 +11,7 @@ mod overtime;
 mod own;
 #[cfg(test)]
 mod own_work_tests;
+mod supplies;
 
 pub(crate) use jobs::new_work_from;
 pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};

@@ -211,9 +211,10 @@ pub fn amendment(
     state.check_order(&order)?;
     // The same material stays what it was when it was booked, whatever the catalogue says by now.
     let order = match &whole.first.order {
-        old if old.material == order.material => {
-            Arc::new(Order { material_ids: old.material_ids.clone(), ..Order::clone(&order) })
-        }
+        old if old.material == order.material => Arc::new(Order {
+            material_ids: order.supplies().in_ids(&old.material_ids),
+            ..Order::clone(&order)
+        }),
         _ => order,
     };
     let change = |keeps_lots| Change::Amend {

@@ -14,11 +14,13 @@ use millpool_alliance::overtime::{Call, Claim, Period};
 use millpool_alliance::own::{Edit, Held, OwnChange, OwnPlan};
 use millpool_alliance::price::{Carbon, Price, Trip};
 use millpool_alliance::registry::{Machine, Plant, Policy};
+use millpool_alliance::supplies::PricedSupplies;
 use millpool_alliance::table::Table;
 use millpool_alliance::{
     Booking, BookingId, Command, Entry, Format, MachineId, Move, Obstacle, Operation, Order, Outcome, Place,
     PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
 };
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A reference to the state that offers only the queries of planning.
@@ -55,7 +57,7 @@ impl<'a> View<'a> {
         fn policy() -> &'a Policy;
         fn plants() -> &'a Table<PlantId, Arc<Plant>>;
         fn plant_name(plant: &PlantId) -> String;
-        fn all_are_active() -> bool;
+        fn all_plants_take_work() -> bool;
         fn plant_takes_new_work(plant: &PlantId) -> bool;
         fn stations() -> &'a Table<MachineId, Arc<Station>>;
         fn first_start(station: &Station) -> i64;
@@ -118,6 +120,11 @@ impl<'a> View<'a> {
         fn committed_plant(lot: BookingId, operation: u32) -> Option<&'a PlantId>;
         fn review_ends(order: &Order, machine: &Machine) -> Option<i64>;
         fn material_arrives(order: &Order, from: i64) -> i64;
+        fn listed_supplies(order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies>;
+        fn supplies_fen_at(lot: &Booking, k: usize, plant: &PlantId) -> Option<i64>;
+        fn unsupplied(order: &Order, k: usize, plants: BTreeSet<&PlantId>) -> Refusal;
+        fn supplied_from(order: &Order, plant: &PlantId, from: i64) -> i64;
+        fn lot_supplied_from(lot: &Booking, plant: &PlantId, from: i64) -> i64;
         fn stand_in_excess_fen(lot: &Booking, moves: &[Move]) -> i64;
     }
 

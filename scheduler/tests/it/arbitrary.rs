@@ -106,7 +106,12 @@ fn any_order(r: &mut Rng) -> Order {
         reference: any_text(r),
         quantity: any_u32(r).into(),
         material: any_text(r),
-        material_ids: any_set(r).into_iter().collect(),
+        material_ids: millpool_alliance::supplies::Supplies {
+            material: r.chance(20),
+            outside_steps: r.chance(20),
+            delivery: r.chance(20),
+        }
+        .in_ids(&any_set(r).into_iter().collect::<Vec<_>>()),
         size: any_size(r),
         mass_g: r.next(),
         route: (0..r.within(0, 4))

@@ -58,7 +58,13 @@ impl State {
         if !order.material_ids.is_empty() {
             self.require_format(Format::V16, "order.material_ids")?;
         }
-        within("order.material_ids (count)", order.material_ids.len() as i64, 0, LINEAGE_MAX as i64)
+        let markers = order.supplies().in_ids(&[]).len();
+        within(
+            "order.material_ids (count)",
+            (order.material_ids.len() - markers) as i64,
+            0,
+            LINEAGE_MAX as i64,
+        )
     }
 
     /// Checks the class of a machine that is being registered, and fills in its material ids.
@@ -101,6 +107,7 @@ impl State {
         let catalogue = Arc::new(Catalogue { revision: self.revision, ..catalogue.clone() });
         self.catalogue = Some(catalogue.clone());
         self.resolve_materials();
+        self.resolve_price_lists();
         self.check_work_stays_eligible()?;
         Ok(Reply::Catalogue(catalogue))
     }

@@ -75,6 +75,7 @@ impl State {
         let has_new_channel = self.merge_channels(&old, &mut company.channels)?;
         company.revision = self.revision;
         self.fulfilment.companies.put(account.clone(), Arc::new(company));
+        self.publish_drafts();
         if has_new_channel {
             self.alert(&account, &msg!("event-channel-test", "Notifications are set up"), |_| ());
         }
@@ -87,7 +88,7 @@ impl State {
     }
 
     /// Checks a site, and moves its plant to a new position.
-    fn put_site(
+    pub(super) fn put_site(
         &mut self,
         caller: &Caller,
         account: &Account,

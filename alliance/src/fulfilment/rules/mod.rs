@@ -9,11 +9,14 @@ mod companies;
 mod counters;
 mod fair;
 mod frozen;
+mod inbox;
 mod invariants;
 mod jobs;
 mod membership;
 mod pay;
 mod placement;
+mod plant_form;
+mod plant_record;
 mod quality;
 mod rates;
 mod reconcile;
@@ -31,6 +34,7 @@ pub use access::Party;
 pub use fair::OrderStage;
 pub(crate) use invariants::check;
 
+pub use plant_record::PlantRecord;
 pub use transfers::Whereabouts;
 
 use crate::base::format::Format;
@@ -90,6 +94,7 @@ impl State {
         self.fulfilment.touched.insert(t.booking);
         if t != *old {
             self.alert_parties(&old, &t);
+            self.note_messages(&old, &t);
             self.fulfilment.put(Arc::new(t));
         }
         Some(result)

@@ -72,7 +72,9 @@ impl State {
             jobs.max_by_key(|job| job.id).is_some_and(|job| job.bars_plant) && !lot.disturbances.is_empty();
         let is_there = || self.plant_of_step(&lot.steps[operation as usize]) == Some(plant);
         let may_get = self.may_get_more(lot, plant) && self.status_admits(lot.id, operation, plant);
-        self.choice_admits(&lot.order, plant) && (may_get && !has_declined || is_there())
+        self.choice_admits(&lot.order, plant)
+            && self.supplies_fen_at(lot, operation as usize, plant).is_some()
+            && (may_get && !has_declined || is_there())
     }
 
     /// Whether a plant has a job of this booking, or else is neither excluded by the buyer's settings nor has declined one.
@@ -116,11 +118,11 @@ impl State {
                 !self.companies().is_empty() && !self.ask_has_plant_times(order, &machine.plant)
             })?;
         let pay_fen = || {
-            order
+            let work = order
                 .route
                 .iter()
-                .map(|operation| price::reckon(operation, order.quantity, machine).cost_fen)
-                .sum()
+                .map(|operation| price::reckon(operation, order.quantity, machine).cost_fen);
+            work.sum::<i64>() + self.supplies_on(order, order.route.iter().map(|_| &machine.id)).total_fen()
         };
         self.reviews(&machine.plant, pay_fen, || true)
             .then(|| self.working_after(Some(&machine.plant), self.now, rules.review_s))
@@ -142,6 +144,14 @@ impl State {
         )
     }
 
+    /// An operation's price at a machine's present rates, with its supplies.
+    pub(super) fn operation_fen(&self, lot: &Booking, k: u32, machine: &Machine) -> i64 {
+        let priced = price::reckon(&lot.order.route[k as usize], lot.order.quantity, machine);
+        priced.processing_fen
+            + priced.setup_fen
+            + self.supplies_fen_at(lot, k as usize, &machine.plant).unwrap_or(0)
+    }
+
     /// By how much a lot would exceed its price limit with these moves, fen. The limit is the promise, plus the policy's share of
     /// the work that moves, plus what the operator covers.
     pub fn stand_in_excess_fen(&self, lot: &Booking, moves: &[Move]) -> i64 {
@@ -150,7 +160,7 @@ impl State {
         };
         let (mut old_fen, mut new_fen, mut moved_fen) = (0, 0, 0);
         let mut previous: Option<(&MachineId, bool)> = None;
-        for (operation, k) in lot.order.route.iter().zip(0..) {
+        for k in 0..lot.order.route.len() as u32 {
             let Some((work, rates)) =
                 self.work(lot.id, k).and_then(|work| Some((work, work.rates.as_ref()?)))
             else {
@@ -163,15 +173,14 @@ impl State {
             let other = self.stations().get(to).filter(|station| {
                 *to != rates.owner.machine && self.agreed_rates(lot.id, k, rates, &station.machine).is_none()
             });
-            let priced = other.map(|station| price::reckon(operation, lot.order.quantity, &station.machine));
+            let priced = other.map(|station| self.operation_fen(lot, k, &station.machine));
             old_fen += work.machining.quoted_fen + work.trip.quoted_fen;
             moved_fen += other.map_or(0, |_| work.machining.quoted_fen);
             let limit_fen = self.owner_of(to).filter(|_| self.is_fair(lot.id)).and_then(|owner| {
                 let is_own = owner.member == rates.owner.member && self.has_given_up(lot, &owner.member);
                 self.pay_limit_fen(lot.id, k, &owner.member).or(is_own.then_some(work.machining.quoted_fen))
             });
-            let own_fen =
-                priced.map_or(work.machining.quoted_fen, |priced| priced.processing_fen + priced.setup_fen);
+            let own_fen = priced.unwrap_or(work.machining.quoted_fen);
             new_fen += own_fen.min(limit_fen.unwrap_or(i64::MAX));
             new_fen += match previous.replace((to, other.is_some())) {
                 Some((from, has_moved)) if has_moved || other.is_some() => self.trip(from, to).fen,

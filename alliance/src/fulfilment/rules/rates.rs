@@ -29,8 +29,7 @@ impl State {
     fn reprice_job(&mut self, t: &mut Traveller, id: BookingId, k: u32, machine: &Machine) -> Option<()> {
         let j = t.job_index(id, k).filter(|j| t.jobs[*j].stage < JobStage::Accepted)?;
         let (lot, old_fen) = (self.bookings().get(&id)?, self.work(id, k)?.machining.quoted_fen);
-        let priced = price::reckon(&lot.order.route[k as usize], lot.order.quantity, machine);
-        let own_fen = priced.processing_fen + priced.setup_fen;
+        let own_fen = self.operation_fen(lot, k, machine);
         let limit_fen = self.pay_limit_fen(id, k, &t.jobs[j].member).unwrap_or(i64::MAX);
         let quoted_fen = own_fen.min(old_fen + (-self.price_gap_fen(lot)?).max(0)).min(limit_fen);
         if quoted_fen < own_fen / 2 {

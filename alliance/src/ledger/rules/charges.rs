@@ -17,7 +17,9 @@ use millpool_messages::msg;
 use std::sync::Arc;
 
 fn machining_item(lot: &Booking, operation: usize, rates: &Rates) -> Item {
-    Item { five_axis: rates.five_axis, ..item_of(Kind::Machining, lot, operation, Some(&rates.owner)) }
+    // A line with supplies says nothing about the cost of a five-axis hour.
+    let five_axis = rates.five_axis && !lot.order.supplies_of(&[operation as u32]).any();
+    Item { five_axis, ..item_of(Kind::Machining, lot, operation, Some(&rates.owner)) }
 }
 
 /// A lot's share of the promise. A remake earns what the short delivery left unpaid.
@@ -221,10 +223,13 @@ impl State {
                     ))
                 });
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
-                let own_fen = quoted.processing_fen + quoted.setup_fen;
+                let (time_fen, supplies_fen) =
+                    (quoted.processing_fen + quoted.setup_fen, self.agreed_supplies(lot, k).total_fen());
+                let own_fen = time_fen + supplies_fen;
                 let most_fen =
                     self.ask_pay_limit_fen(lot.id, k as u32, &owner.member).filter(|fen| *fen < own_fen);
-                let limited = |rate| most_fen.map_or(rate, |fen| share(rate, fen, own_fen));
+                let limited =
+                    |rate| most_fen.map_or(rate, |fen| share(rate, (fen - supplies_fen).max(0), time_fen));
                 let own = (
                     (limited(machine.setup_rate_fen_per_hour), limited(machine.rate_fen_per_hour)),
                     most_fen.unwrap_or(own_fen),
@@ -256,6 +261,7 @@ impl State {
         if !is_posted && (!has_come || self.ask_withholds_charges(lot.id)) {
             return;
         }
+        self.refund_unused_step(lot, k, &mut bill.works[k]);
         let mut work = bill.works[k].clone();
         let Some(rates) = work.rates.clone() else { return };
         let (quantity, terms) = (lot.order.quantity, pass.promise.terms);
@@ -263,11 +269,13 @@ impl State {
         work.usage = work.usage.or_else(|| self.metered(lot, k, &work, Source::Measured, 0));
         let is_new = work.usage.is_some() && work.machining.full_fen.is_none();
         let correction = pass.correction.filter(|c| (c.booking, c.operation as usize) == (lot.id, k));
+        let supplies = self.earned_supplies(lot, k, &work);
         // After scrap, the time was for fewer pieces than the lot has.
         let uncapped_fen = work.usage.map_or(0, |usage| {
             let arrived = self.worked_pieces(lot, k as u32).max(1) as u128;
             i64::try_from((rates.metered_fen(&usage) as u128 * quantity as u128).div_ceil(arrived))
                 .unwrap_or(i64::MAX)
+                .saturating_add(supplies.total_fen())
         });
         if is_new {
             work.machining.allowance_fen = bill.allowance_fen(&work.machining, budget_fen);
@@ -303,6 +311,7 @@ impl State {
             } else if is_finished && !is_new {
                 item.note = self.ask_loss_note(lot, k as u32);
             }
+            super::supplies::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
             self.repost(
                 &mut work.machining.posted,
                 item,

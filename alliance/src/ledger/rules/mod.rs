@@ -18,6 +18,7 @@ mod posting;
 mod profiles;
 mod receivables;
 mod scrap;
+mod supplies;
 mod upgrade;
 mod vat;
 

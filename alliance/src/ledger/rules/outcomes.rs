@@ -55,7 +55,9 @@ impl State {
         let (good, quantity) = (pieces_after(lot, k as usize), lot.order.quantity);
         let metered =
             work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
-        let own_fen = share(metered, quantity, self.worked_pieces(lot, k)).min(work.machining.quoted_fen);
+        let own_fen = share(metered, quantity, self.worked_pieces(lot, k))
+            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
+            .min(work.machining.quoted_fen);
         let full_fen = own_fen.max(work.machining.full_fen.unwrap_or(0));
         let [with, without] =
             [good + pieces, good].map(|pieces| lot.net_pay_fen(share(full_fen, pieces, quantity)));
@@ -177,9 +179,10 @@ impl State {
                     3600,
                 ))
             };
-            // The price less the run time of the pieces that are not in this lot.
+            let supplies = self.agreed_supplies(was, index);
+            // The price less the run time and supplies of the pieces that are not in this lot.
             let without = |pieces| {
-                let run_fen = |pieces| run_fen(pieces).unwrap_or(0);
+                let run_fen = |pieces| run_fen(pieces).unwrap_or(0) + supplies.for_pieces(pieces).total_fen();
                 (old.machining.quoted_fen - run_fen(quantity) + run_fen(quantity - pieces)).max(0)
             };
             let (own_fen, rest_fen) = (without(moved), without(quantity - moved));

@@ -53,6 +53,7 @@ impl State {
         let work = self.work(lot.id, k)?;
         let (rates, quantity) = (work.rates.as_ref()?, lot.order.quantity);
         let own_fen = share(rates.metered_fen(&work.usage?), quantity, self.worked_pieces(lot, k))
+            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
             .min(work.machining.quoted_fen);
         let [own_fen, paid_fen] = [own_fen, work.machining.full_fen?]
             .map(|fen| lot.net_pay_fen(share(fen, pieces_after(lot, k as usize), quantity)));

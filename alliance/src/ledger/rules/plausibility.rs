@@ -23,6 +23,8 @@ const ADVANCE_MAX_FEN: i64 = 10_000_000;
 const VALUE_DATE_DAYS: i64 = 180;
 /// Usual premiums for overtime, basis points. Chinese labour law pays 50, 100 and 200 % more for evenings, rest days and holidays.
 const PREMIUMS_BP: RangeInclusive<u32> = 500..=20_000;
+/// Usual prices of a material, fen per kilogram.
+const MATERIALS_FEN: RangeInclusive<i64> = 100..=200_000;
 /// The rates of VAT in China, basis points.
 const VAT_RATES_BP: [u32; 7] = [0, 100, 300, 500, 600, 900, 1300];
 
@@ -65,6 +67,37 @@ impl State {
         let (low, high) = PREMIUMS_BP.into_inner();
         let accepted = msg!("accepted-if-confirmed-premium", "{low} to {high} basis points, or this premium if you confirm it", low, high; bp);
         question("offer.overtime.premium_bp", bp, accepted)
+    }
+
+    /// Questions a list's new prices per kilogram. A price per tonne is the likely error.
+    #[doc(hidden)]
+    pub fn question_prices(
+        &self,
+        caller: &Caller,
+        prices: &crate::supplies::PlantPrices,
+    ) -> Result<(), Refusal> {
+        let Ok(new) = self.checked_prices(caller, prices) else { return Ok(()) };
+        let old = self.price_list(&prices.plant).cloned().unwrap_or_default();
+        for (section, rates, before, usual) in [
+            ("materials", &new.materials[..], &old.materials[..], MATERIALS_FEN),
+            ("outside_steps", &new.outside_steps[..], &old.outside_steps[..], 0..=i64::MAX),
+            ("delivery", new.delivery.as_slice(), old.delivery.as_slice(), 0..=i64::MAX),
+        ] {
+            for (index, rate) in rates.iter().enumerate() {
+                let (fen, old) =
+                    (rate.fen_per_kg, before.iter().find(|it| it.name == rate.name).map(|it| it.fen_per_kg));
+                let has_jumped = old.is_some_and(|old| {
+                    old.min(fen) > 0 && usual.contains(&old) && is_far(fen, old, CHANGE_FACTOR)
+                });
+                if has_jumped || !usual.contains(&fen) && old != Some(fen) {
+                    let row = if section == "delivery" { String::new() } else { format!("[{index}]") };
+                    let name = &rate.name;
+                    let accepted = msg!("accepted-if-confirmed-kilogram", "a more usual price per kilogram for {name}, or this one if you confirm it", name; fen);
+                    return question(&format!("price_list.{section}{row}.fen_per_kg"), fen, accepted);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Questions a machine's new rates. What the state machine refuses anyway is left to it.

@@ -313,6 +313,7 @@ impl State {
             let order = Arc::new(order.lot_of(lot.quantity));
             let chain: Vec<MachineId> = lot.placement.iter().map(|(machine, _)| machine.clone()).collect();
             let (price, carbon) = self.price(&order, &chain)?;
+            self.promise_supplies(id, &order, &lot.placement)?;
             let promise = Promise { by: i64::MAX, price, carbon };
             let is_split = from + layout.lots.len() > 1;
             self.put_booking(Booking { id, order, promise, is_split, ..model.clone() });

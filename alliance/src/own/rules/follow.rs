@@ -52,9 +52,7 @@ impl State {
         }
         for plan in self.own.plans.values() {
             match command {
-                _ if command.puts_policy() || matches!(command, Command::PutPlant { .. }) => {
-                    raise(&plan.member, Impact::Everything)
-                }
+                _ if command.puts_policy() || command.puts_plant() => raise(&plan.member, Impact::Everything),
                 Command::Tick if plan.rolled_at + ROLL_S <= self.now => {
                     raise(&plan.member, Impact::Everything)
                 }

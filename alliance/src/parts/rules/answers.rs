@@ -13,7 +13,7 @@ const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 
 /// Whether `order` asks for no other or more work than a plant has answered for.
 fn covers(answered: &Order, order: &Order) -> bool {
-    let stock = |order: &Order| (order.size, order.mass_g, order.wait_before_s);
+    let stock = |order: &Order| (order.size, order.mass_g, order.wait_before_s, order.supplies());
     let note = |order: &Order| order.details.as_ref().map(|details| details.note.clone());
     let duties = |order: &Order| {
         order.options.as_ref().map(|options| (options.first_article, options.handover, options.fix_plants))
@@ -56,7 +56,11 @@ impl State {
                 let accepted = msg!("accepted-own-class", "an operation for which your plant has lent a suitable machine; enter other work as an outside step");
                 Refusal::of_field(Reason::InvalidField, &format!("order.route[{k}].class_name"), operation.class.name(), accepted)
             })?;
-            (total_fen, total_s) = (total_fen + fen, total_s + work_s);
+            let supplies = self.listed_supplies(order, k, plant).ok_or_else(|| {
+                let message = msg!("enquiry-unsupplied", "the buyer wants material, outside steps or delivery included; add them to your price list, allow their days in the route, or decline");
+                Refusal::new(Reason::InvalidField, message)
+            })?;
+            (total_fen, total_s) = (total_fen + fen + supplies.total_fen(), total_s + work_s);
         }
         Ok((total_fen, total_s))
     }

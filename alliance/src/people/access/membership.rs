@@ -74,8 +74,11 @@ impl State {
         self.membership(account).is_none()
     }
 
-    /// Whether a plant's member gets new work.
+    /// Whether a plant's member gets new work, and the plant is no draft.
     pub fn plant_takes_new_work(&self, plant: &PlantId) -> bool {
+        if self.ask_is_draft(plant) {
+            return false;
+        }
         self.all_are_active()
             || self
                 .plants()

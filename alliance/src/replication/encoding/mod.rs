@@ -7,6 +7,7 @@ mod ledger;
 mod overtime;
 mod own;
 mod parts;
+mod profiles;
 mod slots;
 mod state;
 #[cfg(test)]

@@ -30,7 +30,7 @@ macro_rules! tagged {
 encode! {
     struct State { now, bookings_given, plan_revision, policy, optimisation }
     with |sink,
-        holidays, vat, slots, overtime, risks,
+        holidays, vat, slots, overtime, risks, supplies, reminders,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
         access, fulfilment, dossiers, parts, learning, documents, notifications, idempotency, own,
     | {
@@ -38,6 +38,8 @@ encode! {
         let capacity::holidays::Stored { holidays } = holidays.stored();
         let ledger::vat::Stored { rates, adjustments } = vat.stored();
         let fulfilment::slot::Stored { watched } = slots.stored();
+        let crate::supplies::Stored { lists: price_lists, lots: lot_supplies } = supplies.stored();
+        let fulfilment::reminders::Stored { drafts, unread } = reminders.stored();
         let crate::overtime::Stored { offers: overtime_offers, supplies, purchases } = overtime.stored();
         let learning::risks::Stored { pool: pool_risks, outages } = risks.stored();
         let orders::tables::Stored { bookings } = orders.stored();
@@ -65,6 +67,7 @@ encode! {
             40: calendars, 50: catalogue, 60: people, 61: buyers,
             190: holidays, 191: rates, 192: adjustments, 193: watched,
             200: overtime_offers, 201: supplies, 202: purchases, 203: pool_risks, 204: outages,
+            210: price_lists, 211: lot_supplies, 212: drafts, 213: unread,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

@@ -19,7 +19,7 @@ impl Pool {
         k: usize,
         modes: &mut Vec<Mode>,
     ) -> Result<(), Refusal> {
-        if !state.all_are_active() && !modes.is_empty() {
+        if !state.all_plants_take_work() && !modes.is_empty() {
             modes.retain(|mode| state.plant_takes_new_work(self.plant_of_mode(mode)));
             if modes.is_empty() {
                 let message = msg!(
@@ -92,16 +92,19 @@ impl Pool {
         let (traveller, order, now) = (state.traveller(lot.id), &lot.order, state.now());
         if traveller.is_none()
             && order.options.is_none()
+            && !order.supplies().any()
             && !state.has_company_settings()
-            && state.all_are_active()
+            && state.all_plants_take_work()
         {
             return;
         }
         let place = lot.steps[k].place.as_ref();
         let here =
             place.and_then(|place| self.index(&place.machine)).map(|m| &self.stations[m].machine.plant);
+        // Each plant would use material of its own.
+        let is_supplied = k == 0 && order.supplies().material;
         let material = match traveller {
-            _ if k > 0 => None,
+            _ if k > 0 || is_supplied => None,
             Some(traveller) => state.location(traveller, lot).plant,
             None => order.options.as_ref().and_then(|options| options.material_plant.clone()),
         };
@@ -128,7 +131,9 @@ impl Pool {
                 Some(_) => now,
                 None => state.review_ends(order, machine).unwrap_or(now),
             };
-            let mut earliest = self.tick_from(if k == 0 && material.is_none() {
+            let mut earliest = self.tick_from(if is_supplied {
+                state.lot_supplied_from(lot, &machine.plant, reviewed)
+            } else if k == 0 && material.is_none() {
                 state.material_arrives(order, reviewed)
             } else {
                 reviewed

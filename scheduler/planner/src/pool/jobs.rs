@@ -58,6 +58,7 @@ impl Pool {
                     return Err(no_eligible_machine(state, order, k));
                 }
                 self.restrict_new(state, order, k, &mut modes)?;
+                self.supply_new(state, order, k, &mut modes)?;
                 Ok(self.op(operation, modes, None))
             })
             .collect();
@@ -113,6 +114,7 @@ impl Pool {
         let ops: Option<Vec<solver::Op>> =
             (first..booking.steps.len()).map(|k| self.op_of_step(state, booking, k, freedom)).collect();
         let mut ops = ops?;
+        (first..).zip(&mut ops).for_each(|(k, op)| self.supply_booked(state, booking, k, &mut op.modes));
         if freedom == Freedom::Unfrozen {
             self.keep_paid(state, booking, first, &mut ops);
         }
@@ -391,7 +393,7 @@ impl Pool {
             let machine = &booking.steps[k].place.as_ref()?.machine;
             let station = &self.stations[*self.index.get(machine)?];
             let costed = price::reckon(operation, booking.order.quantity, &station.machine);
-            left -= charge(&costed);
+            left -= charge(&costed) + state.supplies_fen_at(booking, k, &station.machine.plant).unwrap_or(0);
             if let Some(Some(before)) = k.checked_sub(1).map(|p| booking.steps[p].place.as_ref()) {
                 left -= state.trip(&before.machine, machine).fen;
             }

@@ -28,6 +28,8 @@ pub(super) async fn amend(
     let (id, automatic) = (read_id(&request.booking_id)?, Automatic::of(request.order.as_ref()));
     let terms = read_terms(request.terms).map_err(|refusal| refused(&refusal))?;
     let keeps_options = request.order.as_ref().is_some_and(|order| order.options.is_none());
+    // An older client drops the supplies from both orders.
+    let keeps_supplies = request.order.as_ref().is_some_and(|order| order.supplies.is_none());
     let base = request.base_order.map(wire::read_order).transpose().map_err(|refusal| refused(&refusal))?;
     let (mut order, wanted) = (order::read(&core, request.order).map(Arc::new), terms.clone());
     let buyer =
@@ -42,7 +44,10 @@ pub(super) async fn amend(
     let propose = move |state: &State, caller: &Caller| {
         let mut order = order?;
         if let Some(current) = Whole::of(&state.lots_for(caller, &id)?).map(|whole| whole.order()) {
-            if base.is_some_and(|base| base != current) {
+            let kept =
+                |order: Order| if keeps_supplies { order.with_supplies(current.supplies()) } else { order };
+            order = Arc::new(kept(Arc::unwrap_or_clone(order)));
+            if base.is_some_and(|base| kept(base) != current) {
                 let message = msg!(
                     "amendment-outdated",
                     "the order has changed since you opened it; read it again, and repeat your change"
@@ -71,7 +76,11 @@ pub(super) async fn amend(
             .get(&whole.first.id)
             .is_some_and(|stored| stored.amended_at < whole.first.amended_at)
     {
-        promise.price = Some(price_with_overtime(&whole.promise().price, state.kept_overtime_fen(&lots)));
+        let supplies = promise.price.and_then(|price| price.supplies);
+        promise.price = Some(v1::Price {
+            supplies,
+            ..price_with_overtime(&whole.promise().price, state.kept_overtime_fen(&lots))
+        });
     }
     Ok(v1::AmendBookingResponse {
         header: Some(core.header(revision)),
@@ -98,6 +107,11 @@ fn keep_options(current: &Order, amended: &mut Order, keeps_all: bool) {
         amended.options.as_mut().filter(|options| options.first_article && approval_s(current) > 0)
     {
         Arc::make_mut(options).first_article_s = approval_s(current);
+    }
+    if amended.supplies().delivery {
+        Arc::make_mut(amended.options.get_or_insert_default())
+            .handover
+            .get_or_insert(millpool_alliance::fulfilment::Handover::Deliver);
     }
     // Whose times they are is not the client's to change.
     if amended.booked_answer() != current.booked_answer() {

@@ -55,7 +55,7 @@ pub(super) async fn put_plant(
 }
 
 /// Shifts are lent by the plant's clock. In another time zone they would be shown at other hours than those that are lent.
-fn keeps_its_shifts(state: &State, caller: &Caller, plant: &Plant) -> Result<(), Refusal> {
+pub(super) fn keeps_its_shifts(state: &State, caller: &Caller, plant: &Plant) -> Result<(), Refusal> {
     // Whose it is not is told nothing of it.
     let was = state.plants().get(&plant.id).filter(|_| sees_plant(state, caller, &plant.id));
     let was = was.map(|was| &was.time_zone);

@@ -59,6 +59,12 @@ pub(super) fn resolve_order(state: &State, order: &mut v1::Order) -> Result<(), 
         (operation.class, operation.class_name) = (registry::class(class).into(), wire::class_name(class));
     }
     order.material_ids = state.material_ids(&order.material);
+    if order.supplies.is_some_and(|supplies| supplies.delivery) {
+        let options = order.options.get_or_insert_default();
+        if options.handover == 0 {
+            options.set_handover(v1::Handover::Deliver);
+        }
+    }
     // Round stock could be ordered before its shape was stored.
     if let Some(details) = order.details.as_mut().filter(|_| state.format() < millpool_alliance::Format::V17)
     {

@@ -154,6 +154,17 @@ impl<'a> View<'a> {
             material: enquiry.order.material.clone(),
             quantity: narrow(enquiry.order.quantity),
             answers: self.answers() as u32,
+            buyer_name: if is_buyer {
+                String::new()
+            } else {
+                self.state.company_name(&Account::Buyer(enquiry.buyer.clone()))
+            },
+            title: {
+                let order = self.order(&enquiry.order);
+                let files =
+                    order.details.into_iter().flat_map(|details| details.drawings).map(|file| file.name);
+                [order.reference].into_iter().chain(files).find(|name| !name.is_empty()).unwrap_or_default()
+            },
         })
     }
 }

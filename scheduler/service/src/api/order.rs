@@ -131,8 +131,38 @@ fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static st
             let request = v1::PutBillingProfileRequest::decode(&message.encode_to_vec()[..]).ok()?;
             request.profile?.vat_bp.map(|_| "a member's VAT rate")
         }
-        _ => None,
+        path::PriceBasket
+        | path::SaveQuotation
+        | path::DeleteQuotation
+        | path::RepriceQuotation
+        | path::BookQuotation => Some("a basket or a quotation"),
+        path::SavePlant => Some("the plant form"),
+        path::PutPriceList => Some("a price list"),
+        path::MarkMessagesRead => Some("unread messages"),
+        _ => {
+            let has_supplies =
+                |order: &v1::Order| order.supplies.is_some_and(|it| it != v1::Supplies::default());
+            orders_in(rpc, message)?.iter().any(has_supplies).then_some("order.supplies")
+        }
     }
+}
+
+/// The orders in a request that a released leader knows.
+fn orders_in(rpc: &str, message: &impl Message) -> Option<Vec<v1::Order>> {
+    fn typed<T: Message + Default>(message: &impl Message) -> Option<T> {
+        T::decode(&message.encode_to_vec()[..]).ok()
+    }
+    Some(match rpc {
+        path::Quote => vec![typed::<v1::QuoteRequest>(message)?.order?],
+        path::Book => vec![typed::<v1::BookRequest>(message)?.order?],
+        path::AmendBooking => vec![typed::<v1::AmendBookingRequest>(message)?.order?],
+        path::OpenEnquiry => vec![typed::<v1::OpenEnquiryRequest>(message)?.order?],
+        path::PutPart => vec![typed::<v1::PutPartRequest>(message)?.order?],
+        path::PlanOrderList => {
+            typed::<v1::PlanOrderListRequest>(message)?.orders.into_iter().flat_map(|row| row.order).collect()
+        }
+        _ => return None,
+    })
 }
 
 /// Notes on the wire.

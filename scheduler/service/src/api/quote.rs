@@ -213,6 +213,13 @@ pub(super) fn options(
         let purchase = purchase_of(purchases, c);
         let forecast = purchase.map_or_else(|| c.forecast(state, order), |it| it.forecast.clone());
         let claims = purchase.map_or(&[][..], |it| &it.claims);
+        let lots = c.seats.chunks(operations).enumerate().map(|(index, seats)| {
+            let lot = order.lot_of(c.sub_lots.get(index).copied().unwrap_or(order.quantity));
+            state.supplies_on(&lot, seats.iter().map(|(machine, _)| machine))
+        });
+        let supplies = order.supplies().any().then(|| wire::supply_amounts(lots));
+        let mut stations = c.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
+        let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
         v1::Option {
             best_for: c.best_for.iter().map(|o| wire::objective(*o).into()).collect(),
             assignments: c
@@ -233,9 +240,12 @@ pub(super) fn options(
                 .collect(),
             completes_at_s: c.completes_at,
             promised_by_s: *promised_by_s,
-            price: Some(wire::price_with_overtime(&c.price, purchase.map_or(0, |it| it.premium_fen))),
+            price: Some(v1::Price {
+                supplies,
+                ..wire::price_with_overtime(&c.price, purchase.map_or(0, |it| it.premium_fen))
+            }),
             overtime: claims.iter().map(|claim| claim.wire()).collect(),
-            carbon: Some(wire::carbon(&c.carbon)),
+            carbon: Some(v1::Carbon { is_estimated, ..wire::carbon(&c.carbon) }),
             valid_until_s: c
                 .seats
                 .iter()

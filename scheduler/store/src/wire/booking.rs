@@ -7,6 +7,7 @@ use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
 use millpool_alliance::overtime::Payer;
 use millpool_alliance::price::{Carbon, Price};
+use millpool_alliance::supplies::PricedSupplies;
 use millpool_alliance::{
     Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, Place, Progress, Promise, Refusal, State,
     Status, Step,
@@ -17,8 +18,8 @@ pub use super::order::{drawing, order, read_order};
 
 structs! {
     Terms => v1::Terms { objective, promised_by: promised_by_s as optional, price_max_fen as optional }
-    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen, overtime_fen }
-    Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g }
+    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen, overtime_fen, supplies }
+    Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g, is_estimated }
     Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
     Disturbance => v1::Disturbance {
         kind, at: at_s, machine: machine_id as unchecked, operation, reason, typed_reason as tolerant,
@@ -155,10 +156,32 @@ pub fn price_with_overtime(base: &Price, overtime_fen: i64) -> v1::Price {
     }
 }
 
-/// A promise with the premium that the buyer has accepted, which goes with the first lot.
-fn full_promise(state: &State, lot: &Booking, base: &Promise) -> v1::Promise {
+/// The sum of some supplies.
+#[doc(hidden)]
+pub fn supply_amounts(each: impl Iterator<Item = PricedSupplies>) -> v1::SupplyAmounts {
+    let sum: PricedSupplies = each.sum();
+    v1::SupplyAmounts {
+        material_fen: sum.material_fen,
+        outside_steps_fen: sum.outside_steps_fen(),
+        delivery_fen: sum.delivery_fen,
+    }
+}
+
+/// The promise of a lot and `others` with their supplies, and with the accepted premium, which goes with the first lot.
+fn full_promise(
+    state: &State,
+    lot: &Booking,
+    others: &[std::sync::Arc<Booking>],
+    base: &Promise,
+) -> v1::Promise {
     let overtime_fen = if lot.id.lot() == 0 { state.agreed_overtime_fen(lot.id) } else { 0 };
-    v1::Promise { price: Some(price_with_overtime(&base.price, overtime_fen)), ..promise(base) }
+    let lots = others.iter().filter(|other| !other.is_remake).map(|other| &**other).chain([lot]);
+    let supplies =
+        lot.order.supplies().any().then(|| supply_amounts(lots.map(|lot| state.promised_supplies(lot))));
+    v1::Promise {
+        price: Some(v1::Price { supplies, ..price_with_overtime(&base.price, overtime_fen) }),
+        ..promise(base)
+    }
 }
 
 /// A booking with all of its lots, as the change that is reported left it.
@@ -185,6 +208,7 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
         promise: Some(full_promise(
             state,
             whole.first,
+            &whole.lots[1..],
             &Promise { by: state.promised_by(whole), ..whole.promise() },
         )),
         completes_at_s: whole.completes_at().unwrap_or(0),
@@ -218,7 +242,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         order: Some(order(&b.order)),
         status: status(b.status).into(),
         assignments: (0..b.steps.len()).filter_map(|k| lot_assignment(state, b, k)).collect(),
-        promise: Some(full_promise(state, b, &b.promise)),
+        promise: Some(full_promise(state, b, &[], &b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
         disturbances: disturbances(state, b),

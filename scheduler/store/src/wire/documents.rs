@@ -10,8 +10,11 @@ use millpool_messages::msg;
 use millpool_proto::state::v1::document::Extension as Carried;
 use millpool_proto::state::v1::{self as pb, document::Kind};
 
-const KINDS: [(DocumentKind, Kind); 2] =
-    [(DocumentKind::ImportMapping, Kind::ImportMapping), (DocumentKind::OrderList, Kind::OrderList)];
+const KINDS: [(DocumentKind, Kind); 3] = [
+    (DocumentKind::ImportMapping, Kind::ImportMapping),
+    (DocumentKind::OrderList, Kind::OrderList),
+    (DocumentKind::Quotation, Kind::Quotation),
+];
 
 map!(Document => pb::Document, |own| write(own), |wire| read(wire));
 
@@ -20,6 +23,7 @@ oneof! {
         OwnEdit, OwnTables, FairAct, PolicyChange, Dossiers,
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
+        PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables,
     }
 }
 

@@ -32,6 +32,7 @@ mod own_dispatch;
 mod parts;
 pub mod people;
 pub mod planning;
+mod profiles;
 pub mod registry;
 pub mod remote;
 mod slots;

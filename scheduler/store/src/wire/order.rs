@@ -7,13 +7,15 @@ use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::fulfilment::OrderOptions;
 use millpool_alliance::nc_program::NcProgram;
 use millpool_alliance::program::Sha256;
+use millpool_alliance::supplies::Supplies;
 use millpool_alliance::{Operation, Order, Refusal};
 use millpool_proto::v1::{self, PauseRule};
 use std::sync::Arc;
 
 structs! {
     Order => v1::Order {
-        reference, quantity as unsigned, material, material_ids, route as route, size as present("order.size"),
+        reference, quantity as unsigned, material, material_ids: material_ids & supplies as supplies,
+        route as route, size as present("order.size"),
         mass_g, release: release_s, due: due_s, deadline: deadline_s as optional, budget_fen as optional,
         excluded_plants, machines_max, wait_before_s as unsigned, outside_step_before, details as details,
         options as options,
@@ -45,6 +47,11 @@ map! {
     mod options, Option<Arc<OrderOptions>> => Option<v1::OrderOptions>,
     |own| own.wire(),
     |wire| Mapped::read(wire.filter(|options| *options != v1::OrderOptions::default()))
+}
+map! {
+    mod supplies, Vec<String> => (Vec<String>, Option<v1::Supplies>),
+    |own| (Supplies::default().in_ids(own), Some(Supplies::of_ids(own)).filter(|chosen| chosen.any()).wire()),
+    |(ids, chosen)| Ok(<Supplies as Mapped<v1::Supplies>>::read(chosen.unwrap_or_default())?.in_ids(&ids))
 }
 map! {
     mod route, Vec<Operation> => Vec<v1::Operation>,

@@ -8,6 +8,7 @@ mod month_end;
 mod overtime;
 mod parts;
 mod slots;
+mod supplies;
 mod trust;
 mod vat;
 

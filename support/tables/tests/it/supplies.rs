@@ -18,7 +18,7 @@ fn review(title: &str, value: &str, is_mapped: bool) -> Review<Vec<TableOrder>> 
 }
 
 fn line(value: &str) -> TableOrder {
-    review("供料方式", value, true).content.unwrap().remove(0)
+    review("供料方式", value, true).content.expect("an order").remove(0)
 }
 
 #[test]

@@ -27,7 +27,11 @@ impl State {
         let is_held = |leg: &Transfer| {
             leg.lot == job.lot && leg.sent_at == 0 && leg.from.plant.as_ref() == Some(&job.plant)
         };
-        dossier.mark(job.id, MarkKind::Interrupted).is_some() && t.transfers.iter().any(is_held)
+        // A plant returns no blanks of its own, so it has until it acknowledges the end.
+        let is_supplied = self.bookings().get(&job.lot).is_some_and(|lot| lot.order.supplies().material);
+        dossier.mark(job.id, MarkKind::Interrupted).is_some_and(|mark| {
+            t.transfers.iter().any(is_held) || is_supplied && mark.other == 0 && job.acknowledge_by != 0
+        })
     }
 
     pub(super) fn claim_pieces(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
@@ -45,13 +49,18 @@ impl State {
     }
 
     /// Charges the buyer the operation's price for the pieces that count as finished.
-    pub(super) fn settle_claim(&mut self, t: &Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
+    pub(super) fn settle_claim(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
         let Job { id, lot, ref member, .. } = t.jobs[j];
         let lot = self.booking(&lot)?.clone();
         let k = self.record_of(lot.id).mark(id, MarkKind::Interrupted).map_or(0, |mark| mark.other);
-
+        let unused = self.agreed_supplies(&lot, k as usize);
         let fen = self.pay_limit_fen(lot.id, k, member).unwrap_or(0).min(lot.promise.price.total_fen());
+        let fen = fen - unused.step_after_fen - unused.delivery_fen;
         self.charge_claim(&lot, (k, member.clone()), pieces, share(fen, pieces.into(), lot.order.quantity));
+        if k == 0 && pieces > 0 && lot.order.supplies().material {
+            let leg = Transfer::new(0, lot.id, Cargo::Return, self.first_stop(t, &lot), buyer_stop(t));
+            self.add_loose_transfer(t, Transfer { pieces, arranged_by: Arranger::Receiver, ..leg });
+        }
         self.record_mut(lot.id).clear_mark(id, MarkKind::Interrupted);
         self.close_disagreement(t, id, pieces, None);
         Ok(())

@@ -41,6 +41,12 @@ impl State {
                 is_final: false,
             });
         };
+        if lot.order.supplies().material
+            && (!lot.steps[0].is_planned() || t.last_sent(lot.id).is_some())
+            && let Some(job) = t.job_of(lot.id, 0)
+        {
+            add(MovementKind::Received, &self.first_stop(t, lot), lot.order.quantity, job.id, 0);
+        }
         let is_final = |id| dossier.movements.iter().any(|line| line.is_final && line.subject == id);
         for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id))
         {

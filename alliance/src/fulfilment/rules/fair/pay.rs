@@ -275,6 +275,12 @@ impl State {
             && self.traveller(lot.id).is_some_and(has_left)
     }
 
+    /// Whether a lot's pieces have left for the outside step after an operation.
+    pub(crate) fn has_left_for_step(&self, lot: BookingId, operation: u32) -> bool {
+        self.traveller(lot)
+            .is_some_and(|t| t.route(lot).any(|leg| leg.operation() > operation && leg.sent_at != 0))
+    }
+
     /// Whether the buyer pays no fee for freeing its time now; None under the frozen rules.
     pub(crate) fn waives_fee(&self, id: BookingId) -> Option<bool> {
         let t = self.traveller(id).filter(|_| self.is_fair(id))?;

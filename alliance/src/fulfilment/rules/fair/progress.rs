@@ -183,6 +183,7 @@ impl State {
             leg.imply_receipt(now);
         }
         self.close_account(t, id, spare);
+        self.reorder_material(was);
         self.set_back(was, party.clone(), 0);
         let seconds = was.steps.iter().filter_map(Step::started_at).min().map_or(0, |since| now - since);
         let gone: Vec<u32> =

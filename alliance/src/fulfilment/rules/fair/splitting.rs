@@ -28,6 +28,7 @@ impl State {
         let (kept, mut rest) = divide(self.booking(&was.id)?, k, moved);
         rest.id = id;
         self.record(&mut rest, k, &cause);
+        self.split_supplies(was.id, id);
         self.put_booking(kept);
         self.put_booking(rest);
         self.split_bill(was, id, k)?;

@@ -216,7 +216,8 @@ impl State {
                             && dossier.open_disagreement(job.id).is_none()
                     }
                     Action::ReportMaterialMissing => {
-                        self.missing_from(t, lot, job).is_some_and(|at| at <= self.now)
+                        !lot.order.supplies_of(&job.operations).material
+                            && self.missing_from(t, lot, job).is_some_and(|at| at <= self.now)
                     }
                     _ => return None,
                 };

@@ -83,7 +83,15 @@ impl State {
     /// What each stop holds in a stage, with what is on its way there.
     pub(super) fn stock(&self, t: &Traveller, lot: &Booking, k: u32) -> Vec<Holding> {
         let mut stock: Vec<Holding> = self.origin(t, lot, k).into_iter().collect();
-        for leg in t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, k) && leg.sent_at != 0) {
+        // A company that no longer supplies the material keeps its blanks.
+        let supplier = stock
+            .first()
+            .filter(|_| k == 0 && lot.order.supplies().material)
+            .map(|held| held.stop.keeper.clone());
+        let counts = |leg: &&Transfer| supplier.as_ref().is_none_or(|keeper| leg.from.keeper == *keeper);
+        for leg in
+            t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, k) && leg.sent_at != 0).filter(counts)
+        {
             let is_treated = leg.position % 2 == 1;
             if !leg.from.is_buyer() {
                 let left = -i64::from(self.leaving(leg));
@@ -103,8 +111,11 @@ impl State {
         stock.iter().find(|held| held.stop == *stop && held.is_treated).map_or(0, |held| held.pieces as u32)
     }
 
-    /// Blanks that the first operation did not use, or will not.
+    /// The buyer's blanks that the first operation did not use, or will not.
     pub(super) fn spare_blanks(&self, t: &Traveller, lot: &Booking) -> Vec<Holding> {
+        if lot.order.supplies().material {
+            return Vec::new();
+        }
         let (mut stock, step) = (self.stock(t, lot, 0), &lot.steps[0]);
         let earlier = self.record_of(lot.id).lot(lot.id).map_or(0, |record| record.scrapped_before);
         let made = match step.progress {
@@ -123,6 +134,11 @@ impl State {
     /// The transfers that bring a lot's pieces through the stages from `first` on, or back to the buyer.
     fn needs(&self, t: &Traveller, lot: &Booking, first: u32) -> Vec<Need> {
         let (last, mut needs) = (lot.steps.len() as u32, Vec::new());
+        // Unworked blanks that a plant supplies are its own, and never go to the buyer.
+        let is_supplied = lot.order.supplies().material;
+        if is_supplied && first == 0 && (lot.status == Status::Cancelled || t.job_of(lot.id, 0).is_none()) {
+            return needs;
+        }
         if first > 0 {
             needs.extend(self.spare_blanks(t, lot).into_iter().map(|held| returning(t, 0, held)));
         }
@@ -139,10 +155,13 @@ impl State {
             let job = t.job_of(lot.id, k).map(|job| plant_stop(&job.plant, &job.member));
             let to = if k == last { Some(buyer_stop(t)) } else { job };
             let wanted = if k == 0 { lot.order.quantity } else { stock.iter().map(|held| held.pieces).sum() };
-            if k == 0 {
+            if k == 0 && !is_supplied {
                 add(&mut stock, &buyer_stop(t), outside_step(lot, 0).is_empty(), wanted);
             }
             stage_needs(t, lot, k, (stock, wanted), to.as_ref(), &mut needs);
+            if k == 0 && is_supplied {
+                needs.retain(|need| !need.is_return);
+            }
             let Some(stop) = to.filter(|_| k < last) else { break };
             let is_treated = outside_step(lot, k + 1).is_empty();
             stock = vec![Holding { stop, is_treated, pieces: wanted.min(pieces_to(lot, k + 1).into()) }];
@@ -250,7 +269,7 @@ impl State {
                 && old.order.outside_step_before == first.order.outside_step_before
         });
         if !is_same && t.last_sent(old.id).is_some() {
-            let held = self.stock(t, old, 0);
+            let held = if old.order.supplies().material { Vec::new() } else { self.stock(t, old, 0) };
             self.close_account(t, old.id, held);
         }
         let dossier = self.record_mut(old.id);

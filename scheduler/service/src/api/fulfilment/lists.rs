@@ -15,6 +15,9 @@ use millpool_alliance::{Booking, BookingId, Caller, PlantId, Refusal, State};
 use millpool_proto::v1;
 use tonic::Status;
 
+/// Most jobs with unread messages in one response.
+const UNREAD_MAX: usize = 200;
+
 fn token(page: &Option<v1::Page>) -> Option<&str> {
     page.as_ref().map(|page| page.token.as_str()).filter(|token| !token.is_empty())
 }
@@ -63,6 +66,18 @@ pub(crate) async fn todos(
     let due_count = due_count + disputes.partition_point(|todo| !todo.is_waiting);
     let (page, next_page_token) =
         page_of(lines.iter().enumerate().skip(skipped), &request.page, |(index, _)| (index + 1).to_string())?;
+    let is_wanted = |id: &str| plant.as_ref().is_none_or(|plant| plant.as_str() == id);
+    let unread =
+        state.unread().values().filter(|it| is_own_list && [&account, &own_orders].contains(&&it.reader));
+    let mut unread: Vec<_> = unread.filter_map(|it| super::inbox::shown(&state, &caller, it)).collect();
+    unread.retain(|line| is_wanted(&line.plant_id));
+    unread.sort_by_key(|line| -line.at_s);
+    let due_messages = unread.len();
+    unread.truncate(if skipped == 0 { UNREAD_MAX } else { 0 });
+    let plants = state.plants().values().filter(|it| {
+        let is_own = account == Account::Fee || account == Account::Member(it.member.clone());
+        skipped == 0 && is_own && is_wanted(it.id.as_str()) && state.viewer().cover(Some(&it.id))
+    });
     Ok(v1::ListTodosResponse {
         header: Some(core.header(read.revision)),
         todos: page
@@ -73,7 +88,11 @@ pub(crate) async fn todos(
             })
             .collect(),
         next_page_token,
-        due_count: (due_count + enquiries_due) as u32,
+        unread,
+        incomplete_plants: plants
+            .filter_map(|it| crate::api::plant_profile::incomplete(&state, it))
+            .collect(),
+        due_count: (due_count + enquiries_due + due_messages) as u32,
         waiting_count: (lines.len() - due_count + enquiries.len() - enquiries_due) as u32,
         enquiries: if skipped == 0 { enquiries } else { Vec::new() },
     })

@@ -3,6 +3,7 @@
 pub(super) mod company;
 mod dossier;
 mod feishu;
+pub(super) mod inbox;
 pub(super) mod lists;
 pub(super) mod steps;
 mod view;

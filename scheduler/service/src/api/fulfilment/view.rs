@@ -33,7 +33,9 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         }
     };
     let (order, promise) = (whole.order(), whole.promise());
+    let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
     Some(v1::Fulfilment {
+        unread: unread.filter_map(|(_, it)| super::inbox::shown(state, caller, it)).collect(),
         booking_id: whole.first.id.to_string(),
         order: Some(if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) }),
         status: wire::status(whole.status()).into(),
@@ -113,7 +115,11 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
     };
     let sees_money = state.viewer().sees_money();
     let pay_fen = if sees_pay && sees_money { job.pay_fen } else { 0 };
+    let supplies = Some(lot.order.supplies_of(&job.operations)).filter(|it| it.any() && job.is_current());
+    let agreed = operations().map(|k| state.agreed_supplies(lot, k as usize));
     v1::PlantJob {
+        supplies: supplies.wire(),
+        supply_amounts: (supplies.is_some() && pay_fen > 0).then(|| wire::supply_amounts(agreed)),
         id: job.id,
         booking_id: job.lot.to_string(),
         plant_id: job.plant.to_string(),

@@ -3,12 +3,14 @@
 mod money;
 mod pieces;
 mod play;
+mod profiles;
 mod properties;
 mod quality;
 #[allow(dead_code, reason = "the integration tests use the rest")]
 #[path = "../../../../../tests/it/fulfilment/shop.rs"]
 mod shop;
 mod stopping;
+mod supplies;
 
 use millpool_alliance::registry::{Machine, MachineClass};
 use shop::*;

@@ -96,6 +96,11 @@ fn must(result: Result<(), Refusal>) -> Verdict {
 impl Play {
     pub fn run(story: &Story, trick: Option<Trick>) -> Verdict<Play> {
         let mut shop = fair(story.terms);
+        if story.order.supplies().any() {
+            for (plant, fen_per_kg) in [("a", 1000), ("annex", 1100), ("b", 900), ("c", 1200), ("d", 1000)] {
+                must(shop.list(plant, fen_per_kg, |_| ()))?;
+            }
+        }
         let seats = |n: i64| {
             story
                 .plants
@@ -559,6 +564,11 @@ impl Play {
             self.shop.alliance.state.pieces_held(&self.shop.t().job(todo.subject).unwrap().clone()).into(),
         ) as u32;
         if todo.kind == TodoKind::Start {
+            if k == 0 && lot.order.supplies().material {
+                // The plant takes from its store only the blanks that it gets to work on.
+                let breaks_down = lot.order.quantity > 3 && self.mishaps.contains(&Mishap::Breakdown(0));
+                *held += if breaks_down { 3 } else { lot.order.quantity };
+            }
             if *held == 0 {
                 return Err(format!("{name} is asked to start without pieces"));
             }

@@ -141,7 +141,10 @@ fn check_waiting(play: &Play) -> Verdict {
 
 /// Returns whether the story had an occasion for its trick.
 fn check(seed: u64) -> Verdict<bool> {
-    let (story, trick) = story(seed);
+    check_story(seed, story(seed))
+}
+
+fn check_story(seed: u64, (story, trick): (Story, Trick)) -> Verdict<bool> {
     let told = |fault| {
         format!("seed {seed}, {:?} {:?} {} lots, {trick:?}: {fault}", story.mishaps, story.plants, story.lots)
     };
@@ -177,6 +180,15 @@ fn outcomes_are_fair() {
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
     assert_eq!(played.len(), TRICKS.len(), "only {played:?} were played");
+}
+
+#[test]
+fn outcomes_are_fair_with_supplies() {
+    let faults = (0..110).filter_map(|seed| {
+        let (story, trick) = story(seed);
+        check_story(seed, (Story { order: supplies::finished_part(story.order), ..story }, trick)).err()
+    });
+    assert_eq!(faults.collect::<Vec<_>>(), [""; 0]);
 }
 
 #[test]

@@ -1,0 +1,15 @@
+//! Material, outside steps and delivery that plants provide. Since format 18.
+//!
+//! Each supply belongs to one operation and is part of its price: material to the first, an outside step to the one before it,
+//! and delivery to the last. So promises, charges, credits and stand-ins need no rules of their own for supplies.
+
+mod choice;
+mod lists;
+mod pricing;
+mod tables;
+mod types;
+
+pub use choice::Supplies;
+pub use tables::SupplyImage;
+pub(crate) use tables::{Stored, Tables};
+pub use types::{AgreedSupplies, LotSupplies, PlantPrices, PriceList, PricedSupplies, SupplyRate};

@@ -1,0 +1,165 @@
+//! The supplies of booked lots: their price at each plant, and when the material is there.
+
+use super::types::{AgreedSupplies, LotSupplies, PricedSupplies};
+use crate::base::id::{BookingId, MachineId, PlantId};
+use crate::base::refusal::Refusal;
+use crate::orders::booking::Booking;
+use crate::orders::order::Order;
+use crate::schedule::rules::conflict;
+use crate::state::State;
+use millpool_messages::msg;
+use std::sync::Arc;
+
+impl State {
+    /// What an order's supplies cost on these machines, one for each operation, by today's lists.
+    #[doc(hidden)]
+    pub fn supplies_on<'a>(
+        &self,
+        order: &Order,
+        machines: impl Iterator<Item = &'a MachineId>,
+    ) -> PricedSupplies {
+        if !order.supplies().any() {
+            return PricedSupplies::default();
+        }
+        let listed = |(k, id)| self.listed_supplies(order, k, &self.station(id).ok()?.machine.plant);
+        machines.enumerate().filter_map(listed).sum()
+    }
+
+    /// The supplies' part of a lot's promised price.
+    #[doc(hidden)]
+    pub fn promised_supplies(&self, lot: &Booking) -> PricedSupplies {
+        // A preview's lots are not stored, or replace those that are.
+        let is_stored = self.bookings().get(&lot.id).is_some_and(|known| known.amended_at == lot.amended_at);
+        match self.supplies.lots.get(&lot.id).filter(|_| is_stored) {
+            Some(row) => row.promised.for_pieces(lot.order.quantity),
+            None => self.supplies_on(
+                &lot.order,
+                lot.steps.iter().flat_map(|step| &step.place).map(|place| &place.machine),
+            ),
+        }
+    }
+
+    fn agreement(&self, lot: BookingId, k: usize) -> Option<&AgreedSupplies> {
+        self.supplies.lots.get(&lot)?.operations.get(k)
+    }
+
+    /// What an operation's present plant earns for its supplies.
+    #[doc(hidden)]
+    pub fn agreed_supplies(&self, lot: &Booking, k: usize) -> PricedSupplies {
+        self.agreement(lot.id, k)
+            .map(|agreed| agreed.priced.for_pieces(lot.order.quantity))
+            .unwrap_or_default()
+    }
+
+    /// What an operation's supplies would cost at a plant; None if the plant does not provide them.
+    #[doc(hidden)]
+    pub fn supplies_fen_at(&self, lot: &Booking, k: usize, plant: &PlantId) -> Option<i64> {
+        match self.agreement(lot.id, k) {
+            None => Some(0),
+            Some(agreed) if agreed.plant == *plant => Some(self.agreed_supplies(lot, k).total_fen()),
+            Some(_) => Some(self.listed_supplies(&lot.order, k, plant)?.total_fen()),
+        }
+    }
+
+    /// The plant that provides a lot's material.
+    pub(crate) fn material_supplier(&self, lot: &Booking) -> Option<&PlantId> {
+        self.agreement(lot.id, 0).filter(|_| lot.order.supplies().material).map(|agreed| &agreed.plant)
+    }
+
+    /// When an order's first operation can start at a plant that orders the material at `from`.
+    #[doc(hidden)]
+    pub fn supplied_from(&self, order: &Order, plant: &PlantId, from: i64) -> i64 {
+        let (rules, days) =
+            (self.fulfilment_rules(), self.material_rate(order, plant).map_or(0, |rate| rate.lead_days));
+        self.working_after(Some(plant), from, days * (rules.workday_end_s - rules.workday_start_s))
+            + order.wait_before_s
+    }
+
+    /// The same for a booked lot, whose own plant has ordered it already.
+    #[doc(hidden)]
+    pub fn lot_supplied_from(&self, lot: &Booking, plant: &PlantId, from: i64) -> i64 {
+        match self.supplies.lots.get(&lot.id).filter(|_| self.material_supplier(lot) == Some(plant)) {
+            Some(row) => row.material_at.max(from),
+            None => self.supplied_from(&lot.order, plant, from.max(lot.hold_expires_at)),
+        }
+    }
+
+    /// Fixes the supplies of a lot that is about to be placed. Refused if a plant does not list them, or cannot get the material
+    /// in time. An option stays bookable for as long as its quote is valid.
+    pub(crate) fn promise_supplies(
+        &mut self,
+        lot: BookingId,
+        order: &Order,
+        placement: &[(MachineId, i64)],
+    ) -> Result<(), Refusal> {
+        if !order.supplies().any() {
+            self.supplies.purge(&lot);
+            return Ok(());
+        }
+        let (mut operations, quoted_at) = (Vec::new(), self.now - self.policy.quote_valid_s);
+        for (k, (machine, start)) in placement.iter().enumerate() {
+            let plant = self.station(machine)?.machine.plant.clone();
+            let is_early =
+                k == 0 && order.supplies().material && *start < self.supplied_from(order, &plant, quoted_at);
+            let priced = self.listed_supplies(order, k, &plant).filter(|_| !is_early).ok_or_else(|| {
+                conflict(msg!(
+                    "placement-unsupplied",
+                    "the plant of {machine} cannot provide what the order includes by then",
+                    machine
+                ))
+            })?;
+            operations.push(AgreedSupplies { plant, priced });
+        }
+        let promised = operations.iter().map(|agreed| agreed.priced).sum();
+        self.supplies.lots.put(lot, Arc::new(LotSupplies { lot, promised, operations, material_at: 0 }));
+        Ok(())
+    }
+
+    /// Takes today's prices for the operations that are at another plant than before.
+    pub(crate) fn follow_supplies(&mut self, lot: &Booking) {
+        let Some(old) = self.supplies.lots.get(&lot.id) else { return };
+        let mut row = LotSupplies::clone(old);
+        for (k, (step, agreed)) in lot.steps.iter().zip(&mut row.operations).enumerate() {
+            let Some(place) = &step.place else { continue };
+            let Ok(station) = self.station(&place.machine) else { continue };
+            let plant = &station.machine.plant;
+            if k == 0 && (row.material_at == 0 || agreed.plant != *plant) {
+                let known_at = self.now.max(lot.hold_expires_at);
+                let reviewed_at = self.working_after(Some(plant), known_at, self.fulfilment_rules().review_s);
+                row.material_at = self.supplied_from(&lot.order, plant, reviewed_at).min(place.start);
+            }
+            if agreed.plant != *plant {
+                // A plant can report work that it had before it changed its list.
+                let priced = self.listed_supplies(&lot.order, k, plant).unwrap_or(agreed.priced);
+                *agreed = AgreedSupplies { plant: plant.clone(), priced };
+            }
+        }
+        if row != **old {
+            self.supplies.lots.put(lot.id, Arc::new(row));
+        }
+    }
+
+    /// Allows the lead time again for a lot that has lost all its pieces.
+    pub(crate) fn reorder_material(&mut self, lot: &Booking) {
+        let at = self.material_supplier(lot).map(|plant| self.supplied_from(&lot.order, plant, self.now));
+        if let Some((at, row)) = at.and_then(|at| Some((at, self.supplies.lots.get_mut(&lot.id)?))) {
+            Arc::make_mut(row).material_at = at;
+        }
+    }
+
+    /// Gives the rest of a split lot the same prices. Each part's amounts follow its quantity.
+    pub(crate) fn split_supplies(&mut self, lot: BookingId, rest: BookingId) {
+        if let Some(row) = self.supplies.lots.get(&lot).cloned() {
+            self.supplies.lots.put(rest, Arc::new(LotSupplies { lot: rest, ..LotSupplies::clone(&row) }));
+        }
+    }
+
+    /// Takes out the outside step after an operation, which will not be done.
+    pub(crate) fn drop_step_after(&mut self, lot: BookingId, k: usize) {
+        if let Some(agreed) =
+            self.supplies.lots.get_mut(&lot).and_then(|row| Arc::make_mut(row).operations.get_mut(k))
+        {
+            agreed.priced.step_after_fen = 0;
+        }
+    }
+}
