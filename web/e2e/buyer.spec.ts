@@ -97,13 +97,15 @@ test('CAD files and archives are attached, and download unchanged', async ({ pag
     'dwg igs iges x_t x_b SLDPRT sldasm slddrw prt',
     'asm CATPart catproduct catdrawing ipt iam idw par psm',
     'exb stl stpZ i zip 7z rar prt.3',
+    'h',
   ]) {
     const files = endings.split(' ').map((ending) => file(`支架.${ending}`, `content of ${ending}`));
     await page.getByRole('link', { name: 'Quote', exact: true }).click();
     await page.getByLabel('Drop drawings').setInputFiles(files);
     await describePart(page, { quantity: '1' });
     await choose(page);
-    await expect(page.getByRole('group', { name: 'NC programs' })).toHaveCount(0);
+    // Only a Heidenhain program is also read for its time.
+    await expect(page.getByRole('group', { name: 'NC programs' })).toHaveCount(endings === 'h' ? 1 : 0);
     await page.getByRole('button', { name: 'Book for' }).click();
     for (const { name, buffer } of files) {
       const response = await page.request.get(

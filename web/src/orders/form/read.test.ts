@@ -1,9 +1,10 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
+import { MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { translators } from '../../i18n';
 import { stockText } from '../stock';
-import { type Draft, draftOf, emptyDraft, machineStep } from './draft';
+import { type Draft, draftOf, emptyDraft, machineStep, reorderOf, withDefaults } from './draft';
 import { estimateMassKg, searchCatalogue } from './materials';
 import { fieldOf, readDraft } from './read';
 
@@ -84,4 +85,13 @@ test('an amendment keeps round stock, the part number and the options', () => {
   expect(order).toMatchObject({ size: { xMm: 60, zMm: 150 }, details: { part: 'Z-1', line: '20' }, options });
   expect(stockText(order)).toBe('Φ60 × 150 mm');
   expect(readDraft(draftOf(order), materials, translators.en).order).toEqual(order);
+});
+
+test('supplies replace the buyer’s material, survive a repeat, and need the rules', () => {
+  const orderOf = (given: Draft) => readDraft(given, materials, translators.en).order!;
+  const supplies = { material: true, outsideSteps: true, delivery: true };
+  const supplied = { ...draft, supplies, options: { materialSupply: MaterialSupply.BUYER_SENDS } };
+  expect(orderOf(supplied).options!.materialSupply).toBe(MaterialSupply.UNSPECIFIED);
+  expect(orderOf(reorderOf(orderOf(supplied))).supplies).toMatchObject(supplies);
+  expect(orderOf(withDefaults(supplied, undefined)).supplies).toBeUndefined();
 });

@@ -1,0 +1,222 @@
+import type { Page } from '@playwright/test';
+import { inCapitals } from '../src/billing/money';
+import { Role } from '../src/gen/millpool/v1/admin_pb';
+import { BookingService } from '../src/gen/millpool/v1/booking_pb';
+import { Cargo, FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
+import { QuotationService } from '../src/gen/millpool/v1/quotation_pb';
+import {
+  addToBasket,
+  fillContact,
+  listPrices,
+  makeAndDeliver,
+  nameItem,
+  savePart,
+  seedMill,
+  select,
+} from './support/basket';
+import { choose, describePart } from './support/buyer';
+import { type Cluster, midMonthClock } from './support/cluster';
+import { pdf } from './support/files';
+import { BUYER, region } from './support/jobs';
+import { expect, row, test } from './support/screens';
+import { addPerson, addPlant, openAs, tokenOf } from './support/seed';
+import { button, confirm } from './support/shop';
+
+const MARKUP = '<img src=x onerror=alert(1)>支架';
+
+const go = (page: Page, name: string) => page.getByRole('navigation').getByRole('link', { name }).click();
+const bookButton = (page: Page) => page.getByRole('button', { name: 'Book for' });
+const fenOf = (text: string) => BigInt(text.replace(/\D/g, ''));
+const bookingsOf = async (cluster: Cluster, node = 0) =>
+  (await cluster.client(BookingService, cluster.operatorToken, node).listBookings({})).bookings;
+
+test('three parts with supplied material go from a quotation to the statement', async ({ page, start }) => {
+  const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
+  await seedMill(cluster);
+  await listPrices(cluster);
+  await savePart(cluster, 'DB-300');
+  const [dialog, sheet] = [page.getByRole('dialog'), page.getByRole('article', { name: 'Quotation' })];
+
+  await test.step('parts come from the form and the library', async () => {
+    await openAs(page, cluster, BUYER, '/quote');
+    await page.getByLabel('Drop drawings').setInputFiles(pdf('支架.pdf'));
+    await describePart(page);
+    await select(page, 'Material supply', 'Plant supplies it');
+    await select(page, 'Finished parts', 'Delivery included');
+    await button(page, 'Add outside step').click();
+    await page.getByLabel('Include outside steps').check();
+    await page.getByLabel('Process').fill('阳极氧化');
+    await page.reload();
+    // 20 blanks of 0.81 kg at ¥30.
+    await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText(
+      'Material¥486.00Outside steps¥80.00Delivery¥60.00',
+    );
+    await expect(region(page, 'Your quote')).toContainText('you send nothing');
+    await addToBasket(page, MARKUP, [20, 50, 100, 200]);
+    await describePart(page);
+    await addToBasket(page, '端盖', [5, 10]);
+    await go(page, 'Parts');
+    await expect(region(page, 'DB-300')).toBeVisible();
+    await addToBasket(page, '底板', [3]);
+    await addToBasket(page, '多余', [1]);
+  });
+
+  const quotedFen = await test.step('the basket is edited, and stays with its account', async () => {
+    await go(page, 'Basket');
+    await button(region(page, '多余'), 'Remove').click();
+    await confirm(page, 'Remove');
+    await button(region(page, '底板'), 'Edit').click();
+    await nameItem(page, '底板', [10, 2.5]);
+    await expect(dialog.getByLabel('Quantity 2')).toHaveAccessibleDescription(/whole number/);
+    await nameItem(page, '底板', [10, 30]);
+    await confirm(page, 'Save');
+    await region(page, '端盖').getByRole('radio', { name: '10 pcs' }).check();
+    await addPerson(cluster, 'buyer@nanan.example', Role.BUYER, 'nanan', '南岸医疗器械');
+    await openAs(page, cluster, 'buyer@nanan.example', '/basket');
+    await expect(page.getByText('The basket is empty')).toBeVisible();
+    await openAs(page, cluster, BUYER, '/basket');
+    await expect(region(page, '端盖')).toContainText('Material ¥243.00');
+    await expect(region(page, '底板')).toContainText('Material ¥240.00');
+    const units = (await region(page, MARKUP).locator('label strong').allInnerTexts()).map(fenOf);
+    expect(units).toHaveLength(4);
+    expect(units[3]).toBeLessThan(units[0]);
+    return fenOf(await region(page, 'Total').getByRole('status').innerText());
+  });
+
+  await test.step('the quotation prints on one A4 page, and its text stays text', async () => {
+    await page.getByText('Title and note').click();
+    await page.getByLabel('Title', { exact: true }).fill('<i>机械臂</i>');
+    await button(page, 'Create quotation').click();
+    for (const text of [/No\. Q\d{8}-001/, MARKUP, '<i>机械臂</i>', 'VAT (13%)', inCapitals(quotedFen)])
+      await expect(sheet).toContainText(text);
+    await expect(sheet.locator('img, i')).toHaveCount(0);
+    const printed = (await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+    expect(printed.match(/\/MediaBox \[.*?]/g)).toEqual([expect.stringMatching(/59[45].* 84[12]/)]);
+  });
+
+  await test.step('it is reopened and booked after the material became dearer', async () => {
+    await listPrices(cluster, 4000n);
+    await page.getByRole('link', { name: 'All quotations' }).click();
+    await row(page, 'Not booked').getByRole('link').click();
+    // 32.3 kg at ¥10 more.
+    await expect(region(page, 'Current price')).toContainText('¥323.00 more than quoted');
+    await button(page, 'Review and book').click();
+    await expect(dialog.getByRole('group', { name: MARKUP })).toContainText('¥162.00 more than quoted');
+    await expect(dialog).toContainText('重庆主城区');
+    await bookButton(page).click();
+    await expect(page.getByLabel('Delivery address')).toHaveAccessibleDescription('Required');
+    await fillContact(page);
+    // A price that rises after it was shown is never booked.
+    await listPrices(cluster, 5000n);
+    await bookButton(page).click();
+    await expect(dialog).toContainText('Booked: 0 of 3');
+    await expect(dialog).toContainText('¥646.00 more than quoted');
+    await bookButton(page).dblclick();
+    await expect(region(page, 'Booked: 3 of 3')).toBeVisible();
+    await expect(sheet).toContainText(inCapitals(quotedFen));
+  });
+
+  await test.step('the buyer sends nothing, and the bill and the statement name the supplies', async () => {
+    const bookings = await bookingsOf(cluster);
+    expect(bookings.reduce((fen, { promise }) => fen + promise!.price!.totalFen, 0n)).toBe(quotedFen + 64_600n);
+    for (const { id: bookingId, order } of bookings) {
+      const { fulfilment } = await cluster.client(FulfilmentService).getFulfilment({ bookingId });
+      expect(fulfilment!.transfers.map(({ cargo }) => cargo)).not.toContain(Cargo.MATERIAL);
+      await makeAndDeliver(cluster, bookingId, order!.quantity);
+    }
+    await page.getByRole('link', { name: MARKUP }).click();
+    await expect(region(page, 'Charges')).toContainText('Material¥810.00Outside steps¥80.00Delivery¥60.00');
+    await expect(page.getByRole('link', { name: '支架.pdf' })).toBeVisible();
+    await go(page, 'Billing');
+    for (const text of ['¥810.00, outside steps ¥80.00, delivery ¥60.00', '¥405.00, delivery ¥60.00', '¥400.00'])
+      await expect(region(page, 'Lines')).toContainText(`Includes material ${text}`);
+  });
+});
+
+test('one part gets a quotation, and its supplies can be repeated and dropped', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await listPrices(cluster);
+  await openAs(page, cluster, BUYER, '/quote');
+  await describePart(page, { material: '40Cr' });
+  await select(page, 'Material supply', 'Plant supplies it');
+  await expect(page.getByText('No plant lists this material. Plants supply: 6061.')).toBeVisible();
+  await describePart(page);
+  await button(page, 'Create quotation').click();
+  await nameItem(page, '支架', [20, 40]);
+  await confirm(page, 'Create quotation');
+  await button(page, 'Review and book').click();
+  await page.getByRole('radio', { name: '40 pcs' }).check();
+  await fillContact(page);
+  await bookButton(page).click();
+  await page.getByRole('link', { name: '支架' }).click();
+  await button(page, 'Reorder').click();
+  await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('Material¥972.00');
+
+  await page.goBack();
+  await button(page, 'Amend').click();
+  await select(page, 'Material supply', 'Buyer sends it');
+  await button(page, 'Preview change').click();
+  await confirm(page, 'Confirm change');
+  await expect(page.getByText('Not included: material')).toBeVisible();
+
+  await page.getByRole('link', { name: /^Q\d{8}/ }).click();
+  await button(page, 'Buy again').click();
+  await expect(region(page, '支架')).toContainText('Material ¥486.00');
+  await page.goBack();
+  await button(page, 'Delete').click();
+  await confirm(page, 'Delete');
+  await expect(page.getByText('No quotations yet')).toBeVisible();
+
+  // A cheaper plant that has no address is named at checkout.
+  await addPlant(cluster, 'beibei', '北碚机械', ['mill'], 40);
+  await go(page, 'Quote');
+  await select(page, 'Material supply', 'Buyer sends it');
+  await choose(page);
+  await expect(page.getByRole('dialog').getByRole('note')).toContainText('北碚机械');
+});
+
+test('a basket is saved and booked once through lost responses, reloads and a failover', async ({ page, start }) => {
+  const cluster = await start({ nodes: 3 });
+  await seedMill(cluster);
+  await listPrices(cluster);
+  await savePart(cluster, 'DB-300');
+  const leader = await cluster.leader();
+  const follower = (leader + 1) % 3;
+  await openAs(page, cluster, BUYER, '/parts', follower);
+  for (const name of ['左板', '右板']) await addToBasket(page, name, [10]);
+  await go(page, 'Basket');
+
+  // The quotation is stored, and the page is reloaded before it hears of that.
+  let isStored = false;
+  await page.route('**/SaveQuotation', async (route) => void (isStored = (await route.fetch()).ok()));
+  await button(page, 'Review and book').click();
+  await expect.poll(() => isStored).toBe(true);
+  await page.reload();
+  await page.unroute('**/SaveQuotation');
+  await button(page, 'Review and book').click();
+  await fillContact(page);
+
+  // The leader books both lines and dies, and the response never arrives.
+  await page.route(
+    '**/BookQuotation',
+    async (route) => {
+      await route.fetch();
+      await cluster.kill(leader);
+      await route.abort('connectionreset');
+    },
+    { times: 1 },
+  );
+  await bookButton(page).click();
+  const [booked, unconfirmed] = [region(page, 'Booked: 2 of 2'), page.getByText('it will not be booked twice')];
+  await expect(booked.or(unconfirmed)).toBeVisible({ timeout: 60_000 });
+  if (await unconfirmed.isVisible()) await bookButton(page).click();
+  await page.reload();
+  await expect(booked).toBeVisible();
+  await expect(button(page, 'Review and book')).toHaveCount(0);
+  expect(await bookingsOf(cluster, follower)).toHaveLength(2);
+  const service = cluster.client(QuotationService, await tokenOf(cluster, BUYER, follower), follower);
+  expect((await service.listQuotations({})).quotations).toHaveLength(1);
+  await go(page, 'Basket');
+  await expect(page.getByText('The basket is empty')).toBeVisible();
+});
