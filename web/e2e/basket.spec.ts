@@ -144,6 +144,7 @@ test('one part gets a quotation, and its supplies can be repeated and dropped', 
   await describePart(page);
   await button(page, 'Create quotation').click();
   await nameItem(page, '支架', [20, 40]);
+  await page.getByRole('dialog').getByText('Fastest', { exact: true }).click();
   await confirm(page, 'Create quotation');
   await button(page, 'Review and book').click();
   await page.getByRole('radio', { name: '40 pcs' }).check();

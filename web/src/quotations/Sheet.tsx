@@ -54,7 +54,7 @@ function Tiers({ lines }: { lines: PricedLine[] }): ReactNode {
   if (rows.length === 0) return null;
   const title = t('Unit prices by quantity', '阶梯单价（含税）');
   const tiers = Array.from({ length: Math.max(...rows.map(({ prices }) => prices.length)) }, (_, index) => ({
-    title: t(`Quantity ${index + 1}`, `数量 ${index + 1}`),
+    title: t(`Tier ${index + 1}`, `第 ${index + 1} 档`),
     isFigure: true,
     cell: ({ prices: { [index]: tier } }: PricedLine) =>
       tier && (
@@ -110,7 +110,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
       '金额以人民币计，为结算上限，加工费按实际工时结算。单价经四舍五入，以金额为准。',
     ),
     t(
-      `This quotation holds neither prices nor machine time. It can be booked until ${until} at the price and date of that day; any change is shown first.`,
+      `This quotation holds neither prices nor machine time. It can be booked until ${until} at the price and date that apply when you book; any change is shown first.`,
       `本报价不锁定价格和产能。${until} 前可凭本单下单，价格和交期以下单时为准，如有变动将先行提示。`,
     ),
     t(
@@ -145,7 +145,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
         )}
         {fact(t('To', '客户名称'), buyerName, !title)}
         {title && fact(t('Title', '项目名称'), title)}
-        {note && fact(t('Note', '备注'), note, true)}
+        {note && fact(t('Buyer’s note', '客户备注'), note, true)}
       </dl>
       <h3>{parts}</h3>
       <div className="plain-table quotation-parts" role="group" aria-label={parts} tabIndex={0}>

@@ -88,12 +88,14 @@ function Result({ quote, isUploading, onChoose, onKeep }: Props): ReactNode {
       </div>
     );
   if (problem) {
+    // Lent time and price lists can change while the order stays the same.
+    const mayPass = !problem.field || problem.field.startsWith('order.supplies') || EXPLAINED.includes(problem.reason);
     return (
       <>
         <ProblemAlert
           problem={problem}
           style={{ margin: 0 }}
-          onRetry={problem.field && !EXPLAINED.includes(problem.reason) ? undefined : () => void quote.refresh()}
+          onRetry={mayPass ? () => void quote.refresh() : undefined}
         />
         {EXPLAINED.includes(problem.reason) && advice(false)}
       </>

@@ -121,7 +121,7 @@ export function OutsideStepFields({ at, step, onChange }: Props<OutsideStep>): R
         unit={t('hours', '小时')}
         hint={
           draft.supplies.outsideSteps
-            ? t('Planned for', '计入交期')
+            ? t('The date allows for it', '计入交期')
             : t('Planned for, but not priced', '计入交期，不计入报价')
         }
         value={step.waitHours}
