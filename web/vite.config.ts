@@ -1,10 +1,12 @@
 import { defineConfig } from 'vite';
 import manifest from './package.json' with { type: 'json' };
+import { manual } from './scripts/manual.ts';
 
 // `npm run dev` passes everything but the pages to a coordinator's web listener.
 const coordinator = process.env.MILLPOOL_WEB_URL ?? 'http://127.0.0.1:7480';
 
 export default defineConfig({
+  plugins: [manual()],
   worker: { format: 'es' },
   build: {
     target: manifest.browserslist.map((browser) => browser.replace(' ', '')),
@@ -32,7 +34,7 @@ export default defineConfig({
     },
   },
   server: {
-    fs: { allow: ['.', '../support/locales'] },
+    fs: { allow: ['.', '../docs', '../support/locales'] },
     proxy: { '^/(auth/|downloads/|drawings|inspections|tables/|millpool\\.|openapi)': coordinator },
   },
 });

@@ -15,6 +15,7 @@ const INPUTS: &[&str] = &[
     "package.json",
     "package-lock.json",
     "vite.config.ts",
+    "../docs",
     "../proto/proto",
     "../support/locales/en",
     "../support/locales/zh-CN",

@@ -23,6 +23,7 @@ import { theme } from './shell/theme';
 const PublicPages = lazy(() => import('./auth/PublicPages'));
 const SignInAgain = lazy(() => import('./auth/SignInAgain'));
 const FormerArea = lazy(() => import('./access/FormerArea'));
+const HelpPage = lazy(() => import('./help/HelpPage'));
 type LoadArea = () => Promise<{ default: ComponentType }>;
 const AREAS: Partial<Record<Role, LoadArea>> = {
   [Role.BUYER]: () => import('./buyer'),
@@ -80,6 +81,8 @@ function Pages(): ReactNode {
       {['/sign-in', '/apply', '/forgot', '/invitation', '/setup'].map((path) => (
         <Route key={path} path={path} element={<PublicPages />} />
       ))}
+      <Route path="/help" element={<HelpPage />} />
+      <Route path="/help/:page" element={<HelpPage />} />
       <Route path="*" element={<SignedIn />} />
     </Routes>
   );

@@ -27,7 +27,7 @@ interface Props {
 export function Frame({ nav = [], banner, children }: Props): ReactNode {
   const t = useT();
   const person = useStore(session)?.person;
-  const { pathname } = useLocation();
+  const { pathname, search, hash } = useLocation();
   const isOpen = ({ duties }: NavItem): boolean => !person || !duties || may(person, duties);
   const tabs = nav.filter((item) => isOpen(item) && !item.hidden);
   const isAllowed = nav.filter(({ to }) => `${pathname}/`.startsWith(`${to}/`)).every(isOpen);
@@ -56,6 +56,9 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
         )}
         <div className="bar-end">
           <SideSwitch />
+          <Link to={`/help?for=${pathname}`} state={pathname + search + hash} className="bar-button">
+            {t('Help', '帮助')}
+          </Link>
           <LanguageButton />
           {person && (
             <Link to="/account" className="bar-button account" title={t('Your account', '我的账号')}>

@@ -1,0 +1,151 @@
+/** Plays docs/walkthrough.md and checks its amounts. With MANUAL_PICTURES=FOLDER it also takes the guides' pictures. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { create } from '@bufbuild/protobuf';
+import type { Locator } from '@playwright/test';
+import { AdminService } from '../src/gen/millpool/v1/admin_pb';
+import { ReviewRule } from '../src/gen/millpool/v1/company_pb';
+import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
+import { CommercialRulesSchema } from '../src/gen/millpool/v1/terms_pb';
+import { addToBasket, fillContact, select } from './support/basket';
+import { type Cluster, midMonthClock } from './support/cluster';
+import { act, addShop, BUYER, CONTACT, drawing, insist, PLANNER, region, seedRules, todo } from './support/jobs';
+import { expect, test, visit } from './support/screens';
+import { id, openAs, tokenOf } from './support/seed';
+import { button } from './support/shop';
+import { switchLanguage } from './support/test';
+
+const REFERENCE = 'PO-2701';
+/** Narrow, so that a picture stays legible on a phone. A printed sheet needs its full width. */
+const WIDTH = { screen: 560, sheet: 800 };
+
+const fenOf = (amount: string) => Number(amount.replace(/\D/g, ''));
+
+/** The last column of a page's tables, without signs. */
+function amountsIn(page: string): string[] {
+  const text = readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
+  return [...text.matchAll(/(\d+\.\d\d) \|$/gm)].map(([, amount]) => `¥${amount}`);
+}
+
+/** Saves an element as NAME.png and NAME.zh-CN.png. Without MANUAL_PICTURES, it only checks that the element is there. */
+async function picture(name: string, target: Locator, width = WIDTH.screen) {
+  await expect(target).toBeVisible();
+  const [folder, page] = [process.env.MANUAL_PICTURES, target.page()];
+  if (!folder) return;
+  const size = page.viewportSize()!;
+  await page.setViewportSize({ width, height: 1400 });
+  await page.mouse.move(0, 0);
+  // A handle, because the locator's English name does not match in Chinese.
+  const element = (await target.elementHandle())!;
+  for (const suffix of ['', '.zh-CN']) {
+    // Nothing signals that a language's server messages have loaded.
+    await page.waitForTimeout(700);
+    const style = '.bar nav, .toast { visibility: hidden }';
+    await element.screenshot({ path: join(folder, `${name}${suffix}.png`), animations: 'disabled', style });
+    await switchLanguage(page);
+  }
+  await page.setViewportSize(size);
+}
+
+async function seed(cluster: Cluster) {
+  await seedRules(cluster);
+  const admin = cluster.client(AdminService);
+  const policy = (await admin.getPolicy({})).policy!;
+  policy.commercial = create(CommercialRulesSchema, { terms: { vatBp: 1300, feeBp: 300 } });
+  await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
+  await addShop(cluster, 'jialing', '嘉陵精密', 'lathe', 120, ReviewRule.ALL);
+  const priceList = {
+    materials: [{ name: '40Cr', fenPerKg: 650n }],
+    outsideSteps: [{ name: '调质', fenPerKg: 200n, minimumFen: 8000n, leadDays: 3 }],
+    delivery: { name: '重庆主城区', minimumFen: 8000n },
+  };
+  await cluster
+    .client(PlantProfileService, await tokenOf(cluster, PLANNER))
+    .putPriceList({ requestId: id(), plantId: 'jialing', priceList });
+}
+
+test('the walk-through has the amounts that the manual states', async ({ page: buyer, browser, start }) => {
+  const amounts = amountsIn('walkthrough.md');
+  expect(amountsIn('walkthrough.zh-CN.md')).toEqual(amounts);
+  const [machining, setup, material, delivery, promised, charged, credit, payable, vat, fee, income] = amounts;
+  const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
+  await seed(cluster);
+  const plant = await browser.newPage();
+  await openAs(plant, cluster, PLANNER, '/plants/jialing/prices');
+  await picture('prices', plant.locator('.plant-cards'));
+
+  await test.step('the quote', async () => {
+    await openAs(buyer, cluster, BUYER, '/quote');
+    await buyer.getByLabel('Drop drawings').setInputFiles(drawing('A'));
+    await buyer.getByText('Round', { exact: true }).click();
+    const fields = {
+      Material: '40Cr',
+      Diameter: '60',
+      Length: '180',
+      Quantity: '20',
+      'Mass each': '4',
+      'Time per piece': '6',
+      'Setup time': '20',
+    };
+    for (const [label, text] of Object.entries(fields)) await buyer.getByLabel(label, { exact: true }).fill(text);
+    await select(buyer, 'Machine class', 'Lathe');
+    await select(buyer, 'Material supply', 'Plant supplies it');
+    await select(buyer, 'Finished parts', 'Delivery included');
+    const option = buyer.getByRole('article', { name: 'Cheapest' });
+    for (const text of [
+      promised,
+      `Machining${machining}`,
+      `Setup${setup}`,
+      `Material${material}`,
+      `Delivery${delivery}`,
+    ])
+      await expect(option).toContainText(text);
+    await picture('quote', option);
+    await addToBasket(buyer, REFERENCE, [20, 50, 100, 200]);
+    await visit(buyer, '/basket');
+    await expect(region(buyer, REFERENCE)).toContainText(promised);
+    await picture('basket', region(buyer, REFERENCE));
+    await button(buyer, 'Create quotation').click();
+    await picture('quotation', buyer.getByRole('article', { name: 'Quotation' }), WIDTH.sheet);
+    await button(buyer, 'Review and book').click();
+    await fillContact(buyer);
+    await buyer.getByLabel('Contact', { exact: true }).fill(CONTACT.contactName);
+    await button(buyer, `Book for ${promised}`).click();
+    await expect(buyer.getByRole('dialog')).toHaveCount(0);
+  });
+
+  await test.step('the job', async () => {
+    await picture('review', region(plant, 'Your turn').filter({ has: await todo(plant, 'Review a new job') }));
+    await act(plant, 'Review a new job', 'Accept');
+    await visit(plant, '/calendar');
+    await plant.getByText('Day', { exact: true }).click();
+    await picture('calendar', plant.locator('.panel', { has: plant.locator('.board') }), WIDTH.sheet);
+    await act(plant, 'Start operation 1', 'Start');
+    await picture('work', plant.getByRole('region').filter({ has: await todo(plant, 'Finish operation 1') }));
+    await visit(buyer, '/orders/b000001');
+    await expect(region(buyer, 'Progress')).toContainText('Running');
+    await picture('progress', region(buyer, 'Progress'));
+    await act(plant, 'Finish operation 1', 'Finish', insist);
+    await (await todo(plant, 'Send finished parts')).getByRole('link', { name: 'Delivery note' }).click();
+    await picture('delivery-note', plant.getByRole('article'), WIDTH.sheet);
+    await act(plant, 'Send finished parts', 'Sent');
+  });
+
+  await test.step('the bill', async () => {
+    await act(buyer, 'Receive finished parts', 'Received');
+    await picture('inspect', region(buyer, 'Your turn').filter({ has: await todo(buyer, 'Inspect the parts') }));
+    await act(buyer, 'Inspect the parts', 'Reject pieces', async (dialog) => {
+      await dialog.getByLabel('Rejected pieces').fill('2');
+      await button(dialog, 'Out of tolerance').click();
+    });
+    await act(plant, 'Answer a rejection', 'Credit');
+    for (const page of [buyer, plant]) await visit(page, '/billing');
+    await expect(region(buyer, 'Lines')).toContainText(`-${charged}`);
+    expect(fenOf(credit)).toBe(fenOf(charged) - fenOf(payable));
+    for (const text of [payable, vat]) await expect(region(buyer, 'Statement for')).toContainText(text);
+    for (const text of [fee, income]) await expect(region(plant, 'Statement for')).toContainText(text);
+    await picture('statement', region(buyer, 'Statement for'));
+  });
+  await plant.close();
+});

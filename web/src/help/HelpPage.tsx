@@ -1,0 +1,80 @@
+import { useQuery } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { Link, Navigate, useLocation, useParams, useSearchParams } from 'react-router';
+import { session } from '../auth/session';
+import { Role } from '../gen/millpool/v1/admin_pb';
+import { type Language, useT } from '../i18n';
+import { useStore } from '../lib/store';
+import { Frame } from '../shell/Frame';
+import { NotFound } from '../shell/NotFound';
+import { Loading } from '../ui/Loaded';
+import { Page } from '../ui/Page';
+import { Article } from './Article';
+import { GUIDES, loadPage, PAGES, titleOf } from './pages';
+import { type Reader, topicOf } from './topics';
+import './help.css';
+
+const READERS: Partial<Record<Role, Reader>> = {
+  [Role.BUYER]: 'buyer',
+  [Role.MEMBER]: 'plant',
+  [Role.OPERATOR]: 'operator',
+  [Role.AUDITOR]: 'operator',
+};
+
+function PageList({ title, pages, language }: { title: string; pages: string[]; language: Language }): ReactNode {
+  return (
+    <section className="panel">
+      <h2>{title}</h2>
+      <ul className="manual-pages">
+        {pages.map((page) => (
+          <li key={page}>
+            <Link to={`/help/${page}`}>{titleOf(page, language)}</Link>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+/** The contents. With `?for=PATH` it leads on to that screen's task, so the frame need not load the table of tasks. */
+function Contents(): ReactNode {
+  const [t, [query], role] = [useT(), useSearchParams(), useStore(session)?.person?.role];
+  const topic = topicOf(READERS[role ?? Role.UNSPECIFIED] ?? 'visitor', query.get('for') ?? '');
+  if (topic) return <Navigate to={`/help/${topic}`} replace />;
+  const reference = PAGES.filter((page) => !GUIDES.includes(page));
+  return (
+    <Page title={t('Manual', '使用手册')}>
+      <div className="stack">
+        <PageList title={t('Guides', '操作指南')} pages={GUIDES} language={t.language} />
+        <PageList title={t('Reference', '参考资料（英文）')} pages={reference} language="en" />
+      </div>
+    </Page>
+  );
+}
+
+function LoadedArticle({ page }: { page: string }): ReactNode {
+  const { data } = useQuery({
+    queryKey: ['help', page],
+    queryFn: () => loadPage(page),
+    staleTime: 'static',
+    throwOnError: true,
+  });
+  return data ? <Article {...data} /> : <Loading />;
+}
+
+/** The manual, which needs no session. */
+export default function HelpPage(): ReactNode {
+  const [t, { page }] = [useT(), useParams()];
+  const [origin] = useState<string>(useLocation().state ?? '/');
+  const links = (
+    <div className="manual-bar no-print">
+      <Link to={origin}>{t('Close the manual', '关闭手册')}</Link>
+      {page && <Link to="/help">{t('All pages', '手册目录')}</Link>}
+    </div>
+  );
+  return (
+    <Frame banner={links}>
+      {!page ? <Contents /> : PAGES.includes(page) ? <LoadedArticle page={page} /> : <NotFound />}
+    </Frame>
+  );
+}

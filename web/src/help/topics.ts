@@ -1,0 +1,72 @@
+export type Reader = 'buyer' | 'plant' | 'operator' | 'visitor';
+
+/** Each screen's page and English anchor in the manual, by the first segment of its path. */
+export const TOPICS: Record<Reader, Record<string, string>> = {
+  buyer: {
+    account: 'buyer#get-started',
+    company: 'buyer#get-started',
+    team: 'buyer#get-started',
+    quote: 'buyer#book-a-part',
+    basket: 'buyer#buy-several-parts',
+    quotations: 'buyer#buy-several-parts',
+    plants: 'buyer#book-a-part',
+    import: 'buyer#book-a-list',
+    enquiries: 'buyer#ask-for-times-or-repeat-a-part',
+    parts: 'buyer#ask-for-times-or-repeat-a-part',
+    times: 'buyer#ask-for-times-or-repeat-a-part',
+    hourly: 'buyer#rent-a-machine',
+    sessions: 'buyer#rent-a-machine',
+    todo: 'buyer#work-through-your-to-do-list',
+    'delivery-notes': 'buyer#work-through-your-to-do-list',
+    receipts: 'buyer#work-through-your-to-do-list',
+    orders: 'buyer#follow-and-change-orders',
+    planning: 'own-work-guide',
+    billing: 'buyer#pay',
+  },
+  plant: {
+    account: 'plant#people-and-notifications',
+    company: 'plant#people-and-notifications',
+    team: 'plant#people-and-notifications',
+    plants: 'plant#set-up-your-plant',
+    machines: 'plant#add-machines',
+    sessions: 'plant#add-machines',
+    calendar: 'plant#lend-time',
+    work: 'plant#do-a-job',
+    todo: 'plant#do-a-job',
+    jobs: 'plant#do-a-job',
+    orders: 'plant#do-a-job',
+    'delivery-notes': 'plant#send-and-receive',
+    receipts: 'plant#send-and-receive',
+    enquiries: 'plant#answer-an-enquiry',
+    planning: 'own-work-guide',
+    reports: 'plant#check-your-income',
+    billing: 'plant#check-your-income',
+  },
+  operator: {
+    account: 'access#passwords-and-two-step-sign-in',
+    company: 'webhooks#a-companys-channels',
+    team: 'access#roles',
+    todo: 'outcomes',
+    plan: 'concepts#how-the-plan-changes',
+    plants: 'plant#set-up-your-plant',
+    orders: 'walkthrough',
+    'delivery-notes': 'plant#send-and-receive',
+    receipts: 'plant#send-and-receive',
+    enquiries: 'parts#ask-plants-for-times',
+    sessions: 'agent#remote-operation',
+    billing: 'billing#month-end',
+    insights: 'learning',
+    people: 'operator#people',
+    settings: 'concepts#policy',
+    cluster: 'operator#check-the-installation',
+  },
+  visitor: {
+    apply: 'buyer#get-started',
+    forgot: 'access#passwords-and-two-step-sign-in',
+    setup: 'operator#people',
+  },
+};
+
+export function topicOf(reader: Reader, path: string): string | undefined {
+  return new Map(Object.entries(TOPICS[reader])).get(path.split('/')[1] ?? '');
+}
