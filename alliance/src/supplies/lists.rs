@@ -1,6 +1,6 @@
-//! Storing price lists, and finding an order's rates in them.
+//! Storing price lists, and checking an order's choice of supplies.
 
-use super::types::{PlantPrices, PriceList, PricedSupplies, SupplyRate};
+use super::types::{PlantPrices, PriceList, SupplyRate};
 use crate::base::format::Format;
 use crate::base::id::PlantId;
 use crate::base::refusal::{Reason, Refusal, text, within};
@@ -9,10 +9,8 @@ use crate::capacity::lending::mismatch;
 use crate::command::{Caller, Reply};
 use crate::orders::options::Handover;
 use crate::orders::order::Order;
-use crate::shopfloor::totals::DAY_S;
 use crate::state::State;
 use millpool_messages::msg;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Most materials, and most outside steps, of one list.
@@ -41,7 +39,9 @@ fn resolve(
         text(format_args!("{field}.name"), &name, 1, 40)?;
         check_rate(&field, &rates[index], least_fen_per_kg, LEAD_MAX_DAYS)?;
         let id = id_of(&name);
-        if let Some(other) = rates[..index].iter().find(|other| other.id == id) {
+        if let Some(other) =
+            rates[..index].iter().find(|other| catalogue::key(&other.name) == catalogue::key(&name))
+        {
             let accepted = msg!(
                 "accepted-rate-once",
                 "a name that the list has once; this one means the same as {other}",
@@ -83,8 +83,7 @@ impl State {
             return Err(mismatch("price list", revision, list.revision));
         }
         resolve("price_list.materials", &mut list.materials, 1, |name| self.material_id(name))?;
-        resolve("price_list.outside_steps", &mut list.outside_steps, 0, catalogue::key)?;
-        list.outside_steps.iter_mut().for_each(|rate| rate.id = self.step_id(&rate.name));
+        resolve("price_list.outside_steps", &mut list.outside_steps, 0, |name| self.step_id(name))?;
         if let Some(delivery) = &mut list.delivery {
             text("price_list.delivery.name", &delivery.name, 0, 40)?;
             check_rate("price_list.delivery", delivery, 0, 0)?;
@@ -107,7 +106,7 @@ impl State {
         self.material_ids(name).into_iter().next().unwrap_or_default()
     }
 
-    fn step_id(&self, name: &str) -> String {
+    pub(super) fn step_id(&self, name: &str) -> String {
         self.catalogue().outside_steps.find(name).map_or_else(|| catalogue::key(name), |item| item.id.clone())
     }
 
@@ -139,92 +138,4 @@ impl State {
         };
         Err(Refusal::of_field(Reason::InvalidField, field, true, accepted))
     }
-
-    pub(super) fn material_rate(&self, order: &Order, plant: &PlantId) -> Option<&SupplyRate> {
-        let rates = &self.price_list(plant)?.materials;
-        order.material_ids.iter().find_map(|id| rates.iter().find(|rate| rate.id == *id))
-    }
-
-    /// One catalogue entry can cover processes with very different prices, such as zinc and chrome plating. So its other names
-    /// match only its id, and not each other.
-    fn step_rate(&self, name: &str, plant: &PlantId) -> Option<&SupplyRate> {
-        let (rates, id) = (&self.price_list(plant)?.outside_steps, self.step_id(name));
-        let (mut alike, wanted, general) =
-            (rates.iter().filter(|rate| rate.id == id), catalogue::key(name), catalogue::key(&id));
-        let named = |key: &str| alike.clone().find(|rate| catalogue::key(&rate.name) == key);
-        let found = named(&wanted).or_else(|| named(&general));
-        found.or_else(|| alike.next().filter(|_| wanted == general && alike.next().is_none()))
-    }
-
-    /// What a plant's list asks for the supplies of operation `k`; None if it lacks one of them.
-    #[doc(hidden)]
-    pub fn listed_supplies(&self, order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies> {
-        let needed = order.supplies_of(&[k as u32]);
-        let [before, after] = order.priced_steps(k).map(|step| match step {
-            Some((name, wait_s)) => self.step_rate(name, plant).filter(|rate| fits(rate, wait_s))?.fen(order),
-            None => Some(0),
-        });
-        Some(PricedSupplies {
-            quantity: order.quantity,
-            material_fen: if needed.material { self.material_rate(order, plant)?.fen(order)? } else { 0 },
-            step_before_fen: before?,
-            step_after_fen: after?,
-            delivery_fen: if needed.delivery {
-                self.price_list(plant)?.delivery.as_ref()?.fen(order)?
-            } else {
-                0
-            },
-        })
-    }
-
-    /// The refusal when none of the `plants` that can do operation `k` lists its supplies.
-    #[doc(hidden)]
-    pub fn unsupplied(&self, order: &Order, k: usize, mut plants: BTreeSet<&PlantId>) -> Refusal {
-        let refuse = |field: &str, message| Refusal {
-            field: field.into(),
-            ..Refusal::new(Reason::InvalidField, message)
-        };
-        if k == 0 && order.supplies().material {
-            plants
-                .retain(|plant| self.material_rate(order, plant).and_then(|rate| rate.fen(order)).is_some());
-            if plants.is_empty() {
-                let message = msg!(
-                    "supplies-no-material",
-                    "no plant that can do the first operation lists a price for {material}; send your own material, or ask a plant to list it",
-                    material = order.material
-                );
-                return refuse("order.supplies.material", message);
-            }
-        }
-        for (step, wait_s) in order.priced_steps(k).into_iter().flatten() {
-            let shortest =
-                plants.iter().filter_map(|plant| Some(self.step_rate(step, plant)?.lead_days)).min();
-            plants.retain(|plant| self.step_rate(step, plant).is_some_and(|rate| fits(rate, wait_s)));
-            let message = match shortest {
-                _ if !plants.is_empty() => continue,
-                Some(days) => msg!(
-                    "supplies-step-too-short",
-                    "the plants need at least {days} days for {step}; allow that long for it",
-                    days,
-                    step
-                ),
-                None => msg!(
-                    "supplies-no-step",
-                    "no suitable plant lists a price for {step}; use the name from a plant's page, or leave outside steps out of the price",
-                    step
-                ),
-            };
-            return refuse("order.supplies.outside_steps", message);
-        }
-        let message = msg!(
-            "supplies-no-delivery",
-            "no suitable plant for the last operation lists a price for delivery; leave delivery out of the price"
-        );
-        refuse("order.supplies.delivery", message)
-    }
-}
-
-/// Whether a wait leaves a plant the time that it needs for an outside step.
-fn fits(rate: &SupplyRate, wait_s: i64) -> bool {
-    i64::from(rate.lead_days) * DAY_S <= wait_s
 }

@@ -4,8 +4,10 @@
 //! and delivery to the last. So promises, charges, credits and stand-ins need no rules of their own for supplies.
 
 mod choice;
+mod earlier;
 mod lists;
 mod pricing;
+mod rates;
 mod tables;
 mod types;
 

@@ -32,7 +32,7 @@ impl State {
         let is_stored = self.bookings().get(&lot.id).is_some_and(|known| known.amended_at == lot.amended_at);
         match self.supplies.lots.get(&lot.id).filter(|_| is_stored) {
             Some(row) => row.promised.for_pieces(lot.order.quantity),
-            None => self.supplies_on(
+            None => self.continuing(lot.id, &lot.order, lot.is_remake).supplies_on(
                 &lot.order,
                 lot.steps.iter().flat_map(|step| &step.place).map(|place| &place.machine),
             ),
@@ -69,6 +69,9 @@ impl State {
     /// When an order's first operation can start at a plant that orders the material at `from`.
     #[doc(hidden)]
     pub fn supplied_from(&self, order: &Order, plant: &PlantId, from: i64) -> i64 {
+        if let Some(at) = self.ordered_blanks_at(order, plant) {
+            return at;
+        }
         let (rules, days) =
             (self.fulfilment_rules(), self.material_rate(order, plant).map_or(0, |rate| rate.lead_days));
         self.working_after(Some(plant), from, days * (rules.workday_end_s - rules.workday_start_s))
@@ -108,7 +111,7 @@ impl State {
                     machine
                 ))
             })?;
-            operations.push(AgreedSupplies { plant, priced });
+            operations.push(AgreedSupplies { rates: self.used_rates(order, k, &plant), plant, priced });
         }
         let promised = operations.iter().map(|agreed| agreed.priced).sum();
         self.supplies.lots.put(lot, Arc::new(LotSupplies { lot, promised, operations, material_at: 0 }));
@@ -131,7 +134,11 @@ impl State {
             if agreed.plant != *plant {
                 // A plant can report work that it had before it changed its list.
                 let priced = self.listed_supplies(&lot.order, k, plant).unwrap_or(agreed.priced);
-                *agreed = AgreedSupplies { plant: plant.clone(), priced };
+                *agreed = AgreedSupplies {
+                    plant: plant.clone(),
+                    priced,
+                    rates: self.used_rates(&lot.order, k, plant),
+                };
             }
         }
         if row != **old {
@@ -139,7 +146,7 @@ impl State {
         }
     }
 
-    /// Allows the lead time again for a lot that has lost all its pieces.
+    /// Allows the lead time again for a lot whose material is ordered now.
     pub(crate) fn reorder_material(&mut self, lot: &Booking) {
         let at = self.material_supplier(lot).map(|plant| self.supplied_from(&lot.order, plant, self.now));
         if let Some((at, row)) = at.and_then(|at| Some((at, self.supplies.lots.get_mut(&lot.id)?))) {
@@ -154,12 +161,12 @@ impl State {
         }
     }
 
-    /// Takes out the outside step after an operation, which will not be done.
-    pub(crate) fn drop_step_after(&mut self, lot: BookingId, k: usize) {
+    /// Edits an operation's amounts, to take out a step that is not part of its charge after all.
+    pub(crate) fn drop_step(&mut self, lot: BookingId, k: usize, edit: fn(&mut PricedSupplies)) {
         if let Some(agreed) =
             self.supplies.lots.get_mut(&lot).and_then(|row| Arc::make_mut(row).operations.get_mut(k))
         {
-            agreed.priced.step_after_fen = 0;
+            edit(&mut agreed.priced);
         }
     }
 }

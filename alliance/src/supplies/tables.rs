@@ -1,6 +1,6 @@
 //! The tables of supplies.
 
-use super::types::{LotSupplies, PlantPrices};
+use super::types::{Earlier, LotSupplies, PlantPrices};
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, PlantId};
 use std::sync::Arc;
@@ -14,6 +14,10 @@ tables! {
         lists: Table<PlantId, Arc<PlantPrices>> = key(|row| row.plant.clone()),
         /// The lots whose order has supplies.
         lots: Table<BookingId, Arc<LotSupplies>> = key(|row| row.lot),
+    }
+    fields {
+        /// Set only while an amendment or a remake is being placed.
+        earlier: Option<Arc<Earlier>>,
     }
 }
 

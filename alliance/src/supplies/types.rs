@@ -114,6 +114,8 @@ pub struct AgreedSupplies {
     pub plant: PlantId,
     /// Their price there.
     pub priced: PricedSupplies,
+    /// The rates behind that price.
+    pub rates: PriceList,
 }
 
 /// The supplies of one lot.
@@ -127,4 +129,13 @@ pub struct LotSupplies {
     pub operations: Vec<AgreedSupplies>,
     /// When the blanks are ready for the first operation; 0 until that is placed.
     pub material_at: i64,
+}
+
+/// What an order takes over from the lots that it replaces or remakes.
+#[derive(Debug)]
+pub(crate) struct Earlier {
+    pub(super) order: Order,
+    pub(super) agreed: Vec<AgreedSupplies>,
+    /// The supplier, the pieces, and when they are ready.
+    pub(super) blanks: Vec<(PlantId, i64, i64)>,
 }

@@ -254,7 +254,7 @@ pub(super) fn warn_if_dropped(
     let stored = booking.and_then(|booking| booking.order.as_ref());
     let has_options =
         |order: &Order| super::order_options::fields(order).iter().any(|(_, text)| !text.is_empty());
-    let has_supplies = |order: &Order| !crate::display::supplies(order.supplies, None).is_empty();
+    let has_supplies = |order: &Order| !display::supplies(order.supplies, None).is_empty();
     let is_ignored = |stored: &Order| {
         (has_options(sent) && !has_options(stored)) || (has_supplies(sent) && !has_supplies(stored))
     };

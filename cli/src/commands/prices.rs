@@ -9,7 +9,7 @@ use crate::output::{Output, Sheet};
 use crate::parse::{self, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_proto::v1::{
-    CatalogueEntry, GetPriceListRequest, PriceList, PutPriceListRequest, PutPriceListResponse, SupplyRate,
+    GetPriceListRequest, PriceList, PutPriceListRequest, PutPriceListResponse, SupplyRate,
 };
 use millpool_tables::text::key;
 
@@ -126,12 +126,8 @@ async fn change(
         list.delivery =
             values.map(|values| values.apply(before.delivery.clone(), target.name.as_deref())).transpose()?;
     } else {
-        let catalogue = client.get_catalogue(Default::default()).await?.catalogue.unwrap_or_default();
-        match target.kind {
-            Kind::Material => edit(&mut list.materials, &catalogue.materials, target, values)?,
-            // The names of one catalogue step can have different prices.
-            _ => edit(&mut list.outside_steps, &[], target, values)?,
-        }
+        let rates = if target.kind == Kind::Material { &mut list.materials } else { &mut list.outside_steps };
+        edit(rates, target, values)?;
     }
     let response = if list == before {
         context.output.notice("The price list is already as given.")?;
@@ -139,33 +135,18 @@ async fn change(
     } else {
         let confirmed = values.is_some_and(|values| values.confirm);
         let request = PutPriceListRequest { request_id, plant_id, price_list: Some(list), confirmed };
-        let response = client.put_price_list(request).await;
-        if response.as_ref().is_err_and(|error| error.metadata("field") == Some("confirmed")) {
-            context.output.notice("If the price is right, repeat the command with --confirm.")?;
-        }
-        response?
+        client.put_price_list(request).await?
     };
     let list = response.price_list.clone().unwrap_or_default();
     context.output.answer("PutPriceListResponse", &response, |output| print(&list, output))
 }
 
-/// Changes a list of rates. The target is found by its own name, or by any name of its catalogue entry.
-fn edit(
-    rates: &mut Vec<SupplyRate>,
-    entries: &[CatalogueEntry],
-    target: &TargetArgs,
-    values: Option<&RateArgs>,
-) -> Result<(), Failure> {
+/// Changes a list of rates. Two names of one catalogue entry, such as 316 and 316L, can have different prices.
+fn edit(rates: &mut Vec<SupplyRate>, target: &TargetArgs, values: Option<&RateArgs>) -> Result<(), Failure> {
     let Some(name) = target.name.as_deref() else {
         return Err(Failure::Usage("name the material or outside step, as in 'material 40Cr'".to_owned()));
     };
-    let wanted = key(name);
-    let entry = entries
-        .iter()
-        .find(|entry| entry.aliases.iter().chain([&entry.id]).any(|alias| key(alias) == wanted));
-    let found = rates
-        .iter()
-        .position(|rate| key(&rate.name) == wanted || entry.is_some_and(|entry| entry.id == rate.id));
+    let found = rates.iter().position(|rate| key(&rate.name) == key(name));
     match (found, values) {
         (Some(at), Some(values)) => rates[at] = values.apply(Some(rates[at].clone()), None)?,
         (None, Some(values)) => rates.push(values.apply(None, Some(name))?),

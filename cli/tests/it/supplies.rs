@@ -2,7 +2,7 @@
 
 use crate::fake::pool::{Pool, Ran, with_order};
 use crate::fake::sample;
-use millpool_proto::v1::{CatalogueEntry, SupplyAmounts, SupplyRate, UnreadMessages};
+use millpool_proto::v1::{SupplyAmounts, SupplyRate, UnreadMessages};
 use serde_json::json;
 
 async fn run(pool: &Pool, command: &str) -> Ran {
@@ -41,11 +41,9 @@ async fn a_quote_says_what_is_included() {
 async fn rates_are_changed_one_at_a_time() {
     let pool = Pool::new();
     let steel = SupplyRate { name: "45钢".into(), id: "45".into(), fen_per_kg: 550, ..Default::default() };
-    let entry = CatalogueEntry { id: "45".into(), aliases: vec!["S45C".into()], group: String::new() };
     pool.cluster.state.lock().unwrap().price_list.materials = vec![steel.clone()];
-    pool.cluster.state.lock().unwrap().catalogue.materials = vec![entry];
     for (command, exit_code) in [
-        ("set hall material s45c --lead-days 2", 0),
+        ("set hall material ４５钢 --lead-days 2", 0),
         ("set hall delivery", 2),
         ("set hall delivery --minimum 60", 0),
         ("set hall outside-step anodising --per-piece 1.50", 0),

@@ -114,6 +114,18 @@ fn measures(option: &Candidate) -> (i64, i64) {
 /// Describes a booking's status, and returns its completion and price.
 fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Option<(i64, i64)> {
     for d in booking.disturbances.iter().rev().take(3) {
+        // The released kinds have no word for a job that was declined, stopped or given new times.
+        let is_about_job = |id: &str| id.starts_with("disturbance-job-") || id == "disturbance-new-times";
+        if let Some(typed) = d.typed_reason.clone().filter(|typed| is_about_job(typed.id())) {
+            let (operation, reason) = (d.operation, typed.worded(&d.reason));
+            reasons.push(msg!(
+                "explain-replanned",
+                "operation {operation} was displaced: {reason}",
+                operation,
+                reason
+            ));
+            continue;
+        }
         reasons.push(msg!(
             "explain-displaced",
             "operation {operation} was displaced: {kind}, {reason}",

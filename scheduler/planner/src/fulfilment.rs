@@ -9,6 +9,7 @@ use millpool_alliance::arrange::Layout;
 use millpool_alliance::fulfilment::{Act, Action, Fulfil};
 use millpool_alliance::{BookingId, Caller, Command, Entry, Order, Refusal, State};
 use millpool_messages::{List, Message, msg};
+use millpool_scheduler_store::wire::booking::own_line;
 use std::collections::BTreeSet;
 
 /// The state after a command.
@@ -61,6 +62,7 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, quoted: &Quoted) -> V
     }
     let mut notes = vec![Note::new("SCOPE", scope(order))];
     notes.extend(plant_notes(state, order, quoted));
+    notes.extend(mass_note(order));
     let seats = quoted.options.iter().flat_map(|(option, _)| &option.seats);
     let mut machines = seats.filter_map(|(id, _)| state.stations().get(id)).map(|station| &station.machine);
     let reviewing = machines.clone().filter(|machine| state.review_ends(order, machine).is_some());
@@ -92,7 +94,11 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, quoted: &Quoted) -> V
         notes.push(Note::new("PREFERRED_PLANTS", text));
     }
     let line = |order: &Order| {
-        order.details.as_ref().map(|details| (details.part.clone(), details.line.clone())).unwrap_or_default()
+        order
+            .details
+            .as_ref()
+            .map(|details| (details.part.clone(), own_line(&details.line).to_owned()))
+            .unwrap_or_default()
     };
     if !order.reference.is_empty()
         && let Some(other) = state
@@ -144,8 +150,7 @@ fn scope(order: &Order) -> Message {
 }
 
 /// The notes on a quote's plants: incomplete sites, and the areas that they deliver to.
-#[doc(hidden)]
-pub fn plant_notes(state: &State, order: &Order, quoted: &Quoted) -> Vec<Note> {
+fn plant_notes(state: &State, order: &Order, quoted: &Quoted) -> Vec<Note> {
     let (mut incomplete, mut areas) = (BTreeSet::new(), BTreeSet::new());
     let seats = quoted.options.iter().flat_map(|(option, _)| option.seats.iter().zip(1..));
     for ((machine, _), number) in seats.filter(|_| state.policy().fulfilment.is_some()) {
@@ -180,4 +185,30 @@ pub fn plant_notes(state: &State, order: &Order, quoted: &Quoted) -> Vec<Note> {
         Note::new("DELIVERY_AREA", text)
     });
     incomplete.into_iter().chain(areas).collect()
+}
+
+/// Warns of a mass that sets a price, and is far from that of a solid blank of the order's size.
+fn mass_note(order: &Order) -> Option<Note> {
+    const DENSITIES: [(&str, f64); 6] = [
+        ("aluminium", 2.7),
+        ("steel", 7.85),
+        ("stainless-steel", 7.93),
+        ("cast-iron", 7.2),
+        ("copper", 8.7),
+        ("titanium", 4.5),
+    ];
+    let (_, g_per_cm3) = DENSITIES.iter().find(|(id, _)| order.material_ids.iter().any(|own| own == id))?;
+    let is_round = order.details.as_ref().is_some_and(|details| details.diameter_mm > 0);
+    let mm3: f64 = [order.size.x_mm, order.size.y_mm, order.size.z_mm].map(f64::from).iter().product();
+    let solid = mm3 / 1000.0 * g_per_cm3 * if is_round { std::f64::consts::FRAC_PI_4 } else { 1.0 };
+    let is_usual = (0.7 * solid..=1.5 * solid + 1.0).contains(&(order.mass_g as f64));
+    (order.supplies().material && !is_usual).then(|| {
+        let text = msg!(
+            "note-mass-unusual",
+            "The material is priced for {mass_g} g a piece, but a solid blank of this size has about {solid_g} g. Enter the blank's mass, not the finished part's.",
+            mass_g = order.mass_g,
+            solid_g = solid.ceil() as u64
+        );
+        Note::new("MASS_UNUSUAL", text)
+    })
 }

@@ -266,7 +266,8 @@ pub fn amendment(
     {
         return Ok(kept.clone());
     }
-    let vacated = state.without_work_of(whole)?.reopened_for(whole, &order);
+    let vacated =
+        state.without_work_of(whole)?.reopened_for(whole, &order).continuing(booking, &order, false);
     let replaced = propose(&vacated, &change(false), &order).map(|found| {
         // The search knows no fees, so the booked machines and starts may cost less in all.
         let may_save = found.fee_fen > 0 && terms.objective == Objective::Cheapest;
@@ -358,9 +359,9 @@ pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Prop
     let lots = state.lots_for(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
     let order = state.remake_order(whole)?;
-    let change = Change::Remake { booking };
+    let (change, planned) = (Change::Remake { booking }, state.continuing(booking, &order, true));
     let fit = at_agreed_plants(state, whole, &order, |order| {
-        search(state, state, caller, &change, order, &Terms::default()).fit
+        search(state, &planned, caller, &change, order, &Terms::default()).fit
     })?;
     Proposal::arranged(state, caller, &change, &fit.layout)
 }

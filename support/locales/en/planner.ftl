@@ -2,6 +2,7 @@ explain-sub-lots = It has { COUNT($count) } sub-lots. The rest is about sub-lot 
 relax-reschedule = amend the order so that it is planned again
 relax-split = amend the order to run on { $count } machines
 explain-displaced = Operation { STEP($operation) } was displaced by { TERM("disturbance", $kind) }: { $reason }
+explain-replanned = Operation { STEP($operation) } is planned again: { $reason }
 explain-before-promise = It completes { DURATION($early) } before its promise.
 explain-after-promise = It completes { DURATION($late) } after its promise.
 explain-start-unreported = An operation’s planned time has passed, and no plant has reported its start.

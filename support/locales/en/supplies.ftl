@@ -25,3 +25,6 @@ field-fen_per_piece = the price per piece
 field-minimum_fen = the minimum price
     .unit = fen
 field-lead_days = the lead time in days
+amendment-delivery-priced = the delivery is priced and charged for the present address; agree on another with the plant by message
+note-mass-unusual = The material is priced for { SCALE($mass_g, by: 1000) } kg a piece, but a solid blank of this size has about { SCALE($solid_g, by: 1000) } kg. Enter the blank's mass, not the finished part's.
+table-supply-needs-mass = the price of what the plant supplies depends on the blank's mass; enter it in a mass column

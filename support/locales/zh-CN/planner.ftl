@@ -2,6 +2,7 @@ explain-sub-lots = 订单有 { COUNT($count) } 个子批次，以下说明针对
 relax-reschedule = 修改订单，重新排产
 relax-split = 修改订单，允许 { $count } 台设备同时加工
 explain-displaced = 工序 { STEP($operation) } 因{ TERM("disturbance", $kind) }需重新排产：{ $reason }
+explain-replanned = 工序 { STEP($operation) } 需重新排产：{ $reason }
 explain-before-promise = 预计比承诺完工时间提前 { DURATION($early) }完工。
 explain-after-promise = 预计比承诺完工时间晚 { DURATION($late) }完工。
 explain-start-unreported = 有工序已过计划时间，但工厂尚未报告开工。

@@ -116,7 +116,7 @@ impl<'a> Booked<'a> {
             let (part, line) = order
                 .details
                 .as_ref()
-                .map(|details| (fold(&details.part), fold(&details.line)))
+                .map(|details| (fold(&details.part), fold(millpool_proto::own_line(&details.line))))
                 .unwrap_or_default();
             let reference = fold(&order.reference);
             let without_line = reference
@@ -181,6 +181,9 @@ impl<'a> Booked<'a> {
             (details.part_revision, details.drawings) = (kept.part_revision, kept.drawings);
         }
         new.supplies = old.supplies;
+        if !table.has_mass && supply::has_any(&old) {
+            new.mass_g = supply::resized_mass_g(&old, &new);
+        }
         if differences.contains(&"material supply") {
             new.options = new.options.or(old.options);
         }
@@ -302,7 +305,7 @@ impl<'a> Booked<'a> {
             ("material", fold(&new.material) == fold(&old.material)),
             ("material supply", table.with_material.is_none_or(|new| new == supply::has_material(old))),
             ("size", new.size == old.size),
-            ("mass", new.mass_g == old.mass_g),
+            ("mass", new.mass_g == old.mass_g || !table.has_mass && supply::has_any(old)),
             ("route", table.is_repeat || self.same_route(new, old)),
             ("release", same_time(release, new.release_s, old.release_s)),
             ("due date", same_time(due, new.due_s, old.due_s)),

@@ -194,13 +194,19 @@ impl State {
             self.check_credit_for(&t.buyer, extra_fen + job.one_off_fen - job.one_off_charged_fen)?;
         }
         within("promised_by_s", act.promised_by, 0, LATEST)?;
+        // A plant orders no material for a job that it has not agreed to.
+        let (was, mut first_start) = (self.booking(&job.lot)?.clone(), self.now);
+        if job.stage == JobStage::Offered && was.order.supplies_of(&job.operations).material {
+            self.reorder_material(&was);
+            first_start = self.lot_supplied_from(&was, &job.plant, self.now);
+        }
         (job.stage, job.review_by) = (job.stage.max(JobStage::Accepted), 0);
         job.one_off_fen += one_off_fen;
         let (id, reason) = (job.lot, msg!("disturbance-new-times", "the buyer approved other times"));
         // Work whose start has passed while the buyer decided is planned again too.
         let steps = &self.booking(&id)?.steps;
         let has_passed =
-            |k: u32| steps[k as usize].place.as_ref().is_some_and(|place| place.start < self.now);
+            |k: u32| steps[k as usize].place.as_ref().is_some_and(|place| place.start < first_start);
         let moved: Vec<u32> = job
             .operations
             .iter()

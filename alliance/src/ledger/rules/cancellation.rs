@@ -28,7 +28,7 @@ impl State {
         if self.ask_waives_fee(*id) {
             Vec::new()
         } else {
-            [self.planned_slots(id), self.ask_deferred_fees(*id)].concat()
+            [self.planned_slots(id), self.ask_deferred_fees(*id), self.material_fees(id, &[])].concat()
         }
     }
 
@@ -66,7 +66,7 @@ impl State {
                 let place = step.place.as_ref().filter(|place| step.is_planned() && place.start < until)?;
                 let price_fen = billed.allowance_fen(&work.machining, lot.promise.price.total_fen());
                 let fen = share(
-                    price_fen.min(work.machining.quoted_fen),
+                    price_fen.min(work.machining.quoted_fen) - self.agreed_supplies(lot, k).total_fen(),
                     terms.cancellation_fee_bp.into(),
                     WHOLE_BP,
                 );
@@ -140,6 +140,7 @@ impl State {
             }
         }
         slots.retain(|slot| slot.left.gross_fen > 0);
+        slots.extend(self.material_fees(&first.id, amended));
         slots
     }
 
@@ -167,7 +168,9 @@ impl State {
 
     pub(crate) fn charge_slot(&mut self, mut slot: Slot) {
         slot.entry = self.charge(slot.item.clone(), slot.item.payee(), slot.left).entry;
-        self.ledger.put_slot(Arc::new(slot));
+        if slot.item.kind != Kind::OneOffCost {
+            self.ledger.put_slot(Arc::new(slot));
+        }
     }
 
     /// Returns the fees for the freed time that a later booking, an amended one or the same one takes.

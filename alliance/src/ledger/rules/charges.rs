@@ -311,6 +311,15 @@ impl State {
             } else if is_finished && !is_new {
                 item.note = self.ask_loss_note(lot, k as u32);
             }
+            if supplies.total_fen() > 0 {
+                // The reversal must not list the new line's supplies.
+                let replaced = work.machining.posted.map_or(0, |old| old.entry);
+                self.repost(&mut work.machining.posted, item.clone(), None);
+                item.refers_to = replaced;
+            }
+            // The promise cuts a stand-in's time and supplies alike.
+            let Charge { allowance_fen, quoted_fen, .. } = work.machining;
+            let supplies = supplies.scaled(allowance_fen.min(quoted_fen), quoted_fen);
             super::supplies::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
             self.repost(
                 &mut work.machining.posted,

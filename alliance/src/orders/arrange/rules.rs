@@ -50,7 +50,9 @@ impl State {
                 } else if *keeps_lots {
                     self.extend(&before, whole, order, terms, layout)?;
                 } else {
-                    self.replace(&before, whole, order, terms, layout)?;
+                    self.while_continuing(*booking, order, false, |state| {
+                        state.replace(&before, whole, order, terms, layout)
+                    })?;
                     self.on_lots_replaced(&before, caller, &whole.first.id, *fee_max_fen)?;
                 }
                 self.on_booking_amended(whole, *keeps_lots);
@@ -239,6 +241,17 @@ impl State {
             );
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
+        let address = |order: &Order| order.details.as_ref().map(|details| details.delivery_address.clone());
+        if old.supplies().delivery && address(old) != address(order) {
+            let message = msg!(
+                "amendment-delivery-priced",
+                "the delivery is priced and charged for the present address; agree on another with the plant by message"
+            );
+            return Err(Refusal {
+                field: "order.details.delivery_address".into(),
+                ..Refusal::new(Reason::WrongStatus, message)
+            });
+        }
         for lot in whole.lots {
             let (reference, details) = (order.reference.clone(), order.details.clone());
             let order = Arc::new(Order { reference, details, ..Order::clone(&lot.order) });
@@ -277,7 +290,8 @@ impl State {
         }
         let next = whole.first.id.with_lot(whole.lots.len() as u8);
         let model = Booking::unplaced(next, whole.first.buyer.clone(), order.clone(), self.now);
-        self.add_lots(before, &Booking { is_remake: true, ..model }, layout)?;
+        let model = Booking { is_remake: true, ..model };
+        self.while_continuing(whole.first.id, &order, true, |state| state.add_lots(before, &model, layout))?;
         let added = self.lots(&next).split_off(whole.lots.len());
         let completes_at = Whole::of(&added).and_then(|added| added.completes_at());
         // A remake is owed as soon as it can be made, whatever the order's due date.

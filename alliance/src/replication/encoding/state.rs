@@ -38,7 +38,7 @@ encode! {
         let capacity::holidays::Stored { holidays } = holidays.stored();
         let ledger::vat::Stored { rates, adjustments } = vat.stored();
         let fulfilment::slot::Stored { watched } = slots.stored();
-        let crate::supplies::Stored { lists: price_lists, lots: lot_supplies } = supplies.stored();
+        let crate::supplies::Stored { lists: price_lists, lots: lot_supplies, earlier: _ } = supplies.stored();
         let fulfilment::reminders::Stored { drafts, unread } = reminders.stored();
         let crate::overtime::Stored { offers: overtime_offers, supplies, purchases } = overtime.stored();
         let learning::risks::Stored { pool: pool_risks, outages } = risks.stored();

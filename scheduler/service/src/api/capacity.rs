@@ -283,12 +283,13 @@ pub(super) async fn list_members(
 
 pub(super) async fn list_plants(
     core: Core,
-    _caller: Caller,
+    caller: Caller,
     request: v1::ListPlantsRequest,
 ) -> Result<v1::ListPlantsResponse, Status> {
     let view = core.read(request.consistency).await?;
     let of_member = |p: &&Arc<Plant>| request.member_id.is_empty() || p.member.as_str() == request.member_id;
     let plants = view.state.0.plants().values().filter(of_member);
+    let plants = plants.filter(|plant| caller.role != Role::Buyer || !view.state.0.is_draft(&plant.id));
     let (shown, next_page_token) = paged(plants, &request.page, |p| p.id.to_string())?;
     Ok(v1::ListPlantsResponse {
         header: Some(core.header(view.revision)),

@@ -15,6 +15,8 @@ use millpool_alliance::{
 use millpool_proto::{state::v1 as pb, v1};
 
 pub use super::order::{drawing, order, read_order};
+#[doc(hidden)]
+pub use millpool_proto::own_line;
 
 structs! {
     Terms => v1::Terms { objective, promised_by: promised_by_s as optional, price_max_fen as optional }

@@ -14,7 +14,7 @@ structs! {
     PriceList => v1::PriceList { materials, outside_steps, delivery, revision }
     PlantPrices => pb::PlantPrices { plant: plant_id, list as or_default }
     PricedSupplies => pb::PricedSupplies { quantity, material_fen, step_before_fen, step_after_fen, delivery_fen }
-    AgreedSupplies => pb::AgreedSupplies { plant: plant_id, priced as or_default }
+    AgreedSupplies => pb::AgreedSupplies { plant: plant_id, priced as or_default, rates as or_default }
     LotSupplies => pb::LotSupplies { lot: lot_id, promised as or_default, operations, material_at: material_at_s }
     SupplyImage => pb::SupplyImage { lists, lots }
     SavePlant => pb::SavePlant { plant as present("plant"), site as or_default }

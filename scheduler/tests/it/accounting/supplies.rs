@@ -39,6 +39,7 @@ async fn a_finished_part_goes_to_the_plant_that_is_cheapest_with_its_material() 
     assert!(start_s >= START_S + 4 * 86_400, "two working days from a Friday");
     books.ok(MEMBER, &format!("prices remove acme material {material}")).await;
     books.ok(BUYER, "amend b000002 --reference other").await;
+    shows(&books.ok(BUYER, "amend b000002 --quantity 5 --dry-run").await, &["255.00"]);
 
     books.restart_after(5).await;
     shows(&books.ok(BUYER, "show b000002").await, &["420.00", "130.00"]);

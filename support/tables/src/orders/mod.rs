@@ -59,6 +59,8 @@ pub struct TableOrder {
     pub(crate) revision: String,
     /// Whether the plant supplies the material; None if the table does not say.
     pub(crate) with_material: Option<bool>,
+    /// Its mass is stated, and not a default.
+    pub(crate) has_mass: bool,
 }
 
 /// A step as it was read.
@@ -160,7 +162,7 @@ pub fn review_with_library(
     let mut orders = Vec::with_capacity(lines.len());
     for (at, rows) in lines.iter().enumerate().filter(|(_, rows)| !rows.skipped) {
         let known = parts.repeated(rows);
-        let mut order = head(rows, known);
+        let (mut order, has_mass) = head(rows, known);
         let times = times(rows, &mut order, clock);
         let mut contents = Vec::new();
         let (operations, steps) = match known {
@@ -176,6 +178,13 @@ pub fn review_with_library(
         contents.push(digest(&content(&order, &times, &names.classes), 10));
         let with_material = supply::read(rows);
         supply::apply(&mut order, with_material);
+        if !has_mass && supply::has_any(&order) {
+            let message = msg!(
+                "table-supply-needs-mass",
+                "the price of what the plant supplies depends on the blank's mass; enter it in a mass column"
+            );
+            rows.first().problem(Field::Mass, message);
+        }
         let identity = references.assign(rows, &contents, &mut order);
         if !operations.is_empty() {
             orders.push((
@@ -191,6 +200,7 @@ pub fn review_with_library(
                     is_repeat: known.is_some(),
                     revision: library::revision(rows),
                     with_material,
+                    has_mass,
                 },
             ));
         }
@@ -323,8 +333,8 @@ pub(crate) fn check_quantity_unit(record: &cell::Record) {
     }
 }
 
-/// The order without its times and route. `known` is the order that it repeats.
-fn head(rows: &Rows, known: Option<&Order>) -> Order {
+/// The order without its times and route. `known` is the order that it repeats. The flag is false if its mass is a default.
+fn head(rows: &Rows, known: Option<&Order>) -> (Order, bool) {
     check_quantity_unit(rows.first());
     for field in [Field::Mass, Field::Release, Field::Contact, Field::Phone, Field::DeliveryAddress] {
         if !rows.has(&[field]) && (known.is_none() || field != Field::Mass) {
@@ -339,18 +349,14 @@ fn head(rows: &Rows, known: Option<&Order>) -> Order {
     let size =
         rows.agreed(&[Field::Size, Field::X, Field::Diameter], |record| record.size(values::workpiece));
     let known_mass_g = known.filter(|known| size.is_none() || size == known.size).map(|known| known.mass_g);
-    let mass_g = rows
-        .agreed(&[Field::Mass], |record| record.mass_g(Rounding::Up))
-        .or(known_mass_g)
-        .unwrap_or_else(|| {
-            rows.first().note(msg!(
-                "table-default-mass",
-                "default mass: that of a steel block of the workpiece's size"
-            ));
-            let volume_mm3 =
-                size.map_or(0, |size| u64::from(size.x_mm) * u64::from(size.y_mm) * u64::from(size.z_mm));
-            (volume_mm3 * 785).div_ceil(100_000)
-        });
+    let stated_g = rows.agreed(&[Field::Mass], |record| record.mass_g(Rounding::Up)).or(known_mass_g);
+    let mass_g = stated_g.unwrap_or_else(|| {
+        rows.first()
+            .note(msg!("table-default-mass", "default mass: that of a steel block of the workpiece's size"));
+        let volume_mm3 =
+            size.map_or(0, |size| u64::from(size.x_mm) * u64::from(size.y_mm) * u64::from(size.z_mm));
+        (volume_mm3 * 785).div_ceil(100_000)
+    });
     let machines_max =
         rows.agreed(&[Field::MachinesMax], |record| record.count(Field::MachinesMax, 1..=AS_NEEDED));
     if machines_max.is_none() {
@@ -369,7 +375,7 @@ fn head(rows: &Rows, known: Option<&Order>) -> Order {
             "pieces that are already made are subtracted from the quantity"
         ));
     }
-    Order {
+    let order = Order {
         quantity: rows
             .agreed(&[Field::Quantity], |record| record.count(Field::Quantity, 1..=1_000_000))
             .unwrap_or(0)
@@ -386,7 +392,8 @@ fn head(rows: &Rows, known: Option<&Order>) -> Order {
         machines_max: machines_max.unwrap_or(AS_NEEDED),
         details: details(rows, size),
         ..Order::default()
-    }
+    };
+    (order, stated_g.is_some())
 }
 
 /// The part, line, contact, delivery address and note, if the order has any.

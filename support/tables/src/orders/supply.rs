@@ -35,3 +35,18 @@ pub(crate) fn apply(order: &mut Order, with_material: Option<bool>) {
 pub(crate) fn has_material(order: &Order) -> bool {
     order.supplies.is_some_and(|supplies| supplies.material)
 }
+
+/// Whether the price includes anything that depends on the mass.
+pub(crate) fn has_any(order: &Order) -> bool {
+    order.supplies.is_some_and(|supplies| supplies != Default::default())
+}
+
+/// The mass of a booked blank at another size, for a table without masses.
+pub(crate) fn resized_mass_g(booked: &Order, new: &Order) -> u64 {
+    let volume = |order: &Order| {
+        order
+            .size
+            .map_or(1, |size| [size.x_mm, size.y_mm, size.z_mm].map(u128::from).iter().product::<u128>())
+    };
+    (u128::from(booked.mass_g) * volume(new)).div_ceil(volume(booked).max(1)).try_into().unwrap_or(u64::MAX)
+}

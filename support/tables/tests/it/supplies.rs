@@ -12,7 +12,7 @@ fn review(title: &str, value: &str, is_mapped: bool) -> Review<Vec<TableOrder>> 
         mapping.answer(Topic::Columns, title, "material-supply");
     }
     let text = format!(
-        "order,qty,material,size,due,process,run (min/piece),{title}\nA,5,steel,9x9x9,2027-02-01,mill,5,{value}\n"
+        "order,qty,material,mass,size,due,process,run (min/piece),{title}\nA,5,steel,6g,9x9x9,2027-02-01,mill,5,{value}\n"
     );
     orders::review(&book(text), &catalogue(), &[], &clock(), &mapping)
 }
@@ -51,4 +51,32 @@ fn an_amendment_changes_only_the_material_supply() {
     let amended = booked.amended(&line("包料"), &bookings[0]);
     assert_eq!(amended.supplies, Some(Supplies { material: true, ..delivered }));
     assert_eq!(amended.options, Some(checked));
+}
+
+#[test]
+fn supplied_material_is_not_priced_by_a_default_mass() {
+    let mut mapping = Mapping::default();
+    mapping.answer(Topic::Columns, "供料", "material-supply");
+    for (value, is_read) in [("包工包料", false), ("来料加工", true)] {
+        let text = format!(
+            "order,qty,material,size,due,process,run (min/piece),供料\nA,5,steel,9x9x9,2027-02-01,mill,5,{value}\n"
+        );
+        assert_eq!(
+            orders::review(&book(text), &catalogue(), &[], &clock(), &mapping).content.is_some(),
+            is_read
+        );
+    }
+}
+
+#[test]
+fn a_numbered_line_finds_the_booking_from_a_quotation() {
+    let (catalogue, clock) = (catalogue(), clock());
+    let text = "order,line,part,qty,material,size,due,process,run (min/piece)\nA,10,P1,12,steel,9x9x9,2027-02-01,mill,5\n";
+    let table =
+        orders::review(&book(text), &catalogue, &[], &clock, &Mapping::default()).content.unwrap().remove(0);
+    let mut order = Order { quantity: 10, ..table.order.clone() };
+    order.details.as_mut().unwrap().line = "Q20261231-001/1".into();
+    let bookings =
+        [Booking { order: Some(order), status: BookingStatus::Confirmed.into(), ..Default::default() }];
+    assert!(matches!(Booked::new(&bookings, &catalogue, &clock).standing(&table), Standing::Changed(..)));
 }

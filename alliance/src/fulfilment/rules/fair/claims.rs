@@ -55,7 +55,9 @@ impl State {
         let k = self.record_of(lot.id).mark(id, MarkKind::Interrupted).map_or(0, |mark| mark.other);
         let unused = self.agreed_supplies(&lot, k as usize);
         let fen = self.pay_limit_fen(lot.id, k, member).unwrap_or(0).min(lot.promise.price.total_fen());
-        let fen = fen - unused.step_after_fen - unused.delivery_fen;
+        // The cancellation has paid for a step before the first operation.
+        let paid_fen = if k == 0 { self.promised_supplies(&lot).step_before_fen } else { 0 };
+        let fen = fen - paid_fen - unused.step_after_fen - unused.delivery_fen;
         self.charge_claim(&lot, (k, member.clone()), pieces, share(fen, pieces.into(), lot.order.quantity));
         if k == 0 && pieces > 0 && lot.order.supplies().material {
             let leg = Transfer::new(0, lot.id, Cargo::Return, self.first_stop(t, &lot), buyer_stop(t));

@@ -69,6 +69,14 @@ impl State {
         if !self.withholds_charges(lot.id) {
             self.charge_one_offs(t, lot);
         }
+        let is_cancelled = |job: &&Job| job.covers(lot.id, 0) && job.end_cause == Some(EndCause::Cancelled);
+        if let Some(job) =
+            t.jobs.iter().find(is_cancelled).filter(|_| lot.steps[0].is_planned() && !lot.is_remake)
+            && t.route(lot.id)
+                .any(|leg| leg.position == 0 && leg.sent_at != 0 && leg.from.keeper == job.account())
+        {
+            self.charge_step_before(lot, job.member.clone());
+        }
         // Without a bill, nothing changes any more.
         let Some(gap_fen) = self.price_gap_fen(lot) else { return };
         self.assign_debt(t, lot, gap_fen);

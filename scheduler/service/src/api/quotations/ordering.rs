@@ -82,7 +82,9 @@ fn choose(
             due_s => due_s - order.due_s,
         };
         order.due_s += delay_s;
-        if order.deadline_s != 0 {
+        if order.deadline_s > now && order.deadline_s >= choice.due_s {
+            order.due_s = order.due_s.min(order.deadline_s);
+        } else if order.deadline_s != 0 {
             order.deadline_s += delay_s;
         }
         wanted.push(Wanted { index, order, quoted, due_postponed, booking: line.booking.clone() });

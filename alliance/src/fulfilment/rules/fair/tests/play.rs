@@ -564,11 +564,8 @@ impl Play {
             self.shop.alliance.state.pieces_held(&self.shop.t().job(todo.subject).unwrap().clone()).into(),
         ) as u32;
         if todo.kind == TodoKind::Start {
-            if k == 0 && lot.order.supplies().material {
-                // The plant takes from its store only the blanks that it gets to work on.
-                let breaks_down = lot.order.quantity > 3 && self.mishaps.contains(&Mishap::Breakdown(0));
-                *held += if breaks_down { 3 } else { lot.order.quantity };
-            }
+            let own_blanks = if k == 0 && lot.order.supplies().material { lot.order.quantity } else { 0 };
+            *held += own_blanks;
             if *held == 0 {
                 return Err(format!("{name} is asked to start without pieces"));
             }
@@ -581,6 +578,8 @@ impl Play {
             }
             if lot.pieces_for(k) > 3 && self.happens(Mishap::Breakdown(k)) {
                 self.at_fault.insert(name);
+                // The plant's unworked blanks go back to its store.
+                *self.held.entry(format!("{machine}/")).or_default() -= (own_blanks - 3).max(0);
                 self.shop.wait(9 * 60);
                 report(
                     &mut self.shop,

@@ -186,6 +186,8 @@ fn outcomes_are_fair() {
 fn outcomes_are_fair_with_supplies() {
     let faults = (0..110).filter_map(|seed| {
         let (story, trick) = story(seed);
+        // A plant that supplies the material has none to wait for.
+        let trick = if trick == Trick::StartWithoutMaterial { Trick::FalseRejection } else { trick };
         check_story(seed, (Story { order: supplies::finished_part(story.order), ..story }, trick)).err()
     });
     assert_eq!(faults.collect::<Vec<_>>(), [""; 0]);

@@ -122,13 +122,15 @@ fn one_kind_of_plating_does_not_price_another() {
         ("阳极氧化", 0, Some(10_000)),
         ("quench-and-temper", 2, Some(6000)),
         ("调质", 1, None),
+        ("调质 + 镀锌", 2, Some(8000)),
+        ("调质 + 镀铬", 2, None),
     ] {
         let mut order = finished_part(shaft(1));
         (order.route[0].outside_step, order.route[0].wait_s) = (step.into(), days * DAY);
         let priced = shop.alliance.state.listed_supplies(&order, 0, &PlantId::trusted("a"));
         assert_eq!(priced.map(|priced| priced.step_after_fen), fen, "{step}");
     }
-    let twice = shop.list("a", 1000, |list| list.materials.push(rate("Steel", 900)));
+    let twice = shop.list("a", 1000, |list| list.materials.push(rate(" 钢", 900)));
     assert_eq!(twice.unwrap_err().field, "price_list.materials[1].name");
 }
 
@@ -173,7 +175,9 @@ fn a_stand_in_uses_its_own_material_at_the_cost_of_the_plant_that_backed_out() {
 fn a_cancellation_leaves_the_blanks_with_their_plant() {
     let mut shop = supplied(&["a"]);
     shop.cancel("bo").unwrap();
-    assert_eq!((shop.fen(["bo", "a"]), shop.legs()), ([6400; 2], vec![]));
+    assert_eq!((shop.fen(["bo", "a"]), shop.legs()), ([5800; 2], vec![]));
+    shop.book(shaft(1), &[("a", MONDAY + 6 * HOUR)]);
+    assert_eq!(shop.fen(["a"]), [4000], "reselling the time returns only its own fee");
 }
 
 #[test]
@@ -214,4 +218,59 @@ fn material_that_the_buyer_has_sent_returns_when_the_plant_supplies_it_instead()
     shop.amend(sent_by_buyer(shaft(1)), one_lot(20, &seats)).unwrap();
     assert_eq!((price(&shop), shop.job("a").pay_fen), (9000, 9000));
     assert!(shop.todo("bo").contains(&TodoKind::Send));
+}
+
+#[test]
+fn a_smaller_order_keeps_its_rates_and_its_material_and_pays_the_fee_on_the_rest() {
+    let (mut shop, seats) = (listed(), [("a", MONDAY + 3 * DAY)]);
+    shop.list("a", 1000, |list| list.materials[0].lead_days = 3).unwrap();
+    shop.book(finished_part(shaft(1)), &seats);
+    shop.wait(2 * DAY);
+    shop.list("a", 3000, |list| list.materials[0].lead_days = 3).unwrap();
+    assert!(shop.amend(finished_part(shaft(1)).lot_of(21), one_lot(21, &seats)).is_err());
+    shop.amend(finished_part(shaft(1)).lot_of(10), one_lot(10, &seats)).unwrap();
+    assert_eq!((price(&shop), shop.fen(["a"])), (4500 + 10_000 + 3000, [900 + 2000]));
+    shop.amend(shaft(1).lot_of(10), one_lot(10, &seats)).unwrap();
+    assert_eq!((price(&shop), shop.fen(["a"])), (4500, [900 + 4000]));
+}
+
+#[test]
+fn a_supplier_cannot_raise_the_price_of_another_plants_remake() {
+    let pay_fen = |minimum_fen| {
+        let mut shop = supplied(&["a", "c"]);
+        (0..2).for_each(|k| shop.make(k));
+        shop.act("bo", Action::RejectParts, shop.lot(), |act| act.pieces = 2).unwrap();
+        shop.list("a", 1000, |list| list.materials[0].minimum_fen = minimum_fen).unwrap();
+        let remake = Act::new(shop.id, Action::Remake, shop.t().rejections[0].id);
+        shop.fulfil("c", Fulfil::Act(remake, one_lot(2, &[("a", MONDAY + DAY), ("c", MONDAY + 2 * DAY)])))
+            .unwrap();
+        shop.job("a").pay_fen
+    };
+    assert_eq!([0, 300_000].map(pay_fen), [3300; 2]);
+}
+
+#[test]
+fn the_lead_time_starts_when_a_counter_is_approved() {
+    let mut shop = listed();
+    shop.list("a", 1000, |list| list.materials[0].lead_days = 3).unwrap();
+    shop.book(finished_part(shaft(1)), &[("a", MONDAY + 3 * DAY)]);
+    shop.act("a", Action::Counter, shop.job("a").id, |act| act.amount_fen = 100).unwrap();
+    shop.wait(DAY + HOUR);
+    shop.act("bo", Action::ApproveCounter, shop.job("a").id, |act| act.amount_fen = 100).unwrap();
+    let from =
+        shop.alliance.state.lot_supplied_from(shop.alliance.booking(&shop.id), &PlantId::trusted("a"), 0);
+    assert_eq!((shop.alliance.place(&shop.id, 0), from), (None, MONDAY + 4 * DAY + HOUR));
+}
+
+#[test]
+fn a_cancellation_pays_for_the_treatment_that_the_blanks_have_left_for() {
+    let mut shop = listed();
+    shop.book(
+        finished_part(Order { outside_step_before: "oven".into(), ..shaft(1) }),
+        &[("a", MONDAY + DAY)],
+    );
+    shop.answer("a", TodoKind::Send, Action::Send);
+    shop.cancel("op").unwrap();
+    shop.on_job("a", Action::Acknowledge, "a").unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [4000; 2]);
 }

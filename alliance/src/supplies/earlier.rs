@@ -1,0 +1,79 @@
+//! An amendment or a remake keeps its booking's rates, and an amendment the material that is ordered already.
+
+use super::types::Earlier;
+use crate::base::id::{BookingId, PlantId};
+use crate::orders::booking::Booking;
+use crate::orders::lots::Whole;
+use crate::orders::order::Order;
+use crate::state::State;
+use std::sync::Arc;
+
+impl Order {
+    /// Whether the plant supplies the same blanks for both.
+    pub(crate) fn has_blanks_of(&self, other: &Order) -> bool {
+        let blanks = |order: &Order| (order.supplies().material, order.size, order.mass_g);
+        self.material == other.material && blanks(self) == blanks(other)
+    }
+}
+
+impl State {
+    /// A copy for planning `order` as the replacement of a booking's lots, or as its remake.
+    #[doc(hidden)]
+    pub fn continuing(&self, booking: BookingId, order: &Order, is_remake: bool) -> State {
+        let mut state = self.clone();
+        state.supplies.earlier = self.earlier(booking, order, is_remake);
+        state
+    }
+
+    /// Runs `place`, which places `order` in the same way.
+    pub(crate) fn while_continuing<R>(
+        &mut self,
+        booking: BookingId,
+        order: &Order,
+        is_remake: bool,
+        place: impl FnOnce(&mut State) -> R,
+    ) -> R {
+        self.supplies.earlier = self.earlier(booking, order, is_remake);
+        let placed = place(self);
+        self.supplies.earlier = None;
+        placed
+    }
+
+    /// None for more pieces or other blanks, which are a new purchase.
+    fn earlier(&self, booking: BookingId, order: &Order, is_remake: bool) -> Option<Arc<Earlier>> {
+        let lots = self.lots(&booking.whole());
+        let whole =
+            Whole::of(&lots).filter(|whole| order.supplies().any() && order.quantity <= whole.quantity())?;
+        let old = &whole.first.order;
+        let is_ordered = !is_remake
+            && (&old.outside_step_before, old.wait_before_s)
+                == (&order.outside_step_before, order.wait_before_s);
+        let rows = || lots.iter().filter_map(|lot| Some((lot, self.supplies.lots.get(&lot.id)?)));
+        let stock = |lot: &Booking, at| Some((self.material_supplier(lot)?.clone(), lot.order.quantity, at));
+        order.has_blanks_of(old).then(|| {
+            Arc::new(Earlier {
+                order: order.clone(),
+                agreed: rows().flat_map(|(_, row)| row.operations.clone()).collect(),
+                blanks: rows()
+                    .filter(|_| is_ordered)
+                    .filter_map(|(lot, row)| stock(lot, row.material_at))
+                    .collect(),
+            })
+        })
+    }
+
+    /// Other work that moves to make room has its own supplies.
+    pub(super) fn earlier_for(&self, order: &Order) -> Option<&Earlier> {
+        self.supplies
+            .earlier
+            .as_deref()
+            .filter(|it| it.order.reference == order.reference && it.order.has_blanks_of(order))
+    }
+
+    /// When a plant has an order's blanks, if it has ordered enough of them already.
+    pub(super) fn ordered_blanks_at(&self, order: &Order, plant: &PlantId) -> Option<i64> {
+        let own = self.earlier_for(order)?.blanks.iter().filter(|(supplier, ..)| supplier == plant);
+        let (pieces, at) = own.fold((0_i64, 0_i64), |sum, (_, pieces, at)| (sum.0 + pieces, sum.1.max(*at)));
+        (pieces >= order.quantity).then_some(at)
+    }
+}
