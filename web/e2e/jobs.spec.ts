@@ -180,6 +180,7 @@ test('a late answer changes nothing, and an order that nobody takes is cancelled
 
   await openAs(page, cluster, BUYER);
   await (await todo(page, 'No plant takes it')).getByRole('link', { name: 'Cancel free' }).click();
+  await expect(page.getByText('Job not accepted')).toBeVisible();
   await confirm(page, 'Cancel order');
   await expect(region(page, 'Charges')).toContainText('Nothing was charged');
 });

@@ -30,6 +30,7 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await confirm(page, 'Send the enquiry');
 
   await openAs(page, cluster, planner, '/todo');
+  await expect(await todo(page, 'Answer an enquiry')).toContainText(/渝北机器人 · .+ · ZX-105/);
   await (await todo(page, 'Answer an enquiry')).getByRole('link').click();
   await expect(page.getByRole('link', { name: '传动轴.pdf' })).toBeVisible();
   await button(page, 'State route and times').click();

@@ -43,7 +43,7 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await shop.open(page);
   await page.getByLabel('Plant name').fill('沙坪坝一厂');
   await fillSite(page, '沙坪坝');
-  await button(page, 'Create plant').click();
+  await button(page, 'Save as draft').click();
   await expect(page.getByText('Enter two numbers')).toBeVisible();
   await page.getByLabel('Position').fill('１０６．４５，29.6');
   await button(page, 'Create plant').click();
@@ -434,7 +434,7 @@ test('markup in names stays text', async ({ page }) => {
     ['Calendar', page.locator('.board-names')],
     ['Machines', page.getByRole('table', { name: 'Machines' })],
     ['Reports', page.getByRole('table', { name: 'Figures' })],
-    ['Work', page.getByRole('listitem')],
+    ['Work', page.locator('.work-task')],
   ] as const) {
     await page.locator('nav, .work-queue').getByRole('link', { name: link, exact: true }).click();
     await expect(holder).toContainText(markup);

@@ -121,6 +121,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await expect(turner.getByRole('article')).toContainText(/Send to北碚机械.*北碚工业园/);
     await expect(turner.getByRole('article')).not.toContainText('Another plant');
     await turner.getByRole('button', { name: 'Show all' }).click();
+    await miller.getByRole('link', { name: 'Unread messages' }).click();
     await expect(region(miller, 'Timeline')).toContainText(MARKUP);
     await expect(region(turner, 'Timeline')).not.toContainText('键槽');
     await expect(region(buyer, 'Drawing revisions')).toContainText(

@@ -28,7 +28,7 @@ function outsideStepsOf({ supplies, operations }: PlantJob, order: Order | undef
     supplies?.material && order?.outsideStepBefore,
     ...operations.map((k) => order?.route[k]?.outsideStep),
   ];
-  return steps.flatMap((step) => step || []);
+  return steps.flatMap((step) => (step ? step.split(' + ') : []));
 }
 
 /** The plant's duties, one per line. It shows no amounts, because the job sheet prints it. */
@@ -50,6 +50,7 @@ export function Duties({ job, order: given }: Props): ReactNode {
         <div>
           <b>{t('You provide the material: ', '本厂备料（包工包料）：')}</b>
           {joined(names.materialName(job.material), blanks)}
+          {job.stage < JobStage.ACCEPTED && t('. Buy it only once the job is accepted.', '。请在接单后再采购。')}
         </div>
       )}
       {supplies?.outsideSteps && (

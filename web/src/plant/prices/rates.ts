@@ -50,7 +50,7 @@ export function fieldsOf(kind: Kind, t: Translate): Record<NumberName, Quantity>
     },
     fenPerPiece: {
       label: t('Per piece', '每件'),
-      help: isMaterial ? t('For sawing, for example.', '如下料费。') : undefined,
+      help: isMaterial ? t('For sawing, for example.', '下料费等，没有填 0。') : undefined,
       unit: yuan(t),
       max: RATE_MAX_FEN,
     },
