@@ -62,8 +62,8 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
         !booking.order?.options?.slot &&
         (booking.order?.supplies
           ? t(
-              `Machining is charged by the time used. The total is at most the promised ${promised}.`,
-              `加工费按实际工时计，合计不超过承诺价 ${promised}。`,
+              `Machining includes setup, and is charged by the time used. The total is at most the promised ${promised}.`,
+              `加工费含调机，按实际工时计，合计不超过承诺价 ${promised}。`,
             )
           : t(`By the time used, and at most the promised ${promised}.`, `按实际工时计费，不超过承诺价 ${promised}。`))
       }

@@ -62,6 +62,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
     <Modal
       open
       centered
+      styles={{ title: { paddingRight: 24 } }}
       title={joined(itemName(item, t), t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`))}
       footer={actions || null}
       onCancel={onClose}

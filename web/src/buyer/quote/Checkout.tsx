@@ -157,6 +157,7 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
           {order.route.map(({ className }) => names.className(className)).join(' → ')} ·{' '}
           {drawings ? t(`Drawings: ${drawings}`, `图纸 ${drawings} 份`) : t('No drawing', '未上传图纸')}
         </div>
+        <Notes notes={quote.response?.notes.filter(({ code }) => PLANT_NOTES.includes(code)) ?? []} />
         <OptionCard option={option} quantity={order.quantity} dueS={order.dueS} />
         <DraftContext
           value={{
@@ -169,7 +170,6 @@ export default function Checkout({ order, chosen, quote, onClose }: Props): Reac
         >
           <ContactFields />
         </DraftContext>
-        <Notes notes={quote.response?.notes.filter(({ code }) => PLANT_NOTES.includes(code)) ?? []} />
         <Scope order={order} />
         <Terms terms={option.commercialTerms} />
         {isStale && before && !isHoldTooLong ? (
