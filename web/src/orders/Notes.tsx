@@ -5,8 +5,8 @@ import type { Note } from '../gen/millpool/v1/booking_pb';
 import { type Translate, useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 
-/** Notes about the chosen plants, which the buyer must see again before booking. */
-export const PLANT_NOTES = ['PLANT_INCOMPLETE', 'DELIVERY_AREA'];
+/** Notes about the chosen plants and what they supply, which the buyer must see again before booking. */
+export const PLANT_NOTES = ['PLANT_INCOMPLETE', 'DELIVERY_AREA', 'MASS_UNUSUAL'];
 /** Notes that pages replace: `Scope` says what is included, and estimated carbon is not shown. */
 export const REPLACED_NOTES = ['SCOPE', 'CARBON_ESTIMATED'];
 
@@ -30,7 +30,7 @@ export function Notes({ notes }: { notes: Note[] }): ReactNode {
       key={text}
       role="note"
       showIcon
-      type={['LATE', 'TIMES_TOO_SHORT', 'PLANT_INCOMPLETE'].includes(code) ? 'warning' : 'info'}
+      type={['LATE', 'TIMES_TOO_SHORT', 'PLANT_INCOMPLETE', 'MASS_UNUSUAL'].includes(code) ? 'warning' : 'info'}
       title={incompleteText(typedText, t) ?? server.text(text, typedText)}
     />
   ));

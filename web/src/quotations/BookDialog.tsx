@@ -21,13 +21,25 @@ import { BookLine } from './BookLine';
 import { useLineWords } from './line';
 import { PriceChange } from './PriceChange';
 
-/** The contact of the last order, or else the company's, under what is typed. */
-function useContact(): [Draft, (changes: Partial<Draft>) => void] {
+/** The order's name for each field of the form. */
+const SAVED = { contactName: 'contactName', contactPhone: 'contactPhone', address: 'deliveryAddress' } as const;
+
+/** The contact that is saved with the lines, or else that of the last order or the company, under what is typed. */
+function useContact({ basket }: Quotation): [Draft, (changes: Partial<Draft>) => void] {
   const [last, site] = [freshDraft(usePerson()), useCompany().data?.company?.sites[0]];
   const [typed, setTyped] = useState<Partial<Draft>>({});
-  const { address, contactName, contactPhone } = site && !last.address && !last.contactPhone ? site : last;
-  const draft = { ...last, address, contactPhone, contactName: contactName || last.contactName, ...typed };
-  return [draft, (changes) => setTyped({ ...typed, ...changes })];
+  const usual = site && !last.address && !last.contactPhone ? site : last;
+  const initial = (name: keyof typeof SAVED): string => {
+    const saved = new Set(basket!.lines.flatMap(({ order }) => order?.details?.[SAVED[name]] || []));
+    // An empty field leaves each line its own.
+    return saved.size > 1 ? '' : [...saved][0] || usual[name] || last[name];
+  };
+  const contact = {
+    address: initial('address'),
+    contactName: initial('contactName'),
+    contactPhone: initial('contactPhone'),
+  };
+  return [{ ...last, ...contact, ...typed }, (changes) => setTyped({ ...typed, ...changes })];
 }
 
 function Failure({ problem }: { problem: Problem }): ReactNode {
@@ -65,7 +77,7 @@ function Refused({ results, lines }: { results: LineResult[]; lines: PricedLine[
 
 /** Books a quotation's open lines, at no more than the prices that it shows. The server books each line once. */
 export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClose: () => void }): ReactNode {
-  const [t, format, person, [draft, change]] = [useT(), useFormat(), usePerson(), useContact()];
+  const [t, format, person, [draft, change]] = [useT(), useFormat(), usePerson(), useContact(quotation)];
   const [{ number }, { lines }] = [quotation, quotation.basket!];
   const [quantities, setQuantities] = useState(
     lines.map(chosenOf).map(({ price, quantity }) => (price ? quantity : 0)),
@@ -96,10 +108,14 @@ export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClo
       }),
     ({ reason }) => reason === 'REVISION_MISMATCH' && void query.refetch(),
   );
-  const handovers = choices.map(({ index }) => lines[index]!.order!.options?.handover);
+  const lacks = (name: keyof typeof SAVED, index: number): boolean => {
+    const { options, details } = lines[index]!.order!;
+    return (
+      !details?.[SAVED[name]] && (name === 'address' ? options?.handover === Handover.DELIVER : !!options?.handover)
+    );
+  };
   const missing = (['contactName', 'contactPhone', 'address'] as const).filter(
-    (name) =>
-      !draft[name].trim() && (name === 'address' ? handovers.includes(Handover.DELIVER) : handovers.some(Boolean)),
+    (name) => !draft[name].trim() && choices.some(({ index }) => lacks(name, index)),
   );
   const errors = isTried ? Object.fromEntries(missing.map((name) => [name, t('Required', '必填')])) : {};
   const body = useRef<HTMLDivElement>(null);
@@ -178,6 +194,11 @@ export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClo
             <DraftField name="address" label={t('Delivery address', '收货地址')} maxLength={300} wide />
           </div>
         </DraftContext>
+        {!draft.address.trim() && lines.some(({ order }) => order?.details?.deliveryAddress) && (
+          <div className="small-print">
+            {t('An empty field keeps what is saved with each part.', '留空的项目沿用各零件已保存的信息。')}
+          </div>
+        )}
         <Terms terms={query.data?.commercialTerms} />
       </div>
     </Modal>

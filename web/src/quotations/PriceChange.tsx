@@ -5,12 +5,12 @@ import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { Pill } from '../ui/Pill';
 
-/** How the lines that have a price now differ from the quotation. */
+/** How the lines that had a price and still have one differ from the quotation. */
 export function PriceChange({ lines }: { lines: RepricedLine[] }): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const priced = lines.filter(({ current }) => current?.price);
+  const priced = lines.filter(({ current, quoted }) => current?.price && quoted?.price);
   if (priced.length === 0) return null;
-  const fen = sum(priced, ({ current, quoted }) => current!.price!.totalFen - (quoted?.price?.totalFen ?? 0n));
+  const fen = sum(priced, ({ current, quoted }) => current!.price!.totalFen - quoted!.price!.totalFen);
   if (fen === 0n) return <Pill>{t('Price as quoted', '价格未变')}</Pill>;
   const amount = format.money(fen < 0 ? -fen : fen);
   return fen > 0 ? (

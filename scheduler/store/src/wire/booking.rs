@@ -180,7 +180,11 @@ fn full_promise(
     let lots = others.iter().filter(|other| !other.is_remake).map(|other| &**other).chain([lot]);
     let supplies =
         lot.order.supplies().any().then(|| supply_amounts(lots.map(|lot| state.promised_supplies(lot))));
+    let mut stations =
+        lot.steps.iter().filter_map(|step| state.stations().get(&step.place.as_ref()?.machine));
+    let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
     v1::Promise {
+        carbon: Some(v1::Carbon { is_estimated, ..carbon(&base.carbon) }),
         price: Some(v1::Price { supplies, ..price_with_overtime(&base.price, overtime_fen) }),
         ..promise(base)
     }

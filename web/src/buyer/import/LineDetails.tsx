@@ -19,6 +19,10 @@ function properties(t: Translate, format: Format): Record<string, Property> {
     part: [t('Part number', '图号'), ({ details }) => partName(details)],
     quantity: [t('Quantity', '数量'), ({ quantity }) => format.number(quantity)],
     material: [t('Material', '材料'), ({ material }) => material],
+    'material supply': [
+      t('Material from', '供料方式'),
+      ({ supplies }) => (supplies?.material ? t('The plant', '包工包料') : t('You', '来料加工')),
+    ],
     size: [t('Stock', '毛坯尺寸'), stockText],
     mass: [t('Mass each', '单重'), ({ massG }) => `${format.number(Number(massG) / 1000, 3)} kg`],
     route: [t('Route or times', '工艺路线或工时')],

@@ -156,8 +156,8 @@ export function RemoveDialog({ rate, ...editing }: Editing & { rate: SupplyRate 
 
 export function PasteDialog(editing: Editing & { kind: Exclude<Kind, 'delivery'> }): ReactNode {
   const [t, [form], { list, kind }] = [useT(), Form.useForm<{ rows: string }>(), editing];
-  const [{ rows }, entries] = [useValues(form, { rows: '' }), useCatalogue()[kind]];
-  const { rates, changed, faults } = paste(rows ?? '', list[kind], kind, entries, t);
+  const { rows } = useValues(form, { rows: '' });
+  const { rates, changed, faults } = paste(rows ?? '', list[kind], kind, t);
   return (
     <PricesDialog
       {...editing}

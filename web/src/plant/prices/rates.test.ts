@@ -1,12 +1,9 @@
-import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
 import { translators } from '../../i18n';
 import { paste, type Pasted, rateOf } from './rates';
 
-const LISTED = [rateOf({ name: '45', fenPerKg: '5', leadDays: '3', minimumFen: '50' })];
-const ENTRIES = [create(CatalogueEntrySchema, { id: '45', aliases: ['45号钢'] })];
-const pasted = (text: string): Pasted => paste(text, LISTED, 'materials', ENTRIES, translators.en);
+const LISTED = [rateOf({ name: '45 号钢', fenPerKg: '5', leadDays: '3', minimumFen: '50' })];
+const pasted = (text: string): Pasted => paste(text, LISTED, 'materials', translators.en);
 
 test('pasted rows add rates, and change only the given cells of listed ones', () => {
   expect(pasted('材料\t单价\t天数\r\n40Cr\t¥6.50\t2天\t\t1,000\r\n\r\n45号钢\t５．２\r\n6061 28 现货\n')).toMatchObject(
@@ -31,4 +28,9 @@ test.each([
   ['40Cr\t6\n40CR\t7', 'Row 2. It repeats 40Cr'],
 ])('%j is refused', (text, fault) => {
   expect(pasted(text).faults).toEqual([expect.stringContaining(fault)]);
+});
+
+test('one kind of plating does not replace another', () => {
+  const { rates } = paste('镀铬 20', [rateOf({ name: '镀锌', fenPerKg: '2' })], 'outsideSteps', translators.en);
+  expect(rates.map(({ fenPerKg }) => fenPerKg)).toEqual([200n, 2000n]);
 });

@@ -1,7 +1,6 @@
 /** A price list's rates, as they are typed, pasted and added up. */
 
 import { create } from '@bufbuild/protobuf';
-import type { CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
 import { type PriceList, type SupplyRate, SupplyRateSchema } from '../../gen/millpool/v1/supplies_pb';
 import type { Translate } from '../../i18n';
 import { faultOf, MONEY, type Quantity, scaled, yuan } from '../../lib/units';
@@ -98,10 +97,13 @@ export interface Pasted {
 }
 
 /** Adds pasted rows to `before`. A row that names a listed rate changes it, and its empty cells change nothing. */
-export function paste(text: string, before: SupplyRate[], kind: Kind, entries: CatalogueEntry[], t: Translate): Pasted {
-  const fold = (name: string): string => name.normalize('NFKC').toLowerCase();
-  const ids = new Map(entries.flatMap(({ id, aliases }) => aliases.map((alias) => [fold(alias), fold(id)] as const)));
-  const keyOf = (name: string): string => ids.get(fold(name)) ?? fold(name);
+export function paste(text: string, before: SupplyRate[], kind: Kind, t: Translate): Pasted {
+  // Two names of one catalogue entry, such as 镀锌 and 镀铬, can have different prices.
+  const keyOf = (name: string): string =>
+    name
+      .normalize('NFKC')
+      .toLowerCase()
+      .replace(/[\s()_-]/g, '');
   const { rates, changed, faults }: Pasted = { rates: [...before], changed: [], faults: [] };
 
   /** Returns the row's fault, if it has one. */
