@@ -179,7 +179,7 @@ pub fn legible(text: &str, field: &str, clock: &Clock) -> String {
             continue;
         }
         legible += &match bare.parse() {
-            Ok(fen) if field.ends_with("_fen") || field.contains("_fen_per_") => {
+            Ok(fen) if field.ends_with("_fen") || field.contains("fen_per_") => {
                 word.replace(bare, &money(fen))
             }
             Ok(at_s) if is_time(at_s) => word.replace(bare, &time(at_s, clock)),
@@ -362,6 +362,7 @@ mod tests {
         let cases = [
             ("order.budget_fen", "at least 61200, the lowest", "at least 612.00 CNY, the lowest"),
             ("terms.price_max_fen", "-5", "-0.05 CNY"),
+            ("price_list.materials[1].fen_per_kg", "650", "6.50 CNY"),
             ("machine.setup_rate_fen_per_hour", "a multiple of 60", "a multiple of 0.60 CNY"),
             (
                 "order.due_s",

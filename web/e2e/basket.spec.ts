@@ -94,7 +94,7 @@ test('three parts with supplied material go from a quotation to the statement', 
     expect(printed.match(/\/MediaBox \[.*?]/g)).toEqual([expect.stringMatching(/59[45].* 84[12]/)]);
   });
 
-  await test.step('it is reopened and booked after the material became dearer', async () => {
+  await test.step('it is reopened and booked after the material price rose', async () => {
     await listPrices(cluster, 4000n);
     await page.getByRole('link', { name: 'All quotations' }).click();
     await row(page, 'Not booked').getByRole('link').click();

@@ -26,7 +26,7 @@ impl State {
             .find_map(find)
     }
 
-    /// The rate of the same name; else the dearest of the order's grade, or of its nearest group.
+    /// The rate of the same name; else the highest of the order's grade, or of its nearest group.
     pub(super) fn material_rate(&self, order: &Order, plant: &PlantId) -> Option<&SupplyRate> {
         let name = catalogue::key(&order.material);
         self.rate(order, plant, |list| {

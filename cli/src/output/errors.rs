@@ -51,7 +51,7 @@ fn rows(error: &ClientError, clock: &Clock) -> Vec<(String, String)> {
     let field = error.metadata("field").unwrap_or_default();
     let mut rows = error.rows();
     // Any other value is the user's own text.
-    let has_unit = field.ends_with("_s") || field.contains("_fen");
+    let has_unit = field.ends_with("_s") || field.contains("_fen") || field.contains("fen_per_");
     for (name, text) in &mut rows {
         match name.as_str() {
             "accepted" => *text = legible(text, field, clock),

@@ -92,7 +92,7 @@ impl State {
                 if has_jumped || !usual.contains(&fen) && old != Some(fen) {
                     let row = if section == "delivery" { String::new() } else { format!("[{index}]") };
                     let name = &rate.name;
-                    let accepted = msg!("accepted-if-confirmed-kilogram", "a more usual price per kilogram for {name}, or this one if you confirm it", name; fen);
+                    let accepted = msg!("accepted-if-confirmed-kilogram", "a more usual price per kilogram, or this one if you confirm it"; name, fen);
                     return question(&format!("price_list.{section}{row}.fen_per_kg"), fen, accepted);
                 }
             }

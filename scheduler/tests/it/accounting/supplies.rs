@@ -11,10 +11,10 @@ async fn a_finished_part_goes_to_the_plant_that_is_cheapest_with_its_material() 
         axes: 2,
         changeover_default_s: 0,
         rate_fen_per_hour: 40_000,
-        ..mill("dear", "acme")
+        ..mill("costly", "acme")
     };
     capacity.put_machine(put_machine(lathe)).await.unwrap();
-    capacity.create_offer(create_offer(offer("dear", "dear", START_S, START_S + WEEK_S))).await.unwrap();
+    capacity.create_offer(create_offer(offer("costly", "costly", START_S, START_S + WEEK_S))).await.unwrap();
     let mut order = order_json();
     (order["dueS"], order["massG"]) = ((START_S + WEEK_S).into(), 2000.into());
     order["route"] = json!([{ "className": "lathe", "setupS": 1800, "runSPerPiece": 180 }]);
@@ -34,7 +34,7 @@ async fn a_finished_part_goes_to_the_plant_that_is_cheapest_with_its_material() 
 
     let booked = books.json(BUYER, "book --order @part.json --with-material --cheapest").await;
     let first = &booked["booking"]["assignments"][0];
-    assert_eq!(first["machine_id"], "dear");
+    assert_eq!(first["machine_id"], "costly");
     let start_s: i64 = first["start_s"].to_string().trim_matches('"').parse().unwrap();
     assert!(start_s >= START_S + 4 * 86_400, "two working days from a Friday");
     books.ok(MEMBER, &format!("prices remove acme material {material}")).await;
