@@ -9,7 +9,7 @@ use rumqttc::{
     AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, PublishOptions, QoS, TlsConfiguration,
     Transport,
 };
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -27,12 +27,14 @@ pub struct Mosquitto {
     config: TempDir,
 }
 
-/// Where a program is; Debian keeps mosquitto where only root looks.
-fn program(name: &str) -> String {
-    let found = |folder: &&str| Path::new(folder).join(name).is_file();
-    let folder = ["/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin"].into_iter().find(found);
-    let folder = folder.unwrap_or_else(|| panic!("{name} is missing: make test-setup installs it"));
-    format!("{folder}/{name}")
+/// Finds a program on the path, or in the folders for servers, which an ordinary user's path lacks.
+fn program(name: &str) -> PathBuf {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let server_folders = ["/usr/local/sbin", "/usr/sbin", "/opt/homebrew/sbin"].map(PathBuf::from);
+
+    let folders = std::env::split_paths(&path).chain(server_folders);
+    let found = folders.map(|folder| folder.join(name)).find(|file| file.is_file());
+    found.unwrap_or_else(|| panic!("{name} is missing: `deploy/setup test` installs it"))
 }
 
 impl Mosquitto {
