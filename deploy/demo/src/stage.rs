@@ -212,7 +212,7 @@ fn binaries() -> anyhow::Result<PathBuf> {
     let missing: Vec<&str> = BINARIES.into_iter().filter(|name| !folder.join(name).is_file()).collect();
     ensure!(
         missing.is_empty(),
-        "{} not found in {}; build them with: make build",
+        "{} not found in {}; unpack the whole demo archive, or in a checkout run: make demo",
         missing.join(", "),
         folder.display()
     );
