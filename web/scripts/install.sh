@@ -1,11 +1,45 @@
+# shellcheck shell=sh
 # Sourced in web/: makes sure of a recent Node.js and of the locked npm packages.
-if ! node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 22 || a * 100 + b >= 2212 || (a === 20 && b >= 19) ? 0 : 1)'; then
-    # Debian 12 has Node.js 18, which the build tools no longer support.
-    [ -x .node/node_modules/.bin/node ] || npm install --loglevel=error --no-audit --no-fund --prefix .node node@22
+# Callers may not have `set -e`, so every step passes its failure on. A folder is marked as
+# complete last, so the next run repeats an installation that failed or was interrupted.
+
+has_recent_node() {
+    node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
+        const isRecent = major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19);
+        process.exit(isRecent ? 0 : 1)' 2>/dev/null
+}
+
+# Debian 12 has Node.js 18, which the build tools do not support.
+provide_node() {
+    has_recent_node && return
+
     PATH="$PWD/.node/node_modules/.bin:$PATH"
-fi
-if ! cmp -s package-lock.json node_modules/.installed; then
+    [ -f .node/.complete ] && has_recent_node && return
+
+    # The package's install script downloads the program.
+    rm -rf .node &&
+        npm install --loglevel=error --no-audit --no-fund --ignore-scripts=false --prefix .node node@22 &&
+        hash -r &&
+        has_recent_node &&
+        touch .node/.complete
+}
+
+# Native programs are optional dependencies, and npm succeeds even if their download fails.
+has_working_build_tools() {
+    node_modules/.bin/buf --version >/dev/null && node --input-type=module -e 'import "vite"'
+}
+
+provide_packages() {
+    cmp -s package-lock.json node_modules/.complete && [ -x node_modules/.bin/buf ] && return
+
     # The build tools are development dependencies, which NODE_ENV=production would leave out.
-    npm ci --include=dev --loglevel=error --no-audit --no-fund --ignore-scripts
-    cp package-lock.json node_modules/.installed
+    rm -f node_modules/.complete &&
+        npm ci --include=dev --include=optional --loglevel=error --no-audit --no-fund --ignore-scripts &&
+        has_working_build_tools &&
+        cp package-lock.json node_modules/.complete
+}
+
+if ! provide_node || ! provide_packages; then
+    echo "The web app's build tools could not be installed. The next run tries again." >&2
+    return 1
 fi

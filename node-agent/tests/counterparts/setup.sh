@@ -7,13 +7,12 @@ mkdir -p "$venv"
 # Tests run beside each other, and the first makes it for all.
 exec 9> "$venv.lock"
 flock 9
-if ! cmp -s "$here/requirements.txt" "$venv/requirements.txt"; then
-    python3 -m venv --clear "$venv" || { echo "python3-venv is missing: make test-setup installs it"; exit 1; }
-    "$venv/bin/pip" install --quiet --disable-pip-version-check -r "$here/requirements.txt"
-    cp "$here/requirements.txt" "$venv/requirements.txt"
-fi
+
+# shellcheck disable=SC2046 # One requirement on each line.
+"$here/../../../deploy/python-env" "$venv" $(grep -v '^#' "$here/requirements.txt")
+
 if ! cmp -s "$here/package.json" "$venv/nodesets/installed.json"; then
-    command -v npm >/dev/null || { echo "npm is missing: make test-setup installs it"; exit 1; }
+    command -v npm >/dev/null || { echo "npm is missing: 'deploy/setup test' installs it"; exit 1; }
     rm -rf "$venv/nodesets"
     mkdir "$venv/nodesets"
     cp "$here/package.json" "$venv/nodesets/package.json"
