@@ -3,7 +3,7 @@
 PROGRAMS := $(abspath $(or $(BIN),$(RELEASE_BIN)))
 BUILT := $(if $(BIN),,build)
 
-dist: $(if $(BIN),,setup) ## Tarballs and Debian packages for glibc 2.17 in target/dist
+dist: $(if $(BIN),,setup) ## Tarballs, Debian packages and the demo archive for glibc 2.17 in target/dist
 	$(say) "Packages"
 	@deploy/dist $(if $(BIN),$(PROGRAMS))
 
@@ -21,7 +21,7 @@ bench-polling: $(BUILT) test-setup ## Memory and latency of an agent with 100 ma
 	$(say) "Polled machines"
 	@deploy/tests/bench-polling $(PROGRAMS)
 
-test-install: test-toolchain test-packages test-proxy test-cargo-install ## Install the packages, and with cargo, and book orders (root)
+test-install: test-toolchain test-packages test-demo-archive test-proxy test-cargo-install ## Install the packages, and with cargo, and book orders (root)
 
 test-toolchain: setup
 	$(say) "The toolchain for glibc 2.17"
@@ -35,6 +35,14 @@ test-packages: dist
 	$(say) "Installing the packages"
 	@deploy/tests/packages
 	@$(if $(BIN),,deploy/tests/old-glibc)
+
+test-demo-archive: $(if $(BIN),,dist) ## The demo archive as an ordinary user, on a system that has nothing else (root) [BIN=DIR]
+	$(say) "The demo archive"
+ifdef BIN
+	@archive=$$(deploy/demo-archive/pack $(PROGRAMS) $(TARGET_DIR)/tmp) && deploy/tests/demo-archive "$$archive"
+else
+	@deploy/tests/demo-archive $(TARGET_DIR)/dist/millpool-demo-*.tar.gz
+endif
 
 test-systemd: dist ## The commands of docs/install.md on hosts with a real systemd (root) [DATA=DIR]
 	$(say) "Three nodes under systemd"
@@ -56,8 +64,15 @@ test-monitoring: $(BUILT) ## Test the alert rules, and the dashboard's queries o
 	$(say) "Monitoring"
 	@deploy/tests/monitoring $(PROGRAMS)
 
+test-setup-scripts: ## The set-up scripts, with mock commands
+	$(say) "Set-up scripts"
+	@deploy/tests/setup-scripts
+
+# Only some files in .ci are shell scripts.
 shellcheck:
 	$(say) "Shell scripts"
 	@$(INSTALL) shellcheck
 	@shellcheck --external-sources --source-path=SCRIPTDIR deploy/dist deploy/debian/maintainer-script deploy/tests/* \
-		.ci/* deploy/portable/* deploy/windows/cargo deploy/windows/dist scheduler/server/src/init/deploy.sh
+		$$(grep -rlE '^#!.*[/ ](ba)?sh$$|^# shellcheck shell=' .ci) web/scripts/*.sh node-agent/tests/counterparts/setup.sh \
+		deploy/setup deploy/install-packages deploy/find-* deploy/python-env deploy/demo-archive/pack \
+		deploy/portable/* deploy/windows/cargo deploy/windows/dist scheduler/server/src/init/deploy.sh
