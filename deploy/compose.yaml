@@ -64,5 +64,5 @@ volumes:
   data1:
   data2:
   data3:
-  # The drawings and backups of an installation that began with 0.1, whose settings name /shared. A new one leaves it empty.
+  # The drawings and backups of an installation that began before 0.2.0, whose settings name /shared. A new one leaves it empty.
   shared:
