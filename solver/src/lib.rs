@@ -32,6 +32,8 @@ mod exact;
 mod explain;
 mod format;
 pub mod generate;
+#[doc(hidden)]
+pub mod internals;
 mod list;
 mod makespan;
 mod milp;
@@ -41,8 +43,6 @@ mod runtime;
 mod schedule;
 mod search;
 mod solve;
-#[cfg(test)]
-mod tiny;
 mod verify;
 
 pub use bound::{ClassPrices, Prices};

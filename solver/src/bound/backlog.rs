@@ -34,7 +34,8 @@ struct Multiplier {
     was_overloaded: bool,
 }
 
-pub(crate) struct Backlog<'a> {
+/// The backlog relaxation, between passes.
+pub struct Backlog<'a> {
     chains: &'a Chains<'a>,
     /// Parents first.
     nodes: Vec<Node>,
@@ -52,7 +53,7 @@ pub(crate) struct Backlog<'a> {
 
 impl<'a> Backlog<'a> {
     /// Given the cost and the makespan of a plan. `size` is the wanted number of cells times operations.
-    pub(crate) fn new(chains: &'a Chains<'a>, incumbent: Fen, makespan: Tick, size: usize) -> Backlog<'a> {
+    pub fn new(chains: &'a Chains<'a>, incumbent: Fen, makespan: Tick, size: usize) -> Backlog<'a> {
         let Chains { instance, dag, .. } = *chains;
         let cells = (size / dag.len().max(instance.shop.machines.len()).max(1)).clamp(CELLS.0, CELLS.1);
         let work: f64 = instance.ops().map(|op| op.least_duration() as f64).sum();
@@ -77,7 +78,7 @@ impl<'a> Backlog<'a> {
     }
 
     /// Returns the bound at the current multipliers, and improves them.
-    pub(crate) fn pass(&mut self) -> Fen {
+    pub fn pass(&mut self) -> Fen {
         let mut prices = vec![vec![0.0; self.cells]; self.multipliers.len()];
         for (prices, multipliers) in prices.iter_mut().zip(&self.multipliers) {
             (0..multipliers.len()).rev().for_each(|c| prices[c] = prices[c + 1] + multipliers[c].value);

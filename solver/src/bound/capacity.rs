@@ -52,7 +52,8 @@ struct Limits {
     rest: (Tick, i64),
 }
 
-pub(crate) struct Capacity<'a> {
+/// The capacity relaxation, between passes.
+pub struct Capacity<'a> {
     instance: &'a Instance,
     /// By machine.
     blocks: Vec<Vec<Block>>,
@@ -75,11 +76,7 @@ fn scaled(fen: Fen) -> i64 {
 
 impl<'a> Capacity<'a> {
     /// Given a plan that costs `incumbent`. `None` on `stop`.
-    pub(crate) fn new(
-        instance: &'a Instance,
-        incumbent: Fen,
-        stop: &dyn Fn() -> bool,
-    ) -> Option<Capacity<'a>> {
+    pub fn new(instance: &'a Instance, incumbent: Fen, stop: &dyn Fn() -> bool) -> Option<Capacity<'a>> {
         let least = |op: &Op, of: fn(&Mode) -> i64| op.modes.iter().map(of).min().unwrap_or(0);
         let ops = || instance.jobs.iter().flat_map(|job| &job.ops);
         let work = ops().map(|op| least(op, |mode| mode.duration) as f64).sum::<f64>().max(1.0);
@@ -122,7 +119,7 @@ impl<'a> Capacity<'a> {
     }
 
     /// Returns the bound at the current prices, and moves them by less as `progress` goes from 0 to 1. `None` on `stop`.
-    pub(crate) fn pass(&mut self, progress: f64, stop: &dyn Fn() -> bool) -> Option<Fen> {
+    pub fn pass(&mut self, progress: f64, stop: &dyn Fn() -> bool) -> Option<Fen> {
         let mut value: i128 = 0;
         for (j, job) in self.instance.jobs.iter().enumerate() {
             (j % 16 != 0 || !stop()).then_some(())?;

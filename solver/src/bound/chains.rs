@@ -2,16 +2,18 @@
 
 use crate::model::{Dag, Fen, Head, Instance, Job, Mode, Tick, heads};
 
-pub(crate) struct Chains<'a> {
+/// What a problem's precedences imply on their own.
+pub struct Chains<'a> {
     pub(super) instance: &'a Instance,
     pub(super) dag: &'a Dag,
     pub(super) heads: Vec<Head>,
     /// The cost if no operation waited for a machine.
-    pub(crate) bound: Fen,
+    pub bound: Fen,
 }
 
 impl<'a> Chains<'a> {
-    pub(crate) fn new(instance: &'a Instance, dag: &'a Dag) -> Chains<'a> {
+    /// Computes it for a weighted instance.
+    pub fn new(instance: &'a Instance, dag: &'a Dag) -> Chains<'a> {
         let chains = Chains { instance, dag, heads: heads(instance, dag), bound: 0 };
         let jobs = 0..instance.jobs.len();
         let bound =
@@ -25,7 +27,7 @@ impl<'a> Chains<'a> {
 
     /// An instance without links or overlaps that includes an optimal plan, at no higher cost. It has the same operations in
     /// the same order, within their heads and deadlines, and splits jobs at overlaps. `incumbent` is the cost of a known plan.
-    pub(crate) fn relaxed(&self, incumbent: Option<Fen>) -> Instance {
+    pub fn relaxed(&self, incumbent: Option<Fen>) -> Instance {
         let Chains { instance, dag, .. } = *self;
         let (deadlines, mut jobs) = (self.deadlines(incumbent), Vec::new());
         for part in dag.vertices.chunk_by(|_, next| next.op > 0 && next.overlap.is_none()) {

@@ -24,10 +24,10 @@ mod semiring;
 use crate::milp::{Candidate, Candidates};
 use crate::model::{Fen, Instance, Job, Op, Tick};
 use crate::search::{Guide, Likelihood};
-pub(crate) use backlog::Backlog;
+pub use backlog::Backlog;
 pub(crate) use build::cell_length;
-pub(crate) use capacity::Capacity;
-pub(crate) use chains::Chains;
+pub use capacity::Capacity;
+pub use chains::Chains;
 use dual::{Dual, NEGLIGIBLE};
 pub use prices::{ClassPrices, Prices};
 pub(crate) use saved::Multipliers;
@@ -55,7 +55,7 @@ pub(crate) struct Proof {
 }
 
 /// The relaxation, between cycles.
-pub(crate) struct Bound<'a> {
+pub struct Bound<'a> {
     instance: &'a Instance,
     dual: Dual,
     /// The best bound, without the makespan.
@@ -65,7 +65,8 @@ pub(crate) struct Bound<'a> {
     /// How far the temperature has fallen, from 0 to 1, and where a warm start began.
     progress: f64,
     resumed_at: f64,
-    pub(crate) passes: usize,
+    /// Passes made so far.
+    pub passes: usize,
 }
 
 /// What a job costs with every machine to itself and always open.
@@ -91,7 +92,7 @@ pub(crate) fn trivial(instance: &Instance) -> Fen {
 }
 
 /// The instance with the deadlines that every plan keeps if it costs at most `incumbent`. It has the same optimum, and fewer slots.
-pub(crate) fn with_implied_deadlines(instance: &Instance, incumbent: Fen) -> Instance {
+pub fn with_implied_deadlines(instance: &Instance, incumbent: Fen) -> Instance {
     let (mut tight, slack) = (instance.clone(), incumbent - trivial(instance));
     for job in tight.jobs.iter_mut().filter(|job| job.tardiness_weight > 0) {
         let late = (slack + alone(instance, job) - job.least_cost()).max(0) / job.tardiness_weight;
@@ -102,7 +103,7 @@ pub(crate) fn with_implied_deadlines(instance: &Instance, incumbent: Fen) -> Ins
 
 impl<'a> Bound<'a> {
     /// A relaxation with cells of `cell` ticks, given a plan that costs `incumbent`. `None` if it is too large, or on `stop`.
-    pub(crate) fn new(
+    pub fn new(
         instance: &'a Instance,
         cell: Tick,
         incumbent: Fen,
@@ -148,16 +149,18 @@ impl<'a> Bound<'a> {
     }
 
     /// Continues from the multipliers of a similar instance. The more jobs are new, the higher the temperature.
-    pub(crate) fn resume(&mut self, saved: &Multipliers, origin: Tick) {
+    pub fn resume(&mut self, saved: &Multipliers, origin: Tick) {
         let known = saved.restore(self.instance, &mut self.dual, origin);
         self.resumed_at = saved.progress.min(RESUME_MAX) * known.powi(3);
     }
 
-    pub(crate) fn save(&self, origin: Tick) -> Multipliers {
+    /// The multipliers for a later solve, given the absolute time of tick 0.
+    pub fn save(&self, origin: Tick) -> Multipliers {
         Multipliers::save(self.instance, &self.dual, origin, self.progress)
     }
 
-    pub(crate) fn best(&self) -> Fen {
+    /// The best bound so far.
+    pub fn best(&self) -> Fen {
         self.best + makespan_floor(self.instance)
     }
 
@@ -168,11 +171,7 @@ impl<'a> Bound<'a> {
 
     /// Improves the multipliers and the bound. Given the passes so far, `schedule` returns how far to have cooled, from 0 to 1,
     /// or `None` to end the cycle. Returns `None` on `stop`.
-    pub(crate) fn cycle(
-        &mut self,
-        schedule: &dyn Fn(usize) -> Option<f64>,
-        stop: &dyn Fn() -> bool,
-    ) -> Option<()> {
+    pub fn cycle(&mut self, schedule: &dyn Fn(usize) -> Option<f64>, stop: &dyn Fn() -> bool) -> Option<()> {
         if self.passes == 0 {
             self.progress = self.resumed_at;
             for _ in 0..if self.resumed_at > RESUME_MAX / 2.0 { 1 } else { FIRST_PASSES } {
@@ -232,7 +231,7 @@ impl<'a> Bound<'a> {
     }
 
     /// After a cycle: where and when the relaxation runs each operation.
-    pub(crate) fn guide(&self) -> Guide {
+    pub fn guide(&self) -> Guide {
         let Dual { network, job_regrets, machine_regrets, .. } = &self.dual;
         let temperature = self.temperature() as f32;
         Guide::new(self.instance, self.unit, |j, k, out| {
@@ -251,7 +250,7 @@ impl<'a> Bound<'a> {
     }
 
     /// Reduced-cost fixing: the slots that a plan cheaper than `incumbent` can use.
-    pub(crate) fn candidates(&mut self, incumbent: Fen, stop: &dyn Fn() -> bool) -> Option<Candidates> {
+    pub fn candidates(&mut self, incumbent: Fen, stop: &dyn Fn() -> bool) -> Option<Candidates> {
         let value =
             self.dual.evaluate(self.instance, semiring::Exact, true, stop)? as f64 / semiring::PER_FEN as f64;
         // The margin covers the rounding of the regrets.
@@ -278,5 +277,15 @@ impl<'a> Bound<'a> {
     }
 }
 
-#[cfg(test)]
-mod tests;
+/// For tests.
+impl Bound<'_> {
+    /// What the present multipliers prove, which may be less than the best bound.
+    pub fn current(&mut self) -> Option<Fen> {
+        self.dual.prove(self.instance, false, &|| false)
+    }
+}
+
+/// The size of an instance's network, for tests.
+pub fn slot_count(instance: &Instance, cell: Tick) -> Option<usize> {
+    Some(build::network(instance, cell, &|| false)?.slots.len())
+}

@@ -88,55 +88,8 @@ impl Display for Prices {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
 
     use super::*;
-    use crate::format::read_instance;
-    use crate::runtime::Options;
-    use crate::solve::solve;
-
-    /// Twenty one-hour jobs compete for a machine with ten hours, and rejecting the n-th costs n x 1000 fen. Another class
-    /// is open all day for one hour of work.
-    #[test]
-    fn an_hour_is_worth_what_the_next_job_would_save() {
-        let job = |id: usize, machine: usize, out: i64| {
-            format!(
-                r#"{{"id": "J{id}", "release": 0, "due": 1440, "deadline": null, "tardiness_weight": 0,
-                    "rejection_cost": {out}, "ops": [{{"family": 0, "splittable": false, "modes":
-                    [{{"machine": {machine}, "duration": 60, "cost": 0}}], "fixed": null}}]}}"#
-            )
-        };
-        let jobs: Vec<String> =
-            (1..=20).map(|n| job(n, 0, 1000 * n as i64)).chain([job(21, 1, 5000)]).collect();
-        let machine = |id: &str, class: &str, open: &str| {
-            format!(
-                r#"{{"id": "{id}", "class": "{class}", "plant": 0, "open": {open}, "setup_cost_per_tick": 0,
-                    "initial_family": 0}}"#
-            )
-        };
-        let text = format!(
-            r#"{{"format": "alliance-instance/1", "name": "prices", "tick_seconds": 60, "horizon": 2880,
-                "plants": ["P"], "transport": [[0]], "transport_cost": [[0]], "setup": [[0]],
-                "machines": [{}, {}], "jobs": [{}]}}"#,
-            machine("M1", "mill", "[[0, 600]]"),
-            machine("M2", "lathe", "[[0, 1440], [1500, 2880]]"),
-            jobs.join(", ")
-        );
-        let instance = read_instance("prices", &text).unwrap();
-        for threads in [1, 2] {
-            let time_limit = Duration::from_secs(3600);
-            let options = Options { iterations: Some(100_000), time_limit, threads, ..Options::default() };
-            let solution = solve(&instance, &options, |_| ()).unwrap();
-            assert_eq!(solution.cost, 55_000);
-            let [lathe, mill] = &solution.prices.classes[..] else { panic!("{:?}", solution.prices) };
-            assert_eq!((lathe.class.as_str(), mill.class.as_str()), ("lathe", "mill"));
-            assert_eq!(lathe.hourly, [Some(0), Some(0)]);
-            let [Some(scarce), None] = mill.hourly[..] else { panic!("{mill:?}") };
-            // Any price between the tenth and the eleventh job's rejection cost is optimal. The ascent comes within 20 % of
-            // that range.
-            assert!((8_000..=13_200).contains(&scarce), "threads {threads}: {scarce} fen an hour");
-        }
-    }
 
     #[test]
     fn a_week_stands_in_a_row() {

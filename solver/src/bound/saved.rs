@@ -11,7 +11,7 @@ use crate::model::{Instance, Tick};
 type LaneKey = (usize, String, usize);
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Multipliers {
+pub struct Multipliers {
     /// The absolute tick that the ends are counted from.
     origin: Tick,
     /// By job id and lane: the end and the multiplier of each slot.

@@ -88,7 +88,7 @@ fn proof(mut small: Instance, limits: &Limits<'_>) -> Proof {
 }
 
 /// Every changeover the least that any company could make it: whatever a real plan does can be done so too.
-pub(super) fn least_changeovers(shop: &mut Shop) {
+pub fn least_changeovers(shop: &mut Shop) {
     let mut setups = Vec::new();
     for (m, machine) in shop.machines.iter().enumerate() {
         let families = shop.setups[machine.setup].families();

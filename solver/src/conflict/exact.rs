@@ -18,7 +18,7 @@ const NODES_PER_LOOK: usize = 64;
 const PEERS_MAX: usize = 200;
 
 /// What the enumeration found out.
-pub(super) enum Answer {
+pub enum Answer {
     /// The jobs can be kept: this way.
     Kept(Vec<Vec<Fixed>>),
     /// No plan of these jobs alone keeps them all.
@@ -47,7 +47,8 @@ struct Line {
 /// machine.
 type Kind = (Vec<(usize, Option<usize>)>, Vec<Option<usize>>);
 
-pub(super) struct Enumeration<'a> {
+/// The state of an exhaustive search.
+pub struct Enumeration<'a> {
     instance: &'a Instance,
     limits: &'a Limits<'a>,
     windows: Vec<Vec<Vec<Option<Window>>>>,
@@ -63,7 +64,7 @@ pub(super) struct Enumeration<'a> {
 
 impl<'a> Enumeration<'a> {
     /// Decides whether all jobs of the instance can be kept.
-    pub(super) fn decide(instance: &'a Instance, limits: &'a Limits<'a>) -> Answer {
+    pub fn decide(instance: &'a Instance, limits: &'a Limits<'a>) -> Answer {
         let of_job = |job: &Job| {
             let latest = job.deadline.unwrap_or(instance.horizon).min(instance.horizon);
             windows(&instance.shop, job, latest)

@@ -20,6 +20,8 @@ use std::fmt::{self, Display, Formatter};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+pub use decide::least_changeovers;
+pub use exact::{Answer, Enumeration};
 pub use overload::{Overload, Short};
 
 use crate::explain::{Constraint, alone_without};
@@ -145,9 +147,11 @@ impl Conflict {
 }
 
 /// When to stop.
-pub(crate) struct Limits<'a> {
-    until: Instant,
-    cancel: &'a AtomicBool,
+pub struct Limits<'a> {
+    /// The deadline.
+    pub until: Instant,
+    /// Set from outside to stop early.
+    pub cancel: &'a AtomicBool,
 }
 
 impl<'a> Limits<'a> {
@@ -163,7 +167,7 @@ impl<'a> Limits<'a> {
 }
 
 /// What came of looking for a conflict.
-pub(crate) enum Found {
+pub enum Found {
     /// A conflict.
     Conflict(Conflict),
     /// None: all promised and frozen jobs can be kept, at these places.
@@ -171,7 +175,7 @@ pub(crate) enum Found {
 }
 
 /// Looks for a smallest conflict around the jobs that a state has found no place for.
-pub(crate) fn find(state: &State<'_>, missing: &[usize], limits: &Limits<'_>) -> Found {
+pub fn find(state: &State<'_>, missing: &[usize], limits: &Limits<'_>) -> Found {
     let instance = state.instance;
     let bound: Vec<usize> = (0..instance.jobs.len()).filter(|&j| instance.jobs[j].is_mandatory()).collect();
     let mut best: Option<Set> = None;
@@ -388,6 +392,3 @@ fn alone(instance: &Instance, job: &Job) -> Shortage {
     let charge = front.iter().map(|p| p.charge).min().unwrap_or(0);
     Shortage::Alone { constraint: Some(constraint), completion, charge }
 }
-
-#[cfg(test)]
-mod tests;

@@ -260,6 +260,3 @@ fn improved<'a>(state: &State<'a>, freed: &Freed, outcome: Outcome) -> Option<St
     };
     (achieves && plan.assignments.iter().all(is_allowed)).then_some(found)
 }
-
-#[cfg(test)]
-mod tests;

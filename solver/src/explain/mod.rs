@@ -60,7 +60,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    fn of(placement: &Placement) -> Outcome {
+    pub(crate) fn of(placement: &Placement) -> Outcome {
         Outcome { completion: placement.completion, cost: placement.cost, charge: placement.charge }
     }
 }
@@ -75,7 +75,7 @@ pub struct Ends {
 }
 
 impl Ends {
-    fn of(front: &[Placement]) -> Option<Ends> {
+    pub(crate) fn of(front: &[Placement]) -> Option<Ends> {
         let cheapest = front.iter().min_by_key(|p| (p.cost, p.completion))?;
         Some(Ends { earliest: Outcome::of(front.first()?), cheapest: Outcome::of(cheapest) })
     }
@@ -131,15 +131,16 @@ pub enum Unexplained {
 
 /// What would be enough, and by when things have to be done to be of use.
 #[derive(Clone, Copy, Debug)]
-struct Goal {
+pub struct Goal {
     /// It must end by then.
-    end_max: Tick,
+    pub end_max: Tick,
     /// It must cost less than this.
-    cost_below: Fen,
+    pub cost_below: Fen,
 }
 
 impl Goal {
-    fn of(verdict: Verdict) -> Goal {
+    /// The goal of a job with this verdict.
+    pub fn of(verdict: Verdict) -> Goal {
         match verdict {
             Verdict::LeftOut { rejection_cost } => {
                 Goal { end_max: Tick::MAX, cost_below: rejection_cost.unwrap_or(Fen::MAX) }
@@ -149,7 +150,8 @@ impl Goal {
         }
     }
 
-    fn is_met(&self, p: &Placement) -> bool {
+    /// Whether a placement reaches it.
+    pub fn is_met(&self, p: &Placement) -> bool {
         p.completion <= self.end_max && p.cost < self.cost_below
     }
 }
@@ -230,20 +232,20 @@ fn cheapest(front: &[Placement]) -> Option<&Placement> {
 }
 
 /// A plan with one job taken off the lines.
-struct Taken {
+pub struct Taken {
     /// The lines as they stood.
-    stood: Lines,
+    pub stood: Lines,
     /// The lines without the job.
-    lines: Lines,
+    pub lines: Lines,
     /// Whether other work cannot really stand without the job.
-    leant_on: bool,
+    pub leant_on: bool,
     /// The place that the job had, priced as the placer prices it.
-    place: Option<Placement>,
+    pub place: Option<Placement>,
 }
 
 /// Takes the job off the lines. Whoever follows it and then needs a longer changeover begins that in the
 /// time that the job leaves, as late as it goes; where it goes nowhere, it is taken to stand as it is.
-fn take_off(mut state: State<'_>, job: usize) -> Taken {
+pub fn take_off(mut state: State<'_>, job: usize) -> Taken {
     let stood = state.lines.clone();
     if !state.contains(job) {
         return Taken { lines: stood.clone(), stood, leant_on: false, place: None };
@@ -332,7 +334,7 @@ fn charge(instance: &Instance, job: usize, steps: &[Step]) -> Fen {
 }
 
 /// A front with one place more: those that none dominates, earliest first.
-fn with_place(mut front: Vec<Placement>, place: Option<&Placement>) -> Vec<Placement> {
+pub fn with_place(mut front: Vec<Placement>, place: Option<&Placement>) -> Vec<Placement> {
     front.extend(place.cloned());
     front.sort_by_key(|p| (p.completion, p.cost));
     let mut least = Fen::MAX;
@@ -343,6 +345,3 @@ fn with_place(mut front: Vec<Placement>, place: Option<&Placement>) -> Vec<Place
     });
     front
 }
-
-#[cfg(test)]
-mod tests;

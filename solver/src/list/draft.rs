@@ -9,12 +9,14 @@ use crate::model::{Assignment, Fen, Fixed, Plan, Step, Tick};
 /// Operations placed between two calls of `stop`.
 const OPS_PER_CHECK: usize = 512;
 
+/// The schedule that a recipe gives.
 #[derive(Clone)]
-pub(crate) struct Draft {
+pub struct Draft {
     pub(super) recipe: Recipe,
     pub(super) steps: Vec<Step>,
     pub(super) is_out: Vec<bool>,
-    pub(crate) cost: Fen,
+    /// Its cost.
+    pub cost: Fen,
     /// Promised jobs that it lacks.
     pub(crate) missing: usize,
     /// Operations whose machine or start differs from the incumbent's.
@@ -24,7 +26,7 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// Builds the plan of a recipe. If a job drops out halfway, it starts again without that job. `None` on `stop`.
-    pub(crate) fn new(
+    pub fn new(
         setting: &Setting<'_>,
         recipe: Recipe,
         found_by: &'static str,
@@ -86,7 +88,7 @@ impl Draft {
     }
 
     /// The plan, which lists missing promised jobs as rejected.
-    pub(crate) fn plan(&self, setting: &Setting<'_>) -> Plan {
+    pub fn plan(&self, setting: &Setting<'_>) -> Plan {
         let scheduled = setting.dag.vertices.iter().zip(&self.steps).filter(|(v, _)| !self.is_out[v.job]);
         let assignments = scheduled.map(|(v, &Step { machine, start, end, .. })| Assignment {
             job: v.job,

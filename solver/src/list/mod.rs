@@ -13,4 +13,4 @@ mod setting;
 mod starts;
 
 pub(crate) use improve::{Improver, Stint};
-pub(crate) use {draft::Draft, recipe::Recipe, setting::Setting};
+pub use {draft::Draft, recipe::Recipe, setting::Setting};

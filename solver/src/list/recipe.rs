@@ -13,8 +13,9 @@ pub(super) struct Choice {
     pub(super) not_before: Tick,
 }
 
+/// The priorities and choices from which a draft is built.
 #[derive(Clone)]
-pub(crate) struct Recipe {
+pub struct Recipe {
     /// All operations in a topological order, the most urgent first.
     pub(super) list: Vec<usize>,
     pub(super) choices: Vec<Choice>,
@@ -33,7 +34,7 @@ impl Recipe {
     }
 
     /// The machines and sequences of a plan, with every operation as early as they allow.
-    pub(crate) fn of_chains(setting: &Setting<'_>, chains: &[Chain]) -> Recipe {
+    pub fn of_chains(setting: &Setting<'_>, chains: &[Chain]) -> Recipe {
         let slot = |o: usize| {
             let vertex = &setting.dag.vertices[o];
             chains[vertex.job].as_ref()?.get(vertex.op).copied()

@@ -17,7 +17,8 @@ pub(super) struct Urgency {
     pub(super) charge: Fen,
 }
 
-pub(crate) struct Setting<'a> {
+/// What all drafts of a problem share.
+pub struct Setting<'a> {
     /// With the objective's weights folded into its costs.
     pub(crate) instance: &'a Instance,
     pub(crate) dag: &'a Dag,
@@ -34,7 +35,8 @@ pub(crate) struct Setting<'a> {
 }
 
 impl<'a> Setting<'a> {
-    pub(crate) fn new(instance: &'a Instance, dag: &'a Dag, options: &Options) -> Setting<'a> {
+    /// Prepares it for a weighted instance.
+    pub fn new(instance: &'a Instance, dag: &'a Dag, options: &Options) -> Setting<'a> {
         let (shop, ops) = (&instance.shop, instance.ops().collect::<Vec<_>>());
         let mut shortest = vec![Tick::MAX; shop.machines.len()];
         for mode in ops.iter().flat_map(|op| &op.modes) {

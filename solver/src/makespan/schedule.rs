@@ -7,15 +7,16 @@ pub(super) const NONE: u32 = u32::MAX;
 
 /// The instance, operations numbered through.
 #[derive(Clone, Debug)]
-pub(super) struct Graph {
+pub struct Graph {
     /// First operation of each job, and one past the last.
-    pub(super) base: Vec<u32>,
+    pub base: Vec<u32>,
     pub(super) job_before: Vec<u32>,
     pub(super) job_after: Vec<u32>,
     /// Machine and duration, and where each operation's begin.
     modes: Vec<(u32, Tick)>,
     first_mode: Vec<u32>,
-    pub(super) machines: usize,
+    /// The number of machines.
+    pub machines: usize,
     /// Its links have no lags.
     pub(super) dag: Dag,
     has_links: bool,
@@ -24,7 +25,8 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    pub(super) fn new(instance: &Instance) -> Graph {
+    /// The graph of an instance without links.
+    pub fn new(instance: &Instance) -> Graph {
         Graph::linked(instance, Dag::of_routes(instance))
     }
 
@@ -59,7 +61,7 @@ impl Graph {
     }
 
     /// An operation's machines, with its duration on each.
-    pub(super) fn modes(&self, op: u32) -> &[(u32, Tick)] {
+    pub fn modes(&self, op: u32) -> &[(u32, Tick)] {
         let op = op as usize;
         &self.modes[self.first_mode[op] as usize..self.first_mode[op + 1] as usize]
     }
@@ -107,7 +109,7 @@ impl Graph {
 
 /// Operations in order on each machine, with heads and tails.
 #[derive(Clone, Debug)]
-pub(super) struct Schedule {
+pub struct Schedule {
     /// By machine: its operations in order.
     pub(super) lines: Vec<Vec<u32>>,
     /// By operation: its machine, its place in that line, its duration there.
@@ -121,7 +123,8 @@ pub(super) struct Schedule {
     /// A topological order.
     pub(super) order: Vec<u32>,
     degree: Vec<u32>,
-    pub(super) makespan: Tick,
+    /// The end of the last operation.
+    pub makespan: Tick,
 }
 
 impl Schedule {
@@ -172,7 +175,7 @@ impl Schedule {
 
     /// By most work remaining, each operation on the machine where it ends first; ties at random, and `noise`
     /// as the share of the work remaining that chance may add.
-    pub(super) fn dispatch(graph: &Graph, random: &mut Random, noise: f64) -> Schedule {
+    pub fn dispatch(graph: &Graph, random: &mut Random, noise: f64) -> Schedule {
         let behind = graph.remaining();
         let jobs = graph.base.len() - 1;
         let mut rank = |fronts: &Fronts, job: usize| {
@@ -191,13 +194,7 @@ impl Schedule {
     /// Somewhere between two schedules: each operation on its machine in one of the two, all in the order of a
     /// weighted mean of their starts. Starts rise along jobs in both, so the mean's order has no cycle, and
     /// what comes first in both comes first.
-    pub(super) fn between(
-        graph: &Graph,
-        a: &Schedule,
-        b: &Schedule,
-        share: f64,
-        random: &mut Random,
-    ) -> Schedule {
+    pub fn between(graph: &Graph, a: &Schedule, b: &Schedule, share: f64, random: &mut Random) -> Schedule {
         let mean = |op: usize| (1.0 - share) * a.head[op] as f64 + share * b.head[op] as f64;
         let mut order = graph.dag.order.clone();
         order.sort_by(|&x, &y| mean(x).total_cmp(&mean(y)));
@@ -212,7 +209,7 @@ impl Schedule {
 
     /// In the order of a plan's starts, each operation on its machine there. What the plan has not, or has where it
     /// cannot be done, comes right behind its job's operation before, where it ends first.
-    pub(super) fn like(graph: &Graph, plan: &Plan) -> Schedule {
+    pub fn like(graph: &Graph, plan: &Plan) -> Schedule {
         let mut places: Vec<Option<((Tick, Tick), u32)>> = vec![None; graph.ops()];
         for a in &plan.assignments {
             let Some(&[first, end]) = graph.base.get(a.job..a.job + 2) else { continue };
@@ -236,7 +233,7 @@ impl Schedule {
     }
 
     /// Operations that stand on another machine, and neighbours that stand the other way round.
-    pub(super) fn distance(&self, other: &Schedule) -> usize {
+    pub fn distance(&self, other: &Schedule) -> usize {
         let moved = self.machine.iter().zip(&other.machine).filter(|(a, b)| a != b).count();
         let turned = self.lines.iter().flat_map(|line| line.windows(2)).filter(|pair| {
             let (x, y) = (pair[0] as usize, pair[1] as usize);
@@ -337,7 +334,8 @@ impl Schedule {
         }
     }
 
-    pub(super) fn plan(&self, graph: &Graph) -> Plan {
+    /// The schedule as a plan.
+    pub fn plan(&self, graph: &Graph) -> Plan {
         let mut plan = Plan { objective: Some(self.makespan), ..Plan::default() };
         for job in 0..graph.base.len() - 1 {
             let first = graph.base[job];

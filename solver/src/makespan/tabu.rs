@@ -47,8 +47,9 @@ impl Apart {
 }
 
 /// A tabu search under way, and the best schedule that it has met since it began anew.
-pub(super) struct Tabu {
-    pub(super) now: Schedule,
+pub struct Tabu {
+    /// The current schedule.
+    pub now: Schedule,
     pub(super) best: Schedule,
     pub(super) random: Random,
     /// By operation and machine: until which move it may not come back.
@@ -64,7 +65,8 @@ pub(super) struct Tabu {
 }
 
 impl Tabu {
-    pub(super) fn new(graph: &Graph, start: Schedule, random: Random) -> Tabu {
+    /// A search from `start`.
+    pub fn new(graph: &Graph, start: Schedule, random: Random) -> Tabu {
         Tabu {
             until: vec![0; graph.ops() * graph.machines],
             apart: Apart(vec![Vec::new(); graph.ops()]),
@@ -89,7 +91,7 @@ impl Tabu {
     }
 
     /// One move. True where the best makespan fell.
-    pub(super) fn step(&mut self, graph: &Graph) -> bool {
+    pub fn step(&mut self, graph: &Graph) -> bool {
         self.moves += 1;
         self.trace_critical_path(graph);
         let Some(m) = self.choose(graph) else { return false };

@@ -75,7 +75,7 @@ fn written(instance: &Instance, scope: Option<Scope>) -> Result<String, Malforme
 }
 
 /// A search for a solution that costs less than a cutoff.
-pub(crate) struct Program {
+pub struct Program {
     model: Model,
     jobs: Vec<usize>,
     pub(crate) cutoff: Fen,
@@ -86,18 +86,19 @@ pub(crate) struct Program {
     is_proof: bool,
 }
 
+/// What HiGHS has found and proven.
 #[derive(Debug, Default)]
-pub(crate) struct Outcome {
+pub struct Outcome {
     /// By job: its chain in the solution. Empty if none was found.
-    pub(crate) chains: BTreeMap<usize, Chain>,
+    pub chains: BTreeMap<usize, Chain>,
     /// A lower bound on the model's objective, which reaches the cutoff only if the search was complete.
-    pub(crate) bound: Fen,
+    pub bound: Fen,
 }
 
 impl Program {
     /// The instance's independent components, smallest first, given each job's cost in a plan; the first job's includes the
     /// makespan. Those that are too large are left out.
-    pub(crate) fn components(
+    pub fn components(
         instance: &Instance,
         candidates: Option<&Candidates>,
         costs: &[Fen],
@@ -117,12 +118,7 @@ impl Program {
     }
 
     /// A whole problem, given its relaxation to an instance; `None` if it is too large.
-    pub(crate) fn of_problem(
-        instance: &Instance,
-        dag: &Dag,
-        relaxed: &Instance,
-        cutoff: Fen,
-    ) -> Option<Program> {
+    pub fn of_problem(instance: &Instance, dag: &Dag, relaxed: &Instance, cutoff: Fen) -> Option<Program> {
         let scope = Scope::of_problem(instance, dag, relaxed, ARCS_MAX)?;
         Program::within_limits(instance, &scope, cutoff, relaxed.horizon, scope.problem_size(instance, dag))
     }
@@ -151,7 +147,7 @@ impl Program {
 
     /// Runs HiGHS on its own thread, which on `stop` is left to its time limit. HiGHS has an interrupt callback
     /// (`kHighsCallbackMipInterrupt`), but the `highs` crate does not expose it, and this workspace forbids unsafe code.
-    pub(crate) fn solve(self, limit: Duration, stop: &dyn Fn() -> bool) -> Result<Outcome, String> {
+    pub fn solve(self, limit: Duration, stop: &dyn Fn() -> bool) -> Result<Outcome, String> {
         let (sender, receiver) = mpsc::channel();
         let thread = std::thread::Builder::new()
             .name("highs".into())
@@ -249,5 +245,16 @@ impl Program {
     }
 }
 
-#[cfg(test)]
-mod tests;
+/// For tests.
+impl Program {
+    /// The whole instance as one model; `None` if it is too large.
+    pub fn whole(instance: &Instance, candidates: Option<&Candidates>, cutoff: Fen) -> Option<Program> {
+        Program::new(instance, &Scope::whole(instance, candidates, ARCS_MAX)?, cutoff)
+    }
+
+    /// Adds the row `coefficient * start <= 1` for the first choice.
+    pub fn add_row(&mut self, coefficient: f64) {
+        let start = self.model.choices[0].start;
+        self.model.constraints.push((coefficient * start).leq(1));
+    }
+}

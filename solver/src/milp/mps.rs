@@ -60,3 +60,24 @@ impl Display for Mps<'_> {
         writeln!(f, "ENDATA")
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use good_lp::constraint;
+
+    #[test]
+    fn the_mps_file_has_rows_columns_and_bounds() {
+        let mut model = Model::default();
+        let x = model.variables.add(good_lp::variable().binary().name("x"));
+        let t = model.variables.add(good_lp::variable().min(2).name("t"));
+        model.objective = 7 * x + t;
+        model.constraints = vec![constraint!(t + 3 * x >= 5), constraint!(x == 1)];
+        assert_eq!(
+            Mps(&model).to_string(),
+            "NAME millpool\nROWS\n N cost\n L r0\n E r1\nCOLUMNS\n MARKER 'MARKER' 'INTORG'\n x_0 cost 7\n x_0 r0 -3\n x_0 r1 1\n \
+             MARKER 'MARKER' 'INTEND'\n t_1 cost 1\n t_1 r0 -1\nRHS\n rhs r0 -5\n rhs r1 1\nBOUNDS\n UP bound x_0 1\n \
+             LO bound t_1 2\nENDATA\n"
+        );
+    }
+}

@@ -9,13 +9,13 @@ pub(super) type Between = (Tick, Tick);
 
 /// Times that reduced-cost fixing has left to an operation in a mode.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Candidate {
+pub struct Candidate {
     pub(crate) start_by: Tick,
     pub(crate) ends: Between,
 }
 
 /// By job, operation and mode.
-pub(crate) type Candidates = BTreeMap<(usize, usize, usize), Vec<Candidate>>;
+pub type Candidates = BTreeMap<(usize, usize, usize), Vec<Candidate>>;
 
 /// An operation on a machine, from one open window to the same or a later one.
 #[derive(Clone, Debug)]

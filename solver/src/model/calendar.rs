@@ -320,7 +320,7 @@ mod tests {
         for seed in 0..300 {
             let r = &mut Random::new(seed);
             let work = 1 + r.below(25) as Tick;
-            let pieces = crate::tiny::pieces(r, work);
+            let pieces = crate::internals::random_pieces(r, work);
             let pause = Pause::Between(pieces);
             let ends: Vec<_> = (0..60).map(|start| walk_pieces(&calendar, start, work, pieces)).collect();
             let spans = || (0..60).filter_map(|start: Tick| Some((start, ends[start as usize]?)));

@@ -24,8 +24,9 @@ pub(crate) struct Vertex {
     pub(crate) overlap: Option<Overlap>,
 }
 
+/// The precedence graph of all operations.
 #[derive(Clone, Debug)]
-pub(crate) struct Dag {
+pub struct Dag {
     pub(crate) vertices: Vec<Vertex>,
     /// A topological order. Without links it is ascending.
     pub(crate) order: Vec<usize>,
@@ -57,7 +58,7 @@ impl Dag {
     }
 
     /// Checks a problem and builds its graph.
-    pub(crate) fn new(problem: &Problem) -> Result<Dag, Malformed> {
+    pub fn new(problem: &Problem) -> Result<Dag, Malformed> {
         problem.instance.check()?;
         problem.check_ranges()?;
         let mut dag = Dag::of_routes(&problem.instance);

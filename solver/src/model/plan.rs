@@ -116,7 +116,7 @@ impl Priced {
 pub(crate) type Chain = Option<Vec<Fixed>>;
 
 /// The chain of each job that a plan assigns completely. A frozen operation's fixed slot overrides the plan.
-pub(crate) fn chains_of(instance: &Instance, plan: &Plan) -> Vec<Chain> {
+pub fn chains_of(instance: &Instance, plan: &Plan) -> Vec<Chain> {
     let mut places: Vec<Vec<Option<Fixed>>> =
         instance.jobs.iter().map(|job| vec![None; job.ops.len()]).collect();
     for a in &plan.assignments {

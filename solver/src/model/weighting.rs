@@ -50,17 +50,3 @@ impl Instance {
         Ok(Cow::Owned(weighted))
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use crate::model::FEN_MAX;
-
-    #[test]
-    fn a_weighed_instance_is_refused_where_its_costs_leave_the_range() {
-        let mut instance = crate::tiny::instance(1, 3, 2, 24);
-        instance.jobs[0].tardiness_weight = FEN_MAX;
-        instance.objective.tardiness = 2;
-        let error = instance.weighted().unwrap_err().to_string();
-        assert!(error.contains("tardiness_weight") && error.contains("including its weight"), "{error}");
-    }
-}

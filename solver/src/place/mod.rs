@@ -7,11 +7,10 @@ mod front;
 mod query;
 mod rest;
 mod search;
-#[cfg(test)]
-mod tests;
 
-pub(crate) use query::Query;
-pub(crate) use search::Placer;
+pub use query::Query;
+pub use rest::{Least, Rest};
+pub use search::Placer;
 
 use crate::model::{Fen, Job, Mode, Placement, Shop, Tick};
 use crate::schedule::Lines;
@@ -83,7 +82,8 @@ pub fn place_best(shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Pla
     best(&mut Placer::preallocated(), shop, lines, job, aim)
 }
 
-fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
+/// [`place_best`] with the caller's buffers.
+pub fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) -> Option<Placement> {
     let mut all = Query { aim: Some(aim), ..Query::new(shop, lines, job, Cost::Charge) };
     if aim == Aim::Greenest {
         match all.gram_above_any_charge() {
@@ -106,7 +106,8 @@ fn best(placer: &mut Placer, shop: &Shop, lines: &Lines, job: &Job, aim: Aim) ->
     best.map(|p| Placement { cost: p.charge, ..p })
 }
 
-pub(crate) fn placements(query: &Query<'_>) -> Vec<Placement> {
+/// A query's Pareto front, earliest first.
+pub fn placements(query: &Query<'_>) -> Vec<Placement> {
     let mut placer = Placer::preallocated();
     placer.search(query);
     placer.finals.iter().map(|&label| placer.placement(label)).collect()

@@ -6,7 +6,7 @@ use crate::schedule::{Lines, Shifter};
 use std::collections::BTreeSet;
 
 /// The input of one placement search.
-pub(crate) struct Query<'a> {
+pub struct Query<'a> {
     pub(crate) shop: &'a Shop,
     pub(crate) lines: &'a Lines,
     pub(crate) job: &'a Job,
@@ -14,7 +14,7 @@ pub(crate) struct Query<'a> {
     /// Only placements cheaper than this are of interest.
     pub(crate) limit: Fen,
     /// If set, only the best placement for this aim is wanted.
-    pub(crate) aim: Option<Aim>,
+    pub aim: Option<Aim>,
     /// Placements whose [`Aim::of`] key exceeds this are pruned.
     pub(crate) cutoff: (i64, i64),
     /// Whether the search is greedy: each layer keeps only the label with the best lower bound for the aim.
@@ -26,7 +26,7 @@ pub(crate) struct Query<'a> {
     /// The makespan's weight, and the makespan without the job.
     pub(crate) makespan: (Fen, Tick),
     /// Whether carbon is a Pareto criterion.
-    pub(crate) by_carbon: bool,
+    pub by_carbon: bool,
     /// Whether labels are always compared regardless of the machines that they have visited.
     pub(crate) is_coarse: bool,
     /// If set, planned work may be shifted right.
@@ -35,7 +35,7 @@ pub(crate) struct Query<'a> {
 
 impl<'a> Query<'a> {
     /// A query for the Pareto front of completion and cost.
-    pub(crate) fn new(shop: &'a Shop, lines: &'a Lines, job: &'a Job, criterion: Cost) -> Query<'a> {
+    pub fn new(shop: &'a Shop, lines: &'a Lines, job: &'a Job, criterion: Cost) -> Query<'a> {
         Query {
             shop,
             lines,

@@ -10,10 +10,13 @@ use crate::model::{Fen, Mode, Tick};
 
 /// Independent lower bounds on time, cost and charge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Least {
-    pub(super) time: Tick,
-    pub(super) cost: Fen,
-    pub(super) charge: Fen,
+pub struct Least {
+    /// The least time.
+    pub time: Tick,
+    /// The least cost.
+    pub cost: Fen,
+    /// The least charge.
+    pub charge: Fen,
 }
 
 impl Least {
@@ -34,7 +37,7 @@ impl Least {
 
 /// Lower bounds for one job.
 #[derive(Debug, Default)]
-pub(super) struct Rest {
+pub struct Rest {
     /// Number of plants that are distinguished.
     plants: usize,
     /// By operation and plant: the bounds for the later operations.
@@ -45,11 +48,12 @@ pub(super) struct Rest {
 
 impl Rest {
     /// The bounds for the operations after `k`, if `k` runs at `plant`.
-    pub(super) fn behind(&self, k: usize, plant: usize) -> Least {
+    pub fn behind(&self, k: usize, plant: usize) -> Least {
         self.behind[k * self.plants + plant % self.plants]
     }
 
-    pub(super) fn compute(&mut self, query: &Query<'_>) {
+    /// Computes the bounds for a query's job.
+    pub fn compute(&mut self, query: &Query<'_>) {
         let (shop, ops) = (query.shop, &query.job.ops);
         let by_plant = (query.aim.is_some() || query.is_coarse) && ops.len() > 1;
         self.plants = if by_plant { shop.transport.len().max(1) } else { 1 };

@@ -70,7 +70,7 @@ fn merged_history(pending: u16) -> u32 {
 
 /// The search with its buffers, for callers that place many jobs.
 #[derive(Debug, Default)]
-pub(crate) struct Placer {
+pub struct Placer {
     labels: Vec<Label>,
     fresh: Vec<Label>,
     arrivals: Vec<Arrival>,
@@ -89,13 +89,12 @@ pub(crate) struct Placer {
     histories: BTreeMap<(u32, u32, u32, u32), u32>,
     /// Whether histories are no longer kept apart, as there were too many.
     merged: bool,
-    /// Disables merging and thinning.
-    #[cfg(test)]
-    pub(super) unlimited: bool,
+    /// Disables merging and thinning, for tests.
+    pub unlimited: bool,
     /// Decides which gaps to overlook.
     blinks: Option<Random>,
     /// The last layer's Pareto front.
-    pub(crate) finals: Vec<u32>,
+    pub finals: Vec<u32>,
 }
 
 impl Placer {
@@ -105,8 +104,7 @@ impl Placer {
     }
 
     /// The capacity of the label buffers, an upper bound on the largest layer.
-    #[cfg(test)]
-    pub(super) fn room(&self) -> usize {
+    pub fn room(&self) -> usize {
         self.labels.capacity() + self.fresh.capacity()
     }
 
@@ -127,7 +125,7 @@ impl Placer {
     }
 
     /// Fills `finals` with the Pareto front of placements cheaper than `limit`, earliest first.
-    pub(crate) fn search(&mut self, query: &Query<'_>) {
+    pub fn search(&mut self, query: &Query<'_>) {
         self.prepare(query);
         let job = query.job;
         let mut layer = 0..0;
@@ -187,7 +185,8 @@ impl Placer {
         self.chain(label).map(move |at| step(&self.labels[at as usize]))
     }
 
-    pub(crate) fn placement(&self, label: u32) -> Placement {
+    /// The placement that ends in a label.
+    pub fn placement(&self, label: u32) -> Placement {
         let l = &self.labels[label as usize];
         let mut steps: Vec<Step> = self.steps_reversed(label).collect();
         steps.reverse();
@@ -212,7 +211,6 @@ impl Placer {
 
     /// Merges histories and thins the labels, to limit the extensions for operation `next`.
     fn limit_extensions(&mut self, query: &Query<'_>, next: usize) {
-        #[cfg(test)]
         if self.unlimited {
             return;
         }

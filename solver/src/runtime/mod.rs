@@ -7,5 +7,6 @@ mod stragglers;
 
 pub(crate) use control::{Timer, lower_priority};
 pub use options::{Options, Part, Progress};
+pub use random::Random;
+pub(crate) use stragglers::detach;
 pub use {control::use_idle_priority, stragglers::await_stragglers};
-pub(crate) use {random::Random, stragglers::detach};

@@ -402,7 +402,6 @@ impl Lines {
     }
 
     /// A copy in which interchangeable operations of zero duration are in a fixed order, for comparison.
-    #[cfg(test)]
     pub(crate) fn with_ties_sorted(&self) -> Lines {
         let mut sorted = self.clone();
         for line in &mut sorted.lines {

@@ -7,4 +7,5 @@ mod span;
 mod usage;
 
 pub use lines::{Key, Lines, Occupation, Refusal};
-pub(crate) use {lines::raw_occupation, right_shift::Shifter, span::Span, usage::Usage};
+pub use span::Span;
+pub(crate) use {lines::raw_occupation, right_shift::Shifter, usage::Usage};

@@ -125,24 +125,3 @@ impl EmptyShop<'_> {
         format!("takes at least {ticks} ticks and {fault} of any of its machines{condition}")
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use crate::model::Plan;
-    use crate::tiny;
-    use crate::verify::verify;
-
-    #[test]
-    fn a_job_with_a_reason_has_no_plan_and_most_without_a_plan_have_a_reason() {
-        let (mut infeasible, mut explained) = (0, 0);
-        for seed in tiny::EDGE_CASES..tiny::EDGE_CASES + 1000 {
-            let instance = tiny::rich(seed, 1, 3, 20);
-            let fits = tiny::Appended::each(&instance, &[0], &mut |plan| verify(&instance, plan).is_ok());
-            let reasons = Plan { rejected: vec![0], ..Plan::default() }.rejection_reasons(&instance);
-            assert!(!fits || reasons.is_empty(), "seed {seed}: {reasons:?}");
-            infeasible += usize::from(!fits);
-            explained += reasons.len();
-        }
-        assert!(infeasible > 200 && 10 * explained > 8 * infeasible, "{explained} of {infeasible}");
-    }
-}

@@ -8,19 +8,23 @@ use crate::model::{Calendar, During, Mode, Op, Pause, Shop, Tick, finish_pieces}
 
 /// An occupation without a start: its machine, resource needs, durations and pause rule.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Span {
-    pub(crate) machine: usize,
+pub struct Span {
+    /// The machine.
+    pub machine: usize,
     /// Index of its set in [`Shop::needs`].
-    pub(crate) needs: usize,
-    pub(crate) setup: Tick,
-    pub(crate) work: Tick,
-    pub(crate) pause: Pause,
+    pub needs: usize,
+    /// Ticks of changeover.
+    pub setup: Tick,
+    /// Ticks of work.
+    pub work: Tick,
+    /// Where it may pause.
+    pub pause: Pause,
 }
 
 impl Span {
     /// An operation in one of its modes, after a changeover of `setup` ticks.
     #[inline]
-    pub(crate) fn of(op: &Op, mode: &Mode, setup: Tick) -> Span {
+    pub fn of(op: &Op, mode: &Mode, setup: Tick) -> Span {
         Span { machine: mode.machine, needs: op.needs, setup, work: mode.duration, pause: op.pause(mode) }
     }
 
@@ -49,7 +53,7 @@ impl Span {
 
     /// The end from `start`, or `None` if it cannot start there. Does not check that the resources are free.
     #[inline]
-    pub(crate) fn finish(&self, shop: &Shop, start: Tick) -> Option<Tick> {
+    pub fn finish(&self, shop: &Shop, start: Tick) -> Option<Tick> {
         if !self.is_attended() {
             return shop.machines[self.machine].calendar.finish(start, self.setup + self.work, self.pause);
         }
@@ -58,7 +62,7 @@ impl Span {
 
     /// The earliest `(start, end)` from `from` on that ends by `end_max`. Does not check that the resources are free.
     #[inline]
-    pub(crate) fn earliest(&self, shop: &Shop, from: Tick, end_max: Tick) -> Option<(Tick, Tick)> {
+    pub fn earliest(&self, shop: &Shop, from: Tick, end_max: Tick) -> Option<(Tick, Tick)> {
         if self.is_attended() {
             return self.earliest_attended(shop, from, end_max);
         }
@@ -66,7 +70,7 @@ impl Span {
     }
 
     /// The end of the changeover of an occupation that starts at `start`.
-    pub(crate) fn setup_end(&self, shop: &Shop, start: Tick) -> Option<Tick> {
+    pub fn setup_end(&self, shop: &Shop, start: Tick) -> Option<Tick> {
         if self.setup == 0 {
             Some(start)
         } else if self.is_attended() {
@@ -135,34 +139,4 @@ fn finish_anywhere(windows: impl Iterator<Item = (Tick, Tick)>, mut work: Tick) 
         work -= close - open;
     }
     None
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::tiny;
-
-    #[test]
-    fn times_agree_with_walking_tick_by_tick() {
-        let mut paused = 0;
-        for seed in tiny::EDGE_CASES..tiny::EDGE_CASES + 300 {
-            let instance = tiny::rich(seed, 3, 2, 40);
-            let shop = &instance.shop;
-            for op in instance.jobs.iter().flat_map(|job| &job.ops) {
-                let span = Span::of(op, &op.modes[0], seed as Tick % 5);
-                let walked: Vec<_> = (0..40).map(|start| tiny::walk(shop, &span, start)).collect();
-                let spans = || (0..).zip(&walked).filter_map(|(start, w)| Some((start, w.as_ref()?.end)));
-                assert!(spans().map(|span| span.1).is_sorted(), "seed {seed}");
-                for (start, walk) in (0..).zip(&walked) {
-                    let end = span.finish(shop, start);
-                    assert_eq!(end, walk.as_ref().map(|walk| walk.end), "seed {seed}, start {start}");
-                    assert!(walk.iter().all(|walk| span.setup_end(shop, start) == Some(walk.setup_end)));
-                    let earliest = spans().find(|span| span.0 >= start && span.1 <= start + 9);
-                    assert_eq!(span.earliest(shop, start, start + 9), earliest, "seed {seed}, from {start}");
-                    paused += usize::from(end > Span { needs: 0, ..span }.finish(shop, start));
-                }
-            }
-        }
-        assert!(paused > 1000, "{paused}");
-    }
 }

@@ -92,12 +92,7 @@ fn first_slot(instance: &Instance, lines: &Lines, op: &Op, mode: &Mode, from: Ti
 }
 
 /// Inserts each unscheduled job at its cheapest placement, in the given order, until `stop` returns true.
-pub(crate) fn insert_all(
-    state: &mut State<'_>,
-    placer: &mut Placer,
-    order: &[usize],
-    stop: &dyn Fn() -> bool,
-) {
+pub fn insert_all(state: &mut State<'_>, placer: &mut Placer, order: &[usize], stop: &dyn Fn() -> bool) {
     for (i, &j) in order.iter().enumerate() {
         if i.is_multiple_of(JOBS_PER_CHECK) && stop() {
             return;
@@ -114,7 +109,7 @@ pub(crate) fn mandatory_count(instance: &Instance, order: &[usize]) -> usize {
 }
 
 /// Jobs in the order in which construction takes them: frozen, then promised, then by release.
-pub(crate) fn insertion_order(instance: &Instance) -> Vec<usize> {
+pub fn insertion_order(instance: &Instance) -> Vec<usize> {
     let mut order: Vec<usize> = (0..instance.jobs.len()).collect();
     order.sort_by_cached_key(|&j| {
         let job = &instance.jobs[j];
@@ -125,6 +120,6 @@ pub(crate) fn insertion_order(instance: &Instance) -> Vec<usize> {
 }
 
 /// The chains of the jobs whose operations are all frozen.
-pub(crate) fn frozen_chains(instance: &Instance) -> Vec<Chain> {
+pub fn frozen_chains(instance: &Instance) -> Vec<Chain> {
     instance.jobs.iter().map(|job| job.ops.iter().map(|op| op.fixed).collect()).collect()
 }

@@ -32,7 +32,7 @@ struct Advice {
     cost: Fen,
 }
 
-pub(crate) struct Guide {
+pub struct Guide {
     jobs: Vec<Advice>,
 }
 

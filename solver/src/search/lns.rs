@@ -56,9 +56,10 @@ impl Best {
 }
 
 /// The search: its current plan, its best plan and reusable buffers.
-pub(crate) struct Search<'a> {
+pub struct Search<'a> {
     instance: &'a Instance,
-    pub(crate) state: State<'a>,
+    /// The current plan.
+    pub state: State<'a>,
     placer: Placer,
     random: Random,
     best: Best,
@@ -89,7 +90,8 @@ pub(crate) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub(crate) fn new(state: State<'a>, seed: u64) -> Search<'a> {
+    /// A search from `state`.
+    pub fn new(state: State<'a>, seed: u64) -> Search<'a> {
         let instance = state.instance;
         let mut users = vec![Vec::new(); instance.shop.machines.len()];
         for (j, job) in instance.jobs.iter().enumerate() {
@@ -139,7 +141,7 @@ impl<'a> Search<'a> {
     }
 
     /// One iteration. `progress` runs from 0 to 1 over the cooling schedule. Returns whether the best plan improved.
-    pub(crate) fn attempt(&mut self, progress: f64) -> bool {
+    pub fn attempt(&mut self, progress: f64) -> bool {
         self.iterations += 1;
         if self.instance.jobs.is_empty() {
             return false;
@@ -222,17 +224,17 @@ impl<'a> Search<'a> {
     }
 
     /// What the best plan costs.
-    pub(crate) fn best_cost(&self) -> Fen {
+    pub fn best_cost(&self) -> Fen {
         self.best.cost
     }
 
     /// Promised jobs that the best plan leaves out.
-    pub(crate) fn best_missing(&self) -> usize {
+    pub fn best_missing(&self) -> usize {
         self.best.missing as usize
     }
 
     /// Number of operations that differ between the best plan and the incumbent.
-    pub(crate) fn best_moved(&self) -> usize {
+    pub fn best_moved(&self) -> usize {
         self.best.moved as usize
     }
 

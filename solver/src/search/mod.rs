@@ -6,7 +6,7 @@
 
 mod completions;
 mod descend;
-pub(crate) mod greedy;
+pub mod greedy;
 mod guide;
 mod lns;
 mod rebase;
@@ -15,8 +15,6 @@ mod state;
 
 pub use descend::{descend, descend_checked};
 pub(crate) use guide::{Guide, Likelihood};
+pub(crate) use rebase::rebase_until;
 pub use {greedy::first_come, rebase::rebase};
-pub(crate) use {lns::Search, rebase::rebase_until, resequence::Sequences, state::State};
-
-#[cfg(test)]
-mod tests;
+pub use {lns::Search, resequence::Sequences, state::State};

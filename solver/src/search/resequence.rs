@@ -72,7 +72,8 @@ impl Task<'_> {
 /// A task, its new mode, and the task that it is to follow.
 type Move<'a> = (usize, &'a Mode, usize);
 
-pub(crate) struct Sequences<'a> {
+/// A plan as the sequence on each machine.
+pub struct Sequences<'a> {
     instance: &'a Instance,
     tasks: Vec<Task<'a>>,
     /// By machine: its first task.
@@ -97,7 +98,7 @@ pub(crate) struct Sequences<'a> {
 
 impl<'a> Sequences<'a> {
     /// A move is abandoned once it would have to regain more than `recovery` to be kept.
-    pub(crate) fn new(state: &State<'a>, recovery: Fen) -> Sequences<'a> {
+    pub fn new(state: &State<'a>, recovery: Fen) -> Sequences<'a> {
         let steps = |job| state.contains(job).then(|| state.steps_of(job));
         let lines = (0..state.lines.machines()).flat_map(|m| state.lines.on(m));
         let order = lines.map(|o| (o.key.job as usize, o.key.op as usize));
@@ -159,11 +160,13 @@ impl<'a> Sequences<'a> {
         new
     }
 
-    pub(crate) fn cost(&self) -> Fen {
+    /// The plan's cost.
+    pub fn cost(&self) -> Fen {
         self.cost + self.instance.objective.makespan * self.ends.latest()
     }
 
-    pub(crate) fn chains(&self) -> Vec<Chain> {
+    /// Each job's machines and starts.
+    pub fn chains(&self) -> Vec<Chain> {
         let mut chains: Vec<Chain> = vec![None; self.instance.jobs.len()];
         for task in &self.tasks {
             chains[task.job_index]
@@ -174,7 +177,7 @@ impl<'a> Sequences<'a> {
     }
 
     /// Tries one move, and keeps it if it adds at most `slack`. Returns what it adds; `None` if it is infeasible.
-    pub(crate) fn attempt(&mut self, random: &mut Random, guide: Option<&Guide>, slack: Fen) -> Option<Fen> {
+    pub fn attempt(&mut self, random: &mut Random, guide: Option<&Guide>, slack: Fen) -> Option<Fen> {
         let first = self.propose(random, guide)?;
         let second = if self.tasks[first.0].op.modes.len() > 1 && random.chance(EXCHANGED) {
             self.exchange(first)

@@ -29,9 +29,10 @@ enum Undo {
 
 /// An editable plan. An operation's anchor is its machine and start in the incumbent; leaving it counts as a move.
 #[derive(Clone, Debug)]
-pub(crate) struct State<'a> {
+pub struct State<'a> {
     pub(crate) instance: &'a Instance,
-    pub(crate) lines: Lines,
+    /// The occupations of each machine.
+    pub lines: Lines,
     /// First flat index of each job's operations.
     base: Vec<u32>,
     steps: Vec<Step>,
@@ -54,7 +55,7 @@ pub(crate) struct State<'a> {
 
 impl<'a> State<'a> {
     /// A state in which no job is scheduled.
-    pub(crate) fn empty(instance: &'a Instance) -> State<'a> {
+    pub fn empty(instance: &'a Instance) -> State<'a> {
         let mut base = Vec::with_capacity(instance.jobs.len() + 1);
         let mut flat = 0u32;
         for job in &instance.jobs {
@@ -83,7 +84,7 @@ impl<'a> State<'a> {
     }
 
     /// Anchors the operations to `incumbent`, with a penalty in [`State::score`] for each move.
-    pub(crate) fn anchor(&mut self, incumbent: &Plan, penalty: Fen) {
+    pub fn anchor(&mut self, incumbent: &Plan, penalty: Fen) {
         self.anchors = vec![None; self.steps.len()];
         self.move_penalty = penalty.clamp(0, MOVE_PENALTY_MAX);
         for a in &incumbent.assignments {
@@ -112,11 +113,13 @@ impl<'a> State<'a> {
         }
     }
 
-    pub(crate) fn cost(&self) -> Fen {
+    /// The plan's cost.
+    pub fn cost(&self) -> Fen {
         self.cost + self.instance.objective.makespan * self.ends.latest()
     }
 
-    pub(crate) fn missing(&self) -> i64 {
+    /// The number of promised jobs that it lacks.
+    pub fn missing(&self) -> i64 {
         self.missing
     }
 
@@ -150,20 +153,23 @@ impl<'a> State<'a> {
     }
 
     /// The value that the search minimises.
-    pub(crate) fn score(&self) -> Score {
+    pub fn score(&self) -> Score {
         let moves = Score::from(self.moved) * Score::from(self.move_penalty);
         Score::from(self.missing) * BROKEN_PROMISE + Score::from(self.cost()) + moves
     }
 
-    pub(crate) fn contains(&self, job: usize) -> bool {
+    /// Whether a job is scheduled.
+    pub fn contains(&self, job: usize) -> bool {
         self.scheduled[job]
     }
 
-    pub(crate) fn steps_of(&self, job: usize) -> &[Step] {
+    /// A job's scheduled operations.
+    pub fn steps_of(&self, job: usize) -> &[Step] {
         &self.steps[self.flat_range(job)]
     }
 
-    pub(crate) fn plan(&self) -> Plan {
+    /// The state as a plan.
+    pub fn plan(&self) -> Plan {
         self.plan_of(&self.steps, &self.scheduled)
     }
 
@@ -183,13 +189,13 @@ impl<'a> State<'a> {
     }
 
     /// Sets the checkpoint that [`State::rollback`] returns to.
-    pub(crate) fn checkpoint(&mut self) {
+    pub fn checkpoint(&mut self) {
         self.journal.clear();
         self.saved_totals = (self.cost, self.missing, self.moved);
     }
 
     /// Undoes all changes since the checkpoint.
-    pub(crate) fn rollback(&mut self) {
+    pub fn rollback(&mut self) {
         while let Some(entry) = self.journal.pop() {
             match entry {
                 Undo::Inserted { machine, at } => {
@@ -250,23 +256,23 @@ impl<'a> State<'a> {
     }
 
     /// Whether moves are penalised.
-    pub(crate) fn is_anchored(&self) -> bool {
+    pub fn is_anchored(&self) -> bool {
         self.move_penalty > 0 && !self.anchors.is_empty()
     }
 
     /// The penalty for not scheduling a job.
-    pub(crate) fn rejection_penalty(&self, job: usize) -> Score {
+    pub fn rejection_penalty(&self, job: usize) -> Score {
         self.instance.jobs[job].rejection_cost.map_or(BROKEN_PROMISE, Score::from)
     }
 
     /// Inserts a job at its cheapest placement, if that adds less than `limit`. Returns whether it was inserted.
-    pub(crate) fn insert_best(&mut self, placer: &mut Placer, job: usize, limit: Score) -> bool {
+    pub fn insert_best(&mut self, placer: &mut Placer, job: usize, limit: Score) -> bool {
         self.find(placer, job, limit);
         placer.cheapest().map(|label| self.insert(placer, job, label)).is_some()
     }
 
     /// Runs the placer for a job's placements that add less than `limit`.
-    pub(crate) fn find(&self, placer: &mut Placer, job: usize, limit: Score) {
+    pub fn find(&self, placer: &mut Placer, job: usize, limit: Score) {
         self.find_as(placer, job, &self.instance.jobs[job], limit);
     }
 
@@ -286,7 +292,7 @@ impl<'a> State<'a> {
     }
 
     /// Applies a placement that the placer has just found.
-    pub(crate) fn insert(&mut self, placer: &Placer, job: usize, label: u32) {
+    pub fn insert(&mut self, placer: &Placer, job: usize, label: u32) {
         let mut k = self.instance.jobs[job].ops.len();
         for step in placer.steps_reversed(label) {
             k -= 1;
@@ -405,7 +411,7 @@ impl<'a> State<'a> {
     }
 
     /// The plan's cost by job. The first job's includes the makespan.
-    pub(crate) fn job_costs(&self) -> Vec<Fen> {
+    pub fn job_costs(&self) -> Vec<Fen> {
         let cost = |(j, job): (usize, &Job)| {
             let own = if self.scheduled[j] { self.job_cost(j) } else { job.rejection_cost.unwrap_or(0) };
             own + if j == 0 { self.cost() - self.cost } else { 0 }

@@ -113,8 +113,3 @@ fn solve_job_shop(
     let solution = Solution::verified_problem(problem, plan, proof)?;
     Ok(Solution { found_by: "tabu", iterations, elapsed: started.elapsed(), solver_errors, ..solution })
 }
-
-#[cfg(test)]
-mod problem_tests;
-#[cfg(test)]
-mod tests;

@@ -200,7 +200,7 @@ fn has_idle_thread(process: u32) -> bool {
 fn an_idle_search_leaves_its_core_free_for_others_and_no_other_search_does() {
     let folder = Folder::new();
     let file = folder.put("instance.json", ALLIANCE);
-    for (arguments, is_idle) in [(&["--seconds", "10", "--idle"][..], true), (&["--seconds", "1"], false)] {
+    for (arguments, is_idle) in [(&["--seconds", "600", "--idle"][..], true), (&["--seconds", "1"], false)] {
         let mut child = command().arg(&file).args(arguments).stdout(Stdio::null()).spawn().unwrap();
         let mut is_seen = false;
         while !is_seen && child.try_wait().unwrap().is_none() {

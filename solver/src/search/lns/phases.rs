@@ -40,7 +40,7 @@ impl<'a> Search<'a> {
     }
 
     /// Some iterations, and a phase of resequencing if one is due.
-    pub(crate) fn advance(&mut self, iterations: u64, progress: f64, stop: &dyn Fn() -> bool) {
+    pub fn advance(&mut self, iterations: u64, progress: f64, stop: &dyn Fn() -> bool) {
         self.calibrate(stop);
         (0..iterations).for_each(|_| _ = self.attempt(progress));
         let since = self.iterations - self.resequenced.1;
@@ -134,7 +134,7 @@ impl<'a> Search<'a> {
     }
 
     /// Steers later insertions by the relaxation, and continues from its rounded solution if that is the better plan.
-    pub(crate) fn follow(&mut self, mut guide: Guide, stop: &dyn Fn() -> bool) {
+    pub fn follow(&mut self, mut guide: Guide, stop: &dyn Fn() -> bool) {
         self.calibrate(stop);
         if !self.state.is_anchored() && self.guide.is_none() {
             let mut rounded = guide.round(self.instance, stop);

@@ -28,7 +28,7 @@ impl Occupant {
 impl<'a> State<'a> {
     /// The feasible part of `chains`. Starts are kept, and setups and ends are recomputed. A job that violates a constraint
     /// or overlaps frozen work is dropped.
-    pub(crate) fn load(instance: &'a Instance, mut chains: Vec<Chain>) -> State<'a> {
+    pub fn load(instance: &'a Instance, mut chains: Vec<Chain>) -> State<'a> {
         loop {
             let mut state = State::empty(instance);
             let clashes = state.fill_lines(&chains);
@@ -49,7 +49,7 @@ impl<'a> State<'a> {
     }
 
     /// [`State::load`] for the chains of a plan.
-    pub(crate) fn from_plan(instance: &'a Instance, plan: &Plan) -> State<'a> {
+    pub fn from_plan(instance: &'a Instance, plan: &Plan) -> State<'a> {
         State::load(instance, chains_of(instance, plan))
     }
 

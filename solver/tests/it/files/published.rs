@@ -82,12 +82,12 @@ fn the_command_picks_from_a_collection_in_utf_16() {
     let text = format!("\u{feff}{OR_LIBRARY}instance one\n1 1\n0 7\n");
     std::fs::write(&file, text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>()).unwrap();
     let path = file.path().to_str().unwrap();
-    let (_, stdout, stderr) = run(&[path]);
+    let (_, stdout, stderr) = run(&[path, "--iterations", "1000"]);
     assert!(
         stdout.contains("\"objective\":11,") && stderr.contains("two, one; solving the first"),
         "{stderr}"
     );
-    assert!(run(&[path, "--pick", "one"]).1.contains("\"objective\":7,"));
+    assert!(run(&[path, "--pick", "one", "--iterations", "1000"]).1.contains("\"objective\":7,"));
     assert_eq!(run(&[path, "--pick", "three"]).0, Some(3));
 }
 

@@ -1,12 +1,12 @@
 //! Tests of placement against exhaustive enumeration on small instances.
 
-use super::*;
-use crate::model::{Assignment, Calendar, During, Instance, Machine, Mode, Objective, Op, Plan, SetupMatrix};
-use crate::runtime::Random;
-use crate::schedule::{Occupation, Span};
-use crate::search::{State, greedy};
+use millpool_solver::internals::{
+    Least, Placer, Query, Random, Rest, Span, State, gap_from, greedy, interchangeable, place_best_with,
+    span_of,
+};
+use millpool_solver::*;
+
 use crate::tiny;
-use crate::verify::verify;
 
 /// Every chain at every tick, one operation after another, judged from the rules alone.
 struct Exhaustive<'a> {
@@ -100,13 +100,13 @@ impl Exhaustive<'_> {
                     let mode = op.mode_on(m)?;
                     (op.family, Span::of(op, mode, 0))
                 }
-                (_, Some(o)) => (o.family as usize, o.span(m)),
+                (_, Some(o)) => (o.family as usize, span_of(&o, m)),
                 _ => return None,
             };
             let setup = self.shop.setup_ticks(m, family, next);
             let (was, end) = (span.setup, tiny::walk(self.shop, &Span { setup, ..span }, start)?.end);
             let is_tied = std::mem::replace(&mut last_start, start) == start && span.work == 0;
-            if is_tied && !self.shop.interchangeable(m, family?, next) {
+            if is_tied && !interchangeable(self.shop, m, family?, next) {
                 return None;
             }
             if start < free || old.is_some_and(|o| end > o.end) {
@@ -162,10 +162,10 @@ fn check_fronts(first: u64) {
         };
         let mut state = State::empty(&instance);
         let mut order: Vec<usize> = (1..instance.jobs.len()).collect();
-        Random::new(seed).shuffle(&mut order);
+        tiny::shuffle(&mut Random::new(seed), &mut order);
         greedy::insert_all(&mut state, &mut Placer::default(), &order, &|| false);
         let (shop, lines, job) = (&instance.shop, &state.lines, &instance.jobs[0]);
-        let held = |m| lines.on(m).iter().flat_map(move |o| tiny::held(shop, &o.span(m), o.start));
+        let held = |m| lines.on(m).iter().flat_map(move |o| tiny::held(shop, &span_of(o, m), o.start));
         let taken = &(0..lines.machines()).flat_map(held).collect::<Vec<_>>();
         for criterion in [Cost::Plan, Cost::Charge] {
             let mut all = Exhaustive { shop, lines, job, criterion, horizon: 26, taken, found: Vec::new() };
@@ -204,7 +204,7 @@ fn what_is_full_is_passed_by_and_nothing_is_missed() {
         let mut set = edited.clone();
         for m in 0..set.machines() {
             set.set(shop, m, edited.on(m).to_vec());
-            passed += (0..edited.on(m).len()).filter(|&gap| set.gap_from(m, gap, 3) > gap).count();
+            passed += (0..edited.on(m).len()).filter(|&gap| gap_from(&set, m, gap, 3) > gap).count();
         }
         for job in &instance.jobs[..10] {
             for criterion in [Cost::Plan, Cost::Charge] {
@@ -323,6 +323,12 @@ fn asked(instance: &Instance) -> (State<'_>, &Job) {
     (state, &instance.jobs[last])
 }
 
+/// Adds carbon to a query's Pareto criteria.
+fn with_carbon(mut query: Query<'_>) -> Query<'_> {
+    query.by_carbon = true;
+    query
+}
+
 fn found(placer: &mut Placer, query: &Query<'_>) -> Vec<Placement> {
     placer.search(query);
     placer.finals.iter().map(|&label| placer.placement(label)).collect()
@@ -341,7 +347,7 @@ fn a_job_that_comes_back_to_its_machines_again_and_again_is_placed_with_few_labe
             |placer: &Placer| assert!(placer.room() < 400_000, "{classes:?} {route:?}: {}", placer.room());
         for criterion in [Cost::Charge, Cost::Plan] {
             let mut placer = Placer::default();
-            let query = Query { by_carbon: true, ..Query::new(shop, &state.lines, job, criterion) };
+            let query = with_carbon(Query::new(shop, &state.lines, job, criterion));
             let placements = found(&mut placer, &query);
             few(&placer);
             assert!(!placements.is_empty());
@@ -362,7 +368,7 @@ fn a_long_route_with_much_to_choose_from_is_placed_with_few_labels() {
     let route: Vec<usize> = (0..16).collect();
     let instance = long_way_round(&[100; 16], &route, 0);
     let (state, job) = asked(&instance);
-    let query = Query { by_carbon: true, ..Query::new(&instance.shop, &state.lines, job, Cost::Charge) };
+    let query = with_carbon(Query::new(&instance.shop, &state.lines, job, Cost::Charge));
     let mut placer = Placer::default();
     let placements = found(&mut placer, &query);
     assert!(placer.room() < 400_000, "{}", placer.room());
@@ -380,7 +386,7 @@ fn who_books_a_long_route_on_full_lines_has_most_chains_given_up_early() {
     let (state, job) = asked(&instance);
     for aim in [Aim::Cheapest, Aim::Greenest] {
         let mut placer = Placer::default();
-        let placement = best(&mut placer, &instance.shop, &state.lines, job, aim).unwrap();
+        let placement = place_best_with(&mut placer, &instance.shop, &state.lines, job, aim).unwrap();
         holds(&instance, &state.plan(), &placement);
         assert!(placer.room() < 3000, "{aim:?}: {}", placer.room());
     }
@@ -395,7 +401,7 @@ fn what_the_rest_of_a_route_would_take_over_its_budget_is_given_up_at_once() {
         let job = Job { budget: Some(budget), ..job.clone() };
         for aim in [Aim::Soonest, Aim::Cheapest, Aim::Greenest] {
             let mut placer = Placer::default();
-            let placement = best(&mut placer, &instance.shop, &state.lines, &job, aim);
+            let placement = place_best_with(&mut placer, &instance.shop, &state.lines, &job, aim);
             assert_eq!(placement.map(|p| p.charge), charged, "{aim:?}");
             // Ten thousand and more, where only what is charged so far counts.
             assert!(placer.room() < 1000, "{aim:?} within {budget}: {}", placer.room());
@@ -407,9 +413,10 @@ fn what_the_rest_of_a_route_would_take_over_its_budget_is_given_up_at_once() {
 fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
     let instance = long_way_round(&[2, 3, 4], &[0, 1, 2], 0);
     let (state, job) = asked(&instance);
-    let query = Query::new(&instance.shop, &state.lines, job, Cost::Charge);
-    let mut rest = rest::Rest::default();
-    rest.compute(&Query { aim: Some(Aim::Soonest), ..query });
+    let mut query = Query::new(&instance.shop, &state.lines, job, Cost::Charge);
+    query.aim = Some(Aim::Soonest);
+    let mut rest = Rest::default();
+    rest.compute(&query);
     // Each machine has a plant of its number, and a trip costs what it takes.
     let trip = |from: usize, to: usize| instance.shop.transport[from][to];
     for plant in 0..2 {
@@ -419,7 +426,7 @@ fn the_rest_of_a_route_needs_the_least_of_all_ways_and_its_trips() {
             (trips + b.duration + c.duration, trips + b.charge + c.charge)
         });
         let (time, charge) = ways.reduce(|a, b| (a.0.min(b.0), a.1.min(b.1))).unwrap();
-        assert_eq!(rest.behind(0, plant), rest::Least { time, cost: charge, charge });
+        assert_eq!(rest.behind(0, plant), Least { time, cost: charge, charge });
     }
 }
 
@@ -431,7 +438,7 @@ fn nothing_is_left_out_for_ordinary_jobs() {
         let instance = long_way_round(classes, route, 18);
         let (state, job) = asked(&instance);
         for criterion in [Cost::Charge, Cost::Plan] {
-            let query = Query { by_carbon: true, ..Query::new(&instance.shop, &state.lines, job, criterion) };
+            let query = with_carbon(Query::new(&instance.shop, &state.lines, job, criterion));
             let mut unlimited = Placer::default();
             unlimited.unlimited = true;
             let all = found(&mut unlimited, &query);

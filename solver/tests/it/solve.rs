@@ -3,13 +3,10 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use super::*;
-use crate::model::{Assignment, Calendar, Fen, Objective, Plan};
-use crate::place::Placer;
-use crate::runtime::Part;
-use crate::search::State;
+use millpool_solver::internals::{Placer, State, weighted};
+use millpool_solver::*;
+
 use crate::tiny;
-use crate::verify::verify;
 
 fn counted(iterations: u64, threads: usize) -> Options {
     Options {
@@ -185,6 +182,20 @@ fn without_time_promises_alone_get_their_places_and_cancelled_none_does() {
     }
 }
 
+/// The missing promises in each progress report of a counted search.
+fn missing_while_searching(instance: &Instance, options: &Options) -> Vec<usize> {
+    let mut missing = Vec::new();
+    let _ = solve(instance, options, |progress| {
+        missing.push(progress.missing);
+
+        // Skip the conflict analysis, which may run until its time limit.
+        if Some(progress.iterations) >= options.iterations {
+            options.cancel.store(true, Ordering::Relaxed);
+        }
+    });
+    missing
+}
+
 #[test]
 fn a_broken_promise_is_mended_by_moving_others() {
     let (mut mended, mut broken, mut more) = (0, 0, 0);
@@ -201,16 +212,14 @@ fn a_broken_promise_is_mended_by_moving_others() {
         let calendar = &mut instance.shop.machines[0].calendar;
         let left = calendar.windows().iter().map(|w| (w.0.max(first), w.1)).filter(|w| w.0 < w.1);
         *calendar = Calendar::new(left.collect()).unwrap();
-        let mut missing = Vec::new();
         let options = Options { incumbent: Some(plan), stability: 1 << 10, ..search_only(3000) };
-        let _ = solve(&instance, &options, |p| missing.push(p.missing));
+        let missing = missing_while_searching(&instance, &options);
         assert!(missing.is_sorted_by(|a, b| a >= b), "seed {seed}: {missing:?}");
         let last = missing.last().copied().unwrap_or(0);
         broken += usize::from(missing[0] > 0);
         mended += usize::from(last < missing[0]);
         if last > 0 {
-            let mut afresh = usize::MAX;
-            let _ = solve(&instance, &search_only(3000), |p| afresh = p.missing);
+            let afresh = missing_while_searching(&instance, &search_only(3000)).pop().unwrap();
             more += last.saturating_sub(afresh);
         }
     }
@@ -338,7 +347,9 @@ fn a_constant_added_to_every_cost_does_not_change_the_search() {
 fn a_cancelled_solve_returns_its_best_plan() {
     let instance = tiny::instance(5, 40, 3, 400);
     for threads in [1, 2] {
-        let options = Options { threads, time_limit: tiny::UNLIMITED, ..Options::default() };
+        // HiGHS cannot be interrupted, so it would outlive the test.
+        let without = Some(Part::Master);
+        let options = Options { threads, without, time_limit: tiny::UNLIMITED, ..Options::default() };
         let cancel = options.cancel.clone();
         let canceller = std::thread::spawn(move || {
             std::thread::sleep(Duration::from_millis(300));
@@ -349,4 +360,13 @@ fn a_cancelled_solve_returns_its_best_plan() {
         assert!(solution.bound <= solution.cost);
         verify(&instance, &solution.plan).unwrap();
     }
+}
+
+#[test]
+fn a_weighed_instance_is_refused_where_its_costs_leave_the_range() {
+    let mut instance = tiny::instance(1, 3, 2, 24);
+    instance.jobs[0].tardiness_weight = FEN_MAX;
+    instance.objective.tardiness = 2;
+    let error = weighted(&instance).unwrap_err().to_string();
+    assert!(error.contains("tardiness_weight") && error.contains("including its weight"), "{error}");
 }

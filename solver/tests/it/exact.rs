@@ -1,9 +1,9 @@
 //! Exact solves against enumeration.
 
-use super::*;
-use crate::model::Fixed;
-use crate::runtime::await_stragglers;
-use crate::search::first_come;
+use std::time::Duration;
+
+use millpool_solver::*;
+
 use crate::tiny::{self, Appended};
 
 fn unlimited() -> Options {
@@ -19,6 +19,10 @@ fn planned(seed: u64) -> (Instance, Plan) {
     let plan = first_come(&instance);
     plan.assignments.iter().for_each(|a| instance.jobs[a.job].rejection_cost = None);
     (instance, plan)
+}
+
+fn cost_of(instance: &Instance, plan: &Plan) -> Fen {
+    verify(instance, plan).unwrap().objective(instance.objective)
 }
 
 /// The least cost of the allowed plans in which only the free assignments differ.
@@ -55,7 +59,7 @@ fn a_plant_is_optimal_only_if_enumeration_finds_nothing_cheaper() {
         let is_allowed = |_: &Assignment, new: &Assignment| {
             new.start < until && instance.shop.machines[new.machine].plant == 0
         };
-        let saving = exact.cost - least(&instance, &plan, &proof.free, is_allowed).unwrap();
+        let saving = cost_of(&instance, &plan) - least(&instance, &plan, &proof.free, is_allowed).unwrap();
         assert!(proof.error.is_none() && proof.saving <= saving, "seed {seed}: {proof:?}");
         assert!(proof.saving_max.is_none_or(|most| saving <= most), "seed {seed}: {proof:?}");
         if seed < tiny::EDGE_CASES {
@@ -92,7 +96,7 @@ fn the_savings_of_the_components_lead_to_the_optimum() {
             exact.components().iter().filter_map(|jobs| exact.component(jobs, &unlimited())).collect();
         assert!(proofs.iter().all(|proof| proof.saving_max == Some(proof.saving)), "seed {seed}");
         let saving: Fen = proofs.iter().map(|proof| proof.saving).sum();
-        assert_eq!(exact.cost - saving, tiny::optimum(&instance), "seed {seed}");
+        assert_eq!(cost_of(&instance, &plan) - saving, tiny::optimum(&instance), "seed {seed}");
     }
 }
 

@@ -1,21 +1,13 @@
 //! The model against enumeration and the verifier.
 
-use good_lp::constraint;
+use millpool_solver::internals::{
+    Bound, MilpOutcome, Placer, Program, State, greedy, latest_end, weighted, with_implied_deadlines,
+};
+use millpool_solver::*;
 
-use super::*;
-use crate::bound::{Bound, with_implied_deadlines};
-use crate::place::Placer;
-use crate::search::greedy;
 use crate::tiny;
-use crate::verify::verify;
 
-impl Program {
-    fn whole(instance: &Instance, candidates: Option<&Candidates>, cutoff: Fen) -> Option<Program> {
-        Program::new(instance, &Scope::whole(instance, candidates, ARCS_MAX)?, cutoff)
-    }
-}
-
-fn solved(program: Program) -> Outcome {
+fn solved(program: Program) -> MilpOutcome {
     program.solve(tiny::UNLIMITED, &|| false).unwrap()
 }
 
@@ -27,7 +19,7 @@ fn first_plan(instance: &Instance) -> State<'_> {
 
 /// An instance with everything that the model is exact for. In every third, an operation is frozen.
 fn exact_instance(seed: u64, jobs: usize, horizon: Tick) -> Instance {
-    let mut instance = tiny::rich(seed, jobs, 2, horizon).weighted().unwrap().into_owned();
+    let mut instance = weighted(&tiny::rich(seed, jobs, 2, horizon)).unwrap();
     for (i, op) in instance.jobs.iter_mut().flat_map(|job| &mut job.ops).enumerate() {
         (op.needs, op.wait) = (0, i as Tick % 3);
     }
@@ -39,7 +31,7 @@ fn exact_instance(seed: u64, jobs: usize, horizon: Tick) -> Instance {
 }
 
 /// The whole model's outcome, without and with reduced-cost fixing.
-fn outcomes(instance: &Instance, cutoff: Fen, cell: Tick) -> [Outcome; 2] {
+fn outcomes(instance: &Instance, cutoff: Fen, cell: Tick) -> [MilpOutcome; 2] {
     let mut bound = Bound::new(instance, cell, cutoff, &|| false).unwrap();
     (0..5).for_each(|i| bound.cycle(&|_| Some(f64::from(i) / 5.0), &|| false).unwrap());
     let candidates = bound.candidates(cutoff + 1, &|| false).unwrap();
@@ -105,7 +97,7 @@ fn implied_deadlines_keep_the_optimum() {
             assert_eq!(outcome.bound, optimum, "seed {seed}");
         }
         let jobs = tight.jobs.iter().zip(&instance.jobs);
-        tightened += jobs.filter(|(new, old)| tight.latest_end(new) < instance.latest_end(old)).count();
+        tightened += jobs.filter(|(new, old)| latest_end(&tight, new) < latest_end(&instance, old)).count();
     }
     assert!(tightened > 10, "{tightened} deadlines");
 }
@@ -114,7 +106,7 @@ fn implied_deadlines_keep_the_optimum() {
 fn pieces_resources_and_zero_durations_are_validly_relaxed() {
     let mut tight = 0;
     for seed in [tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 100) {
-        let instance = tiny::rich(seed, 3, 2, 24).weighted().unwrap().into_owned();
+        let instance = weighted(&tiny::rich(seed, 3, 2, 24)).unwrap();
         let optimum = tiny::optimum(&instance);
         for outcome in outcomes(&instance, optimum + 1, 1 + seed as Tick % 2) {
             assert!(outcome.bound <= optimum, "seed {seed}: {} above {optimum}", outcome.bound);
@@ -141,23 +133,7 @@ fn the_bounds_of_the_components_add_up_to_the_optimum() {
 #[test]
 fn a_model_that_highs_refuses_is_an_error() {
     let mut program = Program::whole(&exact_instance(1, 3, 24), None, 1000).unwrap();
-    let variable = program.model.choices[0].start;
-    program.model.constraints.push(constraint!(1e30 * variable <= 1));
+    program.add_row(1e30);
     let error = program.solve(tiny::UNLIMITED, &|| false).unwrap_err();
     assert!(error.contains("HiGHS"), "{error}");
-}
-
-#[test]
-fn the_mps_file_has_rows_columns_and_bounds() {
-    let mut model = Model::default();
-    let x = model.variables.add(good_lp::variable().binary().name("x"));
-    let t = model.variables.add(good_lp::variable().min(2).name("t"));
-    model.objective = 7 * x + t;
-    model.constraints = vec![constraint!(t + 3 * x >= 5), constraint!(x == 1)];
-    assert_eq!(
-        mps::Mps(&model).to_string(),
-        "NAME millpool\nROWS\n N cost\n L r0\n E r1\nCOLUMNS\n MARKER 'MARKER' 'INTORG'\n x_0 cost 7\n x_0 r0 -3\n x_0 r1 1\n \
-         MARKER 'MARKER' 'INTEND'\n t_1 cost 1\n t_1 r0 -1\nRHS\n rhs r0 -5\n rhs r1 1\nBOUNDS\n UP bound x_0 1\n \
-         LO bound t_1 2\nENDATA\n"
-    );
 }

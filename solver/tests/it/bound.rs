@@ -1,12 +1,8 @@
 //! Tests that no lower bound exceeds the cost of a plan.
 
-use super::{Bound, Capacity};
-use crate::format::read_instance;
-use crate::model::{Calendar, Fen, Fixed, Instance, Tick};
-use crate::place::Placer;
-use crate::runtime::Options;
-use crate::search::{State, greedy};
-use crate::solve::solve;
+use millpool_solver::internals::{Bound, Capacity, Placer, State, greedy, slot_count, weighted};
+use millpool_solver::*;
+
 use crate::tiny;
 
 /// The decomposition's cell length; 0 for the capacity relaxation.
@@ -96,7 +92,7 @@ fn a_window_of_ten_years_takes_no_memory_to_speak_of() {
     let far = |f: usize| (0..6).map(|g| if f == g { "0" } else { "30" }).collect::<Vec<_>>().join(", ");
     let setup = format!("[{}]", (0..6).map(|f| format!("[{}]", far(f))).collect::<Vec<_>>().join(", "));
     let instance = on_one_machine(5_256_000, &setup, (0..6).map(|family| (family, 20_000)));
-    assert!(super::build::network(&instance, 1, &|| false).unwrap().slots.len() < 1 << 20);
+    assert!(slot_count(&instance, 1).unwrap() < 1 << 20);
     let few = on_one_machine(5_256, &setup, (0..6).map(|family| (family, 5_000)));
     let best = proven(&few, 15, 10_000);
     assert!(best.is_some_and(|best| (1..=1500).contains(&best)), "{best:?}, and five changeovers cost 1500");
@@ -164,7 +160,7 @@ fn check_bounds(first: u64) {
             }
         }
         let optimum = tiny::optimum(&instance);
-        let instance = instance.weighted().unwrap();
+        let instance = weighted(&instance).unwrap();
         for (w, way) in WAYS.into_iter().enumerate() {
             // Steps that aim above the optimum, so that nothing but the proof holds them back.
             let Some(best) = proven(&instance, way, 2 * optimum.min(1 << 40) + 100) else { continue };
@@ -206,8 +202,8 @@ fn saved_multipliers_carry_over_to_a_shifted_clock() {
     }
     let mut second = Bound::new(&shifted, 1, 4000, &|| false).unwrap();
     second.resume(&first.save(1000), 993);
-    let resumed = second.dual.prove(&shifted, false, &|| false);
-    assert_eq!(resumed, first.dual.prove(&instance, false, &|| false));
+    let resumed = second.current();
+    assert_eq!(resumed, first.current());
     assert!(resumed > Some(second.best()));
 }
 
@@ -250,4 +246,46 @@ fn frozen_work_behind_a_changeover_does_not_lift_the_bound_above_the_plan() {
     }
     let options = Options { iterations: Some(10), time_limit: tiny::UNLIMITED, ..Options::default() };
     assert_eq!(solve(&instance, &options, |_| ()).unwrap().cost, 30);
+}
+
+/// Twenty one-hour jobs compete for a machine with ten hours, and rejecting the n-th costs n x 1000 fen. Another class
+/// is open all day for one hour of work.
+#[test]
+fn an_hour_is_worth_what_the_next_job_would_save() {
+    let job = |id: usize, machine: usize, out: i64| {
+        format!(
+            r#"{{"id": "J{id}", "release": 0, "due": 1440, "deadline": null, "tardiness_weight": 0,
+                "rejection_cost": {out}, "ops": [{{"family": 0, "splittable": false, "modes":
+                [{{"machine": {machine}, "duration": 60, "cost": 0}}], "fixed": null}}]}}"#
+        )
+    };
+    let jobs: Vec<String> = (1..=20).map(|n| job(n, 0, 1000 * n as i64)).chain([job(21, 1, 5000)]).collect();
+    let machine = |id: &str, class: &str, open: &str| {
+        format!(
+            r#"{{"id": "{id}", "class": "{class}", "plant": 0, "open": {open}, "setup_cost_per_tick": 0,
+                "initial_family": 0}}"#
+        )
+    };
+    let text = format!(
+        r#"{{"format": "alliance-instance/1", "name": "prices", "tick_seconds": 60, "horizon": 2880,
+            "plants": ["P"], "transport": [[0]], "transport_cost": [[0]], "setup": [[0]],
+            "machines": [{}, {}], "jobs": [{}]}}"#,
+        machine("M1", "mill", "[[0, 600]]"),
+        machine("M2", "lathe", "[[0, 1440], [1500, 2880]]"),
+        jobs.join(", ")
+    );
+    let instance = read_instance("prices", &text).unwrap();
+    for threads in [1, 2] {
+        let time_limit = tiny::UNLIMITED;
+        let options = Options { iterations: Some(100_000), time_limit, threads, ..Options::default() };
+        let solution = solve(&instance, &options, |_| ()).unwrap();
+        assert_eq!(solution.cost, 55_000);
+        let [lathe, mill] = &solution.prices.classes[..] else { panic!("{:?}", solution.prices) };
+        assert_eq!((lathe.class.as_str(), mill.class.as_str()), ("lathe", "mill"));
+        assert_eq!(lathe.hourly, [Some(0), Some(0)]);
+        let [Some(scarce), None] = mill.hourly[..] else { panic!("{mill:?}") };
+        // Any price between the tenth and the eleventh job's rejection cost is optimal. The ascent comes within 20 % of
+        // that range.
+        assert!((8_000..=13_200).contains(&scarce), "threads {threads}: {scarce} fen an hour");
+    }
 }

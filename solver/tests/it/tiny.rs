@@ -3,13 +3,8 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use crate::model::{
-    Assignment, Calendar, During, Fen, Instance, Job, Machine, Mode, Need, Objective, Op, Pause, Pieces,
-    Plan, Resource, SetupMatrix, Shop, Tick,
-};
-use crate::runtime::Random;
-use crate::schedule::Span;
-use crate::verify::verify;
+use millpool_solver::internals::{Random, Span, free_setups, random_pieces};
+use millpool_solver::*;
 
 /// Instances of this seed and above also have pieces and minimum waits.
 pub(crate) const PIECES_AND_WAITS: u64 = 1_000_000;
@@ -85,7 +80,7 @@ pub(crate) fn add_teardowns(instance: &mut Instance) {
 fn add_edge_cases(instance: &mut Instance, r: &mut Random) {
     // Interchangeable families, whose operations of zero duration may share a start.
     instance.shop.setups[0] = match r.chance(0.5) {
-        true => SetupMatrix::free(3),
+        true => free_setups(3),
         false => SetupMatrix::new(&[vec![0, 0, 2], vec![0, 0, 2], vec![1, 1, 0]]).unwrap(),
     };
     let zero_share = [0.0, 0.0, 0.3, 0.7][r.below(4)];
@@ -102,6 +97,17 @@ fn add_edge_cases(instance: &mut Instance, r: &mut Random) {
             }
         }
     }
+}
+
+/// Puts items in a random order.
+pub(crate) fn shuffle<T>(r: &mut Random, items: &mut [T]) {
+    for i in (1..items.len()).rev() {
+        items.swap(i, r.below(i + 1));
+    }
+}
+
+fn is_open(calendar: &Calendar, t: Tick) -> bool {
+    calendar.windows().iter().any(|w| (w.0..w.1).contains(&t))
 }
 
 /// When an occupation's changeover and its work end.
@@ -123,7 +129,7 @@ pub(crate) fn walk(shop: &Shop, span: &Span, start: Tick) -> Option<Walk> {
             .needs_of(span.needs)
             .iter()
             .filter(|need| done < span.setup || need.during == During::Occupation);
-        if machine.is_open(t) && needs.all(|need| shop.resources[need.resource].calendar.is_open(t)) {
+        if is_open(machine, t) && needs.all(|need| is_open(&shop.resources[need.resource].calendar, t)) {
             done += 1;
             match windows.last_mut().filter(|window| window.1 == t) {
                 Some(window) => window.1 += 1,
@@ -149,7 +155,7 @@ pub(crate) fn has_resources(shop: &Shop, span: &Span, start: Tick, taken: &[(usi
     held(shop, span, start).into_iter().all(|held| {
         let resource = &shop.resources[held.0];
         taken.iter().filter(|other| **other == held).count() < resource.units as usize
-            && (span.pause != Pause::Never || resource.calendar.is_open(held.1))
+            && (span.pause != Pause::Never || is_open(&resource.calendar, held.1))
     })
 }
 
@@ -159,19 +165,9 @@ fn add_pieces_and_waits(instance: &mut Instance, r: &mut Random) {
         op.splittable |= r.chance(0.5);
         op.wait = [0, 0, 1, 3][r.below(4)];
         for mode in &mut op.modes {
-            mode.pieces = r.chance(0.8).then(|| pieces(r, mode.duration));
+            mode.pieces = r.chance(0.8).then(|| random_pieces(r, mode.duration));
         }
     }
-}
-
-/// Random pieces that fit in a duration, half of the time as long as they can be.
-pub(crate) fn pieces(r: &mut Random, duration: Tick) -> Pieces {
-    let per_tick = 1 + r.below(4);
-    let slack = r.below(per_tick);
-    let units = duration as usize * per_tick - slack;
-    let count = 1 + r.below(units.min(1 + duration as usize / 2));
-    let each = if r.chance(0.5) { units / count } else { 1 + r.below(units / count) };
-    Pieces { count: count as u32, each: each as u32, per_tick: per_tick as u32, slack: slack as u32 }
 }
 
 fn calendar(r: &mut Random, horizon: Tick) -> Calendar {

@@ -1,15 +1,15 @@
 //! Tests of conflict proofs against brute-force enumeration.
 
-use super::decide::least_changeovers;
-use super::exact::{Answer, Enumeration};
-use super::*;
-use crate::model::{Calendar, SetupMatrix};
-use crate::place::Placer;
-use crate::runtime::Random;
-use crate::search::greedy;
-use crate::tiny;
-use crate::tiny::Appended;
-use crate::verify::verify;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use millpool_solver::internals::{
+    Answer, Enumeration, Found, Limits, Placer, Random, State, find_conflict, free_setups, greedy,
+    least_changeovers, sequence_independent, weighted,
+};
+use millpool_solver::*;
+
+use crate::tiny::{self, Appended};
 
 /// Whether jobs can be kept, all others left out.
 fn is_feasible(instance: &Instance, jobs: &[usize]) -> bool {
@@ -31,7 +31,7 @@ fn promised(seed: u64) -> Instance {
 fn promised_with_resources(seed: u64) -> Instance {
     let mut instance = tiny::rich(seed, 4, 2, 22);
     settle(&mut instance, seed);
-    instance.weighted().unwrap().into_owned()
+    weighted(&instance).unwrap()
 }
 
 /// Promises and freezes, and makes time short.
@@ -64,7 +64,7 @@ fn found(instance: &Instance) -> Option<Found> {
     let mut state = State::load(instance, greedy::frozen_chains(instance));
     greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(instance), &|| false);
     let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.contains(j)).collect();
-    (!missing.is_empty()).then(|| find(&state, &missing, &unlimited(&AtomicBool::new(false))))
+    (!missing.is_empty()).then(|| find_conflict(&state, &missing, &unlimited(&AtomicBool::new(false))))
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn the_enumeration_keeps_what_the_checker_keeps() {
         let r = &mut Random::new(!seed);
         let shop = &mut instance.shop;
         for matrix in &mut shop.setups {
-            *matrix = SetupMatrix::sequence_independent((0..3).map(|_| r.below(4) as Tick).collect());
+            *matrix = sequence_independent((0..3).map(|_| r.below(4) as Tick).collect());
         }
         let mut charge = |fen: &Fen| if *fen == 0 { 0 } else { [0, 100][r.below(2)] };
         shop.transport_charge =
@@ -217,7 +217,7 @@ fn no_time_for_all_of_them_is_no_plan_for_all_of_them() {
     let cancel = AtomicBool::new(false);
     for micros in (0..40_000).step_by(1000) {
         let limits = Limits { until: Instant::now() + Duration::from_micros(micros), cancel: &cancel };
-        if let Found::Kept(chains) = find(&state, &all, &limits) {
+        if let Found::Kept(chains) = find_conflict(&state, &all, &limits) {
             assert_eq!(State::load(&instance, chains).missing(), 0, "after {micros} µs");
         }
     }
@@ -229,7 +229,7 @@ fn a_cancelled_search_claims_nothing() {
     let mut state = State::load(&instance, greedy::frozen_chains(&instance));
     greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| false);
     let missing: Vec<usize> = (0..instance.jobs.len()).filter(|&j| !state.contains(j)).collect();
-    match find(&state, &missing, &unlimited(&AtomicBool::new(true))) {
+    match find_conflict(&state, &missing, &unlimited(&AtomicBool::new(true))) {
         Found::Conflict(conflict) => {
             assert!(!conflict.proven && !conflict.minimal);
             assert!(missing.contains(&conflict.jobs[0]));
@@ -257,7 +257,7 @@ fn a_cancel_is_noticed_while_a_conflict_is_looked_for() {
             cancel.store(true, Ordering::Relaxed);
         }
     });
-    find(&state, &missing, &unlimited(&cancel));
+    find_conflict(&state, &missing, &unlimited(&cancel));
     assert!(cancel.load(Ordering::Relaxed), "only the cancellation ends it");
     canceller.join().unwrap();
 }
@@ -269,7 +269,7 @@ fn what_is_short_is_told_in_a_sentence() {
             (0..).map(|seed| tiny::instance(seed, 4, 1, 30)).find(|i| i.shop.machines.len() == 1);
         let instance = instance.as_mut().unwrap();
         instance.shop.machines[0].calendar = Calendar::new(windows.to_vec()).unwrap();
-        instance.shop.setups.iter_mut().for_each(|matrix| *matrix = SetupMatrix::free(3));
+        instance.shop.setups.iter_mut().for_each(|matrix| *matrix = free_setups(3));
         for job in &mut instance.jobs {
             (job.rejection_cost, job.budget, job.release, job.origin) = (None, None, 0, None);
             job.deadline = Some(deadline);

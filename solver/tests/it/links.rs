@@ -1,26 +1,20 @@
 //! Links and overlaps against enumeration: the search, the bounds, the MILP and the verifier.
 
-use super::{SolveError, solve_problem};
-use crate::bound::{Backlog, Chains};
-use crate::list::{Draft, Recipe, Setting};
-use crate::milp::Program;
-use crate::model::{Assignment, Dag, Fen, Fixed, Link, Overlap, Plan, Problem, SetupMatrix, Tick};
-use crate::runtime::{Options, Random};
-use crate::schedule::Span;
-use crate::tiny;
-use crate::verify::verify_problem;
+use millpool_solver::internals::{
+    Backlog, Chains, Dag, Draft, Program, Random, Recipe, Setting, Span, free_setups, weighted,
+};
+use millpool_solver::*;
 
-fn counted(iterations: u64) -> Options {
-    Options { iterations: Some(iterations), time_limit: tiny::UNLIMITED, ..Options::default() }
-}
+use crate::common::counted;
+use crate::tiny;
 
 /// A random problem. Odd seeds have no changeovers, and every third seed has only promised jobs.
 fn problem(seed: u64, jobs: usize, horizon: Tick) -> Problem {
-    let mut problem = Problem::from(tiny::rich(seed, jobs, 2, horizon).weighted().unwrap().into_owned());
+    let mut problem = Problem::from(weighted(&tiny::rich(seed, jobs, 2, horizon)).unwrap());
     let (instance, r) = (&mut problem.instance, &mut Random::new(seed + 7));
     tiny::add_teardowns(instance);
     if seed % 2 == 1 {
-        instance.shop.setups.fill(SetupMatrix::free(3));
+        instance.shop.setups.fill(free_setups(3));
     }
     for (j, job) in instance.jobs.iter_mut().enumerate() {
         job.rejection_cost = job.rejection_cost.map(|cost| 4 * cost);
@@ -171,14 +165,14 @@ fn the_tabu_search_finds_the_optimum_of_assembly_shops() {
     for seed in 0..60 {
         let r = &mut Random::new(seed);
         let mut names = [0, 1, 2, 3, 4];
-        r.shuffle(&mut names);
+        tiny::shuffle(r, &mut names);
         let mut text = "5 4 3\n".to_owned();
         (1..5).for_each(|_| {
             let after = 1 + r.below(4);
             text += &format!("{} {}\n", names[r.below(after)], names[after]);
         });
         (0..5).for_each(|_| text += &format!("2 0 {} {} {}\n", r.below(6), 1 + r.below(2), 1 + r.below(5)));
-        let problem = crate::format::JobShopFile::new(&text).unwrap().read_problem(0, "shop", None).unwrap();
+        let problem = JobShopFile::new(&text).unwrap().read_problem(0, "shop", None).unwrap();
         let solution = solve_problem(&problem, &counted(5000), |_| ()).unwrap();
         assert_eq!(
             (solution.found_by, Some(solution.cost)),

@@ -3,13 +3,13 @@
 //! Claims are checked by doing what they say: the change is made to the instance by other means than the
 //! explanation's own, the job is placed again, and the rules are asked.
 
-use super::*;
-use crate::model::{Assignment, Calendar, Fixed, Objective, Shop, chains_of};
-use crate::place::{Cost, Query, placements};
-use crate::runtime::Random;
-use crate::search::greedy;
+use millpool_solver::internals::{
+    Goal, Placer, Query, Random, State, Taken, chains_of, edit_line, ends_of, greedy, outcome_of, placements,
+    take_off, with_place,
+};
+use millpool_solver::*;
+
 use crate::tiny;
-use crate::verify::verify;
 
 /// A tiny shop with promised, frozen, rejected and late jobs, and a plan for it.
 fn planned(seed: u64) -> (Instance, Plan) {
@@ -129,10 +129,12 @@ impl Bench {
             }
             let mut lines = self.lines.clone();
             for m in 0..lines.machines() {
-                lines.edit(&self.shop, m, |line| line.retain(|o| !others.contains(&(o.key.job as usize))));
+                edit_line(&mut lines, &self.shop, m, |line| {
+                    line.retain(|o| !others.contains(&(o.key.job as usize)))
+                });
             }
             let front = front_of(&self.shop, &lines, &self.job);
-            front.iter().any(|p| self.goal.is_met(p) && Outcome::of(p) == outcome)
+            front.iter().any(|p| self.goal.is_met(p) && outcome_of(p) == outcome)
         })
     }
 
@@ -214,7 +216,7 @@ fn check_changes(first: u64) {
                 bench.apply(change, 0);
             });
             let front = bench.placements();
-            let got = front.iter().find(|p| Outcome::of(p) == outcome);
+            let got = front.iter().find(|p| outcome_of(p) == outcome);
             let got = got.unwrap_or_else(|| panic!("{name}: {changes:?} brings {front:?}, not {outcome:?}"));
             assert!(bench.goal.is_met(got), "{name}: {changes:?} is not enough");
             if !bench.leant_on && !matches!(changes[0], Change::Overtime(_)) {
@@ -241,7 +243,7 @@ fn each_constraint_left_out_brings_what_is_said() {
         for relaxed in &said.relaxed {
             let mut bench = Bench::new(instance, plan, job, said.verdict);
             let stands = with_place(bench.placements(), bench.place.as_ref());
-            assert_eq!(Ends::of(&stands), said.as_is, "{}", said.job);
+            assert_eq!(ends_of(&stands), said.as_is, "{}", said.job);
             let promised = |j: usize| instance.jobs[j].rejection_cost.is_none();
             let ops = &mut bench.job.ops;
             match relaxed.constraint {
@@ -274,7 +276,7 @@ fn each_constraint_left_out_brings_what_is_said() {
                 // Only this job's changeovers: not a change that the instance can express.
                 Constraint::Setup => continue,
             }
-            assert_eq!(Ends::of(&bench.placements()), relaxed.ends, "{}: {relaxed:?}", said.job);
+            assert_eq!(ends_of(&bench.placements()), relaxed.ends, "{}: {relaxed:?}", said.job);
             helping += usize::from(relaxed.helps);
             let better = bench
                 .placements()

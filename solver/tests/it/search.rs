@@ -1,15 +1,11 @@
 //! The search's moves and incremental costs, checked against the verifier.
 
-use super::resequence::Sequences;
-use super::*;
-use crate::bound::Bound;
-use crate::model::{
-    Assignment, Calendar, Fen, Fixed, Instance, Job, Machine, Mode, Op, Plan, SetupMatrix, Shop, Tick,
+use millpool_solver::internals::{
+    Bound, Placer, Random, Search, Sequences, State, free_setups, greedy, weighted, with_ties_sorted,
 };
-use crate::place::Placer;
-use crate::runtime::Random;
+use millpool_solver::*;
+
 use crate::tiny;
-use crate::verify::verify;
 
 #[test]
 fn every_iteration_is_priced_to_the_fen() {
@@ -33,7 +29,7 @@ fn check_iterations(first: u64) {
             _ => tiny::rich(seed, 14, 3, 60),
         };
         instance.jobs.iter_mut().step_by(5).for_each(|job| job.rejection_cost = None);
-        let instance = instance.weighted().unwrap().into_owned();
+        let instance = weighted(&instance).unwrap();
         let mut search = Search::new(State::empty(&instance), seed);
         if seed % 2 == 0 {
             let order = greedy::insertion_order(&instance);
@@ -47,8 +43,8 @@ fn check_iterations(first: u64) {
             let after = State::from_plan(&instance, &search.state.plan());
             assert_eq!(after.cost(), search.state.cost(), "seed {seed}, try {i}");
             assert_eq!(
-                after.lines.with_ties_sorted(),
-                search.state.lines.with_ties_sorted(),
+                with_ties_sorted(&after.lines),
+                with_ties_sorted(&search.state.lines),
                 "seed {seed}, try {i}"
             );
             if search.state.score() == before.0 {
@@ -68,7 +64,7 @@ fn check_iterations(first: u64) {
 fn where_moves_weigh_much_promises_are_kept_all_the_same_and_few_move() {
     let (mut displaced, mut lost, mut moved, mut planned) = (0, 0, 0, 0);
     // The plans are stored, because a better search packs in more promises and so changes how many can be saved.
-    for (seed, line) in (0..).zip(include_str!("../../tests/data/before-breakdown.jsonl").lines()) {
+    for (seed, line) in (0..).zip(include_str!("../data/before-breakdown.jsonl").lines()) {
         let mut instance = tiny::instance(seed, 110, 6, 400);
         let mut plan = Plan::default();
         for (job, op, machine, start, end) in serde_json::from_str::<Vec<_>>(line).unwrap() {
@@ -108,7 +104,7 @@ fn a_promise_is_kept_whatever_the_others_cost() {
         plants: vec!["P".into()],
         transport: vec![vec![0]],
         transport_cost: vec![vec![0]],
-        setups: vec![SetupMatrix::free(1)],
+        setups: vec![free_setups(1)],
         machines: vec![machine],
         ..Shop::default()
     };
@@ -133,7 +129,7 @@ fn rebasing_delays_the_work_behind_an_overrun_and_nothing_else() {
         plants: vec!["P".into()],
         transport: vec![vec![0]],
         transport_cost: vec![vec![0]],
-        setups: vec![SetupMatrix::free(1)],
+        setups: vec![free_setups(1)],
         machines: vec![Machine { calendar: Calendar::always(200), ..Machine::default() }],
         ..Shop::default()
     };
@@ -154,7 +150,7 @@ fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
     for seed in (0..60).chain(tiny::PIECES_AND_WAITS..tiny::PIECES_AND_WAITS + 60) {
         let instance =
             if seed % 2 == 0 { tiny::instance(seed, 12, 3, 80) } else { tiny::rich(seed, 12, 3, 80) };
-        let instance = instance.weighted().unwrap();
+        let instance = weighted(&instance).unwrap();
         let mut state = State::empty(&instance);
         greedy::insert_all(&mut state, &mut Placer::default(), &greedy::insertion_order(&instance), &|| {
             false
@@ -179,7 +175,7 @@ fn resequencing_keeps_plans_valid_and_prices_them_exactly() {
 fn a_guided_search_keeps_plans_valid() {
     for seed in [0, tiny::PIECES_AND_WAITS, tiny::EDGE_CASES].into_iter().flat_map(|first| first..first + 30)
     {
-        let instance = tiny::rich(seed, 12, 3, 80).weighted().unwrap().into_owned();
+        let instance = weighted(&tiny::rich(seed, 12, 3, 80)).unwrap();
         let mut search = Search::new(State::empty(&instance), seed);
         let mut bound = Bound::new(&instance, 1, search.best_cost(), &|| false).unwrap();
         bound.cycle(&|_| Some(0.5), &|| false).unwrap();
