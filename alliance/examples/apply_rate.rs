@@ -2,12 +2,9 @@
 //!
 //! `cargo run --release -p millpool-alliance --example apply_rate [FORMAT]`; format 15 has no ledger.
 
-#[path = "../tests/scenes/mod.rs"]
-mod scenes;
-
 use millpool_alliance::registry::MachineClass::Mill;
+use millpool_alliance::sample::*;
 use millpool_alliance::*;
-use scenes::build::*;
 use std::time::Instant;
 
 const MACHINES: i64 = 300;

@@ -37,13 +37,6 @@
 
 #![allow(clippy::result_large_err, reason = "a refusal says why in full, and is the exception")]
 
-#[cfg(test)]
-extern crate self as millpool_alliance;
-
-#[cfg(test)]
-#[path = "../tests/scenes/mod.rs"]
-mod scenes;
-
 mod base;
 mod capacity;
 mod changelog;
@@ -52,6 +45,8 @@ pub mod documents;
 #[doc(hidden)]
 pub mod fulfilment;
 mod hooks;
+#[doc(hidden)]
+pub mod internals;
 #[doc(hidden)]
 pub mod learning;
 pub mod ledger;

@@ -141,8 +141,11 @@ impl Calendar {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::id::{MachineId, OfferId};
     use crate::capacity::offer::Offer;
-    use crate::scenes::build::{DAY, MONDAY, offer};
+
+    /// 2026-01-05 00:00:00 UTC.
+    const MONDAY: i64 = 1_767_571_200;
 
     #[test]
     fn dates_are_read_and_written() {
@@ -166,11 +169,23 @@ mod tests {
         ];
         for name in zones {
             for (start_minute, end_minute) in [(0, 1440), (150, 240), (30, 135), (1320, 360), (1410, 150)] {
-                for from in (0..5).map(|quarter| MONDAY + quarter * 80 * DAY + 17) {
+                for from in (0..5).map(|quarter| MONDAY + quarter * 80 * DAY_S + 17) {
                     let shifts = vec![Shift { weekdays: [1, 3, 6, 7].into(), start_minute, end_minute }];
-                    let until = from + 90 * DAY;
-                    let mut direct =
-                        Offer { shifts, from, until, windows: Vec::new(), ..offer("o", "m", &[(0, DAY)]) };
+                    let until = from + 90 * DAY_S;
+                    let mut direct = Offer {
+                        id: OfferId::trusted("o"),
+                        machine: MachineId::trusted("m"),
+                        shifts,
+                        from,
+                        until,
+                        windows: Vec::new(),
+                        except: Vec::new(),
+                        notice_s: 0,
+                        open: Windows::default(),
+                        withdrawn: false,
+                        revision: 0,
+                        standing: false,
+                    };
                     direct.expand(name).unwrap();
                     let period = Window::new(from, until);
                     let zone = ZoneOffsets::resolve(name, [period]).unwrap();

@@ -40,6 +40,8 @@ pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
 pub(crate) use rules::check;
+#[cfg(feature = "planted")]
+pub(crate) use rules::faults;
 pub use rules::{OrderStage, Party, PlantRecord, Whereabouts};
 pub use slot::{FreeSlots, HourlyMachine, SlotCalendar, SlotRequest, SlotSearch};
 pub use tables::FulfilmentImage;

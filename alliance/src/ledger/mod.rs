@@ -15,8 +15,6 @@ pub(crate) mod payout;
 mod record;
 mod rules;
 mod terms;
-#[cfg(test)]
-mod tests;
 #[doc(hidden)]
 pub mod vat;
 

@@ -8,8 +8,8 @@ use crate::command::Caller;
 use crate::shopfloor::remote::RemoteCommand;
 use std::sync::Arc;
 
-/// Records in a segment: a power of two, so that a segment is a complete subtree. Fewer in this crate's own tests.
-pub const SEGMENT_RECORDS: u64 = if cfg!(test) { 4 } else { 1024 };
+/// Records in a segment: a power of two, so that a segment is a complete subtree.
+pub const SEGMENT_RECORDS: u64 = 1024;
 
 /// A ledger account.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,8 +3,6 @@
 
 mod rules;
 mod tables;
-#[cfg(test)]
-mod tests;
 
 pub(crate) use tables::{Stored, Tables};
 

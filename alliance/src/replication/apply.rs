@@ -42,7 +42,7 @@ impl State {
         }
     }
 
-    fn enter(&mut self, revision: u64, at: i64) {
+    pub(crate) fn enter(&mut self, revision: u64, at: i64) {
         self.revision = revision;
         self.changes = Changes::default();
         self.pass_time(at);
@@ -198,27 +198,5 @@ impl State {
         .into_iter()
         .flatten()
         .min()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::capacity::registry::MachineClass;
-    use crate::orders::booking::Status;
-    use crate::scenes::build::*;
-    use crate::state::State;
-
-    #[test]
-    fn what_a_booking_was_before_an_entry_is_what_it_was_after_time_had_passed() {
-        let mut alliance = Alliance::mills(&["m1"]);
-        let order = order(vec![operation(MachineClass::Mill, "a", 60)]);
-        let held = alliance.hold(order, &[("m1", MONDAY + 8 * HOUR)], HOUR);
-        let state = &mut alliance.state;
-        state.enter(state.revision + 1, state.now + 2 * HOUR);
-        let was = |state: &State| state.bookings().was(&held).map(|booking| booking.status);
-        assert_eq!(was(state), Some(Status::Expired), "its expiry is not what the entry is about");
-        state.release(&held, Status::Cancelled);
-        assert_eq!(was(state), Some(Status::Expired));
-        assert_eq!(state.bookings().get(&held).map(|booking| booking.status), Some(Status::Cancelled));
     }
 }

@@ -19,8 +19,8 @@ pub const ANSWERS_MAX: usize = 500_000;
 
 /// An answer counts as large by what it has beyond this, bytes. A booking of some operations has less.
 pub(crate) const SMALL_BYTES: usize = 4 << 10;
-/// The most that one caller's remembered answers may have beyond that, bytes. Less in this crate's own tests.
-pub const LARGE_BYTES_MAX: usize = if cfg!(test) { 1 << 20 } else { 128 << 20 };
+/// The most that one caller's remembered answers may have beyond that, bytes.
+pub const LARGE_BYTES_MAX: usize = 128 << 20;
 
 /// A client's request, remembered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -70,5 +70,23 @@ impl Asked {
 impl From<Arc<AnswerKey>> for Asked {
     fn from(key: Arc<AnswerKey>) -> Self {
         Asked { hash: checksum(&key), key }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::id::PrincipalId;
+    use crate::capacity::registry::Role;
+
+    #[test]
+    fn requests_whose_hashes_are_the_same_are_told_apart() {
+        let caller = Caller { role: Role::Buyer, id: PrincipalId::trusted("bo") };
+        let key =
+            |id: &str| Arc::new(AnswerKey { caller: caller.clone(), method: "Book".into(), id: id.into() });
+        let [one, other] = ["x", "y"].map(|id| Asked { hash: 1, key: key(id) });
+        assert!(one != other && one < other);
+        let hash = |asked: &Asked| checksum(asked);
+        assert_eq!(hash(&one), checksum(&key("x")), "the state's hash is as it was");
     }
 }

@@ -5,7 +5,5 @@ mod encoding;
 pub mod idempotency;
 
 pub mod invariants;
-#[cfg(test)]
-mod pinned;
 mod restore;
 mod upgrade;

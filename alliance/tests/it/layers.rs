@@ -54,7 +54,7 @@ fn read(src: &Path, folder: &Path) -> Vec<Source> {
     let mut sources = Vec::new();
     for path in std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
         let name = path.strip_prefix(src).unwrap().to_str().unwrap();
-        if ["tests", "pinned", "sample", "lib"].contains(&path.file_stem().unwrap().to_str().unwrap()) {
+        if ["tests", "internals", "sample", "lib"].contains(&path.file_stem().unwrap().to_str().unwrap()) {
             continue;
         } else if path.is_dir() {
             sources.extend(read(src, &path));

@@ -4,7 +4,8 @@
 //! `MILLPOOL_PROPTEST_CASES` raises the number of sequences and makes their seed random.
 
 use crate::scenes::harness::{
-    KINDS, Kind, NEAR_MISSES, Step, UsageTotals, billing_sequence, quiet_panics, run, run_audited, sequence,
+    KINDS, Kind, NEAR_MISSES, Step, UsageTotals, billing_sequence, quiet_panics, run, run_audited,
+    run_near_seal, sequence,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -73,4 +74,16 @@ fn the_ledger_holds_through_every_kind_of_posting() {
         kinds.extend(run_audited(seed, &billing_sequence(seed)).unwrap_or_else(|story| panic!("{story}")).1);
     }
     assert_eq!(kinds.len(), 13, "{kinds:?}");
+}
+
+#[test]
+fn the_ledger_holds_while_a_segment_is_sealed() {
+    let mut sealed = 0;
+    for seed in 0..6 {
+        let room = 2 + 3 * u64::from(seed);
+        let seals =
+            run_near_seal(seed, &billing_sequence(seed), room).unwrap_or_else(|story| panic!("{story}"));
+        sealed += u32::from(seals == 2);
+    }
+    assert!(sealed >= 3, "only {sealed} of 6 sequences sealed a segment");
 }

@@ -261,6 +261,3 @@ fn taken(field: &str, name: &str, other: &Item) -> Refusal {
         ),
     )
 }
-
-#[cfg(test)]
-mod tests;

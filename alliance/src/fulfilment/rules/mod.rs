@@ -32,6 +32,8 @@ mod withdrawal;
 
 pub use access::Party;
 pub use fair::OrderStage;
+#[cfg(feature = "planted")]
+pub(crate) use fair::faults;
 pub(crate) use invariants::check;
 
 pub use plant_record::PlantRecord;

@@ -3,6 +3,7 @@
 mod agreement;
 mod companies;
 mod enquiries;
+pub mod fair;
 mod learning;
 mod library;
 mod membership;

@@ -2,7 +2,7 @@
 
 /// A wrong outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fault {
+pub enum Fault {
     /// A short receipt writes the missing pieces off at once.
     ShortReceiptStands,
     /// A count cannot be corrected, and nobody can concede or rule.
@@ -31,17 +31,23 @@ pub(super) enum Fault {
     HolidaysCount,
 }
 
-#[cfg(not(test))]
+#[cfg(not(feature = "planted"))]
 pub(super) const fn fault(_: Fault) -> bool {
     false
 }
 
-#[cfg(test)]
+#[cfg(feature = "planted")]
 thread_local! {
-    pub(super) static INJECTED: std::cell::Cell<Option<Fault>> = const { std::cell::Cell::new(None) };
+    static INJECTED: std::cell::Cell<Option<Fault>> = const { std::cell::Cell::new(None) };
 }
 
-#[cfg(test)]
+#[cfg(feature = "planted")]
 pub(super) fn fault(fault: Fault) -> bool {
     INJECTED.get() == Some(fault)
+}
+
+/// Puts back this fault, and no other, for this thread.
+#[cfg(feature = "planted")]
+pub fn inject(fault: Option<Fault>) {
+    INJECTED.set(fault);
 }

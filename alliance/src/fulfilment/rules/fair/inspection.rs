@@ -39,7 +39,7 @@ impl State {
     }
 
     /// The parts that the buyer can accept or reject now.
-    pub(super) fn inspectable(&self, t: &Traveller, lot: &Booking) -> u32 {
+    pub(crate) fn inspectable(&self, t: &Traveller, lot: &Booking) -> u32 {
         let implied = self.implied_by_inspection(t, lot).into_iter().map(|x| t.transfers[x].pieces);
         self.uninspected(t, lot) + implied.sum::<u32>()
     }

@@ -15,7 +15,7 @@
 
 mod claims;
 mod disagreements;
-mod faults;
+pub(crate) mod faults;
 mod follow;
 mod inspection;
 mod invariants;
@@ -28,8 +28,6 @@ mod splitting;
 mod steps;
 mod stock;
 mod stopping;
-#[cfg(test)]
-mod tests;
 mod timeouts;
 mod views;
 mod waiting;

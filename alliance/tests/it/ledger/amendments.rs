@@ -1,8 +1,8 @@
 //! Fees and late credits across amendments.
 
 use super::*;
-use crate::command::PlanKind;
-use crate::orders::arrange::{Change, Layout, Lot};
+use millpool_alliance::arrange::{Change, Layout, Lot};
+use millpool_alliance::command::PlanKind;
 
 /// Replaces the first booking with one piece of `minutes`.
 fn replace(minutes: i64, on: &str, start: i64, fee_max_fen: i64) -> Command {
@@ -59,7 +59,7 @@ fn an_amendment_fee_is_refundable_and_takes_nothing_from_the_work() {
     bill(&mut alliance, correction(id, 45)).expect("in time");
     assert_eq!(lines(&alliance, &bo()), [6000, -1500, -3000, 18_000, -18_000, 27_000]);
     alliance.tick(NINE + CORRECTABLE_S);
-    assert_eq!(alliance.state.ledger.charged_fen(&id), Some(28_500));
+    assert_eq!(alliance.state.ledger().charged_fen(&id), Some(28_500));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use millpool_alliance::calendar::{Calendar, CalendarDay};
 use millpool_alliance::planning::Planning;
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::zone::ZoneOffsets;
-use millpool_alliance::{Booking, Move, Progress, Window};
+use millpool_alliance::{Booking, Move, Progress, Window, internals};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const COMPANIES: [&str; 5] = ["bo", "a", "b", "c", "d"];
@@ -276,7 +276,7 @@ impl Play {
                 let lots = self.shop.alliance.state.lots(&lot.id);
                 let is_busy = lots
                     .iter()
-                    .flat_map(|lot| lot.in_work())
+                    .flat_map(|lot| internals::in_work(lot))
                     .any(|(machine, _)| Some(machine) == place.map(|place| &place.machine));
                 let is_coming = t.transfers.iter().any(|leg| {
                     leg.lot == lot.id
@@ -602,7 +602,7 @@ impl Play {
     }
 
     fn inspect(&mut self, lot: BookingId, id: u32) -> Verdict {
-        let has = self.shop.alliance.state.inspectable(&self.shop.t(), &self.lot(lot));
+        let has = internals::inspectable(&self.shop.alliance.state, &self.shop.t(), &self.lot(lot));
         let job = self.shop.t().job_of(lot, 0).unwrap().id;
         let is_bad = has >= 2
             && self.parts.1 == 0
@@ -625,7 +625,7 @@ impl Play {
             return must(self.shop.act(name, Action::Object, id, |act| act.entry = entry));
         }
         let lots = self.shop.alliance.state.lots(&self.shop.id);
-        let delivered: i64 = lots.iter().map(|lot| lot.pieces_delivered()).sum();
+        let delivered: i64 = lots.iter().map(|lot| internals::pieces_delivered(lot)).sum();
         if !self.happens(Mishap::BadParts { is_remade: true })
             || lots.iter().any(|lot| lot.is_open())
             || delivered != self.story.order.quantity

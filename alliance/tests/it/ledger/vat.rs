@@ -1,9 +1,11 @@
 //! Members' VAT: rates, the entries of a close, and the amounts that are paid.
 
 use super::*;
-use crate::documents::Extension;
-use crate::ledger::vat::PutVatProfile;
-use crate::people::{AccessChange, Buyer};
+use crate::scenes::in_format;
+use millpool_alliance::Format;
+use millpool_alliance::documents::Extension;
+use millpool_alliance::ledger::vat::PutVatProfile;
+use millpool_alliance::people::{AccessChange, Buyer};
 
 fn set_rate(
     alliance: &mut Alliance,
@@ -31,7 +33,7 @@ fn earned() -> (Alliance, BookingId, Month) {
 
 /// Closes a month, and checks that the preview had its balances.
 fn close(alliance: &mut Alliance, month: Month) {
-    let totals = |state: &State| state.ledger.all_totals(month).collect::<Vec<_>>();
+    let totals = |state: &State| state.ledger().all_totals(month).collect::<Vec<_>>();
     let preview = totals(&alliance.state.with_input_vat());
     bill(alliance, Billing::Close { month, early: true }).expect("an open month");
     assert_eq!(totals(&alliance.state), preview);
@@ -49,7 +51,7 @@ fn vat_lines(alliance: &Alliance, month: Month) -> Vec<(String, i64)> {
 }
 
 fn balance(alliance: &Alliance, account: &Account) -> i64 {
-    alliance.state.ledger.totals(account, alliance.state.open_month()).closing_fen()
+    alliance.state.ledger().totals(account, alliance.state.open_month()).closing_fen()
 }
 
 #[test]
@@ -66,7 +68,7 @@ fn a_member_is_paid_its_net_income_with_its_own_vat() {
         [vec![30_903, 4017], vec![30_903]]
     );
     assert_eq!(balance(&alliance, &Account::Tax), collected_fen - 4017);
-    assert_eq!(alliance.state.ledger.outstanding_fen(&of("ya"), month), 34_920);
+    assert_eq!(alliance.state.ledger().outstanding_fen(&of("ya"), month), 34_920);
     alliance.tick(MONDAY + 40 * DAY);
     assert_eq!(alliance.state.overdue_amounts(&of("ya")), [(10, 34_920)]);
 }
@@ -80,7 +82,7 @@ fn a_close_after_the_months_end_has_that_months_rate_and_reaches_later_balances(
     bill(&mut alliance, correction(id, 30)).expect("correctable");
     close(&mut alliance, january);
     assert_eq!(vat_lines(&alliance, january), [("13%".into(), 4680)]);
-    assert_eq!(alliance.state.ledger.totals(&of("ya"), january.plus(1)).opening_fen, 40_680);
+    assert_eq!(alliance.state.ledger().totals(&of("ya"), january.plus(1)).opening_fen, 40_680);
     close(&mut alliance, january.plus(1));
     // The reversal takes January's VAT back, and the new charge has February's rate.
     assert_eq!(vat_lines(&alliance, january.plus(1)), [("1%".into(), 180), ("13%".into(), -4680)]);
@@ -202,9 +204,11 @@ fn a_mistyped_tax_number_or_an_unusual_rate_is_questioned_once() {
 #[test]
 fn format_17_takes_no_rate_and_stores_no_adjustment() {
     let (mut alliance, id, _) = earned();
-    alliance.state.format = crate::base::format::Format::V17;
+    alliance.state = in_format(&alliance.state, Format::V17);
     assert!(set_rate(&mut alliance, operator(), of("ya"), 1300, None).is_err());
     alliance.tick(MONDAY + 30 * DAY);
     bill(&mut alliance, correction(id, 30)).expect("correctable");
-    assert_eq!(alliance.state.vat.image(), Default::default());
+
+    let documents = alliance.state.image().documents;
+    assert!(!documents.iter().any(|document| matches!(document.extension(), Some(Extension::VatTables(_)))));
 }

@@ -2,7 +2,6 @@
 //!
 //! Each story is played honestly, and again with one trick. Every entry passes the state's invariants and the ledger's auditor.
 
-use super::super::faults::{Fault, INJECTED};
 use super::play::*;
 use super::*;
 use millpool_alliance::ledger::{Body, Kind};
@@ -140,7 +139,7 @@ fn check_waiting(play: &Play) -> Verdict {
 }
 
 /// Returns whether the story had an occasion for its trick.
-fn check(seed: u64) -> Verdict<bool> {
+pub fn check(seed: u64) -> Verdict<bool> {
     check_story(seed, story(seed))
 }
 
@@ -191,32 +190,4 @@ fn outcomes_are_fair_with_supplies() {
         check_story(seed, (Story { order: supplies::finished_part(story.order), ..story }, trick)).err()
     });
     assert_eq!(faults.collect::<Vec<_>>(), [""; 0]);
-}
-
-#[test]
-fn the_properties_find_the_faults_of_the_frozen_rules() {
-    use Fault::*;
-    for fault in [
-        ShortReceiptStands,
-        CountIsFinal,
-        StartWithoutMaterialPays,
-        MissingMaterialCosts,
-        ReturnsOrderedQuantity,
-        DecliningPaysMore,
-        CounterWaivesLateCredit,
-        LastPlantPaysDelay,
-        MissingMaterialCancelsFree,
-        RunningWorkHasNoExit,
-        ObjectionCapsLiability,
-        OverruledRejectionStays,
-        HolidaysCount,
-    ] {
-        INJECTED.set(Some(fault));
-        // These seeds pass without a fault.
-        let found = (0..110).find_map(|seed| {
-            std::panic::catch_unwind(|| check(seed).err()).unwrap_or(Some("an invariant".into()))
-        });
-        println!("{fault:?}: {found:?}");
-        assert!(found.is_some(), "no story finds {fault:?}");
-    }
 }

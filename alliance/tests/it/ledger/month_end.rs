@@ -24,7 +24,10 @@ fn dispute(alliance: &mut Alliance, account: Account, credit_fen: i64) -> Result
 fn a_month_ends_at_midnight_in_china() {
     let (end, offset_s) = (MONDAY + 26 * DAY + 16 * HOUR, CommercialRules::default().offset_s());
     assert_eq!([end - 1, end].map(|at| Month::of(at, offset_s).to_string()), ["2026-01", "2026-02"]);
-    assert_eq!(month("2026-01").window(offset_s), crate::base::window::Window::new(end - 31 * DAY, end));
+    assert_eq!(
+        month("2026-01").window(offset_s),
+        millpool_alliance::window::Window::new(end - 31 * DAY, end)
+    );
     assert!(
         ["2026", "2026-13", "2026-00", "2026-01-05", "2147483647-01"]
             .iter()
@@ -52,7 +55,7 @@ fn months_close_once_and_in_order_and_corrections_go_to_the_open_one() {
         );
     }
     bill(&mut alliance, correction(id, 50)).expect("in time");
-    let totals = |text| alliance.state.ledger.totals(&bo(), month(text));
+    let totals = |text| alliance.state.ledger().totals(&bo(), month(text));
     assert_eq!(
         ["2026-01", "2026-02", "2026-03"].map(totals).map(|t| (t.total_fen, t.closing_fen())),
         [(36_000, 36_000), (0, 36_000), (-6000, 30_000)]
@@ -77,7 +80,7 @@ fn a_repeated_or_impossible_payment_posts_nothing() {
         [reversal.clone(), reversal, payment(50, "ICBC-1")].map(|c| bill(&mut alliance, c).is_ok()),
         [true, false, true]
     );
-    assert_eq!(alliance.state.ledger.totals(&bo(), month("2026-01")).closing_fen(), -50);
+    assert_eq!(alliance.state.ledger().totals(&bo(), month("2026-01")).closing_fen(), -50);
 }
 
 #[test]
@@ -106,7 +109,7 @@ fn later_payments_and_credits_reduce_what_is_outstanding() {
     let (mut alliance, id) = one_hour(Default::default());
     let january = month("2026-01");
     let outstanding = |alliance: &Alliance| {
-        [bo(), of("ya")].map(|account| alliance.state.ledger.outstanding_fen(&account, january))
+        [bo(), of("ya")].map(|account| alliance.state.ledger().outstanding_fen(&account, january))
     };
     make(&mut alliance, id, 0, 60, (1, 0));
     bill(&mut alliance, Billing::Close { month: january, early: true }).expect("open");
@@ -127,5 +130,5 @@ fn later_charges_use_up_an_advance_that_was_to_be_refunded() {
     bill(&mut alliance, payment(50_000, "r")).expect("new");
     bill(&mut alliance, Billing::Close { month: month("2026-01"), early: true }).expect("open");
     make(&mut alliance, id, 0, 60, (1, 0));
-    assert_eq!(alliance.state.ledger.outstanding_fen(&bo(), month("2026-01")), 14_000);
+    assert_eq!(alliance.state.ledger().outstanding_fen(&bo(), month("2026-01")), 14_000);
 }

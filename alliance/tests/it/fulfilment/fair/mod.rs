@@ -1,19 +1,16 @@
-//! Tests of the fair rules. They are unit tests because only those can put a fault back.
+//! The rules for fair outcomes.
 
 mod money;
 mod pieces;
 mod play;
 mod profiles;
-mod properties;
+pub mod properties;
 mod quality;
-#[allow(dead_code, reason = "the integration tests use the rest")]
-#[path = "../../../../../tests/it/fulfilment/shop.rs"]
-mod shop;
 mod stopping;
 mod supplies;
 
+use super::shop::*;
 use millpool_alliance::registry::{Machine, MachineClass};
-use shop::*;
 
 const TERMS: CommercialTerms = CommercialTerms {
     fee_bp: 0,

@@ -1,6 +1,7 @@
 //! Ways out of a running job.
 
 use super::*;
+use millpool_alliance::internals;
 use std::convert::identity;
 
 /// The last operation runs at `c`, which has reported five pieces after a quarter of an hour.
@@ -50,7 +51,7 @@ fn a_stop_in_the_middle_of_a_route_leaves_earlier_work_paid() {
     assert!(!shop.alliance.state.may_work(shop.alliance.booking(&rest), 1, &PlantId::trusted("c")));
     assert_eq!(shop.t().lots[1].liable, Some(account("c")));
     assert_eq!(shop.t().lots[0].liable, Some(account("c")), "the next plant has given nothing up");
-    let limit = shop.alliance.state.pay_limit_fen(rest, 1, &MemberId::trusted("c"));
+    let limit = internals::pay_limit_fen(&shop.alliance.state, rest, 1, &MemberId::trusted("c"));
     assert_eq!(limit, Some(9600), "it earns no more for the rest than it would have");
 }
 

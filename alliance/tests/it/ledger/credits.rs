@@ -1,7 +1,7 @@
 //! Rulings, their reversal, and the VAT of every kind of credit.
 
 use super::*;
-use crate::capacity::registry::Machine;
+use millpool_alliance::registry::Machine;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 

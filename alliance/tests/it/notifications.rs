@@ -1,8 +1,10 @@
-use super::*;
-use crate::capacity::registry::MachineClass;
-use crate::command::Command;
-use crate::sample::*;
-use crate::state::State;
+//! The outbox for webhooks.
+
+use millpool_alliance::command::Command;
+use millpool_alliance::notifications::*;
+use millpool_alliance::registry::MachineClass;
+use millpool_alliance::sample::*;
+use millpool_alliance::state::State;
 
 fn topics(alliance: &Alliance) -> Vec<(u64, Topic)> {
     assert_eq!(State::from_image(alliance.state.image()).hash(), alliance.state.hash());
@@ -24,7 +26,7 @@ fn each_stage_of_a_booking_is_stored_once() {
     a.happens("m1", started(&booking, 0));
     at(a, MONDAY + 11 * HOUR, "m1", finished(&booking, 0));
     assert_eq!(topics(a), [(1, Topic::Booked), (2, Topic::AtRisk), (3, Topic::Completed)]);
-    assert!(a.state.notifications.warnings.is_empty());
+    assert!(a.state.image().warnings.is_empty());
 }
 
 #[test]

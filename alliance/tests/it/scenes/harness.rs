@@ -284,7 +284,8 @@ struct Run {
     twin: Option<State>,
     now: i64,
     log: Vec<Entry>,
-    hashes: Vec<u64>,
+    /// The hash after each entry, except for those that only fill a segment.
+    hashes: Vec<Option<u64>>,
     trace: Vec<String>,
     /// Of each plant, the one in use last.
     outboxes: BTreeMap<PlantId, Vec<Outbox>>,
@@ -305,6 +306,16 @@ pub fn run(world: u32, steps: &[Step]) -> Result<UsageTotals, String> {
 
 /// The same, with the kinds of ledger entries that were posted.
 pub fn run_audited(world: u32, steps: &[Step]) -> Result<(UsageTotals, BTreeSet<ledger::Kind>), String> {
+    let run = play(world, steps, None)?;
+    Ok((run.tally, run.auditor.kinds))
+}
+
+/// Runs a sequence that starts `room` records before the second seal. Returns the number of seals.
+pub fn run_near_seal(world: u32, steps: &[Step], room: u64) -> Result<u64, String> {
+    Ok(play(world, steps, Some(room))?.state.ledger().head().segments)
+}
+
+fn play(world: u32, steps: &[Step], room: Option<u64>) -> Result<Run, String> {
     let mut run = Run {
         state: State::default(),
         twin: None,
@@ -321,16 +332,20 @@ pub fn run_audited(world: u32, steps: &[Step]) -> Result<(UsageTotals, BTreeSet<
         tally: UsageTotals::new(),
     };
     PANIC.set(Some(String::new()));
-    let outcome = catch_unwind(AssertUnwindSafe(|| run.all(world, steps)));
+    let outcome = catch_unwind(AssertUnwindSafe(|| run.all(world, steps, room)));
     let panic = PANIC.take().unwrap_or_default();
     let outcome = outcome.unwrap_or(Err(panic));
     outcome.map_err(|fault| format!("{fault}\n{}", run.trace.join("\n")))?;
-    Ok((run.tally, run.auditor.kinds))
+    Ok(run)
 }
 
 impl Run {
-    fn all(&mut self, world: u32, steps: &[Step]) -> Result<(), String> {
+    fn all(&mut self, world: u32, steps: &[Step], room: Option<u64>) -> Result<(), String> {
         self.found(&mut Dice::new(world))?;
+        if let Some(room) = room {
+            self.fill_segment(room)?;
+        }
+
         for (n, step) in steps.iter().enumerate() {
             if n == steps.len() / 2 {
                 let twin = State::from_image(self.state.image());
@@ -362,7 +377,8 @@ impl Run {
         let mut again = State::default();
         for (n, entry) in self.log.iter().enumerate() {
             again.apply(n as u64 + 1, entry);
-            equal(&format!("the hash at revision {} of a replay", n + 1), &again.hash(), &self.hashes[n])?;
+            let Some(hash) = &self.hashes[n] else { continue };
+            equal(&format!("the hash at revision {} of a replay", n + 1), &again.hash(), hash)?;
         }
         Ok(())
     }
@@ -407,6 +423,32 @@ impl Run {
             })?;
         }
         Ok(())
+    }
+
+    /// Records payments until the second segment has `room` left, and sets the key, which seals the first.
+    fn fill_segment(&mut self, room: u64) -> Result<(), String> {
+        if self.state.format() < Format::NEWEST {
+            self.must(Command::RaiseFormat { to: Format::NEWEST })?;
+        }
+
+        for index in self.state.ledger().head().size..2 * ledger::SEGMENT_RECORDS - room {
+            let payment = ledger::NewPayment {
+                account: ledger::Account::Member(MemberId::trusted("bao")),
+                amount_fen: 1,
+                is_received: false,
+                reference: format!("filler-{index}"),
+                note: String::new(),
+            };
+            let command = Command::Billing(ledger::Billing::Pay(payment).into());
+            let entry = Entry { at: self.now, caller: operator(), request: None, command };
+
+            // The checks of `enter` would read the whole ledger for each payment.
+            self.state.attempt(self.log.len() as u64 + 1, &entry).map_err(|refusal| refusal.to_string())?;
+            self.log.push(entry);
+            self.hashes.push(None);
+        }
+
+        self.must(Command::Billing(ledger::Billing::SetKey(ledger::Key([7; 32])).into()))
     }
 
     fn must(&mut self, command: Command) -> Result<(), String> {
@@ -457,7 +499,7 @@ impl Run {
             equal("the hash of the twin restored from an image", &twin.hash(), &self.state.hash())?;
         }
         self.log.push(entry.clone());
-        self.hashes.push(self.state.hash());
+        self.hashes.push(Some(self.state.hash()));
         let step = Checked {
             before: &before,
             passed: &passed,

@@ -2,7 +2,14 @@
 //! applies random sequences of entries and holds each against what was promised.
 
 #![allow(dead_code, reason = "no test uses all of it")]
-#![allow(clippy::result_large_err, reason = "as in the crate itself")]
 
 pub use millpool_alliance::sample as build;
 pub mod harness;
+
+use millpool_alliance::state::Image;
+use millpool_alliance::{Format, State};
+
+/// The same state in another format, which may be an older one.
+pub fn in_format(state: &State, format: Format) -> State {
+    State::from_image(Image { format, ..state.image() })
+}

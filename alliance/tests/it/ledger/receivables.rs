@@ -1,7 +1,7 @@
 //! Net payments, due dates and implausible payments.
 
 use super::*;
-use crate::people::{AccessChange, Buyer};
+use millpool_alliance::people::{AccessChange, Buyer};
 
 fn close(alliance: &mut Alliance) -> Month {
     let month = alliance.state.current_month();
@@ -26,7 +26,7 @@ fn a_company_on_both_sides_has_one_payment() {
         bill(&mut alliance, payment(advance_fen, "r")).expect("new");
         let preview = alliance.state.set_off_fen(&bo(), alliance.state.open_month());
         let month = close(&mut alliance);
-        let (sides, ledger) = ([bo(), of("ya")], &alliance.state.ledger);
+        let (sides, ledger) = ([bo(), of("ya")], alliance.state.ledger());
         assert_eq!(sides.each_ref().map(|side| ledger.outstanding_fen(side, month)), expected);
         assert_eq!(sides.each_ref().map(|side| ledger.totals(side, month.plus(1)).closing_fen()), expected);
         assert_eq!(alliance.state.set_off_fen(&bo(), month), preview);

@@ -7,18 +7,20 @@ mod credits;
 mod month_end;
 mod receivables;
 mod scrap;
+mod segments;
 mod terms;
 mod vat;
 
-use super::*;
-use crate::base::id::{BookingId, MemberId};
-use crate::base::refusal::{Reason, Refusal};
-use crate::capacity::registry::MachineClass::Mill;
-use crate::capacity::registry::{Policy, Role};
-use crate::command::{Caller, Changes, Command, Happening, Reply};
-use crate::orders::order::Order;
-use crate::sample::*;
-use crate::state::State;
+use millpool_alliance::command::{Caller, Changes, Command, Happening, Reply};
+use millpool_alliance::id::{BookingId, MemberId};
+use millpool_alliance::internals;
+use millpool_alliance::ledger::*;
+use millpool_alliance::order::Order;
+use millpool_alliance::refusal::{Reason, Refusal};
+use millpool_alliance::registry::MachineClass::Mill;
+use millpool_alliance::registry::{Policy, Role};
+use millpool_alliance::sample::*;
+use millpool_alliance::state::State;
 use std::sync::Arc;
 
 fn bo() -> Account {
@@ -86,7 +88,7 @@ fn entries(alliance: &Alliance) -> Vec<Arc<LedgerEntry>> {
     assert_eq!(Auditor::default().follow(&alliance.state, &Changes::default()), Ok(()));
     let entry =
         |record: &Record| if let Body::Entry(entry) = &record.body { Some(entry.clone()) } else { None };
-    alliance.state.ledger.tail.values().filter_map(entry).collect()
+    alliance.state.ledger().tail().values().filter_map(entry).collect()
 }
 
 fn lines(alliance: &Alliance, account: &Account) -> Vec<i64> {
@@ -110,7 +112,7 @@ fn keep_accounts(alliance: &mut Alliance, command: AccountingCommand) -> Result<
 
 fn recommend(alliance: &mut Alliance) {
     let policy = Policy {
-        fulfilment: Some(crate::fulfilment::Rules::recommended().into()),
+        fulfilment: Some(millpool_alliance::fulfilment::Rules::recommended().into()),
         ..alliance.state.policy().clone()
     };
     alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
@@ -148,7 +150,7 @@ fn the_auditor_finds_a_repeated_an_unbalanced_and_an_excessive_charge() {
         let (mut state, mut entry) = (alliance.state.clone(), LedgerEntry::clone(&entries(&alliance)[0]));
         entry.postings.iter_mut().for_each(|posting| posting.line += 1);
         (entry.item.kind, entry.postings[0].amount_fen) = (kind, debit);
-        state.log(Body::Entry(Arc::new(entry)));
+        internals::log(&mut state, Body::Entry(Arc::new(entry)));
         let found = Auditor::default().follow(&state, &Changes::default()).expect_err(fault);
         assert!(found.contains(fault), "{found}");
     }

@@ -1,7 +1,7 @@
 //! The commercial rules.
 
 use super::*;
-use crate::command::PlanKind;
+use millpool_alliance::command::PlanKind;
 
 #[test]
 fn vat_and_fee_come_out_of_the_price_by_the_terms_of_booking() {

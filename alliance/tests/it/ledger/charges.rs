@@ -1,11 +1,12 @@
 //! What an operation is charged.
 
 use super::*;
-use crate::base::format::Format;
-use crate::capacity::registry::Machine;
-use crate::command::PlanKind;
-use crate::orders::arrange::{Change, Layout, Lot};
-use crate::schedule::line::MachineState;
+use millpool_alliance::arrange::{Change, Layout, Lot};
+use millpool_alliance::command::PlanKind;
+use millpool_alliance::format::Format;
+use millpool_alliance::line::MachineState;
+use millpool_alliance::registry::Machine;
+use millpool_alliance::state::Image;
 
 fn usage(alliance: &Alliance) -> (Source, [i64; 3]) {
     let evidence = entries(alliance).pop().and_then(|entry| entry.item.evidence.clone()).expect("a charge");
@@ -87,7 +88,10 @@ fn manual_reports_are_marked_and_a_closed_night_is_not_charged() {
         alliance.lend(machine("m1", "ya-1", Mill), &[(EIGHT, NINE), (EIGHT + DAY, TEN + DAY)]);
         alliance.happens("m1", Happening::State(MachineState::Off));
         let id = alliance.book(
-            order(vec![crate::orders::order::Operation { splittable: true, ..operation(Mill, "a", 120) }]),
+            order(vec![millpool_alliance::order::Operation {
+                splittable: true,
+                ..operation(Mill, "a", 120)
+            }]),
             &[("m1", EIGHT)],
         );
         for (now, what) in start
@@ -157,18 +161,19 @@ fn only_its_member_corrects_an_operation_and_only_for_a_while() {
         );
     }
     alliance.tick(NINE + CORRECTABLE_S);
-    assert!(bill(&mut alliance, correction(id, 1)).is_err() && alliance.state.ledger.bills.is_empty());
+    assert!(bill(&mut alliance, correction(id, 1)).is_err() && alliance.state.ledger().bills().is_empty());
     assert_eq!(lines(&alliance, &bo()), [36_000, -36_000, 45_000]);
 }
 
 #[test]
 fn bookings_finished_before_the_upgrade_are_billed_on_request() {
     let mut alliance = two_members(Default::default());
-    (alliance.state.format, alliance.state.ledger) = (Format::V15, Ledger::default());
+    let image = Image { format: Format::V15, ledger: LedgerImage::default(), ..alliance.state.image() };
+    alliance.state = State::from_image(image);
     let [before, after] = [EIGHT, NINE].map(|start| alliance.book_mill("a", 60, "m1", start));
     make(&mut alliance, before, 0, 30, (1, 0));
     assert!(bill(&mut alliance, payment(1, "r")).is_err());
-    assert_eq!(alliance.state.ledger.image(), LedgerImage::default());
+    assert_eq!(alliance.state.image().ledger, LedgerImage::default());
     assert_eq!(alliance.state.clone().restored("old", NINE, "a drill").preview_earlier(0), (1, 18_000));
     alliance.ok(operator(), Command::RaiseFormat { to: Format::V16 });
     make(&mut alliance, after, 0, 60, (1, 0));

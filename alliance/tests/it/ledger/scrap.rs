@@ -1,9 +1,9 @@
 //! Who pays for scrap.
 
 use super::*;
-use crate::capacity::registry::Machine;
-use crate::command::PlanKind;
-use crate::orders::arrange::{Change, Layout, Lot};
+use millpool_alliance::arrange::{Change, Layout, Lot};
+use millpool_alliance::command::PlanKind;
+use millpool_alliance::registry::Machine;
 
 /// Ten pieces, with an hour at `ya` and an hour at `bao`.
 fn ten_across(terms: CommercialTerms) -> (Alliance, BookingId) {

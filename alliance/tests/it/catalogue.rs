@@ -1,14 +1,14 @@
-use super::*;
-use crate::base::format::Format;
-use crate::capacity::registry::Machine;
-use crate::command::Command;
-use crate::orders::eligibility;
-use crate::orders::order::Order;
-use crate::scenes::build::*;
-use crate::state::State;
-use std::sync::Arc;
+//! The catalogue's names, and edits to it.
 
-const EIGHT: i64 = MONDAY + 8 * HOUR;
+use crate::scenes::build::*;
+use millpool_alliance::catalogue::*;
+use millpool_alliance::command::Command;
+use millpool_alliance::format::Format;
+use millpool_alliance::order::Order;
+use millpool_alliance::registry::{Machine, MachineClass};
+use millpool_alliance::state::State;
+use millpool_alliance::{Reason, eligibility};
+use std::sync::Arc;
 
 fn ids(name: &str) -> String {
     Catalogue::standard().material_ids(name).join(" ")
@@ -51,7 +51,8 @@ fn order_of(state: &State, material: &str) -> Order {
 fn the_default_set_is_valid_and_frozen() {
     assert_eq!(Catalogue::standard().check(), Ok(()));
     let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    let hash = include_str!("default-16.txt").bytes().fold(0xcbf2_9ce4_8422_2325, fnv);
+    let hash =
+        include_str!("../../src/capacity/catalogue/default-16.txt").bytes().fold(0xcbf2_9ce4_8422_2325, fnv);
     assert_eq!(
         hash, 0x2856_8b8f_fc1a_77f3,
         "format 16 logs replay with this set; a different one needs a new format"
@@ -249,7 +250,7 @@ fn format_15_matches_exact_text_until_the_format_rises_or_the_state_is_restored(
     for command in [
         Command::PutMachine { machine, expected_revision: 0 },
         put(Catalogue::standard().clone()),
-        book(with_ids, terms(crate::orders::order::Objective::Fastest), &[("m1", EIGHT)], 0),
+        book(with_ids, terms(millpool_alliance::order::Objective::Fastest), &[("m1", EIGHT)], 0),
     ] {
         assert!(alliance.refused(operator(), command).message.contains("storage format 16"));
     }

@@ -1,12 +1,12 @@
 //! Changes and their actors in the audit log.
 
 use super::*;
-use crate::capacity::registry::Machine;
-use crate::people::{Credential, Person};
+use millpool_alliance::people::{Credential, Person};
+use millpool_alliance::registry::Machine;
 
 /// Applies a command as the person `desk`, and returns its change records as text.
 fn logged(alliance: &mut Alliance, command: Command) -> Vec<String> {
-    let (first, entry) = (alliance.state.ledger.head.size, alliance.entry(operator(), command));
+    let (first, entry) = (alliance.state.ledger().head().size, alliance.entry(operator(), command));
     let actor = Actor::new(operator(), "desk".into(), String::new(), String::new());
     alliance.revision += 1;
     alliance.state.apply_by(alliance.revision, &entry, Some(actor.clone()));
@@ -18,7 +18,7 @@ fn logged(alliance: &mut Alliance, command: Command) -> Vec<String> {
             change.fields.iter().map(|it| format!("{} {}>{}", it.name, it.before, it.after)).collect();
         format!("{} {}: {}", change.action, change.subject, fields.join(", "))
     };
-    alliance.state.ledger.tail.from(first).map(text).collect()
+    alliance.state.ledger().tail().from(first).map(text).collect()
 }
 
 #[test]
@@ -30,11 +30,11 @@ fn a_change_is_logged_with_its_actor_and_a_refused_one_is_not() {
     assert!(logged(&mut alliance, put).is_empty());
     set_rules(&mut alliance, Default::default());
     assert_eq!(
-        alliance.state.ledger.tail.values().next_back().map(|record| record.actor.is_none()),
+        alliance.state.ledger().tail().values().next_back().map(|record| record.actor.is_none()),
         Some(true)
     );
     let withdraw = Command::WithdrawOffer {
-        offer: crate::base::id::OfferId::trusted("o-m1"),
+        offer: millpool_alliance::id::OfferId::trusted("o-m1"),
         accept_disturbance: false,
     };
     assert_eq!(logged(&mut alliance, withdraw), ["offer-changed o-m1: withdrawn >yes"]);

@@ -3,28 +3,41 @@
 //! If one of these tests fails, a released format's log would replay differently. Keep the old value below a new gate.
 
 mod modules {
-    pub(super) use crate::people::join;
-    pub(super) use crate::shopfloor::in_progress;
-    pub(super) use crate::*;
+    pub(super) use millpool_alliance::people::join;
+    pub(super) use millpool_alliance::*;
 }
 
-use crate::base::format::Format;
-use crate::base::refusal::Reason;
-use crate::capacity::operating_rules::Rules;
-use crate::capacity::registry::{GridFactor, Machine, MachineClass, Member, Plant, Policy, TransportTariff};
-use crate::command::Command;
-use crate::orders::details::Details;
-use crate::orders::order::{Objective, Order};
 use crate::scenes::build::*;
-use crate::state::State;
+use crate::scenes::in_format;
+use millpool_alliance::calendar::CalendarDay;
+use millpool_alliance::command::{Caller, Command};
+use millpool_alliance::details::Details;
+use millpool_alliance::documents::Extension;
+use millpool_alliance::format::Format;
+use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Position, Rules};
+use millpool_alliance::holidays::{Holidays, PutHolidays};
+use millpool_alliance::id::{MemberId, PlantId};
+use millpool_alliance::internals::UNTOLD;
+use millpool_alliance::ledger::Account;
+use millpool_alliance::ledger::vat::PutVatProfile;
+use millpool_alliance::order::{Objective, Order};
+use millpool_alliance::overtime::OvertimeTerms;
+use millpool_alliance::own::{Link, MachineSettings, OwnChange, OwnOrder, OwnStep, Priority};
+use millpool_alliance::refusal::Reason;
+use millpool_alliance::registry::{
+    GridFactor, Machine, MachineClass, Member, Plant, Policy, Role, TransportTariff,
+};
+use millpool_alliance::state::State;
+use millpool_alliance::supplies::{PlantPrices, PriceList, SupplyRate};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The formats whose rules can no longer change.
-const RELEASED: [Format; 5] = [Format::UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17];
+const RELEASED: [Format; 6] = [UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17, Format::V18];
 const BEFORE_16: &[Format] = RELEASED.split_at(3).0;
 const SINCE_16: &[Format] = RELEASED.split_at(3).1;
 const SINCE_17: &[Format] = RELEASED.split_at(4).1;
+const SINCE_18: &[Format] = RELEASED.split_at(5).1;
 
 #[test]
 fn every_format_before_the_newest_is_pinned() {
@@ -66,7 +79,7 @@ macro_rules! pinned {
 /// Compares constants with their definitions in the source, because most are private to their modules.
 macro_rules! defined {
     ($($file:literal { $($name:ident = $value:expr),* $(,)? })*) => {$($(
-        let source = include_str!(concat!("../", $file));
+        let source = include_str!(concat!("../../src/", $file));
         let found = definition(source, stringify!($name)).map(without_spaces);
         assert_eq!(found, Some(without_spaces(stringify!($value))), "{} in {}", stringify!($name), $file);
     )*)*};
@@ -76,20 +89,20 @@ fn definition<'a>(source: &'a str, name: &str) -> Option<&'a str> {
     source.split_once(&format!("const {name}:"))?.1.split_once('=')?.1.split(';').next()
 }
 
+/// Also drops a list's trailing comma.
 fn without_spaces(text: &str) -> String {
-    text.split_whitespace().collect()
+    text.split_whitespace().collect::<String>().replace(",]", "]")
 }
 
-/// The scheduler's tests pin `LARGE_BYTES_MAX`, which is smaller in this crate's tests.
 #[test]
 fn the_named_limits_of_released_formats_never_change() {
     pinned! {
-        usage { PIECES_TIMES_MAX = 100, LATE_MAX_S = 2 * DAY, STRETCHES_MAX = 1024, FORGOTTEN_MAX = 16 }
-        idempotency { ANSWERS_MAX = 500_000, SMALL_BYTES = 4096, REQUEST_ID_LENGTH_MAX = 100 }
+        usage { LATE_MAX_S = 2 * DAY, STRETCHES_MAX = 1024 }
+        idempotency { ANSWERS_MAX = 500_000, LARGE_BYTES_MAX = 128 << 20, REQUEST_ID_LENGTH_MAX = 100 }
         booking { DISTURBANCES_MAX = 32, PLANTS_LEFT_MAX = 8 }
-        rescheduling { PUT_OFF_MAX_S = HOUR, TOLD_WITHIN_S = DAY }
+        rescheduling { PUT_OFF_MAX_S = HOUR }
         id { ID_LENGTH_MAX = 40 }
-        in_progress { TOLD_OF_S = 20 * MINUTE }
+        internals { SMALL_BYTES = 4096 }
         lending { GRID_MAX_M = 10_000_000, PLANTS_MAX = 100, MACHINES_MAX = 1000, OFFERS_STANDING_MAX = 64 }
         offer { OFFER_SPAN_MAX_S = 92 * DAY + 2 * HOUR, OFFER_WINDOWS_MAX = 512, NOTICE_MAX_S = 31 * DAY }
         order { ROUTE_MAX = 16, QUANTITY_MAX = 1_000_000, OPERATION_MAX_S = 30 * DAY, AHEAD_MAX_S = 366 * DAY }
@@ -116,6 +129,11 @@ fn the_named_limits_of_released_formats_never_change() {
         }
         window { TICK_S = MINUTE, STAYS_S = 15 * MINUTE, LATEST = 253_402_300_799 }
     }
+    defined! {
+        "schedule/rescheduling.rs" { TOLD_WITHIN_S = 86_400 }
+        "shopfloor/usage.rs" { PIECES_TIMES_MAX = 100, FORGOTTEN_MAX = 16 }
+        "shopfloor/in_progress.rs" { TOLD_OF_S = 20 * 60 }
+    }
 }
 
 #[test]
@@ -128,6 +146,7 @@ fn the_named_limits_of_format_16_never_change() {
         import { IMPORT_ROWS_MAX = 1000, IMPORTED_OFFER = "imported" }
         join { JOIN_VALID_MAX_S = 30 * DAY, AGENT_TOKEN_S = 400 * DAY }
         ledger { CORRECTABLE_S = 45 * DAY, WHOLE_BP = 10_000, AMOUNT_MAX_FEN = 1_000_000_000_000 }
+        ledger { SEGMENT_RECORDS = 1024 }
         notifications { WEBHOOKS_MAX = 100, NOTIFICATIONS_MAX = 50_000 }
         offer { STANDING_REACH_S = 92 * DAY, WEEKLY_SHIFTS_MAX = 70 }
         order { LOTS_MAX = 32, WAIT_MAX_S = 90 * DAY }
@@ -217,8 +236,121 @@ fn the_constants_of_format_17_never_change() {
 #[test]
 fn the_catalogue_entries_of_format_17_never_change() {
     let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    let text = include_str!("../capacity/catalogue/added-17.txt");
+    let text = include_str!("../../src/capacity/catalogue/added-17.txt");
     assert_eq!(text.bytes().fold(0xcbf2_9ce4_8422_2325, fnv), 0x937_348d_9a12_8fb7);
+}
+
+#[test]
+fn the_constants_of_format_18_never_change() {
+    defined! {
+        "base/id.rs" { OWN_BIT = 1 << 63, OWN_LOT = u8::MAX }
+        "documents/rules.rs" { QUOTATIONS_MAX = 20_000 }
+        "fulfilment/company.rs" { FEISHU_PATH = "/open-apis/bot/v2/hook/" }
+        "fulfilment/dossiers.rs" { POLICY = 0 }
+        "fulfilment/rules/fair/inspection.rs" { ROUNDING_FEN = 99 }
+        "fulfilment/rules/fair/journal.rs" { MOVEMENTS_MAX = 400 }
+        "fulfilment/rules/fair/mod.rs" { OFF_ACCOUNT = u32::MAX }
+        "fulfilment/rules/fair/shipments.rs" { TRANSFERS_MAX = 60 }
+        "fulfilment/rules/fair/stopping.rs" { OVERRUN_MIN_BP = 2000 }
+        "fulfilment/rules/fair/waiting.rs" { SETBACKS_MAX = 16 }
+        "fulfilment/rules/slot_occupants.rs" { OCCUPANTS_MAX = 256 }
+        "learning/risks.rs" { POOL = 0 }
+        "learning/risks/rules.rs" {
+            TAIL_PRIOR_WEIGHT = 32, TAIL_SAMPLES_MIN = 2, OUTAGES_KEEP_S = 90 * DAY_S, OUTAGES_MAX = 32,
+            OUTAGE_MAX_S = 2 * DAY_S, OBSERVED_MIN_S = 7 * DAY_S, OUTAGE_PRIOR_WEIGHT = 4,
+            STEP_PPM = 60_000, CORRECTION_PPM = (-223_000, 2_080_000), AIM_PERCENT = 85,
+        }
+        "ledger/rules/credit_code.rs" { ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY", LENGTH = 18 }
+        "ledger/rules/plausibility.rs" {
+            PREMIUMS_BP = 500..=20_000, MATERIALS_FEN = 100..=200_000,
+            VAT_RATES_BP = [0, 100, 300, 500, 600, 900, 1300],
+        }
+        "orders/details.rs" {
+            EXTENSIONS = ["pdf", "step", "stp", "dxf", "png", "jpg", "jpeg", "gif", "webp", "bmp", "tif",
+            "tiff"], OPAQUE_EXTENSIONS = ["dwg", "igs", "iges", "x_t", "x_b", "sldprt", "sldasm", "slddrw",
+            "prt", "asm", "catpart", "catproduct", "catdrawing", "ipt", "iam", "idw", "par", "psm", "exb",
+            "stl", "stpz", "i", "zip", "7z", "rar"],
+        }
+        "overtime/supply.rs" { PREMIUM_MAX_BP = 100_000, STEP_S = 1800, PAID_WAIT_S = 2 * 3600 }
+        "overtime/types.rs" { CLAIMS_MAX = 64, PREMIUM_MAX_FEN = 10_000_000_000 }
+        "own/edit.rs" { PART_BYTES_MAX = 160 << 10 }
+        "own/order.rs" {
+            OPEN_ORDERS_MAX = 10_000, OPEN_STEPS_MAX = 60_000, STEPS_MAX = 64, CHOICES_MAX = 100,
+            LINKS_MAX = 256, LEVELS_MAX = 64, BATCHES_MAX = 64, SPAN_MAX_S = 20 * 366 * 86_400,
+            QUANTITY_MAX = 10_000_000,
+        }
+        "own/plan.rs" { HORIZON_S = 180 * 86_400 }
+        "own/rows.rs" { KEEP_S = 30 * 86_400, DONE_MAX = 5_000 }
+        "own/rules/edits.rs" { PREVIEW_MAX_S = 3600, PARTS_MAX = 512, ZONE_REACH_S = 10 * 366 * 86_400 }
+        "own/rules/links.rs" { NAMED_MAX = 12 }
+        "own/rules/machines.rs" { GROUPS_MAX = 64, PAST_S = 7 * 86_400 }
+        "own/rules/orders.rs" { OPEN_BYTES_MAX = 64 << 20 }
+        "own/rules/overtime.rs" {
+            AHEAD_S = 7 * 86_400, REVIEW_S = 900, EFFORT_MAX = 200_000, TRIALS = (16, 128),
+        }
+        "own/rules/progress.rs" { REPEAT_S = 12 * 3600 }
+        "own/slack.rs" { OVERRUNS_COVERED = 2 }
+        "own/tables.rs" { NUMBERS_SKIPPED = 100_000 }
+        "own/timing.rs" { GRACE_S = 1800, ROLL_S = 86_400 }
+        "own/view.rs" { CUT_STEP_S = 900 }
+        "schedule/assumptions.rs" {
+            QUANTILES_BP = [5000, 6915, 8413, 9452, 9772, 9938, 9993], NONE = Correction(1000),
+        }
+        "supplies/choice.rs" { MARKERS = ["\u{1}material", "\u{1}outside-steps", "\u{1}delivery"] }
+        "supplies/lists.rs" {
+            RATES_MAX = 200, UNIT_MAX_FEN = 10_000_000, MINIMUM_MAX_FEN = 100_000_000, LEAD_MAX_DAYS = 90,
+        }
+        "supplies/types.rs" { SUPPLY_MAX_FEN = 100_000_000_000 }
+    }
+}
+
+#[test]
+fn the_defaults_of_format_18_never_change() {
+    let extension = State::default().policy_extension();
+    assert_eq!(extension, PolicyExtension::default());
+    assert_eq!(
+        (extension.fair_outcomes, extension.adaptive_reserves, extension.overtime_limit_fen),
+        (false, false, 0)
+    );
+
+    let priorities = [Priority::Unspecified, Priority::Low, Priority::Normal, Priority::High];
+    assert_eq!(priorities.map(Priority::weight), [4, 1, 4, 16]);
+
+    let source = without_spaces(include_str!("../../src/own/rules/machines.rs"));
+    let shifts = "[Shift { weekdays: (1..=5).collect(), start_minute: 8 * 60, end_minute: 18 * 60 }]";
+    assert!(source.contains(&without_spaces(shifts)), "the default shifts of own work");
+}
+
+/// Open travellers follow these rules after the operator has turned fulfilment off.
+#[test]
+fn the_fallback_fulfilment_rules_never_change() {
+    let rules = Rules {
+        enabled: true,
+        workdays: 5,
+        workday_start_s: 8 * 3600,
+        workday_end_s: 18 * 3600,
+        offer_ahead_s: 10 * 3600,
+        review_s: 4 * 3600,
+        answer_s: 20 * 3600,
+        material_transit_s: 4 * 3600,
+        first_article_s: 2 * 3600,
+        receipt_s: 7 * 86_400,
+        acceptance_s: 7 * 86_400,
+        backdate_s: 7 * 86_400,
+        timeline_keep_s: 180 * 86_400,
+        stand_in_limit_bp: 5000,
+        early_overrun_bp: 2000,
+        duration_min_bp: 2000,
+        plant_change_fen: 15_000,
+        service_level_bp: 9500,
+        time_spread_bp: 3000,
+        learn_times: true,
+        own_work_breaks_setup: true,
+        assumed_power_w: 15_000,
+        grid_origin: Position { latitude_e6: 29_563_000, longitude_e6: 106_551_000 },
+        webhook_origins: vec!["https://qyapi.weixin.qq.com".into(), "https://oapi.dingtalk.com".into()],
+    };
+    assert_eq!(State::default().fulfilment_rules(), &rules);
 }
 
 /// A field's name, its least and greatest value (or length, or count), and how to set it.
@@ -226,15 +358,27 @@ type Bound<T> = (&'static str, i64, i64, fn(&mut T, i64));
 
 /// Checks that each field is valid at its bounds and invalid just outside them, in each of `formats`.
 fn check<T: Clone>(formats: &[Format], valid: T, command: impl Fn(T) -> Command, bounds: &[Bound<T>]) {
+    check_as(&operator(), formats, valid, command, bounds);
+}
+
+fn check_as<T: Clone>(
+    caller: &Caller,
+    formats: &[Format],
+    valid: T,
+    command: impl Fn(T) -> Command,
+    bounds: &[Bound<T>],
+) {
     let alliance = Alliance::mills(&["m1"]);
     for &format in formats {
+        let start = in_format(&alliance.state, format);
         for (field, least, most, set) in bounds {
             let probes = [(least - 1, true), (*least, false), (*most, false), (most + 1, true)];
             // A length or count has no value below 0.
             for (number, is_invalid) in probes.into_iter().filter(|(number, _)| *number >= 0) {
-                let (mut state, mut value) = (State { format, ..alliance.state.clone() }, valid.clone());
+                let mut state = start.clone();
+                let mut value = valid.clone();
                 set(&mut value, number);
-                let entry = alliance.entry(operator(), command(value));
+                let entry = alliance.entry(caller.clone(), command(value));
                 let refusal = state.attempt(alliance.revision + 1, &entry).err();
                 // A value that only a later format allows is refused by that format's gate.
                 let gates = Format::ALL.iter().filter_map(|later| state.require_format(*later, "").err());
@@ -451,4 +595,169 @@ fn released_formats_accept_the_same_fulfilment_rules() {
             ("webhook_origins", 0, 32, |r, n| r.webhook_origins = vec!["https://a".into(); n as usize]),
         ],
     );
+}
+
+#[test]
+fn released_formats_accept_the_same_overtime() {
+    let state = Alliance::mills(&["m1"]).state;
+    let change = PolicyChange {
+        policy: policy(),
+        extension: PolicyExtension::default(),
+        expected_revision: state.policy().revision,
+    };
+    check::<PolicyChange>(
+        SINCE_18,
+        change,
+        |change| Command::carrying(Extension::PolicyChange(change.into())),
+        &[("overtime_limit_fen", 0, 10_000_000, |c, n| c.extension.overtime_limit_fen = n as u32)],
+    );
+
+    let zone = state.zone_offsets(&PlantId::trusted("ya-1"), MONDAY).unwrap();
+    let extra = offer("extra", "m1", &[(MONDAY + 11 * DAY, MONDAY + 12 * DAY)]);
+    check::<OvertimeTerms>(
+        SINCE_18,
+        OvertimeTerms { premium_bp: 5000, for_own_orders: false },
+        |terms| Command::lend_overtime(extra.clone(), zone.clone(), terms),
+        &[("premium_bp", 0, 100_000, |t, n| t.premium_bp = n as u32)],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_vat_rates_and_holidays() {
+    let state = Alliance::mills(&["m1"]).state;
+    let profile = state.billing_profile(&Account::Member(MemberId::trusted("ya")));
+    check::<PutVatProfile>(
+        SINCE_18,
+        PutVatProfile { profile, vat_bp: 1300, from: None },
+        |put| Command::carrying(Extension::PutVatProfile(put.into())),
+        &[("vat_bp", 0, 10_000, |p, n| p.vat_bp = n as u32)],
+    );
+
+    let put_day = |day| {
+        let holidays = Holidays { days: vec![day], ..state.holidays_of(None) };
+        let zones = state.all_zone_offsets(MONDAY).unwrap();
+        let put = PutHolidays { holidays, zones, accept_disturbance: false };
+        Command::carrying(Extension::PutHolidays(put.into()))
+    };
+    check::<CalendarDay>(
+        SINCE_18,
+        CalendarDay { day: MONDAY / DAY, works_as: 0, name: String::new() },
+        put_day,
+        &[("name", 0, 100, |d, n| d.name = letters(n)), ("works_as", 0, 7, |d, n| d.works_as = n as _)],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_price_lists() {
+    fn delivery(list: &mut PriceList) -> &mut SupplyRate {
+        list.delivery.get_or_insert_default()
+    }
+
+    let rate = SupplyRate { name: "steel".into(), fen_per_kg: 800, ..Default::default() };
+    let put = |list| {
+        let prices = PlantPrices { plant: PlantId::trusted("ya-1"), list };
+        Command::carrying(Extension::PutPrices(prices.into()))
+    };
+    check::<PriceList>(
+        SINCE_18,
+        PriceList { materials: vec![rate.clone()], outside_steps: vec![rate], ..Default::default() },
+        put,
+        &[
+            ("materials[0].name", 1, 40, |l, n| l.materials[0].name = letters(n)),
+            ("materials[0].fen_per_kg", 1, 10_000_000, |l, n| l.materials[0].fen_per_kg = n),
+            ("fen_per_piece", 0, 10_000_000, |l, n| l.materials[0].fen_per_piece = n),
+            ("minimum_fen", 0, 100_000_000, |l, n| l.materials[0].minimum_fen = n),
+            ("lead_days", 0, 90, |l, n| l.materials[0].lead_days = n as u32),
+            ("outside_steps[0].fen_per_kg", 0, 10_000_000, |l, n| l.outside_steps[0].fen_per_kg = n),
+            ("delivery.name", 0, 40, |l, n| delivery(l).name = letters(n)),
+            ("delivery.fen_per_kg", 0, 10_000_000, |l, n| delivery(l).fen_per_kg = n),
+            ("delivery.lead_days", 0, 0, |l, n| delivery(l).lead_days = n as u32),
+        ],
+    );
+}
+
+fn check_own<T: Clone>(valid: T, change: impl Fn(T) -> OwnChange, bounds: &[Bound<T>]) {
+    let state = Alliance::mills(&["m1"]).state;
+    let command = |value| {
+        let edit = state.own_edit(&MemberId::trusted("ya"), change(value)).unwrap();
+        Command::carrying(Extension::OwnEdit(edit.into()))
+    };
+    check_as(&Caller { role: Role::Member, ..buyer("ya") }, SINCE_18, valid, command, bounds);
+}
+
+#[test]
+fn released_formats_accept_the_same_own_orders() {
+    const SPAN_S: i64 = 20 * 366 * DAY;
+
+    fn link(order: &mut OwnOrder) -> &mut Link {
+        order.links = vec![Link { reference: "other".into(), ..Default::default() }];
+        &mut order.links[0]
+    }
+
+    let steps = vec![OwnStep::on(&["m1"], 60, 1)];
+    check_own::<OwnOrder>(
+        OwnOrder::new("w1", PlantId::trusted("ya-1"), 1, MONDAY + DAY, steps),
+        |order| OwnChange { orders: vec![order.into()], ..Default::default() },
+        &[
+            ("reference", 1, 100, |o, n| o.reference = letters(n)),
+            ("part", 0, 200, |o, n| o.part = letters(n)),
+            ("customer", 0, 200, |o, n| o.customer = letters(n)),
+            ("material", 0, 200, |o, n| o.material = letters(n)),
+            ("note", 0, 1000, |o, n| o.note = letters(n)),
+            ("quantity", 1, 10_000_000, |o, n| o.quantity = n as u32),
+            ("due_s", MONDAY - SPAN_S, MONDAY + SPAN_S, |o, n| o.due = n),
+            ("release_s", 0, MONDAY + SPAN_S, |o, n| o.release = n),
+            ("steps (count)", 1, 64, |o, n| o.steps = vec![o.steps[0].clone(); n as usize]),
+            ("lag_s", 0, 90 * DAY, |o, n| link(o).lag_s = n as u32),
+            ("name", 0, 100, |o, n| o.steps[0].name = letters(n)),
+            ("outside_step", 0, 100, |o, n| o.steps[0].outside_step = letters(n)),
+            ("wait_s", 0, 90 * DAY, |o, n| o.steps[0].wait_s = n as u32),
+            ("setup_s", 0, 30 * DAY, |o, n| o.steps[0].setup_s = n as u32),
+        ],
+    );
+}
+
+#[test]
+fn released_formats_accept_the_same_own_machines() {
+    let settings = MachineSettings {
+        id: None,
+        plant: PlantId::trusted("ya-1"),
+        name: "saw".into(),
+        groups: BTreeSet::new(),
+        shifts: Vec::new(),
+    };
+    check_own::<MachineSettings>(
+        settings,
+        |settings| OwnChange { machines: vec![settings], ..Default::default() },
+        &[
+            ("name", 1, 100, |m, n| m.name = letters(n)),
+            ("groups", 1, 100, |m, n| m.groups = [letters(n)].into()),
+            ("groups (count)", 0, 64, |m, n| m.groups = set_of(n)),
+        ],
+    );
+}
+
+/// These checks are read from the source, because only a booking with parts to send reaches them.
+#[test]
+fn released_formats_accept_the_same_shipment_details() {
+    let source = without_spaces(include_str!("../../src/fulfilment/rules/fair/shipments.rs"));
+    for (field, least, most) in [
+        ("act.carrier", 0, 100),
+        ("act.tracking_number", 0, 100),
+        ("processor.name", 1, 100),
+        ("processor.address", 0, 300),
+        ("processor.contact_name", 0, 100),
+        ("processor.contact_phone", 0, 100),
+    ] {
+        assert!(source.contains(&format!("&{field},{least},{most})")), "{field}");
+    }
+}
+
+/// These checks are read from the source, because an unknown name is refused at any length.
+#[test]
+fn released_formats_accept_the_same_names_in_own_orders() {
+    let source = without_spaces(include_str!("../../src/own/order.rs"));
+    for check in ["&choice.name, 1, 100)", "if link.booking.is_some() { (0, 0) } else { (1, 100) }"] {
+        assert!(source.contains(&without_spaces(check)), "{check}");
+    }
 }
