@@ -10,3 +10,4 @@ mod markdown;
 mod planner_view;
 mod repository;
 mod tokens;
+mod unit_tests;
