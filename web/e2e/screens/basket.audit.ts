@@ -8,6 +8,7 @@ import {
   savePart,
   seedMill,
   select,
+  storeBasket,
 } from '../support/basket';
 import { choose, describePart } from '../support/buyer';
 import { midMonthClock } from '../support/cluster';
@@ -89,4 +90,17 @@ test('supplies, a basket and its quotation', async ({ page, start }) => {
   await visit(page, '/billing');
   await button(row(page, 'Includes material'), 'Details').click();
   await audit(page, 'supplies-line', 'buyer /billing', 'machine time only');
+});
+
+test('a basket that does not open', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await openAs(page, cluster, BUYER, '/basket');
+
+  await storeBasket(page, '{"version":1000}');
+  await audit(page, 'basket-newer', 'buyer /basket', 'A newer version of Millpool');
+
+  await storeBasket(page, '{"lines":');
+  await button(page, 'Discard the basket').click();
+  await audit(page, 'basket-damaged', 'buyer /basket', 'is damaged');
 });

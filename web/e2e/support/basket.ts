@@ -88,3 +88,20 @@ export async function makeAndDeliver(cluster: Cluster, bookingId: string, pieces
   }
   expect((await transfersOf(buyer)).at(-1)!.receivedAtS).toBeGreaterThan(0);
 }
+
+const STORAGE_KEY = `millpool.basket.yubei.${BUYER}`;
+
+export function storedBasket(page: Page): Promise<string | null> {
+  return page.evaluate((key) => localStorage.getItem(key), STORAGE_KEY);
+}
+
+/** Replaces the buyer's stored basket, as another tab would. */
+export function storeBasket(page: Page, text: string): Promise<void> {
+  return page.evaluate(
+    ([key, text]) => {
+      localStorage.setItem(key, text);
+      dispatchEvent(new StorageEvent('storage', { key }));
+    },
+    [STORAGE_KEY, text],
+  );
+}

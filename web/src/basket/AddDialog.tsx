@@ -6,6 +6,7 @@ import type { Draft } from '../orders/form/draft';
 import { notify } from '../ui/Notice';
 import { ItemDialog } from './ItemDialog';
 import { LINES_MAX, useBasket } from './store';
+import { UnreadableAlert } from './UnreadableAlert';
 
 interface Props {
   draft: Draft;
@@ -14,9 +15,11 @@ interface Props {
 }
 
 export default function AddDialog({ draft, onAdded, onClose }: Props): ReactNode {
-  const [t, [{ lines }, store], [key]] = [useT(), useBasket(), useState(newRequestId)];
+  const [t, [{ lines, unreadable }, store], [key]] = [useT(), useBasket(), useState(newRequestId)];
   const [title, isFull] = [t('Add to basket', '加入采购清单'), lines.length >= LINES_MAX];
   function done(): void {
+    if (store.get().unreadable) return;
+
     const count = store.get().lines.length;
     notify(t(`Added. Parts in the basket: ${count}`, `已加入，采购清单共 ${count} 项`));
     onClose();
@@ -27,11 +30,12 @@ export default function AddDialog({ draft, onAdded, onClose }: Props): ReactNode
       title={title}
       action={title}
       initial={{ draft, quantities: [] }}
-      disabled={isFull}
+      disabled={isFull || !!unreadable}
       send={(item) => store.put(item, key)}
       onDone={done}
       onClose={onClose}
     >
+      {unreadable && <UnreadableAlert unreadable={unreadable} />}
       {isFull && (
         <Alert
           type="warning"

@@ -23,6 +23,7 @@ import { Section } from '../ui/Section';
 import { LineCard } from './LineCard';
 import { ObjectiveChoice } from './ObjectiveChoice';
 import { useBasket } from './store';
+import { UnreadableAlert } from './UnreadableAlert';
 import './basket.css';
 
 /** The totals, which are absent while they are out of date, and the way to a quotation. */
@@ -144,7 +145,7 @@ function Lines(): ReactNode {
 }
 
 export default function BasketPage(): ReactNode {
-  const [t, [{ lines }], policy, catalogue] = [useT(), useBasket(), usePolicy(), useCatalogueQuery()];
+  const [t, [{ lines, unreadable }], policy, catalogue] = [useT(), useBasket(), usePolicy(), useCatalogueQuery()];
   const actions = (
     <>
       <LinkButton to="/quote" type={lines.length ? 'default' : 'primary'}>
@@ -163,16 +164,16 @@ export default function BasketPage(): ReactNode {
       )}
       actions={actions}
     >
-      {lines.length === 0 ? (
+      {unreadable && <UnreadableAlert unreadable={unreadable} />}
+      {!unreadable && lines.length === 0 && (
         <div className="panel empty-note">
           {t(
             'The basket is empty. Add parts from a quote or from your part library.',
             '清单还是空的。请在“在线报价”或“零件库”中点“加入采购清单”。',
           )}
         </div>
-      ) : (
-        <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => <Lines />}</Loaded>}</Loaded>
       )}
+      {lines.length > 0 && <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => <Lines />}</Loaded>}</Loaded>}
     </Page>
   );
 }

@@ -15,7 +15,7 @@ import { SupplyFields } from '../orders/form/SupplyFields';
 import { useUploads } from '../orders/form/uploads';
 import { Fold } from '../ui/Fold';
 import { FormDialog } from '../ui/FormDialog';
-import type { Item } from './store';
+import type { Item } from './format';
 import './basket.css';
 
 interface Props<R> {

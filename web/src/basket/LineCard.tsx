@@ -8,8 +8,9 @@ import { Refusal } from '../orders/Refusal';
 import { Included, LineNotes, QuotedPlants, useLineWords } from '../quotations/line';
 import { FormDialog } from '../ui/FormDialog';
 import { Section } from '../ui/Section';
+import type { Line } from './format';
 import { ItemDialog } from './ItemDialog';
-import { type Line, useBasket } from './store';
+import { useBasket } from './store';
 
 function TierPrice({ tier, dueS }: { tier: QuantityPrice | undefined; dueS: bigint }): ReactNode {
   const [t, format] = [useT(), useFormat()];

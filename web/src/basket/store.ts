@@ -2,64 +2,72 @@
 
 import { newRequestId } from '../api/useWrite';
 import { usePerson } from '../auth/session';
-import { Objective } from '../gen/millpool/v1/booking_pb';
-import { load, save } from '../lib/storage';
+import { loadText, save } from '../lib/storage';
 import { Store, useStore } from '../lib/store';
-import type { Draft } from '../orders/form/draft';
+import { decode, EMPTY, type Item, type Line, type OpenedBasket, type SavedBasket, VERSION } from './format';
 
 export const LINES_MAX = 20;
 
-export interface Item {
-  draft: Draft;
-  /** The quantities to compare, with the draft's own. */
-  quantities: number[];
-}
+export class BasketStore extends Store<OpenedBasket> {
+  /** What the storage held when this page last looked. */
+  private storedText: string | undefined;
 
-export interface Line extends Item {
-  key: string;
-}
-
-export interface SavedBasket {
-  /** It changes with the content, so one basket becomes one quotation, even after a lost response and a reload. */
-  requestId: string;
-  lines: Line[];
-  objective: Objective;
-  title: string;
-  note: string;
-}
-
-const EMPTY: SavedBasket = { requestId: '', lines: [], objective: Objective.CHEAPEST, title: '', note: '' };
-
-export class BasketStore extends Store<SavedBasket> {
   constructor(private readonly key: string) {
-    const read = (): SavedBasket => ({ ...EMPTY, ...load<SavedBasket>('localStorage', key) });
-    super(read());
-    window.addEventListener('storage', () => this.set(read()));
+    super(EMPTY);
+    this.refresh();
+    window.addEventListener('storage', () => this.refresh());
   }
 
+  /** Takes over what another tab has stored. Every change starts here, because a suspended tab misses events. */
+  private refresh(): OpenedBasket {
+    const text = loadText('localStorage', this.key);
+    if (text !== this.storedText) {
+      this.storedText = text;
+      this.set(decode(text));
+    }
+
+    return this.get();
+  }
+
+  private write(basket: SavedBasket): void {
+    save('localStorage', this.key, { ...basket, version: VERSION });
+
+    // Read back, because a full storage keeps its old text.
+    this.storedText = loadText('localStorage', this.key);
+    this.set(basket);
+  }
+
+  /** Does nothing to an unreadable basket. */
   change(changes: Partial<SavedBasket>): void {
-    this.set({ ...this.get(), ...changes, requestId: newRequestId() });
-    save('localStorage', this.key, this.get());
+    const basket = this.refresh();
+    if (!basket.unreadable) this.write({ ...basket, ...changes, requestId: newRequestId() });
   }
 
   /** Replaces the line with this key, or else adds one. */
   put(item: Item, key = newRequestId()): Line {
-    const [lines, line] = [[...this.get().lines], { ...item, key }];
+    const line = { ...item, key };
+    const lines = [...this.refresh().lines];
     const index = lines.findIndex((other) => other.key === key);
     lines[index < 0 ? lines.length : index] = line;
+
     this.change({ lines });
     return line;
   }
 
   remove(removed: Line[]): void {
-    const lines = this.get().lines.filter(({ key }) => !removed.some((line) => line.key === key));
+    const lines = this.refresh().lines.filter(({ key }) => !removed.some((line) => line.key === key));
     this.change(lines.length > 0 ? { lines } : EMPTY);
+  }
+
+  /** Replaces an unreadable basket with an empty one. */
+  discardUnreadable(): void {
+    if (this.refresh().unreadable) this.write(EMPTY);
   }
 }
 
 const stores = new Map<string, BasketStore>();
 
-export function useBasket(): [SavedBasket, BasketStore] {
+export function useBasket(): [OpenedBasket, BasketStore] {
   const { companyId, login } = usePerson();
   const key = `basket.${companyId}.${login}`;
   const store = storeOf(key);

@@ -2,10 +2,18 @@
 
 type Area = 'localStorage' | 'sessionStorage';
 
-export function load<T>(area: Area, key: string): T | undefined {
+export function loadText(area: Area, key: string): string | undefined {
   try {
-    const text = window[area].getItem(`millpool.${key}`);
-    return text === null ? undefined : (JSON.parse(text) as T);
+    return window[area].getItem(`millpool.${key}`) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function load<T>(area: Area, key: string): T | undefined {
+  const text = loadText(area, key);
+  try {
+    return text === undefined ? undefined : (JSON.parse(text) as T);
   } catch {
     return undefined;
   }

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import type { Problem, TablePreview } from '../gen/millpool/web/v1/web_pb';
 import { type Translate, useT } from '../i18n';
 import { useServerText } from '../i18n/server';
+import { saveFile } from '../lib/download';
 import { PlainTable } from '../ui/PlainTable';
 import type { Table } from './useTable';
 
@@ -30,11 +31,7 @@ function ProblemTable({ problems }: { problems: Problem[] }): ReactNode {
 function DownloadFaulty({ preview: { faultyWorkbook } }: { preview: TablePreview }): ReactNode {
   const t = useT();
   const download = (): void => {
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob([new Uint8Array(faultyWorkbook)]));
-    link.download = t('orders-to-correct.xlsx', '待更正的订单.xlsx');
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+    saveFile(t('orders-to-correct.xlsx', '待更正的订单.xlsx'), new Blob([new Uint8Array(faultyWorkbook)]));
   };
   return (
     <Button icon={<DownloadOutlined aria-hidden />} disabled={faultyWorkbook.length === 0} onClick={download}>
