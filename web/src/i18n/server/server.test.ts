@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fromJson } from '@bufbuild/protobuf';
 import { Code } from '@connectrpc/connect';
-import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { errorOf } from '../../api/http';
 import { problemOf } from '../../api/problem';
 import { TypedMessageSchema } from '../../gen/millpool/v1/message_pb';
@@ -36,6 +36,7 @@ beforeAll(async () => {
   setClock(NOW * 1000, 1);
   await Promise.all([loadCatalogue('en'), loadCatalogue('zh')]);
 });
+afterAll(() => setClock(Date.now(), 1));
 
 test.each([
   ['en', english],
