@@ -1,32 +1,40 @@
 import { defineConfig } from '@playwright/test';
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
+import { STEP_MS, TEST_MS } from './e2e/support/patience';
 
-// The headless shell comes first because it opens a page without building a browser window around it.
-const onPath = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].flatMap((name) =>
-  (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name)),
-);
+/** Without an installed browser, Playwright tries its own. */
+function findBrowser(): string | undefined {
+  const script = join(import.meta.dirname, '../deploy/find-browser');
+  const { status, stdout } = spawnSync(script, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  return status === 0 ? stdout.trim() : process.env.CHROMIUM;
+}
+
+// A tag in the title divides the specs, so each of their tests is in exactly one tier.
+const SPECS = { testDir: 'e2e', testMatch: '*.spec.ts' };
+const MAIN_TAG = /@main\b/;
 
 export default defineConfig({
-  timeout: 180_000,
-  expect: { timeout: 20_000 },
+  timeout: TEST_MS,
+  expect: { timeout: STEP_MS },
   workers: Math.min(availableParallelism(), 4),
   forbidOnly: true,
   reporter: 'list',
   projects: [
-    { name: 'e2e', testDir: 'e2e', testMatch: '*.spec.ts' },
+    { name: 'main', ...SPECS, grep: MAIN_TAG },
+    { name: 'rest', ...SPECS, grepInvert: MAIN_TAG },
     { name: 'screens', testDir: 'e2e/screens', testMatch: '*.audit.ts', fullyParallel: true },
     { name: 'bench', testDir: 'e2e', testMatch: '*.bench.ts', workers: 1 },
   ],
   use: {
-    actionTimeout: 20_000,
+    actionTimeout: STEP_MS,
     locale: 'en-GB',
     timezoneId: 'Asia/Shanghai',
     viewport: { width: 1360, height: 860 },
     screenshot: 'only-on-failure',
     launchOptions: {
-      executablePath: process.env.CHROMIUM ?? onPath.find((path) => existsSync(path)),
+      executablePath: findBrowser(),
       args: ['--disable-gpu', '--disable-quic'],
     },
   },

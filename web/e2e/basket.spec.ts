@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { inCapitals } from '../src/billing/money';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
@@ -13,6 +14,8 @@ import {
   savePart,
   seedMill,
   select,
+  storeBasket,
+  storedBasket,
 } from './support/basket';
 import { choose, describePart } from './support/buyer';
 import { type Cluster, midMonthClock } from './support/cluster';
@@ -182,8 +185,7 @@ test('a basket is saved and booked once through lost responses, reloads and a fa
   await seedMill(cluster);
   await listPrices(cluster);
   await savePart(cluster, 'DB-300');
-  const leader = await cluster.leader();
-  const follower = (leader + 1) % 3;
+  const follower = ((await cluster.leader()) + 1) % 3;
   await openAs(page, cluster, BUYER, '/parts', follower);
   for (const name of ['左板', '右板']) await addToBasket(page, name, [10]);
   await go(page, 'Basket');
@@ -199,6 +201,7 @@ test('a basket is saved and booked once through lost responses, reloads and a fa
   await fillContact(page);
 
   // The leader books both lines and dies, and the response never arrives.
+  const leader = await cluster.leaderOtherThan(follower);
   await page.route(
     '**/BookQuotation',
     async (route) => {
@@ -210,7 +213,7 @@ test('a basket is saved and booked once through lost responses, reloads and a fa
   );
   await bookButton(page).click();
   const [booked, unconfirmed] = [region(page, 'Booked: 2 of 2'), page.getByText('it will not be booked twice')];
-  await expect(booked.or(unconfirmed)).toBeVisible({ timeout: 60_000 });
+  await expect(booked.or(unconfirmed)).toBeVisible();
   if (await unconfirmed.isVisible()) await bookButton(page).click();
   await page.reload();
   await expect(booked).toBeVisible();
@@ -220,4 +223,36 @@ test('a basket is saved and booked once through lost responses, reloads and a fa
   expect((await service.listQuotations({})).quotations).toHaveLength(1);
   await go(page, 'Basket');
   await expect(page.getByText('The basket is empty')).toBeVisible();
+});
+
+test('the basket of release 0.2.0 opens, and an unreadable one stays until discarded', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await savePart(cluster, 'DB-300');
+  const released = readFileSync(new URL('../src/basket/fixtures/release-0.2.0.json', import.meta.url), 'utf8');
+
+  await openAs(page, cluster, BUYER, '/basket');
+  await storeBasket(page, released);
+  for (const name of ['支架', '套筒', '底板']) await expect(region(page, name)).toBeVisible();
+  await expect(page.getByLabel('Title', { exact: true })).toHaveValue('机械臂试制');
+
+  await storeBasket(page, '{"version":1000}');
+  await Promise.all([page.waitForEvent('load'), button(page, 'Reload').click()]);
+  await expect(page.getByRole('alert')).toContainText('A newer version of Millpool saved this basket');
+
+  const damaged = released.slice(0, 200);
+  await storeBasket(page, damaged);
+  await go(page, 'Parts');
+  await button(page, 'Add to basket').click();
+  await nameItem(page, '底板', [3]);
+  await expect(button(page.getByRole('dialog'), 'Add to basket')).toBeDisabled();
+
+  const [copy] = await Promise.all([page.waitForEvent('download'), button(page, 'Download a copy').click()]);
+  expect(readFileSync(await copy.path(), 'utf8')).toBe(damaged);
+
+  await button(page, 'Discard the basket').click();
+  expect(await storedBasket(page)).toBe(damaged);
+  await button(page, 'Discard for good').click();
+  await confirm(page, 'Add to basket');
+  expect(JSON.parse((await storedBasket(page))!)).toMatchObject({ version: 1, lines: [{ quantities: [3] }] });
 });

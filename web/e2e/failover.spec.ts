@@ -12,12 +12,14 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => cluster.stop());
 
-test('killing the leader during a booking books once, and live progress resumes', async ({ page }) => {
-  const leader = await cluster.leader();
-  const [follower, other] = [(leader + 1) % 3, (leader + 2) % 3];
+test('killing the leader during a booking books once, and live progress resumes @main', async ({ page }) => {
+  const follower = ((await cluster.leader()) + 1) % 3;
   await openAs(page, cluster, 'buyer@yubei.example', '/', follower);
   await describePart(page);
   await choose(page);
+
+  const leader = await cluster.leaderOtherThan(follower);
+  const other = [0, 1, 2].find((node) => node !== leader && node !== follower);
 
   // The worst moment: the leader has committed the booking and dies, and the response never arrives.
   await page.route(
@@ -33,7 +35,7 @@ test('killing the leader during a booking books once, and live progress resumes'
   await button.click();
   // On a slow machine the election can outlast the automatic retries; the user then clicks again.
   const unconfirmed = page.getByText('it will not be booked twice');
-  await expect(page.getByText('Your order is booked').or(unconfirmed)).toBeVisible({ timeout: 60_000 });
+  await expect(page.getByText('Your order is booked').or(unconfirmed)).toBeVisible();
   if (await unconfirmed.isVisible()) await button.click();
   await expect(page.getByText('Confirmed', { exact: true })).toBeVisible();
 
@@ -52,6 +54,6 @@ test('killing the leader during a booking books once, and live progress resumes'
   const request = { requestId: id(), machineId: assignments[0].machineId, report };
   await expect(() => cluster.client(ShopFloorService, cluster.operatorToken, other).reportWork(request)).toPass();
   cluster.startNode(follower);
-  await expect(page.getByRole('row', { name: bookingId })).toContainText('In production', { timeout: 60_000 });
+  await expect(page.getByRole('row', { name: bookingId })).toContainText('In production');
   await expect(page.getByText('Connection lost')).toBeHidden();
 });

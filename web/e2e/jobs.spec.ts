@@ -1,9 +1,10 @@
-/** Jobs under the recommended rules. Each test has its own alliance, in which a minute passes in two seconds. */
+/** Jobs under the recommended rules. Each test has its own alliance. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import type { Page } from '@playwright/test';
 import { AdminService } from '../src/gen/millpool/v1/admin_pb';
 import { AmendmentService } from '../src/gen/millpool/v1/amendment_pb';
 import { BookingService, BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
@@ -20,7 +21,7 @@ import { expect, test } from './support/test';
 let cluster: Cluster;
 let buyerToken: string;
 test.beforeEach(async () => {
-  cluster = await Cluster.start({ insecureDev: true, optimiseForMs: 0, args: midMonthClock(30) });
+  cluster = await Cluster.start({ insecureDev: true, optimiseForMs: 0, args: midMonthClock(2) });
   await seedRules(cluster);
   buyerToken = await tokenOf(cluster, BUYER);
 });
@@ -44,7 +45,12 @@ function bookJob({ classes = ['mill'], runSPerPiece = 1800, firstArticle = false
 const booking = async (bookingId: string) => (await cluster.client(BookingService).getBooking({ bookingId })).booking!;
 const tracked = async (bookingId: string) =>
   (await cluster.client(FulfilmentService).getFulfilment({ bookingId })).fulfilment!;
-const nowS = async () => Number((await (await fetch(`${cluster.url}/auth/session`)).json()).nowMs) / 1000;
+
+/** Lets time pass for the alliance. The page learns the time when it loads. */
+async function skipAhead(page: Page, seconds: number) {
+  await cluster.skipAhead(seconds);
+  await page.reload();
+}
 
 test('an ordinary job costs a plant three actions, on a phone', async ({ page }) => {
   const login = await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
@@ -61,8 +67,7 @@ test('an ordinary job costs a plant three actions, on a phone', async ({ page })
 
   await button(page, 'Start').click();
   await confirm(page, 'Start now');
-  const started = await nowS();
-  await expect.poll(nowS).toBeGreaterThan(started + 120);
+  await skipAhead(page, 150);
   await button(page, 'Finish').click();
   await confirm(page, 'Finish now');
   await expect(region(page, 'Your turn').getByRole('listitem')).toHaveText([/Send finished parts.*渝北区工业园 8 号/]);
@@ -75,8 +80,8 @@ test('an ordinary job costs a plant three actions, on a phone', async ({ page })
   expect((await tracked(bookingId)).lots).toMatchObject([{ piecesInTransit: 20 }]);
 });
 
-test('a first article is approved, and rejected pieces are remade', async ({ page: plant, browser }) => {
-  const buyer = await browser.newPage();
+test('a first article is approved, and rejected pieces are remade', async ({ page: plant, newPage }) => {
+  const buyer = await newPage();
   await openAs(plant, cluster, await addShop(cluster, 'jialing', '嘉陵精密', 'mill'));
   const { id: bookingId } = await bookJob({ firstArticle: true });
   await openAs(buyer, cluster, BUYER);
@@ -113,7 +118,6 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await expect
     .poll(async () => (await tracked(bookingId)).lots)
     .toMatchObject([{ piecesRejected: 1 }, { quantity: 1 }]);
-  await buyer.close();
 });
 
 test('reports are questioned, withdrawn and backdated, and a cancelled job stays', async ({ page }) => {
@@ -134,7 +138,7 @@ test('reports are questioned, withdrawn and backdated, and a cancelled job stays
   await button(page, 'Withdraw last report').click();
   await confirm(page, 'Withdraw last report');
   const startS = (Math.floor(Number(createdAtS) / 60) + 1) * 60;
-  await expect.poll(nowS).toBeGreaterThan(startS + 120);
+  await skipAhead(page, 180);
   await button(page, 'Start').click();
   await dialog.getByText('Enter the real time').click();
   await dialog.getByLabel('Started at').fill(new Date((startS + 8 * 3600) * 1000).toISOString().slice(0, 16));

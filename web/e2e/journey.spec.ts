@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { choose, describePart, signIn } from './support/buyer';
 import { Cluster } from './support/cluster';
-import { insist } from './support/jobs';
+import { act, insist } from './support/jobs';
 import { drawingPdf } from './support/pdf';
 import { fillSite } from './support/profile';
 import { PASSWORD } from './support/seed';
@@ -24,10 +24,8 @@ async function choosePassword(page: Page, submit: string) {
   await button(page, submit).click();
 }
 
-test('an empty server becomes an alliance that finishes an order', async ({ page: operator, browser }) => {
-  const [planner, buyer] = [await browser.newPage(), await browser.newPage()];
-  const errors: string[] = [];
-  for (const page of [planner, buyer]) page.on('pageerror', (error) => errors.push(error.message));
+test('an empty server becomes an alliance that finishes an order @main', async ({ page: operator, newPage }) => {
+  const [planner, buyer] = [await newPage(), await newPage()];
 
   await test.step('the operator sets up the server and adds a member', async () => {
     await operator.goto(cluster.url);
@@ -90,7 +88,7 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
   });
 
   const status = buyer.locator('.page-head .status-pill');
-  await test.step('the buyer books with a drawing', async () => {
+  await test.step('the buyer books with a drawing, and sends the material', async () => {
     await buyer.getByRole('link', { name: 'Back to sign-in' }).click();
     await signIn(buyer, BUYER, PASSWORD);
     await buyer.getByRole('link', { name: 'New order' }).click();
@@ -104,6 +102,8 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
     await buyer.getByRole('button', { name: 'Book for' }).click();
     await expect(buyer.getByRole('heading', { level: 1 })).toHaveText(REFERENCE);
     await expect(status).toHaveText('Confirmed');
+    await button(buyer, 'Sent').click();
+    await confirm(buyer, 'Sent');
     await operator.getByRole('link', { name: 'Plan', exact: true }).click();
     await expect(operator.getByRole('application')).toHaveAccessibleName(/Machines: 2\. Operations: 1\./);
   });
@@ -122,6 +122,15 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
     await button(planner, 'Finish').click();
     await insist(planner.getByRole('dialog'));
     await confirm(planner, 'Finish now');
+    await expect(status).toHaveText('In delivery');
+  });
+
+  await test.step('the parts are delivered and accepted', async () => {
+    await act(planner, 'Send finished parts', 'Sent');
+    await button(buyer.getByRole('listitem', { name: 'Receive finished parts' }), 'Received').click();
+    await confirm(buyer, 'Received');
+    await button(buyer.getByRole('listitem', { name: 'Inspect the parts' }), 'Accept parts').click();
+    await confirm(buyer, 'Accept parts');
   });
 
   await test.step('the buyer and the operator see it completed', async () => {
@@ -129,6 +138,4 @@ test('an empty server becomes an alliance that finishes an order', async ({ page
     await expect(buyer.getByRole('region', { name: 'Summary' })).toContainText('Good pieces20');
     await expect(operator.getByRole('group', { name: 'Open bookings' }).locator('strong')).toHaveText('0');
   });
-  expect(errors).toEqual([]);
-  await Promise.all([planner.close(), buyer.close()]);
 });

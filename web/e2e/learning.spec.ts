@@ -10,7 +10,7 @@ import { expect, test } from './support/test';
 
 let cluster: Cluster;
 test.beforeEach(async () => {
-  cluster = await Cluster.start({ insecureDev: true, optimiseForMs: 0, args: midMonthClock(30) });
+  cluster = await Cluster.start({ insecureDev: true, optimiseForMs: 0, args: midMonthClock(2) });
 });
 test.afterEach(() => cluster.stop());
 

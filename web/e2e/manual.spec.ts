@@ -10,10 +10,22 @@ import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
 import { CommercialRulesSchema } from '../src/gen/millpool/v1/terms_pb';
 import { addToBasket, fillContact, select } from './support/basket';
 import { type Cluster, midMonthClock } from './support/cluster';
-import { act, addShop, BUYER, CONTACT, drawing, insist, PLANNER, region, seedRules, todo } from './support/jobs';
+import {
+  act,
+  addShop,
+  BUYER,
+  CONTACT,
+  drawing,
+  insist,
+  OPERATOR,
+  PLANNER,
+  region,
+  seedRules,
+  todo,
+} from './support/jobs';
 import { expect, test, visit } from './support/screens';
 import { id, openAs, tokenOf } from './support/seed';
-import { button } from './support/shop';
+import { button, confirm } from './support/shop';
 import { switchLanguage } from './support/test';
 
 const REFERENCE = 'PO-2701';
@@ -65,13 +77,13 @@ async function seed(cluster: Cluster) {
     .putPriceList({ requestId: id(), plantId: 'jialing', priceList });
 }
 
-test('the walk-through has the amounts that the manual states', async ({ page: buyer, browser, start }) => {
+test('the walk-through has the amounts that the manual states @main', async ({ page: buyer, newPage, start }) => {
   const amounts = amountsIn('walkthrough.md');
   expect(amountsIn('walkthrough.zh-CN.md')).toEqual(amounts);
   const [machining, setup, material, delivery, promised, charged, credit, payable, vat, fee, income] = amounts;
   const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
   await seed(cluster);
-  const plant = await browser.newPage();
+  const plant = await newPage();
   await openAs(plant, cluster, PLANNER, '/plants/jialing/prices');
   await picture('prices', plant.locator('.plant-cards'));
 
@@ -147,5 +159,13 @@ test('the walk-through has the amounts that the manual states', async ({ page: b
     for (const text of [fee, income]) await expect(region(plant, 'Statement for')).toContainText(text);
     await picture('statement', region(buyer, 'Statement for'));
   });
-  await plant.close();
+
+  await test.step('the month end', async () => {
+    const operator = buyer;
+    await openAs(operator, cluster, OPERATOR, '/billing');
+    await button(operator, 'Close month').click();
+    await operator.getByLabel('Close early').check();
+    await confirm(operator, 'Close month');
+    await expect(operator.getByRole('row', { name: '渝北机器人 → Alliance' })).toContainText(payable);
+  });
 });

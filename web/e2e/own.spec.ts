@@ -33,7 +33,7 @@ const HOUR = 3600n;
 /** The board's rows. */
 const [LATHE, MILL_1, MILL_2] = [1, 2, 3];
 
-test('a planner links orders, pins a step through a failover, makes room for a buyer and buys a late order', async ({
+test('a planner links orders, pins a step through a failover, makes room for a buyer and buys a late order @main', async ({
   page,
   start,
 }) => {
@@ -42,8 +42,7 @@ test('a planner links orders, pins a step through a failover, makes room for a b
   await workAroundTheClock(cluster);
   await allowBuying(cluster);
   await block(cluster, 'jialing-mill-1', 10);
-  const leader = await cluster.leader();
-  const node = (leader + 1) % 3;
+  const node = ((await cluster.leader()) + 1) % 3;
   const own = await ownWork(cluster, node);
   await openAs(page, cluster, PLANNER, '/planning', node);
 
@@ -78,10 +77,11 @@ test('a planner links orders, pins a step through a failover, makes room for a b
     await button(page, 'Move or pin').click();
     const form = dialog(page, 'Pin GEARBOX');
     await form.getByLabel('Start').fill(pinnedAt);
+    const leader = await cluster.leaderOtherThan(node);
     await button(form, 'Preview').click();
     await expect(form).toContainText('No own order becomes late');
     await cluster.kill(leader);
-    await expect.poll(() => cluster.leader(), { timeout: 60_000 }).not.toBe(leader);
+    expect(await cluster.leader()).not.toBe(leader);
     await button(form, 'Pin').click();
     await expect(form).toContainText('Check this new one');
     expect((await own.view('GEARBOX')).steps[0].pin).toBeUndefined();

@@ -9,7 +9,17 @@ import { photo } from './support/files';
 import { drawingPdf } from './support/pdf';
 import { fillSite } from './support/profile';
 import { id, inDays, upload } from './support/seed';
-import { button, chinaTime, chooseCsv, confirm, nextWeek, Pool, type Shop, stayInOneWeek } from './support/shop';
+import {
+  button,
+  chinaTime,
+  chooseCsv,
+  confirm,
+  nextWeek,
+  Pool,
+  type Shop,
+  stayInOneWeek,
+  waitForIndicators,
+} from './support/shop';
 import { expect, test } from './support/test';
 
 const PHONE = { width: 390, height: 800 };
@@ -19,11 +29,7 @@ let pool: Pool;
 test.beforeAll(async () => {
   pool = await Pool.start();
 });
-test.beforeEach(async () => {
-  const { timeout } = test.info();
-  test.setTimeout(2 * timeout);
-  await stayInOneWeek(timeout);
-});
+test.beforeEach(stayInOneWeek);
 test.afterAll(() => pool.cluster.stop());
 
 async function calendarOf(shop: Shop) {
@@ -382,6 +388,7 @@ test('reports chart what was reported', async ({ page }) => {
   const { id: bookingId } = await shop.book();
   await shop.report({ case: 'started', value: { bookingId } });
   await shop.report({ case: 'finished', value: { bookingId, piecesGood: 19, piecesScrapped: 1 } });
+  await waitForIndicators(pool.cluster, shop.id);
   await shop.open(page, '/reports');
   await expect(page.locator('.report-headline > div', { hasText: 'Quality' })).toContainText('95%');
   await expect(page.getByRole('row', { name: /MILL 1/ })).toContainText(/95%191$/);
@@ -425,9 +432,7 @@ test('markup in names stays text', async ({ page }) => {
   });
   const { id: bookingId } = await shop.book({ reference: markup, details: { note: markup } });
   await shop.report({ case: 'started', value: { bookingId } });
-  // A machine has no indicators in its first second, and the page reads them only every 30 s.
-  const indicators = () => pool.cluster.client(PlanService).getIndicators({ plantId: shop.id });
-  await expect.poll(async () => (await indicators()).indicators).not.toEqual([]);
+  await waitForIndicators(pool.cluster, shop.id);
   await shop.open(page);
   for (const [link, holder] of [
     [markup, page.getByRole('article')],

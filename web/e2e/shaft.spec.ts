@@ -20,7 +20,7 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => cluster.stop());
 
-test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, browser }) => {
+test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, newPage }) => {
   test.slow();
   const logins = [
     await addShop(cluster, 'bishan', '璧山五金', 'lathe', 80, ReviewRule.ALL),
@@ -28,11 +28,9 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     await addShop(cluster, 'beibei', '北碚机械', 'mill', 90, ReviewRule.NEW_PARTS),
     BUYER,
   ];
-  const [decliner, turner, miller] = [await browser.newPage(), await browser.newPage(), await browser.newPage()];
-  const errors: string[] = [];
-  let node = ((await cluster.leader()) + 1) % 3;
+  const [decliner, turner, miller] = [await newPage(), await newPage(), await newPage()];
+  const node = ((await cluster.leader()) + 1) % 3;
   for (const [index, page] of [decliner, turner, miller, buyer].entries()) {
-    page.on('pageerror', (error) => errors.push(error.message));
     await openAs(page, cluster, logins[index], '/', node);
     await expect(page).toHaveURL(page === buyer ? /\/todo$/ : /\/work$/);
   }
@@ -71,16 +69,12 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
   });
 
   await test.step('the leader dies after committing the approval, which is applied once', async () => {
-    const leader = await cluster.leader();
-    if (leader === node) {
-      node = (leader + 1) % 3;
-      for (const page of [turner, miller, buyer]) await page.goto(cluster.nodes[node].url);
-    }
     const { extraFen } = (await stored()).jobs.find((job) => job.counter)!.counter!;
     const [line, dialog] = [await todo(buyer, 'Answer a counter'), buyer.getByRole('dialog')];
     await expect(line).toContainText('键槽需要专用夹具');
     await button(line, 'Approve').click();
     await expect(dialog.getByRole('row', { name: 'per piece 6 min 8 min' })).toBeVisible();
+    const leader = await cluster.leaderOtherThan(node);
     await buyer.route(
       '**/Act',
       async (route) => {
@@ -90,9 +84,12 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
       },
       { times: 1 },
     );
+    await button(dialog, 'Approve').click();
+
     // On a slow machine the election can outlast the automatic retries; the user then clicks again.
-    await expect(() => confirm(buyer, 'Approve')).toPass({ timeout: 90_000 });
+    await expect(dialog.filter({ hasNot: buyer.locator('.ant-alert-error') })).toHaveCount(0);
     expect(await cluster.leader()).not.toBe(leader);
+    if (await dialog.isVisible()) await confirm(buyer, 'Approve');
     expect((await stored()).priceFen).toBe(quotedFen + extraFen);
   });
 
@@ -200,5 +197,4 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     for (const name of ['嘉陵精密', '北碚机械']) await expect(payment(`Alliance → ${name}`)).toBeVisible();
     await expect(payment('璧山五金')).toHaveCount(0);
   });
-  expect(errors).toEqual([]);
 });

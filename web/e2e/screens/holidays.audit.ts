@@ -5,7 +5,7 @@ import { book, openAs, tokenOf } from '../support/seed';
 import { button, chinaTime, confirm, nextWeek, stayInOneWeek } from '../support/shop';
 
 test('the alliance’s holidays, which a plant inherits and a buyer drops', async ({ page, start }) => {
-  await stayInOneWeek(120_000);
+  await stayInOneWeek();
   const [cluster, dialog] = [await start({ insecureDev: true }), page.getByRole('dialog')];
   await seedRules(cluster);
   await openAs(page, cluster, OPERATOR);

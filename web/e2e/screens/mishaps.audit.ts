@@ -106,16 +106,15 @@ test('an outside step, a first article and a stop', async ({ page, start }) => {
 });
 
 test('a buyer stops and cancels after a breakdown, and the plant claims its pieces', async ({ page, start }) => {
-  const [cluster, dialog] = [await start({ insecureDev: true, args: midMonthClock(60) }), page.getByRole('dialog')];
+  const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
   await seedRules(cluster);
   const { bookingId, buyer, turner, stored, perform, work, make } = await bookShafts(cluster);
-  const nowS = async () => Math.floor((await (await fetch(`${cluster.url}/auth/session`)).json()).nowMs / 1000);
   await perform(buyer, Action.SEND);
   await make(0);
   await perform(turner, Action.SEND);
   await work(1, 'started');
-  const started = await nowS();
-  await expect.poll(nowS).toBeGreaterThan(started + 480);
+  const started = await cluster.nowS();
+  await cluster.skipAhead(500);
   const down = { reason: '主轴损坏', expectedUntilS: BigInt(started + 20 * 86_400) };
   await report(cluster, 'beibei-mill-1', { case: 'down', value: down });
 

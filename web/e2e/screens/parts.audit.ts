@@ -35,7 +35,7 @@ test('an enquiry', async ({ page, start }) => {
 });
 
 test('learned times', async ({ page, start }) => {
-  const cluster = await start({ insecureDev: true, args: midMonthClock(30) });
+  const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
   const { costlier } = await seedOverrun(cluster);
   await openAs(page, cluster, BUYER, '/times');
   await audit(page, 'times', 'buyer /times', '50% longer');

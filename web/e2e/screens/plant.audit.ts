@@ -97,9 +97,7 @@ async function seedPlant(cluster: Cluster): Promise<string> {
 }
 
 test('the calendar', async ({ page, start }) => {
-  const { timeout } = test.info();
-  test.setTimeout(2 * timeout);
-  await stayInOneWeek(timeout);
+  await stayInOneWeek();
   const [cluster, dialog] = [await start(), page.getByRole('dialog')];
   const releaseS = chinaTime(nextWeek(3), '09:00');
   await book(cluster, await seedPlant(cluster), { reference: 'PO-法兰', quantity: 100, releaseS, dueS: inDays(20) });

@@ -5,11 +5,14 @@ import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type { DescService } from '@bufbuild/protobuf';
 import { type Client, createClient, type Interceptor } from '@connectrpc/connect';
 import { createConnectTransport } from '@connectrpc/connect-web';
 import { expect } from '@playwright/test';
+import { isTransient, problemOf } from '../../src/api/problem';
 import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
+import { STEP_MS } from './patience';
 
 /** The folder with the binaries under test. */
 export const BIN = process.env.MILLPOOL_BIN
@@ -47,6 +50,20 @@ export function midMonthClock(scale: number): () => string[] {
   while (start.getUTCDate() !== 15);
   const epochMs = Math.round((scale * Date.now() - start.setUTCHours(1, 0, 0, 0)) / (scale - 1));
   return () => ['--clock-scale', `${scale}`, '--clock-epoch-ms', `${epochMs}`];
+}
+
+/** Repeats a request through an election or an overload, which a busy machine can cause at any time. */
+export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
+  const deadline = Date.now() + STEP_MS;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!isTransient(problemOf(error)) || Date.now() > deadline) throw error;
+    }
+
+    await setTimeout(100);
+  }
 }
 
 export interface Node {
@@ -111,7 +128,7 @@ export class Cluster {
         const status = await this.client(AdminService, this.operatorToken, node).getStatus({});
         expect([status.leaderId > 0, status.format]).toEqual([true, status.formatMax]);
       }
-    }).toPass({ timeout: 60_000, intervals: [100] });
+    }).toPass({ timeout: STEP_MS, intervals: [100] });
   }
 
   /** Writes a backup, and returns its path. */
@@ -148,6 +165,12 @@ export class Cluster {
     await this.ready();
   }
 
+  /** The alliance's time, in seconds since the Unix epoch. */
+  async nowS(): Promise<number> {
+    const { nowMs } = await (await fetch(`${this.url}/auth/session`)).json();
+    return Math.floor(Number(nowMs) / 1000);
+  }
+
   /** The first node's web listener. */
   get url(): string {
     return this.nodes[0].url;
@@ -168,15 +191,26 @@ export class Cluster {
     if (child?.kill('SIGKILL')) await once(child, 'exit');
   }
 
-  /** The leader's index, as a running node knows it. Waits for an election to end. */
+  /** The index of a running leader. Waits for an election to end. */
   async leader(): Promise<number> {
     const running = this.nodes.findIndex((node) => node.process);
     let leaderId = 0;
     await expect(async () => {
       leaderId = Number((await this.client(AdminService, this.operatorToken, running).getStatus({})).leaderId);
-      expect(leaderId).toBeGreaterThan(0);
-    }).toPass({ timeout: 60_000, intervals: [100] });
+      expect(this.nodes[leaderId - 1]?.process, 'a running leader').toBeDefined();
+    }).toPass({ timeout: STEP_MS, intervals: [100] });
     return leaderId - 1;
+  }
+
+  /** The leader's index. If an election has chosen `spared`, which serves a test's page, another node takes over first. */
+  async leaderOtherThan(spared: number): Promise<number> {
+    let leader = spared;
+    await expect(async () => {
+      leader = await this.leader();
+      if (leader === spared) await this.client(AdminService, this.operatorToken, spared).transferLeader({});
+      expect(leader).not.toBe(spared);
+    }).toPass({ timeout: STEP_MS, intervals: [100] });
+    return leader;
   }
 
   /** Runs `check`, and again if it failed while the leader changed, as happens on a busy machine. */
@@ -195,7 +229,7 @@ export class Cluster {
   client<S extends DescService>(service: S, token = this.operatorToken, node = 0): Client<S> {
     const authorize: Interceptor = (next) => (request) => {
       request.header.set('authorization', `Bearer ${token}`);
-      return next(request);
+      return request.stream ? next(request) : patiently(() => next(request));
     };
     return createClient(service, createConnectTransport({ baseUrl: this.nodes[node].url, interceptors: [authorize] }));
   }

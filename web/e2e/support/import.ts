@@ -25,12 +25,15 @@ export async function showAsPlanning(page: Page) {
   await page.route(/GetOrderList/, (route) => route.fulfill({ contentType: 'application/proto', body }));
 }
 
+/** Read once, so that two exports agree even if a week ends between them. */
+const DUE = nextWeek(14);
+
 /** A plant's export. Each line has its number, step, machines, minutes, pieces done and parent. */
 export const workOrders = (...lines: string[]) =>
   csv(
     '工单.csv',
     '生产单号,工序名称,可选机台,每件用时（分钟）,完工数,上级单号,计划数,交期,单价',
-    ...lines.map((line) => `${line},60,${nextWeek(14)},12.5`),
+    ...lines.map((line) => `${line},60,${DUE},12.5`),
   );
 
 export const FIRST_EXPORT = [

@@ -67,6 +67,11 @@ export function drawing(revision: string) {
 
 export const region = (page: Page, name: string): Locator => page.getByRole('region', { name });
 
+/** Makes the page read its data now instead of at its next poll, as it does for a person who returns to its tab. */
+function returnToTab(page: Page) {
+  return page.evaluate(() => dispatchEvent(new Event('visibilitychange')));
+}
+
 /** Goes to the to-do list or a plant's work page, and returns the line with this heading. */
 export async function todo(page: Page, heading: string): Promise<Locator> {
   await page
@@ -74,7 +79,10 @@ export async function todo(page: Page, heading: string): Promise<Locator> {
     .getByRole('link', { name: /^(To do|Work)/ })
     .click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(/^(To do|Work)$/);
-  return page.getByRole('listitem', { name: heading });
+
+  const line = page.getByRole('listitem', { name: heading });
+  if ((await line.count()) === 0) await returnToTab(page);
+  return line;
 }
 
 /** Presses a button of a to-do line, fills in its dialog and confirms. */

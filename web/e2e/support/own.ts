@@ -26,7 +26,9 @@ export async function ownWork(cluster: Cluster, node = 0) {
       const draftId = id();
       await service.planOwnWork({ draftId, change, seconds: 1 });
       const draft = async () => (await service.getOwnDraft({ draftId })).draft!;
-      await expect.poll(async () => (await draft()).status, { timeout: 120_000 }).not.toBe(OwnDraftStatus.PLANNING);
+      await expect
+        .poll(async () => (await draft()).status, { timeout: 120_000, intervals: [100] })
+        .not.toBe(OwnDraftStatus.PLANNING);
       expect((await draft()).refusal).toBeUndefined();
       await service.applyOwnDraft({ draftId });
     },
@@ -78,7 +80,7 @@ export async function describeStock(form: Locator) {
 
 /** Applies a dialog's preview. */
 export async function confirm(form: Locator, action = 'Save') {
-  await button(form, action).click({ timeout: 60_000 });
+  await button(form, action).click();
   await expect(form).toBeHidden();
 }
 

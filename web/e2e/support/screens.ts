@@ -51,7 +51,7 @@ async function resize(page: Page, size: { width: number; height: number }) {
 }
 
 /** Charts and live data change a page at any time, so a check is repeated until it passes. */
-const settled = expect.configure({ soft: true, timeout: 40_000 });
+const settled = expect.configure({ soft: true });
 
 /**
  * Checks the screen once the text or element `shown` is visible: nothing serious from axe, and no sideways scrolling. It runs in

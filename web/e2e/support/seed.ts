@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { Code, ConnectError } from '@connectrpc/connect';
 import { expect, type Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService, type OrderSchema, PauseRule } from '../../src/gen/millpool/v1/booking_pb';
@@ -7,7 +8,7 @@ import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { PeopleService } from '../../src/gen/millpool/v1/people_pb';
 import { PlantService } from '../../src/gen/millpool/v1/plant_pb';
 import { type ReportWorkRequestSchema, ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
-import type { Cluster } from './cluster';
+import { type Cluster, patiently } from './cluster';
 
 export const PASSWORD = 'five-axis-2027';
 export const id = (): string => randomUUID();
@@ -59,13 +60,18 @@ export async function seedAlliance(cluster: Cluster) {
 }
 
 /** A person's session token, for `cluster.client`. */
-export async function tokenOf(cluster: Cluster, login: string, node = 0): Promise<string> {
+export function tokenOf(cluster: Cluster, login: string, node = 0): Promise<string> {
+  return patiently(() => signIn(cluster.nodes[node].url, login));
+}
+
+async function signIn(url: string, login: string): Promise<string> {
   const body = JSON.stringify({ login, password: PASSWORD });
-  const response = await fetch(`${cluster.nodes[node].url}/auth/sign-in`, {
+  const response = await fetch(`${url}/auth/sign-in`, {
     method: 'POST',
     headers: { 'x-requested-with': 'test' },
     body,
   });
+  if (response.status === 503) throw new ConnectError(await response.text(), Code.Unavailable);
   if (!response.ok) throw new Error(await response.text());
   return /millpool_session=([^;]+)/.exec(response.headers.get('set-cookie') ?? '')![1];
 }

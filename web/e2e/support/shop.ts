@@ -3,10 +3,11 @@ import type { Locator, Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
+import { PlanService } from '../../src/gen/millpool/v1/plan_pb';
 import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import { Cluster } from './cluster';
 import { addPerson, addPlant, book, id, openAs, type Report, tokenOf } from './seed';
-import { expect } from './test';
+import { expect, test } from './test';
 
 type Changes = Parameters<typeof book>[2];
 
@@ -87,10 +88,20 @@ export function chooseCsv(page: Page, lines: string[]) {
   return page.getByRole('dialog').getByLabel('Choose files').setInputFiles(file);
 }
 
-/** Waits for Monday in China if it comes within `ms`, so that a test and its pages agree on which week is next. */
-export async function stayInOneWeek(ms: number): Promise<void> {
-  const left = Number(chinaTime(nextWeek(1), '00:00')) * 1000 - Date.now();
-  if (left < ms) await setTimeout(left + 1000);
+/** Waits for Monday in China if it may come during the test, so that the test and its pages agree on which week is next. */
+export async function stayInOneWeek(): Promise<void> {
+  const { timeout } = test.info();
+  const leftMs = Number(chinaTime(nextWeek(1), '00:00')) * 1000 - Date.now();
+  if (leftMs >= timeout) return;
+
+  test.setTimeout(timeout + leftMs);
+  await setTimeout(leftMs + 1000);
+}
+
+/** A machine has no indicators in its first second, and a page reads them only every 30 s. */
+export async function waitForIndicators(cluster: Cluster, plantId: string): Promise<void> {
+  const read = () => cluster.client(PlanService).getIndicators({ plantId });
+  await expect.poll(async () => (await read()).indicators).not.toEqual([]);
 }
 
 /** A date of next week in China; 1 is Monday. */
