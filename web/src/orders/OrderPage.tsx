@@ -179,9 +179,10 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
 export default function OrderPage(): ReactNode {
   const [t, format, { id = '' }, { isBuyer }] = [useT(), useFormat(), useParams(), usePermissions()];
   const query = useBooking(id);
-  const { data: fulfilment, isFetched } = useFulfilment(id, Boolean(query.data));
-  // The stage changes without the booking, so the polled one is newer.
-  const booking = query.data && { ...query.data, stage: fulfilment?.stage || query.data.stage };
+  const { data: fulfilment, dataUpdatedAt, isFetched } = useFulfilment(id, Boolean(query.data));
+  // The stage comes from the later response: it changes without the booking, but the watch can overtake the poll.
+  const newerStage = dataUpdatedAt >= query.dataUpdatedAt ? fulfilment?.stage : undefined;
+  const booking = query.data && { ...query.data, stage: newerStage || query.data.stage };
   // The buyer's area follows all of its orders already.
   useBookingWatch(isBuyer || !booking ? undefined : id);
   const hint = booking && (
