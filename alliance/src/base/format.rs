@@ -25,8 +25,11 @@ impl Format {
     pub const V17: Format = Format(17);
     /// Members' own work, and drawings and backups on two nodes.
     pub const V18: Format = Format(18);
+    /// A machine never runs two own steps at once.
+    #[doc(hidden)]
+    pub const V19: Format = Format(19);
     /// Every format that this release reads, oldest first.
-    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18];
+    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19];
     /// The oldest format that is read. It never changes.
     pub const OLDEST: Format = Self::V14;
     /// The format of the previous release, from which a rolling upgrade starts. Not a gate.

@@ -6,12 +6,15 @@ mod release_20c6791;
 #[rustfmt::skip]
 #[allow(warnings, reason = "the file is frozen")]
 mod release_297c7f1;
+#[rustfmt::skip]
+#[allow(warnings, reason = "the file is frozen")]
+mod release_e031379;
 
 use crate::harness::*;
 use release_20c6791 as program;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_client_books_watches_and_reads_a_refusal() {
+async fn the_client_books_reads_a_refusal_and_plans_own_work() {
     let cluster = Cluster::start(1).await;
     found_alliance(&cluster.operator(0)).await;
     let client = program::connect(&format!("127.0.0.1:{}", cluster.ports(0).0), "buyer:bo", None).unwrap();
@@ -20,6 +23,14 @@ async fn the_client_books_watches_and_reads_a_refusal() {
     assert_eq!((&*booking.id, booking.order.unwrap().quantity), ("b000001", 3));
     let refusal = program::book(&client, 0, due_s).await.unwrap_err();
     assert_eq!(program::describe(refusal), "Book refused: INVALID_FIELD order.quantity");
+
+    let member = program::connect(&format!("127.0.0.1:{}", cluster.ports(0).0), "member:acme", None).unwrap();
+    assert_eq!(release_e031379::plan_own_order(&member, "p-1", due_s).await.unwrap(), ["w000001"]);
+}
+
+#[test]
+fn the_solver_follows_overlaps_and_links() {
+    assert_eq!(release_e031379::assembly_starts(5), Ok(vec![0, 90, 115]));
 }
 
 #[test]

@@ -13,18 +13,10 @@ fn site(archive: &str) -> Site {
     site
 }
 
-fn run(site: &Site, token: &str, line: &str) -> Result<Vec<u8>, String> {
-    output(site.cli(&words(line)).env("MILLPOOL_TOKEN", token))
-}
-
-fn ask(site: &Site, token: &str, line: &str) -> Result<Value, String> {
-    Ok(serde_json::from_slice(&run(site, token, &format!("{line} --json"))?).unwrap())
-}
-
 /// The current value of one part of the recorded listing.
 fn current(site: &Site, part: &str) -> Result<Value, String> {
     let operator = |line: &str| site.ask(&words(line));
-    let buyer = |id: &str, line: &str| ask(site, &format!("buyer:{id}"), line);
+    let buyer = |id: &str, line: &str| site.ask_as(&format!("buyer:{id}"), line);
     Ok(match words(part)[..] {
         ["hourly"] => operator("slots machines")?["machines"].take(),
         ["policy"] => operator("policy get")?[part].take(),
@@ -37,7 +29,7 @@ fn current(site: &Site, part: &str) -> Result<Value, String> {
         ["enquiries", id] => buyer(id, "enquiry list")?["enquiries"].take(),
         ["audit", id] => buyer(id, "audit records --month 2026-12")?,
         ["todo", token] => {
-            let mut todos = ask(site, token, "todo")?["todos"].take();
+            let mut todos = site.ask_as(token, "todo")?["todos"].take();
             let key = |todo: &Value| {
                 ["booking_id", "is_waiting", "kind", "subject_id"].map(|name| todo[name].to_string())
             };
@@ -75,14 +67,14 @@ fn assert_whole(site: &Site) {
             format!("audit verify {buyer}.json {checkpoint}"),
             format!("import orders kept/{buyer}.csv --book"),
         ] {
-            run(site, token, &line).unwrap();
+            site.run_as(token, &line).unwrap();
         }
         for name in ["drawing", "photo"] {
             assert_eq!(read(format!("{buyer}/{buyer}-{name}.pdf")), read(format!("kept/{buyer}-{name}.pdf")));
         }
         let statement = |name: &str| {
             let token = String::from_utf8(read(format!("kept/{buyer}-{name}.token"))).unwrap();
-            run(site, token.trim(), "statement --month 2026-12")
+            site.run_as(token.trim(), "statement --month 2026-12")
         };
         statement("finance").unwrap();
         assert!(statement("revoked").unwrap_err().contains("revoked"));
@@ -105,10 +97,10 @@ fn a_killed_coordinator_opens_and_holds_the_pending_report_once() {
     assert_whole(&site);
     site.start_agent();
     // The work was too short for its planned hour, so the plant must confirm the report.
-    let held = || Ok(ask(&site, "member:forge", "track b000025")?["fulfilment"]["held_reports"].take());
+    let held = || Ok(site.ask_as("member:forge", "track b000025")?["fulfilment"]["held_reports"].take());
     site.wait_until_none(|| held().map_or_else(Some, |now| difference(&json!([{}]), &now)));
     let report = held().unwrap()[0]["id"].to_string().replace('"', "");
-    run(&site, "member:forge", &format!("act confirm-report b000025 {report}")).unwrap();
+    site.run_as("member:forge", &format!("act confirm-report b000025 {report}")).unwrap();
     // 337 s at 120.00 an hour, of which 13/113 is VAT.
     let charged = json!({ "lines": [{ "amount_fen": 1124, "tax_fen": 129 }] });
     assert_eq!(difference(&charged, &site.ask(&["charges", "b000025"]).unwrap()), None);

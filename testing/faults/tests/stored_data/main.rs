@@ -6,6 +6,7 @@
 
 mod format_16;
 mod format_17;
+mod format_18;
 
 use millpool_demo::clock::wall_ms;
 use millpool_demo::ports::free_ports;
@@ -67,7 +68,7 @@ struct Site {
 
 impl Site {
     fn new(recorded_at_ms: i64) -> Self {
-        let addresses = free_ports(3).unwrap().iter().map(|port| format!("127.0.0.1:{port}")).collect();
+        let addresses = free_ports(4).unwrap().iter().map(|port| format!("127.0.0.1:{port}")).collect();
         Site {
             folder: tempfile::tempdir().unwrap(),
             addresses,
@@ -131,6 +132,14 @@ impl Site {
 
     fn ask(&self, words: &[&str]) -> Result<Value, String> {
         Ok(serde_json::from_slice(&output(self.cli(words).arg("--json"))?).unwrap())
+    }
+
+    fn run_as(&self, token: &str, line: &str) -> Result<Vec<u8>, String> {
+        output(self.cli(&words(line)).env("MILLPOOL_TOKEN", token))
+    }
+
+    fn ask_as(&self, token: &str, line: &str) -> Result<Value, String> {
+        Ok(serde_json::from_slice(&self.run_as(token, &format!("{line} --json"))?).unwrap())
     }
 
     /// Members, plants, machines and bookings, in the shape of the recorded listings.

@@ -1,0 +1,184 @@
+//! Data of release 0.2.0: own orders, import layouts, disagreements, overtime, supplies, quotations, VAT and holidays.
+
+use super::{Site, difference, gunzip, output, words};
+use serde_json::{Value, json};
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
+
+const RECORDED_AT_MS: i64 = 1_797_828_787_000;
+
+fn site(archive: &str) -> Site {
+    let site = Site::new(RECORDED_AT_MS);
+    site.unpack(archive);
+    site.unpack("format-18/kept.tgz");
+    site
+}
+
+fn serve(site: &mut Site, cluster: &str) {
+    let flags = format!("--cluster-id {cluster} --silent-after-s 86400 --web-listen {}", site.addresses[3]);
+    site.start(site.scheduler(&words(&flags)));
+    site.wait_until_none(|| site.listing().err());
+}
+
+/// Calls an RPC over HTTP, whose JSON the recorded listing has.
+fn call(site: &Site, token: &str, rpc: &str, request: &Value) -> Value {
+    let address = &site.addresses[3];
+    let body = request.to_string();
+    let head = format!(
+        "POST /millpool.v1.{rpc} HTTP/1.0\r\nhost: {address}\r\nauthorization: Bearer {token}\r\n\
+         content-type: application/json\r\ncontent-length: {}\r\n\r\n",
+        body.len()
+    );
+
+    let mut stream = TcpStream::connect(address).unwrap();
+    stream.write_all((head + &body).as_bytes()).unwrap();
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+
+    assert_eq!(words(&response)[1], "200", "{rpc}: {response}");
+    serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
+}
+
+/// One field of each item.
+fn column(items: &Value, field: &str) -> Value {
+    items.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
+}
+
+/// The own orders that `recorded` lists, in its shape.
+fn own_orders(site: &Site, token: &str, recorded: &Value) -> Value {
+    let mut response =
+        call(site, token, "OwnWorkService/ListOwnOrders", &json!({ "statuses": [1, 2, 3, 4] }));
+    let orders = response["orders"].as_array_mut().unwrap();
+    let ids = column(recorded, "id");
+    orders.retain(|order| ids.as_array().unwrap().contains(&order["id"]));
+    orders.sort_by_key(|order| order["id"].to_string());
+
+    for order in orders {
+        order["done"] = column(&order["steps"], "piecesDone");
+        for step in order["steps"].as_array_mut().unwrap() {
+            step["pinIsBroken"] = (step["pinIsBroken"] == true).into();
+        }
+    }
+    response["orders"].take()
+}
+
+/// A booking's jobs and transfers, without the waits that grow with the clock.
+fn fulfilment(site: &Site, id: &str) -> Value {
+    let line = format!("track {id}");
+    let mut response =
+        site.ask_as("buyer:bolt", &line).or_else(|_| site.ask_as("buyer:tern", &line)).unwrap();
+
+    response["fulfilment"]["delays"].as_array_mut().unwrap().retain(|delay| {
+        let reason = delay["reason"].as_str().unwrap();
+        reason.contains("NEW_PLACE") || reason.contains("DISAGREEMENT")
+    });
+    response["fulfilment"].take()
+}
+
+/// The current value of a part of the listing that one company reads.
+fn of_company(site: &Site, token: &str, part: &str, recorded: &Value) -> Value {
+    let plant = json!({ "plantId": if token == "member:works" { "hall" } else { "yard" } });
+    let get = |rpc: &str, request: Value| call(site, token, rpc, &request);
+
+    match part {
+        "vat" => get("AccountingService/GetBillingProfile", json!({}))["profile"].take(),
+        "prices" => get("PlantProfileService/GetPriceList", plant)["priceList"].take(),
+        "overtime" => get("OvertimeService/ListOvertime", json!({}))[part].take(),
+        "pay" => get("FulfilmentService/ListJobs", json!({}))["jobs"].take(),
+        "unread" => get("FulfilmentService/ListTodos", json!({}))[part].take(),
+        "quotations" => get("QuotationService/ListQuotations", json!({}))[part].take(),
+        "quotation" => {
+            get("QuotationService/GetQuotation", json!({ "number": "Q20261221-001" }))[part].take()
+        }
+        "layout" => {
+            let saved = get("ImportMappingService/GetImportMapping", json!({ "kind": "own" }));
+            serde_json::from_str(saved["mappingJson"].as_str().unwrap()).unwrap()
+        }
+        "own machines" => {
+            let board = get("OwnWorkService/GetPlanningBoard", plant);
+            json!({ "plant": board["plant"], "machines": column(&board["machines"], "machine") })
+        }
+        "own orders" | "own plan" => own_orders(site, token, recorded),
+        _ => panic!("the listing has an unknown part: {part}"),
+    }
+}
+
+/// The current value of one part of the recorded listing.
+fn current(site: &Site, part: &str, recorded: &Value) -> Value {
+    let operator = |line: &str| site.ask(&words(line)).unwrap();
+
+    match part.rsplit_once(' ').unwrap_or((part, "")) {
+        ("policy", _) => operator("policy get")[part].take(),
+        ("orders" | "bookings", _) => site.bookings().unwrap(),
+        ("promises", _) => operator("insights promises"),
+        ("settlement", _) => operator("billing settlement --month 2026-12"),
+        ("statement", party) => operator(&format!("statement --month 2026-12 --{party}")),
+        ("holidays", buyer) => {
+            let request = json!({ "buyerId": buyer });
+            call(site, "operator", "HolidayService/GetHolidays", &request)["holidays"]["days"].take()
+        }
+        ("drafts", _) => {
+            let mut todos = call(site, "operator", "FulfilmentService/ListTodos", &json!({}));
+            todos["incompletePlants"].as_array_mut().unwrap().retain(|plant| plant["isDraft"] == true);
+            column(&todos["incompletePlants"], "plantId")
+        }
+        (id, "") if id.starts_with("b0") => fulfilment(site, id),
+        (_, "") => operator(&format!("{part} list"))[part].take(),
+        (part, token) => of_company(site, token, part, recorded),
+    }
+}
+
+fn assert_whole(site: &Site) {
+    let recorded: Value = serde_json::from_slice(&gunzip("format-18/expected.json.gz")).unwrap();
+    for (part, old) in ["passing", "lasting"].iter().flat_map(|kind| recorded[kind].as_object().unwrap()) {
+        assert_eq!(difference(old, &current(site, part, old)), None, "{part}");
+    }
+
+    let read = |file: &str| std::fs::read(site.folder.path().join(file)).unwrap();
+    site.run_as("buyer:bolt", "drawings get b000001 --output bolt").unwrap();
+    assert_eq!(read("bolt/bolt.dwg"), read("kept/bolt.dwg"));
+
+    for line in ["verify kept/works-statement.json", "export new.json --month 2026-12", "verify new.json"] {
+        site.run_as("member:works", &format!("audit {line} --checkpoint kept/works-checkpoint.txt")).unwrap();
+    }
+}
+
+#[test]
+fn a_backup_is_restored_whole_and_its_layout_reads_the_next_export() {
+    let mut site = site("format-18/backup.tgz");
+    output(&mut site.scheduler(&words("restore pool.backup --reason test --cluster-id restored"))).unwrap();
+    serve(&mut site, "restored");
+    assert_whole(&site);
+
+    let export = site.folder.path().join("kept/works.csv");
+    let rows = std::fs::read_to_string(&export).unwrap();
+    std::fs::write(export, rows + "IM-3,10,2027-01-26,下料,锯床,200,0\n").unwrap();
+    site.run_as("member:works", "own import kept/works.csv --plant hall").unwrap();
+
+    // The layout reads 200 as minutes for 100 pieces.
+    let imported = site.ask_as("member:works", "own show IM-3").unwrap();
+    assert_eq!(imported["order"]["steps"][0]["work_s"], 1200);
+}
+
+#[test]
+fn a_killed_coordinator_opens_and_its_agent_reports_to_the_cached_address() {
+    let mut site = site("format-18/killed-node-and-agent.tgz");
+    serve(&mut site, "millpool");
+    assert_whole(&site);
+
+    // The agent is configured with the metrics port, so only its cache leads to the coordinator.
+    let replace = |file: &str, old: &str, new: &str| {
+        let path = site.folder.path().join(file);
+        let text = std::fs::read_to_string(&path).unwrap();
+        std::fs::write(path, text.replacen(old, new, 1)).unwrap();
+    };
+    replace("agent.toml", "127.0.0.1:21110", &site.addresses[2]);
+    replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[2]);
+    replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[0]);
+    site.start_agent();
+
+    site.wait_until_none(|| {
+        let shown = site.ask_as("member:forge", "own show WO-agent").unwrap();
+        difference(&json!(7), &shown["order"]["steps"][0]["pieces_done"])
+    });
+}
