@@ -4,6 +4,7 @@ use super::book::Book;
 use crate::base::id::{BookingId, MemberId};
 use crate::base::window::{TICK_S, Window, Windows, floor_tick};
 use crate::schedule::line::Station;
+use std::collections::BTreeSet;
 
 /// How far ahead own work is planned.
 pub const HORIZON_S: i64 = 180 * 86_400;
@@ -247,6 +248,13 @@ impl Plan {
                 }
             }
         }
+    }
+
+    /// Whether some machine runs two steps.
+    pub(super) fn has_overlap(&self) -> bool {
+        let running = self.tasks.iter().filter(|task| task.stage == Stage::Running);
+        let mut taken = BTreeSet::new();
+        running.filter_map(|task| task.machine).any(|machine| !taken.insert(machine))
     }
 
     /// Whether its indexes fit `book`, as they do unless a snapshot is damaged.

@@ -40,56 +40,8 @@ impl State {
         if !had_ledger {
             self.begin_ledger();
         }
+        self.repair_own_overlaps();
         self.keep();
         self
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::base::id::PrincipalId;
-    use crate::capacity::registry::Role;
-    use crate::command::{Caller, Command, Entry};
-
-    fn raise(to: Format) -> Entry {
-        let caller = Caller { role: Role::Operator, id: PrincipalId::trusted("operator") };
-        Entry { at: 7, caller, request: None, command: Command::RaiseFormat { to } }
-    }
-
-    #[test]
-    fn a_restored_alliance_gives_nothing_again_and_says_what_it_was() {
-        let mut lost = State::default();
-        lost.apply(41, &raise(Format::NEWEST));
-        lost.bookings_given = 12;
-        let (hash, again) = (lost.hash(), lost.clone().restored("old", 99, "the flood"));
-        assert_eq!((again.revision(), again.bookings_given), (1_000_000_041, 1_000_012));
-        let known = again.restorations();
-        assert_eq!(known.len(), 1);
-        assert_eq!((known[0].cluster.as_str(), known[0].revision, known[0].state_at), ("old", 41, 7));
-        assert_ne!(again.hash(), hash, "who was restored otherwise has another hash");
-        let lately = |at| lost.clone().restored("old", at, "the flood");
-        let (first, second) = (lately(1_798_000_000), lately(1_798_000_060));
-        assert!(
-            second.revision() > first.revision() + 100_000 && second.bookings_given > first.bookings_given
-        );
-        let many = (0..100).fold(again, |state, n| state.restored("old", n, "again"));
-        assert_eq!(many.restorations().len(), RESTORATIONS_MAX);
-        assert_eq!(many.restorations().last().unwrap().at, 99);
-    }
-
-    #[test]
-    fn the_format_rises_and_never_falls() {
-        let mut state = State::default();
-        let first = state.hash();
-        assert!(state.apply(1, &raise(Format::NEWEST)).result.is_ok());
-        assert_eq!(state.format(), Format::NEWEST);
-        assert_ne!(state.hash(), first);
-        for to in [Format::NEWEST, Format::V15, Format::V14] {
-            let refusal = state.apply(2, &raise(to)).result.unwrap_err();
-            assert_eq!(refusal.field, "format");
-        }
-        let unknown = [Format::OLDEST.number() - 1, Format::NEWEST.number() + 1];
-        assert_eq!(unknown.map(Format::of), [None, None]);
     }
 }

@@ -27,6 +27,9 @@ impl State {
         if from < Format::V17 {
             self.suspend_revoked();
         }
+        if from < Format::V19 && to >= Format::V19 {
+            self.repair_own_overlaps();
+        }
         Ok(Reply::Done)
     }
 }

@@ -76,6 +76,16 @@ impl State {
         self.follow_impacts(impacts, is_choice(command))
     }
 
+    /// Format 18 could run an assumed step beside a reported one. The reported step keeps the machine, and the other waits.
+    pub(crate) fn repair_own_overlaps(&mut self) {
+        let faulty = self.own.plans.values().filter(|plan| plan.has_overlap());
+        let members: Vec<MemberId> = faulty.map(|plan| plan.member.clone()).collect();
+
+        for member in &members {
+            self.follow_events(member, Impact::Everything);
+        }
+    }
+
     /// The member whose breakdown has put a lot's promise at risk. Its own work gives way to save that promise.
     #[doc(hidden)]
     pub fn member_with_breakdown(&self, lot: &Booking) -> Option<&MemberId> {

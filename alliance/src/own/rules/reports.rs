@@ -2,7 +2,7 @@
 
 use super::machines::PAST_S;
 use crate::base::format::Format;
-use crate::base::id::{BookingId, MachineId, PlantId};
+use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{Window, Windows, ceil_tick, floor_tick};
 use crate::capacity::registry::Role;
@@ -26,9 +26,22 @@ impl State {
         event: &Event,
     ) -> Result<(), Refusal> {
         self.require_format(Format::V18, "own work")?;
-        match event.what.booking().filter(|_| caller.role != Role::Member) {
-            Some(id) => Err(Refusal::unknown_booking(&id)),
-            None => self.take_own_event(plant, event, true),
+        if let Some(id) = event.what.booking().filter(|_| caller.role != Role::Member) {
+            return Err(Refusal::unknown_booking(&id));
+        }
+
+        if self.format >= Format::V19 {
+            let member = self.plant(plant)?.member.clone();
+            self.assume_own_progress(&member);
+        }
+        self.take_own_event(plant, event, true)
+    }
+
+    /// A report can arrive before a tick that is due. A step that was assumed only after the report would start on the machine
+    /// that the report has taken.
+    fn assume_own_progress(&mut self, member: &MemberId) {
+        if let Some((book, plan)) = self.own.books.get(member).zip(self.own.plans.get_mut(member)) {
+            Arc::make_mut(plan).assume_progress(book, self.now);
         }
     }
 
@@ -93,6 +106,11 @@ impl State {
         record(&mut plan.tasks[t], &event.what, at, &hours);
         resize(&mut plan, o);
         let rest = hours.span(plan.tasks[t].left_at, plan.tasks[t].left_s).filter(|_| is_in_hand);
+        if is_in_hand && self.format >= Format::V19 {
+            // The end is derived after this command. Until then, a backdated start must not look finished.
+            plan.tasks[t].end = plan.tasks[t].end.max(ceil_tick(self.now + 1));
+        }
+
         self.own.plans.put(member, Arc::new(plan));
         self.changes.machines.insert(event.machine.clone());
         rest.into_iter().for_each(|rest| self.let_own_step_finish(&event.machine, rest));

@@ -2,6 +2,7 @@
 
 mod dropped_overtime;
 mod giving_way;
+mod overlaps;
 mod progress;
 mod property_tests;
 mod routes;

@@ -150,6 +150,21 @@ impl Run {
         }
     }
 
+    /// A person's report after some time without a tick. Returns whether it was accepted.
+    fn report_by_hand(&mut self) -> bool {
+        self.alliance.now += self.below(2 * HOUR);
+        let id = BookingId::of_own_order(1 + self.below(self.orders) as u32);
+        let step = self.below(2) as u32;
+        let machine = machine_id(MACHINES[self.below(2) as usize]);
+
+        let what = match self.below(4) {
+            0 => progress(&id, step, self.alliance.now + HOUR),
+            1 => finished(&id, step),
+            _ => started(&id, step),
+        };
+        self.alliance.try_do(owner(), Command::ReportManually { machine, what }).is_ok()
+    }
+
     fn check_own_work(&mut self, before: &State) {
         for (old, new) in before.own_plan(&ya()).unwrap().orders().zip(own(&self.alliance).orders()) {
             let end = |of: OrderView<'_>| of.outlook.completes_at.unwrap_or(i64::MAX);
@@ -182,4 +197,21 @@ fn pool_and_own_work_give_way_only_within_their_limits() {
         moved = [moved[0] + run.moved[0], moved[1] + run.moved[1]];
     }
     assert!(moved[0] > 100 && moved[1] > 10, "{moved:?}");
+}
+
+#[test]
+fn reports_between_ticks_keep_the_invariants() {
+    let mut accepted = 0;
+
+    for seed in 0..20 {
+        println!("seed {seed}");
+        let mut run = Run::new(seed);
+        for _ in 0..8 {
+            let change = run.own_order();
+            apply(&mut run.alliance, change).unwrap();
+        }
+        accepted += (0..30).filter(|_| run.report_by_hand()).count();
+    }
+
+    assert!(accepted > 100, "{accepted}");
 }
