@@ -149,6 +149,7 @@ table-mapping-entry = '{ $name }' is not valid; under [{ $section }], write each
 table-mapping-large = the mapping is larger than the limit of { $mb } MB
 table-mapping-section = '{ $name }' is not a section of a mapping; use { $known }
 table-mapping-syntax = line { $line } of the mapping cannot be read ({ $why }); put names and answers in straight double quotes
+table-mapping-version = the mapping's version is '{ $version }', and this release reads up to version { $newest }; correct it, or upgrade Millpool
 table-material-unknown = the material '{ $name }' is not a name in the catalogue; check its spelling
 table-merged-shared = a merged time is divided equally among its steps
 table-no-date = the row has neither a date nor weekly hours

@@ -149,6 +149,7 @@ table-mapping-entry = “{ $name }”无效，请在 [{ $section }] 下按 "名�
 table-mapping-large = 映射超过 { $mb } MB 的上限
 table-mapping-section = 映射中没有“{ $name }”这一节，请使用 { $known }
 table-mapping-syntax = 映射第 { $line } 行无法读取（{ $why }），名称和答案请使用英文双引号
+table-mapping-version = 映射的版本（version）是“{ $version }”，当前程序最高支持版本 { $newest }，请更正版本号或升级 Millpool
 table-material-unknown = 目录中没有材料名称“{ $name }”，请核对写法
 table-merged-shared = 合并单元格中的工时已平均分给各道工序
 table-no-date = 该行既没有日期，也没有每周时段

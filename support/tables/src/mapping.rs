@@ -9,6 +9,10 @@ use std::collections::BTreeMap;
 pub const MAPPING_BYTES_MAX: usize = 4 << 20;
 /// The key under which a mapping file in JSON lists its open questions.
 pub(crate) const UNCERTAIN: &str = "uncertain";
+/// The key under which a mapping states its version. A mapping without it has version 1.
+pub(crate) const VERSION_KEY: &str = "version";
+/// The newest version. Raise it when an answer changes its meaning, and keep reading the earlier ones.
+pub(crate) const VERSION: u64 = 1;
 
 /// The rule by which a plant leaves out its orders that have errors.
 pub(crate) const FAULTY_RULE: &str = "orders-with-errors";
@@ -106,8 +110,15 @@ impl Mapping {
             .map_err(|why| Message::of_sentence(&why))?
             .replace("\r\n", "\n")
             .replace('\r', "\n");
+
+        let mut sections = sections(&text)?;
+        sections.remove(UNCERTAIN);
+        if let Some(version) = sections.remove(VERSION_KEY) {
+            check_version(&version)?;
+        }
+
         let mut mapping = Self::default();
-        for (section, answers) in sections(&text)?.iter().filter(|(section, _)| *section != UNCERTAIN) {
+        for (section, answers) in &sections {
             let topic = Topic::named(section)?;
             let invalid = |name: &str| {
                 msg!(
@@ -151,7 +162,7 @@ impl Mapping {
         Self { skips_errors, ..self }
     }
 
-    /// The text that is saved for a company.
+    /// The text that is saved for a company. Version 1 is left unstated, because clients before 0.3.0 refuse the key.
     pub fn to_json(&self) -> String {
         let mut sections = serde_json::json!({});
         for ((topic, subject), value) in &self.answers {
@@ -166,6 +177,20 @@ impl Mapping {
 
     pub(crate) fn subjects(&self, topic: Topic) -> impl Iterator<Item = &str> {
         self.answers.keys().filter(move |key| key.0 == topic).map(|key| key.1.as_str())
+    }
+}
+
+fn check_version(stated: &Value) -> Result<(), Message> {
+    let text = stated.as_str().map_or_else(|| stated.to_string(), str::to_owned);
+
+    match text.trim().parse() {
+        Ok(1..=VERSION) => Ok(()),
+        _ => Err(msg!(
+            "table-mapping-version",
+            "the mapping's version is '{version}', and this release reads up to version {newest}; correct it, or upgrade Millpool",
+            version = excerpt(&text),
+            newest = VERSION
+        )),
     }
 }
 

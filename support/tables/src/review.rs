@@ -1,7 +1,7 @@
 //! The result of reading a table with a mapping, and the mapping file that is written from it.
 
 use crate::decision::{Basis, Decision, Options};
-use crate::mapping::{Mapping, Topic, UNCERTAIN};
+use crate::mapping::{Mapping, Topic, UNCERTAIN, VERSION, VERSION_KEY};
 use crate::problem::{Finding, Outcome, Read};
 use crate::text::excerpt;
 use crate::workbook::Workbook;
@@ -119,6 +119,8 @@ impl<T> Review<T> {
         let mut text =
             "# How Millpool reads this table. Check the uncertain answers, then import with --mapping.\n"
                 .to_owned();
+        text += &format!("{VERSION_KEY} = {VERSION}\n");
+
         for section in self.decisions.chunk_by(|a, b| a.topic == b.topic) {
             text += &format!("\n[{}]\n", section[0].topic.name());
             if section[0].topic == Topic::Columns {
@@ -146,7 +148,7 @@ impl<T> Review<T> {
             let question = decision.question.as_ref().map(Message::english);
             json!({ "topic": decision.topic.name(), "subject": decision.subject, "question": question, "samples": decision.samples, "guess": decision.is_guess() })
         });
-        let mut file = json!({ UNCERTAIN: open.collect::<Value>() });
+        let mut file = json!({ VERSION_KEY: VERSION, UNCERTAIN: open.collect::<Value>() });
         for decision in &self.decisions {
             file[decision.topic.name()][&decision.subject] = decision.value.as_str().into();
         }

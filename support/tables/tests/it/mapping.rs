@@ -33,6 +33,7 @@ pub fn accepted<T>(read: impl Fn(&Mapping) -> Review<T>) -> (String, T) {
     assert_eq!(asked.is_empty(), first.content.is_some(), "{:#?}", first.problems);
     let file = first.mapping_toml(&catalogue());
     assert_eq!(file.matches("UNCERTAIN").count(), asked.len());
+    assert!(file.contains("\nversion = 1\n") && first.mapping_json().contains("\"version\": 1"));
     assert_eq!(mapping(&file), mapping(&first.mapping_json()));
     for decision in &first.decisions {
         let choices = decision.choices(&catalogue(), Language::Chinese);
@@ -306,5 +307,25 @@ fn calendar_remarks_and_flags() {
         ["星期,开始时间,结束时间\n周一至周五,次日1:00,次日6:00", "星期,时段\n周一至周五,次日1:00-次日6:00"]
     {
         assert_eq!(shifts_text(&crate::calendar::read(text).unwrap().content.shifts), "tue-sat 01:00-06:00");
+    }
+}
+
+#[test]
+fn a_mapping_without_a_version_has_version_1() {
+    let released = r#"{"columns":{"定额":"run (min/100 pieces)"},"rules":{"missing-orders":"finished"}}"#;
+
+    for version in ["1", "\"1\""] {
+        let stated = released.replacen('{', &format!("{{\"version\":{version},"), 1);
+        assert_eq!(mapping(&stated), mapping(released));
+        assert_eq!(mapping(&stated).to_json(), released);
+    }
+}
+
+#[test]
+fn an_unknown_version_is_refused_before_its_sections_are_read() {
+    for version in ["2", "0", "-1", "1.5", "true"] {
+        let text = format!("version = {version}\n[crews]\nnight = 2");
+        let refusal = Mapping::read(text.as_bytes()).unwrap_err().to_string();
+        assert!(refusal.starts_with(&format!("the mapping's version is '{version}'")), "{refusal}");
     }
 }
