@@ -9,6 +9,7 @@ mod high_water_mark;
 pub mod memory;
 
 use bytes::Bytes;
+use std::any::Any;
 use std::fs::DirBuilder;
 use std::io;
 use std::ops::Range;
@@ -108,12 +109,13 @@ pub enum Offload {
 impl Offload {
     /// Runs blocking or long work off the async runtime.
     pub async fn run<T: Send + 'static>(self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
-        match self {
-            Self::Threads => tokio::task::spawn_blocking(work)
-                .await
-                .map_err(|e| io::Error::other(format!("background work: {e}"))),
-            Self::Inline => Ok(work()),
+        if self == Self::Inline {
+            return Ok(work());
         }
+
+        // With one type of task, tokio's task code is compiled once instead of once for each caller.
+        let result = run_blocking(Box::new(move || Box::new(work()))).await?;
+        Ok(*result.downcast().expect("the work returns this type"))
     }
 
     /// Runs long work that no client waits for, at low priority.
@@ -134,6 +136,12 @@ impl Offload {
         })?;
         receiver.await.map_err(|_| io::Error::other("a background task panicked"))
     }
+}
+
+async fn run_blocking(
+    work: Box<dyn FnOnce() -> Box<dyn Any + Send> + Send>,
+) -> io::Result<Box<dyn Any + Send>> {
+    tokio::task::spawn_blocking(work).await.map_err(|e| io::Error::other(format!("background work: {e}")))
 }
 
 /// A node's storage.

@@ -10,7 +10,7 @@ macro_rules! operations {
         use futures::future::BoxFuture;
         use millpool_alliance::people::Duties;
         use millpool_alliance::registry::Role;
-        use millpool_proto::{encoded, path, v1};
+        use millpool_proto::{path, v1};
         use tonic::{Request, Response, Status, Streaming, service::Routes};
 
         /// Every public RPC.
@@ -39,11 +39,9 @@ macro_rules! operations {
     (@endpoint upload $method:path) => { operations!(@streaming client_streaming $method) };
     (@endpoint duplex $method:path) => { operations!(@streaming streaming $method) };
     (@endpoint $unary:ident $method:path) => {
-        |core, request| transport::unary(core, request, |core, request| Box::pin(async move {
-            let (metadata, extensions, bytes) = request.into_parts();
-            let response = $method(&*core, Request::from_parts(metadata, extensions, encoded::decode(bytes)?)).await?;
-            Ok(response.map(|message| prost::Message::encode_to_vec(&message).into()))
-        }))
+        |core, request| transport::unary(core, request, |core, request| {
+            Ok(transport::encode_response($method(core, transport::decode_request(request)?)))
+        })
     };
     (@streaming $kind:ident $method:path) => {
         |core, request| Box::pin(async move {

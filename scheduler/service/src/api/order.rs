@@ -108,11 +108,11 @@ fn has_fulfilment_fields(rpc: &str, request: &[u8]) -> bool {
 }
 
 /// What a request asks for that a leader before format 18 would ignore or not know.
-fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static str> {
+fn feature_of_format_18(rpc: &str, request: &[u8]) -> Option<&'static str> {
     match rpc {
         path::PutHolidays => Some("a holiday calendar of the alliance or a buyer"),
         path::PutPolicy => {
-            let request = v1::PutPolicyRequest::decode(&message.encode_to_vec()[..]).ok()?;
+            let request = v1::PutPolicyRequest::decode(request).ok()?;
             let rules = request.policy?.fulfilment?;
             let fields = [
                 (rules.fair_outcomes(), "policy.fulfilment.fair_outcomes"),
@@ -121,14 +121,12 @@ fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static st
             ];
             fields.into_iter().find_map(|(is_set, field)| is_set.then_some(field))
         }
-        path::CreateOffer => v1::CreateOfferRequest::decode(&message.encode_to_vec()[..])
-            .ok()?
-            .offer?
-            .overtime
-            .map(|_| "overtime"),
+        path::CreateOffer => {
+            v1::CreateOfferRequest::decode(request).ok()?.offer?.overtime.map(|_| "overtime")
+        }
         path::ExtendSlot => Some("extending a slot"),
         path::PutBillingProfile => {
-            let request = v1::PutBillingProfileRequest::decode(&message.encode_to_vec()[..]).ok()?;
+            let request = v1::PutBillingProfileRequest::decode(request).ok()?;
             request.profile?.vat_bp.map(|_| "a member's VAT rate")
         }
         path::PriceBasket
@@ -142,24 +140,24 @@ fn feature_of_format_18(rpc: &str, message: &impl Message) -> Option<&'static st
         _ => {
             let has_supplies =
                 |order: &v1::Order| order.supplies.is_some_and(|it| it != v1::Supplies::default());
-            orders_in(rpc, message)?.iter().any(has_supplies).then_some("order.supplies")
+            orders_in(rpc, request)?.iter().any(has_supplies).then_some("order.supplies")
         }
     }
 }
 
 /// The orders in a request that a released leader knows.
-fn orders_in(rpc: &str, message: &impl Message) -> Option<Vec<v1::Order>> {
-    fn typed<T: Message + Default>(message: &impl Message) -> Option<T> {
-        T::decode(&message.encode_to_vec()[..]).ok()
+fn orders_in(rpc: &str, request: &[u8]) -> Option<Vec<v1::Order>> {
+    fn typed<T: Message + Default>(request: &[u8]) -> Option<T> {
+        T::decode(request).ok()
     }
     Some(match rpc {
-        path::Quote => vec![typed::<v1::QuoteRequest>(message)?.order?],
-        path::Book => vec![typed::<v1::BookRequest>(message)?.order?],
-        path::AmendBooking => vec![typed::<v1::AmendBookingRequest>(message)?.order?],
-        path::OpenEnquiry => vec![typed::<v1::OpenEnquiryRequest>(message)?.order?],
-        path::PutPart => vec![typed::<v1::PutPartRequest>(message)?.order?],
+        path::Quote => vec![typed::<v1::QuoteRequest>(request)?.order?],
+        path::Book => vec![typed::<v1::BookRequest>(request)?.order?],
+        path::AmendBooking => vec![typed::<v1::AmendBookingRequest>(request)?.order?],
+        path::OpenEnquiry => vec![typed::<v1::OpenEnquiryRequest>(request)?.order?],
+        path::PutPart => vec![typed::<v1::PutPartRequest>(request)?.order?],
         path::PlanOrderList => {
-            typed::<v1::PlanOrderListRequest>(message)?.orders.into_iter().flat_map(|row| row.order).collect()
+            typed::<v1::PlanOrderListRequest>(request)?.orders.into_iter().flat_map(|row| row.order).collect()
         }
         _ => return None,
     })
@@ -199,27 +197,26 @@ fn has_commercial_rules(request: &[u8]) -> bool {
 
 impl Core {
     /// Refuses to forward an order or policy that the cluster's format cannot store: an older leader would ignore its new fields.
-    pub(super) async fn refuse_newer_order(&self, rpc: &str, message: &impl Message) -> Result<(), Status> {
+    pub(super) async fn refuse_newer_order(&self, rpc: &str, request: &[u8]) -> Result<(), Status> {
         let format = self.consensus.with_view(|view| view.state.0.format());
         if format < Format::V18
-            && let Some(feature) = feature_of_format_18(rpc, message)
+            && let Some(feature) = feature_of_format_18(rpc, request)
         {
             return self.require_cluster_format(Format::V18, feature).await;
         }
         if format >= Format::V17 {
             return Ok(());
         }
-        let bytes = message.encode_to_vec();
-        if has_fulfilment_fields(rpc, &bytes) {
+        if has_fulfilment_fields(rpc, request) {
             return self.require_cluster_format(Format::V17, "fulfilment").await;
         }
         let order = match rpc {
             path::AmendBooking => {
-                v1::AmendBookingRequest::decode(&bytes[..]).ok().and_then(|request| request.order)
+                v1::AmendBookingRequest::decode(request).ok().and_then(|request| request.order)
             }
-            path::Book => v1::BookRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
-            path::Quote => v1::QuoteRequest::decode(&bytes[..]).ok().and_then(|request| request.order),
-            path::PutPolicy if has_commercial_rules(&bytes) => {
+            path::Book => v1::BookRequest::decode(request).ok().and_then(|request| request.order),
+            path::Quote => v1::QuoteRequest::decode(request).ok().and_then(|request| request.order),
+            path::PutPolicy if has_commercial_rules(request) => {
                 return self.require_cluster_format(Format::V16, "policy.commercial").await;
             }
             _ => return Ok(()),

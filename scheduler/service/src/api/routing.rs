@@ -4,10 +4,11 @@ use super::status::{self, failed, reason, reasons, refused};
 use super::{
     Core, IN_DOUBT, LEADER_WAIT, MESSAGE_BYTES_MAX, ORDER_LIST_BYTES_MAX, OWN_CHANGE_BYTES_MAX, forward, path,
 };
-use crate::consensus::ForwardFailed;
+use crate::consensus::{ForwardFailed, NodeId};
 use crate::planner::Failure;
 use millpool_alliance::command::Caller;
 use millpool_alliance::refusal::within;
+use millpool_proto::v1::{ForwardRequest, ForwardResponse};
 use std::future::Future;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -92,25 +93,8 @@ impl Core {
         match leadership.leader {
             _ if leadership.is_ready => local(self, caller.clone(), message.clone()).await,
             Some(leader) if leader.node_id != self.consensus.node_id() => {
-                self.refuse_newer_order(path, message).await?;
                 let request = forward::request(caller, token, path, message, self.planner.in_doubt());
-                // Only what may be asked again is given up where the leader has been succeeded.
-                let succeeded = async {
-                    match WITHOUT_ID.contains(&path) {
-                        true => std::future::pending().await,
-                        false => self.consensus.succeeded(leader.node_id).await,
-                    }
-                    // One that has handed over in good order still answers what it has done.
-                    tokio::time::sleep(LAST_ANSWERS).await;
-                };
-                tokio::select! {
-                    answer = self.consensus.forward(leader.node_id, request) => match answer {
-                        Ok(response) => forward::read_response(response),
-                        Err(ForwardFailed::Unknown { .. }) => Err(status::failure(Failure::Unknown)),
-                        Err(e) => Err(failed(Code::Unavailable, reasons::NO_LEADER, e.to_string(), &[])),
-                    },
-                    () = succeeded => Err(status::failure(Failure::Unknown)),
-                }
+                forward::read_response(self.ask_leader(leader.node_id, path, request).await?)
             }
             _ => Err(failed(
                 Code::Unavailable,
@@ -118,6 +102,35 @@ impl Core {
                 "the cluster has no leader at the moment",
                 &[],
             )),
+        }
+    }
+
+    /// Forwards a request. It is not generic, so it is compiled once for all RPCs.
+    async fn ask_leader(
+        &self,
+        leader: NodeId,
+        path: &'static str,
+        request: ForwardRequest,
+    ) -> Result<ForwardResponse, Status> {
+        self.refuse_newer_order(path, &request.request).await?;
+
+        // Only a request that is safe to repeat is abandoned when the leader changes.
+        let succeeded = async {
+            match WITHOUT_ID.contains(&path) {
+                true => std::future::pending().await,
+                false => self.consensus.succeeded(leader).await,
+            }
+            // A leader that has handed over still responds to what it has done.
+            tokio::time::sleep(LAST_ANSWERS).await;
+        };
+
+        tokio::select! {
+            answer = self.consensus.forward(leader, request) => match answer {
+                Ok(response) => Ok(response),
+                Err(ForwardFailed::Unknown { .. }) => Err(status::failure(Failure::Unknown)),
+                Err(e) => Err(failed(Code::Unavailable, reasons::NO_LEADER, e.to_string(), &[])),
+            },
+            () = succeeded => Err(status::failure(Failure::Unknown)),
         }
     }
 

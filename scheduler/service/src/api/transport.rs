@@ -3,7 +3,8 @@
 use super::{Core, MESSAGE_BYTES_READ_MAX, bytes_read_max};
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use millpool_proto::encoded::EncodedCodec;
+use millpool_proto::encoded::{self, EncodedCodec};
+use prost::Message;
 use std::sync::Arc;
 use tonic::codec::Codec;
 use tonic::server::Grpc;
@@ -15,15 +16,30 @@ type HttpResponse = BoxFuture<'static, axum::http::Response<tonic::body::Body>>;
 
 /// Serves one RPC's HTTP/2 request.
 pub(super) type Endpoint = fn(Arc<Core>, HttpRequest) -> HttpResponse;
-/// Runs a unary RPC on encoded messages.
-type EncodedHandler = fn(Arc<Core>, Request<Bytes>) -> BoxFuture<'static, Result<Response<Bytes>, Status>>;
+type Responding<'a, T> = BoxFuture<'a, Result<Response<T>, Status>>;
+/// Starts a unary RPC on encoded messages.
+type EncodedHandler = fn(&Core, Request<Bytes>) -> Result<Responding<'_, Bytes>, Status>;
+
+pub(super) fn decode_request<T: Message + Default>(request: Request<Bytes>) -> Result<Request<T>, Status> {
+    let (metadata, extensions, bytes) = request.into_parts();
+    Ok(Request::from_parts(metadata, extensions, encoded::decode(bytes)?))
+}
+
+/// This future must not hold the `Core`: to box one that does, rustc walks every type of the state, once for each RPC.
+pub(super) fn encode_response<T: Message + 'static>(response: Responding<'_, T>) -> Responding<'_, Bytes> {
+    Box::pin(async move { Ok(response.await?.map(|message| message.encode_to_vec().into())) })
+}
 
 pub(super) fn grpc<C: Codec>(codec: C) -> Grpc<C> {
     Grpc::new(codec).max_decoding_message_size(MESSAGE_BYTES_READ_MAX)
 }
 
 pub(super) fn unary(core: Arc<Core>, request: HttpRequest, handler: EncodedHandler) -> HttpResponse {
-    let service = tower::service_fn(move |request| handler(core.clone(), request));
+    let service = tower::service_fn(move |request| {
+        let core = core.clone();
+        async move { handler(&core, request)?.await }
+    });
+
     let mut grpc = grpc(EncodedCodec).max_decoding_message_size(bytes_read_max(request.uri().path()));
     Box::pin(async move { grpc.unary(service, request).await })
 }
