@@ -12,8 +12,8 @@ use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::ops::RangeBounds;
 
-/// Changes after which rows get their hashes. Few in this crate's own tests, so that sequences of some entries meet it.
-const UNHASHED_MAX: usize = if cfg!(test) { 4 } else { 1024 };
+/// Changes after which rows get their hashes. Few with injected bugs, so that short random sequences reach it.
+const UNHASHED_MAX: usize = if cfg!(feature = "planted") { 4 } else { 1024 };
 /// Rows for which the memory of one change keeps its room for the next.
 const ROOM_MAX: usize = 1024;
 
@@ -349,31 +349,27 @@ impl<K: Ord + Clone, V: Clone> Undo for Index<K, V> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::id::PlantId;
-    use crate::command::{Command, Entry};
-    use crate::scenes::build::*;
     use proptest::prelude::*;
 
     #[test]
-    fn what_is_only_ever_attempted_is_hashed_now_and_then_too() {
-        let mut state = Alliance::mills(&["m1"]).state;
-        let (plant, mut refused) = (PlantId::trusted("ya-1"), Table::default());
-        for n in state.revision() + 1..5000 {
-            let (plant, agent, outbox) = (plant.clone(), "a".into(), n.to_string());
-            let command = Command::AttachAgent { plant, agent, outbox };
-            let entry = Entry { at: state.now(), caller: operator(), request: None, command };
-            state.attempt(n, &entry).expect("attached");
-            // And one that is refused after it has changed something.
-            let id = state.plants().first().map(|(id, _)| id.clone()).expect("a plant");
-            refused.put(id, n as i64);
-            refused.undo();
-            for unhashed in [state.agents().unhashed.len(), refused.unhashed.len()] {
-                assert!(unhashed <= UNHASHED_MAX, "at {n}");
+    fn neither_kept_nor_undone_changes_pile_up() {
+        let mut kept = Table::default();
+        let mut undone = Table::default();
+
+        for n in 0..5000_u64 {
+            kept.put(n, n);
+            kept.keep();
+            undone.put(0, n);
+            undone.undo();
+
+            for table in [&kept, &undone] {
+                assert!(table.unhashed.len() <= UNHASHED_MAX, "at {n}");
+                assert!(table.found.is_empty());
             }
-            assert!(state.agents().found.is_empty());
         }
-        assert_eq!(state.agents().checksum(), state.agents().recomputed_checksum());
-        assert!(refused.is_empty());
+
+        assert_eq!(kept.checksum(), kept.recomputed_checksum());
+        assert!(undone.is_empty());
     }
 
     type Both = (Table<u8, u16>, Index<u8, u16>);
