@@ -17,21 +17,9 @@ STRESS_BIN := $(TARGET_DIR)/$(STRESS_PROFILE:dev=debug)
 RELEASE_BIN := $(TARGET_DIR)/release
 WORKSPACE := $(filter --release,--$(TEST_PROFILE)) --locked --workspace
 TESTS := $(WORKSPACE) --tests
-# Property tests repeat. Set another seed to explore.
-export PROPTEST_RNG_SEED ?= 1
-# Most of these threads wait; .config/nextest.toml limits the tests that compute.
-export NEXTEST_TEST_THREADS ?= $(shell echo $$((4 * $$(nproc 2>/dev/null || echo 2))))
 say = @printf '\n== %s\n'
 
-# Runs the tests that the Cargo arguments $(1) select.
-tests = if $(CARGO) nextest --version >/dev/null 2>&1; then \
-	$(CARGO) nextest run $(1) --cargo-quiet --no-fail-fast --status-level fail --final-status-level flaky; \
-	else $(CARGO) test $(1) --quiet; fi
-# Runs the ignored tests whose names contain $(1).
-ignored = if $(CARGO) nextest --version >/dev/null 2>&1; then $(2) $(CARGO) nextest run $(TESTS) --cargo-quiet --run-ignored only $(1); \
-	else $(2) $(CARGO) test $(TESTS) --quiet -- --ignored $(1); fi
-
-include deploy/deploy.mk
+include testing/tiers.mk deploy/deploy.mk
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
@@ -44,8 +32,7 @@ help: ## Show this list
 # ---- Building and the demo ----
 
 setup: ## Install the system packages that the build needs
-	@$(INSTALL) cmake clang libclang-dev make g++ pkg-config python3 nodejs=node npm
-	@command -v $(CARGO) >/dev/null 2>&1 || { echo "cargo is missing: install Rust 1.90 or later from https://rustup.rs"; exit 1; }
+	@CARGO=$(CARGO) deploy/setup build
 
 build: bins-release ## Build every binary into target/release
 
@@ -54,44 +41,33 @@ bins-dev bins-release: bins-%: setup
 	@$(CARGO) build --profile $* --locked --workspace --bins
 
 demo: setup ## An alliance of 23 members in an ordinary week, with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1] [DEMO=--stress]
-	$(say) "Building the coordinator, the agent and the CLI"
-	@$(CARGO) build $(WORKSPACE) --bin millpool-scheduler --bin millpool-node-agent --bin millpool --bin millpool-demo
+	$(say) "Building the coordinator, the agent, the CLI, the solver and the load generator"
+	@$(CARGO) build $(WORKSPACE) --bin millpool $(addprefix --bin millpool-,scheduler node-agent demo solve load)
 	$(say) "Demo$(if $(SECONDS), for $(SECONDS) seconds)"
 	@$(TEST_BIN)/millpool-demo $(if $(SECONDS),--seconds $(SECONDS)) $(if $(ORDERS),--orders $(ORDERS)) \
 		$(if $(SEED),--seed $(SEED)) $(DEMO)
 
-# ---- Tests ----
+# ---- Single checks; testing/tiers.mk combines them ----
 
-test: setup test-setup fmt shellcheck python-lint features breaking api-lint web-lint clippy unit doctest sim-short e2e ## Lints, tests, a short simulation and the browser tests
-	$(say) "All tests passed"
+test-setup: setup
+	@deploy/setup test
 
-# The crates whose tests start no cluster, browser or other server.
-CHECKED ?= alliance api-lint audit locales messages parts proto scheduler-planner scheduler-store solver tables
-
-check: setup fmt api-lint clippy ## Rust lints, and the tests that need no browser or cluster [CHECKED="alliance solver"]
-	$(say) "Tests without a cluster"
-	@$(call tests,$(filter-out --workspace,$(TESTS)) $(CHECKED:%=--package millpool-%))
-
-test-full: ## The same with the release profile, 200 simulation seeds and the injected-bug suite
-	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test sim sim-bugs
-
-test-setup:
-	@$(INSTALL) mosquitto python3-venv hledger glpk-utils=glpsol python3-aiosmtpd=aiosmtpd pebble
+lint-setup: setup
+	@CARGO=$(CARGO) deploy/setup lint
 
 web-setup: web-client
-	@$(INSTALL) fonts-noto-cjk
-	@$(INSTALL) chromium-headless-shell || $(INSTALL) chromium
+	@deploy/setup browser
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
-demo check semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
+demo clippy doctest semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
 web-client: setup
 	@$(NPM) run --silent generate
 
-fmt:
+fmt: lint-setup
 	$(say) "Formatting"
 	@$(CARGO) fmt --all --check
 
-python-lint: test-setup
+python-lint: lint-setup
 	$(say) "Python: lints and types"
 	@.ci/python-lint $(TARGET_DIR)/python-lint
 
@@ -99,7 +75,7 @@ features:
 	$(say) "Dependency features"
 	@CARGO=$(CARGO) support/workspace-hack/check
 
-breaking: web-setup ## Fail if a .proto change breaks the last release's clients or stored data
+breaking: web-client ## Fail if a .proto change breaks the last release's clients or stored data
 	$(say) "Schema compatibility"
 	@$(NPM) exec --no -- buf breaking ../proto --against ../proto/released.binpb
 
@@ -111,9 +87,9 @@ breaking-baseline: breaking ## At a release: record its schema as the baseline o
 	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
 
 # The last release and its libraries. `breaking` covers millpool-proto.
-RELEASED := 297c7f1
+RELEASED := e031379
 CRATES ?= alliance audit cli files locales messages meters metrics node-agent parts solver tables scheduler \
-	$(addprefix agent-,core modbus mqtt mtconnect opcua remote runtime simulator) \
+	$(addprefix agent-,core http modbus mqtt mtconnect opcua remote runtime s7 simulator) \
 	$(addprefix scheduler-,consensus http planner server service store)
 
 semver: setup ## Compare the public Rust items with the last release's (needs cargo-semver-checks) [CRATES="cli solver"]
@@ -122,18 +98,17 @@ semver: setup ## Compare the public Rust items with the last release's (needs ca
 		{ echo "cargo-semver-checks is missing: cargo install --locked cargo-semver-checks"; exit 1; }
 	@CARGO=$(CARGO) .ci/semver $(RELEASED) $(CRATES)
 
-web-lint: web-setup ## ESLint, Prettier, tsc and the unit tests of the web app
-	$(say) "Web app: lints, types and unit tests"
-	@$(NPM) run --silent lint && npm run --silent typecheck && npm run --silent test
+web-lint: web-client ## ESLint, Prettier and tsc on the web app
+	$(say) "Web app: lints and types"
+	@$(NPM) run --silent lint && npm run --silent typecheck
 
-clippy:
+web-unit: web-client
+	$(say) "Web app: unit tests"
+	@$(NPM) run --silent test
+
+clippy: lint-setup
 	$(say) "Lints"
 	@$(CARGO) clippy $(WORKSPACE) --quiet --all-targets -- -D warnings
-
-# The process tests run the built binaries.
-unit: bins-$(TEST_PROFILE)
-	$(say) "Tests"
-	@$(call tests,$(TESTS))
 
 # Fails if no crate has an example.
 doctest:
@@ -141,9 +116,13 @@ doctest:
 	@output=$$($(CARGO) test $(WORKSPACE) --quiet --doc 2>&1) || { echo "$$output"; exit 1; }; \
 		echo "$$output" | grep '^test result: ok. [1-9]' || { echo "no example was tested"; exit 1; }
 
-e2e: bins-$(TEST_PROFILE) web-setup ## The web app in Chromium against real coordinators; SHOTS=DIR saves screenshots
-	$(say) "Browser tests"
-	@export MILLPOOL_BIN=$(TEST_BIN); $(NPM) run --silent e2e
+e2e: ## All browser tests, in Chromium against real coordinators; SHOTS=DIR saves screenshots
+e2e-main: ## Only the main journeys
+e2e-rest: ## Only the other journeys
+e2e-screens: ## Only the accessibility and layout audits
+e2e e2e-main e2e-rest e2e-screens: bins-$(TEST_PROFILE) web-setup
+	$(say) "Browser tests: $@"
+	@export MILLPOOL_BIN=$(TEST_BIN); $(NPM) run --silent $(subst -,:,$@)
 
 data:
 	@[ -d "$(DATA)" ] || { echo "DATA is '$(DATA)'; set it to the folder of public data that CONTRIBUTING.md describes"; exit 1; }
@@ -164,9 +143,17 @@ sim: bins-$(STRESS_PROFILE) ## Whole clusters under faults in simulated time: ma
 	$(say) "Simulation: $(SEEDS) seeds"
 	@$(STRESS_BIN)/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
+# Seeds that found a fault: two own steps ran on one machine.
+KEPT_SEEDS := 990011 990035 990043
+
 sim-short: bins-$(TEST_PROFILE)
-	$(say) "Simulation: 20 seeds"
-	@$(TEST_BIN)/millpool-sim --seeds 20
+	$(say) "Simulation: seeds 1 to 4, and $(KEPT_SEEDS)"
+	@$(TEST_BIN)/millpool-sim --seeds 4
+	@echo $(KEPT_SEEDS) | xargs -n 1 -P 3 $(TEST_BIN)/millpool-sim --quiet --seed
+
+sim-more: bins-$(TEST_PROFILE)
+	$(say) "Simulation: seeds 5 to 20"
+	@$(TEST_BIN)/millpool-sim --seeds 16 --from 5
 
 # Each bug, and the number of seeds within which it must be found.
 SIM_BUGS := skip-fsync=50 forget-vote=100 answer-before-commit=50 apply-twice=50 stale-read=50 any-body=20 \

@@ -1,6 +1,7 @@
 //! Free loopback ports for processes that are about to start or restart.
 
 use anyhow::Context as _;
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::sync::{Mutex, PoisonError};
 
@@ -15,6 +16,8 @@ pub fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
     // Whoever has the UDP port of a number has the TCP port too, though it is others who listen there.
     static OURS: Mutex<Vec<UdpSocket>> = Mutex::new(Vec::new());
     let mut ours = OURS.lock().unwrap_or_else(PoisonError::into_inner);
+    allow_more_files(count as u64);
+
     let claim = |port: &u16| {
         let claim = UdpSocket::bind((Ipv4Addr::LOCALHOST, *port)).ok()?;
         TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).ok().map(|_| claim)
@@ -28,6 +31,15 @@ pub fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
             Ok(port)
         })
         .collect()
+}
+
+/// Each claim keeps a socket open, and `cargo test` makes more claims in one process than the usual limit of 1,024 files.
+fn allow_more_files(count: u64) {
+    let limit = getrlimit(Resource::Nofile);
+    let current = limit.current.map(|files| files.saturating_add(count));
+
+    // This fails only at the hard limit.
+    let _ = setrlimit(Resource::Nofile, Rlimit { current, ..limit });
 }
 
 #[cfg(test)]

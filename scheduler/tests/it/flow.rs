@@ -464,7 +464,7 @@ async fn what_was_quoted_for_nothing_is_not_booked_at_a_price() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_background_makes_the_plan_cheaper_and_says_how_near_to_the_best_it_is() {
-    let settings = [("solver-priority", "idle"), ("optimise-for-ms", "700"), ("optimise-every-ms", "300")];
+    let settings = [("optimise-for-ms", "700"), ("optimise-every-ms", "300")];
     let cluster = Cluster::with(1, &settings).await;
     let op = cluster.operator(0);
     op.capacity().put_member(put_member("acme")).await.unwrap();

@@ -37,8 +37,8 @@ use std::time::Duration;
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// One of many seeds that takes longer, on the wall, has come to hang.
-const SEED_MAX: Duration = Duration::from_secs(120);
+/// Wall time after which a seed counts as hung. It allows for an unoptimised build on a busy machine.
+const SEED_MAX: Duration = Duration::from_secs(900);
 /// The exit code where one did not end.
 const NOT_ENDED: u8 = 3;
 

@@ -21,7 +21,7 @@ use tonic::transport::Server;
 use tonic::transport::server::TcpIncoming;
 
 /// The timeout for a hung test, generous enough for a busy machine.
-pub const HANG_TIMEOUT: Duration = Duration::from_secs(20);
+pub const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A node's disk, which outlives it.
 #[derive(Clone)]
