@@ -24,6 +24,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let descriptors = protox::compile(&files, ["proto"])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
+
+    let mut bare = descriptors.clone();
+    bare.file.iter_mut().for_each(|file| file.source_code_info = None);
+    std::fs::write(out.join("bare_descriptors.bin"), bare.encode_to_vec())?;
+
     let (mut paths, mut unary) = (String::new(), String::new());
     let public = descriptors.file.iter().filter(|file| file.package() == "millpool.v1");
     for service in public.flat_map(|file| &file.service).filter(|service| !service.name().starts_with("Peer"))

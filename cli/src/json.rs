@@ -20,7 +20,7 @@ use std::sync::OnceLock;
 
 fn descriptor(name: &str) -> Result<MessageDescriptor, String> {
     static POOL: OnceLock<Option<DescriptorPool>> = OnceLock::new();
-    POOL.get_or_init(|| DescriptorPool::decode(millpool_proto::DESCRIPTORS).ok())
+    POOL.get_or_init(|| DescriptorPool::decode(millpool_proto::BARE_DESCRIPTORS).ok())
         .as_ref()
         .and_then(|pool| pool.get_message_by_name(&format!("millpool.v1.{name}")))
         .ok_or_else(|| format!("the API has no message {name}"))

@@ -43,6 +43,10 @@ pub mod web {
 /// The encoded `FileDescriptorSet` of every file, for gRPC reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
+/// The same without comments and source positions, so that a short-lived program decodes it sooner.
+#[doc(hidden)]
+pub const BARE_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/bare_descriptors.bin"));
+
 /// What the text form of a [`v1::JoinToken`] begins with.
 pub const JOIN_TOKEN_PREFIX: &str = "millpool-join-";
 
