@@ -95,7 +95,7 @@ impl Buyer {
             0 => None,
             count => Some(self.mine[self.random.random_range(0..count)].clone()),
         };
-        let calls = if self.world.borrow().is_upgraded() { 12 } else { 11 };
+        let calls = if self.world.borrow().has_format_18() { 12 } else { 11 };
         match (self.random.random_range(0..calls), one_of_mine) {
             (0..=4, _) | (_, None) => self.book().await,
             (5, Some(booking)) => self.confirm(booking).await,
@@ -268,7 +268,7 @@ impl Buyer {
                 ..Default::default()
             });
         }
-        match self.world.borrow().is_upgraded() && self.random.random_bool(0.25) {
+        match self.world.borrow().has_format_18() && self.random.random_bool(0.25) {
             true => urgent(&mut self.random, plain, scale),
             false => plain,
         }

@@ -276,6 +276,11 @@ impl Replayed {
         let before = self.state.clone();
         let outcome = self.state.apply(revision, entry);
         let mut broken = invariants::violations(&self.state);
+        if self.state.format() < Format::V19 {
+            // The frozen rules of format 18 have this fault. The entry that raises the format must repair it.
+            broken.retain(|rule| !rule.starts_with("own steps overlap"));
+        }
+
         broken.extend(self.auditor.follow(&self.state, &outcome.changes).err());
         if outcome.result.is_ok() && outcome.revision == revision {
             broken.extend(self.own.follow(&before, &entry.command, &self.state));

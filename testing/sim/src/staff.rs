@@ -36,7 +36,7 @@ pub async fn run(world: Shared, seed: u64) -> turmoil::Result {
         tokio::time::sleep(Duration::from_millis(20)).await;
         if world.borrow().has_preset {
             staff.follow_booking().await;
-        } else if world.borrow().founded && world.borrow().is_upgraded() {
+        } else if world.borrow().founded && world.borrow().has_format_18() {
             staff.set_up().await;
         }
     }

@@ -173,10 +173,10 @@ impl World {
         bookings.map(|booking| booking.revision).max().unwrap_or(0)
     }
 
-    /// Whether the cluster has committed the step to the newest format.
-    pub fn is_upgraded(&self) -> bool {
+    /// Whether the cluster has reached the format that the clients' newest requests need.
+    pub fn has_format_18(&self) -> bool {
         let mut running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
-        running.any(|handle| handle.look(|view| view.state.0.format()) == Format::NEWEST)
+        running.any(|handle| handle.look(|view| view.state.0.format()) >= Format::V18)
     }
 
     /// The node that leads, by index: of those that take themselves for the leader the one with the newest term. One that was

@@ -33,7 +33,7 @@ pub async fn run(world: Shared, plant: usize, seed: u64) -> turmoil::Result {
     let mut planner = Planner { world: world.clone(), plant, client, random };
     while !world.borrow().healed {
         let mut pause_ms = 20;
-        if world.borrow().founded && world.borrow().is_upgraded() {
+        if world.borrow().founded && world.borrow().has_format_18() {
             planner.act().await;
             pause_ms += planner.random.random_range(0..PAUSE_MAX_MS);
         }
