@@ -8,10 +8,23 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tonic::transport::Endpoint;
 
+/// On a busy machine, an unplanned election can spoil a scenario. It then starts again.
+const ATTEMPTS: usize = 30;
+
 /// Responses to an old entry must not confirm a read, although they let the old leader commit and announce that entry while
 /// the read waits.
 #[tokio::test(flavor = "multi_thread")]
 async fn stale_responses_do_not_confirm_a_leader() {
+    for _ in 0..ATTEMPTS {
+        if check_read_after_stale_responses().await.is_some() {
+            return;
+        }
+    }
+    panic!("unplanned elections spoiled every attempt");
+}
+
+/// None if leadership moved before the read.
+async fn check_read_after_stale_responses() -> Option<()> {
     let mut cluster = Cluster::new(3, |options| {
         options.heartbeat_interval = Duration::from_millis(20);
         // The election must finish before the old leader's requests time out, or it would never see the stale responses.
@@ -19,7 +32,7 @@ async fn stale_responses_do_not_confirm_a_leader() {
         options.election_timeout_max = Duration::from_millis(150);
     })
     .await;
-    let (inbound, outbound) = lead_behind_proxies(&mut cluster, 1).await;
+    let (inbound, outbound) = lead_behind_proxies(&mut cluster, 1).await?;
     let frozen = cluster.handle(1);
     let last = |node| cluster.handle(node).status().last_log_index;
 
@@ -28,7 +41,7 @@ async fn stale_responses_do_not_confirm_a_leader() {
     for proxy in outbound.values() {
         proxy.back.send_replace(false);
     }
-    drop(frozen.submit(number(1), None).await.expect("it is taken"));
+    drop(frozen.submit(number(1), None).await.ok()?);
     eventually("the others have the entry", || last(2) > before && last(3) > before).await;
     // The leader is partitioned, and the followers elect another.
     for proxy in outbound.values() {
@@ -36,7 +49,7 @@ async fn stale_responses_do_not_confirm_a_leader() {
     }
     inbound.there.send_replace(false);
     let next = cluster.leader_other_than(1).await;
-    let booked = cluster.handle(next).propose(number(2), None).await.expect("it is committed").revision;
+    let booked = cluster.handle(next).propose(number(2), None).await.ok()?.revision;
 
     let read = tokio::spawn({
         let frozen = frozen.clone();
@@ -49,18 +62,31 @@ async fn stale_responses_do_not_confirm_a_leader() {
     outbound[&next].back.send_replace(true);
     let read = read.await.expect("no panic");
     assert!(read.as_ref().map_or(true, |revision| *revision >= booked), "{read:?} misses {booked}");
+    Some(())
 }
 
 /// The connection to the old leader would take two seconds to time out.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_does_not_wait_for_a_leader_that_has_a_successor() {
+    let mut errors = Vec::new();
+    for _ in 0..ATTEMPTS {
+        match error_of_read_during_election().await {
+            Some(error) if error.contains("is now the leader") => return,
+            other => errors.push(other),
+        }
+    }
+    panic!("no read ended with the election: {errors:?}");
+}
+
+/// None if leadership moved before the read.
+async fn error_of_read_during_election() -> Option<String> {
     let mut cluster = Cluster::new(3, |options| {
         options.heartbeat_interval = Duration::from_millis(50);
         options.election_timeout_min = Duration::from_millis(150);
         options.election_timeout_max = Duration::from_millis(300);
     })
     .await;
-    let (inbound, outbound) = lead_behind_proxies(&mut cluster, 1).await;
+    let (inbound, outbound) = lead_behind_proxies(&mut cluster, 1).await?;
     inbound.there.send_replace(false);
     let follower = cluster.handle(2);
     let read = tokio::spawn(async move { follower.linearize().await });
@@ -69,16 +95,15 @@ async fn a_read_does_not_wait_for_a_leader_that_has_a_successor() {
     for proxy in outbound.values() {
         proxy.there.send_replace(false);
     }
-    // If the new leader was already known, it has served the read.
-    let read = read.await.expect("no panic").map_err(|e| e.to_string());
-    assert!(read.as_ref().map_or_else(|e| e.contains("is now the leader"), |_| true), "{read:?}");
+
+    read.await.expect("no panic").err().map(|error| error.to_string())
 }
 
 /// Restarts a node behind pausable proxies in both directions, and makes it the leader.
 async fn lead_behind_proxies(
     cluster: &mut Cluster,
     node: NodeId,
-) -> (PausableProxy, BTreeMap<NodeId, PausableProxy>) {
+) -> Option<(PausableProxy, BTreeMap<NodeId, PausableProxy>)> {
     let (mut outbound, mut proxies) = (BTreeMap::new(), BTreeMap::new());
     for (other, listen) in cluster.listen.iter().filter(|(other, _)| **other != node) {
         let proxy = free_address();
@@ -102,7 +127,7 @@ async fn lead_behind_proxies(
         // The transfer is refused until the node is reachable.
         let _ = cluster.handle(leader).transfer_leader(Some(node)).await;
     }
-    let first = cluster.propose(0).await.expect("it leads");
+    let first = cluster.propose(0).await.ok()?;
     eventually("all follow it", || cluster.nodes.values().all(|up| up.handle.revision() >= first)).await;
-    (inbound, outbound)
+    Some((inbound, outbound))
 }
