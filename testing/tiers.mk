@@ -6,7 +6,7 @@ test: test-setup web-setup unit web-unit sim-short e2e-main ## Unit and three-no
 lint: fmt shellcheck python-lint features breaking api-lint web-lint clippy doctest ## Linters, type checkers, compatibility checks and documentation examples
 	$(say) "The lints passed"
 
-SLOW_GROUPS := test-setup-scripts test-protocols test-operations test-load test-injected sim-more e2e-rest e2e-screens
+SLOW_GROUPS := test-setup-scripts test-protocols test-operations test-load test-sequences test-injected sim-more e2e-rest e2e-screens
 
 test-all: lint test $(SLOW_GROUPS) ## lint, test and every slow group
 	$(say) "All tests passed"
@@ -40,19 +40,22 @@ ignored = $(call tests,$(TESTS),--ignored $(1),$(2))
 
 # ---- Slow Rust tests, by a part of their names. `unit` runs all others, so no test can be left out. ----
 
-test-protocols.names := gateways:: opcua::
-test-operations.names := acme:: backups::
+test-protocols.names := opcua:: sparkplug:: mtconnect:: sinumerik:: gateways:: adversary:: signals::deprecated_policies \
+	signals::bad_opc_ua remote::a_permission_that samples::a_damaged_store
+test-operations.names := acme:: backups:: webhooks:: doctor:: flood:: long_lists:: worker:: own_work::large::
 test-load.names := runs::
-NAMED_GROUPS := test-protocols test-operations test-load
+test-sequences.names := sequences::no_sequence_of_entries sequences::the_ledger_holds_through
+NAMED_GROUPS := test-protocols test-operations test-load test-sequences
 
 # Some tests run the other programs.
 unit: test-setup bins-$(TEST_PROFILE)
 	$(say) "Rust tests; the first run compiles them for some minutes"
 	@$(call tests,$(TESTS),$(foreach group,$(NAMED_GROUPS),$(addprefix --skip ,$($(group).names))))
 
-test-protocols: ## The agent against real protocol servers
-test-operations: ## Certificates, backups, mail and floods on real nodes
+test-protocols: ## The agent against real protocol servers, and its guards under random commands
+test-operations: ## Certificates, backups, webhooks, diagnostics and very large requests on real nodes
 test-load: ## The load generator's runs in miniature
+test-sequences: ## 3,500 more random logs on the state machine
 $(NAMED_GROUPS): test-setup bins-$(TEST_PROFILE)
 	$(say) "Rust tests: $@"
 	@$(call tests,$(TESTS),$($@.names))
@@ -67,14 +70,14 @@ COMMON_INPUTS := Makefile testing/tiers.mk Cargo.toml Cargo.lock .cargo .config
 WEB_INPUTS := web proto support/locales
 
 test-setup-scripts.inputs := deploy web/scripts node-agent/tests/counterparts
-test-protocols.inputs := node-agent proto support/files support/metrics testing/kit
-test-operations.inputs := scheduler cli proto deploy support/files
-test-load.inputs := benches deploy/demo scheduler/planner scheduler/service solver cli/src/client proto
-test-injected.inputs := alliance/src/base alliance/src/fulfilment/rules/fair alliance/tests/it/injected* \
-	alliance/tests/it/scenes alliance/tests/it/fair
+test-protocols.inputs := node-agent proto support/files support/metrics testing/kit testing/fuzz
+test-operations.inputs := scheduler alliance/src cli proto deploy support testing/kit
+test-load.inputs := benches alliance/src deploy/demo scheduler/planner scheduler/service solver cli/src/client proto
+test-sequences.inputs := alliance
+test-injected.inputs := alliance
 sim-more.inputs := testing/sim alliance scheduler solver node-agent/core node-agent/runtime cli/src/client proto
-e2e-rest.inputs := $(WEB_INPUTS) scheduler/http scheduler/service scheduler/planner support/tables support/parts
-e2e-screens.inputs := $(WEB_INPUTS) docs/*.zh-CN.md
+e2e-rest.inputs := $(WEB_INPUTS) alliance/src scheduler/http scheduler/service scheduler/planner support/tables support/parts
+e2e-screens.inputs := $(WEB_INPUTS) docs
 
 # One line for each group, which .ci/slow-groups reads.
 slow-inputs:

@@ -3,7 +3,7 @@
 //! `cargo test -p millpool-alliance --features planted --test it injected::`
 
 use crate::fulfilment::fair::properties::check;
-use crate::scenes::harness::{quiet_panics, run, run_near_seal, sequence};
+use crate::scenes::harness::{quiet_panics, run, sequence};
 use millpool_alliance::injected::{Bug, plant};
 use millpool_alliance::internals::{Fault, inject};
 use proptest::strategy::{Strategy, ValueTree};
@@ -35,6 +35,7 @@ fn the_harness_finds_every_planted_bug() {
         Bug::FrozenUnchecked,
         Bug::HoldNeverExpires,
         Bug::AnyBodyAnswered,
+        Bug::DigestKeepsTaken,
         Bug::RefusalKeepsRows,
         Bug::RefusalKeepsIndexes,
         Bug::EligibilityUnchecked,
@@ -48,19 +49,6 @@ fn the_harness_finds_every_planted_bug() {
         let found = hunt(Some(bug), FINDS, 2000);
         println!("{bug:?}: {found:?}");
         assert!(found.is_some(), "2000 sequences did not find {bug:?} {FINDS} times");
-    }
-}
-
-/// A table caches its rows' hashes only after 1,024 changes, so this bug needs a long log.
-#[test]
-fn the_harness_finds_a_digest_that_keeps_removed_rows() {
-    for world in 0..FINDS as u32 {
-        plant(&[Bug::DigestKeepsTaken]);
-        let found = run_near_seal(world, &[], 10);
-        plant(&[]);
-
-        assert!(found.unwrap_err().contains("hash"), "world {world}");
-        assert_eq!(run_near_seal(world, &[], 10), Ok(1));
     }
 }
 

@@ -108,7 +108,7 @@ export class Cluster {
         ...['--node-id', `${node + 1}`, '--data-dir', join(cluster.folder, `node-${node + 1}`)],
         ...['--public-listen', at(node, 0), '--peer-listen', at(node, 1), '--metrics-listen', at(node, 2)],
         ...['--web-listen', at(node, 3), '--drawings', join(cluster.folder, 'drawings')],
-        ...['--optimise-for-ms', `${optimiseForMs}`],
+        ...['--optimise-for-ms', `${optimiseForMs}`, '--solver-priority', 'normal'],
         ...(nodes === 1 ? ['--single'] : ['--initial-cluster', members]),
         ...(insecureDev ? ['--insecure-dev'] : []),
         ...(args?.(`http://${at(node, 3)}`) ?? []),

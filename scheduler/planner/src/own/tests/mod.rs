@@ -2,7 +2,7 @@
 
 mod dropped_overtime;
 mod giving_way;
-mod overlaps;
+mod overlap_tests;
 mod progress;
 mod property_tests;
 mod routes;
