@@ -279,11 +279,17 @@ impl Planned {
     }
 
     /// What the solver makes of the plan is accepted, costs what it says, and not less than it proves.
-    fn optimise(&mut self, time_limit: Duration) {
+    fn optimise(&mut self, iterations: u64) {
         let ready_in_s = 120;
         let state = self.world.state.as_of(self.world.now + ready_in_s);
         let Some(problem) = Problem::of(&state) else { return };
-        let options = solver::Options { time_limit, threads: 1, seed: self.seed, ..Default::default() };
+        let options = solver::Options {
+            iterations: Some(iterations),
+            time_limit: Duration::from_secs(3600),
+            threads: 1,
+            seed: self.seed,
+            ..Default::default()
+        };
         let flaws = problem.flaws();
         assert!(flaws.is_empty(), "seed {}: {flaws:#?}\n{}", self.seed, self.told());
         let solved = problem.solve(&options, |_| {});
@@ -453,7 +459,7 @@ fn an_optimised_plan_is_accepted_and_costs_what_the_solver_says() {
                 planned.repair();
             }
             if round % 10 == 0 {
-                planned.optimise(Duration::from_millis(30));
+                planned.optimise(300);
             }
         }
         total.optimised += planned.tally.optimised;
@@ -528,7 +534,7 @@ fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
         total.rushed += planned.tally.rushed;
         total.amended += planned.tally.amended;
         total.remade += planned.tally.remade;
-        planned.optimise(Duration::from_millis(10));
+        planned.optimise(100);
         crate::wire::assert_replays(&planned.world);
     }
     println!("{total:?}");
@@ -607,7 +613,7 @@ fn plans_are_accepted_under_the_fulfilment_rules() {
             planned.apply(Command::Tick).unwrap();
             planned.repair();
             if round % 12 == 0 {
-                planned.optimise(Duration::from_millis(20));
+                planned.optimise(200);
             }
         }
         let World { state, entries, .. } = &planned.world;
@@ -666,7 +672,7 @@ fn plans_go_around_hourly_slots() {
             planned.apply(Command::Tick).unwrap();
             planned.repair();
             if round % 6 == 0 {
-                planned.optimise(Duration::from_millis(20));
+                planned.optimise(200);
             }
         }
         let state = &planned.world.state;

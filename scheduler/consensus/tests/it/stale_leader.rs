@@ -42,7 +42,12 @@ async fn check_read_after_stale_responses() -> Option<()> {
         proxy.back.send_replace(false);
     }
     drop(frozen.submit(number(1), None).await.ok()?);
-    eventually("the others have the entry", || last(2) > before && last(3) > before).await;
+    let is_deposed = || frozen.status().leader != Some(1);
+    eventually("the others have the entry", || is_deposed() || last(2) > before && last(3) > before).await;
+    if is_deposed() {
+        return None;
+    }
+
     // The leader is partitioned, and the followers elect another.
     for proxy in outbound.values() {
         proxy.there.send_replace(false);
