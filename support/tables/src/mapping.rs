@@ -183,7 +183,7 @@ impl Mapping {
 fn check_version(stated: &Value) -> Result<(), Message> {
     let text = stated.as_str().map_or_else(|| stated.to_string(), str::to_owned);
 
-    match text.trim().parse() {
+    match text.trim().trim_end_matches(".0").parse() {
         Ok(1..=VERSION) => Ok(()),
         _ => Err(msg!(
             "table-mapping-version",

@@ -314,7 +314,7 @@ fn calendar_remarks_and_flags() {
 fn a_mapping_without_a_version_has_version_1() {
     let released = r#"{"columns":{"定额":"run (min/100 pieces)"},"rules":{"missing-orders":"finished"}}"#;
 
-    for version in ["1", "\"1\""] {
+    for version in ["1", "1.0", "\"1\""] {
         let stated = released.replacen('{', &format!("{{\"version\":{version},"), 1);
         assert_eq!(mapping(&stated), mapping(released));
         assert_eq!(mapping(&stated).to_json(), released);
