@@ -143,13 +143,13 @@ sim: bins-$(STRESS_PROFILE) ## Whole clusters under faults in simulated time: ma
 	$(say) "Simulation: $(SEEDS) seeds"
 	@$(STRESS_BIN)/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
-# Seeds that found a fault: two own steps ran on one machine.
-KEPT_SEEDS := 990011 990035 990043
+# Seeds that found a fault: three ran two own steps on one machine, and the last left a member unaware of a late order.
+KEPT_SEEDS := 990011 990035 990043 8910075
 
 sim-short: bins-$(TEST_PROFILE)
 	$(say) "Simulation: seeds 1 to 4, and $(KEPT_SEEDS)"
 	@$(TEST_BIN)/millpool-sim --seeds 4
-	@echo $(KEPT_SEEDS) | xargs -n 1 -P 3 $(TEST_BIN)/millpool-sim --quiet --seed
+	@echo $(KEPT_SEEDS) | xargs -n 1 -P $(CORES) $(TEST_BIN)/millpool-sim --quiet --seed
 
 sim-more: bins-$(TEST_PROFILE)
 	$(say) "Simulation: seeds 5 to 20"

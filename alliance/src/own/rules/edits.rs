@@ -127,7 +127,11 @@ impl State {
             }
 
             book.revision = self.revision;
+        } else if self.format >= Format::V19 {
+            // The leader's replan has no preview, and the floor may have moved since it was searched.
+            self.tell_member(&book, &mut plan, 0);
         }
+
         (self.plan_revision, self.changes.plan) = (self.revision, true);
         self.changes.machines.extend(book.machines.iter().map(|machine| machine.id.clone()));
         self.own.books.put(member.clone(), Arc::new(book));

@@ -227,7 +227,7 @@ impl State {
     }
 
     /// Alerts leave the cluster through other people's servers, so they give only counts.
-    fn tell_member(&mut self, book: &Book, plan: &mut Plan, pins: usize) {
+    pub(super) fn tell_member(&mut self, book: &Book, plan: &mut Plan, pins: usize) {
         let mut orders = 0_u32;
         for (outlook, record) in plan.outlooks.iter_mut().zip(&book.orders) {
             if !outlook.is_known_late

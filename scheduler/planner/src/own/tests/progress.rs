@@ -165,3 +165,17 @@ fn a_gap_shorter_than_the_setup_does_not_delay_a_paused_step() {
         assert_eq!(minutes(&alliance, "A", 1), (0, 450), "at minute {minute}");
     }
 }
+
+#[test]
+fn a_member_is_told_of_an_order_that_is_late_after_the_leaders_replan() {
+    let mut alliance = shop(true);
+    add(&mut alliance, [job("A", 5, &[("m1", 2)])]);
+    let replan = alliance.state.own_edit(&ya(), OwnChange::default()).unwrap();
+    assert!(!view(&alliance, "A").outlook.is_known_late);
+
+    alliance.now = hour(4);
+    alliance.ok(operator(), Command::of_own_edit(replan));
+
+    assert_eq!(minutes(&alliance, "A", 0), (240, 360));
+    assert!(view(&alliance, "A").outlook.is_known_late);
+}
