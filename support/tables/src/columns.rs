@@ -140,6 +140,14 @@ pub(crate) enum Field {
     SetterCount,
     /// Whether a cycle must not pause. `Pause` asks the opposite.
     WholeCycles,
+    Scrapped,
+    /// Whether the order is on hold.
+    Held,
+    /// The status of an outside step, where that has a column of its own.
+    VendorStatus,
+    Sent,
+    ExpectedBack,
+    Returned,
 }
 
 use Field as F;
@@ -343,6 +351,12 @@ impl Field {
             F::DieCount => "die-count",
             F::SetterCount => "setter-count",
             F::WholeCycles => "whole-cycles",
+            F::Scrapped => "scrapped",
+            F::Held => "on-hold",
+            F::VendorStatus => "vendor-status",
+            F::Sent => "sent-date",
+            F::ExpectedBack => "expected-back-date",
+            F::Returned => "returned-date",
         }
     }
 
@@ -350,7 +364,14 @@ impl Field {
     pub fn can_repeat(self) -> bool {
         matches!(
             self,
-            F::Ignore | F::Status | F::Unit | F::Outsourced | F::MoreShifts | F::MoreMachines | F::StepTime
+            F::Ignore
+                | F::Status
+                | F::Unit
+                | F::Outsourced
+                | F::MoreShifts
+                | F::MoreMachines
+                | F::StepTime
+                | F::Scrapped
         )
     }
 

@@ -3,12 +3,16 @@
 use crate::cell::Record;
 use crate::columns::Field;
 use crate::decimals::in_number;
-use crate::problem::Source;
+use crate::problem::{Finding, Source};
 use crate::sheet::CellKind;
 use crate::text::excerpt;
 use crate::units::{Dimension, Per, Unit};
 use crate::values::{self, Rounding};
+use crate::words::mentions;
 use millpool_messages::msg;
+
+/// The units of an hourly output within a cell.
+const HOURLY: [&str; 2] = ["件/小时", "pcs/h"];
 
 impl Record<'_> {
     /// The unit of a time: the header's, or else that of the nearest unit column, preferably to its right.
@@ -39,6 +43,26 @@ impl Record<'_> {
         own.unwrap_or_else(|| self.time_unit(field).per)
     }
 
+    /// The problem of a row whose output per hour or shift is 0. That is a missing time, and not a time of 0.
+    pub fn zero_rate(&self) -> Option<Finding> {
+        let is_zero_rate = |field: &Field| {
+            let Some(cell) = self.cell(*field) else { return false };
+            let hourly = HOURLY.iter().find_map(|rate| cell.text.strip_suffix(rate));
+            let is_rate = match self.source.header.column(*field) {
+                Some(column) if *field == Field::PiecesPerRun => {
+                    mentions(&column.title, "班产 日产 pershift")
+                }
+                _ => hourly.is_some() || self.time_unit(*field).inverse,
+            };
+            is_rate && hourly.unwrap_or(&cell.text).trim().parse() == Ok(0.0)
+        };
+
+        let field = [Field::Run, Field::PiecesPerRun].into_iter().find(is_zero_rate)?;
+        let message =
+            msg!("table-zero-rate", "an output of 0 gives the step no time; fill in the real output");
+        Some(self.source.at(&[field], message))
+    }
+
     /// `1:30` as a duration with units.
     fn clock_time(&self, field: Field, first: &str, second: &str, symbol: &str) -> String {
         const HOURS: &str = "hours-minutes";
@@ -67,10 +91,8 @@ impl Record<'_> {
         let unit = self.time_unit(field);
         let mut lacks_unit = false;
         let ms = self.numeric(field, |text, _| {
-            let hourly = ["件/小时", "pcs/h"]
-                .iter()
-                .find_map(|rate| text.strip_suffix(rate))
-                .filter(|_| field == Field::Run);
+            let hourly =
+                HOURLY.iter().find_map(|rate| text.strip_suffix(rate)).filter(|_| field == Field::Run);
             let (text, unit) =
                 hourly.map_or((text, unit), |rate| (rate.trim(), Unit::read("pieces/h", Dimension::Time)));
             let text = text

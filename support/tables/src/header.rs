@@ -31,8 +31,6 @@ pub(crate) struct Header {
     pub columns: Vec<Column>,
     /// The columns that are not read. One that lost to another column keeps its field.
     pub ignored: Vec<Column>,
-    /// The suggested fields of the columns that the user chose to ignore.
-    pub dismissed: Vec<Field>,
     pub role: Role,
     /// The columns of the second and later steps of a row.
     pub further_steps: Vec<Column>,

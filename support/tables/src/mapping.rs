@@ -91,8 +91,8 @@ pub struct Mapping {
     answers: BTreeMap<(Topic, String), String>,
     pub(crate) confirms_layout: bool,
     pub(crate) skips_errors: bool,
-    /// The cluster's storage format cannot hold the constraints of steps.
-    pub(crate) cluster_lacks_constraints: bool,
+    /// The cluster's storage format cannot hold the constraints of steps, or the previous export.
+    pub(crate) cluster_lacks_format_19: bool,
     /// Some answers come from a file or a saved layout.
     is_stored: bool,
 }
@@ -195,7 +195,12 @@ impl Mapping {
     /// Whether the constraints of steps are read without an answer that asks for them.
     pub(crate) fn recognises_constraints(&self) -> bool {
         let predates_them = self.is_stored && self.get(Topic::Rules, SHARED_SETUPS_RULE).is_none();
-        !predates_them && !self.cluster_lacks_constraints
+        !predates_them && !self.cluster_lacks_format_19
+    }
+
+    /// Whether the cluster merges an import with the previous export, and so keeps the planner's values itself.
+    pub(crate) fn cluster_merges(&self) -> bool {
+        !self.cluster_lacks_format_19
     }
 
     pub(crate) fn get(&self, topic: Topic, subject: &str) -> Option<&str> {

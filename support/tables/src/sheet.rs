@@ -13,6 +13,8 @@ pub(crate) struct Sheet {
     pub hidden_columns: Vec<(u32, u32)>,
     /// The separator, if the file is CSV.
     pub separator: Option<char>,
+    /// It is a CSV file without a final line break.
+    pub ends_within_line: bool,
     /// The rows that have a value, in order.
     pub rows: Vec<Row>,
 }

@@ -138,3 +138,16 @@ pub(crate) fn says_outsourced(text: &str) -> bool {
     is_one_of(text, "outside external vendor supplier")
         || (affirms(text, OUTSOURCED) && !mentions(text, "不 非 禁 勿 可 后 前 回 no after before"))
 }
+
+/// Whether a cell names a subcontractor, in a column with this title.
+pub(crate) fn names_vendor(title: &str, text: &str) -> bool {
+    let title = spaced(title);
+    let is_vendor_column = mentions(&title, "vendor supplier subcontractor 供应商 加工商 协作单位")
+        || (mentions(&title, OUTSOURCED) && mentions(&title, "厂 商 单位 to$ company"));
+
+    is_vendor_column
+        && !mentions(&title, "料 毛坯 刀 价 期 号 备注 material tool price date part note")
+        && text.contains(char::is_alphabetic)
+        && yes_or_no(text).is_none()
+        && !is_one_of(text, "自制 本厂 厂内 内部 inhouse internal self")
+}

@@ -23,13 +23,13 @@ const PRINTED_MAX: usize = 200;
 /// The mapping flags of every import.
 #[derive(Args, Clone, Debug, Default)]
 pub(crate) struct MappingArgs {
-    /// Read the table with the answers in this file, and save them for your company's later imports
+    /// Read the table with the answers in this file, and save them for later imports
     #[arg(long, value_name = "FILE", help_heading = "Mapping")]
     mapping: Option<PathBuf>,
     /// Write suggested answers to this file (TOML, or JSON if it ends in .json) and import nothing
     #[arg(long, value_name = "FILE", help_heading = "Mapping")]
     write_mapping: Option<PathBuf>,
-    /// Do not use your company's saved answers; with --mapping, replace them
+    /// Do not use the saved answers; with --mapping, replace them
     #[arg(long, help_heading = "Mapping")]
     no_saved_mapping: bool,
     /// Stop if a sheet or column with data is not read and no answer says so, or if a result is implausible
@@ -64,6 +64,8 @@ pub(crate) struct Reading<'a> {
     saved: Mapping,
     to_save: Option<Mapping>,
     kind: &'static str,
+    /// The plant whose mapping is used; empty for the company's.
+    plant_id: String,
     table: &'a TableArgs,
     args: &'a MappingArgs,
 }
@@ -91,6 +93,17 @@ impl<'a> Reading<'a> {
         args: &'a MappingArgs,
         context: &mut Context<'_>,
     ) -> Result<Self, Failure> {
+        Self::open_for_plant(kind, "", table, more, args, context).await
+    }
+
+    pub async fn open_for_plant(
+        kind: &'static str,
+        plant_id: &str,
+        table: &'a TableArgs,
+        more: &[PathBuf],
+        args: &'a MappingArgs,
+        context: &mut Context<'_>,
+    ) -> Result<Self, Failure> {
         let paths = std::iter::once(&table.file).chain(more).take(FILES_MAX + 1);
         let files = paths
             .map(|path| Ok((file_name(path), read_file(path, FILE_BYTES_MAX)?)))
@@ -109,7 +122,8 @@ impl<'a> Reading<'a> {
         };
         let client = context.client()?;
         let catalogue = catalogue(&client).await?;
-        let saved = if args.no_saved_mapping { Mapping::default() } else { saved(&client, kind).await? };
+        let saved =
+            if args.no_saved_mapping { Mapping::default() } else { saved(&client, kind, plant_id).await? };
         Ok(Self {
             book,
             client,
@@ -122,6 +136,7 @@ impl<'a> Reading<'a> {
             saved,
             to_save: None,
             kind,
+            plant_id: plant_id.to_owned(),
             table,
             args,
         })
@@ -223,7 +238,7 @@ failure => failure })?;
         Ok(())
     }
 
-    /// Saves the answers of `--mapping` for the company. A failure is a notice, because the import itself has succeeded.
+    /// Saves the answers of `--mapping`. A failure is a notice, because the import itself has succeeded.
     pub async fn save(&self, output: &mut Output<'_>) -> Result<(), Failure> {
         let Some(mapping) =
             self.to_save.as_ref().filter(|_| self.args.mapping.is_some() && !self.table.dry_run)
@@ -232,12 +247,13 @@ failure => failure })?;
         };
         let request = PutImportMappingRequest {
             kind: self.kind.to_owned(),
+            plant_id: self.plant_id.clone(),
             mapping_json: mapping.to_json(),
             ..Default::default()
         };
         match self.client.put_import_mapping(request).await {
             Ok(_) if output.json => Ok(()),
-            Ok(_) => Ok(output.notice("The mapping is saved for your company's next import.")?),
+            Ok(_) => Ok(output.notice("The mapping is saved for your next import.")?),
             Err(error) => Ok(output.notice(format!(
                 "The mapping could not be saved, so pass --mapping next time too: {error}"
             ))?),
@@ -249,9 +265,13 @@ failure => failure })?;
     }
 }
 
-async fn saved(client: &Client, kind: &str) -> Result<Mapping, Failure> {
+async fn saved(client: &Client, kind: &str, plant_id: &str) -> Result<Mapping, Failure> {
     let text = match client
-        .get_import_mapping(GetImportMappingRequest { kind: kind.to_owned(), ..Default::default() })
+        .get_import_mapping(GetImportMappingRequest {
+            kind: kind.to_owned(),
+            plant_id: plant_id.to_owned(),
+            ..Default::default()
+        })
         .await
     {
         Ok(response) => response.mapping_json,

@@ -52,11 +52,14 @@ pub(super) async fn run(args: &ImportArgs, locale: Locale, context: &mut Context
     let table = TableArgs { file: args.file.clone(), sheet: args.sheet.clone(), dry_run: args.draft.dry_run };
     let mut mapping = args.mapping.clone();
     mapping.chinese = locale == Locale::Chinese;
-    let mut reading = Reading::open("own", &table, &args.more, &mapping, context).await?.with(&args.faulty);
     let plant_id = plant::choose(args.plant.as_deref(), context).await?;
+    let reading = Reading::open_for_plant("own", &plant_id, &table, &args.more, &mapping, context).await?;
+    let mut reading = reading.with(&args.faulty);
+
     let request = GetPlanningBoardRequest { plant_id: plant_id.clone(), ..Default::default() };
     let machines = reading.client.get_planning_board(request).await?.machines;
-    let orders = reading.client.all_own_orders(ListOwnOrdersRequest::default()).await?;
+    let request = ListOwnOrdersRequest { includes_assumed_done: true, ..Default::default() };
+    let orders = reading.client.all_own_orders(request).await?;
     let format = reading.client.get_status(GetStatusRequest {}).await?.format;
 
     let (catalogue, clock) = (&reading.catalogue, &context.output.clock);
@@ -93,6 +96,7 @@ fn print_worked(order: &OwnOrder, work_s: &[u64], output: &mut Output) -> Result
         (order.release_s > 0)
             .then(|| format!("not before {}", display::time(order.release_s, &output.clock))),
     );
+    facts.extend(order.is_held().then(|| "on hold".to_owned()));
     facts.extend(order.links.iter().map(|link| format!("after {}{}", link.reference, link.booking_id)));
     output.line(format!("{}: {}", format!("{reference} {part}").trim_end(), facts.join(", ")))?;
     let time = |seconds: u32| if seconds == 0 { String::new() } else { display::duration(seconds.into()) };

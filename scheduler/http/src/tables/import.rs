@@ -33,7 +33,7 @@ struct Table<T> {
     drawing_names: Vec<String>,
 }
 
-/// Receives the files and reads a table from them, with the company's mapping for this kind of table.
+/// Receives the files and reads a table from them, with the saved mapping for this kind of table.
 async fn read<T: Send + 'static>(
     api: &Api<'_>,
     kind: &str,
@@ -47,7 +47,8 @@ async fn read<T: Send + 'static>(
     let caller = api.app.core.caller(&api.metadata).await?;
     let _room = api.app.core.held.of(&caller).room(most)?;
     let body = json::read_body(headers, body, most).await?;
-    let request = v1::GetImportMappingRequest { kind: kind.to_owned(), ..Default::default() };
+    let plant_id = if kind == "own" { options.plant.clone() } else { String::new() };
+    let request = v1::GetImportMappingRequest { kind: kind.to_owned(), plant_id, ..Default::default() };
     let saved: v1::GetImportMappingResponse = api.call(path::GetImportMapping, request).await?;
     let catalogue = api.catalogue().await?;
     in_turn(move || {
@@ -175,7 +176,7 @@ pub(crate) async fn own(
     let (plant_id, clock) = (options.plant.clone(), clock(&app, &options)?);
     let request = v1::GetPlanningBoardRequest { plant_id: plant_id.clone(), ..Default::default() };
     let v1::GetPlanningBoardResponse { machines, .. } = api.call(path::GetPlanningBoard, request).await?;
-    let orders = api.own_orders().await?;
+    let orders = api.own_orders("").await?;
     let status: v1::GetStatusResponse = api.call(path::GetStatus, v1::GetStatusRequest {}).await?;
 
     let table = read(&api, "own", &options, &headers, body, move |book, catalogue, mapping| {

@@ -1,13 +1,14 @@
 //! `ImportMappingService`.
 
 use super::path;
+use super::plant_limit::outside;
 use super::status::refused;
 use super::{Core, key, operator};
 use millpool_alliance::command::Caller;
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Command, PrincipalId, Reason, Refusal};
+use millpool_alliance::{Command, Format, PlantId, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use tonic::Status;
@@ -15,8 +16,71 @@ use tonic::Status;
 /// Largest mapping, bytes.
 const MAPPING_BYTES_MAX: i64 = 200 << 10;
 
-/// Where the mapping of the company that a request names is stored.
-fn document_key(caller: &Caller, kind: &str, company: &str) -> Result<DocumentKey, Refusal> {
+/// A mapping that a caller may read and change.
+struct Layout<'a> {
+    owner: Caller,
+    kind: &'a str,
+    /// None for the company's default.
+    plant: Option<PlantId>,
+    /// The caller is limited to that plant.
+    is_limited: bool,
+}
+
+impl<'a> Layout<'a> {
+    fn named(
+        core: &Core,
+        caller: &Caller,
+        kind: &'a str,
+        company: &str,
+        plant_id: &str,
+    ) -> Result<Self, Refusal> {
+        let owner = owner(caller, kind, company)?;
+        let named = Some(plant_id).filter(|id| !id.is_empty()).map(PlantId::parse).transpose()?;
+
+        match core.rights().plant {
+            Some(limit) if named.as_ref().is_some_and(|plant| *plant != limit) => Err(outside(&limit)),
+            limit => Ok(Self { owner, kind, is_limited: limit.is_some(), plant: limit.or(named) }),
+        }
+    }
+
+    /// The number of the company's plants. The layout's must be one of them.
+    fn check_plant(&self, state: &State) -> Result<usize, Refusal> {
+        let plants = state.plants().values().filter(|plant| {
+            self.owner.role == Role::Member && plant.member.as_str() == self.owner.id.as_str()
+        });
+        let ids: Vec<_> = plants.map(|plant| &plant.id).collect();
+
+        match &self.plant {
+            Some(plant) if !ids.contains(&plant) => Err(Refusal::unknown("plant_id", plant)),
+            _ => Ok(ids.len()),
+        }
+    }
+
+    fn key(&self, plant: Option<&PlantId>) -> DocumentKey {
+        let name = plant.map_or_else(|| self.kind.to_owned(), |plant| format!("{}/{plant}", self.kind));
+        DocumentKey::new(DocumentKind::ImportMapping, self.owner.clone(), name, 0)
+    }
+
+    /// The plant's text, or else the company's.
+    fn read(&self, state: &State) -> Result<String, Refusal> {
+        self.check_plant(state)?;
+
+        let saved =
+            [self.plant.as_ref(), None].into_iter().find_map(|plant| state.documents().get(&self.key(plant)));
+        Ok(saved.map(|saved| String::from_utf8_lossy(&saved.content).into_owned()).unwrap_or_default())
+    }
+
+    /// Earlier formats have only the company's mapping, which one of several plants must not change.
+    fn key_to_write(&self, state: &State) -> Result<DocumentKey, Refusal> {
+        if self.check_plant(state)? > 1 && self.is_limited {
+            state.require_format(Format::V19, "plant_id")?;
+        }
+        Ok(self.key(self.plant.as_ref().filter(|_| state.format() >= Format::V19)))
+    }
+}
+
+/// The company that a request names.
+fn owner(caller: &Caller, kind: &str, company: &str) -> Result<Caller, Refusal> {
     let role = match kind {
         "orders" => Role::Buyer,
         "machines" | "calendar" | "own" => Role::Member,
@@ -27,6 +91,14 @@ fn document_key(caller: &Caller, kind: &str, company: &str) -> Result<DocumentKe
     };
     let owner = match caller.role {
         Role::Operator if company.is_empty() => operator(),
+        // Its answers quote cells of the member's export.
+        Role::Operator if kind == "own" => {
+            let message = msg!(
+                "mapping-own-private",
+                "only the member can read or change the mapping of its own work; ask one of its planners"
+            );
+            return Err(Refusal::new(Reason::NotAllowed, message));
+        }
         Role::Operator => {
             let id = PrincipalId::parse(company).map_err(|_| Refusal::unknown("company_id", company))?;
             Caller { role, id }
@@ -34,7 +106,7 @@ fn document_key(caller: &Caller, kind: &str, company: &str) -> Result<DocumentKe
         _ if company.is_empty() || company == caller.id.as_str() => caller.clone(),
         _ => return Err(Refusal::unknown("company_id", company)),
     };
-    Ok(DocumentKey::new(DocumentKind::ImportMapping, owner, kind.to_owned(), 0))
+    Ok(owner)
 }
 
 pub(super) async fn get(
@@ -42,15 +114,12 @@ pub(super) async fn get(
     caller: Caller,
     request: v1::GetImportMappingRequest,
 ) -> Result<v1::GetImportMappingResponse, Status> {
-    let key =
-        document_key(&caller, &request.kind, &request.company_id).map_err(|refusal| refused(&refusal))?;
+    let layout = Layout::named(&core, &caller, &request.kind, &request.company_id, &request.plant_id)
+        .map_err(|refusal| refused(&refusal))?;
     let view = core.read(request.consistency).await?;
-    let saved =
-        view.state.0.documents().get(&key).map(|saved| String::from_utf8_lossy(&saved.content).into_owned());
-    Ok(v1::GetImportMappingResponse {
-        header: Some(core.header(view.revision)),
-        mapping_json: saved.unwrap_or_default(),
-    })
+    let mapping_json = layout.read(&view.state.0).map_err(|refusal| refused(&refusal))?;
+
+    Ok(v1::GetImportMappingResponse { header: Some(core.header(view.revision)), mapping_json })
 }
 
 pub(super) async fn put(
@@ -61,7 +130,8 @@ pub(super) async fn put(
     let body = v1::PutImportMappingRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::PutImportMapping, &request.request_id, &body)?;
     let command = within("mapping_json (bytes)", body.mapping_json.len() as i64, 0, MAPPING_BYTES_MAX)
-        .and_then(|()| document_key(&caller, &request.kind, &request.company_id))
+        .and_then(|()| Layout::named(&core, &caller, &request.kind, &request.company_id, &request.plant_id))
+        .and_then(|layout| layout.key_to_write(&core.applied()))
         .map(|key| Command::PutDocument(Document::new(key, body.mapping_json.into_bytes())));
     let outcome = core.execute_if(caller, key, command).await?;
     Ok(v1::PutImportMappingResponse { header: Some(core.header(outcome.revision)) })

@@ -252,12 +252,16 @@ async fn a_mapping_belongs_to_one_company_and_kind() {
             kind: "orders".into(),
             company_id: company.into(),
             mapping_json: json.into(),
+            ..Default::default()
         };
         service(token).put_import_mapping(request).await.map(drop).map_err(|status| said(&status).field)
     };
     let get = async |token: &str, company: &str, kind: &str| {
-        let request =
-            v1::GetImportMappingRequest { kind: kind.into(), company_id: company.into(), consistency: None };
+        let request = v1::GetImportMappingRequest {
+            kind: kind.into(),
+            company_id: company.into(),
+            ..Default::default()
+        };
         let response = service(token).get_import_mapping(request).await;
         response.map(|response| response.into_inner().mapping_json).map_err(|status| said(&status).field)
     };

@@ -10,10 +10,12 @@ use prost::Message as _;
 use prost_reflect::DynamicMessage;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use v1::import_mapping_service_client::ImportMappingServiceClient;
 
 const MARKER: &str = "zq7secret";
-const DOWNLOADS: [&str; 9] = [
+const DOWNLOADS: [&str; 10] = [
     "tables/export/plan.csv",
+    "tables/export/own-orders.csv",
     "tables/export/bookings.csv",
     "tables/export/machines.csv",
     "downloads/statement.csv",
@@ -241,4 +243,49 @@ async fn a_planner_of_one_plant_neither_sees_nor_moves_the_others_work() {
     let draft = commit(&limited, adding([v1::OwnOrder { quantity: 20, ..chain[3].clone() }])).await;
     assert_eq!((draft.after.unwrap().late, draft.orders_updated, draft.demand.len()), (2, 1, 1));
     assert_eq!(board(&shop.api, "p-1").await.unwrap().machines[2].bars, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_layout_belongs_to_its_plant() {
+    let shop = Shop::simulated(1).await;
+    let limited = second_plant(&shop).await;
+    let service = |token: &str| ImportMappingServiceClient::new(shop.cluster.client(0, token).line());
+    let put = async |token: &str, plant: &str, text: &str| {
+        let request = v1::PutImportMappingRequest {
+            request_id: fresh(),
+            kind: "own".into(),
+            company_id: "acme".into(),
+            plant_id: plant.into(),
+            mapping_json: text.into(),
+        };
+        service(token).put_import_mapping(request).await.map(drop).map_err(|status| said(&status).reason)
+    };
+    let get = async |token: &str, plant: &str| {
+        let request = v1::GetImportMappingRequest {
+            kind: "own".into(),
+            company_id: "acme".into(),
+            plant_id: plant.into(),
+            consistency: None,
+        };
+        let response = service(token).get_import_mapping(request).await;
+        response.map(|it| it.into_inner().mapping_json).map_err(|status| said(&status).reason)
+    };
+
+    put("member:acme", "", "default").await.unwrap();
+    put("member:acme", "p-1", "minutes").await.unwrap();
+    assert_eq!(get(&limited, "").await.unwrap(), "default");
+    put(&limited, "", "seconds").await.unwrap();
+
+    for (token, plant, reason) in [
+        (limited.as_str(), "p-1", "NOT_ALLOWED"),
+        ("operator", "", "NOT_ALLOWED"),
+        ("operator", "p-1", "NOT_ALLOWED"),
+        ("member:acme", "p-2", "UNKNOWN_ID"),
+    ] {
+        assert_eq!(get(token, plant).await.unwrap_err(), reason);
+        assert_eq!(put(token, plant, "hours").await.unwrap_err(), reason);
+    }
+    for (plant, text) in [("", "default"), ("p-1", "minutes"), ("p-3", "seconds")] {
+        assert_eq!(get("member:acme", plant).await.unwrap(), text);
+    }
 }

@@ -32,7 +32,7 @@ pub(super) fn recognise(draft: &mut Draft) {
     }
 }
 
-/// Ignores the constraints that only the headers of pool orders have assigned. In own work, `暂停` means on hold.
+/// Ignores the constraints that only the headers of pool orders have assigned.
 pub(super) fn ignore_pool_names(draft: &mut Draft, findings: &Findings) {
     ignore(draft, |candidate| {
         let is_recognised = findings.mapping.recognises_constraints() && constraint(candidate).is_some();
@@ -45,7 +45,7 @@ pub(super) fn note_unread(candidate: &Candidate, role: Role, subject: &str, find
     let mapping = findings.mapping;
     let is_overlooked = matches!(role, Role::Main | Role::Routing)
         && !mapping.recognises_constraints()
-        && !mapping.cluster_lacks_constraints
+        && !mapping.cluster_lacks_format_19
         && !candidate.read
         && mapping.get(Topic::Columns, subject).is_none();
     let Some((field, _)) = constraint(candidate).filter(|_| is_overlooked) else { return };

@@ -110,7 +110,7 @@ fn units_elsewhere(draft: &mut Draft) {
     }
 }
 
-fn same_values(draft: &Draft, a: usize, b: usize) -> bool {
+pub(super) fn same_values(draft: &Draft, a: usize, b: usize) -> bool {
     let [a, b] = [a, b].map(|at| &draft.candidates[at].column);
     a.unit == b.unit
         && draft.body.iter().all(|row| {
@@ -198,22 +198,27 @@ fn rivals(draft: &mut Draft, field: Field) {
         let is_clear = (is_explicit && winner.column.rank != loser.column.rank)
             || faults(winner) < faults(loser)
             || same_values(draft, best, at);
-        let question = |other: &Candidate| {
-            msg!(
-                "table-ask-rivals",
-                "column {column} '{title}' could be the '{field}' too; choose one, and ignore the other",
-                column = letters(other.column.index),
-                title = excerpt(&other.column.title),
-                field = field.name()
-            )
-        };
         if !is_clear {
-            (draft.candidates[best].question, draft.candidates[at].question) =
-                (Some(question(loser)), Some(question(winner)));
-            draft.candidates[best].is_guess = true;
+            ask_which(draft, field, best, at);
         }
         draft.candidates[at].read = false;
     }
+}
+
+/// Asks which of two columns holds a field.
+pub(super) fn ask_which(draft: &mut Draft, field: Field, best: usize, rival: usize) {
+    for (at, other) in [(best, rival), (rival, best)] {
+        let other = &draft.candidates[other].column;
+        let question = msg!(
+            "table-ask-rivals",
+            "column {column} '{title}' could be the '{field}' too; choose one, and ignore the other",
+            column = letters(other.index),
+            title = excerpt(&other.title),
+            field = field.name()
+        );
+        draft.candidates[at].question = Some(question);
+    }
+    draft.candidates[best].is_guess = true;
 }
 
 /// Whether tables usually have several columns for a field, such as a number and a name, and the order of names decides.

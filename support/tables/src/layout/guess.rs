@@ -8,7 +8,7 @@ use crate::step_names::{Match, StepNames};
 use crate::text::narrow;
 
 use crate::values::{self, When};
-use crate::words::{OUTSOURCED, affirms, is_one_of, mention, mentions, yes_or_no};
+use crate::words::{OUTSOURCED, affirms, is_one_of, mention, mentions, names_vendor, yes_or_no};
 
 const SIZE: &[Field] = &[F::Size, F::X, F::Diameter];
 const DUE: &[Field] = &[F::Due, F::Deadline];
@@ -243,6 +243,8 @@ fn modifier(draft: &Draft, candidate: &Candidate, kind: Kind) -> Option<Field> {
     let marks = |text: &str| {
         if says(OUTSOURCED) && is_flag {
             yes_or_no(text) == Some(true)
+        } else if names_vendor(&candidate.column.title, text) {
+            true
         } else {
             is_one_of(
                 text,

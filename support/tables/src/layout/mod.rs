@@ -1,12 +1,13 @@
 //! Which sheets hold the table, and which field each of their columns is.
 //!
 //! [`Header::find`] reads the names, and `roles` chooses the sheets. `clues`, `guess` and `own` look at the columns with
-//! unknown names, `doubts` at units and at columns that compete for a field, and `unread` at what is left. The mapping has
-//! the last word.
+//! unknown names, `doubts` at units and at columns that compete for a field, `fit` at values that contradict
+//! their field, and `unread` at what is left. The mapping has the last word.
 
 mod clues;
 mod constraints;
 mod doubts;
+mod fit;
 mod guess;
 mod own;
 mod roles;
@@ -210,6 +211,7 @@ pub(crate) fn sheets<'a>(
     let mut suggested = BTreeMap::new();
     let sheets = drafts.into_iter().map(|mut draft| {
         doubts::settle(&mut draft, findings.kind);
+        fit::check(&mut draft, findings.kind);
         unread::question(&mut draft, findings.kind);
         apply_mapping(&mut draft, &mut suggested, findings);
         (draft.sheet, finish(draft, findings))
@@ -300,7 +302,6 @@ fn apply_mapping(
             .decide_with(Topic::Columns, &subject, suggest, |answer| Some(answered(answer)?.answer()));
         if let Some(column) = answered(&answer).filter(|_| answer != value) {
             candidate.read = column.field != Field::Ignore;
-            draft.header.dismissed.extend((!candidate.read).then_some(candidate.column.field));
             candidate.column = Column { dismissed: !candidate.read, ..column };
         }
     }

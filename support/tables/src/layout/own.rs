@@ -26,6 +26,7 @@ pub(super) fn drafts<'a>(book: &'a Workbook, findings: &Findings) -> Result<Vec<
         if findings.mapping.recognises_constraints() {
             constraints::recognise(draft);
         }
+        clues::apply_floor_events(draft, findings);
         clues::apply(draft, Kind::Own);
         find_step_statuses(draft);
         find_step_columns(draft);
@@ -59,6 +60,8 @@ fn correct_names(draft: &mut Draft) {
         let is_numeric = candidate.mostly(|value| value.parse::<f64>().is_ok());
         match candidate.column.field {
             F::Reference if candidate.says("工序 oper") => candidate.assign(F::Ignore),
+            // In own work, this means on hold.
+            F::Pause if candidate.column.title == "暂停" => candidate.assign(F::Ignore),
             F::Process if is_numeric && !has_numbers => candidate.assign(F::Step),
             F::Machine if is_numeric && has_time_unit => candidate.suggest(F::Run),
             F::Ignore if is_one_of(&candidate.column.title, "operationid opid") && !has_numbers => {

@@ -1,6 +1,7 @@
 //! Unread columns whose values show that they could change a quantity, time, sequence, date or machine.
 
 use super::clues::{Form, MADE, PIECES, RECORDS, STEPS};
+use super::fit::HEADCOUNTS;
 use super::{Candidate, Draft};
 use crate::columns::{Field as F, Kind, Role};
 use crate::text::excerpt;
@@ -86,6 +87,7 @@ fn reorders_steps(draft: &Draft, candidate: &Candidate) -> bool {
         || draft.has(&[F::Step])
         || draft.filled(F::Operation).is_some_and(|column| Form::Count.fits(column))
         || !Form::Count.fits(candidate)
+        || candidate.says(HEADCOUNTS)
         || candidate.says("人 刀 机 设备 crew tool machine")
     {
         return false;

@@ -12,7 +12,7 @@ use crate::problem::Source;
 use crate::step_names::{Match, StepNames, is_auxiliary};
 use crate::text::excerpt;
 use crate::values::{self, Rounding};
-use crate::words::{mentions, says_outsourced, yes_or_no};
+use crate::words::{mentions, names_vendor, says_outsourced, yes_or_no};
 use millpool_messages::msg;
 use millpool_proto::v1::{Operation, Order, PauseRule};
 
@@ -217,7 +217,14 @@ fn name_in<'r>(record: &'r Record, field: Field) -> Option<&'r str> {
 }
 
 fn is_outsourced(record: &Record) -> bool {
-    record.texts(Field::Outsourced).any(|text| yes_or_no(text).unwrap_or_else(|| says_outsourced(text)))
+    let has_vendor = |column: &Column| {
+        column.value(record.row).is_some_and(|cell| names_vendor(&column.title, &cell.text))
+    };
+
+    record.source.header.all(Field::Outsourced).any(has_vendor)
+        || record
+            .texts(Field::Outsourced)
+            .any(|text| yes_or_no(text).unwrap_or_else(|| says_outsourced(text)))
         || NAMES.into_iter().flat_map(|field| record.texts(field)).any(says_outsourced)
 }
 
@@ -262,6 +269,14 @@ fn step(records: &[&Record], at: usize, quantity: u64, names: &StepNames) -> Opt
     let name = NAMES.into_iter().find_map(|field| name_in(record, field)).unwrap_or_default();
     let name: String = name.chars().map(|c| if c.is_control() { ' ' } else { c }).take(100).collect();
     if !times_are_read {
+        return None;
+    }
+    if class != SKIP
+        && class != OUTSIDE
+        && !only_waits
+        && let Some(finding) = record.zero_rate()
+    {
+        record.findings.problem(finding);
         return None;
     }
     if !times.runs() && class != SKIP {

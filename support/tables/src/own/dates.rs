@@ -14,6 +14,8 @@ use jiff::civil::Time;
 use millpool_messages::msg;
 
 const ORDERS: [&str; 3] = ["month-first", "day-first", "year-first"];
+/// When parts are expected from a vendor on a date without a time.
+const END_OF_WORK: Time = jiff::civil::time(17, 0, 0, 0);
 const SPAN_MAX_S: i64 = 20 * 365 * 86_400;
 
 pub(super) struct Dates<'a> {
@@ -25,7 +27,7 @@ impl<'a> Dates<'a> {
     /// Takes the order of day and month from the dates that allow only one reading, or else asks.
     pub fn new(clock: &'a Clock, records: &[Record]) -> Self {
         let cells = records.iter().flat_map(|record| {
-            [F::Due, F::Release, F::Ordered]
+            [F::Due, F::Release, F::Ordered, F::Sent, F::ExpectedBack, F::Returned]
                 .into_iter()
                 .filter_map(move |field| Some((record, field, &*record.cell(field)?.text)))
         });
@@ -67,6 +69,15 @@ impl<'a> Dates<'a> {
         record.dated(field, |text| self.parse(text, field))
     }
 
+    /// A cell read as the expected return from a vendor.
+    pub fn expected_s(&self, record: &Record, field: F) -> Option<i64> {
+        record.dated(field, |text| self.parse(text, F::ExpectedBack))
+    }
+
+    pub fn has_passed(&self, at_s: i64) -> bool {
+        at_s <= self.clock.now_s()
+    }
+
     /// The latest of a row's release and material dates.
     pub fn release_s(&self, record: &Record) -> Option<i64> {
         let columns = record.source.header.columns.iter().filter(|column| column.field == F::Release);
@@ -90,7 +101,16 @@ impl<'a> Dates<'a> {
             When::In(seconds) if seconds % 86_400 == 0 => When::Day((seconds / 86_400).into(), Time::MIN),
             when => when,
         };
-        match if field == F::Due { end_of_day(&when, text) } else { when }.resolve_s(self.clock)? {
+        let when = match (field, when) {
+            (F::Due, when) => end_of_day(&when, text),
+            (F::ExpectedBack, When::Local(local)) if local.time() == Time::MIN => {
+                When::Local(local.date().to_datetime(END_OF_WORK))
+            }
+            (F::ExpectedBack, When::Day(days, time)) if time == Time::MIN => When::Day(days, END_OF_WORK),
+            (_, when) => when,
+        };
+
+        match when.resolve_s(self.clock)? {
             at_s if (at_s - self.clock.now_s()).abs() < SPAN_MAX_S => Ok(at_s),
             _ => Err(msg!("table-expected-own-date", "a date within 20 years of today").into_sentence()),
         }

@@ -203,7 +203,12 @@ impl<'a> Fleet<'a> {
         }
     }
 
-    fn find(&self, name: &str) -> Option<OwnChoice> {
+    /// The machine with the first name.
+    pub fn any_machine(&self) -> Option<OwnChoice> {
+        self.find(self.machines.iter().map(|machine| &machine.name).min()?)
+    }
+
+    pub fn find(&self, name: &str) -> Option<OwnChoice> {
         let class = || {
             self.classes.id(name).filter(|class| {
                 self.present.iter().any(|row| self.classes.id(&row.class_name) == Some(class))

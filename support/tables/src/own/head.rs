@@ -1,8 +1,9 @@
 //! An order's dates, priority and descriptions.
 
 use super::dates::Dates;
-use super::lines::Line;
+use super::lines::{Line, Standing};
 use super::route::has_started;
+use super::statuses;
 use crate::cell::{Record, clipped};
 use crate::columns::Field as F;
 use crate::decision::{Basis, Options};
@@ -19,7 +20,7 @@ use millpool_proto::v1::{OwnOrder, OwnPriority};
 use std::collections::BTreeSet;
 
 pub(super) struct Reader<'a> {
-    dates: Dates<'a>,
+    pub dates: Dates<'a>,
     /// The different numbers in the priority column, ascending.
     ranks: Vec<i64>,
 }
@@ -49,7 +50,9 @@ impl<'a> Reader<'a> {
         if line.known.is_some() && known.plant_id != line.order.plant_id {
             records[0].problem(F::Reference, msg!("table-other-plant", "your plant {plant} has an order with this number; change the number, or import the file there", plant = known.plant_id));
         }
-        // What the export has no column for stays as the planner entered it.
+
+        // What the export has no column for stays as the planner entered it. A cluster that merges sees to that.
+        let known = if line.cluster_merges() { &new } else { known };
         let text = |field, most, old: &str| {
             let texts: BTreeSet<_> =
                 records.iter().filter_map(|record| record.cell(field)).map(|cell| &*cell.text).collect();
@@ -67,6 +70,10 @@ impl<'a> Reader<'a> {
             records.iter().filter_map(|record| self.priority(record)).max().unwrap_or_default().into();
         line.order.due_s = self.due_s(line).unwrap_or(0);
         line.order.release_s = self.release_s(line, lead_s);
+        if line.cluster_merges() {
+            line.order.is_held =
+                statuses::is_held(line).map(|is_held| is_held && line.standing == Standing::Open);
+        }
     }
 
     /// The date of the last step. Of several deliveries, the first counts.
@@ -120,7 +127,7 @@ impl<'a> Reader<'a> {
             Some(dated_s) => back_s.max(dated_s + lead_s),
             None if line.order.steps.iter().any(has_started) => 0,
             None if wait_s == 0 => {
-                if is_stated {
+                if is_stated || line.cluster_merges() {
                     0
                 } else {
                     known_s
@@ -128,7 +135,8 @@ impl<'a> Reader<'a> {
             }
             None => match rows().find_map(|record| self.dates.read(record, F::Ordered)) {
                 Some(ordered_s) => back_s.max(ordered_s + wait_s),
-                None if known_s > 0 => known_s,
+                // Counting from today again would move the date with every import.
+                None if known_s > 0 || (line.known.is_some() && line.cluster_merges()) => known_s,
                 None => self.dates.today_s() + wait_s,
             },
         }

@@ -1,5 +1,6 @@
 //! The rows of each order, with its routing and components from other sheets.
 
+use super::detail::Detail;
 use crate::cell::Record;
 use crate::columns::Field as F;
 use crate::faulty::Entry;
@@ -10,7 +11,7 @@ use crate::selection::unmarked;
 use crate::text::{excerpt, unpadded};
 use crate::workbook::ROWS_MAX;
 use millpool_messages::msg;
-use millpool_proto::v1::OwnOrder;
+use millpool_proto::v1::{OwnOrder, OwnOrderView};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The company's open orders by reference.
@@ -34,6 +35,12 @@ pub(super) struct Line<'a> {
     pub rows: Rows<'a>,
     pub components: Records<'a>,
     pub known: Option<&'a OwnOrder>,
+    /// The known order's place in the plan.
+    pub view: Option<&'a OwnOrderView>,
+    /// The same for all lines of an export.
+    pub detail: Detail,
+    /// The export no longer lists its first steps.
+    pub has_dropped_steps: bool,
     pub standing: Standing,
     /// Pieces that have passed every step.
     pub done: u32,
@@ -43,6 +50,10 @@ pub(super) struct Line<'a> {
 }
 
 impl Line<'_> {
+    pub fn cluster_merges(&self) -> bool {
+        self.rows.first().findings.mapping.cluster_merges()
+    }
+
     pub fn entry(&self) -> Entry<'_> {
         let Rows { records, steps, fallback, .. } = &self.rows;
         let records = if self.standing == Standing::Open {

@@ -1,15 +1,15 @@
 //! Which orders wait for which: by columns, by order numbers such as `1042-1`, and by the parts that they consume.
 
 use super::lines::{Known, Line, Standing};
-use super::progress::is_cancelled;
 use super::route::WAIT_MAX_D;
+use super::statuses::is_cancelled;
 use crate::cell::Record;
 use crate::columns::Field as F;
 use crate::decision::REFUSE;
 use crate::text::{excerpt, unpadded};
 use crate::values;
 use millpool_messages::msg;
-use millpool_proto::v1::OwnLink;
+use millpool_proto::v1::{OwnLink, OwnOrderView};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 const LINKS_MAX: usize = 256;
@@ -30,7 +30,7 @@ struct Linker<'a> {
     consumed: HashMap<String, f64>,
 }
 
-pub(super) fn connect(lines: &mut [Line], known: &Known) {
+pub(super) fn connect(lines: &mut [Line], known: &Known, open: &[OwnOrderView]) {
     let mut sequence: Vec<usize> = (0..lines.len()).collect();
     sequence.sort_by_key(|at| {
         (lines[*at].standing != Standing::Finished, lines[*at].order.due_s, &lines[*at].order.reference)
@@ -61,9 +61,11 @@ pub(super) fn connect(lines: &mut [Line], known: &Known) {
     }
     let links = linker.links;
     let listed: BTreeSet<String> = lines.iter().map(|line| line.order.reference.clone()).collect();
+    let imported = open.iter().filter(|view| view.is_imported).filter_map(|view| view.order.as_ref());
+    let imported: BTreeSet<&str> = imported.map(|order| order.reference.as_str()).collect();
     for (at, (links, outside)) in links.into_iter().zip(outside).enumerate() {
         if lines[at].standing == Standing::Open {
-            set_links(lines, at, links, outside, &listed);
+            set_links(lines, at, links, outside, &listed, &imported);
         }
     }
     check_cycles(lines);
@@ -79,6 +81,7 @@ fn set_links(
     found: BTreeMap<usize, u32>,
     mut links: Vec<OwnLink>,
     listed: &BTreeSet<String>,
+    imported: &BTreeSet<&str>,
 ) {
     let first = lines[at].rows.first();
     for (other, lag_s) in found {
@@ -104,6 +107,12 @@ fn set_links(
     let line = &mut lines[at];
     let states_links = first.has_column(F::Parent) || !line.components.is_empty();
     let is_kept = |old: &&OwnLink| {
+        // The merge keeps the planner's links. A file with only some orders must not cut the export's.
+        if line.cluster_merges() {
+            return !first.has_column(F::WaitsFor)
+                && imported.contains(old.reference.as_str())
+                && !listed.contains(&old.reference);
+        }
         old.reference.is_empty()
             || !(first.has_column(F::WaitsFor) || (states_links && listed.contains(&old.reference)))
     };

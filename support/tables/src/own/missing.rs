@@ -1,10 +1,11 @@
 //! Imported orders that an export no longer lists.
 
 use super::lines::Line;
+use super::{Shop, cut_short};
 use crate::Workbook;
 use crate::columns::Field;
-use crate::decision::{Basis, Options};
-use crate::findings::Suggestion;
+use crate::decision::{Basis, Options, REFUSE};
+use crate::findings::{Findings, Suggestion};
 use crate::mapping::Topic;
 use crate::problem::Problem;
 use crate::review::Faulty;
@@ -14,16 +15,17 @@ use millpool_proto::v1::OwnOrderView;
 use std::collections::HashSet;
 
 const RULE: &str = "missing-orders";
-/// More missing orders than this are questioned, if they are also most of the imported ones.
-const USUAL_MAX: usize = 5;
+const FINISHED: &str = "finished";
+const KEEP: &str = "keep";
+/// An order that is planned to be complete within this time may well be finished.
+const SOON_S: i64 = 4 * 3600;
 
-/// The references of the missing orders, if they count as finished.
-pub(super) fn to_finish(
-    book: &Workbook,
-    lines: &[Line],
-    open: &[OwnOrderView],
-    plant_id: &str,
-) -> Vec<String> {
+fn reference(view: &OwnOrderView) -> &str {
+    view.order.as_ref().map_or("", |order| &order.reference)
+}
+
+/// The references of the missing orders that count as finished.
+pub(super) fn to_finish(book: &Workbook, lines: &[Line], shop: Shop) -> Vec<String> {
     // A row without a readable number may be any order.
     let is_unnamed = |line: &Line| {
         line.order.reference.is_empty()
@@ -32,55 +34,82 @@ pub(super) fn to_finish(
     if lines.is_empty() || Faulty::is_workbook(book) || lines.iter().any(is_unnamed) {
         return Vec::new();
     }
+
     let findings = lines[0].rows.first().findings;
-    let listed: HashSet<_> = lines.iter().map(|line| &line.order.reference).collect();
-    let imported = || {
-        open.iter()
-            .filter(|view| view.is_imported)
-            .filter_map(|view| view.order.as_ref())
-            .filter(|order| order.plant_id == plant_id)
-    };
-    let mut missing: Vec<String> = imported()
-        .filter(|order| !listed.contains(&order.reference))
-        .map(|order| order.reference.clone())
-        .collect();
-    missing.sort();
-    let (count, all) = (missing.len(), imported().count());
-    let has_answer = findings.mapping.get(Topic::Rules, RULE).is_some();
+    let listed: HashSet<_> = lines.iter().map(|line| line.order.reference.as_str()).collect();
+    let is_here =
+        |view: &OwnOrderView| view.order.as_ref().is_some_and(|order| order.plant_id == shop.plant_id);
+    let imported = shop.orders.iter().filter(|view| view.is_imported && is_here(view));
+    let mut missing: Vec<_> = imported.clone().filter(|view| !listed.contains(reference(view))).collect();
+    missing.sort_by_key(|view| reference(view));
+
+    let answer = decide(&missing, imported.count(), shop.clock.now_s(), findings);
+    // Without a rule, the export only confirms what the plan has assumed.
+    let (finished, mut kept): (Vec<_>, Vec<_>) =
+        missing.into_iter().partition(|view| answer.unwrap_or(view.is_assumed_done));
+    kept.retain(|view| !view.is_assumed_done);
+
+    note(&finished, true, findings);
+    note(&kept, false, findings);
+    finished.into_iter().map(|view| reference(view).to_owned()).collect()
+}
+
+/// Whether so many orders are unlikely to be finished ahead of the plan: a quarter of a few, or a tenth of many.
+fn are_many(early: usize, all: usize) -> bool {
+    (early >= 3 && early * 4 >= all) || (early >= 6 && early * 10 >= all)
+}
+
+/// Whether the missing orders are finished; None if nobody is asked.
+fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings) -> Option<bool> {
+    let is_expected =
+        |view: &OwnOrderView| view.is_assumed_done || (1..=now_s + SOON_S).contains(&view.completes_at_s);
+    let early = missing.iter().filter(|view| !is_expected(view)).count();
+    let count = missing.len();
+    let is_other_list = early > 0 && count == all;
+    let looks_cut = !is_other_list && are_many(early, all);
+
     // The question comes with a layout's other questions, so that the next export has none.
-    let asks = has_answer || findings.needs_answers() || (count > 0 && findings.mapping.confirms_layout);
+    let asks = findings.mapping.get(Topic::Rules, RULE).is_some()
+        || findings.needs_answers()
+        || looks_cut
+        || (count > 0 && findings.mapping.confirms_layout);
     if count == 0 && !asks {
-        return missing;
+        return None;
     }
-    let is_unusual = count > 0 && (count == all || (count > USUAL_MAX && count * 2 > all));
-    let finishes = |rule: &str, question| {
-        "finished"
-            == findings.decide(Topic::Rules, rule, || Suggestion {
-                value: if is_unusual || !asks { "keep" } else { "finished" }.to_owned(),
-                question: asks.then_some(question),
-                options: Options::Words(&["finished", "keep"]),
-                basis: Basis::Guess,
-                place: Problem::default(),
-                samples: missing.iter().take(3).map(|reference| excerpt(reference)).collect(),
-            })
-    };
-    let are_finished = finishes(
-        RULE,
-        msg!(
-            "table-ask-missing",
-            "when an imported order is no longer in your export, is it finished, or does it stay in the plan?"
-        ),
-    ) && (!is_unusual
-        || finishes(
-            &format!("many-missing: {}", digest(&missing.join("\n"), 6)),
-            msg!(
-                "table-ask-many-missing",
-                "this file lacks {count} of the {all} imported orders; are they really finished?",
-                count,
-                all
-            ),
-        ));
-    let names = excerpt(&missing.join(", "));
+
+    let references: Vec<_> = missing.iter().map(|view| reference(view)).collect();
+    let samples = || references.iter().take(3).map(|reference| excerpt(reference)).collect();
+    let question = msg!(
+        "table-ask-missing",
+        "when an imported order is no longer in your export, is it finished, or does it stay in the plan?"
+    );
+    let rule = findings.decide(Topic::Rules, RULE, || Suggestion {
+        value: if is_other_list || !asks { KEEP } else { FINISHED }.to_owned(),
+        question: asks.then_some(question),
+        options: Options::Words(&[FINISHED, KEEP]),
+        basis: Basis::Guess,
+        place: Problem::default(),
+        samples: samples(),
+    });
+    if rule == KEEP || !(is_other_list || looks_cut) {
+        return asks.then_some(rule == FINISHED);
+    }
+
+    let question = msg!(
+        "table-ask-many-missing",
+        "this file lacks {count} of the {all} imported orders; are they really finished?",
+        count,
+        all
+    );
+    let answers = if looks_cut { &[REFUSE, FINISHED, KEEP] } else { &[KEEP, FINISHED, REFUSE] };
+    let subject = format!("many-missing: {}", digest(&references.join("\n"), 6));
+    Some(cut_short::ask(findings, &subject, answers, question, samples()) == FINISHED)
+}
+
+fn note(orders: &[&OwnOrderView], are_finished: bool, findings: &Findings) {
+    let count = orders.len();
+    let names = excerpt(&Vec::from_iter(orders.iter().map(|view| reference(view))).join(", "));
+
     match count {
         0 => {}
         _ if are_finished => findings.note(
@@ -102,5 +131,4 @@ pub(super) fn to_finish(
             ),
         ),
     }
-    if are_finished { missing } else { Vec::new() }
 }

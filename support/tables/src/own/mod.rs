@@ -1,14 +1,20 @@
 //! A plant's export of work orders, read as one change to its own work.
 
 mod constraints;
+mod cut_short;
 mod dates;
+mod detail;
+mod dropped;
 mod fleet;
 mod head;
 mod lines;
 mod links;
 mod missing;
+mod outside;
 mod progress;
+mod reports;
 mod route;
+mod statuses;
 mod steps;
 
 use crate::columns::{Kind, Role};
@@ -17,13 +23,15 @@ use crate::mapping::Mapping;
 use crate::review::Review;
 use crate::values::Clock;
 use crate::{Workbook, faulty, table};
+use detail::Detail;
 use lines::{Known, Line, Standing};
 use millpool_messages::msg;
 use millpool_proto::v1::{BoardMachine, Catalogue, OwnChange, OwnOrder, OwnOrderView};
 use millpool_proto::web::v1::{OwnImport, WorkedOrder};
+use std::collections::HashMap;
 
-/// The first storage format that holds the constraints of steps.
-const CONSTRAINTS_FORMAT: u32 = 19;
+/// The first storage format that holds the constraints of steps and the previous export.
+const MERGE_FORMAT: u32 = 19;
 
 /// What an export is read against.
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +40,7 @@ pub struct Shop<'a> {
     pub plant_id: &'a str,
     /// Its machines.
     pub machines: &'a [BoardMachine],
-    /// Its company's open own orders.
+    /// Its company's open own orders, and those that are only assumed to be done.
     pub orders: &'a [OwnOrderView],
     /// The alliance's catalogue.
     pub catalogue: &'a Catalogue,
@@ -43,7 +51,7 @@ pub struct Shop<'a> {
 /// Like [`review`], but suggests only what a cluster with this storage format accepts.
 pub fn review_for_format(book: &Workbook, shop: Shop, mapping: &Mapping, format: u32) -> Review<OwnImport> {
     let mut mapping = mapping.clone();
-    mapping.cluster_lacks_constraints = format < CONSTRAINTS_FORMAT;
+    mapping.cluster_lacks_format_19 = format < MERGE_FORMAT;
 
     review(book, shop, &mapping)
 }
@@ -63,17 +71,27 @@ pub fn review(book: &Workbook, shop: Shop, mapping: &Mapping) -> Review<OwnImpor
     let mut fleet = fleet::Fleet::new(shop.machines, shop.catalogue, &records);
     let heads = head::Reader::new(shop.clock, &records);
     let mut constraints = constraints::Reader::new(&lines, shop.orders);
+    let detail = if mapping.cluster_merges() { Detail::of(&lines) } else { Detail::default() };
+    let views: HashMap<_, _> =
+        shop.orders.iter().filter_map(|view| Some((&view.order.as_ref()?.reference, view))).collect();
 
     for line in lines.iter_mut().filter(|line| line.standing != Standing::Skipped) {
         line.order.plant_id = shop.plant_id.to_owned();
+        line.detail = detail;
+        line.view = line.known.and_then(|known| views.get(&known.reference).copied());
         read_order(line, &heads, &mut fleet, &mut constraints);
     }
-    links::connect(&mut lines, &known);
+    if mapping.cluster_merges() {
+        lines.iter_mut().for_each(|line| outside::seat_carrier(line, &fleet));
+        reports::conclude(&mut lines);
+    }
+    links::connect(&mut lines, &known, shop.orders);
+    cut_short::check(book, &records, &lines);
 
     let entries: Vec<_> = lines.iter().map(Line::entry).collect();
     let is_faulty = faulty::set_aside(&entries, &findings);
     let mut change = change(&lines, &is_faulty, &findings);
-    change.finish.extend(missing::to_finish(book, &lines, shop.orders, shop.plant_id));
+    change.finish.extend(missing::to_finish(book, &lines, shop));
     change.machines = fleet.changes(shop.plant_id, &change.orders, &findings);
     change.resources = constraints.resources(shop.plant_id, &change.orders);
 
@@ -92,7 +110,7 @@ fn read_order(
     if line.standing == Standing::Skipped || line.order.quantity == 0 {
         return;
     }
-    let lead_s = route::read(line, fleet, constraints);
+    let lead_s = route::read(line, fleet, constraints, &heads.dates);
     heads.read(line, lead_s);
     // Nobody needs to correct a finished order.
     if line.standing == Standing::Finished && findings.problem_count() > problems {
@@ -129,10 +147,8 @@ fn change(lines: &[Line], is_faulty: &[bool], findings: &Findings) -> OwnChange 
 
 /// The orders with the most, the median and the least work left.
 fn examples(orders: &[OwnOrder]) -> Vec<WorkedOrder> {
-    let worked = (0..).zip(orders).map(|(index, order)| WorkedOrder {
-        index,
-        work_s: order.steps.iter().map(|step| route::work_s(step, order.quantity)).collect(),
-    });
+    let worked =
+        (0..).zip(orders).map(|(index, order)| WorkedOrder { index, work_s: route::work_by_step_s(order) });
     let mut all: Vec<_> = worked.filter(|order| order.work_s.iter().any(|work_s| *work_s > 0)).collect();
     all.sort_by_key(|order| order.work_s.iter().sum::<u64>());
     let mut examples: Vec<_> =

@@ -1,10 +1,12 @@
 //! An order's steps with their machines, times and waits.
 
-use super::constraints;
+use super::dates::Dates;
 use super::fleet::{Fleet, Place, is_unassigned};
 use super::lines::{Line, Standing};
 use super::progress::{self, QUANTITY_MAX};
+use super::reports::{self, Report};
 use super::steps::{self, Way};
+use super::{constraints, dropped, outside, statuses};
 use crate::cell::{Record, clipped};
 use crate::columns::Field as F;
 use crate::decision::{REFUSE, SKIP};
@@ -13,37 +15,64 @@ use crate::orders::times::{Times, seconds};
 use crate::text::excerpt;
 use crate::words::{mentions, says_outsourced, yes_or_no};
 use millpool_messages::msg;
-use millpool_proto::v1::{OwnChoice, OwnChoiceKind, OwnStep};
+use millpool_proto::v1::{OwnChoice, OwnChoiceKind, OwnOrder, OwnStep};
 
 const STEPS_MAX: usize = 64;
 /// Most rows of a route, with alternatives and repetitions.
 const ROWS_MAX: usize = 2000;
+const NUMBER_CHARS_MAX: usize = 20;
 const CHOICES_MAX: usize = 100;
 pub(super) const WAIT_MAX_D: u64 = 90;
 const WORK: [F; 2] = [F::Run, F::RunPerLot];
 
 /// A step as it was read. One without choices is done outside, and only has a wait.
-struct Read<'a> {
-    step: OwnStep,
-    record: &'a Record<'a>,
-    wait_before_s: u32,
+pub(super) struct Read<'a> {
+    pub step: OwnStep,
+    pub record: &'a Record<'a>,
+    pub wait_before_s: u32,
+    pub report: Report,
 }
 
-fn pieces_done(step: &OwnStep) -> u32 {
+impl Read<'_> {
+    pub fn is_outside(&self) -> bool {
+        self.step.choices.is_empty()
+    }
+}
+
+pub(super) fn pieces_done(step: &OwnStep) -> u32 {
     step.progress.as_ref().map_or(0, |progress| progress.pieces_done)
 }
 
 pub(super) fn has_started(step: &OwnStep) -> bool {
-    step.progress.as_ref().is_some_and(|progress| progress.is_running || progress.pieces_done > 0)
+    !outside::is_carrier(step)
+        && step.progress.as_ref().is_some_and(|progress| progress.is_running || progress.pieces_done > 0)
 }
 
-fn is_timed(step: &OwnStep) -> bool {
+pub(super) fn is_timed(step: &OwnStep) -> bool {
     step.cycle_ms > 0 || step.lot_s > 0
 }
 
 /// The setup and run time that a step has left on its first machine.
-pub(super) fn work_s(step: &OwnStep, quantity: u32) -> u64 {
-    let left = u64::from(quantity - pieces_done(step));
+fn work_s(step: &OwnStep, quantity: u32) -> u64 {
+    work_after_scrap_s(step, quantity, 0)
+}
+
+/// The time that each step of an order has left.
+pub(super) fn work_by_step_s(order: &OwnOrder) -> Vec<u64> {
+    let mut scrapped = 0;
+    let work_s = |step: &OwnStep| {
+        scrapped += step.progress.as_ref().map_or(0, |progress| progress.pieces_scrapped);
+        work_after_scrap_s(step, order.quantity, scrapped)
+    };
+    order.steps.iter().map(work_s).collect()
+}
+
+fn work_after_scrap_s(step: &OwnStep, quantity: u32, scrapped: u32) -> u64 {
+    if step.progress.as_ref().is_some_and(|progress| progress.is_done) {
+        return 0;
+    }
+
+    let left = u64::from(quantity.saturating_sub(pieces_done(step) + scrapped));
     let is_set_up = left == 0 || step.progress.as_ref().is_some_and(|progress| progress.is_running);
     let cycles_ms = left.div_ceil(step.pieces_per_cycle.max(1).into()) * u64::from(step.cycle_ms);
     cycles_ms.div_ceil(1000)
@@ -52,7 +81,12 @@ pub(super) fn work_s(step: &OwnStep, quantity: u32) -> u64 {
 }
 
 /// Sets a line's steps. Returns the time of the outside steps before the first of them.
-pub(super) fn read(line: &mut Line, fleet: &mut Fleet, constraints: &mut constraints::Reader) -> u32 {
+pub(super) fn read(
+    line: &mut Line,
+    fleet: &mut Fleet,
+    constraints: &mut constraints::Reader,
+    dates: &Dates,
+) -> u32 {
     let (first, quantity) = (line.rows.first(), line.order.quantity);
     if line.rows.steps.is_empty() && !first.fill(F::Machine) {
         first.findings.problem(first.source.at(
@@ -81,7 +115,7 @@ pub(super) fn read(line: &mut Line, fleet: &mut Fleet, constraints: &mut constra
     }
     let problems = first.findings.problem_count();
     let mut steps = steps::read(line);
-    if steps.is_empty() && line.rows.steps.iter().all(|record| progress::is_cancelled(record)) {
+    if steps.is_empty() && line.rows.steps.iter().all(|record| statuses::is_cancelled(record)) {
         (line.standing, line.order.quantity) = (Standing::Finished, 0);
         return 0;
     }
@@ -95,6 +129,11 @@ pub(super) fn read(line: &mut Line, fleet: &mut Fleet, constraints: &mut constra
     let (mut route, sources): (Vec<Read>, Vec<&[Way]>) =
         steps.iter().filter_map(|ways| Some((step(ways, line, fleet)?, &ways[..]))).unzip();
     constraints.read(route.iter_mut().map(|read| &mut read.step).zip(sources), line);
+    if line.cluster_merges() {
+        dropped::restore(&mut route, line, fleet);
+        reports::settle_scrap(&mut route, line);
+        outside::read_states(&mut route, line, dates);
+    }
     share_order_time(&mut route, line);
     if first.findings.problem_count() > problems {
         return 0;
@@ -107,22 +146,38 @@ pub(super) fn read(line: &mut Line, fleet: &mut Fleet, constraints: &mut constra
     }
     let has_times = route.iter().any(|read| is_timed(&read.step));
     route.retain(|read| pieces_done(&read.step) == quantity || keeps(read, has_times));
-    let lead_s = fold_waits(route, line);
+
+    let lead_s = if line.cluster_merges() {
+        reports::state_progress(&mut route, quantity);
+        line.order.steps = outside::fold(route, line);
+        0
+    } else {
+        let lead_s = fold_waits(route, line);
+        omit_unreported_progress(line);
+        lead_s
+    };
     match line.order.steps.len() {
-        0 => first.problem(F::Reference, msg!("table-no-machining", "the order has no step on a machine")),
+        0 => no_machining(line),
         1..=STEPS_MAX => load::check_step(
             first,
             line.order.steps.iter().map(|step| work_s(step, quantity)).max().unwrap_or(0),
         ),
         _ => too_long(),
     }
-    let reports = [first, line.rows.steps[0]]
+    lead_s
+}
+
+pub(super) fn no_machining(line: &Line) {
+    line.rows.first().problem(F::Reference, msg!("table-no-machining", "the order has no step on a machine"));
+}
+
+fn omit_unreported_progress(line: &mut Line) {
+    let reports = [line.rows.first(), line.rows.steps[0]]
         .iter()
         .any(|record| record.source.header.first_of(&progress::FIELDS).is_some());
     if !reports && !line.rows.steps[0].has_column(F::Status) && !line.order.steps.iter().any(has_started) {
         line.order.steps.iter_mut().for_each(|step| step.progress = None);
     }
-    lead_s
 }
 
 /// A step with the times of one row.
@@ -172,7 +227,8 @@ fn place(way: &Way, step: &OwnStep, fleet: &mut Fleet) -> Place {
         record.texts(F::Outsourced).any(|text| yes_or_no(text).unwrap_or_else(|| says_outsourced(text)));
     let has_lead = record.duration_s(F::VendorTime, WAIT_MAX_D).is_some_and(|lead_s| lead_s > 0);
     let has_vendor = record.has(F::Vendor) && (has_lead || named.is_none() || !is_timed(step));
-    let only_waits = named.is_none() && !is_timed(step) && (has_lead || step.wait_s > 0);
+    let has_dates = outside::DATES.iter().any(|field| record.has(*field));
+    let only_waits = named.is_none() && !is_timed(step) && (has_lead || has_dates || step.wait_s > 0);
     match named {
         _ if is_marked || has_vendor || only_waits || says_outsourced(way.name) => Place::Outside,
         Some((record, field)) => fleet.place(record, field),
@@ -240,13 +296,22 @@ fn step<'a>(ways: &[Way<'a>], line: &Line, fleet: &mut Fleet) -> Option<Read<'a>
             ),
         );
     }
-    let number =
-        first.number.map(|thousandths| (thousandths as f64 / 1000.0).to_string()).unwrap_or_default();
-    step.name =
-        clipped(&format!("{number} {}", if first.name.is_empty() { first.place() } else { first.name }), 100);
+
+    step.name = steps::full_name(first.number, first.name, record);
+    let mut report = Report::default();
+    if line.cluster_merges() {
+        step.number = clipped(&steps::number_text(first.number), NUMBER_CHARS_MAX);
+        report = Report::read(ways, line);
+    }
+
     progress.is_running &= progress.pieces_done < line.order.quantity;
     step.progress = Some(progress);
-    Some(Read { step, record, wait_before_s: record.duration_s(F::WaitBefore, WAIT_MAX_D).unwrap_or(0) })
+    Some(Read {
+        step,
+        record,
+        report,
+        wait_before_s: record.duration_s(F::WaitBefore, WAIT_MAX_D).unwrap_or(0),
+    })
 }
 
 fn add_alternative(
@@ -317,6 +382,16 @@ fn carry_pieces_back(route: &mut [Read]) {
 /// Whether an open step stays in the route. One without a time is a question, or an error if no step has one.
 fn keeps(Read { step, record, .. }: &Read, has_times: bool) -> bool {
     let is_outside = step.choices.is_empty();
+    // A step with no other time either is handled below.
+    if !is_outside
+        && (is_timed(step) || step.setup_s > 0)
+        && step.lot_s == 0
+        && let Some(finding) = record.zero_rate()
+    {
+        record.findings.problem(finding);
+        return true;
+    }
+
     if if is_outside {
         step.wait_s > 0
     } else {
@@ -343,11 +418,32 @@ fn keeps(Read { step, record, .. }: &Read, has_times: bool) -> bool {
     true
 }
 
-/// Moves the steps into the order. An outside step becomes a wait after the step before it; returns those that have none.
+/// Adds the wait that a step needs before it, and an outside step's own time and name, to the step before it.
+pub(super) fn add_wait(before: &mut OwnStep, next: &Read) {
+    before.wait_s = before.wait_s.saturating_add(next.wait_before_s);
+    if next.is_outside() {
+        let names = format!("{}, {}", before.outside_step, next.step.outside_step);
+        before.outside_step = clipped(names.trim_matches([',', ' ']), 100);
+        before.wait_s = before.wait_s.saturating_add(next.step.wait_s);
+    }
+
+    if u64::from(before.wait_s) > WAIT_MAX_D * 86_400 {
+        let message = msg!(
+            "table-wait-long",
+            "the waits between two steps add up to more than {days} days; check their unit",
+            days = WAIT_MAX_D
+        );
+        next.record.problem(F::VendorTime, message);
+    }
+}
+
+/// Moves the steps into the order, for a cluster whose outside steps have no state. Each of those becomes a wait
+/// after the step before it; returns the time of those that have none.
 fn fold_waits(route: Vec<Read>, line: &mut Line) -> u32 {
     let (quantity, steps, mut lead_s) = (line.order.quantity, &mut line.order.steps, 0_u32);
-    for Read { mut step, record, wait_before_s } in route {
-        let (is_outside, is_done) = (step.choices.is_empty(), pieces_done(&step) == quantity);
+    for mut read in route {
+        let step = &read.step;
+        let (is_outside, is_done) = (step.choices.is_empty(), pieces_done(step) == quantity);
         match steps.last_mut() {
             None if is_outside && !is_done => lead_s = lead_s.saturating_add(step.wait_s),
             None => {}
@@ -363,32 +459,12 @@ fn fold_waits(route: Vec<Read>, line: &mut Line) -> u32 {
             {
                 (before.wait_s, before.outside_step) = (0, String::new());
             }
-            Some(before) => {
-                before.wait_s = before.wait_s.saturating_add(wait_before_s).saturating_add(if is_outside {
-                    step.wait_s
-                } else {
-                    0
-                });
-                before.outside_step = clipped(
-                    format!("{}, {}", before.outside_step, step.outside_step).trim_matches([',', ' ']),
-                    100,
-                );
-                if u64::from(before.wait_s) > WAIT_MAX_D * 86_400 {
-                    record.problem(
-                        F::VendorTime,
-                        msg!(
-                            "table-wait-long",
-                            "the waits between two steps add up to more than {days} days; check their unit",
-                            days = WAIT_MAX_D
-                        ),
-                    );
-                }
-            }
+            Some(before) => add_wait(before, &read),
         }
         if line.standing == Standing::Finished {
-            step.wait_s = 0;
+            read.step.wait_s = 0;
         }
-        steps.extend((!is_outside).then_some(step));
+        steps.extend((!is_outside).then_some(read.step));
     }
     lead_s
 }

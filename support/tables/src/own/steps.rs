@@ -2,13 +2,16 @@
 
 use super::lines::Line;
 use super::progress;
-use crate::cell::Record;
+use crate::cell::{Record, clipped};
 use crate::columns::Field as F;
+use crate::decision::REFUSE;
 use crate::mapping::Topic;
 use crate::orders::grouping::{STEP, ask_alternative, number, step_number};
+use crate::text::excerpt;
 use crate::words::{mentions, pattern};
 use millpool_messages::msg;
 use millpool_proto::v1::OwnProgress;
+use std::collections::HashSet;
 
 /// One way to do a step.
 pub(super) struct Way<'a> {
@@ -25,6 +28,8 @@ pub(super) struct Way<'a> {
     reports: Vec<u32>,
     /// The further rows that repeat it.
     pub repeats: Vec<&'a Record<'a>>,
+    /// The counts in the step's rows add up.
+    pub adds_reports: bool,
 }
 
 impl<'a> Way<'a> {
@@ -38,11 +43,55 @@ impl<'a> Way<'a> {
 
     /// Its machines or group as written.
     pub fn place(&self) -> &'a str {
-        [F::Machine, F::Group]
-            .into_iter()
-            .find_map(|field| self.record.cell(field))
-            .map_or("", |cell| &cell.text)
+        place(self.record)
     }
+}
+
+fn place<'a>(record: &'a Record) -> &'a str {
+    [F::Machine, F::Group].into_iter().find_map(|field| record.cell(field)).map_or("", |cell| &cell.text)
+}
+
+pub(super) fn number_text(thousandths: Option<u64>) -> String {
+    thousandths.map(|thousandths| (thousandths as f64 / 1000.0).to_string()).unwrap_or_default()
+}
+
+/// The name by which a step is matched between imports.
+pub(super) fn full_name(number: Option<u64>, name: &str, record: &Record) -> String {
+    clipped(&format!("{} {}", number_text(number), if name.is_empty() { place(record) } else { name }), 100)
+}
+
+/// The full names of an order's steps, including those that are cancelled or skipped.
+pub(super) fn listed_names(line: &Line) -> HashSet<String> {
+    line.rows.steps.iter().map(|record| full_name(step_number(record), name(record), record)).collect()
+}
+
+/// Asks about an order's only row if it seems to list a whole route, such as `saw, turn, wash`.
+fn check_single_step(way: &Way) {
+    const ARROWS: [char; 4] = ['→', '>', '＞', '⇒'];
+    const SEPARATORS: [char; 10] = [',', '，', '、', ';', '；', '+', '＋', '/', '|', '\n'];
+    let count = |text: &str| {
+        // Latin names, such as "wire-cut", have dashes of their own.
+        let separates = |c| SEPARATORS.contains(&c) || (!text.is_ascii() && ['-', '—'].contains(&c));
+        text.split(separates).filter(|item| item.len() > 1 && item.contains(char::is_alphabetic)).count()
+    };
+
+    // One machine often makes several cuts in one step.
+    let lists_steps = count(way.name) > 1
+        && (way.row_with(&[F::Machine, F::Group]).is_none() || count(way.place()) == count(way.name));
+    let (text, fields) = match way.place() {
+        place if place.contains(ARROWS) => (place, [F::Machine, F::Group]),
+        _ if way.number.is_none() && (lists_steps || way.name.contains(ARROWS)) => {
+            (way.name, [F::Process, F::Operation])
+        }
+        _ => return,
+    };
+
+    let question = msg!(
+        "table-ask-route-cell",
+        "'{text}' looks like several steps; give each its own row and time, or read it as one step",
+        text = excerpt(text)
+    );
+    way.record.ask("route-in-one-cell", &fields, &[REFUSE, "one-step"], question);
 }
 
 fn name<'a>(record: &'a Record) -> &'a str {
@@ -52,7 +101,8 @@ fn name<'a>(record: &'a Record) -> &'a str {
 
 /// The steps in sequence. None is empty.
 pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
-    let by_status = !line.rows.steps[0].has_column(F::StepStatus) && progress::has_step_statuses(line);
+    let by_status = !line.rows.steps[0].has_column(F::StepStatus)
+        && (line.detail.has_status_by_step || progress::has_step_statuses(line));
     let ways = line.rows.steps.iter().enumerate().filter_map(|(at, record)| {
         let (number, name) = (step_number(record), name(record));
         let is_same = |other: &&Record| {
@@ -71,6 +121,7 @@ pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
             number,
             name,
             repeats: Vec::new(),
+            adds_reports: false,
             reports: vec![progress::reported(record, line)],
             progress: progress::of_step(record, line, if by_status { F::Status } else { F::StepStatus })?,
         })
@@ -105,6 +156,13 @@ pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
     }
     steps.iter_mut().for_each(|ways| combine_reports(ways, line.order.quantity));
     finish_before_current(&mut steps, line);
+
+    // A step that is in the plan has been accepted before.
+    if let [only] = &steps[..]
+        && line.known.is_none()
+    {
+        check_single_step(&only[0]);
+    }
     steps
 }
 
@@ -127,6 +185,7 @@ fn combine_reports(ways: &mut [Way], quantity: u32) {
         );
         ways[0].record.guess("step-reports", F::StepDone, &["sum", "largest"], question) == "sum"
     };
+    ways[0].adds_reports = adds;
     ways.iter_mut().for_each(|way| way.progress.pieces_done = if adds { sum } else { largest });
 }
 

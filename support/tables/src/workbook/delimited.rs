@@ -42,7 +42,12 @@ pub(super) fn read(bytes: &[u8], budget: &mut Budget) -> Result<Sheet, String> {
         )
         .into_sentence());
     }
-    Ok(Sheet { separator: Some(separator), rows: rows(&text, usize::MAX, budget)?, ..Sheet::default() })
+    Ok(Sheet {
+        separator: Some(separator),
+        ends_within_line: !text.ends_with('\n'),
+        rows: rows(&text, usize::MAX, budget)?,
+        ..Sheet::default()
+    })
 }
 
 /// The separator that gives the most known column names in one row; among equals, the most frequent.

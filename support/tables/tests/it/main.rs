@@ -9,6 +9,8 @@ mod mapping;
 mod orders;
 mod own;
 mod own_constraints;
+mod own_fit;
+mod own_mornings;
 mod own_readings;
 mod repeats;
 mod supplies;

@@ -3,7 +3,8 @@
 use crate::mapping::mapping;
 use crate::{book, catalogue, clock};
 use millpool_proto::v1::{
-    BoardMachine, OwnChange, OwnLink, OwnMachine, OwnOrder, OwnOrderView, OwnPriority, OwnStep,
+    BoardMachine, OwnChange, OwnLink, OwnMachine, OwnOrder, OwnOrderView, OwnOutsideStatus, OwnPriority,
+    OwnStep,
 };
 use millpool_proto::web::v1::OwnImport;
 use millpool_tables::own::{self, Shop};
@@ -13,6 +14,17 @@ use millpool_tables::{Mapping, Review, Workbook, templates};
 
 /// Reads an export at a plant that has applied `earlier`.
 pub fn review(book: &Workbook, earlier: &OwnChange, mapping: &Mapping) -> Review<OwnImport> {
+    review_at(book, earlier, mapping, 19, |_| {})
+}
+
+/// The same with a storage format. `plan` completes the view of each known order.
+pub fn review_at(
+    book: &Workbook,
+    earlier: &OwnChange,
+    mapping: &Mapping,
+    format: u32,
+    plan: impl Fn(&mut OwnOrderView),
+) -> Review<OwnImport> {
     let row = |(at, machine): (usize, &OwnMachine)| BoardMachine {
         machine: Some(OwnMachine { id: format!("hall-{at}"), ..machine.clone() }),
         ..Default::default()
@@ -23,8 +35,10 @@ pub fn review(book: &Workbook, earlier: &OwnChange, mapping: &Mapping) -> Review
         ..Default::default()
     };
     let machines: Vec<_> = earlier.machines.iter().enumerate().map(row).collect();
-    let orders: Vec<_> = earlier.orders.iter().map(view).collect();
-    own::review(
+    let mut orders: Vec<_> = earlier.orders.iter().map(view).collect();
+    orders.iter_mut().for_each(plan);
+
+    own::review_for_format(
         book,
         Shop {
             plant_id: "hall",
@@ -34,6 +48,7 @@ pub fn review(book: &Workbook, earlier: &OwnChange, mapping: &Mapping) -> Review
             clock: &clock(),
         },
         mapping,
+        format,
     )
 }
 
@@ -69,7 +84,7 @@ pub fn files(sheets: &[(&str, &str)]) -> Workbook {
         .expect("files")
 }
 
-/// `ORDER xQUANTITY <LINK`, and for each step `MACHINES:MINUTES`, `=DONE`, `*` if it runs, and `+HOURS` of wait.
+/// `ORDER xQUANTITY <LINK`, and for each step `MACHINES:MINUTES`, `=DONE`, `*` if it runs, and `+HOURS` of a wait that is not over.
 pub fn summary(order: &OwnOrder) -> String {
     let step = |step: &OwnStep| {
         let names: Vec<_> = step.choices.iter().map(|choice| choice.name.as_str()).collect();
@@ -82,7 +97,8 @@ pub fn summary(order: &OwnOrder) -> String {
         let progress = step.progress.clone().unwrap_or_default();
         text.extend((progress.pieces_done > 0).then(|| format!("={}", progress.pieces_done)));
         text.extend(progress.is_running.then_some('*'));
-        text.extend((step.wait_s >= 3600).then(|| format!("+{}", step.wait_s / 3600)));
+        let is_back = progress.outside.is_some_and(|it| it.status() == OwnOutsideStatus::Returned);
+        text.extend((step.wait_s >= 3600 && !is_back).then(|| format!("+{}", step.wait_s / 3600)));
         text
     };
     let details: String = order
@@ -201,7 +217,8 @@ fn lead_times_count_from_the_order_date_and_the_date_format_is_saved() {
         ))
     };
     let (first, saved) = imported(&file("25/2/2027"));
-    assert_eq!(first.orders[0].release_s, at("2027-01-12"));
+    assert_eq!(first.orders[0].release_s, at("2027-01-09"));
+    assert_eq!(summaries(&first), "A x1 M:0=1+72 M:5");
     assert_eq!(change(review(&file("1/3/2027"), &first, &saved)).orders[0].due_s, at("2027-03-01 23:59"));
     let unsure = review(&file("1/3/2027"), &first, &Mapping::default());
     assert!(unsure.decisions.iter().any(|it| it.subject == "date-order" && it.is_guess()));
@@ -219,7 +236,13 @@ fn the_next_export_finishes_what_is_done_or_gone_but_not_what_is_faulty() {
     let (mut first, saved) = imported(&day("A@1,0,,5\nB@1\nC@1\nD@1\nE@1,,D"));
     let bought = OwnLink { booking_id: "b1".to_owned(), ..OwnLink::default() };
     (first.orders[0].links, first.orders[0].note) = (vec![bought.clone()], "gauge 7".to_owned());
-    let read = review(&day("A@1,4\nB@1,10\nD@x\nE@1,,D"), &first, &saved.clone().skipping_errors(true));
+    let read = review_at(
+        &day("A@1,4\nB@1,10\nD@x\nE@1,,D"),
+        &first,
+        &saved.clone().skipping_errors(true),
+        18,
+        |_| {},
+    );
     assert_eq!(read.faulty.left_out.iter().map(|it| it.problem.row).collect::<Vec<_>>(), [4, 5]);
     let next = change(read);
     assert_eq!((summaries(&next).as_str(), next.finish.join(" ").as_str()), ("A x10 < M:10=4", "B C"));

@@ -112,12 +112,12 @@ fn a_cluster_on_format_18_gets_no_constraints() {
 }
 
 #[test]
-fn a_constraint_stays_without_its_column_and_goes_when_it_is_turned_off() {
+fn only_the_constraints_that_are_read_are_sent() {
     let table = export("夹具编号", &["J1"]);
     let (earlier, saved) = imported(&table);
 
-    let kept = change(review(&export("备注", &["a"]), &earlier, &saved));
-    assert_eq!(each_step(&kept, held), ["J1"]);
+    let unstated = change(review(&export("备注", &["a"]), &earlier, &saved));
+    assert_eq!(each_step(&unstated, held), [""]);
 
     let off = mapping("[columns]\n'夹具编号' = 'ignore'\n[rules]\nshared-setups = 'separate-setups'");
     let cleared = change(review(&table, &earlier, &off));

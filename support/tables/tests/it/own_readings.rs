@@ -2,7 +2,7 @@
 
 use crate::book;
 use crate::mapping::mapping;
-use crate::own::{at, change, files, imported, imported_with, review, summaries};
+use crate::own::{at, change, files, imported, imported_with, review, review_at, summaries};
 use millpool_proto::v1::{OwnChange, OwnOrder, OwnPriority};
 use millpool_tables::{Mapping, Workbook};
 
@@ -192,13 +192,17 @@ fn only_real_machines_are_created() {
 }
 
 #[test]
-fn a_first_outside_step_counts_from_the_first_import() {
+fn on_format_18_a_first_outside_step_counts_from_the_first_import() {
     for title in ["下单日期", "到料日期"] {
         let file = export(&format!("{title},外协天数"), "A@5,锻,外协,,2026-11-01,10\nA@10,车,L,2");
-        let (mut first, saved) = imported(&file);
+        let (_, saved) = imported(&file);
+        let mut first = change(review_at(&file, &OwnChange::default(), &saved, 18, |_| {}));
         assert_eq!(first.orders[0].release_s, at("2027-01-14"));
         first.orders[0].release_s = at("2027-01-11");
-        assert_eq!(change(review(&file, &first, &saved)).orders[0].release_s, at("2027-01-11"));
+        assert_eq!(
+            change(review_at(&file, &first, &saved, 18, |_| {})).orders[0].release_s,
+            at("2027-01-11")
+        );
     }
 }
 

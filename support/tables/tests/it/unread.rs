@@ -17,6 +17,8 @@ fn table(titles: &str, rows: &str) -> Workbook {
 fn columns_are_judged_by_title_and_values() {
     for (titles, rows, questions, expected) in [
         (",装夹数量", "@,mill,45,5", "装夹数量", "A x100 mill:900"),
+        (",外协厂商", "@,mill,5,\n&,mill,5,自制", "", "A x100 mill:500; B x10 mill:50"),
+        (",Material Lead Days", "@,mill,5,7", "Material Lead Days", "A x100 mill:500"),
         (",Cavities", "@,mill,4,4", "Cavities", "A x100 mill:100"),
         (",完工数", "@,mill,5,80\n&,mill,5,10", "完工数", "A x20 mill:100"),
         (",QtyCompleted", "@,mill,5,0", "", "A x100 mill:500"),
@@ -170,4 +172,15 @@ fn a_machine_has_the_axes_in_its_name() {
     let plant = Plant { id: "hall", machines: &[], offers: &[], catalogue: &catalogue() };
     let (_, rows) = accepted(|mapping| machines::review(&file, plant, &[], mapping));
     assert_eq!(rows.into_iter().map(|row| row.imported.machine.unwrap().axes).collect::<Vec<_>>(), [4, 4]);
+}
+
+#[test]
+fn a_step_with_a_vendor_books_no_machine_and_material_is_no_wait() {
+    let file = table("process,run (min),外协厂商,Material Lead Days", "@,lathe,5,,7\n@,mill,3,城东厂,7");
+    let suggested = review(&file, &Mapping::default()).mapping_json();
+
+    let orders = review(&file, &mapping(&suggested)).content.unwrap();
+
+    let waits_s: Vec<_> = orders[0].order.route.iter().map(|step| step.wait_s).collect();
+    assert_eq!(waits_s, [100 * 3 * 60]);
 }

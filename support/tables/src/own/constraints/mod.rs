@@ -1,6 +1,4 @@
 //! A step's constraints: shared setups, splits, resources, and cycles that do not pause.
-//!
-//! A constraint that the export has no column for stays as the planner entered it.
 
 mod resources;
 mod setups;
@@ -38,20 +36,16 @@ impl Reader {
         route: impl Iterator<Item = (&'b mut OwnStep, &'b [Way<'a>])>,
         line: &Line<'a>,
     ) {
-        let mut known_steps: Vec<_> = line.known.iter().flat_map(|order| &order.steps).collect();
         let mut earlier = Vec::new();
-        let new_step = OwnStep::default();
 
         for (step, ways) in route.filter(|(step, _)| !step.choices.is_empty()) {
-            let same_name = known_steps.iter().position(|known| known.name == step.name);
-            let known = same_name.map_or(&new_step, |at| known_steps.remove(at));
             let rows = StepRows { line, ways, earlier: &earlier };
 
-            step.shares_setup = self.setups.is_shared(step, &rows, known);
-            step.setup_family = self.setups.family(&rows, known);
-            step.machines_max = machines_max(&rows, known);
-            step.whole_cycles = whole_cycles(&rows, known);
-            step.needs = self.resources.needs(&rows, known);
+            step.shares_setup = self.setups.is_shared(step, &rows);
+            step.setup_family = self.setups.family(&rows);
+            step.machines_max = machines_max(&rows);
+            step.whole_cycles = whole_cycles(&rows);
+            step.needs = self.resources.needs(&rows);
 
             earlier.push(&ways[0]);
         }
@@ -63,10 +57,7 @@ impl Reader {
     }
 }
 
-fn machines_max(rows: &StepRows, known: &OwnStep) -> u32 {
-    if !rows.states(&[F::MachinesMax]) {
-        return known.machines_max;
-    }
+fn machines_max(rows: &StepRows) -> u32 {
     let Some(row) = rows.row_with(F::MachinesMax) else { return 0 };
 
     if row.cell(F::MachinesMax).is_some_and(|cell| is_one_of(&cell.text, "不限 全部 any all unlimited")) {
@@ -75,11 +66,7 @@ fn machines_max(rows: &StepRows, known: &OwnStep) -> u32 {
     row.count(F::MachinesMax, 0..=MACHINES_STATED_MAX).unwrap_or(0).min(MACHINES_MAX)
 }
 
-fn whole_cycles(rows: &StepRows, known: &OwnStep) -> bool {
-    if !rows.states(&[F::WholeCycles, F::Pause]) {
-        return known.whole_cycles;
-    }
-
+fn whole_cycles(rows: &StepRows) -> bool {
     let read = |field| rows.row_with(field)?.parse(field, |text| forbids_pause(text, field));
     read(F::WholeCycles).or_else(|| read(F::Pause)).unwrap_or(false)
 }

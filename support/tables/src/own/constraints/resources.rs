@@ -7,7 +7,7 @@ use crate::columns::{Field, Field as F};
 use crate::text::fold;
 use crate::values;
 use millpool_messages::msg;
-use millpool_proto::v1::{OwnNeed, OwnOrder, OwnResource, OwnStep};
+use millpool_proto::v1::{OwnNeed, OwnOrder, OwnResource};
 use std::collections::{BTreeMap, BTreeSet};
 
 const NEEDS_MAX: usize = 8;
@@ -26,18 +26,13 @@ struct Resource {
 pub(super) struct Resources(BTreeMap<String, Resource>);
 
 impl Resources {
-    pub fn needs(&mut self, rows: &StepRows, known: &OwnStep) -> Vec<OwnNeed> {
+    pub fn needs(&mut self, rows: &StepRows) -> Vec<OwnNeed> {
         let mut needs = Vec::new();
         for (field, count_field) in RESOURCES {
             for row in rows_naming(field, rows) {
                 needs.extend(self.read(row, field, count_field));
             }
         }
-
-        let is_kept = |need: &&OwnNeed| {
-            !rows.states(if need.is_setup_only { &[F::Setter] } else { &[F::Fixture, F::Die] })
-        };
-        needs.extend(known.needs.iter().filter(is_kept).cloned());
 
         let mut seen = BTreeSet::new();
         needs.retain(|need| seen.insert(need.resource.clone()));

@@ -18,8 +18,8 @@ const FAMILY_CHARS_MAX: usize = 100;
 const STEP_CHARS_MAX: usize = 90;
 
 pub(super) struct Setups {
-    /// Whether orders for one part share setups; None leaves each step as it is.
-    by_part: Option<bool>,
+    /// Whether orders for one part share setups.
+    by_part: bool,
     /// The family column repeats an order's family in all of its steps.
     has_order_families: bool,
 }
@@ -27,31 +27,25 @@ pub(super) struct Setups {
 impl Setups {
     pub fn new(lines: &[Line], open_orders: &[OwnOrderView]) -> Self {
         Self {
-            by_part: lines.first().and_then(|line| decide_sharing(line.rows.first(), open_orders)),
+            by_part: lines.first().is_some_and(|line| decide_sharing(line.rows.first(), open_orders)),
             has_order_families: has_order_families(lines),
         }
     }
 
-    pub fn is_shared(&self, step: &OwnStep, rows: &StepRows, known: &OwnStep) -> bool {
-        match self.by_part {
-            Some(true) if has_setup(step) && !rows.line.rows.part.is_empty() => {
-                let note = msg!(
-                    "table-setups-shared",
-                    "consecutive orders for one part share a setup; the mapping's rule 'shared-setups' turns that off"
-                );
-                rows.line.rows.first().findings.note(0, note);
-                true
-            }
-            Some(false) => false,
-            _ => known.shares_setup,
+    pub fn is_shared(&self, step: &OwnStep, rows: &StepRows) -> bool {
+        let is_shared = self.by_part && has_setup(step) && !rows.line.rows.part.is_empty();
+        if is_shared {
+            let note = msg!(
+                "table-setups-shared",
+                "consecutive orders for one part share a setup; the mapping's rule 'shared-setups' turns that off"
+            );
+            rows.line.rows.first().findings.note(0, note);
         }
+        is_shared
     }
 
     /// An order's family is qualified with the step, because turning and facing one family are different setups.
-    pub fn family(&self, rows: &StepRows, known: &OwnStep) -> String {
-        if !rows.states(&[F::Family]) {
-            return known.setup_family.clone();
-        }
+    pub fn family(&self, rows: &StepRows) -> String {
         let stated = rows.row_with(F::Family).and_then(|row| row.text(F::Family, FAMILY_CHARS_MAX));
         let Some(family) = stated.filter(|family| !names_nothing(family)) else { return String::new() };
         if !self.has_order_families && rows.order_row_with(F::Family).is_none() {
@@ -75,10 +69,10 @@ fn has_setup(step: &OwnStep) -> bool {
     step.setup_s > 0 || step.choices.iter().any(|choice| choice.setup_s.is_some_and(|setup_s| setup_s > 0))
 }
 
-fn decide_sharing(row: &Record, open_orders: &[OwnOrderView]) -> Option<bool> {
+fn decide_sharing(row: &Record, open_orders: &[OwnOrderView]) -> bool {
     let mapping = row.findings.mapping;
-    if mapping.cluster_lacks_constraints {
-        return None;
+    if mapping.cluster_lacks_format_19 {
+        return false;
     }
 
     let is_new = mapping.recognises_constraints() && !were_imported_separately(open_orders);
@@ -91,8 +85,7 @@ fn decide_sharing(row: &Record, open_orders: &[OwnOrderView]) -> Option<bool> {
         samples: Vec::new(),
     });
 
-    let is_answered = mapping.get(Topic::Rules, SHARED_SETUPS_RULE).is_some();
-    (is_new || is_answered).then_some(answer == SAME_PART)
+    answer == SAME_PART
 }
 
 /// Whether earlier imports shared no setups. A layout without questions is never saved, so only its orders show that.

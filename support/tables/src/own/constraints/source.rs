@@ -19,16 +19,6 @@ pub(super) struct StepRows<'a, 'b> {
 }
 
 impl<'a> StepRows<'a, '_> {
-    /// Whether the export has a column for one of these fields. One that the user turned off counts as empty.
-    pub fn states(&self, fields: &[Field]) -> bool {
-        let rows = [self.ways[0].record, self.line.rows.first()];
-
-        rows.iter().chain(self.line.rows.fallback.first()).any(|row| {
-            let header = &row.source.header;
-            header.first_of(fields).is_some() || header.dismissed.iter().any(|field| fields.contains(field))
-        })
-    }
-
     /// The step's row with this field, or else its order's.
     pub fn row_with(&self, field: Field) -> Option<&'a Record<'a>> {
         self.step_row_with(field).or_else(|| self.order_row_with(field))
