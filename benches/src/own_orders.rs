@@ -7,7 +7,9 @@ use crate::targets;
 use anyhow::{Context as _, ensure};
 use millpool_alliance::command::Happening;
 use millpool_alliance::fulfilment::Rules;
-use millpool_alliance::own::{Link, MachineSettings, OwnChange, OwnOrder, OwnStatus, OwnStep, PlantSettings};
+use millpool_alliance::own::{
+    HORIZON_S, Link, MachineSettings, OwnChange, OwnOrder, OwnStatus, OwnStep, PlantSettings, Stated,
+};
 use millpool_alliance::{Command, MachineId, MemberId, PlantId, PrincipalId, State, Terms, invariants};
 use millpool_demo::alliance::{Alliance, Blueprint, DAY_S, wishes};
 use millpool_demo::small::Orders;
@@ -31,6 +33,8 @@ const PRODUCT: [&[usize]; 10] = [&[], &[0], &[], &[1, 2], &[], &[3, 4], &[], &[5
 const PRODUCT_EVERY_S: i64 = 4500;
 /// Iterations of each solve.
 const ITERATIONS_PER_ORDER: usize = 2;
+const MORNING_ORDERS: usize = 1000;
+const DELIVERY_DATES: usize = 20;
 const QUOTES_MAX: usize = 500;
 const BOOKINGS_MAX: usize = 50;
 
@@ -61,6 +65,13 @@ impl Times {
     }
 }
 
+/// This process's peak resident memory so far.
+fn peak_mb() -> Option<f64> {
+    let status = std::fs::read_to_string("/proc/self/status").ok()?;
+    let kb = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?.split_whitespace().next()?;
+    Some(kb.parse::<f64>().ok()? / 1000.0)
+}
+
 struct Bench {
     alliance: Alliance,
     /// The state without own orders.
@@ -71,6 +82,8 @@ struct Bench {
 
 pub(crate) fn run(args: &Args, count: usize) -> anyhow::Result<Results> {
     let mut bench = Bench::new(args)?;
+    bench.next_morning(MORNING_ORDERS.min(5 * count))?;
+
     let ((_, small_s), (_, took_s)) = (bench.plan(count / 10)?, bench.plan(count)?);
     bench.plan(5 * count)?;
     let (mut full, _) = bench.plan(10 * count / STEPS)?;
@@ -165,6 +178,39 @@ impl Bench {
             entries.percentile(100)
         ));
         Ok((state, took_s))
+    }
+
+    /// Imports this many orders, and a day later the same with 2 % more. No step has started, so the search runs in full.
+    fn next_morning(&mut self, count: usize) -> anyhow::Result<()> {
+        let mut change = OwnChange { is_import: true, plants: Vec::new(), ..self.change(count + count / 50) };
+        for step in change.orders.iter_mut().flat_map(|order| &mut Arc::make_mut(order).steps) {
+            step.progress = Some(Stated::default());
+        }
+        let second = OwnRequest { member: self.member.clone(), change, take_back: false };
+        let mut first = second.clone();
+        first.change.orders.truncate(count);
+
+        let mut state = self.empty.clone();
+        let draft = own::plan(&state, &first, Effort::Iterations(count as u64), &Control::default())?;
+        for part in draft.edit.into_parts() {
+            apply_as(&mut state, &self.member, START_S, Command::of_own_edit(part))?;
+        }
+        apply(&mut state, START_S + DAY_S, Command::Tick)?;
+
+        let began = Instant::now();
+        own::plan(&state, &second, Effort::Time(own::search_time(&second, 0)), &Control::default())?;
+        self.results.check(&targets::OWN_REIMPORT, began.elapsed().as_secs_f64());
+        self.results.check(&targets::OWN_REIMPORT_MEMORY, peak_mb().context("the peak memory is unknown")?);
+
+        let mut dates = Times::default();
+        for model in first.change.orders.iter().take(DELIVERY_DATES) {
+            let order =
+                OwnOrder::new("new", model.plant.clone(), 50, START_S + HORIZON_S, model.steps.clone());
+            dates.measure(|| own::delivery::estimate(&state, &self.member, order))?;
+        }
+        self.results.note(format!("a delivery date among {count} own orders: {}", dates.summary()));
+        self.results.check(&targets::OWN_DELIVERY_DATE, dates.percentile(100));
+        Ok(())
     }
 
     /// Quotes the demo's orders, which have one to four operations. A few are impossible, and their refusals count too.

@@ -162,6 +162,24 @@ pub(crate) const OWN_PLAN_GROWTH: Target = Target {
     limit: Most(12.0),
     unit: "times",
 };
+pub(crate) const OWN_REIMPORT: Target = Target {
+    label: "preview of a second import",
+    json_name: "preview of a second import",
+    limit: Most(10.0),
+    unit: "s",
+};
+pub(crate) const OWN_REIMPORT_MEMORY: Target = Target {
+    label: "peak memory of that preview",
+    json_name: "peak memory of that preview",
+    limit: Most(300.0),
+    unit: "MB",
+};
+pub(crate) const OWN_DELIVERY_DATE: Target = Target {
+    label: "slowest delivery date",
+    json_name: "slowest delivery date",
+    limit: Most(1000.0),
+    unit: "ms",
+};
 pub(crate) const OWN_QUOTE: Target = Target {
     label: "p99 quote time among own operations",
     json_name: "p99 quote time among own operations",

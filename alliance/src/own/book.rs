@@ -37,6 +37,8 @@ pub struct Site {
     pub reports_progress: bool,
     /// Its time zone, as of the last edit.
     pub zone: ZoneOffsets,
+    /// Revision of the member's last change here. Since format 19.
+    pub revision: u64,
 }
 
 /// A machine's settings for own work.
@@ -50,11 +52,19 @@ pub struct Resource {
     pub shifts: Vec<Shift>,
     /// The overtime that its planners have added. Since format 19.
     pub extra_time: Windows,
+    /// The ids of the machines whose steps it can do too. Since format 19.
+    pub replaces: BTreeSet<String>,
 }
 
 impl Resource {
     pub(super) fn new(id: MachineId) -> Resource {
-        Resource { id, groups: BTreeSet::new(), shifts: Vec::new(), extra_time: Windows::default() }
+        Resource {
+            id,
+            groups: BTreeSet::new(),
+            shifts: Vec::new(),
+            extra_time: Windows::default(),
+            replaces: BTreeSet::new(),
+        }
     }
 }
 
@@ -77,6 +87,21 @@ pub struct Record {
     pub bytes: u32,
     /// The step that it makes a part of; None for a whole order. Since format 19.
     pub sub_lot: Option<SubLot>,
+    /// The order as the last export had it, if a planner has changed it. Since format 19.
+    pub exported: Option<Arc<OwnOrder>>,
+    /// The steps that its next purchase makes, if they are not the last ones. Since format 19.
+    pub intent: Option<Intent>,
+}
+
+/// Steps that are about to be bought. A booking alone does not say where in the route it belongs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Intent {
+    /// The own order.
+    pub number: u32,
+    /// The first step.
+    pub from_step: u32,
+    /// How many; 0 for all to the end.
+    pub step_count: u32,
 }
 
 /// The step that a record makes a part of.
@@ -88,7 +113,7 @@ pub struct SubLot {
     pub step: u32,
 }
 
-/// The last steps of an own order, made by the pool.
+/// Steps of an own order, made by the pool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Purchase {
     /// The own order.
@@ -99,6 +124,16 @@ pub struct Purchase {
     pub from_step: u32,
     /// Time from its completion until the parts are at the plant.
     pub delivery_s: u32,
+    /// How many steps it makes, if the plant makes later ones; otherwise 0. Since format 19.
+    pub step_count: u32,
+}
+
+impl Purchase {
+    /// Its steps in a route of this length.
+    pub fn steps(&self, length: usize) -> std::ops::Range<usize> {
+        let from = self.from_step as usize;
+        from..if self.step_count == 0 { length } else { length.min(from + self.step_count as usize) }
+    }
 }
 
 impl Book {
@@ -151,6 +186,16 @@ impl Record {
     /// Its id in dispatch lists and reports.
     pub fn id(&self) -> BookingId {
         BookingId::of_own_order(self.number)
+    }
+
+    /// The purchase that completes it.
+    pub fn final_purchase(&self) -> Option<Purchase> {
+        self.purchase.filter(|bought| bought.step_count == 0)
+    }
+
+    /// The order as the last export had it; None if no export has listed it.
+    pub(super) fn last_export(&self) -> Option<&Arc<OwnOrder>> {
+        (self.imported_at != 0).then(|| self.exported.as_ref().unwrap_or(&self.order))
     }
 
     /// The bookings that it waits for or is made by.

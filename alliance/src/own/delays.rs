@@ -24,7 +24,41 @@ pub struct Delay {
 /// Something that a task waits for: until when, its name, and the task that causes it.
 type Wait = (i64, Message, Option<usize>);
 
-impl OwnPlan<'_> {
+impl<'a> OwnPlan<'a> {
+    /// The orders that have become late, later or unplanned, each as it was and as it is.
+    pub fn delayed_since<'b>(
+        &self,
+        before: &OwnPlan<'b>,
+    ) -> impl Iterator<Item = (OrderView<'b>, OrderView<'a>)> {
+        let late = self.orders().filter(|of| of.status < OwnStatus::OnTime);
+        let pairs = late.filter_map(|of| Some((before.numbered(of.record.number)?, of)));
+
+        pairs.filter(|(was, of)| was.outlook.completes_at.is_some_and(|end| of.outlook.ends_after(end)))
+    }
+
+    /// When an order would be complete if step `k` got its parts at a time, and it and later steps took the free gaps of the plan.
+    pub fn completion_from(&self, of: OrderView<'a>, k: usize, parts_at: i64) -> Option<i64> {
+        (k..of.route.len()).filter(|k| of.route[*k].is_open()).try_fold(ceil_tick(parts_at), |ready, k| {
+            let ends = self.alternatives(of, k).filter_map(|(_, task)| self.end_in_gap(of, &task, ready));
+            Some(ends.min()? + of.order.steps[k].wait_after_s())
+        })
+    }
+
+    fn end_in_gap(&self, of: OrderView<'_>, task: &Task, from: i64) -> Option<i64> {
+        let line = self.state.own_line(self.station(task.machine?)?)?;
+        let mut place = self.place_beside_pool(task, from)?;
+
+        for next in
+            line.iter().filter(|held| self.step_of(held.task).0.index != of.index && held.planned.end > from)
+        {
+            if place.end <= next.latest.start {
+                break;
+            }
+            place = self.place_beside_pool(task, next.planned.end)?;
+        }
+        Some(place.end)
+    }
+
     /// Why an order is unplanned; None if it is not.
     pub fn cause(&self, of: OrderView<'_>) -> Option<Message> {
         (of.status == OwnStatus::Unplanned).then_some(())?;
@@ -39,8 +73,19 @@ impl OwnPlan<'_> {
                 "It waits for {booking}, which was cancelled; remove or replace the link",
                 booking
             )
-        } else if let Some(other) = linked.find(|other| other.status == OwnStatus::Unplanned) {
-            msg!("own-cause-link", "It waits for {other}, which is unplanned", other = other.order.reference)
+        } else if let Some(other) = linked.find(|other| other.outlook.completes_at.is_none()) {
+            match other.status {
+                OwnStatus::Held => msg!(
+                    "own-cause-held",
+                    "It waits for {other}, which is on hold",
+                    other = other.order.reference
+                ),
+                _ => msg!(
+                    "own-cause-link",
+                    "It waits for {other}, which is unplanned",
+                    other = other.order.reference
+                ),
+            }
         } else if self.parts_ready_at(of, step) >= Some(self.plan.rolled_at + HORIZON_S) {
             msg!(
                 "own-cause-not-ready",
@@ -54,7 +99,7 @@ impl OwnPlan<'_> {
                 "own-cause-horizon",
                 "Step {number} takes {hours} h, and {machine} has no such time left in the next {days} days; check its times, \
                  add shifts or machines, or buy it from the pool",
-                number = step + 1,
+                number = of.order.step_number(step),
                 hours = (work_s + 3599) / 3600,
                 machine = station.machine.name,
                 days
@@ -63,14 +108,14 @@ impl OwnPlan<'_> {
             msg!(
                 "own-cause-machine",
                 "No machine can do step {number}; add one to its group, or change the step",
-                number = step + 1
+                number = of.order.step_number(step)
             )
         })
     }
 
     /// Why step `k` could not run even in an empty plant, if its tools or its cycle are to blame.
     fn unmet_demand(&self, of: OrderView<'_>, k: usize) -> Option<Message> {
-        let number = k + 1;
+        let number = of.order.step_number(k);
         let needs = &of.order.steps[k].needs;
         for name in needs.iter().map(|need| &need.resource) {
             let tool = self.book.find_tool(&of.order.plant, name).ok().map(|at| &self.book.tools[at]);
@@ -111,10 +156,17 @@ impl OwnPlan<'_> {
     /// What a planned order waits for, from its last step backwards.
     pub fn delays(&self, of: OrderView<'_>) -> Vec<Delay> {
         let (mut chain, mut next) = (Vec::new(), self.last_task(of.index));
-        if let (Some(bought), Some(until)) = (of.record.purchase, of.outlook.completes_at) {
+        if let (Some(bought), Some(until)) = (of.record.final_purchase(), of.outlook.completes_at) {
             let what = msg!("own-wait-booking", "the parts from {booking}", booking = bought.booking);
             chain.push(self.delay(of.index, bought.from_step as usize, until, &what));
         }
+        let last = of.route.len() - 1;
+        if let Some(window) = self.outside(of, last).and_then(|it| it.window).filter(|_| next.is_none()) {
+            let what =
+                msg!("own-wait-outside", "the outside step {name}", name = of.order.steps[last].outside_step);
+            chain.push(self.delay(of.index, last, window.end, &what));
+        }
+
         while let Some(t) =
             next.filter(|t| self.plan.tasks[*t].stage == Stage::Waiting && chain.len() < DELAYS_MAX)
         {
@@ -136,7 +188,7 @@ impl OwnPlan<'_> {
             let text = msg!(
                 "own-delay-work",
                 "Step {number} of {reference} waits for nothing, and takes {minutes} min of working time",
-                number = step + 1, reference = of.order.reference, minutes = task.work_s() / 60; work_s = task.work_s()
+                number = of.order.step_number(step), reference = of.order.reference, minutes = task.work_s() / 60; work_s = task.work_s()
             );
             chain.push(Delay { order: of.index, step, until: task.end, text });
         }
@@ -160,7 +212,7 @@ impl OwnPlan<'_> {
         let text = msg!(
             "own-delay",
             "Step {number} of {reference} waits for {what}",
-            number = step + 1,
+            number = self.book.orders[order].order.step_number(step),
             reference,
             what
         );
@@ -190,13 +242,14 @@ impl OwnPlan<'_> {
             waits.extend(other.outlook.completes_at.map(|at| (at + lag_s, what, self.last_task(index))));
         }
         for earlier in self.timing.earlier_steps(self.plan, t) {
-            let what = match self.timing.step(earlier).outside_step.as_str() {
-                "" => msg!(
-                    "own-wait-step",
-                    "step {number}",
-                    number = self.timing.positions.locate(self.timing.positions.whole_task(earlier)).1 + 1
-                ),
-                name => msg!("own-wait-outside", "the outside step {name}", name),
+            let (whole, k) = self.step_of(self.timing.positions.whole_task(earlier) as u32);
+            let bought = whole.record.purchase.filter(|_| whole.route[k].stage == Stage::Bought);
+            let what = match (bought, whole.order.steps[k].outside_step.as_str()) {
+                (Some(bought), _) => {
+                    msg!("own-wait-booking", "the parts from {booking}", booking = bought.booking)
+                }
+                (_, "") => msg!("own-wait-step", "step {number}", number = whole.order.step_number(k)),
+                (_, name) => msg!("own-wait-outside", "the outside step {name}", name),
             };
             let cause = self.plan.tasks[earlier].is_open().then_some(earlier);
             waits.extend(self.timing.after_step(self.plan, earlier, t, task).map(|at| (at, what, cause)));

@@ -1,7 +1,8 @@
 //! The command that changes a member's own work.
 
-use super::book::Purchase;
+use super::book::{Book, Intent, Purchase};
 use super::order::{OwnOrder, OwnStep};
+use super::outside::StatedOutside;
 use super::tools::Tool;
 use crate::base::encoding::{Encode, bytes_of, checksum};
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
@@ -35,6 +36,12 @@ pub struct OwnChange {
     pub tools: Vec<Tool>,
     /// Overtime to add or take out. Since format 19.
     pub overtime: Vec<ExtraTime>,
+    /// Running steps to interrupt. Since format 19.
+    pub interruptions: Vec<Interruption>,
+    /// Outside steps whose state a person enters. Since format 19.
+    pub outside_reports: Vec<OutsideReport>,
+    /// Machines that can replace others. Since format 19.
+    pub stand_ins: Vec<StandIn>,
 }
 
 impl OwnChange {
@@ -45,7 +52,64 @@ impl OwnChange {
             .chain(self.orders.iter().map(|it| &it.plant))
             .chain(self.tools.iter().map(|it| &it.plant))
             .chain(self.overtime.iter().map(|it| &it.plant))
+            .chain(self.stand_ins.iter().map(|it| &it.plant))
     }
+
+    /// The references of the orders that it changes.
+    pub fn named_orders(&self) -> impl Iterator<Item = &String> {
+        (self.orders.iter().map(|it| &it.reference))
+            .chain(&self.finish)
+            .chain(&self.remove)
+            .chain(self.pins.iter().map(|it| &it.reference))
+            .chain(self.interruptions.iter().map(|it| &it.reference))
+            .chain(self.outside_reports.iter().map(|it| &it.reference))
+    }
+}
+
+/// Returns the rest of a running step to the queue.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Interruption {
+    /// The order.
+    pub reference: String,
+    /// Index in the route.
+    pub step: u32,
+    /// None for the reported or assumed number.
+    pub pieces_done: Option<u32>,
+    /// The id or name of the machine whose run is meant; empty for all runs.
+    pub machine: String,
+}
+
+/// A person's report on an outside step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OutsideReport {
+    /// The order.
+    pub reference: String,
+    /// The step that it follows.
+    pub step: u32,
+    /// Where it stands.
+    pub progress: StatedOutside,
+}
+
+/// A machine that can do every step which names another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StandIn {
+    /// The plant of both.
+    pub plant: PlantId,
+    /// The id or name of the machine that steps name.
+    pub machine: String,
+    /// The one that can replace it.
+    pub stand_in: String,
+    /// It no longer can.
+    pub remove: bool,
+}
+
+/// A running step that a plan interrupts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stop {
+    /// The number of its order or sub-lot.
+    pub number: u32,
+    /// Index in the route.
+    pub step: u32,
 }
 
 /// Working time beyond a machine's shifts.
@@ -86,7 +150,7 @@ pub struct MachineSettings {
 }
 
 /// Fixes a step's machine, or its machine and start.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pin {
     /// The order.
     pub reference: String,
@@ -96,6 +160,8 @@ pub struct Pin {
     pub machine: String,
     /// The start; 0 leaves it free.
     pub start: i64,
+    /// Adds the machine to the step if it is not eligible. Since format 19.
+    pub adds_machine: bool,
 }
 
 /// A step's machine.
@@ -169,6 +235,10 @@ pub struct Edit {
     pub waits: Vec<PoolMove>,
     /// Steps that run on another number of machines. Their sub-lots get the next numbers. Since format 19.
     pub splits: Vec<Split>,
+    /// Running steps that give way. Since format 19.
+    pub stops: Vec<Stop>,
+    /// Steps that it is about to buy. Since format 19.
+    pub intent: Option<Intent>,
     /// Identifies the parts of one edit.
     pub batch: u64,
     /// The number of this part, from 0.
@@ -194,6 +264,8 @@ impl Edit {
             taken_back,
             waits: Vec::new(),
             splits: Vec::new(),
+            stops: Vec::new(),
+            intent: None,
             batch,
             part,
             has_more,
@@ -206,12 +278,37 @@ impl Edit {
             && self.purchase.is_none()
             && self.taken_back.is_empty()
             && self.splits.is_empty()
+            && self.stops.is_empty()
+            && self.intent.is_none()
+    }
+
+    /// The plants that it changes, or else those that it replans.
+    pub fn plants(&self, book: &Book) -> BTreeSet<PlantId> {
+        let references: BTreeSet<&String> = self.change.named_orders().collect();
+        let mut numbers: BTreeSet<u32> = self.purchase.iter().map(|it| it.number).collect();
+        if self.change == OwnChange::default() {
+            numbers.extend(self.seats.iter().map(|seat| seat.number));
+        }
+
+        let orders = book
+            .orders
+            .iter()
+            .filter(|it| numbers.contains(&it.number) || references.contains(&it.order.reference));
+        orders.map(|it| &it.order.plant).chain(self.change.named_plants()).cloned().collect()
     }
 
     pub(super) fn needs_format_19(&self) -> bool {
         let change = &self.change;
 
         !(self.splits.is_empty() && change.tools.is_empty() && change.overtime.is_empty())
+            || !(self.stops.is_empty()
+                && change.interruptions.is_empty()
+                && change.outside_reports.is_empty())
+            || !change.stand_ins.is_empty()
+            || self.intent.is_some()
+            || self.purchase.is_some_and(|it| it.step_count > 0)
+            || change.pins.iter().any(|pin| pin.adds_machine)
+            || change.orders.iter().any(|order| order.hold.is_some())
             || change.orders.iter().flat_map(|order| &order.steps).any(OwnStep::needs_format_19)
     }
 
@@ -220,6 +317,8 @@ impl Edit {
         let mut blank = Edit::empty(self.member.clone(), self.base_revision, self.from);
         (blank.batch, blank.purchase, blank.change.is_import) =
             (checksum(&self), self.purchase, self.change.is_import);
+        blank.intent = self.intent;
+
         let mut packer = Packer { full: Vec::new(), last: blank.clone(), blank, bytes: 0 };
         packer.add(&mut self, |edit| &mut edit.zones);
         packer.add(&mut self, |edit| &mut edit.change.plants);
@@ -236,6 +335,10 @@ impl Edit {
         packer.add(&mut self, |edit| &mut edit.splits);
         packer.add(&mut self, |edit| &mut edit.change.tools);
         packer.add(&mut self, |edit| &mut edit.change.overtime);
+        packer.add(&mut self, |edit| &mut edit.stops);
+        packer.add(&mut self, |edit| &mut edit.change.interruptions);
+        packer.add(&mut self, |edit| &mut edit.change.outside_reports);
+        packer.add(&mut self, |edit| &mut edit.change.stand_ins);
         packer.full.push(packer.last);
         packer.full
     }
@@ -257,6 +360,10 @@ impl Edit {
         self.splits.extend_from_slice(&next.splits);
         self.change.tools.extend_from_slice(&next.change.tools);
         self.change.overtime.extend_from_slice(&next.change.overtime);
+        self.stops.extend_from_slice(&next.stops);
+        self.change.interruptions.extend_from_slice(&next.change.interruptions);
+        self.change.outside_reports.extend_from_slice(&next.change.outside_reports);
+        self.change.stand_ins.extend_from_slice(&next.change.stand_ins);
         (self.part, self.has_more) = (next.part, next.has_more);
     }
 }

@@ -15,6 +15,8 @@ pub(super) struct Fleet<'a> {
     pub(super) resources: &'a [Resource],
     /// By resource; None for a machine that no longer belongs to the member.
     pub(super) stations: Vec<Option<&'a Station>>,
+    /// The plants where a step that loses its machine keeps its assumed pieces. Format 18 has none.
+    pub(super) assuming: Vec<&'a PlantId>,
 }
 
 impl<'a> Fleet<'a> {
@@ -31,7 +33,16 @@ impl<'a> Fleet<'a> {
             ChoiceKind::Class => machine.class.name() == choice.name,
             _ => machine.id.as_str() == choice.name,
         };
-        order.steps[k].choices.iter().filter(names_it).min_by_key(|choice| choice.kind)
+        let is_replaced = |choice: &&Choice| {
+            choice.kind == ChoiceKind::Machine && self.resources[m as usize].replaces.contains(&choice.name)
+        };
+
+        let choices = &order.steps[k].choices;
+        choices
+            .iter()
+            .filter(names_it)
+            .min_by_key(|choice| choice.kind)
+            .or_else(|| choices.iter().find(is_replaced))
     }
 
     pub(super) fn eligible(&self, order: &OwnOrder, k: usize) -> impl Iterator<Item = u32> {
@@ -59,7 +70,9 @@ impl<'a> Fleet<'a> {
             let choice = task.machine.and_then(|m| self.choice(order, k, m)).or(step.choices.first());
             if let Some(choice) = choice.filter(|_| task.is_open()) {
                 let old_s = task.run_s;
-                task.pieces = arriving.saturating_sub(task.pieces_before + task.pieces_elsewhere).max(1);
+                task.pieces = arriving
+                    .saturating_sub(task.pieces_before + task.scrapped_before + task.pieces_elsewhere)
+                    .max(1);
                 (task.setup_s, task.run_s) = step.times_s(choice, task.pieces, order.quantity);
                 task.cycle_s = step.whole_cycle_s(choice, task.run_s);
                 if task.stage == Stage::Running {

@@ -14,7 +14,10 @@ mod edit;
 mod fleet;
 mod forward;
 mod hours;
+mod merge;
+mod news;
 mod order;
+mod outside;
 mod plan;
 mod rows;
 mod rules;
@@ -27,21 +30,26 @@ mod sub_lots;
 mod tables;
 mod timing;
 mod tools;
+mod vendors;
 mod view;
 
-pub use book::{Book, Purchase, Record, Resource, Site, SubLot};
+pub use book::{Book, Intent, Purchase, Record, Resource, Site, SubLot};
 pub use delays::Delay;
 pub use edit::{
-    Edit, ExtraTime, MachineSettings, OwnChange, Pin, PlantSettings, PoolMove, Seat, Split, TakenBack,
+    Edit, ExtraTime, Interruption, MachineSettings, OutsideReport, OwnChange, Pin, PlantSettings, PoolMove,
+    Seat, Split, StandIn, Stop, TakenBack,
 };
+pub use merge::matching;
 pub use order::{
     BATCHES_MAX, CHOICES_MAX, Choice, ChoiceKind, LEVELS_MAX, LINKS_MAX, Link, OPEN_ORDERS_MAX,
     OPEN_STEPS_MAX, OwnOrder, OwnStep, Priority, STEPS_MAX, Stated,
 };
+pub use outside::{Outside, OutsideStage, StatedOutside};
 pub use plan::{Arrival, HORIZON_S, Held, Outlook, Plan, Stage, Task, WorkingTime, held_time};
 pub(crate) use rules::check;
 pub use setups::Setup;
 pub use tables::OwnImage;
 pub(crate) use tables::{Stored, Tables};
 pub use tools::{Need, Tool};
+pub use vendors::OutsideView;
 pub use view::{Load, OrderView, OwnPlan, OwnStatus};

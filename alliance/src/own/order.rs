@@ -1,5 +1,6 @@
 //! An own order as its member states it.
 
+use super::outside::StatedOutside;
 use super::tools::Need;
 use crate::base::id::{BookingId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
@@ -57,6 +58,8 @@ pub struct OwnOrder {
     pub material: String,
     /// A note for the machinist.
     pub note: String,
+    /// Whether it is on hold. In a change, None keeps that. Since format 19.
+    pub hold: Option<bool>,
 }
 
 /// The weight of an order's lateness.
@@ -105,6 +108,8 @@ pub struct OwnStep {
     pub needs: Vec<Need>,
     /// Its cycles do not pause.
     pub whole_cycles: bool,
+    /// The shop's own number for it.
+    pub number: String,
 }
 
 /// Machines that can do a step, with their times if those differ from the step's.
@@ -145,6 +150,36 @@ pub struct Stated {
     pub is_running: bool,
     /// The id or name of its machine; empty for an eligible one.
     pub machine: String,
+    /// Pieces that the step has scrapped. This and the rest are from format 19.
+    pub pieces_scrapped: u32,
+    /// The step is closed, whatever the counts say.
+    pub is_done: bool,
+    /// `pieces_done` is current, and not only a minimum. None means that any count above 0 is.
+    pub is_counted: Option<bool>,
+    /// The export cannot say whether it has started.
+    pub may_be_running: bool,
+    /// The outside step after it.
+    pub outside: Option<StatedOutside>,
+}
+
+impl Stated {
+    /// The current count, if it has one.
+    pub(super) fn count(&self) -> Option<u32> {
+        self.is_counted.unwrap_or(self.pieces_done > 0).then_some(self.pieces_done)
+    }
+
+    /// Whether nothing is left to do of the pieces that reach the step.
+    pub(super) fn closes(&self, arriving: u32) -> bool {
+        self.is_done || self.pieces_done + self.pieces_scrapped >= arriving
+    }
+
+    fn needs_format_19(&self) -> bool {
+        self.pieces_scrapped > 0
+            || self.is_done
+            || self.is_counted.is_some()
+            || self.may_be_running
+            || self.outside.is_some()
+    }
 }
 
 /// An order that must be complete first.
@@ -187,6 +222,32 @@ impl OwnOrder {
             customer,
             material,
             note,
+            hold: None,
+        }
+    }
+
+    /// Whether it takes no machine time.
+    pub fn is_held(&self) -> bool {
+        self.hold == Some(true)
+    }
+
+    /// The shop's number of step `k`, or else its position from 1.
+    pub fn step_number(&self, k: usize) -> String {
+        match self.steps[k].number.as_str() {
+            "" => (k + 1).to_string(),
+            number => number.to_owned(),
+        }
+    }
+
+    /// That number with the step's name, which an import begins with the number already.
+    pub fn step_label(&self, k: usize) -> String {
+        let number = self.step_number(k);
+        let name = &self.steps[k].name;
+
+        if name.split(' ').next() == Some(&number) {
+            name.clone()
+        } else {
+            format!("{number} {name}").trim_end().to_owned()
         }
     }
 
@@ -212,7 +273,7 @@ impl OwnOrder {
             text(format_args!("links[{k}].reference"), &link.reference, least, most)?;
             within(format_args!("links[{k}].lag_s"), link.lag_s.into(), 0, WAIT_MAX_S)?;
         }
-        self.steps.iter().enumerate().try_for_each(|(k, step)| step.check(k, self.quantity))
+        self.steps.iter().enumerate().try_for_each(|(k, step)| step.check(k, self.quantity, now))
     }
 }
 
@@ -250,6 +311,8 @@ impl OwnStep {
             || self.machines_max > 0
             || !self.needs.is_empty()
             || self.whole_cycles
+            || !self.number.is_empty()
+            || self.progress.as_ref().is_some_and(Stated::needs_format_19)
     }
 
     fn check_constraints(&self, k: usize) -> Result<(), Refusal> {
@@ -280,18 +343,33 @@ impl OwnStep {
         Some(batch * pieces.div_ceil(batch).div_ceil(BATCHES_MAX))
     }
 
-    fn check(&self, k: usize, quantity: u32) -> Result<(), Refusal> {
+    fn check(&self, k: usize, quantity: u32, now: i64) -> Result<(), Refusal> {
         text(format_args!("steps[{k}].name"), &self.name, 0, 100)?;
         text(format_args!("steps[{k}].outside_step"), &self.outside_step, 0, 100)?;
         within(format_args!("steps[{k}].wait_s"), self.wait_s.into(), 0, WAIT_MAX_S)?;
         within(format_args!("steps[{k}].choices (count)"), self.choices.len() as i64, 1, CHOICES_MAX as i64)?;
         let done = self.progress.as_ref().map_or(0, |progress| progress.pieces_done);
         within(format_args!("steps[{k}].progress.pieces_done"), done.into(), 0, quantity.into())?;
+        text(format_args!("steps[{k}].number"), &self.number, 0, 20)?;
+        if let Some(progress) = &self.progress {
+            within(
+                format_args!("steps[{k}].progress.pieces_scrapped"),
+                progress.pieces_scrapped.into(),
+                0,
+                quantity.into(),
+            )?;
+            progress
+                .outside
+                .iter()
+                .try_for_each(|it| it.check(&format!("steps[{k}].progress.outside"), now))?;
+        }
+
+        let is_closed = self.progress.as_ref().is_some_and(|progress| progress.closes(quantity));
         for choice in &self.choices {
             text(format_args!("steps[{k}].choices"), &choice.name, 1, 100)?;
             let setup_s = choice.setup_s.unwrap_or(self.setup_s).into();
             within(format_args!("steps[{k}].setup_s"), setup_s, 0, OPERATION_MAX_S)?;
-            if done < quantity && setup_s + self.run_s(choice, quantity, quantity) == 0 {
+            if !is_closed && setup_s + self.run_s(choice, quantity, quantity) == 0 {
                 within(format_args!("steps[{k}].cycle_ms"), 0, 1, u32::MAX.into())?;
             }
         }

@@ -1,6 +1,8 @@
 //! A member's schedule: the place and progress of every own step.
 
 use super::book::{Book, Record};
+use super::order::OwnStep;
+use super::outside::{Outside, OutsideStage};
 use crate::base::id::{BookingId, MemberId};
 use crate::base::window::{TICK_S, Window, Windows, floor_tick};
 use crate::schedule::line::Station;
@@ -120,6 +122,14 @@ pub struct Task {
     pub pieces_elsewhere: u32,
     /// Those of them that were scrapped.
     pub scrapped_elsewhere: u32,
+    /// A person or an agent has said more of its progress than the exports have.
+    pub is_reported: bool,
+    /// Those of `pieces_before` that nobody has counted.
+    pub pieces_assumed: u32,
+    /// Pieces that were scrapped before this run.
+    pub scrapped_before: u32,
+    /// The outside step after it.
+    pub outside: Outside,
 }
 
 /// An order's forecast.
@@ -179,10 +189,41 @@ impl Task {
 
     /// The pieces that its step has scrapped, on all machines.
     pub fn pieces_lost(&self) -> u32 {
-        self.pieces_scrapped + self.scrapped_elsewhere
+        self.scrapped_before + self.pieces_scrapped + self.scrapped_elsewhere
+    }
+
+    /// When its pieces are ready for the next step, if it is planned.
+    pub fn ready_at(&self, step: &OwnStep) -> i64 {
+        match self.outside.back_at {
+            _ if self.stage != Stage::Done => self.end + step.wait_after_s(),
+            0 => self.outside.due(self.end, step.wait_after_s()).max(self.end),
+            back_at => back_at,
+        }
+    }
+
+    /// Whether its pieces are at a vendor, and are not assumed back.
+    pub(super) fn is_awaited(&self) -> bool {
+        self.stage == Stage::Done && self.outside.is_awaited
     }
 
     /// Pieces that are stated or reported as done.
+    pub fn pieces_counted(&self) -> u32 {
+        self.pieces_done().saturating_sub(self.pieces_assumed)
+    }
+
+    /// The pieces that are done if it has run as planned, with `left_s` of work to go.
+    pub(super) fn pieces_by_plan(&self, left_s: i64) -> u32 {
+        let made = match self.stage {
+            Stage::Running => {
+                (i64::from(self.pieces) * (self.run_s - left_s.max(1)).max(0) / self.run_s.max(1)) as u32
+            }
+            Stage::Done if self.is_assumed => self.pieces,
+            _ => 0,
+        };
+        self.pieces_before + made.max(self.pieces_made)
+    }
+
+    /// Pieces that are not planned again.
     pub fn pieces_done(&self) -> u32 {
         self.pieces_before + self.pieces_made
     }
@@ -210,6 +251,35 @@ impl Task {
         (self.pieces_before, self.pieces_made) = (self.pieces_done(), 0);
         (self.stage, self.is_assumed) = (Stage::Waiting, false);
         self.unplace();
+        if self.outside.stage > OutsideStage::Open || self.outside.back_at != 0 {
+            self.outside = Outside::default();
+        }
+    }
+
+    /// Interrupts it if it is running. A plant that assumes progress keeps the cycles that were planned so far.
+    pub(super) fn set_aside(&mut self, step: &OwnStep, assumes_progress: bool) {
+        if self.stage != Stage::Running {
+            return;
+        }
+
+        if assumes_progress && self.left_at > self.start {
+            let uncounted = self.pieces_by_plan(self.left_s) - self.pieces_done();
+            let in_whole_cycles = uncounted - uncounted % step.pieces_per_cycle.max(1);
+            self.pieces_made += in_whole_cycles;
+            self.pieces_assumed += in_whole_cycles;
+        }
+        self.interrupt();
+    }
+
+    fn assume(&mut self, now: i64) {
+        if self.stage == Stage::Waiting {
+            self.begin(self.start);
+            self.is_assumed = true;
+        }
+        if self.end <= now {
+            self.finish(self.end);
+            self.is_assumed = true;
+        }
     }
 
     pub(super) fn begin(&mut self, at: i64) {
@@ -268,24 +338,22 @@ impl Plan {
         self.arrivals[self.arrivals.binary_search_by_key(&booking, |arrival| arrival.booking).ok()?].at
     }
 
-    /// Starts and finishes the steps whose time has come, at the plants that do not report.
+    /// Starts and finishes the steps whose time has come, at the plants that do not report, and puts off overdue parts.
     pub(super) fn assume_progress(&mut self, book: &Book, now: i64) {
         let mut tasks = self.tasks.iter_mut();
+
         for record in &book.orders {
-            for task in tasks.by_ref().take(record.order.steps.len()) {
-                if !task.is_open()
-                    || !(1..now).contains(&task.start)
-                    || !book.assumes_progress(&record.order.plant)
-                {
-                    continue;
+            let mut lacks_parts = false;
+            for (step, task) in record.order.steps.iter().zip(tasks.by_ref()) {
+                lacks_parts &= task.stage == Stage::Waiting;
+                let is_due = task.is_open() && (1..now).contains(&task.start);
+                if is_due && !lacks_parts && book.assumes_progress(&record.order.plant) {
+                    task.assume(now);
                 }
-                if task.stage == Stage::Waiting {
-                    task.begin(task.start);
-                    task.is_assumed = true;
-                }
-                if task.end <= now {
-                    task.finish(task.end);
-                    task.is_assumed = true;
+
+                if task.is_awaited() && task.ready_at(step) <= now {
+                    task.outside.put_off(now);
+                    lacks_parts = true;
                 }
             }
         }

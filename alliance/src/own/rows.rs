@@ -2,6 +2,7 @@
 
 use super::book::{Book, Positions, Record};
 use super::fleet::Fleet;
+use super::order::OwnStep;
 use super::plan::{Outlook, Plan, Stage, Task};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -28,12 +29,53 @@ pub(super) struct Rows {
 /// Whether an order has work left, or is still at an outside step or in the pool.
 pub(super) fn is_open(record: &Record, route: &[Task], outlook: &Outlook, now: i64) -> bool {
     record.closed_at == 0
-        && (route.iter().any(Task::is_open) || outlook.completes_at.is_none_or(|end| end > now))
+        && (route.iter().any(Task::is_open)
+            || route.last().is_some_and(|last| last.stage == Stage::Done && last.outside.is_away())
+            || outlook.completes_at.is_none_or(|end| end > now))
+}
+
+/// Whether an order is complete only by the plan.
+pub(super) fn is_assumed_done(record: &Record, route: &[Task], outlook: &Outlook, now: i64) -> bool {
+    let is_unconfirmed = |last: &Task| {
+        last.is_assumed
+            || last.stage == Stage::Done && last.outside.back_at == 0 && record.order.final_wait_s() > 0
+    };
+    record.closed_at == 0 && !is_open(record, route, outlook, now) && route.last().is_some_and(is_unconfirmed)
+}
+
+/// Whether a finished task's pieces are known not to be back from the vendor yet.
+fn is_at_vendor(task: &Task, step: &OwnStep, now: i64) -> bool {
+    task.stage == Stage::Done
+        && task.outside.is_away()
+        && task.ready_at(step) > now
+        && (task.is_awaited() || step.transfer_batch == 0)
 }
 
 impl Row {
+    /// Whether the orders that wait for it cannot have started.
+    fn blocks_others(&self, now: i64) -> bool {
+        self.route
+            .iter()
+            .zip(&self.record.order.steps)
+            .any(|(task, step)| task.is_open() || is_at_vendor(task, step, now))
+    }
+
+    /// Ends a purchase in mid-route whose parts have come back, so that the order is like any other again.
+    pub(super) fn receive_purchase(&mut self, at: i64) {
+        Arc::make_mut(&mut self.record).purchase = None;
+        for task in self.route.iter_mut().filter(|task| task.stage == Stage::Bought) {
+            task.pieces_made = task.pieces;
+            task.finish(at);
+            task.outside.come_back(at);
+        }
+    }
+
     pub(super) fn is_open(&self, now: i64) -> bool {
         is_open(&self.record, &self.route, &self.outlook, now)
+    }
+
+    pub(super) fn is_assumed_done(&self, now: i64) -> bool {
+        is_assumed_done(&self.record, &self.route, &self.outlook, now)
     }
 
     /// Returns its bought steps to the plant.
@@ -62,6 +104,22 @@ impl Rows {
         self.rows.binary_search_by_key(&number, |row| row.record.number).ok()
     }
 
+    /// Puts the finished steps first in the sequence, so that one which turns out to be open gets its turn back.
+    pub(super) fn recall_turns(&mut self) {
+        let mut finished = Vec::new();
+        for row in self.rows.iter().filter(|row| row.record.closed_at == 0) {
+            let leading = row.route.iter().enumerate().take_while(|(_, task)| task.stage == Stage::Done);
+            finished.extend(
+                leading
+                    .filter(|(_, task)| task.is_assumed)
+                    .map(|(k, task)| (task.start, row.record.number, k)),
+            );
+        }
+
+        finished.sort_unstable();
+        self.sequence.splice(..0, finished.into_iter().map(|(_, number, k)| (number, k)));
+    }
+
     /// Forgets old complete orders that nothing waits for.
     pub(super) fn purge(&mut self, now: i64) {
         let open = self.rows.iter().filter(|row| row.is_open(now));
@@ -81,12 +139,13 @@ impl Rows {
     }
 
     /// Takes back assumed progress that follows unfinished work, along routes and links.
-    pub(super) fn retract_assumptions(&mut self) {
+    pub(super) fn retract_assumptions(&mut self, now: i64) {
         let mut has_changed = true;
         while std::mem::take(&mut has_changed) {
             for o in 0..self.rows.len() {
-                let linked = self.rows[o].record.waits_for.iter().filter_map(|number| self.position(*number));
-                let mut is_blocked = linked.flat_map(|other| &self.rows[other].route).any(Task::is_open);
+                let mut linked =
+                    self.rows[o].record.waits_for.iter().filter_map(|number| self.position(*number));
+                let mut is_blocked = linked.any(|other| self.rows[other].blocks_others(now));
                 let (Row { record, route, .. }, mut is_fed) = (&mut self.rows[o], false);
                 for (task, step) in
                     route.iter_mut().zip(&record.order.steps).filter(|_| record.closed_at == 0)
@@ -96,7 +155,7 @@ impl Rows {
                         has_changed = true;
                     }
                     is_fed = task.stage == Stage::Running && step.batch_of(task.pieces).is_some();
-                    is_blocked = task.is_open() && !is_fed;
+                    is_blocked = task.is_open() && !is_fed || is_at_vendor(task, step, now);
                 }
             }
         }
@@ -139,7 +198,8 @@ impl Rows {
             }
             let here = route[k].machine.filter(|m| fleet.machine_in(*m, &record.order.plant).is_some());
             if !here.is_some_and(|m| taken.insert(m)) {
-                route[k].interrupt();
+                let keeps_pieces = !route[k].is_assumed && fleet.assuming.contains(&&record.order.plant);
+                route[k].set_aside(&record.order.steps[k], keeps_pieces);
             }
         }
     }

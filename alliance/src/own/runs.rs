@@ -41,6 +41,7 @@ fn added(sum: Task, run: &Task) -> Task {
         pieces_before: sum.pieces_before + run.pieces_before,
         pieces_made: sum.pieces_made + run.pieces_made,
         pieces_scrapped: sum.pieces_scrapped + run.pieces_scrapped,
+        pieces_assumed: sum.pieces_assumed + run.pieces_assumed,
         is_assumed: sum.is_assumed || run.is_assumed,
         ..sum
     }

@@ -6,6 +6,7 @@
 use super::book::{Record, SubLot};
 use super::edit::Split;
 use super::order::{OwnOrder, OwnStep};
+use super::outside::OutsideStage;
 use super::plan::{Stage, Task};
 use super::rows::{Row, Rows};
 use std::sync::Arc;
@@ -31,7 +32,7 @@ impl OwnStep {
 
 /// The pieces that a run has taken for good.
 fn pieces_used(run: &Task) -> u32 {
-    if run.is_open() { run.pieces_done() } else { run.pieces_before + run.pieces }
+    run.scrapped_before + if run.is_open() { run.pieces_done() } else { run.pieces_before + run.pieces }
 }
 
 /// Divides pieces among `open` runs: equally, or once one is running in proportion to what each had left.
@@ -58,12 +59,14 @@ fn record_of(whole: &Record, k: usize, number: u32, quantity: u32) -> Arc<Record
         order: Arc::new(OwnOrder { quantity, steps, ..OwnOrder::clone(&whole.order) }),
         sub_lot: Some(SubLot { number: whole.number, step: k as u32 }),
         purchase: None,
+        exported: None,
+        intent: None,
         ..whole.clone()
     })
 }
 
 impl Rows {
-    fn sub_lot_of(&self, at: usize, k: usize) -> Option<SubLot> {
+    pub(super) fn sub_lot_of(&self, at: usize, k: usize) -> Option<SubLot> {
         Some(SubLot { number: self.rows[at].record.number, step: k as u32 })
     }
 
@@ -79,6 +82,7 @@ impl Rows {
             self.rows.extract_if(.., |row| row.record.sub_lot == of && row.route[0].stage == Stage::Waiting)
         {
             task.pieces_before += row.route[0].pieces_done();
+            task.pieces_assumed += row.route[0].pieces_assumed;
             task.pieces += row.route[0].pieces;
         }
         self.rows[at].route[k] = task;
@@ -201,7 +205,7 @@ impl Rows {
         self.rows.retain(|row| row.record.sub_lot != of || first.is_open() && row.route[0].is_open());
 
         let lost: u32 = self.rows[at].route[..k].iter().map(Task::pieces_lost).sum();
-        let left = whole.order.quantity.saturating_sub(lost + first.pieces_done());
+        let left = whole.order.quantity.saturating_sub(lost + first.scrapped_before + first.pieces_done());
         let runs = 1 + self.rows.iter().filter(|row| row.record.sub_lot == of).count() as u32;
         let shares = whole.order.steps[k].shares(left, runs);
 
@@ -214,6 +218,7 @@ impl Rows {
             *task = Task {
                 pieces_before: 0,
                 pieces_made: 0,
+                pieces_assumed: 0,
                 worked_s: 0,
                 left_at: stated_at,
                 left_s: task.run_s,
@@ -251,11 +256,15 @@ fn follow_whole(row: &mut Row, whole: &mut Row, k: usize, now: i64) {
     row.record = record_of(&whole.record, k, row.record.number, quantity);
 
     let task = &mut row.route[0];
-    if task.is_assumed && whole.route[..k].last().is_some_and(Task::is_open) {
+    if task.is_assumed && whole.route[..k].last().is_some_and(|it| it.is_open() || it.is_awaited()) {
         task.interrupt();
     }
     if task.is_open() && whole.record.closed_at != 0 {
         task.finish(now);
+    }
+
+    if whole.route[k].outside.stage >= OutsideStage::Sent && !whole.route[k].is_open() {
+        task.outside = whole.route[k].outside;
     }
 
     whole.route[k].pieces_elsewhere += quantity;

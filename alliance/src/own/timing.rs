@@ -113,13 +113,33 @@ impl Timing<'_> {
             .filter(|_| task.is_open() && from + 1 == to && is_steady(from) && is_steady(to))
     }
 
+    /// When all pieces of a task are ready for the next step; None if it is unplanned.
+    pub(super) fn ready_after(&self, plan: &Plan, t: usize) -> Option<i64> {
+        let task = &plan.tasks[t];
+        if task.stage != Stage::Bought {
+            return (task.end != 0).then(|| task.ready_at(self.step(t)));
+        }
+
+        // Steps that are bought in mid-route are as much later as the own work that feeds them.
+        let (order, _) = self.positions.locate(t);
+        let bought = self.book.orders[order].purchase.filter(|it| it.step_count > 0)?;
+        let feeding = self
+            .positions
+            .all_runs(order)
+            .filter(|it| self.positions.whole_task(*it) < t && plan.tasks[*it].is_open());
+        let fed_at = feeding.map(|it| plan.tasks[it].ready_at(self.step(it))).max().unwrap_or(0);
+        let delay_s = self.shipments.get(&order).map_or(0, |ships_at| (fed_at - ships_at).max(0));
+
+        Some(ceil_tick(plan.arrival(bought.booking)? + i64::from(bought.delivery_s)) + delay_s)
+    }
+
     /// The earliest start that an earlier step allows `task`, which is at index `to`; None if that step is unplanned.
     pub(super) fn after_step(&self, plan: &Plan, from: usize, to: usize, task: &Task) -> Option<i64> {
-        let (earlier, wait_s) = (plan.tasks[from], self.step(from).wait_after_s());
-        if earlier.end == 0 {
-            return None;
-        }
-        let Some(batch) = self.batch(plan, from, to) else { return Some(earlier.end + wait_s) };
+        let ready = self.ready_after(plan, from)?;
+        let Some(batch) = self.batch(plan, from, to) else { return Some(ready) };
+
+        let earlier = plan.tasks[from];
+        let wait_s = self.step(from).wait_after_s();
         let (source, target) = (self.hours_of(&earlier)?, self.hours_of(task)?);
         let (end, mut start) = (source.offset(earlier.end), 0);
         for (after_s, before_s) in handovers(earlier, *task, batch) {
@@ -129,9 +149,9 @@ impl Timing<'_> {
         target.start_at(start)
     }
 
-    /// When an order's material and bought parts are there; None if a booking was cancelled.
+    /// When an order's material and bought parts are there; None if a booking was cancelled, or it is on hold.
     pub(super) fn supplied_at(&self, plan: &Plan, order: usize) -> Option<i64> {
-        let order = &self.book.orders[order].order;
+        let order = Some(&self.book.orders[order].order).filter(|order| !order.is_held())?;
         let mut bookings = order.links.iter().filter_map(|link| Some((link.booking?, i64::from(link.lag_s))));
         bookings
             .try_fold(order.release, |at, (id, lag_s)| Some(at.max(plan.arrival(id)? + lag_s)))
@@ -147,7 +167,9 @@ impl Timing<'_> {
     /// A bought order is as much later as the own work that feeds its booking.
     pub(super) fn completion(&self, plan: &Plan, order: usize) -> Option<i64> {
         let end = self.completion_as_booked(plan, order)?;
-        let Some(ships_at) = self.shipments.get(&order) else { return Some(end) };
+        let Some(ships_at) = self.book.orders[order].final_purchase().and(self.shipments.get(&order)) else {
+            return Some(end);
+        };
         let is_open = |t: &usize| plan.tasks[*t].is_open();
         let mut ready = self
             .positions
@@ -168,12 +190,12 @@ impl Timing<'_> {
         if record.closed_at != 0 {
             return Some(floor_tick(record.closed_at));
         }
-        let last = match record.purchase {
+        let last = match record.final_purchase() {
             Some(bought) => ceil_tick(plan.arrival(bought.booking)? + i64::from(bought.delivery_s)),
-            None => route.last()?.end + record.order.final_wait_s(),
+            None => route.last()?.ready_at(record.order.steps.last()?),
         };
         let last = self.positions.sub_lots(self.positions.route(order)).try_fold(last, |at, t| {
-            (plan.tasks[t].end != 0).then(|| at.max(plan.tasks[t].end + self.step(t).wait_after_s()))
+            (plan.tasks[t].end != 0).then(|| at.max(plan.tasks[t].ready_at(self.step(t))))
         })?;
         route.iter().try_fold(last, |at, task| (task.end != 0 || !task.is_open()).then(|| at.max(task.end)))
     }
@@ -189,6 +211,19 @@ impl Timing<'_> {
         };
         let may_be_past = trigger == Trigger::Pool || self.now < task.start + GRACE_S;
         Some(floor.max(if may_be_past { task.start.min(ceil_tick(self.now)) } else { ceil_tick(self.now) }))
+    }
+
+    /// Brings the work that running tasks have left up to now, at the plants that assume progress.
+    pub(super) fn count_work_done(&self, plan: &mut Plan) {
+        for t in 0..plan.tasks.len() {
+            let Some(hours) = self.hours_of(&plan.tasks[t]).filter(|_| plan.tasks[t].stage == Stage::Running)
+            else {
+                continue;
+            };
+            if self.book.assumes_progress(&self.book.orders[self.positions.locate(t).0].order.plant) {
+                plan.tasks[t] = self.continued(plan, t, hours, Trigger::Member);
+            }
+        }
     }
 
     /// A running task with its expected end. It pauses for pool work, so it never delays a buyer by itself.
@@ -244,6 +279,9 @@ impl Timing<'_> {
     pub(super) fn next_due(&self, plan: &Plan) -> i64 {
         let mut due = plan.rolled_at + ROLL_S;
         for (t, task) in plan.tasks.iter().enumerate() {
+            if task.is_awaited() {
+                due = due.min(task.ready_at(self.step(t)));
+            }
             if !task.is_open() || !(1..due).contains(&task.start) {
                 continue;
             }

@@ -8,6 +8,7 @@ use super::plan::{HORIZON_S, Held, Outlook, Plan, Stage, Task, held_time};
 use super::rows;
 use super::setups::Setup;
 use super::timing::Timing;
+use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, MemberId};
 use crate::base::rounding::div_up;
 use crate::base::table::Table;
@@ -56,6 +57,8 @@ pub enum OwnStatus {
     Late,
     /// Planned to complete by then.
     OnTime,
+    /// On hold.
+    Held,
     /// Complete.
     Done,
 }
@@ -144,7 +147,10 @@ impl State {
                 .map(Arc::as_ref)
                 .filter(|it| self.owner_of_station(it) == Some(&book.member))
         };
+        let assuming = book.sites.iter().filter(|site| !site.reports_progress && self.format >= Format::V19);
+
         Fleet {
+            assuming: assuming.map(|site| &site.plant).collect(),
             resources: &book.machines,
             stations: book.machines.iter().map(|it| station(&it.id)).collect(),
         }
@@ -202,7 +208,11 @@ impl<'a> OwnPlan<'a> {
                 && self.timing.positions.all_runs(index).any(|t| self.plan.tasks[t].is_open());
         let status = match outlook.completes_at {
             _ if !is_open => OwnStatus::Done,
+            _ if record.order.is_held() => OwnStatus::Held,
             None => OwnStatus::Unplanned,
+            _ if self.state.now > record.order.due && route.last().is_some_and(|it| it.outside.is_away()) => {
+                OwnStatus::Late
+            }
             Some(end) if end > record.order.due => OwnStatus::Late,
             Some(_) => OwnStatus::OnTime,
         };
@@ -333,7 +343,7 @@ impl<'a> OwnPlan<'a> {
     /// When the pool needs the result of an order's own steps, because its later steps or an order that waits for it are bought.
     pub fn ships_by(&self, of: OrderView<'_>) -> Option<i64> {
         let needs = self.timing.shipments.iter().filter_map(|(order, at)| match *order == of.index {
-            true => Some(*at),
+            true => of.record.final_purchase().map(|_| *at),
             false => self
                 .book
                 .predecessors(*order)
@@ -343,16 +353,57 @@ impl<'a> OwnPlan<'a> {
         needs.min()
     }
 
+    /// The step that feeds a purchase in mid-route, and when it must end.
+    pub fn feeds_purchase(&self, of: OrderView<'_>) -> Option<(usize, i64)> {
+        let k = of.record.purchase.filter(|it| it.step_count > 0)?.from_step.checked_sub(1)? as usize;
+        Some((k, self.timing.shipments.get(&of.index)? - of.order.steps[k].wait_after_s()))
+    }
+
+    /// Whether an order is complete only by the plan.
+    pub fn is_assumed_done(&self, of: OrderView<'_>) -> bool {
+        of.status == OwnStatus::Done
+            && rows::is_assumed_done(of.record, of.route, &of.outlook, self.state.now)
+    }
+
+    /// The pieces of a run that are done by now, with those that its plant assumes.
+    pub fn pieces_by_now(&self, of: OrderView<'_>, k: usize) -> u32 {
+        let task = &of.route[k];
+        if self.book.assumes_progress(&of.order.plant) {
+            task.pieces_by_plan(self.left_s(task))
+        } else {
+            task.pieces_done()
+        }
+    }
+
+    /// The first place for a task from a time on that avoids pool work, if there were no other own work.
+    pub fn place_beside_pool(&self, task: &Task, mut from: i64) -> Option<Window> {
+        let hours = self.timing.hours_of(task)?;
+        loop {
+            let place = hours.span(from, task.setup_s + task.run_s)?;
+            match hours.obstacle(place) {
+                Some(pool) => from = pool.end,
+                None => return Some(place),
+            }
+        }
+    }
+
+    /// The earliest start that its material, links and earlier steps allow step `k` as `task`.
+    pub fn earliest_start(&self, of: OrderView<'_>, k: usize, task: &Task) -> Option<i64> {
+        let t = self.task_index(of, k);
+        let later = |at: i64, earlier| Some(at.max(self.timing.after_step(self.plan, earlier, t, task)?));
+        self.timing.earlier_steps(self.plan, t).try_fold(self.timing.released_at(self.plan, of.index)?, later)
+    }
+
     /// When all pieces are ready for step `k`; None if something before it is unplanned.
     pub fn parts_ready_at(&self, of: OrderView<'_>, k: usize) -> Option<i64> {
         let mut ready = self.timing.released_at(self.plan, of.index)?;
         let (whole, k) = self.whole_step(of, k);
 
         for earlier in 0..k {
-            let runs = self.runs(whole, earlier).map(|(run, at)| &run.route[at]);
-            for task in runs.filter(|task| task.is_open() || earlier + 1 == k) {
-                ready = ready
-                    .max(Some(task.end).filter(|end| *end != 0)? + whole.order.steps[earlier].wait_after_s());
+            for (run, at) in
+                self.runs(whole, earlier).filter(|(run, at)| run.route[*at].is_open() || earlier + 1 == k)
+            {
+                ready = ready.max(self.timing.ready_after(self.plan, self.task_index(run, at))?);
             }
         }
         Some(ready)

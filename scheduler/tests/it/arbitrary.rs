@@ -198,11 +198,26 @@ fn any_own_step(r: &mut Rng) -> own::OwnStep {
         machines_max: any_u32(r),
         needs: few(r, |r| own::Need { resource: any_text(r), is_setup_only: r.chance(50) }),
         whole_cycles: r.chance(50),
+        number: any_text(r),
         progress: maybe(r).map(|pieces_done| own::Stated {
             pieces_done,
             is_running: r.chance(50),
+            pieces_scrapped: any_u32(r),
+            is_done: r.chance(50),
+            is_counted: r.chance(50).then(|| r.chance(50)),
+            may_be_running: r.chance(50),
+            outside: r.chance(50).then(|| any_outside(r)),
             machine: any_text(r),
         }),
+    }
+}
+
+fn any_outside(r: &mut Rng) -> own::StatedOutside {
+    use own::OutsideStage::*;
+    own::StatedOutside {
+        stage: *r.one(&[Unspecified, Open, Sent, Returned]),
+        sent_at: any_i64(r),
+        back_at: any_i64(r),
     }
 }
 
@@ -223,6 +238,7 @@ fn any_own_order(r: &mut Rng) -> Arc<own::OwnOrder> {
         }),
         part: any_text(r),
         customer: any_text(r),
+        hold: r.chance(50).then(|| r.chance(50)),
         material: any_text(r),
         note: any_text(r),
     })
@@ -243,12 +259,30 @@ fn any_own_change(r: &mut Rng) -> own::OwnChange {
         finish: few(r, any_text),
         remove: few(r, any_text),
         pins: few(r, |r| own::Pin {
+            adds_machine: r.chance(50),
             reference: any_text(r),
             step: any_u32(r),
             machine: any_text(r),
             start: any_i64(r),
         }),
         is_import: r.chance(50),
+        interruptions: few(r, |r| own::Interruption {
+            reference: any_text(r),
+            step: any_u32(r),
+            pieces_done: r.chance(50).then(|| any_u32(r)),
+            machine: any_text(r),
+        }),
+        outside_reports: few(r, |r| own::OutsideReport {
+            reference: any_text(r),
+            step: any_u32(r),
+            progress: any_outside(r),
+        }),
+        stand_ins: few(r, |r| own::StandIn {
+            plant: plant.clone(),
+            machine: any_text(r),
+            stand_in: any_text(r),
+            remove: r.chance(50),
+        }),
         tools: few(r, |r| own::Tool {
             plant: plant.clone(),
             name: any_text(r),
@@ -276,6 +310,7 @@ fn any_own_edit(r: &mut Rng) -> own::Edit {
         }),
         change: any_own_change(r),
         purchase: r.chance(50).then(|| own::Purchase {
+            step_count: any_u32(r),
             number: any_u32(r),
             booking,
             from_step: any_u32(r),
@@ -290,6 +325,12 @@ fn any_own_edit(r: &mut Rng) -> own::Edit {
             start: any_i64(r),
         }),
         waits: Vec::new(),
+        stops: few(r, |r| own::Stop { number: any_u32(r), step: any_u32(r) }),
+        intent: r.chance(50).then(|| own::Intent {
+            number: any_u32(r),
+            from_step: any_u32(r),
+            step_count: any_u32(r),
+        }),
         splits: few(r, |r| own::Split { number: any_u32(r), step: any_u32(r), pieces: few(r, any_u32) }),
         taken_back: few(r, |r| own::TakenBack { booking, operation: any_u32(r) }),
         batch: r.next(),

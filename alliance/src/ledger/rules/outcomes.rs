@@ -153,6 +153,27 @@ impl State {
         })
     }
 
+    /// The late credit that a booking's plan would earn its buyer, without VAT.
+    #[doc(hidden)]
+    pub fn planned_late_credit_fen(&self, id: BookingId) -> i64 {
+        let lots = self.lots(&id);
+        let late_s = lots.iter().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
+        let Some((bill, first)) = self.ledger.bills.get(&id).zip(lots.first()) else { return 0 };
+
+        first.net_of_vat_fen(credit_fen(bill.promise.terms, bill.promise.price_fen, late_s))
+    }
+
+    /// What a member is to earn for the operations of a lot that are placed with it, without VAT and fee.
+    #[doc(hidden)]
+    pub fn planned_pay_fen(&self, lot: &Booking, member: &MemberId) -> i64 {
+        let works = self.lot_bill(lot.id).into_iter().flat_map(|bill| bill.works.iter().zip(&lot.steps));
+        let own = works.filter(|(work, step)| {
+            step.place.is_some() && work.rates.as_ref().is_some_and(|it| it.owner.member == *member)
+        });
+
+        lot.net_pay_fen(own.map(|(work, _)| work.machining.quoted_fen).sum())
+    }
+
     /// Divides the bill of a lot whose `rest` has become a new lot during operation `k`. Work that is done is shared by the pieces,
     /// and work to come is priced again for each lot, with its own setup and trip.
     pub(crate) fn split_bill(

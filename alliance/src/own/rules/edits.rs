@@ -127,7 +127,18 @@ impl State {
             return Err(Edit::outdated());
         }
         plan.assume_progress(&book, self.now);
+        if self.format >= Format::V19 {
+            self.own_timing(&book, &plan).count_work_done(&mut plan);
+        }
+
         self.put_own_settings(&mut book, edit)?;
+        if by_member && self.format >= Format::V19 {
+            let plants = edit.plants(&book);
+            book.sites
+                .iter_mut()
+                .filter(|site| plants.contains(&site.plant))
+                .for_each(|site| site.revision = self.revision);
+        }
         super::tools::put(&mut book, &mut plan, &edit.change)?;
         self.put_own_orders(&mut book, &mut plan, edit)?;
         self.let_pool_work_wait(&edit.pool_waits())?;
@@ -162,16 +173,23 @@ impl State {
         let stated_at = floor_tick(edit.from - self.policy.lead_s)
             .clamp(floor_tick(self.now - PREVIEW_MAX_S), floor_tick(self.now));
         let mut editor = Editor::new(self, book, &fleet, &edit.change, stated_at, Rows::of(book, plan));
+        if self.format >= Format::V19 {
+            editor.rows.recall_turns();
+        }
+
         editor.apply()?;
+        edit.stops.iter().for_each(|stop| editor.stop(*stop));
+        edit.intent.into_iter().for_each(|intent| editor.intend(intent));
         edit.purchase.map_or(Ok(()), |purchase| editor.buy(purchase))?;
         let mut numbers_given = editor.numbers_given;
         let mut rows = editor.rows;
-        rows.retract_assumptions();
+        rows.retract_assumptions(self.now);
 
         if self.format >= Format::V19 {
             // A started step that must wait for its machine then takes its seat like any other.
             rows.follow_wholes(self.now);
             rows.seat(&fleet, stated_at);
+            rows.retract_assumptions(self.now);
             for split in &edit.splits {
                 rows.split(split, numbers_given);
                 numbers_given += split.pieces.len() as u32;
@@ -281,7 +299,7 @@ impl State {
                 let message = msg!(
                     "own-pin-impossible",
                     "step {number} of {reference} cannot start then, because it waits for {what}; choose another time or machine",
-                    number = k + 1,
+                    number = of.order.step_number(k),
                     reference,
                     what = own.pin_obstacle(of, k)
                 );

@@ -316,7 +316,7 @@ impl State {
                 }
             }
         }
-        rows.retract_assumptions();
+        rows.retract_assumptions(self.now);
         rows.follow_wholes(self.now);
         rows.seat(&self.own_fleet(book), self.now);
         Some(rows)
@@ -335,8 +335,13 @@ impl State {
         plan.arrivals = self.own_arrivals(book, plan);
         let mut rows = Rows::of(book, plan);
         for row in rows.rows.iter_mut().filter(|row| row.record.closed_at == 0) {
-            if row.record.purchase.is_some_and(|bought| plan.arrival(bought.booking).is_none()) {
-                row.cancel_purchase();
+            let Some(bought) = row.record.purchase else { continue };
+            let is_made = || !self.lots(&bought.booking).iter().any(|lot| lot.is_open());
+
+            match plan.arrival(bought.booking).map(|at| at + i64::from(bought.delivery_s)) {
+                None => row.cancel_purchase(),
+                Some(at) if bought.step_count > 0 && at <= self.now && is_made() => row.receive_purchase(at),
+                Some(_) => {}
             }
         }
         rows.purge(self.now);

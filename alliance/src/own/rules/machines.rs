@@ -8,7 +8,7 @@ use crate::capacity::offer::Shift;
 use crate::capacity::registry::Machine;
 use crate::capacity::shift::check_standing_shifts;
 use crate::own::book::{Book, Resource, Site};
-use crate::own::edit::{Edit, ExtraTime, MachineSettings};
+use crate::own::edit::{Edit, ExtraTime, MachineSettings, StandIn};
 use crate::own::plan::{HORIZON_S, Plan};
 use crate::schedule::line::Station;
 use crate::state::State;
@@ -39,6 +39,7 @@ impl State {
                     plant: id.clone(),
                     reports_progress: false,
                     zone: Default::default(),
+                    revision: 0,
                 });
             }
         }
@@ -59,7 +60,25 @@ impl State {
             .machines
             .iter()
             .try_for_each(|settings| self.put_own_machine(book, settings, change.is_import))?;
+        change.stand_ins.iter().enumerate().try_for_each(|(i, it)| self.put_stand_in(book, i, it))?;
         change.overtime.iter().enumerate().try_for_each(|(i, extra)| self.put_extra_time(book, i, extra))
+    }
+
+    fn put_stand_in(&self, book: &mut Book, i: usize, asked: &StandIn) -> Result<(), Refusal> {
+        let names = self.own_fleet(book).names(self.catalogue());
+        let machine =
+            names.machine(&format!("change.stand_ins[{i}].machine"), &asked.plant, &asked.machine)?;
+        let stand_in =
+            names.machine(&format!("change.stand_ins[{i}].stand_in"), &asked.plant, &asked.stand_in)?;
+
+        let id = book.machines[machine as usize].id.to_string();
+        let replaces = &mut book.machines[stand_in as usize].replaces;
+        if asked.remove || machine == stand_in {
+            replaces.remove(&id);
+        } else {
+            replaces.insert(id);
+        }
+        within("change.stand_ins (count)", replaces.len() as i64, 0, GROUPS_MAX)
     }
 
     fn put_extra_time(&self, book: &mut Book, i: usize, extra: &ExtraTime) -> Result<(), Refusal> {

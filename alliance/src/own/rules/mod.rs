@@ -8,8 +8,12 @@ mod machines;
 mod orders;
 mod overtime;
 mod progress;
+mod progress_18;
 mod purchases;
+mod remedies;
+mod replacing;
 mod reports;
+mod statement;
 mod tools;
 
 pub(crate) use invariants::check;

@@ -1,21 +1,27 @@
 //! The progress of an order that is added or replaced: what was known before, and what the change states.
 
+use super::statement::Statement;
 use crate::base::refusal::{Refusal, within};
 use crate::base::window::ceil_tick;
 use crate::own::fleet::Names;
+use crate::own::merge::matching;
 use crate::own::order::{OwnOrder, OwnStep, Stated};
+use crate::own::outside::{OutsideStage, StatedOutside};
 use crate::own::plan::{Stage, Task};
-use crate::own::rows::Row;
+use crate::own::rows::{Row, Rows};
 use crate::own::sub_lots::Origin;
 
 /// After this long, an import that repeats the last one's progress says that nothing has happened since.
-const REPEAT_S: i64 = 12 * 3600;
+pub(super) const REPEAT_S: i64 = 12 * 3600;
 
 pub(super) struct Carrier<'a> {
     pub(super) names: &'a Names<'a>,
+    pub(super) rows: &'a Rows,
     /// When the progress was stated.
     pub(super) at: i64,
     pub(super) is_import: bool,
+    /// Other orders show that the export is not the last one again.
+    pub(super) is_new_export: bool,
     /// The order's plant assumes progress.
     pub(super) is_assumed: bool,
 }
@@ -29,123 +35,240 @@ pub(super) struct Carried {
 
 /// A step as the old order has it.
 #[derive(Default)]
-struct Known {
-    index: Option<usize>,
+pub(super) struct Known {
+    pub(super) index: Option<usize>,
     /// What the last import stated.
-    last: Option<Stated>,
-    task: Task,
+    pub(super) last: Option<Stated>,
+    pub(super) task: Task,
+}
+
+pub(super) fn known_steps(order: &OwnOrder, old: Option<&Row>) -> Vec<Known> {
+    let steps = old.map_or(&[][..], |old| &old.record.order.steps);
+    let known = |index: Option<usize>| {
+        Some(Known { index, last: steps[index?].progress.clone(), task: old?.route[index?] })
+    };
+
+    matching(&order.steps, steps).into_iter().map(|index| known(index).unwrap_or_default()).collect()
+}
+
+/// Whether an export states other progress than the last one.
+pub(super) fn has_other_progress(order: &OwnOrder, old: &OwnOrder) -> bool {
+    let mut steps = order.steps.iter().zip(matching(&order.steps, &old.steps));
+    steps.any(|(step, k)| k.is_some_and(|k| step.progress != old.steps[k].progress))
+}
+
+/// A person says where the outside step after a task stands.
+pub(super) fn report_outside(task: &mut Task, mut stated: StatedOutside, at: i64) {
+    if stated.stage >= OutsideStage::Sent {
+        if task.is_open() {
+            task.finish(at);
+        }
+        task.is_assumed = false;
+        task.is_reported = true;
+    }
+    if stated.stage == OutsideStage::Sent && stated.sent_at == 0 && task.outside.stage != OutsideStage::Sent {
+        stated.sent_at = at;
+    }
+
+    task.outside.state(stated, at);
+    task.outside.is_awaited = task.outside.is_away();
+    task.outside.is_reported = stated.stage != OutsideStage::Unspecified;
 }
 
 impl Carrier<'_> {
     /// The order's tasks, and its new `imported_at`. It leaves the last import's progress in the steps.
     pub(super) fn carry(&self, order: &mut OwnOrder, old: Option<&Row>) -> Result<Carried, Refusal> {
-        let (imported_at, old_quantity) =
-            old.map_or((0, order.quantity), |old| (old.record.imported_at, old.record.order.quantity));
-        let known = known_steps(order, old);
-        let differs = order.steps.iter().zip(&known).any(|(step, known)| step.progress != known.last);
-        let is_fresh = !self.is_import || self.is_assumed && (differs || self.at >= imported_at + REPEAT_S);
-        let (mut route, mut has_news, mut lost) = (Vec::<Task>::new(), imported_at == 0, 0);
-        let mut origins = Vec::new();
-        for (k, Known { index, last, mut task }) in known.into_iter().enumerate() {
-            if task.stage == Stage::Done && order.quantity > old_quantity {
-                task.interrupt();
-                task.pieces_before = old_quantity.saturating_sub(lost + task.pieces_elsewhere);
-            }
-            lost += task.pieces_lost();
-            let stated = order.steps[k].progress.take();
-            let is_done = stated.as_ref().is_some_and(|stated| stated.pieces_done + lost >= order.quantity);
-            // The floor counts each run of a split step, and an export only their sum.
-            let knows_less = self.is_import && !self.is_assumed && task.pieces_elsewhere > 0 && !is_done;
-            let news = stated.as_ref().filter(|_| (is_fresh || stated != last) && !knows_less);
+        let imported_at = old.map_or(0, |old| old.record.imported_at);
+        let has_news = old.is_none_or(|old| imported_at == 0 || has_other_progress(order, &old.record.order));
+        let is_shown_done = old.is_some_and(|old| old.is_assumed_done(self.at));
+        let is_fresh = self.is_assumed
+            && (has_news || is_shown_done || self.is_new_export || self.at >= imported_at + REPEAT_S);
 
-            origins.push(Origin { step: index, is_restated: news.is_some() });
-            if let Some(stated) = news {
-                task.pieces_scrapped += std::mem::take(&mut task.scrapped_elsewhere);
-                self.set(&mut task, order, k, stated, is_done)?;
-                has_news = true;
-            } else if task.is_open() && order.quantity < old_quantity && task.pieces_done() >= order.quantity
-            {
-                within(
-                    format_args!("steps[{k}].progress.pieces_done"),
-                    task.pieces_done().into(),
-                    0,
-                    order.quantity.into(),
-                )?;
-                task.finish(self.at);
+        let mut carried = Carried { route: Vec::new(), origins: Vec::new(), imported_at };
+        for (k, mut known) in known_steps(order, old).into_iter().enumerate() {
+            let lost = carried.route.iter().map(Task::pieces_lost).sum();
+            let old_quantity = old.map_or(order.quantity, |old| old.record.order.quantity);
+            self.resize(&mut known.task, order, k, old_quantity, lost)?;
+
+            let mut is_restated = false;
+            if let Some(stated) = &order.steps[k].progress {
+                let statement = Statement {
+                    stated,
+                    last: known.last.as_ref().filter(|_| self.is_import),
+                    step: &order.steps[k],
+                    machine: self.stated_machine(order, k, stated)?,
+                    arriving: order.quantity.saturating_sub(lost),
+                    others: self.other_runs(old, &known),
+                    at: self.at,
+                    is_assumed: self.is_assumed,
+                    is_fresh,
+                };
+                is_restated = self.take(&statement, &mut known.task, imported_at, order.release);
             }
-            // Pieces that have reached this step are back from the outside step before it.
-            if let Some(previous) =
-                route.last_mut().filter(|it| it.stage == Stage::Done && task.pieces_before > 0)
-            {
-                previous.end = previous.end.min(self.at - order.steps[k - 1].wait_after_s()).max(1);
-                previous.start = previous.start.min(previous.end);
+
+            if !self.is_import {
+                order.steps[k].progress = known.last;
             }
-            order.steps[k].progress = if self.is_import { stated } else { last };
-            route.push(task);
+            carried.origins.push(Origin { step: known.index, is_restated });
+            carried.route.push(known.task);
         }
 
-        let imported_at = if self.is_import && has_news { self.at } else { imported_at };
-        Ok(Carried { route, origins, imported_at })
+        self.end_waits(&mut carried.route, &order.steps);
+        if self.is_import && (has_news || is_fresh || is_shown_done) {
+            self.keep_open(&mut carried.route, &order.steps);
+            carried.imported_at = self.at;
+        }
+        Ok(carried)
     }
 
-    fn set(
+    /// Opens or finishes step `k` for a new quantity.
+    fn resize(
         &self,
         task: &mut Task,
         order: &OwnOrder,
         k: usize,
-        stated: &Stated,
-        is_done: bool,
+        old_quantity: u32,
+        lost: u32,
     ) -> Result<(), Refusal> {
-        let find =
-            || self.names.machine(&format!("steps[{k}].progress.machine"), &order.plant, &stated.machine);
-        let named = (!stated.machine.is_empty()).then(find).transpose()?;
-        let is_split = task.pieces_elsewhere > 0;
-        let named = named.filter(|_| !is_split);
-        let is_same_run = !is_split
-            && !self.is_assumed
-            && stated.is_running
-            && named.is_none_or(|m| task.machine == Some(m));
-        match task.stage {
-            Stage::Done if is_done => {}
-            _ if is_done => task.finish(self.at),
-            Stage::Bought => return Ok(()),
-            // Its agent goes on counting from the start of the run.
-            Stage::Running if is_same_run && stated.pieces_done >= task.pieces_before => {
-                task.pieces_made = (stated.pieces_done - task.pieces_before).min(task.pieces);
-                (task.left_at, task.left_s) = (self.at, ceil_tick(task.unmade_s()));
-                return Ok(());
-            }
-            _ if stated.is_running => {
-                task.machine = named.or(task.machine);
-                task.begin(self.at);
-                task.left_s = task.run_s;
-            }
-            Stage::Waiting => {}
-            _ => task.interrupt(),
+        if task.stage == Stage::Done && order.quantity > old_quantity {
+            let counted = task.is_assumed.then(|| task.pieces_counted());
+            task.interrupt();
+            task.scrapped_before += std::mem::take(&mut task.pieces_scrapped);
+            task.pieces_before =
+                old_quantity.saturating_sub(lost + task.scrapped_before + task.pieces_elsewhere);
+            task.pieces_assumed = counted.map_or(0, |counted| task.pieces_before.saturating_sub(counted));
         }
-        if !is_done || stated.pieces_done == order.quantity {
-            task.pieces_scrapped = 0;
+
+        if task.is_open() && order.quantity < old_quantity && task.pieces_done() >= order.quantity {
+            if !self.is_import && order.steps[k].progress.is_none() {
+                within(
+                    format_args!("steps[{k}].progress.pieces_done"),
+                    task.pieces_counted().into(),
+                    0,
+                    order.quantity.into(),
+                )?;
+            }
+            task.finish(self.at);
+            task.is_assumed = task.pieces_counted() < order.quantity;
         }
-        (task.pieces_before, task.pieces_made, task.is_assumed) = (stated.pieces_done, 0, false);
         Ok(())
     }
-}
 
-/// Steps are matched by name. One whose name has changed is matched by
-/// position, if the route is as long as before.
-fn known_steps(order: &OwnOrder, old: Option<&Row>) -> Vec<Known> {
-    let steps = old.map_or(&[][..], |old| &old.record.order.steps);
-    let mut unmatched: Vec<Option<usize>> = (0..steps.len()).map(Some).collect();
-    let by_name =
-        |step: &OwnStep| unmatched.iter_mut().find_map(|k| k.take_if(|k| steps[*k].name == step.name));
-
-    let mut matched: Vec<_> = order.steps.iter().map(by_name).collect();
-    if matched.len() == unmatched.len() {
-        matched.iter_mut().zip(unmatched).for_each(|(new, old)| *new = new.or(old));
+    fn stated_machine(&self, order: &OwnOrder, k: usize, stated: &Stated) -> Result<Option<u32>, Refusal> {
+        if stated.machine.is_empty() {
+            return Ok(None);
+        }
+        self.names.machine(&format!("steps[{k}].progress.machine"), &order.plant, &stated.machine).map(Some)
     }
 
-    let known = |index: Option<usize>| {
-        Some(Known { index, last: steps[index?].progress.clone(), task: old?.route[index?] })
-    };
-    matched.into_iter().map(|index| known(index).unwrap_or_default()).collect()
+    fn other_runs(&self, old: Option<&Row>, known: &Known) -> Vec<Task> {
+        let Some((old, k)) = old.zip(known.index).filter(|_| known.task.pieces_elsewhere > 0) else {
+            return Vec::new();
+        };
+
+        let of = self.rows.position(old.record.number).and_then(|at| self.rows.sub_lot_of(at, k));
+        self.rows.rows.iter().filter(|row| row.record.sub_lot == of).map(|row| row.route[0]).collect()
+    }
+
+    /// Applies a statement on a step and its outside step. Returns whether it has replaced the counts of all runs.
+    fn take(&self, statement: &Statement<'_>, task: &mut Task, imported_at: i64, release: i64) -> bool {
+        let outside = statement.stated.outside;
+        if !self.is_import {
+            statement.overrule(task);
+            task.is_reported = true;
+            outside.into_iter().for_each(|stated| report_outside(task, stated, self.at));
+            return true;
+        }
+
+        let is_restated = statement.merge(task);
+        if let Some(stated) = outside.filter(|_| task.stage != Stage::Bought) {
+            self.merge_outside(task, stated, statement, imported_at);
+
+            // Parts without an earlier step go to the vendor when their material is there.
+            if task.outside.stage == OutsideStage::Open && task.stage == Stage::Done && release > task.end {
+                task.outside.sent_at = ceil_tick(release);
+            }
+        }
+        is_restated
+    }
+
+    fn merge_outside(
+        &self,
+        task: &mut Task,
+        stated: StatedOutside,
+        statement: &Statement<'_>,
+        imported_at: i64,
+    ) {
+        let known = task.outside;
+        let last = statement
+            .last
+            .and_then(|it| it.outside)
+            .filter(|_| known.stage != OutsideStage::Unspecified)
+            .unwrap_or_default();
+        let is_made = task.stage == Stage::Done;
+
+        if stated != last && !(known.is_reported && known.stage == OutsideStage::Returned) {
+            let mut news = stated;
+            if known.is_reported {
+                news.stage = stated.stage.max(known.stage);
+                news.sent_at = if stated.sent_at == last.sent_at { 0 } else { stated.sent_at };
+                news.back_at = if stated.back_at == last.back_at { 0 } else { stated.back_at };
+            }
+            if news.stage == OutsideStage::Sent
+                && known.stage == OutsideStage::Open
+                && news.sent_at == 0
+                && is_made
+            {
+                // The last export still had them here.
+                news.sent_at = task.end.max(imported_at);
+            }
+
+            let planned_at = if is_made { task.ready_at(statement.step) } else { self.at };
+            task.outside.state(news, if news.back_at == 0 { planned_at.min(self.at) } else { self.at });
+            task.outside.is_awaited = task.outside.is_away() && (known.is_reported || !self.is_assumed);
+        }
+
+        let is_overdue = is_made
+            && task.outside.is_away()
+            && task.outside.due(task.end, statement.step.wait_after_s()) <= self.at;
+        if is_overdue && (statement.is_fresh || stated != last) {
+            task.outside.put_off(self.at);
+        }
+    }
+
+    /// Pieces that have reached a step are back from the wait before it, unless the export says otherwise.
+    fn end_waits(&self, route: &mut [Task], steps: &[OwnStep]) {
+        for k in 1..route.len() {
+            let next = route[k];
+            let has_arrived = next.pieces_counted() > 0
+                || matches!(next.stage, Stage::Running | Stage::Done) && !next.is_assumed;
+            let task = &mut route[k - 1];
+            let step = &steps[k - 1];
+            let is_denied = task.outside.is_away()
+                && !next.is_reported
+                && step.progress.as_ref().is_some_and(|it| it.outside.is_some());
+
+            if has_arrived && !is_denied && task.stage == Stage::Done && step.wait_s > 0 {
+                task.outside.come_back(task.ready_at(step).min(self.at));
+            }
+        }
+    }
+
+    /// An export lists the order as open, so its last step is not assumed to be over.
+    fn keep_open(&self, route: &mut [Task], steps: &[OwnStep]) {
+        let Some((last, step)) = route.last_mut().zip(steps.last()) else { return };
+        if last.stage != Stage::Done
+            || last.outside.stage == OutsideStage::Returned
+            || last.ready_at(step) > self.at
+        {
+            return;
+        }
+
+        if step.wait_s > 0 && !step.outside_step.is_empty() {
+            last.outside.stage = last.outside.stage.max(OutsideStage::Open);
+            last.outside.put_off(self.at);
+        } else if last.is_assumed {
+            last.interrupt();
+        }
+    }
 }

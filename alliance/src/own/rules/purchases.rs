@@ -35,12 +35,19 @@ impl State {
         let member = excluded.find(|it| self.linked(&Account::Member((*it).clone())) == Some(&buyer))?;
 
         let of = self.own_plan(member)?.numbered(number)?;
-        let from_step = of.route.len().checked_sub(lot.order.route.len())? as u32;
+        let at_end = of.route.len().checked_sub(lot.order.route.len())? as u32;
+        let intent = of
+            .record
+            .intent
+            .filter(|it| it.step_count as usize == lot.order.route.len() && it.from_step < at_end);
+        let from_step = intent.map_or(at_end, |it| it.from_step);
+        let step_count = intent.map_or(0, |it| it.step_count);
         let is_wanted =
             of.status != OwnStatus::Done && of.record.purchase.is_none() && of.record.sub_lot.is_none();
 
-        (is_wanted && lot.status == Status::Confirmed)
-            .then(|| (member.clone(), Purchase { number, booking: lot.id, from_step, delivery_s: 0 }))
+        (is_wanted && lot.status == Status::Confirmed).then(|| {
+            (member.clone(), Purchase { number, booking: lot.id, from_step, delivery_s: 0, step_count })
+        })
     }
 
     fn link(&mut self, member: &MemberId, purchase: Purchase) -> Option<()> {

@@ -143,7 +143,12 @@ impl State {
             plan.tasks[t].pieces = counted.min(was.pieces + spare);
         }
         record(&mut plan.tasks[t], &event.what, at, &hours, pace);
+        plan.tasks[t].is_reported = self.format >= Format::V19;
+        if positions.locate(first_run).1 > 0 {
+            positions.runs(first_run - 1).for_each(|earlier| note_return(&mut plan.tasks[earlier], at));
+        }
         if matches!(event.what, Happening::Finished { .. }) {
+            plan.tasks[t].pieces_assumed = 0;
             plan.tasks[t].count_source = self.reported_count_source(event, by_hand);
         }
         resize(&mut plan, o);
@@ -229,6 +234,14 @@ impl State {
         if !is_harmless {
             *self = before;
         }
+    }
+}
+
+/// A report on the next step shows that a task's pieces are back from the vendor.
+fn note_return(task: &mut Task, at: i64) {
+    if task.stage == Stage::Done && task.outside.is_away() {
+        task.outside.come_back(at);
+        task.outside.is_reported = true;
     }
 }
 

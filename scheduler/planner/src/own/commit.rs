@@ -1,8 +1,9 @@
 //! Running drafts beside the planner, committing them, and repairing own plans after disturbances.
 
 use super::catch_up::{self, CatchUp, Remedies};
-use super::search::Effort;
-use super::{Draft, OwnRequest, REPAIR_EVERY_S, makes_late, room};
+use super::rebase::{self, Base};
+use super::search::{Candidate, Effort, Search};
+use super::{Draft, OwnRequest, REPAIR_EVERY_S, breaks_preview, room, turns};
 use crate::consensus::{self, Offload};
 use crate::list::{Control, acquire};
 use crate::requests::handle::{Handle, WeakHandle};
@@ -37,7 +38,10 @@ pub struct Preview {
 pub fn search_time(request: &OwnRequest, seconds: u32) -> Duration {
     match seconds {
         0 if request.change == OwnChange::default() => REPLAN,
-        0 => Duration::from_millis(600 + 15 * request.change.orders.len().min(1300) as u64),
+        0 => {
+            let orders = request.change.orders.len() as u64;
+            Duration::from_millis(600 + 15 * orders.min(250) + 2 * orders.saturating_sub(250).min(8000))
+        }
         _ => Duration::from_secs(seconds.into()),
     }
 }
@@ -95,10 +99,11 @@ impl Handle {
         preview: Arc<Preview>,
     ) -> Result<Arc<Outcome>, Failure> {
         let state = self.state(Some(caller.clone()), 0).await?;
-        let edit = preview.draft.edit.clone();
-        if state.answered(&caller, Some(&request)).is_none() {
-            self.beside(move || check_still_holds(&state, &preview)).await?;
-        }
+        let edit = match state.answered(&caller, Some(&request)) {
+            Some(_) => preview.draft.edit.clone(),
+            None => self.beside(move || preview.edit_for(&state)).await?,
+        };
+
         self.commit_own_edit(caller, Some(request), edit).await
     }
 
@@ -135,12 +140,41 @@ impl Handle {
     }
 }
 
-fn check_still_holds(state: &State, Preview { draft, after: shown, .. }: &Preview) -> Result<(), Refusal> {
-    let (edit, after) = (&draft.edit, state.with_own_edit(&draft.edit)?);
-    let plans = shown.own_plan(&edit.member).zip(after.own_plan(&edit.member));
-    let holds = plans.is_some_and(|(shown, now)| !makes_late(&shown, &now))
-        && room::keeps_reserves(View::of(state), View::of(&after), edit);
-    holds.then_some(()).ok_or_else(Edit::outdated)
+impl Preview {
+    /// The edit that gives what was previewed in a later state. If a repair has moved work since, the edit restores the
+    /// previewed sequence, and lets pool work with slack wait for it.
+    pub(super) fn edit_for(&self, state: &State) -> Result<Edit, Refusal> {
+        let state = View::of(state);
+        let search = Search { state, effort: SHORT, control: &Control::default() };
+        let previewed = &self.draft.edit;
+        let shown = self.after.own_plan(&previewed.member).ok_or_else(Edit::outdated)?;
+        let base = Base::of(View::of(&self.before), previewed);
+        let holds = |it: &Candidate| {
+            !breaks_preview(&it.edit, &shown, state, &it.own())
+                && room::keeps_reserves(state, it.after.view(), &it.edit)
+        };
+
+        if let Some(same) = search.judge(rebase::onto(state, previewed, &shown, base)?).ok().filter(holds) {
+            return Ok(same.edit);
+        }
+
+        let plants = previewed.plants(shown.book);
+        let mut edit = Edit { moves: Vec::new(), waits: Vec::new(), ..previewed.clone() };
+        edit.machines = shown.book.machines.iter().map(|machine| machine.id.clone()).collect();
+        edit.seats = turns::of(&shown)
+            .iter()
+            .filter(|it| plants.contains(&it.of.order.plant))
+            .map(|it| it.seat())
+            .collect();
+
+        let restored = search.judge(rebase::onto(state, &edit, &shown, base)?)?;
+        if holds(&restored) {
+            return Ok(restored.edit);
+        }
+
+        let roomier = room::by_waiting(&search, restored);
+        holds(&roomier).then_some(roomier.edit).ok_or_else(Edit::outdated)
+    }
 }
 
 /// Repairs disturbed plans on the leader, until the planner is gone.

@@ -2,16 +2,22 @@
 //!
 //! The solver chooses machines and sequence (`problem`), and the state machine derives the times, so every candidate is judged
 //! on a copy of the state (`search`). If orders are still late, their steps run on several machines (`splits`), and pool work gives way
-//! within its promises (`room`). What is left costs money ([`catch_up`]).
+//! within its promises (`room`), as do running steps (`stops`). What is left costs money ([`catch_up`]). An import
+//! changes as little as it can (`steady`).
 
 pub mod catch_up;
 mod commit;
+pub mod delivery;
 mod problem;
+mod rebase;
 mod room;
 mod search;
 mod splits;
+mod steady;
+mod stops;
 #[cfg(test)]
 mod tests;
+mod turns;
 
 pub(crate) use commit::repair_in_background;
 pub use commit::{Preview, search_time};
@@ -22,6 +28,8 @@ use crate::view::View;
 use millpool_alliance::own::{Edit, OwnChange, OwnPlan, OwnStatus};
 use millpool_alliance::{MemberId, Refusal, State};
 use search::{Candidate, Search};
+use std::collections::BTreeSet;
+use steady::Steady;
 
 /// The longest search that a member may ask for, seconds.
 pub const SECONDS_MAX: u32 = 120;
@@ -88,12 +96,13 @@ fn draft(search: &Search<'_>, request: &OwnRequest) -> Result<Draft, Refusal> {
         (&old.orders, &old.machines, &old.tools) == (&new.orders, &new.machines, &new.tools)
             && request.change.plants.iter().all(|it| old.assumes_progress(&it.plant) != it.reports_progress)
     });
-    let is_repeated = request.change.is_import && has_same_book && request.change.pins.is_empty();
-    let (best, take_back_would_help) = if is_repeated {
-        (appended, false)
-    } else {
-        improve(search, splits::choose(search, appended), request.take_back)
-    };
+    let is_repeated = request.change.is_import
+        && has_same_book
+        && request.change.pins.is_empty()
+        && request.change.interruptions.is_empty()
+        && request.change.outside_reports.is_empty();
+    let (best, take_back_would_help) =
+        if is_repeated { (appended, false) } else { choose(search, appended, request) };
     let Candidate { edit, after, gap_bp, .. } = best;
     let changes_nothing = is_repeated
         || edit.is_replan() && edit.seats.is_empty() && edit.moves.is_empty() && edit.waits.is_empty();
@@ -104,6 +113,37 @@ fn draft(search: &Search<'_>, request: &OwnRequest) -> Result<Draft, Refusal> {
         take_back_would_help,
         changes_nothing,
     })
+}
+
+/// The plan for a change, and whether taking back time would give a better one.
+fn choose(search: &Search<'_>, appended: Candidate, request: &OwnRequest) -> (Candidate, bool) {
+    let is_news = steady::is_news(&request.change) && !request.take_back;
+    let steady = is_news.then(|| Steady::of(search, &appended)).flatten();
+    if let Some(unchanged) = steady.as_ref().and_then(Steady::unchanged) {
+        return (unchanged, false);
+    }
+
+    let (searched, would_help) = improve(search, splits::choose(search, appended.clone()), request.take_back);
+    let searched = stops::choose(search, searched);
+    let best = match steady {
+        Some(steady) => steady.choose(searched),
+        None if adds_lateness(search, &searched) => {
+            delivery::as_estimated(search, &appended).unwrap_or(searched)
+        }
+        None => searched,
+    };
+    (best, would_help)
+}
+
+/// Whether an order is late that is new, or was less late.
+fn adds_lateness(search: &Search<'_>, plan: &Candidate) -> bool {
+    let Some(before) = search.state.own_plan(&plan.edit.member) else { return false };
+    let own = plan.own();
+
+    own.delayed_since(&before).next().is_some()
+        || own
+            .orders()
+            .any(|of| of.status < OwnStatus::OnTime && of.record.number > before.book.numbers_given)
 }
 
 /// The best plan found from `start`, and whether taking back time would give a better one.
@@ -127,4 +167,19 @@ fn improve(search: &Search<'_>, start: Candidate, take_back: bool) -> (Candidate
 fn makes_late(before: &OwnPlan<'_>, after: &OwnPlan<'_>) -> bool {
     let mut late = after.orders().filter(|order| order.status < OwnStatus::OnTime);
     late.any(|order| before.numbered(order.record.number).is_some_and(|was| was.status == OwnStatus::OnTime))
+}
+
+/// Whether an edit now makes an order late that its preview has `shown` on time. Other plants' orders may be late `without` it.
+fn breaks_preview(edit: &Edit, shown: &OwnPlan<'_>, without: View<'_>, now: &OwnPlan<'_>) -> bool {
+    let on_time: BTreeSet<&String> =
+        shown.orders().filter(|of| of.status == OwnStatus::OnTime).map(|of| &of.order.reference).collect();
+    let plants = edit.plants(now.book);
+    let without = without.own_plan(&edit.member);
+    let was_late = |number| {
+        without.as_ref().and_then(|own| own.numbered(number)).is_some_and(|it| it.status < OwnStatus::OnTime)
+    };
+
+    let mut newly_late =
+        now.orders().filter(|of| of.status < OwnStatus::OnTime && on_time.contains(&of.order.reference));
+    newly_late.any(|of| plants.contains(&of.order.plant) || !was_late(of.record.number))
 }

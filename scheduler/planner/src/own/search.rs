@@ -45,7 +45,7 @@ impl Score {
             setups: repeated_setups_s(own) / TICK_S,
             ..Score::default()
         };
-        for of in own.orders().filter(|of| of.status != OwnStatus::Done) {
+        for of in own.orders().filter(|of| of.status < OwnStatus::Held) {
             let end = of.outlook.completes_at.unwrap_or(0);
             let weight = of.order.priority.weight();
             score.broken_pins += of.route.iter().filter(|task| task.pin_is_broken()).count();

@@ -218,7 +218,9 @@ pub(super) async fn withdraw_offer(
         core.linearize().await?;
         let state = core.applied();
         let disturbed = state.preview_withdraw(&caller, &id).map_err(|r| refused(&r))?;
+        let command = Command::WithdrawOffer { offer: id.clone(), accept_disturbance: true };
         return Ok(v1::WithdrawOfferResponse {
+            impact: core.impact(&caller, Some(command)).await?,
             header: Some(core.header(state.revision())),
             offer: state.find_offer(&caller, &id).ok().map(|o| plain(&state, o)),
             disturbed: disturbed.iter().map(|d| shown(&state, &caller, d)).collect(),
@@ -235,6 +237,7 @@ pub(super) async fn withdraw_offer(
         _ => Vec::new(),
     };
     Ok(v1::WithdrawOfferResponse {
+        impact: None,
         header: Some(core.header(outcome.revision)),
         offer: offered(&core, &outcome.result),
         disturbed,

@@ -29,6 +29,7 @@ mod enquiry_view;
 mod forward;
 mod fulfilment;
 mod holidays;
+mod impact;
 mod import_mapping;
 mod indicators;
 mod insights;

@@ -163,6 +163,10 @@ operations! {
         BookQuotation book_quotation(BookQuotationRequest) -> BookQuotationResponse,
             [Buyer(Planner), Operator], leader(quotations::ordering::book);
     }
+    OwnDeliveryService in own_delivery_service_server {
+        EstimateOwnDelivery estimate_own_delivery(EstimateOwnDeliveryRequest) -> EstimateOwnDeliveryResponse,
+            [Member(Any)], local(own_work::delivery::estimate), at |_| Seen;
+    }
     OwnWorkService in own_work_service_server {
         PlanOwnWork plan_own_work(PlanOwnWorkRequest) -> PlanOwnWorkResponse,
             [Member(Planner)], leader(own_work::drafts::plan), at |_| Seen;

@@ -82,6 +82,9 @@ pub(super) async fn put_calendar(
         zone,
         accept_disturbance: request.accept_disturbance || request.preview,
     });
+    let previewed =
+        command.clone().ok().filter(|_| request.preview).map(|it| Command::Planning(Box::new(it)));
+
     let (revision, planned) = core.plan(&caller, key, command).await?;
     let mut calendar = planned.calendar.as_ref().map(|calendar| with_blocks(&state, calendar, now));
     if let Some(calendar) = calendar.as_mut().filter(|_| request.preview) {
@@ -91,6 +94,7 @@ pub(super) async fn put_calendar(
         header: Some(core.header(revision)),
         calendar,
         disturbed: core.disturbed(&caller, &planned),
+        impact: core.impact(&caller, previewed).await?,
     })
 }
 
@@ -107,10 +111,13 @@ pub(super) async fn block_time(
     }
     let accept_disturbance = request.accept_disturbance || request.preview;
     let command = Planning::Block(Blocking { accept_disturbance, ..blocking });
+    let previewed = request.preview.then(|| Command::Planning(Box::new(command.clone())));
+
     let (revision, planned) = core.plan(&caller, key, Ok(command)).await?;
     Ok(v1::BlockTimeResponse {
         header: Some(core.header(revision)),
         disturbed: core.disturbed(&caller, &planned),
+        impact: core.impact(&caller, previewed).await?,
     })
 }
 

@@ -41,6 +41,8 @@ pub fn combined_dispatch_list(state: &State, plant: &PlantId) -> v1::DispatchLis
 fn item(state: &State, own: &OwnPlan<'_>, station: &Station, held: &Held) -> v1::DispatchItem {
     let (of, k) = own.step_of(held.task);
     let (task, step) = (&of.route[k], &of.order.steps[k]);
+    let (whole, position) = own.whole_step(of, k);
+
     v1::DispatchItem {
         machine_id: station.id().to_string(),
         booking_id: of.record.id().to_string(),
@@ -49,7 +51,7 @@ fn item(state: &State, own: &OwnPlan<'_>, station: &Station, held: &Held) -> v1:
         end_s: task.end,
         setup_s: narrow(task.first_setup_s()),
         run_s: narrow(task.run_s),
-        quantity: own.whole_step(of, k).0.order.quantity,
+        quantity: whole.order.quantity,
         pieces: task.pieces,
         material: of.order.material.clone(),
         frozen: task.start <= state.now() + state.policy().freeze_s || task.pinned_start != 0,
@@ -65,6 +67,7 @@ fn item(state: &State, own: &OwnPlan<'_>, station: &Station, held: &Held) -> v1:
             reference: of.order.reference.clone(),
             part: of.order.part.clone(),
             step_name: step.name.clone(),
+            step_label: whole.order.step_label(position),
             is_assumed: own.book.assumes_progress(&of.order.plant),
         }),
         ..v1::DispatchItem::default()

@@ -127,3 +127,38 @@ async fn a_booking_that_can_no_longer_be_linked_is_cancelled() {
         assert_eq!(open_bookings(&shop).await, [""; 0]);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_step_bought_in_mid_route_comes_back_for_the_next_one() {
+    let shop = Shop::simulated(1).await;
+    let api = &shop.api;
+    commit(api, adding([shop.order("part", 5, &[("mill-1", 1), ("mill-2", 3), ("mill-1", 1)])])).await;
+    shop.link_buyer().await;
+
+    let purchase = v1::OwnPurchase { from_step: 1, step_count: 1, delivery_s: 3600, ..wanted("part") };
+    let quote =
+        api.quote_own_order(v1::QuoteOwnOrderRequest { purchase: Some(purchase.clone()) }).await.unwrap();
+    let booking = api.buy_own_order(quoted(api, purchase).await.unwrap()).await.unwrap().booking.unwrap();
+
+    let part = view(api, "part").await;
+    let statuses: Vec<_> = part.steps.iter().map(|step| step.status()).collect();
+    assert_eq!(statuses, [OwnStepStatus::Waiting, OwnStepStatus::Bought, OwnStepStatus::Waiting]);
+    assert_eq!([part.completes_at_s, quote.completes_at_s[0]], [booking.promise.unwrap().by_s + 2 * HOUR; 2]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_preview_of_a_block_shows_own_orders_only_to_their_member() {
+    let shop = Shop::simulated(1).await;
+    commit(&shop.api, adding([shop.order("part", 5, &[("mill-1", 2)])])).await;
+    let request = v1::BlockTimeRequest {
+        machine_ids: vec!["mill-1".into()],
+        windows: vec![v1::Window { start_s: shop.hour(0), end_s: shop.hour(6) }],
+        preview: true,
+        ..Default::default()
+    };
+
+    let delays = shop.api.block_time(request.clone()).await.unwrap().impact.unwrap().own_orders.unwrap();
+
+    assert_eq!((delays.newly_late, delays.orders[0].completes_at_s), (1, shop.hour(8)));
+    assert_eq!(shop.caller("operator").block_time(request).await.unwrap().impact, None);
+}

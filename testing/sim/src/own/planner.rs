@@ -49,7 +49,7 @@ impl Planner {
 
     async fn act(&mut self) -> Option<()> {
         let open = self.client.list_own_orders(Default::default()).await.ok()?.orders;
-        let change = match (open.choose(&mut self.random), self.random.random_range(0..8)) {
+        let change = match (open.choose(&mut self.random), self.random.random_range(0..10)) {
             (None, _) => {
                 v1::OwnChange { orders: (0..3).map(|_| self.order(None)).collect(), ..self.settings() }
             }
@@ -63,6 +63,7 @@ impl Planner {
             }
             (Some(known), 3 | 4) => v1::OwnChange { pins: vec![self.pin(known)?], ..Default::default() },
             (Some(_), 5) => v1::OwnChange::default(),
+            (Some(known), 8 | 9) => self.remedy(known)?,
             (Some(known), _) => return self.report(known).await,
         };
         self.submit(change).await
@@ -119,6 +120,7 @@ impl Planner {
             customer: marker.clone(),
             material: marker.clone(),
             note: marker,
+            is_held: None,
         }
     }
 
@@ -139,10 +141,38 @@ impl Planner {
         v1::OwnChange { orders: vec![order], resources: vec![fixture], ..Default::default() }
     }
 
+    /// A hold, an interruption or an export. An older format refuses it.
+    fn remedy(&mut self, known: &v1::OwnOrderView) -> Option<v1::OwnChange> {
+        let mut order = known.order.clone()?;
+        let step = known.steps.iter().position(|step| step.status() != v1::OwnStepStatus::Done)?;
+        let mut change = v1::OwnChange::default();
+
+        match self.random.random_range(0..3) {
+            0 => change.orders.push(v1::OwnOrder { is_held: Some(!order.is_held()), ..order }),
+            1 => change.interruptions.push(v1::OwnInterruption {
+                reference: order.reference,
+                step: step as u32,
+                ..Default::default()
+            }),
+            _ => {
+                order.steps[step].progress = Some(v1::OwnProgress {
+                    pieces_done: self.random.random_range(0..order.quantity),
+                    pieces_scrapped: 1,
+                    is_running: self.random.random(),
+                    ..Default::default()
+                });
+                change.orders.push(order);
+                change.is_import = true;
+            }
+        }
+        Some(change)
+    }
+
     /// A pin on an order's last step, which may be impossible.
     fn pin(&mut self, known: &v1::OwnOrderView) -> Option<v1::OwnPin> {
         let last = known.steps.last()?;
         Some(v1::OwnPin {
+            adds_machine: false,
             reference: known.order.as_ref()?.reference.clone(),
             step: known.steps.len() as u32 - 1,
             machine: last.eligible_machine_ids.choose(&mut self.random)?.clone(),

@@ -70,8 +70,16 @@ impl Checker<'_> {
 
         k == 0
             || self.own.runs(whole, k - 1).all(|(run, at)| {
-                let end = (self.place)(&run.route[at]).end;
-                end != 0 && end + run.order.steps[at].wait_after_s() <= start
+                let earlier = &run.route[at];
+                let end = (self.place)(earlier).end;
+                match run.record.purchase.filter(|_| earlier.stage == Stage::Bought) {
+                    Some(bought) => self
+                        .own
+                        .plan
+                        .arrival(bought.booking)
+                        .is_some_and(|at| at + i64::from(bought.delivery_s) <= start),
+                    None => end != 0 && Task { end, ..*earlier }.ready_at(&run.order.steps[at]) <= start,
+                }
             })
     }
 

@@ -10,6 +10,7 @@ mod trimming;
 
 pub use package::Package;
 pub use purchases::{Buyable, Quote};
+pub(super) use shifts::evenings_before;
 
 use super::problem::OwnProblem;
 use super::search::{Candidate, Effort, Search};

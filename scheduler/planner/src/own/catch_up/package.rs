@@ -3,7 +3,8 @@
 use super::purchases::Quote;
 use super::shifts::Shift;
 use super::{Remedies, late_orders};
-use crate::own::makes_late;
+use crate::own::breaks_preview;
+use crate::own::rebase::{self, Base};
 use crate::own::search::{Candidate, Effort, Search};
 use crate::view::View;
 use millpool_alliance::own::{Edit, ExtraTime, OwnPlan, Seat};
@@ -20,8 +21,7 @@ pub struct Package {
     /// The cost of its overtime.
     pub overtime_fen: i64,
     pub(super) plan: Candidate,
-    /// The revision that it was planned from.
-    base_revision: u64,
+    base: Base,
 }
 
 impl Package {
@@ -40,13 +40,11 @@ impl Package {
         self.plan.own()
     }
 
-    /// Refuses it if a purchase has become later or more expensive, or if another order would now be late.
-    pub fn check_still_holds(&self, state: &State) -> Result<(), Refusal> {
+    /// Its edit for a later state. Refuses it if a purchase has become later or more expensive, or if another order would now be late.
+    pub fn check_still_holds(&self, state: &State) -> Result<Edit, Refusal> {
         let present = View::of(state);
         let member = &self.edit().member;
-        if present.own_plan(member).is_none_or(|own| own.book.revision > self.base_revision) {
-            return Err(Edit::outdated());
-        }
+        let edit = rebase::onto(present, self.edit(), &self.own(), self.base)?;
 
         let mut copy = present.as_of(present.now());
         for quote in &self.purchases {
@@ -55,9 +53,12 @@ impl Package {
             copy = quote.bought(so_far, member).or_else(elsewhere).map_err(|_| quote_changed())?;
         }
 
-        let after = copy.view().after_own_edit(self.edit()).map_err(|_| Edit::outdated())?;
-        let holds = after.view().own_plan(member).is_some_and(|own| !makes_late(&self.own(), &own));
-        holds.then_some(()).ok_or_else(Edit::outdated)
+        let after = copy.view().after_own_edit(&edit).map_err(|_| Edit::outdated())?;
+        let holds = after
+            .view()
+            .own_plan(member)
+            .is_some_and(|own| !breaks_preview(&edit, &self.own(), present, &own));
+        holds.then_some(edit).ok_or_else(Edit::outdated)
     }
 }
 
@@ -122,7 +123,7 @@ impl Packer<'_> {
             purchases,
             overtime_fen,
             plan,
-            base_revision: self.free.edit.base_revision,
+            base: Base::of(self.search.state, &self.free.edit),
         })
     }
 

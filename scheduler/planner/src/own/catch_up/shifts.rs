@@ -3,13 +3,15 @@
 use super::Remedies;
 use crate::own::search::Candidate;
 use millpool_alliance::line::Station;
-use millpool_alliance::own::{ExtraTime, OwnStatus, Stage};
+use millpool_alliance::own::{ExtraTime, OrderView, OwnStatus, Stage};
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{Window, Windows};
 
 const DAY_S: i64 = 86_400;
 /// How far ahead overtime is proposed.
 const AHEAD_S: i64 = 42 * DAY_S;
+/// The usual overtime after a day's last shift.
+const EVENING_S: i64 = 3 * 3600;
 /// A shorter break does not end the working day.
 const NIGHT_MIN_S: i64 = 3 * 3600;
 
@@ -60,6 +62,36 @@ pub(super) fn possible(plan: &Candidate, remedies: &Remedies) -> Vec<Shift> {
     let late = own.orders().filter(|of| of.status < OwnStatus::OnTime);
     let until =
         late.map(|of| of.outlook.completes_at.unwrap_or(i64::MAX)).fold(from, i64::max).min(from + AHEAD_S);
+
+    before(until, plan, remedies)
+}
+
+/// The usual evenings of an order's machines until its steps end.
+pub(in crate::own) fn evenings_before(plan: &Candidate, of: OrderView<'_>) -> Vec<ExtraTime> {
+    let remedies = Remedies {
+        plant: of.order.plant.clone(),
+        evening_s: EVENING_S,
+        uses_days_off: false,
+        fen_per_hour: 0,
+        machines: Vec::new(),
+        buyable: Vec::new(),
+    };
+    let helps = |shift: &Shift| {
+        of.route
+            .iter()
+            .any(|task| task.machine == Some(shift.machine as u32) && shift.time.window.start < task.end)
+    };
+
+    before(plan.edit.from + AHEAD_S, plan, &remedies)
+        .into_iter()
+        .filter(helps)
+        .map(|shift| shift.time)
+        .collect()
+}
+
+fn before(until: i64, plan: &Candidate, remedies: &Remedies) -> Vec<Shift> {
+    let own = plan.own();
+    let from = ceil_tick(plan.edit.from);
 
     let mut shifts = Vec::new();
     for (machine, (resource, working)) in own.book.machines.iter().zip(&own.plan.working).enumerate() {

@@ -55,6 +55,9 @@ impl<'a> Builder<'a> {
                 let operation = self.add_run(own_job, run, of);
                 self.link(&before, operation);
                 self.add_overlap(run, operation, lead);
+                if let Some((_, end)) = self.own.feeds_purchase(of).filter(|(step, _)| *step == run.step) {
+                    self.end_by(run, operation, end);
+                }
                 waits.push((operation, run.op.wait));
             }
             lead = runs[0].lead;
@@ -75,7 +78,7 @@ impl<'a> Builder<'a> {
 
         for (index, lag_s) in self.own.book.predecessors(of.index) {
             let other = self.own.order(index);
-            match self.job_of[index].filter(|_| other.record.purchase.is_none()) {
+            match self.job_of[index].filter(|_| other.record.final_purchase().is_none()) {
                 Some(job) => {
                     let last = self.model.problem.instance.jobs[job].ops.len() - 1;
                     waits.push(((job, last), (lag_s + other.order.final_wait_s()) / TICK_S));
@@ -207,7 +210,7 @@ impl<'a> Builder<'a> {
             });
         }
         if let Some(place) = pinned {
-            self.pin(run, operation, place);
+            self.end_by(run, operation, place.end);
         }
         operation
     }
@@ -230,8 +233,8 @@ impl<'a> Builder<'a> {
         Some(row)
     }
 
-    fn pin(&mut self, run: &Run<'_>, operation: Operation, place: Window) {
-        let job = self.add_fixed_job(self.own.task_index(run.of, run.k), place.end);
+    fn end_by(&mut self, run: &Run<'_>, operation: Operation, end: i64) {
+        let job = self.add_fixed_job(self.own.task_index(run.of, run.k), end);
         self.close(job, [operation].into_iter());
     }
 

@@ -76,7 +76,8 @@ fn the_next_import_keeps_the_runs_going_with_the_pieces_that_are_left() {
     alliance.tick(hour(6));
 
     let mut order = splittable(13);
-    order.steps[0].progress = Some(Stated { pieces_done: 24, is_running: true, machine: "m2".into() });
+    order.steps[0].progress =
+        Some(Stated { pieces_done: 24, is_running: true, machine: "m2".into(), ..Default::default() });
     apply(&mut alliance, OwnChange { is_import: true, ..adding([order]) }).unwrap();
 
     assert_eq!((pieces_of_runs(&alliance, "A"), last_end(&alliance)), (vec![12, 12, 12], hour(13)));

@@ -105,7 +105,7 @@ fn orders_wait_for_bought_parts_until_the_booking_is_cancelled() {
         ],
     );
     let booking = alliance.book(Order { release: hour(2), ..milling(2) }, &[("m1", hour(4))]);
-    let purchase = Some(Purchase { number: 1, booking, from_step: 0, delivery_s: 3600 });
+    let purchase = Some(Purchase { number: 1, booking, from_step: 0, delivery_s: 3600, step_count: 0 });
     let edit = Edit { purchase, ..alliance.state.own_edit(&ya(), OwnChange::default()).unwrap() };
     assert_eq!(
         commit(&mut alliance, edit.clone()).unwrap_err().reason,

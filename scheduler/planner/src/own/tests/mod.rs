@@ -4,10 +4,12 @@ mod catching_up;
 mod constraints;
 mod dropped_overtime;
 mod giving_way;
+mod mornings;
 mod overlap_tests;
 mod progress;
 mod property_tests;
 mod queues;
+mod remedies;
 mod routes;
 mod slots;
 
@@ -89,7 +91,13 @@ fn adding(orders: impl IntoIterator<Item = OwnOrder>) -> OwnChange {
 
 fn pinning(reference: &str, step: u32, machine: &str, start: i64) -> OwnChange {
     OwnChange {
-        pins: vec![Pin { reference: reference.into(), step, machine: machine.into(), start }],
+        pins: vec![Pin {
+            reference: reference.into(),
+            step,
+            machine: machine.into(),
+            start,
+            adds_machine: false,
+        }],
         ..Default::default()
     }
 }

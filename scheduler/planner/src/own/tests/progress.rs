@@ -6,7 +6,7 @@ fn export(done: [u32; 2], is_running: bool) -> OwnChange {
     let mut order = job("A", 99, &[("锯床", 2), ("m1", 6)]);
     for (step, pieces_done) in order.steps.iter_mut().zip(done) {
         (step.setup_s, step.progress) =
-            (1800, Some(Stated { pieces_done, is_running, machine: String::new() }));
+            (1800, Some(Stated { pieces_done, is_running, ..Default::default() }));
     }
     OwnChange { is_import: true, ..adding([order]) }
 }

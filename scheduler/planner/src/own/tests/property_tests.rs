@@ -55,7 +55,7 @@ impl Run {
             progress: (self.below(8) == 0).then(|| Stated {
                 pieces_done: 20 * self.below(4) as u32,
                 is_running: self.below(2) == 0,
-                machine: String::new(),
+                ..Default::default()
             }),
             ..OwnStep::on(
                 &[MACHINES[self.below(4) as usize]],
@@ -102,10 +102,55 @@ impl Run {
             step.progress = (self.below(2) == 0).then(|| Stated {
                 pieces_done: 20 * self.below(4) as u32,
                 is_running: self.below(2) == 0,
-                machine: String::new(),
+                ..Default::default()
             });
         }
         apply(&mut self.alliance, OwnChange { is_import: true, ..adding([order]) }).unwrap();
+    }
+
+    fn outside(&mut self) -> StatedOutside {
+        let stage = [OutsideStage::Open, OutsideStage::Sent, OutsideStage::Returned][self.below(3) as usize];
+        StatedOutside {
+            stage,
+            sent_at: 0,
+            back_at: self.below(2) * (self.alliance.now - DAY + self.below(3 * DAY)),
+        }
+    }
+
+    fn untidy_progress(&mut self) -> Stated {
+        Stated {
+            pieces_done: 15 * self.below(4) as u32,
+            pieces_scrapped: 5 * self.below(2) as u32,
+            is_running: self.below(3) == 0,
+            is_done: self.below(4) == 0,
+            is_counted: Some(self.below(2) == 0),
+            may_be_running: self.below(3) == 0,
+            outside: (self.below(2) == 0).then(|| self.outside()),
+            machine: String::new(),
+        }
+    }
+
+    /// An export or a remedy. Returns whether it was accepted.
+    fn remedy(&mut self) -> bool {
+        let reference = self.below(self.orders).to_string();
+        let mut order = view(&self.alliance, &reference).order.clone();
+        let step = self.below(order.steps.len() as i64) as u32;
+        order.steps.iter_mut().for_each(|step| step.progress = None);
+
+        let mut change = OwnChange::default();
+        match self.below(6) {
+            0 => change = adding([OwnOrder { hold: Some(!order.is_held()), ..order }]),
+            1 => change.interruptions.push(Interruption { reference, step, ..Default::default() }),
+            2 => change.outside_reports.push(OutsideReport { reference, step, progress: self.outside() }),
+            3 => {
+                change.pins.push(Pin { reference, step, machine: "m2".into(), start: 0, adds_machine: true })
+            }
+            _ => {
+                order.steps.iter_mut().for_each(|step| step.progress = Some(self.untidy_progress()));
+                change = OwnChange { is_import: true, ..adding([order]) };
+            }
+        }
+        apply(&mut self.alliance, change).is_ok()
     }
 
     fn step(&mut self) {
@@ -280,4 +325,27 @@ fn shared_setups_sub_lots_tools_and_cycles_keep_the_same_limits() {
         split += tasks.iter().filter(|task| task.pieces_elsewhere > 0).count();
     }
     assert!(shared > 20 && split > 5, "{shared} {split}");
+}
+
+#[test]
+fn untidy_exports_and_remedies_keep_the_invariants() {
+    let seeds = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(12, |count| count.parse().unwrap());
+    let mut accepted = 0;
+
+    for seed in 0..seeds {
+        println!("seed {seed}");
+        let mut run = Run { has_constraints: seed % 3 == 2, ..Run::new(seed) };
+        for _ in 0..5 {
+            let change = run.own_order();
+            apply(&mut run.alliance, change).unwrap();
+        }
+        for _ in 0..20 {
+            accepted += u64::from(run.remedy());
+            run.events();
+        }
+
+        let image = snapshot::decode(&snapshot::encode(&run.alliance.state.image()), Format::NEWEST).unwrap();
+        assert_eq!(State::from_image(image).hash(), run.alliance.state.hash());
+    }
+    assert!(accepted > 10 * seeds, "{accepted}");
 }

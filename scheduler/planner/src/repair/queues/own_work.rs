@@ -86,8 +86,7 @@ impl<'a> Queues<'a> {
         }
 
         let finished = k.checked_sub(1).filter(|before| !of.route[*before].is_open());
-        let handed_on =
-            finished.map_or(0, |before| of.route[before].end + of.order.steps[before].wait_after_s());
+        let handed_on = finished.map_or(0, |before| of.route[before].ready_at(&of.order.steps[before]));
         let supplied = own.supplied_at(of).unwrap_or(task.start);
         self.from.max(handed_on).max(supplied).min(task.start)
     }

@@ -1,6 +1,6 @@
 //! A plant's planning board.
 
-use super::orders::{eligible, pin, totals};
+use super::orders::{eligible, outside, pin, totals};
 use super::scope::Scope;
 use super::{RESPONSE_BYTES_MAX, WEEK_S, purchase, respond};
 use crate::api::Core;
@@ -8,7 +8,7 @@ use crate::api::plant::check_visible;
 use crate::api::shop_floor::order_for_plant;
 use crate::wire::{Mapped as _, registry::window};
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::own::{Held, OwnChange, OwnPlan, OwnStatus, PlantSettings, Stage};
+use millpool_alliance::own::{Held, OrderView, OwnChange, OwnPlan, OwnStatus, PlantSettings, Stage};
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{Caller, PlantId, Refusal, State, Status as BookingStatus, Window, Windows};
@@ -18,6 +18,7 @@ use tonic::Status;
 
 const PERIOD_MAX_S: i64 = 31 * 86_400;
 const BARS_MAX: usize = 5000;
+const OUTSIDE_MAX: usize = 1000;
 const PINS_MAX: usize = 100;
 
 enum Work<'a> {
@@ -48,7 +49,9 @@ pub(in crate::api) async fn get(
                 reports_progress: !own.book.assumes_progress(&plant),
             }),
             machines,
-            totals: Some(totals(&orders)),
+            totals: Some(totals(Some(&own), &orders)),
+            outside_steps: outside_steps(&own, &orders, period),
+            stand_ins: stand_ins(state, &scope, &own, &plant),
             now_s: state.now(),
             window: Some(window(&period)),
             uses_default_shifts: state.calendar(&plant).shifts.is_empty(),
@@ -65,6 +68,45 @@ pub(in crate::api) async fn get(
         })
     })
     .await
+}
+
+fn outside_steps(own: &OwnPlan<'_>, orders: &[OrderView<'_>], period: Window) -> Vec<v1::OwnOutsideView> {
+    let open = orders.iter().filter(|of| of.status != OwnStatus::Done);
+    let mut all: Vec<_> =
+        open.flat_map(|of| (0..of.route.len()).filter_map(|k| outside(own, *of, k))).collect();
+
+    all.retain(|it| {
+        it.is_overdue || it.window.is_some_and(|time| time.start_s < period.end && period.start < time.end_s)
+    });
+    all.sort_by_key(|it| (!it.is_overdue, it.expected_at_s));
+    all.truncate(OUTSIDE_MAX);
+    all
+}
+
+fn stand_ins(state: &State, scope: &Scope, own: &OwnPlan<'_>, plant: &PlantId) -> Vec<v1::OwnStandIn> {
+    let mut all = Vec::new();
+    for stand_in in own.book.machines.iter().filter(|machine| scope.covers_machine(state, &machine.id)) {
+        all.extend(stand_in.replaces.iter().map(|machine| v1::OwnStandIn {
+            plant_id: plant.to_string(),
+            machine: machine.clone(),
+            stand_in: stand_in.id.to_string(),
+            remove: false,
+        }));
+    }
+    all
+}
+
+fn next_place(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> Option<String> {
+    let vendor = &of.order.steps[k].outside_step;
+    if !vendor.is_empty() {
+        return Some(vendor.clone());
+    }
+
+    let next = of.route.get(k + 1)?;
+    match next.stage {
+        Stage::Bought => Some(of.record.purchase?.booking.to_string()),
+        _ => Some(own.station(next.machine?)?.machine.name.clone()),
+    }
 }
 
 fn overtime(state: &State, scope: &Scope, own: &OwnPlan<'_>, plant: &PlantId) -> Vec<v1::OwnOvertime> {
@@ -157,6 +199,7 @@ fn row(
         lent: during(&station.open),
         bars,
         down: station.down.is_some(),
+        outage: station.down.as_ref().map(|down| v1::Window { start_s: down.since, end_s: down.until }),
     }
 }
 
@@ -186,6 +229,13 @@ fn own_bar(own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
         keeps_setup: task.set_up_since.is_some(),
         needs: of.order.steps[k].needs.wire(),
         whole_cycles: of.order.steps[k].whole_cycles,
+        step_label: of.order.step_label(k),
+        due_s: of.order.due,
+        is_assumed: task.is_assumed,
+        note: of.order.note.clone(),
+        quantity: of.order.quantity,
+        next_place: next_place(own, of, k).unwrap_or_default(),
+        pieces_made: own.pieces_by_now(lot, at) - task.pieces_before,
         window: None,
     }
 }
@@ -201,6 +251,8 @@ fn pool_bar(state: &State, caller: &Caller, occupation: &Occupation) -> Option<v
         reference: order.reference,
         part: order.details.unwrap_or_default().part,
         running: occupation.phase == Phase::Running,
+        due_s: lot.promise.by,
+        quantity: order.quantity,
         late: lot.is_in_doubt(state.now()),
         ..Default::default()
     })

@@ -120,6 +120,7 @@ fn purchases(
 
     let scope = Scope { plant: Some(plant.clone()), ..scope.clone() };
     for purchase in &options.purchases {
+        within("purchase.step_count", purchase.step_count.into(), 0, 0)?;
         let (_, of) = scope.find(state, "purchase.reference", &purchase.reference)?;
         all.insert(
             of.record.number,
@@ -144,7 +145,14 @@ fn purchases(
         let reference = of.order.reference.clone();
         all.insert(
             of.record.number,
-            v1::OwnPurchase { reference, material, from_step: 0, class_names: Vec::new(), ..any.clone() },
+            v1::OwnPurchase {
+                reference,
+                material,
+                from_step: 0,
+                step_count: 0,
+                class_names: Vec::new(),
+                ..any.clone()
+            },
         );
     }
     Ok(all)
@@ -231,7 +239,7 @@ impl Offer {
                 .zip(&self.requests)
                 .map(|(quote, request)| shown_purchase(quote, request))
                 .collect(),
-            after: Some(totals(&orders)),
+            after: Some(totals(Some(&own), &orders)),
             late_orders,
             orders_newly_late,
         }
@@ -246,7 +254,8 @@ impl Offer {
     ) -> Result<u64, Failure> {
         let state = core.applied().as_of(core.clock.now_s());
         let offer = self.clone();
-        core.planner
+        let edit = core
+            .planner
             .turns
             .run(Work::Report, caller.clone(), move || offer.package.check_still_holds(&state))
             .await??;
@@ -259,11 +268,7 @@ impl Offer {
         }
 
         let planner = core.planner.with_doubt(false);
-        match patiently(|| {
-            planner.commit_own_edit(caller.clone(), Some(key.clone()), self.package.edit().clone())
-        })
-        .await
-        {
+        match patiently(|| planner.commit_own_edit(caller.clone(), Some(key.clone()), edit.clone())).await {
             Err(Failure::Refused(_)) if !self.requests.is_empty() => {
                 Err(interrupted(self.requests.len()).into())
             }
@@ -272,7 +277,7 @@ impl Offer {
     }
 }
 
-fn shown_overtime(state: &State, extra: &ExtraTime) -> v1::OwnPackageOvertime {
+pub(super) fn shown_overtime(state: &State, extra: &ExtraTime) -> v1::OwnPackageOvertime {
     let station = state.stations().get(&MachineId::trusted(&extra.machine));
 
     v1::OwnPackageOvertime {

@@ -140,9 +140,11 @@ async fn search(core: &Core, caller: &Caller, draft: &Arc<Draft>, wanted: &Wante
 
     let planned = patiently(|| core.planner.plan_own_work(caller, wanted.change.clone(), seconds, &control));
     let Some(planned) = planned.await?.map(Arc::new) else { return Ok(Phase::Cancelled) };
+    let member = caller.clone();
     let conclude = move || -> Result<_, Refusal> {
         let planned = if scope.plant.is_some() { Arc::new(scope.confine(&planned)?) } else { planned };
-        Ok((preview::shown(&scope, &planned), planned))
+        let take_back_cost = preview::take_back_cost(&member, &planned);
+        Ok((v1::OwnDraft { take_back_cost, ..preview::shown(&scope, &planned) }, planned))
     };
     let (mut shown, preview) =
         patiently(|| core.planner.turns.run(Work::Report, caller.clone(), conclude.clone())).await??;

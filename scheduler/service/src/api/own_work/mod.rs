@@ -3,6 +3,7 @@
 
 pub(super) mod board;
 mod catch_up;
+pub(super) mod delivery;
 pub(super) mod drafts;
 pub(super) mod load;
 pub(super) mod orders;

@@ -29,8 +29,8 @@ pub(in crate::api) async fn list(
         let own = state.own_plan(&scope.member);
         let mut found = scope.orders(own.as_ref());
         found.retain(|of| plant.as_ref().is_none_or(|plant| *plant == of.order.plant));
-        let totals = Some(totals(&found));
-        keep_matches(&mut found, &request)?;
+        let totals = Some(totals(own.as_ref(), &found));
+        keep_matches(own.as_ref(), &mut found, &request)?;
         found.sort_by_key(|of| (of.status, of.order.due));
         let (size, mut bytes) =
             (if request.page_size == 0 { PAGE_DEFAULT } else { request.page_size as usize }, 0);
@@ -51,15 +51,20 @@ pub(super) fn plant_filter(state: &State, caller: &Caller, id: &str) -> Result<O
     Ok(plant)
 }
 
-fn keep_matches(orders: &mut Vec<OrderView<'_>>, request: &v1::ListOwnOrdersRequest) -> Result<(), Refusal> {
+fn keep_matches(
+    own: Option<&OwnPlan<'_>>,
+    orders: &mut Vec<OrderView<'_>>,
+    request: &v1::ListOwnOrdersRequest,
+) -> Result<(), Refusal> {
     text("search", request.search.trim(), 0, 200)?;
     let read = |status: &i32| {
         OwnStatus::read(*status)
-            .map_err(|_| unknown_enum("statuses", *status, "on time, late, unplanned or done"))
+            .map_err(|_| unknown_enum("statuses", *status, "on time, late, unplanned, held or done"))
     };
     let statuses: BTreeSet<OwnStatus> = request.statuses.iter().map(read).collect::<Result<_, _>>()?;
     orders.retain(|of| {
-        if statuses.is_empty() { of.status != OwnStatus::Done } else { statuses.contains(&of.status) }
+        request.includes_assumed_done && own.is_some_and(|own| own.is_assumed_done(*of))
+            || if statuses.is_empty() { of.status != OwnStatus::Done } else { statuses.contains(&of.status) }
     });
     let search = request.search.trim().to_lowercase();
     if !search.is_empty() {
@@ -88,18 +93,22 @@ pub(in crate::api) async fn get(
     .await
 }
 
-pub(super) fn totals(orders: &[OrderView<'_>]) -> v1::OwnTotals {
+pub(super) fn totals(own: Option<&OwnPlan<'_>>, orders: &[OrderView<'_>]) -> v1::OwnTotals {
     let mut totals = v1::OwnTotals::default();
     for of in orders {
         match of.status {
             OwnStatus::OnTime => totals.on_time += 1,
             OwnStatus::Late => {
                 totals.late += 1;
-                totals.lateness_s += of.outlook.completes_at.map_or(0, |end| end - of.order.due);
+                totals.lateness_s += of.outlook.completes_at.map_or(0, |end| (end - of.order.due).max(0));
             }
             OwnStatus::Unplanned => totals.unplanned += 1,
-            OwnStatus::Done => {}
+            OwnStatus::Held => totals.held += 1,
+            OwnStatus::Done => continue,
         }
+
+        let outside = (0..of.route.len()).filter_map(|k| own?.outside(*of, k));
+        totals.overdue_outside_steps += outside.filter(|it| it.is_overdue).count() as u32;
         totals.broken_pins += of.route.iter().filter(|task| task.pin_is_broken()).count() as u32;
     }
     totals
@@ -114,7 +123,9 @@ fn view<'a>(scope: &Scope, own: &OwnPlan<'a>, of: OrderView<'a>) -> v1::OwnOrder
         id: of.record.id().to_string(),
         order: Some(order),
         status: of.status.wire(),
-        completes_at_s: of.outlook.completes_at.unwrap_or(0),
+        completes_at_s: own.expected_completion(of).unwrap_or(0),
+        is_assumed_done: own.is_assumed_done(of),
+        pieces_short: of.route.iter().map(Task::pieces_lost).sum(),
         reserve_s: if of.status == OwnStatus::Done { 0 } else { (of.order.due - of.outlook.target).max(0) },
         steps: own.whole_route(of).iter().enumerate().map(|(k, task)| step(own, of, k, task)).collect(),
         cause,
@@ -144,13 +155,18 @@ fn delays(scope: &Scope, own: &OwnPlan<'_>, of: OrderView<'_>) -> Vec<v1::OwnDel
 fn step<'a>(own: &OwnPlan<'a>, of: OrderView<'a>, k: usize, task: &Task) -> v1::OwnStepView {
     let runs = own.runs(of, k).filter(|_| task.pieces_elsewhere > 0);
     let station = task.machine.and_then(|m| own.station(m));
+    let by_now: u32 = own.runs(of, k).map(|(run, at)| own.pieces_by_now(run, at)).sum();
+
     v1::OwnStepView {
         status: task.stage.wire(),
         machine_id: machine_id(own, task.machine),
         machine_name: station.map(|station| station.machine.name.clone()).unwrap_or_default(),
         window: task.window().as_ref().map(window),
-        pieces_done: task.pieces_done(),
-        pieces_scrapped: task.pieces_scrapped,
+        label: of.order.step_label(k),
+        pieces_done: task.pieces_counted(),
+        pieces_assumed: if task.is_open() { by_now.saturating_sub(task.pieces_counted()) } else { 0 },
+        pieces_scrapped: of.route[k].pieces_lost(),
+        outside: outside(own, of, k),
         is_assumed: task.is_assumed,
         pin: pin(own, of, k),
         pin_is_broken: task.pin_is_broken(),
@@ -159,6 +175,25 @@ fn step<'a>(own: &OwnPlan<'a>, of: OrderView<'a>, k: usize, task: &Task) -> v1::
         keeps_setup: task.set_up_since.is_some(),
         runs: runs.map(|(of, k)| run(own, of, k)).collect(),
     }
+}
+
+pub(super) fn outside(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> Option<v1::OwnOutsideView> {
+    let outside = own.outside(of, k)?;
+    let lost = of.route[..=k].iter().map(Task::pieces_lost).sum();
+
+    Some(v1::OwnOutsideView {
+        reference: of.order.reference.clone(),
+        part: of.order.part.clone(),
+        step: k as u32,
+        name: of.order.steps[k].outside_step.clone(),
+        status: outside.stage.wire(),
+        is_assumed: outside.is_assumed,
+        window: outside.window.as_ref().map(window),
+        expected_at_s: outside.expected_at.unwrap_or(0),
+        is_overdue: outside.is_overdue,
+        due_s: of.order.due,
+        pieces: of.order.quantity.saturating_sub(lost),
+    })
 }
 
 fn run(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> v1::OwnRun {
@@ -182,6 +217,7 @@ pub(super) fn pin(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> Option<v1::
         step: k as u32,
         machine: machine_id(own, Some(m)),
         start_s: of.route[k].pinned_start,
+        adds_machine: false,
     })
 }
 
@@ -196,4 +232,12 @@ pub(super) fn machine_id(own: &OwnPlan<'_>, index: Option<u32>) -> String {
 /// A message in English and for translation.
 pub(super) fn sentence(message: Option<Message>) -> (String, Option<v1::TypedMessage>) {
     message.map(|message| (message.english().to_owned(), Some((&message).into()))).unwrap_or_default()
+}
+
+pub(super) fn note(code: &str, message: Message) -> v1::Note {
+    v1::Note {
+        code: code.to_owned(),
+        text: millpool_locales::dated(&message),
+        typed_text: Some((&message).into()),
+    }
 }

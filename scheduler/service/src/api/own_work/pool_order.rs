@@ -1,7 +1,7 @@
 //! An own order's remaining steps as an order for the pool. Other companies read it, so it has the own order's id in place of its
 //! reference, and neither part, customer, note, vendors nor step names.
 
-use super::orders::sentence;
+use super::orders::note;
 use crate::wire::{catalogue::class_name, narrow, registry, required};
 use millpool_alliance::order::{AHEAD_MAX_S, LOTS_MAX, OPERATION_MAX_S, QUANTITY_MAX, ROUTE_MAX, WAIT_MAX_S};
 use millpool_alliance::own::{OrderView, OwnPlan, OwnStep, Stage};
@@ -11,27 +11,33 @@ use millpool_alliance::window::floor_tick;
 use millpool_alliance::{Reason, Refusal, State, TICK_S};
 use millpool_messages::{Message, msg};
 use millpool_proto::v1;
+use std::ops::Range;
 
-/// The order. Its operations are the own order's last steps.
+/// The order for some of an own order's steps.
 pub(super) fn build<'a>(
     state: &State,
     own: &OwnPlan<'a>,
     of: OrderView<'a>,
+    steps: Range<usize>,
     wanted: &v1::OwnPurchase,
 ) -> Result<v1::Order, Refusal> {
     within("purchase.delivery_s", wanted.delivery_s.into(), 0, WAIT_MAX_S)?;
-    let (from, now) = (first_step(of, wanted.from_step)?, state.now());
+    let from = steps.start;
+    let now = state.now();
     let ready = own.parts_ready_at(of, from).filter(|at| *at < now + AHEAD_MAX_S - TICK_S).ok_or_else(|| {
         impossible(msg!(
             "own-buy-not-ready",
             "the parts for step {number} have no date within a year; first plan or buy the steps and orders before it",
-            number = from + 1
+            number = of.order.step_number(from)
         ))
     })?;
     let release_s = if ready > now { ready } else { 0 };
     // The pool accepts an overdue order, but none that is due before its material.
     let earliest_due = (release_s + TICK_S).max(now - AHEAD_MAX_S / 2);
-    let route = (from..of.route.len()).map(|k| operation(state, of, k, class(state, own, of, k, wanted)?));
+    let later_steps_s =
+        own.completion_from(of, steps.end, ready.max(now)).map_or(0, |end| floor_tick(end - ready.max(now)));
+
+    let route = steps.map(|k| operation(state, of, k, class(state, own, of, k, wanted)?));
     let mut options =
         v1::OrderOptions { excluded_members: vec![own.book.member.to_string()], ..Default::default() };
     if state.policy().fulfilment.is_some() {
@@ -45,16 +51,38 @@ pub(super) fn build<'a>(
         mass_g: wanted.mass_g,
         route: route.collect::<Result<_, _>>()?,
         release_s,
-        due_s: floor_tick(of.order.due - i64::from(wanted.delivery_s)).clamp(earliest_due, now + AHEAD_MAX_S),
+        due_s: floor_tick(of.order.due - later_steps_s - i64::from(wanted.delivery_s))
+            .clamp(earliest_due, now + AHEAD_MAX_S),
         options: Some(options),
         machines_max: LOTS_MAX,
         ..Default::default()
     })
 }
 
+/// The steps to buy.
+pub(super) fn steps(of: OrderView<'_>, wanted: &v1::OwnPurchase) -> Result<Range<usize>, Refusal> {
+    within("purchase.from_step", wanted.from_step.into(), 0, of.route.len() as i64 - 1)?;
+    let left = of.route.len() - wanted.from_step as usize;
+    within("purchase.step_count", wanted.step_count.into(), 0, left as i64)?;
+    if of.order.is_held() {
+        return Err(impossible(msg!("own-buy-held", "the order is on hold; resume it first")));
+    }
+
+    let open = of
+        .route
+        .iter()
+        .skip(wanted.from_step as usize)
+        .position(|task| task.stage == Stage::Waiting)
+        .unwrap_or(0);
+    let end = match wanted.step_count as usize {
+        0 => of.route.len(),
+        count => of.route.len().min(wanted.from_step as usize + open + count),
+    };
+    Ok(first_step(OrderView { route: &of.route[..end], ..of }, wanted.from_step)?..end)
+}
+
 /// The first step to buy: the one asked for, or the first after all that have started.
 fn first_step(of: OrderView<'_>, asked: u32) -> Result<usize, Refusal> {
-    within("purchase.from_step", asked.into(), 0, of.route.len() as i64 - 1)?;
     let started = of.route.iter().rposition(|task| task.stage != Stage::Waiting);
     let from = started.map_or(0, |k| k + 1).max(asked as usize);
     let Some(last) = of.route[from..].last() else {
@@ -67,7 +95,7 @@ fn first_step(of: OrderView<'_>, asked: u32) -> Result<usize, Refusal> {
         return Err(impossible(msg!(
             "own-buy-uneven",
             "its steps have different numbers of pieces left; buy from step {number} on, or split the order",
-            number = from + k + 2
+            number = of.order.step_number(from + k + 1)
         )));
     }
     if of.route.len() - from > ROUTE_MAX {
@@ -75,7 +103,7 @@ fn first_step(of: OrderView<'_>, asked: u32) -> Result<usize, Refusal> {
             "own-buy-long-route",
             "a booking has at most {most} steps; buy from step {number} on, or split the order",
             most = ROUTE_MAX,
-            number = of.route.len() - ROUTE_MAX + 1
+            number = of.order.step_number(of.route.len() - ROUTE_MAX)
         )));
     }
     Ok(from)
@@ -105,7 +133,7 @@ fn class<'a>(
         let accepted = msg!(
             "accepted-own-buy-class",
             "a machine class for step {number}, whose machine has none",
-            number = k + 1
+            number = of.order.step_number(k)
         );
         Refusal::of_field(Reason::InvalidField, &field, "", accepted)
     })
@@ -127,7 +155,7 @@ fn operation(
         return Err(impossible(msg!(
             "own-buy-large",
             "step {number} exceeds a booking's {days} days of work or {most} pieces; split the order",
-            number = k + 1,
+            number = of.order.step_number(k),
             days = OPERATION_MAX_S / 86_400,
             most = QUANTITY_MAX
         )));
@@ -163,18 +191,18 @@ fn public_outside_step<'a>(state: &State, step: &'a OwnStep) -> Option<&'a str> 
         .filter(|name| name.is_empty() || state.catalogue().outside_steps.find(name).is_some())
 }
 
-/// A note for each outside step, from step `from` on, that the order leaves unnamed.
-pub(super) fn notes(state: &State, of: OrderView<'_>, from: usize) -> Vec<v1::Note> {
-    let unnamed = (1_u32..)
-        .zip(&of.order.steps)
-        .skip(from)
-        .filter(|(_, step)| public_outside_step(state, step).is_none());
-    let notes = unnamed.map(|(number, step)| {
-let (text, typed_text) = sentence(Some(msg!("own-buy-outside-step",
-"The booking has the wait after step {number}, but not its name, {name}. Say in a note what the plant must arrange then.", number, name = step.outside_step)));
-v1::Note { code: "OUTSIDE_STEP_WITHHELD".to_owned(), text, typed_text }
-});
-    notes.collect()
+/// A note for each outside step of a purchase that the order leaves unnamed.
+pub(super) fn notes(state: &State, of: OrderView<'_>, steps: Range<usize>) -> Vec<v1::Note> {
+    let unnamed = steps.filter(|k| public_outside_step(state, &of.order.steps[*k]).is_none());
+    let texts = unnamed.map(|k| {
+        msg!(
+            "own-buy-outside-step",
+            "The booking has the wait after step {number}, but not its name, {name}. Say in a note what the plant must arrange then.",
+            number = of.order.step_number(k),
+            name = of.order.steps[k].outside_step
+        )
+    });
+    texts.map(|text| note("OUTSIDE_STEP_WITHHELD", text)).collect()
 }
 
 /// The `current` order with what its member has added to the `quoted` one. Refuses if the work has changed since.

@@ -1,12 +1,15 @@
 //! What a draft would change, from the states without and with it.
 
 use super::WEEK_S;
-use super::orders::{machine_id, sentence, totals};
+use super::orders::{machine_id, note, sentence, totals};
 use super::scope::Scope;
+use crate::api::impact;
 use crate::planner::own::Preview;
 use crate::wire::{Mapped as _, registry::window};
-use millpool_alliance::own::{Edit, HORIZON_S, OrderView, OwnPlan, OwnStatus, PoolMove, Stage};
-use millpool_alliance::{BookingId, Place, State, Status};
+use millpool_alliance::own::{
+    Edit, HORIZON_S, OrderView, OwnPlan, OwnStatus, PoolMove, Stage, Task, matching,
+};
+use millpool_alliance::{BookingId, Caller, Command, Place, State, Status};
 use millpool_proto::v1;
 
 const ORDERS_MAX: usize = 500;
@@ -26,16 +29,31 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
     let pairs: Vec<Pair<'_>> = orders.iter().map(|of| (earlier(of), *of)).collect();
     let count =
         |is_counted: fn(&Pair<'_>) -> bool| pairs.iter().filter(|pair| is_counted(pair)).count() as u32;
-    let (steps_moved, moves) = own_moves(&new, &pairs);
+    let moved = moved_steps(&pairs);
+    let interrupted = moved.iter().filter(|it| {
+        it.old.stage == Stage::Running
+            && (!it.old.is_assumed || !draft.edit.change.is_import || it.of.route[it.k].pieces_assumed > 0)
+    });
+    let imported = old.as_ref().filter(|_| draft.edit.change.is_import);
+    let overruled =
+        pairs.iter().filter_map(|(was, now)| Some(new.overruled(imported.and(*was)?, *now))).flatten();
+
     v1::OwnDraft {
-        before: Some(totals(&scope.orders(old.as_ref()))),
-        after: Some(totals(&orders)),
+        before: Some(totals(old.as_ref(), &scope.orders(old.as_ref()))),
+        after: Some(totals(Some(&new), &orders)),
         orders_added: count(|(was, _)| was.is_none()),
         orders_updated: count(is_updated) + draft.edit.change.remove.len() as u32,
         orders_newly_late: count(is_newly_late),
         machines_added: (after.stations().len() - before.stations().len()) as u32,
-        steps_moved,
-        moves,
+        steps_moved: moved.len() as u32,
+        moves: moved.iter().take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
+        interrupted: interrupted.take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
+        overruled: overruled.take(MOVES_MAX).map(|text| note("OVERRULED", text)).collect(),
+        doubts: imported
+            .and_then(|old| old.looks_older(&draft.edit.change))
+            .map(|text| note("OLDER_EXPORT", text))
+            .into_iter()
+            .collect(),
         orders: effects(&new, &pairs),
         pool_moves: pool_moves(scope, planned),
         taken_back: taken_back(scope, planned),
@@ -100,29 +118,59 @@ fn effect(own: &OwnPlan<'_>, (was, now): &Pair<'_>) -> v1::OwnOrderEffect {
     }
 }
 
-/// How many planned steps move, and the soonest of them. A machine keeps its index, so `own` names the old ones too.
-fn own_moves(own: &OwnPlan<'_>, pairs: &[Pair<'_>]) -> (u32, Vec<v1::OwnMove>) {
-    let mut moved = Vec::new();
-    for (was, now) in pairs {
-        for (step, (old, new)) in (0..).zip(was.iter().flat_map(|was| was.route).zip(now.route)) {
-            if new.stage == Stage::Waiting
-                && old.start != 0
-                && (old.machine, old.start) != (new.machine, new.start)
-            {
-                moved.push((&now.order.reference, step, old, new));
-            }
+/// A planned step that gets another machine or start.
+struct Moved<'a> {
+    of: OrderView<'a>,
+    k: usize,
+    old: &'a Task,
+}
+
+impl Moved<'_> {
+    /// A machine keeps its index, so `own` names the old one too.
+    fn shown(&self, own: &OwnPlan<'_>) -> v1::OwnMove {
+        let new = &self.of.route[self.k];
+        v1::OwnMove {
+            reference: self.of.order.reference.clone(),
+            step: self.k as u32,
+            step_label: self.of.order.step_label(self.k),
+            from_machine_id: machine_id(own, self.old.machine),
+            from: self.old.window().as_ref().map(window),
+            to_machine_id: machine_id(own, new.machine),
+            to: new.window().as_ref().map(window),
         }
     }
-    moved.sort_by_key(|(_, _, old, new)| new.window().map_or(old.start, |to| to.start.min(old.start)));
-    let soonest = moved.iter().take(MOVES_MAX).map(|&(reference, step, old, new)| v1::OwnMove {
-        reference: reference.clone(),
-        step,
-        from_machine_id: machine_id(own, old.machine),
-        from: old.window().as_ref().map(window),
-        to_machine_id: machine_id(own, new.machine),
-        to: new.window().as_ref().map(window),
-    });
-    (moved.len() as u32, soonest.collect())
+}
+
+/// Soonest first.
+fn moved_steps<'a>(pairs: &[Pair<'a>]) -> Vec<Moved<'a>> {
+    let mut moved = Vec::new();
+    for (was, of) in pairs.iter().filter_map(|(was, of)| Some(((*was)?, *of))) {
+        for (k, origin) in matching(&of.order.steps, &was.order.steps).into_iter().enumerate() {
+            let new = &of.route[k];
+            let old =
+                origin.map(|at| &was.route[at]).filter(|old| old.start != 0 && new.stage == Stage::Waiting);
+            moved.extend(
+                old.filter(|old| (old.machine, old.start) != (new.machine, new.start)).map(|old| Moved {
+                    of,
+                    k,
+                    old,
+                }),
+            );
+        }
+    }
+
+    moved.sort_by_key(|it| it.of.route[it.k].window().map_or(it.old.start, |to| to.start.min(it.old.start)));
+    moved
+}
+
+/// What a draft's displaced pool work is expected to cost its member.
+pub(super) fn take_back_cost(
+    caller: &Caller,
+    Preview { draft, before, .. }: &Preview,
+) -> Option<v1::DisturbanceCost> {
+    draft.edit.taken_back.first()?;
+    let after = impact::tried(before, caller.clone(), Command::of_own_edit(draft.edit.clone()))?;
+    impact::cost(before, after, &draft.edit.member)
 }
 
 fn pool_moves(scope: &Scope, Preview { draft, before, after }: &Preview) -> Vec<v1::OwnMove> {
@@ -137,6 +185,7 @@ fn pool_moves(scope: &Scope, Preview { draft, before, after }: &Preview) -> Vec<
         (to != Some(from)).then(|| v1::OwnMove {
             reference: unless_held(before, &it.booking),
             step: it.operation,
+            step_label: String::new(),
             from_machine_id: from.machine.to_string(),
             from: Some(time_of(from)),
             to_machine_id: to.map(|to| to.machine.to_string()).unwrap_or_default(),

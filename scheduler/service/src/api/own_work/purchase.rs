@@ -9,10 +9,11 @@ use crate::api::background::{detached, patiently};
 use crate::api::status::{failure, refused};
 use crate::api::{Core, booking, key, operator, order, path};
 use crate::planner::Failure;
+use crate::planner::own::delivery;
 use crate::wire::{Mapped as _, required};
 use millpool_alliance::command::Request;
 use millpool_alliance::ledger::Account;
-use millpool_alliance::own::{Edit, OrderView, OwnStatus, Purchase};
+use millpool_alliance::own::{Edit, Intent, OrderView, OwnStatus, Purchase};
 use millpool_alliance::{
     BookingId, Caller, Command, MemberId, Reason, Refusal, State, Status as BookingStatus,
 };
@@ -42,12 +43,14 @@ pub(super) fn prepare(
     let buyer = buyer_of(state, &scope.member)?;
     check_not_bought(state, &buyer, of)?;
     let route = own.whole_route(of);
-    let order = pool_order::build(state, &own, OrderView { route: &route, ..of }, wanted)?;
-    let from = of.route.len() - order.route.len();
+    let whole = OrderView { route: &route, ..of };
+    let steps = pool_order::steps(whole, wanted)?;
+    let order = pool_order::build(state, &own, whole, steps.clone(), wanted)?;
+
     let quote = v1::QuoteOwnOrderResponse {
         own_completes_at_s: of.outlook.completes_at.unwrap_or(0),
-        from_step: from as u32,
-        notes: pool_order::notes(state, of, from),
+        from_step: steps.start as u32,
+        notes: pool_order::notes(state, of, steps),
         order: Some(order),
         commercial_terms: state.policy().commercial.terms.wire(),
         ..Default::default()
@@ -75,11 +78,43 @@ pub(in crate::api) async fn quote(
     request: v1::QuoteOwnOrderRequest,
 ) -> Result<v1::QuoteOwnOrderResponse, Status> {
     let wanted = required("purchase", request.purchase).map_err(|refusal| refused(&refusal))?;
-    let (buyer, quote) =
-        respond(&core, caller, None, move |state, caller, _| prepare(state, caller, &wanted)).await?;
+    let asked = wanted.clone();
+    let (buyer, mut quote) =
+        respond(&core, caller.clone(), None, move |state, caller, _| prepare(state, caller, &asked)).await?;
     let v1::QuoteResponse { header, options, notes, .. } =
         crate::api::quote::quote_or_refuse(&core, buyer, quote.order.clone()).await?;
-    Ok(v1::QuoteOwnOrderResponse { header, options, notes: [quote.notes, notes].concat(), ..quote })
+    quote.notes.extend(notes);
+
+    respond(&core, caller, None, move |state, caller, _| {
+        let (own, of) =
+            Scope::of(caller, state.viewer()).find(state, "purchase.reference", &wanted.reference)?;
+        let next = quote.from_step as usize + bought_count(&quote);
+        let completion =
+            |it: &v1::Option| own.completion_from(of, next, it.promised_by_s + i64::from(wanted.delivery_s));
+        let completes_at_s = options.iter().map(|it| completion(it).unwrap_or(0)).collect();
+
+        Ok(v1::QuoteOwnOrderResponse { header, options, completes_at_s, ..quote })
+    })
+    .await
+}
+
+fn bought_count(quote: &v1::QuoteOwnOrderResponse) -> usize {
+    quote.order.as_ref().map_or(0, |order| order.route.len())
+}
+
+/// The edit that says where in the route the next booking belongs; None if the state knows that.
+fn intent_edit(state: &State, caller: &Caller, wanted: &v1::OwnPurchase) -> Option<Edit> {
+    let scope = Scope::of(caller, state.viewer());
+    let (_, quote) = prepare(state, caller, wanted).ok()?;
+    let (_, of) = scope.find(state, "purchase.reference", &wanted.reference).ok()?;
+
+    let is_final = quote.from_step as usize + bought_count(&quote) == of.route.len();
+    let step_count = if is_final { 0 } else { bought_count(&quote) as u32 };
+    let intent = Some(Intent { number: of.record.number, from_step: quote.from_step, step_count });
+    let edit =
+        Edit { intent, base_revision: u64::MAX, ..state.own_edit(&scope.member, Default::default()).ok()? };
+
+    (of.record.intent != intent.filter(|_| !is_final)).then_some(edit)
 }
 
 pub(in crate::api) async fn buy(
@@ -107,6 +142,10 @@ pub(super) async fn book_and_link(
 ) -> Result<v1::BuyOwnOrderResponse, Status> {
     let wanted = request.purchase.clone().unwrap_or_default();
     let delivery_s = wanted.delivery_s;
+    if let Some(edit) = intent_edit(&core.applied().as_of(core.clock.now_s()), caller, &wanted) {
+        core.planner.commit_own_edit(caller.clone(), None, edit).await.map_err(failure)?;
+    }
+
     let booking = book(core, caller, key, wanted, request).await?;
 
     let revision =
@@ -198,12 +237,14 @@ fn link_command(
         let number = BookingId::parse_reported(&order.reference).ok()?.own_number()?;
         let of = state.own_plan(&member)?.numbered(number).filter(|of| of.status != OwnStatus::Done)?;
         let from_step = of.route.len().checked_sub(order.route.len())? as u32;
-        Some(Purchase { number, booking, from_step, delivery_s })
+        let linked = of.record.purchase.filter(|it| it.booking == booking);
+        Some(Purchase {
+            delivery_s,
+            ..linked.unwrap_or(Purchase { number, booking, from_step, delivery_s, step_count: 0 })
+        })
     };
     let purchase = Some(purchase().ok_or_else(pool_order::outdated)?);
-    Ok(Command::of_own_edit(Edit {
-        purchase,
-        base_revision: u64::MAX,
-        ..state.own_edit(&member, Default::default())?
-    }))
+    let edit = Edit { purchase, base_revision: u64::MAX, ..state.own_edit(&member, Default::default())? };
+
+    Ok(Command::of_own_edit(delivery::after_purchase(state, edit)))
 }

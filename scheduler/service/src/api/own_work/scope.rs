@@ -67,13 +67,11 @@ impl Scope {
             let had = known.get(order.reference.as_str()).map_or(&[][..], |old| &old.links);
             let mut foreign = order.links.iter().map(|link| &link.reference).filter(|it| is_foreign(it));
             !self.covers(order)
-                || is_foreign(&order.reference)
                 || foreign.any(|reference| had.iter().all(|link| link.reference != *reference))
         };
-        let mut named =
-            change.finish.iter().chain(&change.remove).chain(change.pins.iter().map(|it| &it.reference));
+
         if change.named_plants().any(|it| it != plant)
-            || named.any(is_foreign)
+            || change.named_orders().any(is_foreign)
             || change.orders.iter().any(|it| reaches_out(it))
         {
             return Err(outside(plant));
@@ -109,16 +107,12 @@ impl Scope {
         edit.moves.retain(|it| lots.contains(&it.booking));
 
         let searched = planned.after.own_plan(&self.member);
-        for split in &mut edit.splits {
-            // It stays in the list, so that the other sub-lots keep their numbers.
-            if !searched
-                .as_ref()
-                .and_then(|own| own.numbered(split.number))
-                .is_some_and(|of| self.covers(of.order))
-            {
-                split.number = 0;
-            }
-        }
+        let is_here = |number| {
+            searched.as_ref().and_then(|own| own.numbered(number)).is_some_and(|of| self.covers(of.order))
+        };
+        edit.stops.retain(|stop| is_here(stop.number));
+        // A split stays in the list, so that the other sub-lots keep their numbers.
+        edit.splits.iter_mut().filter(|split| !is_here(split.number)).for_each(|split| split.number = 0);
 
         let after = before.with_own_edit(&edit)?;
         let [found_s, kept_s] =

@@ -1,0 +1,183 @@
+//! A planner's decisions on single steps: pins, interruptions, holds and outside steps.
+
+use super::orders::Editor;
+use super::progress::report_outside;
+use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::ceil_tick;
+use crate::own::book::Record;
+use crate::own::edit::{Interruption, OutsideReport, Pin, Stop};
+use crate::own::order::{CHOICES_MAX, Choice, ChoiceKind};
+use crate::own::plan::{HORIZON_S, Stage, Task};
+use crate::own::rows::Row;
+use millpool_messages::msg;
+use std::sync::Arc;
+
+/// A task by its row and its index there.
+#[derive(Clone, Copy)]
+struct Run {
+    row: usize,
+    k: usize,
+}
+
+impl Editor<'_> {
+    pub(super) fn pin(&mut self, pin: &Pin) -> Result<(), Refusal> {
+        let (at, k, now) = (self.find("reference", &pin.reference)?, pin.step as usize, self.state.now);
+        let Row { record, route, .. } = &mut self.rows.rows[at];
+        within("step", pin.step.into(), 0, route.len() as i64 - 1)?;
+        (route[k].pinned_machine, route[k].pinned_start) = (None, 0);
+        if pin.machine.is_empty() {
+            return Ok(());
+        }
+
+        // Nobody has seen an assumed start, so the planner can still overrule it.
+        if route[k].stage == Stage::Running && route[k].is_assumed {
+            route[k].interrupt();
+        }
+        check_waiting("step", &route[k], k)?;
+
+        let m = self.names.machine("machine", &record.order.plant, &pin.machine)?;
+        if self.fleet.choice(&record.order, k, m).is_none() && pin.adds_machine {
+            let present = route[k].machine.and_then(|m| self.fleet.choice(&record.order, k, m)).cloned();
+            let name = self.book.machines[m as usize].id.to_string();
+            add_choice(
+                Arc::make_mut(record),
+                k,
+                Choice { name, kind: ChoiceKind::Machine, ..present.unwrap_or_default() },
+            )?;
+        }
+        if self.fleet.choice(&record.order, k, m).is_none() {
+            let accepted = msg!(
+                "accepted-own-eligible",
+                "a machine that can do the step; add this one to the step first"
+            );
+            return Err(Refusal::of_field(Reason::InvalidField, "machine", &pin.machine, accepted));
+        }
+
+        if pin.start != 0 && !(now..now + HORIZON_S).contains(&pin.start) {
+            let accepted =
+                msg!("accepted-own-pin-start", "a time in the next {days} days", days = HORIZON_S / 86_400);
+            return Err(Refusal::of_field(Reason::InvalidField, "start_s", pin.start, accepted));
+        }
+        (route[k].pinned_machine, route[k].pinned_start, route[k].pauses) =
+            (Some(m), ceil_tick(pin.start), false);
+        self.rows.rejoin(at, k);
+        Ok(())
+    }
+
+    /// The runs of a step, beginning with the order's own.
+    fn runs(&self, reference: &str, step: u32) -> Result<Vec<Run>, Refusal> {
+        let row = self.find("reference", reference)?;
+        within("step", step.into(), 0, self.rows.rows[row].route.len() as i64 - 1)?;
+
+        let of = self.rows.sub_lot_of(row, step as usize);
+        let sub_lots = (row..self.rows.rows.len()).filter(|at| self.rows.rows[*at].record.sub_lot == of);
+        Ok([Run { row, k: step as usize }].into_iter().chain(sub_lots.map(|row| Run { row, k: 0 })).collect())
+    }
+
+    fn task(&mut self, run: Run) -> &mut Task {
+        &mut self.rows.rows[run.row].route[run.k]
+    }
+
+    fn set_aside(&mut self, Run { row, k }: Run) {
+        let Row { record, route, .. } = &mut self.rows.rows[row];
+        if let Some(task) = route.get_mut(k) {
+            task.set_aside(&record.order.steps[k], self.book.assumes_progress(&record.order.plant));
+        }
+    }
+
+    pub(super) fn interrupt(&mut self, asked: &Interruption) -> Result<(), Refusal> {
+        let mut runs = self.runs(&asked.reference, asked.step)?;
+        if !asked.machine.is_empty() {
+            let m = self.names.machine(
+                "machine",
+                &self.rows.rows[runs[0].row].record.order.plant,
+                &asked.machine,
+            )?;
+            runs.retain(|run| self.task(*run).machine == Some(m));
+        }
+        runs.retain(|run| self.task(*run).stage == Stage::Running);
+        if runs.is_empty() || runs.len() > 1 && asked.pieces_done.is_some() {
+            let accepted = msg!(
+                "accepted-own-running",
+                "a step that is running; with a count, name one machine of a split step"
+            );
+            return Err(Refusal::of_field(Reason::WrongStatus, "step", asked.step, accepted));
+        }
+
+        let Some(done) = asked.pieces_done else {
+            runs.into_iter().for_each(|run| self.set_aside(run));
+            return Ok(());
+        };
+
+        let task = self.task(runs[0]);
+        within("pieces_done", done.into(), 0, i64::from(task.pieces_before + task.pieces) - 1)?;
+        task.interrupt();
+        *task = Task { pieces_before: done, pieces_assumed: 0, is_reported: true, ..*task };
+        Ok(())
+    }
+
+    /// A step that has ended since the search needs no interruption.
+    pub(super) fn stop(&mut self, stop: Stop) {
+        if let Some(row) = self.rows.position(stop.number) {
+            self.set_aside(Run { row, k: stop.step as usize });
+        }
+    }
+
+    pub(super) fn stop_held_orders(&mut self) {
+        for row in 0..self.rows.rows.len() {
+            let whole = self.rows.rows[row]
+                .record
+                .sub_lot
+                .and_then(|of| self.rows.position(of.number))
+                .unwrap_or(row);
+            if !self.rows.rows[whole].record.order.is_held() {
+                continue;
+            }
+
+            for k in 0..self.rows.rows[row].route.len() {
+                self.set_aside(Run { row, k });
+                self.task(Run { row, k }).pinned_start = 0;
+            }
+        }
+    }
+
+    pub(super) fn report_outside(&mut self, report: &OutsideReport) -> Result<(), Refusal> {
+        report.progress.check("progress", self.state.now)?;
+        let runs = self.runs(&report.reference, report.step)?;
+        let record = self.rows.rows[runs[0].row].record.clone();
+        let step = &record.order.steps[runs[0].k];
+        if step.wait_s == 0 && step.outside_step.is_empty()
+            || record.closed_at != 0
+            || self.task(runs[0]).stage == Stage::Bought
+        {
+            let accepted =
+                msg!("accepted-own-outside", "a step of an open order that an outside step follows");
+            return Err(Refusal::of_field(Reason::InvalidField, "step", report.step, accepted));
+        }
+
+        let at = self.stated_at;
+        for run in runs {
+            let task = self.task(run);
+            report_outside(task, report.progress, at);
+            if task.is_awaited() && task.ready_at(step) <= at {
+                task.outside.put_off(at);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn add_choice(record: &mut Record, k: usize, choice: Choice) -> Result<(), Refusal> {
+    record.exported = record.last_export().cloned();
+
+    let choices = &mut Arc::make_mut(&mut record.order).steps[k].choices;
+    choices.push(choice);
+    within(format_args!("steps[{k}].choices (count)"), choices.len() as i64, 1, CHOICES_MAX as i64)
+}
+
+fn check_waiting(field: &str, task: &Task, k: usize) -> Result<(), Refusal> {
+    let accepted = || msg!("accepted-own-waiting", "a step that has not started and is not bought");
+    (task.stage == Stage::Waiting)
+        .then_some(())
+        .ok_or_else(|| Refusal::of_field(Reason::WrongStatus, field, k, accepted()))
+}

@@ -1,0 +1,243 @@
+//! When a new order could be complete.
+//!
+//! Its steps are put into the present plan one by one, each where it ends soonest. A step may push the work behind it to that
+//! work's latest place, plus a tolerance. Each tolerance gives one plan, and the state machine says whom that plan delays.
+
+use super::catch_up;
+use super::search::{Candidate, Effort, Search};
+use super::turns::{self, Turn};
+use crate::list::Control;
+use crate::view::View;
+use millpool_alliance::own::{Edit, HORIZON_S, OrderView, OwnChange, OwnOrder, OwnPlan, Stage, Task};
+use millpool_alliance::{MemberId, Refusal, State, Window};
+
+const HOUR_S: i64 = 3600;
+/// How far beyond their latest places other steps are pushed. The first moves none of them, and the last goes ahead of all.
+const TOLERANCES_S: [i64; 6] = [-HORIZON_S, 0, 4 * HOUR_S, 24 * HOUR_S, 96 * HOUR_S, HORIZON_S];
+
+/// A way to make the order.
+pub struct Delivery {
+    /// Its completion.
+    pub completes_at: i64,
+    plan: Candidate,
+    /// The orders that become late or later.
+    delayed: usize,
+}
+
+impl Delivery {
+    /// The member's own work with it.
+    pub fn own(&self) -> OwnPlan<'_> {
+        self.plan.own()
+    }
+
+    /// The edit that it needs, with any overtime.
+    pub fn edit(&self) -> &Edit {
+        &self.plan.edit
+    }
+}
+
+/// The answer.
+pub struct Deliveries {
+    /// The soonest that delays no order and needs no overtime.
+    pub harmless: Option<Delivery>,
+    /// Sooner ones, the latest first.
+    pub sooner: Vec<Delivery>,
+    /// The plan without the order.
+    present: Candidate,
+}
+
+impl Deliveries {
+    /// The member's own work without the order.
+    pub fn present(&self) -> OwnPlan<'_> {
+        self.present.own()
+    }
+}
+
+/// The ways to make an order whose reference is new.
+pub fn estimate(state: &State, member: &MemberId, order: OwnOrder) -> Result<Deliveries, Refusal> {
+    let state = View::of(state);
+    let search = Search { state, effort: Effort::Iterations(0), control: &Control::default() };
+    let present = search.judge(state.own_edit(member, OwnChange::default())?)?;
+    let change = OwnChange { orders: vec![order.into()], ..OwnChange::default() };
+    let appended = search.judge(Edit { change, ..present.edit.clone() })?;
+
+    let fitter = Fitter { search: &search, present: &present };
+    let mut sooner = fitter.all(&appended);
+    let harmless = sooner.pop_if(|it| it.delayed == 0);
+    sooner.extend(harmless.as_ref().and_then(|it| fitter.with_overtime(it)));
+    sooner.sort_by_key(|it| -it.completes_at);
+
+    Ok(Deliveries { harmless, sooner, present })
+}
+
+/// The plan behind an estimate, if an edit adds one order and that plan has it on time. So a date that was given can be kept.
+pub(super) fn as_estimated(search: &Search<'_>, appended: &Candidate) -> Option<Candidate> {
+    let [order] = &appended.edit.change.orders[..] else { return None };
+    if search.state.own_plan(&appended.edit.member)?.find(&order.reference).is_some() {
+        return None;
+    }
+
+    let mut without = appended.edit.clone();
+    without.change.orders.clear();
+    let present = search.judge(without).ok()?;
+
+    let mut unhurried = appended.edit.clone();
+    unhurried.change.orders =
+        vec![OwnOrder { due: search.state.now() + HORIZON_S, ..OwnOrder::clone(order) }.into()];
+    let found = Fitter { search, present: &present }.all(&search.judge(unhurried).ok()?).pop()?;
+    if found.delayed > 0 || found.completes_at > order.due {
+        return None;
+    }
+    search.judge(Edit { change: appended.edit.change.clone(), ..found.plan.edit }).ok()
+}
+
+/// An edit that buys steps in mid-route, with the later steps fitted in for when the parts come back.
+pub fn after_purchase(state: &State, edit: Edit) -> Edit {
+    let Some(bought) = edit.purchase.filter(|it| it.step_count > 0) else { return edit };
+    let search =
+        Search { state: View::of(state), effort: Effort::Iterations(0), control: &Control::default() };
+    let Ok(linked) = search.judge(edit.clone()) else { return edit };
+
+    let first = (bought.from_step + bought.step_count) as usize;
+    let mut turns = turns::of(&linked.own());
+    turns.sort_by_key(|turn| turn.of.record.number == bought.number && turn.k >= first);
+    let fitted =
+        search.in_turns(&linked, &turns).and_then(|last| fit(&search, last, bought.number, first, 0));
+
+    fitted.filter(|it| it.score <= linked.score).map_or(edit, |it| it.edit)
+}
+
+struct Fitter<'a> {
+    search: &'a Search<'a>,
+    present: &'a Candidate,
+}
+
+fn new_order<'a>(own: &OwnPlan<'a>) -> OrderView<'a> {
+    own.order(own.book.orders.len() - 1)
+}
+
+impl Fitter<'_> {
+    /// Soonest first. Each delays fewer orders than the one before.
+    fn all(&self, appended: &Candidate) -> Vec<Delivery> {
+        let number = new_order(&appended.own()).record.number;
+        let fitted = TOLERANCES_S
+            .into_iter()
+            .filter_map(|tolerance_s| fit(self.search, appended.clone(), number, 0, tolerance_s));
+        let mut all: Vec<Delivery> =
+            fitted.chain([appended.clone()]).filter_map(|plan| self.delivery(plan)).collect();
+
+        all.sort_by_key(|it| (it.completes_at, it.delayed));
+        all.dedup_by(|later, sooner| later.delayed >= sooner.delayed);
+        all
+    }
+
+    /// None if the order is unplanned, or a pin breaks.
+    fn delivery(&self, plan: Candidate) -> Option<Delivery> {
+        let own = plan.own();
+        let present = self.present.own();
+        let breaks_pin = own
+            .plan
+            .tasks
+            .iter()
+            .zip(&present.plan.tasks)
+            .any(|(new, old)| new.pin_is_broken() && !old.pin_is_broken());
+
+        let completes_at = new_order(&own).outlook.completes_at.filter(|_| !breaks_pin)?;
+        let delayed = own.delayed_since(&present).count();
+        Some(Delivery { completes_at, delayed, plan })
+    }
+
+    /// The same sequence with the evenings that make the order sooner.
+    fn with_overtime(&self, plain: &Delivery) -> Option<Delivery> {
+        let own = plain.own();
+        let of = new_order(&own);
+        let mut edit = plain.plan.edit.clone();
+        edit.change.overtime = catch_up::evenings_before(&plain.plan, of);
+        let mut best =
+            self.delivery(self.search.judge(edit).ok()?).filter(|it| it.completes_at < plain.completes_at)?;
+
+        // Drops what comes after the steps' new ends, and then each machine's that does not matter.
+        let ends: Vec<_> =
+            new_order(&best.own()).route.iter().filter_map(|task| Some((task.machine?, task.end))).collect();
+        for (machine, end) in ends {
+            for from in [end, 0] {
+                let mut edit = best.plan.edit.clone();
+                let id = own.book.machines[machine as usize].id.as_str();
+                edit.change.overtime.retain(|it| it.machine != id || it.window.start < from);
+
+                let fewer = self.search.judge(edit).ok().and_then(|plan| self.delivery(plan));
+                best = fewer.filter(|it| it.completes_at <= best.completes_at).unwrap_or(best);
+            }
+        }
+        Some(best)
+    }
+}
+
+/// Fits in an order's waiting steps from the `first` on, which `plan` has at the ends of their queues.
+fn fit(
+    search: &Search<'_>,
+    plan: Candidate,
+    number: u32,
+    first: usize,
+    tolerance_s: i64,
+) -> Option<Candidate> {
+    let route = plan.own().numbered(number)?.route.to_vec();
+    let mut waiting = (first..route.len()).filter(|k| route[*k].stage == Stage::Waiting);
+
+    waiting.try_fold(plan, |plan, k| fit_step(search, &plan, number, k, tolerance_s))
+}
+
+fn fit_step(
+    search: &Search<'_>,
+    plan: &Candidate,
+    number: u32,
+    k: usize,
+    tolerance_s: i64,
+) -> Option<Candidate> {
+    let own = plan.own();
+    let of = own.numbered(number)?;
+    let places = own.alternatives(of, k).filter_map(|(machine, task)| {
+        let ready = own.earliest_start(of, k, &task)?.max(plan.edit.from);
+        Some((first_gap(&own, of, k, &task, ready, tolerance_s)?, machine))
+    });
+    let (place, machine) = places.min_by_key(|(place, _)| place.end)?;
+
+    let mut turns = turns::of(&own);
+    turns.retain(|turn| turn.of.index != of.index || turn.k < k);
+    let is_ahead = |turn: &Turn<'_>| {
+        let task = turn.task();
+        (1..=place.start).contains(&if turn.machine == machine { task.end } else { task.start })
+    };
+    turns.sort_by_key(|turn| !is_ahead(turn));
+    turns.insert(turns.partition_point(is_ahead), Turn { of, k, machine });
+
+    search.in_turns(plan, &turns)
+}
+
+/// The first place for step `k` on its `task`'s machine.
+fn first_gap(
+    own: &OwnPlan<'_>,
+    of: OrderView<'_>,
+    k: usize,
+    task: &Task,
+    mut from: i64,
+    tolerance_s: i64,
+) -> Option<Window> {
+    let first = own.task_index(of, 0);
+    let unfitted = first + k..first + of.route.len();
+    let mut line: Vec<(usize, &Task)> = own.plan.tasks.iter().enumerate().collect();
+    line.retain(|(t, it)| {
+        !unfitted.contains(t) && it.is_open() && it.machine == task.machine && it.end > from
+    });
+    line.sort_by_key(|(_, it)| it.start);
+
+    for (t, next) in line {
+        let place = own.place_beside_pool(task, from)?;
+        let stays = (first..first + k).contains(&t) || next.stage == Stage::Running || next.pinned_start != 0;
+        if place.end <= next.start || !stays && place.end <= next.latest_start + tolerance_s {
+            return Some(place);
+        }
+        from = next.end;
+    }
+    own.place_beside_pool(task, from)
+}
