@@ -176,6 +176,8 @@ methods! {
     read get_planning_board GetPlanningBoard(GetPlanningBoardRequest) -> GetPlanningBoardResponse;
     /// Planned hours by machine and week.
     read get_machine_load GetMachineLoad(GetMachineLoadRequest) -> GetMachineLoadResponse;
+    /// The soonest completion of a new own order for a known part.
+    read estimate_own_delivery EstimateOwnDelivery(EstimateOwnDeliveryRequest) -> EstimateOwnDeliveryResponse;
     /// Quotes an own order's remaining steps at other companies.
     read quote_own_order QuoteOwnOrder(QuoteOwnOrderRequest) -> QuoteOwnOrderResponse;
     /// Books them. An empty request id is filled in.

@@ -1,11 +1,12 @@
 //! `millpool block`: takes time out of every offer of some machines, or gives it back.
 
-use super::Context;
 use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
 use super::repeat::RepeatArgs;
+use super::{Context, impact, machine_names};
 use crate::failure::Failure;
 use clap::Args;
 use millpool_proto::v1::{BlockTimeRequest, GetCalendarRequest, Window};
+use millpool_tables::export::machine_label;
 
 /// Block machine time for your own work or maintenance
 #[derive(Args, Debug)]
@@ -22,7 +23,7 @@ Examples:
   millpool block dmu50-1 2027-01-15 --undo"
 )]
 pub struct BlockArgs {
-    /// The machines, followed by the periods to block
+    /// The machines' names or ids, followed by the periods to block
     #[arg(required = true, value_name = "MACHINE|WHEN")]
     words: Vec<String>,
     /// Block all current machines of this plant
@@ -55,7 +56,7 @@ pub async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Fail
     let when = plant_time::stretches(&windows, &clock);
     let which = match (&args.plant, machine_ids.len()) {
         (Some(_), count @ 2..) => format!("all {count} machines of {plant}"),
-        _ => machine_ids.join(", "),
+        _ => machine_ids.iter().map(|id| machine_label(&plants.machines, id)).collect::<Vec<_>>().join(", "),
     };
     if args.undo && !args.repeat.is_repeated() {
         let request = GetCalendarRequest { plant_id: plant.clone(), consistency: None };
@@ -76,7 +77,7 @@ pub async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Fail
         preview: args.dry_run,
         accept_disturbance: args.accept_disturbance,
     };
-    let answer = client.block_time(request).await;
+    let answer = impact::block_time(&client, request).await;
     if answer.as_ref().is_err_and(|error| error.reason() == WOULD_DISTURB) {
         context.output.notice(DISTURBANCE_HINT)?;
     }
@@ -89,18 +90,21 @@ pub async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Fail
             (true, true) => "Would unblock",
         };
         output.line(format!("{done} {which}: {when}. {}", plant_time::zone_note([&clock])))?;
-        plant_time::show_displaced(&answer.disturbed, args.dry_run, output)
+        plant_time::show_displaced(&answer.disturbed, args.dry_run, output)?;
+        Ok(impact::print(answer.impact.as_ref(), output)?)
     })
 }
 
 /// The plant, the machines and the periods that the arguments name.
 fn targets(args: &BlockArgs, plants: &Plants) -> Result<(String, Vec<String>, Vec<Period>), Failure> {
+    let is_machine = |word: &str| machine_names::find(&plants.machines, word) != Ok(None);
+
     // The last word is always a period, even if a machine is called 'sat'.
     let before_last = &args.words[..args.words.len().saturating_sub(1)];
-    let named = before_last.iter().take_while(|word| plants.of_machine.contains_key(*word)).count();
+    let named = before_last.iter().take_while(|word| is_machine(word)).count();
     let (machines, periods) = args.words.split_at(if args.plant.is_some() { 0 } else { named });
     let period = |word: &String| {
-        Period::read(word).map_err(|accepted| match (plants.of_machine.contains_key(word), &args.plant) {
+        Period::read(word).map_err(|accepted| match (is_machine(word), &args.plant) {
             (true, Some(_)) => format!("name either machines ({word}) or --plant, not both"),
             (true, None) => {
                 format!("give a period after the machines, e.g. 'millpool block {word} 2027-01-15'")
@@ -121,11 +125,14 @@ fn targets(args: &BlockArgs, plants: &Plants) -> Result<(String, Vec<String>, Ve
         }
         return Ok((plant.clone(), machines, periods));
     }
+
+    let machines = machines.iter().map(|word| machine_names::id_among(&plants.machines, word));
+    let machines = machines.collect::<Result<Vec<_>, _>>()?;
     let mut of_machines = machines.iter().filter_map(|machine| plants.of_machine.get(machine));
     let plant =
         of_machines.next().ok_or_else(|| "name the machines before the time, or use --plant".to_owned())?;
     match of_machines.find(|other| *other != plant) {
-        None => Ok((plant.clone(), machines.to_vec(), periods)),
+        None => Ok((plant.clone(), machines, periods)),
         Some(other) => {
             Err(Failure::Usage(format!("the machines are in {plant} and {other}; block one plant at a time")))
         }

@@ -222,10 +222,11 @@ async fn put(
     let client = context.client()?;
     let (found, zone) = get(&client, &args.plant, context).await?;
     let (request, is_unchanged) = request(args, &found.calendar.unwrap_or_default(), context, change)?;
-    let answer = hinted(client.put_calendar(request).await, &mut context.output)?;
+    let answer = hinted(super::impact::put_calendar(&client, request).await, &mut context.output)?;
     context.output.answer("PutCalendarResponse", &answer, |output| {
         show(&answer.calendar.clone().unwrap_or_default(), &found.alliance_days, &zone, output)?;
-        conclude(args, is_unchanged, &answer.disturbed, output)
+        conclude(args, is_unchanged, &answer.disturbed, output)?;
+        Ok(super::impact::print(answer.impact.as_ref(), output)?)
     })
 }
 

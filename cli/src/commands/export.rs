@@ -7,13 +7,11 @@ use crate::failure::Failure;
 use crate::output::Output;
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
-    Booking, GetDispatchListRequest, GetDispatchListResponse, GetPlanRequest, GetPlanResponse,
-    ListBookingsRequest, ListMachinesRequest, ListOffersRequest, ListTodosRequest, Machine, Offer, Order,
-    PlantJob, Todo,
+    Booking, GetPlanRequest, ListBookingsRequest, ListMachinesRequest, ListOffersRequest,
+    ListOwnOrdersRequest, ListTodosRequest, Machine, Offer, OwnOrderView, Todo,
 };
 use millpool_tables::write::{Format, Language, Table};
 use millpool_tables::{export, templates};
-use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::path::PathBuf;
 
@@ -41,9 +39,11 @@ enum List {
     Machines,
     /// Offers
     Offers,
-    /// The dispatch list: operations and changeovers by machine and start
+    /// The dispatch list: all operations, own steps and changeovers by machine and start
     #[value(alias = "dispatch")]
     Plan,
+    /// Your own orders with their completion dates
+    OwnOrders,
 }
 
 /// Write an example spreadsheet to fill in and import.
@@ -159,27 +159,14 @@ pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Fai
             all.retain(|offer| machines.iter().any(|machine| machine.id == offer.machine_id));
             export::offers(&all, &zone, language)
         }
-        List::Plan => {
-            let mut plan = client
-                .get_plan(GetPlanRequest { plant_id: args.plant.clone(), ..Default::default() })
-                .await?;
-            let (mut bookings, todos) =
-                (or_none(bookings(&client, false).await)?, or_none(todos(&client, &args.plant).await)?);
-            if bookings.is_empty() {
-                bookings.extend(todos.iter().filter_map(|todo| todo.job.as_ref()).map(booking_of));
-                for listed in or_none(dispatch_lists(&client, &plan).await)? {
-                    export::add_own_work(&mut plan, &mut bookings, listed);
-                }
-                export::label_machines(&mut plan, &machines(&client, &args.plant).await?);
-            }
-            export::dispatch_list(&plan, &bookings, &todos, &zone, language)
-        }
+        List::Plan => plan(&client, &args.plant).await?.table(&zone, language),
+        List::OwnOrders => export::own_orders(&own_orders(&client, &args.plant).await?, &zone, language),
     };
     args.target.save(&table, true, &mut context.output)
 }
 
 /// A list that only adds details is empty for a role that may not read it, and on a coordinator that lacks it.
-fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
+pub(super) fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
     match list {
         Err(Failure::Client(error))
             if matches!(error.details.code, tonic::Code::PermissionDenied | tonic::Code::Unimplemented) =>
@@ -190,31 +177,34 @@ fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
     }
 }
 
-/// The dispatch lists of the plants in a plan.
-async fn dispatch_lists(
-    client: &Client,
-    plan: &GetPlanResponse,
-) -> Result<Vec<GetDispatchListResponse>, Failure> {
-    let mut lists = Vec::new();
-    for plant_id in plan.rows.iter().map(|row| row.plant_id.clone()).collect::<BTreeSet<_>>() {
-        lists.push(client.get_dispatch_list(GetDispatchListRequest { plant_id, consistency: None }).await?);
-    }
-    Ok(lists)
-}
-
-/// What a job says of its booking, for a member, who may not list bookings.
-fn booking_of(job: &PlantJob) -> Booking {
-    let order = Order {
-        reference: job.reference.clone(),
-        quantity: job.quantity,
-        material: job.material.clone(),
+async fn plan(client: &Client, plant: &str) -> Result<export::WholePlan, Failure> {
+    let mut whole = export::WholePlan {
+        plan: client.get_plan(GetPlanRequest { plant_id: plant.to_owned(), ..Default::default() }).await?,
+        bookings: or_none(bookings(client, false).await)?,
+        todos: or_none(todos(client, plant).await)?,
         ..Default::default()
     };
-    Booking {
-        id: job.booking_id.split('-').next().unwrap_or_default().to_owned(),
-        order: Some(order),
-        ..Default::default()
+
+    // A member may not list bookings.
+    if whole.bookings.is_empty() {
+        whole.own_orders = or_none(own_orders(client, plant).await)?;
+        whole.machines = machines(client, plant).await?;
+        for request in whole.dispatch_requests() {
+            let list = client.get_dispatch_list(request).await.map_err(Failure::from);
+            whole.jobs.extend(or_none(list.map(|list| list.jobs))?);
+        }
     }
+    Ok(whole)
+}
+
+/// The own orders that are open, or only assumed to be done.
+pub(super) async fn own_orders(client: &Client, plant: &str) -> Result<Vec<OwnOrderView>, Failure> {
+    let request = ListOwnOrdersRequest {
+        plant_id: plant.to_owned(),
+        includes_assumed_done: true,
+        ..Default::default()
+    };
+    Ok(client.all_own_orders(request).await?)
 }
 
 /// The to-do lines of a plant, or of all that the caller may see if `plant` is empty.

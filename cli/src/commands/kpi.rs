@@ -89,7 +89,7 @@ enum Each {
 
 /// Runs it.
 pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let request = request(args, context)?;
+    let request = request(args, context).await?;
     let answer = context.client()?.get_indicators(request).await?;
     let output = &mut context.output;
     if args.csv {
@@ -113,7 +113,7 @@ pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failur
     })
 }
 
-fn request(args: &KpiArgs, context: &Context<'_>) -> Result<GetIndicatorsRequest, Failure> {
+async fn request(args: &KpiArgs, context: &Context<'_>) -> Result<GetIndicatorsRequest, Failure> {
     let clock = &context.output.clock;
     let week_ago_s =
         clock.now.to_zoned_datetime(clock.zone.clone()).saturating_sub(1.week()).timestamp().as_second();
@@ -131,7 +131,7 @@ fn request(args: &KpiArgs, context: &Context<'_>) -> Result<GetIndicatorsRequest
     Ok(GetIndicatorsRequest {
         member_id: args.member.clone(),
         plant_id: args.plant.clone(),
-        machine_id: args.machine.clone(),
+        machine_id: super::machine_names::id(&context.client()?, &args.machine, &args.plant).await?,
         group: match args.by {
             None => IndicatorGroup::All,
             Some(By::Member) => IndicatorGroup::Member,

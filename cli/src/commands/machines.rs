@@ -53,7 +53,7 @@ pub struct ListMachinesArgs {
 /// A machine, as flags.
 #[derive(Args, Debug)]
 pub struct PutMachineArgs {
-    /// Machine id: lower-case letters, digits and dashes
+    /// Machine id: lower-case letters, digits and dashes. An existing machine's name also works
     #[arg(required_unless_present = "file")]
     id: Option<String>,
     /// Accept a rate that is questioned as a likely typing error
@@ -212,6 +212,14 @@ async fn machine(
         (None, id) => {
             let id = id.clone().unwrap_or_default();
             let known = list(client, "", None, LimitArgs { limit: 0 }).await?;
+            // With --plant, an unknown id creates a machine, whatever the others are named.
+            let is_id = id.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+            let id = if is_id && args.plant.is_some() {
+                id
+            } else {
+                super::machine_names::id_among(&known.machines, &id)?
+            };
+
             there.header = known.header;
             there.machine = known.machines.into_iter().find(|machine| machine.id == id);
             match &there.machine {

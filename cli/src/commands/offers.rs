@@ -1,10 +1,10 @@
 //! `millpool offers`: machine time that members lend to the alliance.
 
-use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::plant_time::{self, Period, Plants, WOULD_DISTURB, common, stretches, windows, zone_note};
 use super::put::from_file;
 use super::repeat::RepeatArgs;
+use super::{Context, impact, machine_names};
 use crate::client::Client;
 use crate::display;
 use crate::failure::Failure;
@@ -175,7 +175,8 @@ pub async fn run(command: &OffersCommand, context: &mut Context<'_>) -> Result<(
 
 async fn list(args: &ListOffersArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
-    let all = list_offers(&client, &args.machine, args.withdrawn, args.limit).await?;
+    let machine = machine_names::id(&client, &args.machine, "").await?;
+    let all = list_offers(&client, &machine, args.withdrawn, args.limit).await?;
     let mut clocks = Vec::new();
     if !context.output.json && !all.offers.is_empty() {
         let plants = Plants::fetch(&client, context).await?;
@@ -221,9 +222,10 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
     };
     let client = context.client()?;
     let plants = Plants::fetch(&client, context).await?;
+    let machine = machine_names::id_among(&plants.machines, &machine)?;
     context.output.clock = plants.machine_clock(&machine, &context.output.clock)?;
     let (request_id, clock) = context.request(&args.repeat);
-    let offer = read(&clock)?;
+    let offer = Offer { machine_id: machine.clone(), ..read(&clock)? };
     check_exceptions(&offer, &clock)?;
     let mut others = list_offers(&client, &machine, false, LimitArgs { limit: 0 }).await?.offers;
     others.retain(|other| other.machine_id == machine && plain(&other.id) != offer.id);
@@ -498,7 +500,7 @@ async fn withdraw(args: &WithdrawOfferArgs, context: &mut Context<'_>) -> Result
         accept_disturbance: args.accept_disturbance,
     };
     let client = context.client()?;
-    let answer = client.withdraw_offer(request).await?;
+    let answer = impact::withdraw_offer(&client, request).await?;
     // The withdrawal is done; if the plant's zone cannot be read now, the times still carry their UTC offset.
     if let Some(offer) =
         answer.offer.as_ref().filter(|_| !answer.disturbed.is_empty() && !context.output.json)
@@ -527,7 +529,8 @@ fn show_withdrawal(
         (false, 0) => format!("{id} is withdrawn; nothing was displaced."),
         (false, _) => format!("{id} is withdrawn; {operations} displaced:"),
     })?;
-    plant_time::show_disturbed(&answer.disturbed, output)
+    plant_time::show_disturbed(&answer.disturbed, output)?;
+    Ok(impact::print(answer.impact.as_ref(), output)?)
 }
 
 /// A table of offers, each in the zone of its clock.

@@ -71,14 +71,15 @@ pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failu
     let start_s = from_s.max(clock.now_s());
     let until_s = args.until.as_ref().map_or(Ok(0), |until| until.resolve_after_s(start_s, clock));
     let until_s = until_s.map_err(|error| format!("--until: {error}"))?;
+
+    let client = context.client()?;
     let request = GetPlanRequest {
-        machine_id: args.machine.clone(),
+        machine_id: super::machine_names::id(&client, &args.machine, &args.plant).await?,
         plant_id: args.plant.clone(),
         from_s,
         until_s,
         consistency: None,
     };
-    let client = context.client()?;
     let plan = client.get_plan(request).await?;
     let output = &mut context.output;
     if let Some(path) = &args.svg {

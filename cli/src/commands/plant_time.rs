@@ -9,7 +9,7 @@ use crate::output::{Output, Sheet};
 use crate::parse::{Clock, Stretch, When};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, civil};
-use millpool_proto::v1::{DisturbedOperation, ListMachinesRequest, ListPlantsRequest, Window};
+use millpool_proto::v1::{DisturbedOperation, ListMachinesRequest, ListPlantsRequest, Machine, Window};
 use std::collections::BTreeMap;
 
 /// The accepted forms of a period.
@@ -103,6 +103,8 @@ pub fn stretches(windows: &[Window], clock: &Clock) -> String {
 pub struct Plants {
     /// By machine: its plant.
     pub of_machine: BTreeMap<String, String>,
+    /// The machines that the caller may see.
+    pub machines: Vec<Machine>,
     zones: BTreeMap<String, String>,
     /// `--utc` was given, and overrides the plants' zones.
     is_utc: bool,
@@ -125,7 +127,11 @@ impl Plants {
         })
         .await?;
         Ok(Plants {
-            of_machine: machines.into_iter().map(|machine| (machine.id, machine.plant_id)).collect(),
+            of_machine: machines
+                .iter()
+                .map(|machine| (machine.id.clone(), machine.plant_id.clone()))
+                .collect(),
+            machines,
             zones: plants.into_iter().map(|plant| (plant.id, plant.time_zone)).collect(),
             is_utc: context.invocation.iter().any(|word| word == "--utc"),
         })

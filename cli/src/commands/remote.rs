@@ -215,7 +215,7 @@ pub async fn run(command: &RemoteCommand, context: &mut Context<'_>) -> Result<(
         RemoteCommand::List { booking, machine, open, limit } => {
             let asked = ListSessionsRequest {
                 booking_id: booking.clone(),
-                machine_id: machine.clone(),
+                machine_id: super::machine_names::id(&context.client()?, machine, "").await?,
                 open_only: *open,
                 ..ListSessionsRequest::default()
             };

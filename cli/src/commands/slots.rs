@@ -146,7 +146,7 @@ pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Re
     };
     let request = PutHourlyMachineRequest {
         request_id: context.request(repeat).0,
-        machine_id: machine.clone(),
+        machine_id: super::machine_names::id(&context.client()?, machine, "").await?,
         ..settings
     };
     let answer = context.client()?.put_hourly_machine(request).await?;
@@ -231,7 +231,7 @@ async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure>
     args.details.apply(&mut order)?;
     DrawingFiles::check(&args.details.drawings)?.upload(&mut order, &client).await?;
     let slot = SlotRequest {
-        machine_id: args.machine.clone(),
+        machine_id: super::machine_names::id(&client, &args.machine, "").await?,
         start_s,
         length_s: args.length.into(),
         reference: args.reference.clone().unwrap_or_default(),

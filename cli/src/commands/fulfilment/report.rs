@@ -3,7 +3,7 @@
 use super::{lists, track, words};
 use crate::client::Client;
 use crate::commands::repeat::RepeatArgs;
-use crate::commands::{Context, consequences};
+use crate::commands::{Context, consequences, machine_names};
 use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
@@ -62,7 +62,7 @@ pub(crate) enum ReportCommand {
     },
     /// A machine has broken down
     Down {
-        /// The machine
+        /// The machine's name or id
         machine: String,
         /// The reason, at most 200 characters
         #[arg(long, value_name = "TEXT")]
@@ -75,7 +75,7 @@ pub(crate) enum ReportCommand {
     },
     /// A machine takes work again
     Up {
-        /// The machine
+        /// The machine's name or id
         machine: String,
         #[command(flatten)]
         sending: Sending,
@@ -246,7 +246,11 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
         Some(work) => work.resolve(&client).await?,
         None => Default::default(),
     };
-    let request = ReportWorkRequest { request_id, ..command.request(operation, machine_id, &clock)? };
+    let mut request = ReportWorkRequest { request_id, ..command.request(operation, machine_id, &clock)? };
+    if work.is_none_or(|work| work.machine.is_some()) {
+        request.machine_id = machine_names::id(&client, &request.machine_id, "").await?;
+    }
+
     let response = if sending.dry_run {
         client.preview_report(request).await
     } else {

@@ -5,7 +5,7 @@ use crate::display;
 
 use super::{PlantArgs, counted, tally, unfinished};
 use crate::commands::holidays::{Owner, as_calendar};
-use crate::commands::{Context, export, json_of};
+use crate::commands::{Context, export, impact, json_of};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use crate::parse::shifts_text;
@@ -153,6 +153,7 @@ pub(super) async fn calendar(
 
     let is_unchanged = (&new.shifts, &new.days) == (&old.shifts, &old.days);
     let mut disturbed = Vec::new();
+    let mut impact = None;
     if !is_unchanged {
         let request = PutCalendarRequest {
             request_id: String::new(),
@@ -163,7 +164,10 @@ pub(super) async fn calendar(
         };
         let stored = match &owner {
             Some(owner) => owner.put(&client, request).await.map(|answer| answer.disturbed),
-            None => client.put_calendar(request).await.map(|answer| answer.disturbed),
+            None => impact::put_calendar(&client, request).await.map(|answer| {
+                impact = answer.impact;
+                answer.disturbed
+            }),
         };
         disturbed = stored.map_err(|error| unfinished(error, output))?;
     }
@@ -174,6 +178,7 @@ pub(super) async fn calendar(
             "dry_run": args.table.dry_run,
             "outcome": outcome,
             "calendar": json_of("Calendar", &new)?,
+            "impact": impact.map(|impact| json_of("PlantImpact", &impact)).transpose()?,
             "disturbed": disturbed_json(&disturbed)?,
             "notes": notes,
         }))?);
@@ -196,7 +201,8 @@ pub(super) async fn calendar(
         output.sheet(&sheet)?;
     }
     let name = owner.as_ref().map_or(args.plant.as_str(), Owner::name);
-    conclude(args, &format!("Calendar of {name}: {outcome}"), &disturbed, output)
+    conclude(args, &format!("Calendar of {name}: {outcome}"), &disturbed, output)?;
+    Ok(impact::print(impact.as_ref(), output)?)
 }
 
 fn disturbed_json(disturbed: &[DisturbedOperation]) -> Result<Vec<serde_json::Value>, Failure> {

@@ -1,6 +1,7 @@
 //! `own board` and `own load`.
 
 use super::preview::{remarks, totals};
+use super::step_names::label;
 use super::{constraints, plant};
 use crate::commands::{Context, plant_time};
 use crate::display;
@@ -8,7 +9,10 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::{When, flag};
 use clap::Args;
-use millpool_proto::v1::{BoardMachine, GetMachineLoadRequest, GetPlanningBoardRequest, WeekLoad, Window};
+use millpool_proto::v1::{
+    BoardBar, BoardMachine, GetMachineLoadRequest, GetPlanningBoardRequest, GetPlanningBoardResponse,
+    WeekLoad, Window,
+};
 
 #[derive(Args, Debug)]
 pub(crate) struct BoardArgs {
@@ -36,11 +40,47 @@ pub(super) async fn board(args: &BoardArgs, context: &mut Context<'_>) -> Result
         output.line(plant_time::stretches(board.window.as_slice(), &output.clock))?;
         output.line(totals(board.totals.unwrap_or_default()))?;
         for pin in &board.broken_pins {
-            output.line(format!("The pin of step {} of {} cannot hold.", pin.step + 1, pin.reference))?;
+            let mut bars = board.machines.iter().flat_map(|row| &row.bars);
+            let bar = bars.find(|bar| bar.is_own && bar.reference == pin.reference && bar.step == pin.step);
+            let step = bar.map_or_else(|| format!("#{}", pin.step + 1), step_label);
+            output.line(format!("The pin of step {step} of {} cannot hold.", pin.reference))?;
+        }
+        for row in &board.machines {
+            if let (Some(machine), Some(outage)) = (&row.machine, row.outage) {
+                output.line(format!(
+                    "{} is down: {}.",
+                    machine.name,
+                    plant_time::stretches(&[outage], &output.clock)
+                ))?;
+            }
         }
         let sheet = bars(&board.machines, output);
         Ok(if sheet.is_empty() { output.line("No work in this period.") } else { output.sheet(&sheet) }?)
-    })
+    })?;
+    notice_cut(window, &board, &mut context.output)
+}
+
+/// Says so if a board ends sooner than was asked.
+pub(super) fn notice_cut(
+    asked: Option<Window>,
+    board: &GetPlanningBoardResponse,
+    output: &mut Output,
+) -> Result<(), Failure> {
+    let end_s = board.window.unwrap_or_default().end_s;
+    if asked.is_some_and(|asked| end_s < asked.end_s) {
+        let end = display::time(end_s, &output.clock);
+        output.notice(format!("Work from {end} on is left out; 'millpool export plan' has all of it."))?;
+    }
+    Ok(())
+}
+
+pub(super) fn step_label(bar: &BoardBar) -> String {
+    if bar.id.is_empty() { "reserved".to_owned() } else { label(&bar.step_label, bar.step, &bar.step_name) }
+}
+
+/// The state of a bar that runs.
+pub(super) fn running(bar: &BoardBar) -> &'static str {
+    if bar.is_assumed { "running (assumed)" } else { "running" }
 }
 
 fn bars(machines: &[BoardMachine], output: &Output) -> Sheet {
@@ -56,13 +96,9 @@ fn bars(machines: &[BoardMachine], output: &Output) -> Sheet {
             bar.id.clone(),
             bar.reference.clone(),
             bar.part.clone(),
-            if bar.id.is_empty() {
-                "reserved".to_owned()
-            } else {
-                format!("{} {}", bar.step + 1, bar.step_name)
-            },
+            step_label(bar),
             remarks(&[
-                (bar.running, "running"),
+                (bar.running, running(bar)),
                 (bar.late, "late"),
                 (bar.pinned, "pinned"),
                 (bar.run > 0, &format!("run {}: {} pcs", bar.run, bar.pieces)),

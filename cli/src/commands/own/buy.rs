@@ -1,6 +1,6 @@
-//! `own buy`: an order's remaining steps from the pool.
+//! `own buy`: steps of an order from the pool.
 
-use super::show;
+use super::{show, step_names};
 use crate::client::ErrorKind;
 use crate::commands::details::{DetailsArgs, DrawingFiles};
 use crate::commands::repeat::RepeatArgs;
@@ -11,7 +11,7 @@ use crate::parse::{self, flag};
 use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
-    self, BuyOwnOrderRequest, OwnPurchase, QuoteOwnOrderRequest, QuoteOwnOrderResponse, Size,
+    self, BuyOwnOrderRequest, OwnOrder, OwnPurchase, QuoteOwnOrderRequest, QuoteOwnOrderResponse, Size,
 };
 
 #[derive(Args, Debug)]
@@ -27,9 +27,13 @@ pub(crate) struct BuyArgs {
     /// Mass of the raw workpiece, e.g. 3kg
     #[arg(long, value_parser = flag(parse::mass_g))]
     mass: u64,
-    /// The first step to buy; steps that have started are skipped
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
-    from_step: u32,
+    /// The first step to buy: its position, its name, or the shop's number as in op10. Steps that have started are
+    /// skipped [default: the first]
+    #[arg(long, value_name = "STEP")]
+    from_step: Option<String>,
+    /// How many steps to buy; the later ones stay at your plant [default: all to the end]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    steps: Option<u32>,
     /// A machine class for each step of the whole route; an empty one is that of the step's machine
     #[arg(long, value_name = "CLASS,...", value_delimiter = ',')]
     classes: Vec<String>,
@@ -52,10 +56,11 @@ pub(crate) struct BuyArgs {
 }
 
 impl BuyArgs {
-    fn purchase(&self) -> Option<OwnPurchase> {
+    fn purchase(&self, from_step: u32) -> Option<OwnPurchase> {
         Some(OwnPurchase {
             reference: self.order.clone(),
-            from_step: self.from_step - 1,
+            from_step,
+            step_count: self.steps.unwrap_or(0),
             material: self.material.clone().unwrap_or_default(),
             size: Some(self.size),
             mass_g: self.mass,
@@ -64,10 +69,16 @@ impl BuyArgs {
         })
     }
 
-    /// How much sooner the parts are there; None if the own order is unplanned.
+    /// When the order is complete with an option; 0 if it is unplanned. An older coordinator buys to the end, and does not say.
+    fn completes_at_s(&self, quoted: &QuoteOwnOrderResponse, option: &v1::Option) -> i64 {
+        let stated = quoted.options.iter().zip(&quoted.completes_at_s).find(|(it, _)| *it == option);
+        stated.map_or(option.promised_by_s + i64::from(self.delivery), |(_, at_s)| *at_s)
+    }
+
+    /// How much sooner the order is complete; None if it is unplanned either way.
     fn gain_s(&self, quoted: &QuoteOwnOrderResponse, option: &v1::Option) -> Option<i64> {
-        (quoted.own_completes_at_s != 0)
-            .then(|| quoted.own_completes_at_s - option.promised_by_s - i64::from(self.delivery))
+        let bought_s = self.completes_at_s(quoted, option);
+        (quoted.own_completes_at_s != 0 && bought_s != 0).then(|| quoted.own_completes_at_s - bought_s)
     }
 
     fn choose(&self, quoted: &QuoteOwnOrderResponse) -> Result<v1::Option, &'static str> {
@@ -79,6 +90,9 @@ impl BuyArgs {
             Some(..=0) if !self.accept_late => {
                 Err("the pool is no sooner than your own plan; add --accept-late to proceed")
             }
+            None if !self.accept_late && self.completes_at_s(quoted, soonest) == 0 => {
+                Err("the order's other steps would be unplanned; add --accept-late to proceed")
+            }
             _ => Ok(soonest.clone()),
         }
     }
@@ -89,14 +103,25 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
     // After an earlier attempt, only the coordinator can say whether the order is bought.
     let (client, is_retry) = (context.client()?, args.book && args.repeat.is_repeated());
     let earlier_id = is_retry.then(|| context.request(&args.repeat).0);
-    show::fetch(&args.order, context).await?;
-    let quoted = match client.quote_own_order(QuoteOwnOrderRequest { purchase: args.purchase() }).await {
-        Err(error) if is_retry && error.kind == ErrorKind::Refused => QuoteOwnOrderResponse::default(),
-        quoted => quoted?,
-    };
+    let (own, _) = show::fetch(&args.order, context).await?;
+    let from_step = args.from_step.as_ref().map_or(Ok(0), |step| step_names::resolve(step, &own, context))?;
+
+    let quoted =
+        match client.quote_own_order(QuoteOwnOrderRequest { purchase: args.purchase(from_step) }).await {
+            Err(error) if is_retry && error.kind == ErrorKind::Refused => QuoteOwnOrderResponse::default(),
+            quoted => quoted?,
+        };
+    if args.steps.is_some() && quoted.completes_at_s.len() < quoted.options.len() {
+        return Err("--steps: this coordinator only buys all remaining steps; upgrade it first"
+            .to_owned()
+            .into());
+    }
+
     let option = args.choose(&quoted);
     if !args.book || option.is_err() && !is_retry {
-        context.output.answer("QuoteOwnOrderResponse", &quoted, |output| print(args, &quoted, output))?;
+        context
+            .output
+            .answer("QuoteOwnOrderResponse", &quoted, |output| print(args, &own, &quoted, output))?;
         let Some(why) = option.err().filter(|_| args.book) else {
             return Ok(context.output.notice(
                 "Nothing was booked. --book books the soonest option, and --at-most limits its price.",
@@ -110,7 +135,7 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
     files.upload(&mut order, &client).await?;
     let request = BuyOwnOrderRequest {
         request_id: earlier_id.unwrap_or_else(|| context.request(&args.repeat).0),
-        purchase: args.purchase(),
+        purchase: args.purchase(from_step),
         order: Some(order),
         option: option.ok(),
         commercial_terms: quoted.commercial_terms,
@@ -121,25 +146,31 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
         .answer("BuyOwnOrderResponse", &bought, |output| booking::print(bought.booking.as_ref(), output))
 }
 
-fn print(args: &BuyArgs, quoted: &QuoteOwnOrderResponse, output: &mut Output) -> Result<(), Failure> {
+fn print(
+    args: &BuyArgs,
+    own: &OwnOrder,
+    quoted: &QuoteOwnOrderResponse,
+    output: &mut Output,
+) -> Result<(), Failure> {
     let order = quoted.order.clone().unwrap_or_default();
     output.line(format!(
         "{} pieces of {}, from step {}:",
         order.quantity,
         args.order,
-        quoted.from_step + 1
+        step_names::label_in(own, quoted.from_step)
     ))?;
     route::in_words(&order).lines().try_for_each(|step| output.line(format!("  {step}")))?;
     output.line(match quoted.own_completes_at_s {
         0 => "Your own plan has no place for it.\n".to_owned(),
         at => format!("Your own plan completes it at {}.\n", display::time(at, &output.clock)),
     })?;
-    let mut sheet = Sheet::new(&["AT YOUR PLANT BY", ">GAINED", ">PRICE", "MADE AT"]);
+    let mut sheet = Sheet::new(&["AT YOUR PLANT BY", "ORDER COMPLETE", ">GAINED", ">PRICE", "MADE AT"]);
     for option in &quoted.options {
         let mut plants: Vec<&str> = option.assignments.iter().map(|at| at.plant_id.as_str()).collect();
         plants.dedup();
         sheet.row([
             display::time(option.promised_by_s + i64::from(args.delivery), &output.clock),
+            display::time(args.completes_at_s(quoted, option), &output.clock),
             args.gain_s(quoted, option).map(display::duration).unwrap_or_default(),
             display::money(option.price.unwrap_or_default().total_fen),
             plants.join(", "),

@@ -1,14 +1,15 @@
-//! Small changes to own orders: priority, progress, completion, removal and pins.
+//! Small changes to own orders: priority, progress, holds, completion, removal and pins.
 
 use super::draft::{self, DraftArgs};
 use super::order::{self, Priority};
+use super::step_names::{NamedStep, StepArgs};
 use super::{plant, show};
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::json;
 use crate::parse::{self, When, flag};
 use clap::Args;
-use millpool_proto::v1::{OwnChange, OwnOrder, OwnPin, OwnProgress, OwnStepView};
+use millpool_proto::v1::{OwnChange, OwnOrder, OwnPin, OwnProgress};
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
@@ -28,43 +29,13 @@ pub(super) async fn priority(args: &PriorityArgs, context: &mut Context<'_>) -> 
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct StepArgs {
-    /// The order's reference or id
-    order: String,
-    /// The step, from 1
-    #[arg(value_parser = clap::value_parser!(u32).range(1..))]
-    step: u32,
-    #[command(flatten)]
-    draft: DraftArgs,
-}
-
-impl StepArgs {
-    async fn find(&self, context: &mut Context<'_>) -> Result<(OwnOrder, OwnStepView), Failure> {
-        let (order, steps) = show::open_order(&self.order, context).await?;
-        let step = steps.get(self.step as usize - 1).cloned();
-        Ok((
-            order,
-            step.ok_or_else(|| format!("step {}: {} has steps 1 to {}", self.step, self.order, steps.len()))?,
-        ))
-    }
-
-    async fn pin(
-        &self,
-        order: OwnOrder,
-        machine: String,
-        start_s: i64,
-        context: &mut Context<'_>,
-    ) -> Result<(), Failure> {
-        let pins = vec![OwnPin { reference: order.reference, step: self.step - 1, machine, start_s }];
-        draft::run(OwnChange { pins, ..Default::default() }, &self.draft, context).await
-    }
-}
-
-#[derive(Args, Debug)]
 pub(crate) struct ProgressArgs {
     /// Pieces that have passed the step; the order's quantity finishes it
     #[arg(long, value_name = "N", value_parser = flag(parse::count), required_unless_present = "running")]
     done: Option<u32>,
+    /// Pieces that the step has scrapped in all, besides --done; later steps get that many fewer
+    #[arg(long, value_name = "N", value_parser = flag(parse::count), requires = "done")]
+    scrapped: Option<u32>,
     /// It is set up and running. Otherwise the remaining pieces are planned with a new setup
     #[arg(long)]
     running: bool,
@@ -76,11 +47,13 @@ pub(crate) struct ProgressArgs {
 }
 
 pub(super) async fn progress(args: &ProgressArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (mut order, step) = args.of.find(context).await?;
-    order.steps[args.of.step as usize - 1].progress = Some(OwnProgress {
+    let NamedStep { mut order, index, view: step } = args.of.find(context).await?;
+    order.steps[index as usize].progress = Some(OwnProgress {
         pieces_done: args.done.unwrap_or(step.pieces_done),
         is_running: args.running,
         machine: if args.running { args.machine.clone().unwrap_or(step.machine_id) } else { String::new() },
+        pieces_scrapped: args.scrapped.unwrap_or(step.pieces_scrapped),
+        ..Default::default()
     });
     order::put(order, &args.of.draft, context).await
 }
@@ -90,6 +63,9 @@ pub(crate) struct PinArgs {
     /// The machine's name or id [default: the planned one]
     #[arg(long)]
     machine: Option<String>,
+    /// Allow a machine that the routing does not name; it takes the step's present times
+    #[arg(long, requires = "machine")]
+    any_machine: bool,
     /// The start, in the plant's time zone [default: any]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     start: Option<When>,
@@ -98,18 +74,20 @@ pub(crate) struct PinArgs {
 }
 
 pub(super) async fn pin(args: &PinArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (order, step) = args.of.find(context).await?;
-    let machine = args.machine.clone().unwrap_or(step.machine_id);
+    let step = args.of.find(context).await?;
+    let machine = args.machine.as_ref().unwrap_or(&step.view.machine_id).clone();
     if machine.is_empty() {
         return Err("--machine: name the machine that is to do the step".to_owned().into());
     }
+
     let start_s = plant::time("--start", args.start.as_ref(), context)?.unwrap_or(0);
-    args.of.pin(order, machine, start_s, context).await
+    let pins = vec![OwnPin { start_s, adds_machine: args.any_machine, ..step.pin(machine) }];
+    draft::run(OwnChange { pins, ..Default::default() }, &args.of.draft, context).await
 }
 
 pub(super) async fn unpin(args: &StepArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (order, _) = args.find(context).await?;
-    args.pin(order, String::new(), 0, context).await
+    let pins = vec![args.find(context).await?.pin(String::new())];
+    draft::run(OwnChange { pins, ..Default::default() }, &args.draft, context).await
 }
 
 #[derive(Args, Debug)]
@@ -119,6 +97,19 @@ pub(crate) struct OrdersArgs {
     orders: Vec<String>,
     #[command(flatten)]
     draft: DraftArgs,
+}
+
+pub(super) async fn set_held(
+    args: &OrdersArgs,
+    is_held: bool,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
+    let mut change = OwnChange::default();
+    for name in &args.orders {
+        let (order, _) = show::open_order(name, context).await?;
+        change.orders.push(OwnOrder { is_held: Some(is_held), ..order });
+    }
+    draft::run(change, &args.draft, context).await
 }
 
 /// Finishes or removes orders, by adding them to that `list` of a change.
@@ -137,7 +128,7 @@ pub(super) async fn close(
 #[derive(Args, Debug)]
 pub(crate) struct FileArgs {
     /// JSON or TOML with the lists of the API's OwnChange: plants, machines, orders, finish, remove, pins,
-    /// resources, overtime; '-' is standard input
+    /// resources, overtime, interruptions, outside_reports, stand_ins; '-' is standard input
     file: PathBuf,
     #[command(flatten)]
     draft: DraftArgs,

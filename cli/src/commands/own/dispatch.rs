@@ -2,6 +2,7 @@
 
 use super::plant;
 use super::preview::remarks;
+use super::step_names::label;
 use crate::commands::{Context, export};
 use crate::display;
 use crate::failure::Failure;
@@ -41,12 +42,12 @@ fn sheet(list: &DispatchList, jobs: &[Job], machines: &[Machine], output: &Outpu
         rows.push((
             &changeover.machine_id,
             [time.start_s, time.end_s],
-            ["pool", "", "", &what, "", "", "", ""].map(str::to_owned),
+            ["pool", "", "", "", &what, "", "", "", ""].map(str::to_owned),
         ));
     }
     rows.sort();
     let mut sheet = Sheet::new(&[
-        "MACHINE", "START", "END", "FOR", "ID", "OP", "ORDER", "PART", ">PIECES", "STATE", "NOTICES",
+        "MACHINE", "START", "END", "FOR", "ID", "OP", "STEP", "ORDER", "PART", ">PIECES", "STATE", "NOTICES",
     ]);
     for (machine, times, cells) in rows {
         sheet.row(
@@ -56,22 +57,28 @@ fn sheet(list: &DispatchList, jobs: &[Job], machines: &[Machine], output: &Outpu
                 .chain(cells),
         );
     }
-    sheet.drop_if_empty(&["PART", "STATE", "NOTICES"]);
+    sheet.drop_if_empty(&["STEP", "PART", "STATE", "NOTICES"]);
     sheet
 }
 
-fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 8] {
+fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 9] {
     let job = jobs.iter().find(|job| job.booking_id == item.booking_id);
     let order = job.and_then(|job| job.order.clone()).unwrap_or_default();
+    let is_assumed = item.own.as_ref().is_some_and(|own| own.is_assumed);
+
     [
         if item.own.is_some() { "own" } else { "pool" }.to_owned(),
         item.booking_id.clone(),
-        format!("{} {}", item.operation, item.own.as_ref().map_or("", |own| &own.step_name)),
+        item.operation.to_string(),
+        item.own
+            .as_ref()
+            .map(|own| label(&own.step_label, item.operation, &own.step_name))
+            .unwrap_or_default(),
         order.reference,
         order.details.unwrap_or_default().part,
         item.pieces.to_string(),
         remarks(&[
-            (item.running, "running"),
+            (item.running, if is_assumed { "running (assumed)" } else { "running" }),
             (item.overtaken, "interrupted"),
             (item.waits_for_part, "waits for parts"),
             (item.can_start_now, "can start now"),

@@ -29,6 +29,9 @@ pub(crate) struct DraftArgs {
     /// Proceed even if orders that were on time become late
     #[arg(long)]
     pub(super) accept_late: bool,
+    /// Proceed even if an import is questioned, e.g. because it looks older than the last one or cut short
+    #[arg(long)]
+    pub(super) accept_doubts: bool,
     /// Plan to displace pool work where that reduces lateness or lets a pin hold
     #[arg(long)]
     pub(super) take_back: bool,
@@ -51,7 +54,9 @@ impl DraftArgs {
         let late = (draft.orders_newly_late > 0 && !self.accept_late).then_some("--accept-late");
         let taken =
             (!draft.taken_back.is_empty() && !self.accept_disturbance).then_some("--accept-disturbance");
-        late.into_iter().chain(taken).collect()
+        let doubted = (!draft.doubts.is_empty() && !self.accept_doubts).then_some("--accept-doubts");
+
+        late.into_iter().chain(taken).chain(doubted).collect()
     }
 }
 
@@ -203,4 +208,18 @@ fn advise(draft: &OwnDraft, args: &DraftArgs, output: &mut Output) -> Result<(),
         _ => {}
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_doubted_import_needs_its_own_confirmation() {
+        let draft = OwnDraft { doubts: vec![Default::default()], ..Default::default() };
+        let daily = DraftArgs { accept_late: true, ..Default::default() };
+
+        assert_eq!(daily.missing_for(&draft), ["--accept-doubts"]);
+        assert!(DraftArgs { accept_doubts: true, ..daily }.missing_for(&draft).is_empty());
+    }
 }

@@ -5,17 +5,22 @@ mod buy;
 mod catch_up;
 mod changes;
 mod constraints;
+mod day_sheet;
+mod delivery;
 pub(crate) mod dispatch;
 mod draft;
 mod import;
 mod keyed;
 mod order;
+mod outside;
 mod overtime;
 mod plant;
-mod preview;
+pub(super) mod preview;
+mod remedies;
 mod resource;
 mod show;
 pub(super) mod step;
+mod step_names;
 
 use super::Context;
 use crate::failure::Failure;
@@ -47,6 +52,27 @@ Example:
     Priority(changes::PriorityArgs),
     /// State how far a step is
     Progress(changes::ProgressArgs),
+    /// Put orders on hold: they keep their progress, and take no machine time
+    Hold(changes::OrdersArgs),
+    /// Plan held orders again
+    Resume(changes::OrdersArgs),
+    /// Stop a running step; its rest is planned with a new setup
+    Interrupt(remedies::InterruptArgs),
+    /// Move a step, or the rest of a running one, to another machine
+    #[command(after_help = "Example:\n  millpool own move WO-17 op20 --to lathe-2 --done 40 --dry-run")]
+    Move(remedies::MoveArgs),
+    /// Let one machine do every step that names another, or list such machines
+    #[command(after_help = "Example:\n  millpool own stand-in lathe-2 --for lathe-1 --both-ways")]
+    StandIn(remedies::StandInArgs),
+    /// State that parts were sent to a vendor, when they are expected, or that they are back
+    Outside(outside::OutsideArgs),
+    /// List the parts at vendors, the overdue ones first
+    Vendors(outside::VendorsArgs),
+    /// Find the soonest date for a known part that harms no other order; stores nothing
+    #[command(after_help = "Example:\n  millpool own when FL-2207 --quantity 200")]
+    When(delivery::WhenArgs),
+    /// Show today's list for each machine
+    Sheet(day_sheet::SheetArgs),
     /// Mark orders as complete
     Finish(changes::OrdersArgs),
     /// Delete orders
@@ -54,7 +80,7 @@ Example:
     /// Fix a step's machine, or its machine and start
     Pin(changes::PinArgs),
     /// Let the plan move a step again
-    Unpin(changes::StepArgs),
+    Unpin(step_names::StepArgs),
     /// Search for a better plan; Ctrl-C cancels
     Replan(DraftArgs),
     /// Find the cheapest overtime and purchases that bring late orders on time
@@ -74,7 +100,7 @@ Example:
     Board(board::BoardArgs),
     /// Show own, pool and idle hours by machine and week
     Load(board::LoadArgs),
-    /// Quote or book an order's remaining steps at other companies
+    /// Quote or book some or all of an order's remaining steps at other companies
     #[command(
         after_help = "Example:\n  millpool own buy WO-17 --material 45钢 --size Φ40x120 --mass 1.2kg --book --at-most 3000"
     )]
@@ -94,6 +120,15 @@ pub(crate) async fn run(
         OwnCommand::Show { order } => show::one(order, context).await,
         OwnCommand::Priority(args) => changes::priority(args, context).await,
         OwnCommand::Progress(args) => changes::progress(args, context).await,
+        OwnCommand::Hold(args) => changes::set_held(args, true, context).await,
+        OwnCommand::Resume(args) => changes::set_held(args, false, context).await,
+        OwnCommand::Interrupt(args) => remedies::interrupt(args, context).await,
+        OwnCommand::Move(args) => remedies::move_step(args, context).await,
+        OwnCommand::StandIn(args) => remedies::stand_in(args, context).await,
+        OwnCommand::Outside(args) => outside::report(args, context).await,
+        OwnCommand::Vendors(args) => outside::vendors(args, context).await,
+        OwnCommand::When(args) => delivery::run(args, context).await,
+        OwnCommand::Sheet(args) => day_sheet::run(args, context).await,
         OwnCommand::Finish(args) => changes::close(args, |change| &mut change.finish, context).await,
         OwnCommand::Remove(args) => changes::close(args, |change| &mut change.remove, context).await,
         OwnCommand::Pin(args) => changes::pin(args, context).await,

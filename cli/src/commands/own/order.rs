@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::json;
 use crate::parse::{self, When, flag};
 use clap::{Args, ValueEnum};
-use millpool_proto::v1::{GetOwnOrderRequest, OwnChange, OwnLink, OwnOrder, OwnPriority, OwnStep};
+use millpool_proto::v1::{GetOwnOrderRequest, OwnChange, OwnLink, OwnOrder, OwnPriority};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -35,12 +35,13 @@ pub(crate) struct OrderArgs {
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     due: Option<When>,
     /// One step; repeat in sequence. Give machines, groups or classes (NAME@90s has its own cycle time), then run=2m (a cycle) or
-    /// lot=3h (the whole quantity), and as needed name=turn setup=20m per=4 (pieces a cycle) batch=60 (pieces handed on at a
+    /// lot=3h (the whole quantity), and as needed number=10 name=turn setup=20m per=4 (pieces a cycle) batch=60 (pieces handed on at a
     /// time) wait=2d outside=plating share=yes (no setup after the same part) family=D40 (nor after this family)
     /// machines=3 (the most at once) fixture=J1,J2 (held throughout) setter=Li (held during the setup) pause=no (a cycle
-    /// ends within its shift). Replaces the whole route
-    #[arg(long, value_parser = step::read)]
-    step: Vec<OwnStep>,
+    /// ends within its shift). Give the whole route. A known step keeps the values that you leave out; fixture=- and
+    /// setter=- remove those
+    #[arg(long, value_parser = step::Stated::read)]
+    step: Vec<step::Stated>,
     /// When the material is there [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     release: Option<When>,
@@ -119,7 +120,7 @@ impl OrderArgs {
             plant_id,
             quantity: self.quantity.unwrap_or(order.quantity),
             due_s: plant::time("--due", self.due.as_ref(), context)?.unwrap_or(order.due_s),
-            steps: if self.step.is_empty() { order.steps } else { self.step.clone() },
+            steps: if self.step.is_empty() { order.steps } else { step::route(&self.step, &order.steps)? },
             release_s: plant::time("--release", self.release.as_ref(), context)?.unwrap_or(order.release_s),
             priority: self.priority.map_or(order.priority, |priority| priority as i32),
             links: self.links(order.links)?,
@@ -127,6 +128,7 @@ impl OrderArgs {
             customer: self.customer.clone().unwrap_or(order.customer),
             material: self.material.clone().unwrap_or(order.material),
             note: self.note.clone().unwrap_or(order.note),
+            is_held: order.is_held,
         };
         let needed = [
             (order.quantity == 0, "--quantity"),

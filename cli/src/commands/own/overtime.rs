@@ -72,11 +72,8 @@ pub(super) async fn run(args: &OvertimeArgs, context: &mut Context<'_>) -> Resul
 async fn list(plant_id: String, context: &mut Context<'_>) -> Result<(), Failure> {
     let board = plant::board(plant_id, context).await?;
 
-    let periods = board.overtime.iter().map(|period| {
-        let mut machines = board.machines.iter().filter_map(|row| row.machine.as_ref());
-        let machine = machines.find(|machine| machine.id == period.machine);
-        (machine.map_or(&period.machine, |machine| &machine.name).as_str(), period.window)
-    });
+    let periods =
+        board.overtime.iter().map(|period| (plant::machine_name(&board, &period.machine), period.window));
     let sheet = sheet(periods, &context.output.clock);
 
     // The JSON is a change, so that `own apply` reads it back.

@@ -51,6 +51,12 @@ pub(super) async fn board(
         .await?)
 }
 
+/// The name of a board's machine.
+pub(super) fn machine_name<'a>(board: &'a GetPlanningBoardResponse, id: &'a str) -> &'a str {
+    let mut machines = board.machines.iter().filter_map(|row| row.machine.as_ref());
+    machines.find(|machine| machine.id == id).map_or(id, |machine| &machine.name)
+}
+
 #[derive(Args, Debug)]
 pub(crate) struct MachineArgs {
     /// The machine's name or id. An unknown name adds a machine that is not lent

@@ -1,16 +1,17 @@
 //! A draft's preview as text.
 
-use crate::commands::plant_time;
+use super::step_names::label;
+use crate::commands::{impact, plant_time};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use millpool_proto::v1::{
-    Machine, OwnDraft, OwnDraftStatus, OwnMove, OwnOrderEffect, OwnOrderStatus, OwnTotals, Window,
+    Machine, Note, OwnDraft, OwnDraftStatus, OwnMove, OwnOrderEffect, OwnOrderStatus, OwnTotals, Window,
 };
 use millpool_tables::export::machine_label;
 
 /// Most orders and moves that are printed; JSON has more.
-const ROWS_MAX: usize = 20;
+pub(crate) const ROWS_MAX: usize = 20;
 
 pub(super) fn print(draft: &OwnDraft, machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
     output.line(match draft.status() {
@@ -32,6 +33,10 @@ pub(super) fn print(draft: &OwnDraft, machines: &[Machine], output: &mut Output)
             if after.on_time + after.late == 0 { String::new() } else { display::percent(draft.gap_bp) },
         ),
     ])?;
+
+    notes("Your values that the export replaces", &draft.overruled, output)?;
+    let interrupted = moves(&draft.interrupted, machines, output);
+    section("Running steps that are interrupted", draft.interrupted.len(), &interrupted, output)?;
     section("Orders", draft.orders.len(), &effects(&draft.orders, output), output)?;
     section("Steps that move", draft.moves.len(), &moves(&draft.moves, machines, output), output)?;
     section(
@@ -45,7 +50,20 @@ pub(super) fn print(draft: &OwnDraft, machines: &[Machine], output: &mut Output)
             "\nPool work that is displaced. You pay for a more expensive stand-in and for late credits.",
         )?;
     }
-    plant_time::show_disturbed(&draft.taken_back, output)
+    plant_time::show_disturbed(&draft.taken_back, output)?;
+    impact::print_cost(draft.take_back_cost, output)?;
+
+    notes("Check that this is the right export", &draft.doubts, output)
+}
+
+fn notes(title: &str, notes: &[Note], output: &mut Output) -> Result<(), Failure> {
+    if !notes.is_empty() {
+        output.line(format!("\n{}", output.paint(Tone::Warn, title)))?;
+    }
+    for note in notes {
+        output.line(format!("  {}", display::legible(&note.text, "", &output.clock)))?;
+    }
+    Ok(())
 }
 
 /// A number; empty for 0.
@@ -53,11 +71,16 @@ pub(super) fn count(number: u32) -> String {
     if number == 0 { String::new() } else { display::grouped(number.into()) }
 }
 
-pub(super) fn totals(OwnTotals { on_time, late, unplanned, lateness_s, broken_pins }: OwnTotals) -> String {
+pub(super) fn totals(totals: OwnTotals) -> String {
+    let OwnTotals { on_time, late, unplanned, lateness_s, broken_pins, held, overdue_outside_steps: overdue } =
+        totals;
     let by = if late == 0 { String::new() } else { format!(" by {} in all", display::duration(lateness_s)) };
     let pins =
         if broken_pins == 0 { String::new() } else { format!("; pins that cannot hold: {broken_pins}") };
-    format!("{on_time} on time, {late} late{by}, {unplanned} unplanned{pins}")
+    let held = if held == 0 { String::new() } else { format!(", {held} on hold") };
+    let overdue = if overdue == 0 { String::new() } else { format!("; overdue at vendors: {overdue}") };
+
+    format!("{on_time} on time, {late} late{by}, {unplanned} unplanned{held}{pins}{overdue}")
 }
 
 pub(super) fn status(status: OwnOrderStatus, late_s: i64) -> (Tone, String) {
@@ -65,6 +88,7 @@ pub(super) fn status(status: OwnOrderStatus, late_s: i64) -> (Tone, String) {
         OwnOrderStatus::OnTime => (Tone::Plain, "on time".to_owned()),
         OwnOrderStatus::Late => (Tone::Warn, format!("late by {}", display::duration(late_s))),
         OwnOrderStatus::Unplanned => (Tone::Bad, "unplanned".to_owned()),
+        OwnOrderStatus::Held => (Tone::Faint, "on hold".to_owned()),
         OwnOrderStatus::Done => (Tone::Faint, "done".to_owned()),
         OwnOrderStatus::Unspecified => (Tone::Plain, "new".to_owned()),
     }
@@ -75,7 +99,7 @@ pub(super) fn remarks(words: &[(bool, &str)]) -> String {
     words.iter().filter(|(holds, _)| *holds).map(|(_, word)| *word).collect::<Vec<_>>().join(", ")
 }
 
-pub(super) fn section(title: &str, rows: usize, sheet: &Sheet, output: &mut Output) -> std::io::Result<()> {
+pub(crate) fn section(title: &str, rows: usize, sheet: &Sheet, output: &mut Output) -> std::io::Result<()> {
     match rows {
         0 => return Ok(()),
         1..=ROWS_MAX => output.line(format!("\n{title}"))?,
@@ -105,12 +129,12 @@ fn moves(moves: &[OwnMove], machines: &[Machine], output: &Output) -> Sheet {
         None if machine.is_empty() => "(not at this plant)".to_owned(),
         None => "(unplanned)".to_owned(),
     };
-    let mut sheet = Sheet::new(&["ORDER", ">STEP", "FROM", "TO"]);
+    let mut sheet = Sheet::new(&["ORDER", "STEP", "FROM", "TO"]);
     for it in moves.iter().take(ROWS_MAX) {
         let order = if it.reference.is_empty() { "(hold)" } else { &it.reference };
         sheet.row([
             order.to_owned(),
-            (it.step + 1).to_string(),
+            label(&it.step_label, it.step, ""),
             place(&it.from_machine_id, it.from),
             place(&it.to_machine_id, it.to),
         ]);

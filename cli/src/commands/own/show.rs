@@ -1,11 +1,12 @@
 //! `own list` and `own show`.
 
 use super::preview::{count, remarks, status, totals};
-use super::{constraints, plant};
+use super::step_names::{label, label_in};
+use super::{constraints, outside, plant};
 use crate::commands::Context;
 use crate::commands::pages::LimitArgs;
 use crate::failure::Failure;
-use crate::output::{Output, Sheet};
+use crate::output::{Output, Sheet, Tone};
 use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
@@ -23,6 +24,9 @@ pub(crate) struct ListArgs {
     /// Only these [default: all that are not done]
     #[arg(long, value_enum, value_delimiter = ',')]
     status: Vec<Status>,
+    /// Also list the orders that are only assumed to be done
+    #[arg(long)]
+    assumed_done: bool,
     #[command(flatten)]
     limit: LimitArgs,
 }
@@ -32,6 +36,7 @@ enum Status {
     OnTime = OwnOrderStatus::OnTime as isize,
     Late = OwnOrderStatus::Late as isize,
     Unplanned = OwnOrderStatus::Unplanned as isize,
+    Held = OwnOrderStatus::Held as isize,
     Done = OwnOrderStatus::Done as isize,
 }
 
@@ -40,6 +45,7 @@ pub(super) async fn list(args: &ListArgs, context: &mut Context<'_>) -> Result<(
     let request = ListOwnOrdersRequest {
         plant_id: args.plant.clone().unwrap_or_default(),
         statuses: args.status.iter().map(|status| *status as i32).collect(),
+        includes_assumed_done: args.assumed_done,
         search: args.search.clone().unwrap_or_default(),
         ..Default::default()
     };
@@ -68,7 +74,7 @@ fn orders(views: &[OwnOrderView], output: &Output) -> Sheet {
         Sheet::new(&["ID", "ORDER", "PART", "CUSTOMER", ">PIECES", "PRIORITY", "DUE", "COMPLETE", "STATUS"]);
     for view in views {
         let order = view.order.clone().unwrap_or_default();
-        let (tone, status) = status(view.status(), view.completes_at_s - order.due_s);
+        let (tone, status) = standing(view, &order);
         let [due, complete] = [order.due_s, view.completes_at_s].map(|at| display::time(at, &output.clock));
         let (id, pieces, priority) = (view.id.clone(), count(order.quantity), priority(&order));
         let cells =
@@ -77,6 +83,16 @@ fn orders(views: &[OwnOrderView], output: &Output) -> Sheet {
     }
     sheet.drop_if_empty(&["PART", "CUSTOMER", "PRIORITY"]);
     sheet
+}
+
+/// An order's status, with what is assumed or missing.
+fn standing(view: &OwnOrderView, order: &OwnOrder) -> (Tone, String) {
+    let (tone, status) = status(view.status(), view.completes_at_s - order.due_s);
+    let status = if view.is_assumed_done { format!("{status} (assumed)") } else { status };
+    let is_overdue = view.steps.iter().filter_map(|step| step.outside.as_ref()).any(|it| it.is_overdue);
+
+    let short = format!("{} short", view.pieces_short);
+    (tone, remarks(&[(true, &status), (view.pieces_short > 0, &short), (is_overdue, "vendor overdue")]))
 }
 
 fn priority(order: &OwnOrder) -> String {
@@ -109,7 +125,8 @@ pub(super) async fn open_order(
 ) -> Result<(OwnOrder, Vec<OwnStepView>), Failure> {
     let (order, found) = fetch(name, context).await?;
     let view = found.order.unwrap_or_default();
-    if view.status() == OwnOrderStatus::Done && !view.steps.last().is_some_and(|step| step.is_assumed) {
+    let is_assumed = view.is_assumed_done || view.steps.last().is_some_and(|step| step.is_assumed);
+    if view.status() == OwnOrderStatus::Done && !is_assumed {
         return Err(format!("{name} is complete; to make it again, remove it and add it").into());
     }
     Ok((order, view.steps))
@@ -119,7 +136,7 @@ pub(super) async fn one(name: &str, context: &mut Context<'_>) -> Result<(), Fai
     let (order, found) = fetch(name, context).await?;
     let view = found.order.clone().unwrap_or_default();
     context.output.answer("GetOwnOrderResponse", &found, |output| {
-        let (tone, status) = status(view.status(), view.completes_at_s - order.due_s);
+        let (tone, status) = standing(&view, &order);
         output.line(format!("{} ({}): {}", order.reference, view.id, output.paint(tone, &status)))?;
         let time = |at| if at == 0 { String::new() } else { display::time(at, &output.clock) };
         let link = |link: &OwnLink| match link.lag_s {
@@ -145,20 +162,33 @@ pub(super) async fn one(name: &str, context: &mut Context<'_>) -> Result<(), Fai
         output.particulars(&rows)?;
         output.line("")?;
         output.sheet(&steps(&order, &view, output))?;
-        print_runs(&view, output)?;
+        print_runs(&order, &view, output)?;
+        print_outside_steps(&view, output)?;
         print_delays(&view, output)
     })
 }
 
 fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&[
-        ">STEP", "NAME", "MACHINE", "START", "END", ">WORK", ">DONE", "STATE", "THEN", "HOLDS", "RULES",
+        ">#",
+        "STEP",
+        "MACHINE",
+        "START",
+        "END",
+        ">WORK",
+        ">DONE",
+        ">ASSUMED",
+        ">SCRAPPED",
+        "STATE",
+        "THEN",
+        "HOLDS",
+        "RULES",
     ]);
     for (number, (step, at)) in (1..).zip(order.steps.iter().zip(&view.steps)) {
         let (time, is_bought) = (at.window.unwrap_or_default(), at.status() == OwnStepStatus::Bought);
         sheet.row([
             count(number),
-            step.name.clone(),
+            label(&at.label, number - 1, &step.name),
             match at.runs.len() {
                 _ if is_bought => view.booking_id.clone(),
                 0 | 1 => at.machine_name.clone(),
@@ -168,6 +198,8 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
             display::time(time.end_s, &output.clock),
             display::duration(at.work_s),
             count(at.pieces_done),
+            count(at.pieces_assumed),
+            count(at.pieces_scrapped),
             remarks(&[
                 (at.status() == OwnStepStatus::Running, "running"),
                 (at.status() == OwnStepStatus::Done, "done"),
@@ -181,14 +213,23 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
             constraints::rules(step),
         ]);
     }
-    sheet.drop_if_empty(&["NAME", "DONE", "STATE", "THEN", "HOLDS", "RULES"]);
+    sheet.drop_if_empty(&["DONE", "ASSUMED", "SCRAPPED", "STATE", "THEN", "HOLDS", "RULES"]);
     sheet
 }
 
+fn print_outside_steps(view: &OwnOrderView, output: &mut Output) -> Result<(), Failure> {
+    let rows = outside::rows(view);
+    if !rows.is_empty() {
+        output.line("")?;
+        output.sheet(&outside::sheet(&rows, &output.clock))?;
+    }
+    Ok(())
+}
+
 /// Prints the runs of the steps that are split over several machines.
-fn print_runs(view: &OwnOrderView, output: &mut Output) -> Result<(), Failure> {
-    for (number, step) in (1..).zip(&view.steps).filter(|(_, step)| !step.runs.is_empty()) {
-        output.line(format!("\nRuns of step {number}"))?;
+fn print_runs(order: &OwnOrder, view: &OwnOrderView, output: &mut Output) -> Result<(), Failure> {
+    for (index, step) in (0..).zip(&view.steps).filter(|(_, step)| !step.runs.is_empty()) {
+        output.line(format!("\nRuns of step {}", label_in(order, index)))?;
         output.sheet(&runs(&step.runs, output))?;
     }
     Ok(())
@@ -226,7 +267,8 @@ fn print_delays(view: &OwnOrderView, output: &mut Output) -> Result<(), Failure>
     if matches!(view.status(), OwnOrderStatus::Late | OwnOrderStatus::Unplanned) && view.booking_id.is_empty()
     {
         output.notice(format!(
-            "'millpool own buy {} --size ... --mass ...' asks the pool for a date and price.",
+            "'millpool own buy {} --size ... --mass ...' asks the pool for a date and price. See also 'own priority', \
+             'own move', 'own interrupt' and 'own catch-up'.",
             view.id
         ))?;
     }

@@ -6,28 +6,120 @@ use millpool_proto::v1::{OwnChoice, OwnLink, OwnNeed, OwnStep};
 use millpool_tables::text::fold;
 
 const STEP: &str = "machines and then key=value, e.g. 'lathe-1,lathe-2 setup=20m run=2m'";
-const KEYS: &str = "name=, setup=, run=, per=, lot=, batch=, wait=, outside=, share=, family=, machines=, \
+const KEYS: &str = "name=, number=, setup=, run=, per=, lot=, batch=, wait=, outside=, share=, family=, machines=, \
     fixture=, die=, setter= or pause=";
 /// Most machines that make one step at once.
 const MACHINES_MAX: u32 = 16;
 
-/// Reads one `--step`. Names and values may have several words.
-pub fn read(text: &str) -> Result<OwnStep, String> {
-    let (machines, parts) = keyed::split(text);
-    let machines = parse::list(&machines);
-    let choices = machines.iter().map(|machine| choice(machine)).collect::<Result<_, _>>()?;
-    let mut step = OwnStep { choices, ..OwnStep::default() };
-    if step.choices.is_empty() {
-        return Err(format!("expected {STEP}"));
+/// The value that removes a step's fixtures or setters.
+const NONE: &str = "-";
+
+/// What identifies a known step, the most certain first.
+const IDENTITIES: [fn(&OwnStep, &OwnStep) -> bool; 3] = [
+    |new, old| !new.number.is_empty() && new.number == old.number,
+    |new, old| !new.name.is_empty() && new.name == old.name,
+    |new, old| new.choices.iter().map(|it| &it.name).eq(old.choices.iter().map(|it| &it.name)),
+];
+
+/// One `--step`. Names and values may have several words.
+#[derive(Clone, Debug)]
+pub(super) struct Stated {
+    /// The step, with nothing but the stated values.
+    alone: OwnStep,
+    settings: Vec<String>,
+}
+
+impl Stated {
+    pub(super) fn read(text: &str) -> Result<Self, String> {
+        let (machines, settings) = keyed::split(text);
+        let choices =
+            parse::list(&machines).iter().map(|machine| choice(machine)).collect::<Result<_, _>>()?;
+        let mut alone = OwnStep { choices, ..OwnStep::default() };
+        if alone.choices.is_empty() {
+            return Err(format!("expected {STEP}"));
+        }
+
+        settings.iter().try_for_each(|setting| set(&mut alone, setting))?;
+        Ok(Self { alone, settings })
     }
 
-    parts.iter().try_for_each(|part| set(&mut step, part))?;
-    if [step.setup_s, step.cycle_ms, step.lot_s] == [0; 3]
-        && step.choices.iter().any(|it| it.cycle_ms.is_none())
-    {
-        return Err(format!("run= missing (or lot= for the whole quantity); expected {STEP}"));
+    fn states(&self, key: &str) -> bool {
+        self.settings
+            .iter()
+            .filter_map(|setting| setting.split_once('='))
+            .any(|(stated, _)| fold(stated) == key)
     }
-    Ok(step)
+
+    /// A known step with the stated values.
+    fn over(&self, known: &OwnStep) -> Result<OwnStep, String> {
+        let choices = self.alone.choices.iter().map(|choice| self.choice_over(choice, known)).collect();
+        let mut step = OwnStep { choices, ..known.clone() };
+
+        // Either time replaces the other, unless the step has both.
+        if (self.states("run") || self.states("lot")) && (known.cycle_ms == 0 || known.lot_s == 0) {
+            step.cycle_ms = 0;
+            step.lot_s = 0;
+        }
+
+        let states_fixtures = self.states("fixture") || self.states("die");
+        step.needs.retain(|need| if need.is_setup_only { !self.states("setter") } else { !states_fixtures });
+        self.settings.iter().try_for_each(|setting| set(&mut step, setting))?;
+
+        if [step.setup_s, step.cycle_ms, step.lot_s] == [0; 3]
+            && step.choices.iter().any(|it| it.cycle_ms.is_none())
+        {
+            return Err(format!("run= missing (or lot= for the whole quantity); expected {STEP}"));
+        }
+        Ok(step)
+    }
+
+    /// A machine keeps its own times, unless they are stated for it or for the whole step.
+    fn choice_over(&self, choice: &OwnChoice, known: &OwnStep) -> OwnChoice {
+        let old = known.choices.iter().find(|old| old.name == choice.name).unwrap_or(choice);
+
+        OwnChoice {
+            cycle_ms: choice.cycle_ms.or(old.cycle_ms.filter(|_| !self.states("run") && !self.states("lot"))),
+            setup_s: old.setup_s.filter(|_| !self.states("setup")),
+            pieces_per_cycle: old.pieces_per_cycle.filter(|_| !self.states("per")),
+            ..old.clone()
+        }
+    }
+}
+
+/// Reads one `--step` as a new step.
+pub fn read(text: &str) -> Result<OwnStep, String> {
+    Stated::read(text)?.over(&OwnStep::default())
+}
+
+/// The stated route, in which known steps keep what is not stated.
+pub(super) fn route(stated: &[Stated], known: &[OwnStep]) -> Result<Vec<OwnStep>, String> {
+    let new = OwnStep::default();
+    let mut steps = Vec::new();
+
+    for (step, origin) in stated.iter().zip(origins(stated, known)) {
+        let step = step.over(origin.map_or(&new, |index| &known[index]));
+        steps.push(step.map_err(|why| format!("--step {}: {why}", steps.len() + 1))?);
+    }
+    Ok(steps)
+}
+
+/// For each stated step, the index of the known step that it restates. Positions count only in a route of the same length.
+fn origins(stated: &[Stated], known: &[OwnStep]) -> Vec<Option<usize>> {
+    let has_same_length = stated.len() == known.len();
+    let mut origins = vec![None; stated.len()];
+    let mut pair_if = |fits: &dyn Fn(usize, usize) -> bool| {
+        for new in 0..stated.len() {
+            let free = (0..known.len()).find(|old| !origins.contains(&Some(*old)) && fits(new, *old));
+            origins[new] = origins[new].or(free);
+        }
+    };
+
+    for is_same in IDENTITIES {
+        pair_if(&|new, old| has_same_length && new == old && is_same(&stated[new].alone, &known[old]));
+        pair_if(&|new, old| is_same(&stated[new].alone, &known[old]));
+    }
+    pair_if(&|new, old| has_same_length && new == old);
+    origins
 }
 
 fn choice(text: &str) -> Result<OwnChoice, String> {
@@ -40,6 +132,7 @@ fn set(step: &mut OwnStep, part: &str) -> Result<(), String> {
     let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
     match fold(key).as_str() {
         "name" => step.name = value.to_owned(),
+        "number" => step.number = value.to_owned(),
         "setup" => step.setup_s = parse::duration_s(value).map_err(bad)?,
         "run" => step.cycle_ms = parse::duration_ms(value).map_err(bad)?,
         "per" => step.pieces_per_cycle = parse::count(value).map_err(bad)?,
@@ -72,6 +165,10 @@ fn machines_max(text: &str) -> Result<u32, String> {
 }
 
 fn needs(text: &str, is_setup_only: bool) -> Result<Vec<OwnNeed>, String> {
+    if text == NONE {
+        return Ok(Vec::new());
+    }
+
     let names = parse::list(text);
     if names.is_empty() {
         return Err("a resource's name; 'millpool own resource list' shows them".to_owned());
@@ -134,6 +231,24 @@ mod tests {
         let needs: Vec<_> =
             step.needs.iter().map(|need| (need.resource.as_str(), need.is_setup_only)).collect();
         assert_eq!(needs, [("J1", false), ("J2", false), ("Li Wei", true)]);
+    }
+
+    #[test]
+    fn a_restated_route_keeps_what_it_leaves_out() {
+        let saw = "saw number=10 lot=1h";
+        let mill = "mill number=20 name=铣 setup=1h run=2m wait=2d outside=plating setter=Li fixture=J1";
+        let known = [saw, mill].map(|text| read(text).unwrap());
+
+        for (stated, expected) in [
+            (vec!["saw", "mill"], vec![saw, mill]),
+            (vec!["mill", "drill run=1m", "saw"], vec![mill, "drill run=1m", saw]),
+            (vec!["laser run=1m", "mill"], vec!["laser number=10 run=1m", mill]),
+            (vec!["mill fixture=J2"], vec![&mill.replace("J1", "J2")]),
+            (vec!["vmc name=铣 setter=-"], vec![&mill.replace("mill", "vmc").replace("setter=Li", "")]),
+        ] {
+            let stated: Vec<_> = stated.into_iter().map(|text| Stated::read(text).unwrap()).collect();
+            assert_eq!(route(&stated, &known), expected.into_iter().map(read).collect());
+        }
     }
 
     #[test]

@@ -438,7 +438,7 @@ impl CapacityService for Service {
                 machine_id: offer.machine_id.clone(),
                 window: Some(Window { start_s: sample::NOW_S + 3600, end_s: sample::NOW_S + 9000 }),
             }];
-            Ok(WithdrawOfferResponse { header, offer: Some(offer.clone()), disturbed })
+            Ok(WithdrawOfferResponse { header, offer: Some(offer.clone()), disturbed, impact: None })
         })
         .await
     }
