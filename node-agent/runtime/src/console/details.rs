@@ -44,7 +44,7 @@ impl Details {
 
     fn add(&mut self, item: &DispatchItem) {
         let name = format!("{}/{}", item.booking_id, item.operation);
-        if let Some(OwnItem { reference, part, step_name, is_assumed }) = item.own.clone() {
+        if let Some(OwnItem { reference, part, step_name, is_assumed, .. }) = item.own.clone() {
             self.own_orders.insert(name.clone(), OwnStep { reference, part, step_name, is_assumed });
         }
         if !item.notices.is_empty() {
