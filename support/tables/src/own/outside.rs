@@ -13,11 +13,11 @@ use millpool_proto::v1::{OwnOutsideProgress, OwnProgress, OwnStep};
 
 pub(super) const DATES: [F; 3] = [F::Sent, F::ExpectedBack, F::Returned];
 const DAY_S: i64 = 86_400;
-/// Begins the name of a step that only carries the outside step at the start of a route.
-const CARRIER_MARK: &str = "→ ";
+/// Ends the name of a step that only carries the outside step at the start of a route.
+const CARRIER_MARK: &str = " →";
 
 pub(super) fn is_carrier(step: &OwnStep) -> bool {
-    step.name.starts_with(CARRIER_MARK) && !is_timed(step)
+    step.name.ends_with(CARRIER_MARK) && !is_timed(step)
 }
 
 fn state(step: &OwnStep) -> Option<OwnOutsideProgress> {
@@ -112,7 +112,7 @@ fn carrier(route: &[Read], quantity: u32) -> Option<OwnStep> {
     let choice = machine_step.and_then(|read| read.step.choices.first());
 
     Some(OwnStep {
-        name: clipped(&format!("{CARRIER_MARK}{}", first.step.name), 100),
+        name: clipped(&first.step.name, 100 - CARRIER_MARK.len()) + CARRIER_MARK,
         number: first.step.number.clone(),
         choices: Vec::from_iter(choice.cloned()),
         progress: Some(finished(quantity)),
