@@ -1,5 +1,11 @@
 //! Lists as tables. Times are local to the zone given.
 
+mod own_orders;
+mod whole_plan;
+
+#[doc(hidden)]
+pub use {own_orders::own_orders, whole_plan::WholePlan};
+
 use crate::catalogue::class_text;
 use crate::machines::{NO_SHIFTS, PLANT_SHIFTS, changeover_list, imported_offer};
 use crate::values::{round_stock, shifts_text};
@@ -7,10 +13,9 @@ use crate::write::{Language, Table, Value, bilingual};
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_messages::msg;
 use millpool_proto::v1::{
-    Account, AccountKind, Booking, DispatchNotice, GetCompanyResponse, GetDispatchListResponse,
-    GetPlanResponse, ListTodosRequest, Machine, Offer, PlanEntry, Size, Stop, Todo,
+    Account, AccountKind, Booking, DispatchNotice, GetCompanyResponse, GetPlanResponse, ListTodosRequest,
+    Machine, Offer, OwnStep, Size, Todo,
 };
-use std::collections::HashMap;
 
 fn time(seconds: i64, zone: &TimeZone) -> Value {
     let at = Timestamp::from_second(seconds).ok().filter(|_| seconds != 0);
@@ -23,6 +28,20 @@ pub(crate) fn blank() -> Value {
 
 pub(crate) fn ratio(number: impl TryInto<i64>, unit: u32) -> Value {
     number.try_into().map_or_else(|_| blank(), |number: i64| Value::Number(number as f64 / f64::from(unit)))
+}
+
+fn yes_if(is_so: bool, language: Language) -> Value {
+    language.choose(if is_so { bilingual(msg!("label-export-yes", "yes")) } else { "" }).into()
+}
+
+/// A count; blank for 0.
+fn count(number: u32) -> Value {
+    if number == 0 { blank() } else { number.into() }
+}
+
+/// Hours, rounded up to a tenth; blank if it is not late.
+fn hours_late(late_s: i64) -> Value {
+    if late_s > 0 { ratio((late_s + 359) / 360, 10) } else { blank() }
 }
 
 fn size(size: Option<Size>) -> Value {
@@ -149,10 +168,8 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
             time(order.due_s, zone),
             time(promise.by_s, zone),
             time(booking.completes_at_s, zone),
-            if late_s > 0 { ratio((late_s + 359) / 360, 10) } else { blank() },
-            language
-                .choose(if booking.at_risk { bilingual(msg!("label-export-yes", "yes")) } else { "" })
-                .into(),
+            hours_late(late_s),
+            yes_if(booking.at_risk, language),
             promise.price.map_or_else(blank, |price| ratio(price.total_fen, 100)),
             booking.delivery.map_or_else(blank, |delivery| delivery.pieces_good.into()),
             booking.delivery.map_or_else(blank, |delivery| ratio(delivery.amount_due_fen, 100)),
@@ -178,9 +195,6 @@ pub fn offers(offers: &[Offer], zone: &TimeZone, language: Language) -> Table {
         columns.push(bilingual(msg!("label-export-overtime-premium", "overtime premium (%)")));
         columns.push(bilingual(msg!("label-export-overtime-own-orders", "also for own orders")));
     }
-    let yes_if = |is_so: bool| -> Value {
-        language.choose(if is_so { bilingual(msg!("label-export-yes", "yes")) } else { "" }).into()
-    };
     let mut table = Table::new(bilingual(msg!("label-export-offers", "Offers")), &columns, language);
     for offer in offers {
         let open_s: i64 = offer.open.iter().map(|window| window.end_s - window.start_s).sum();
@@ -189,13 +203,13 @@ pub fn offers(offers: &[Offer], zone: &TimeZone, language: Language) -> Table {
             offer.id.as_str().into(),
             offer.machine_id.as_str().into(),
             if follows_plant { PLANT_SHIFTS.into() } else { shifts_text(&offer.shifts).into() },
-            yes_if(offer.standing),
+            yes_if(offer.standing, language),
             time(offer.open.first().map_or(offer.from_s, |window| window.start_s), zone),
             time(offer.open.last().map_or(offer.until_s, |window| window.end_s), zone),
             ratio(offer.notice_s, 60),
             ratio(open_s / 36, 100),
             offer.overtime.map_or_else(blank, |terms| ratio(terms.premium_bp, 100)),
-            yes_if(offer.overtime.is_some_and(|terms| terms.for_own_orders)),
+            yes_if(offer.overtime.is_some_and(|terms| terms.for_own_orders), language),
         ];
         row.truncate(columns.len());
         table.rows.push(row);
@@ -239,54 +253,11 @@ pub fn machine_label<'a>(machines: &'a [Machine], id: &'a str) -> &'a str {
     machines.iter().find(|it| it.id == id && has_only_a_name(it)).map_or(id, |it| &it.name)
 }
 
-/// Replaces the machine ids of a plan's entries by their labels.
+/// An own step's name without its number, which an import puts before it.
 #[doc(hidden)]
-pub fn label_machines(plan: &mut GetPlanResponse, machines: &[Machine]) {
-    for entry in &mut plan.entries {
-        entry.machine_id = machine_label(machines, &entry.machine_id).to_owned();
-    }
-}
-
-/// Adds the own orders of a plant's dispatch list to the inputs of [`dispatch_list`].
-#[doc(hidden)]
-pub fn add_own_work(
-    plan: &mut GetPlanResponse,
-    bookings: &mut Vec<Booking>,
-    listed: GetDispatchListResponse,
-) {
-    let jobs: HashMap<&str, _> = listed.jobs.iter().map(|job| (job.booking_id.as_str(), job)).collect();
-    for item in listed.list.into_iter().flat_map(|list| list.items).filter(|item| item.own.is_some()) {
-        let Some(job) = jobs.get(item.booking_id.as_str()) else { continue };
-        let mut assignment = job.assignments.iter().find(|at| at.operation == item.operation).cloned();
-        assignment.iter_mut().for_each(|at| at.sub_lot_quantity = item.pieces);
-        bookings.push(Booking {
-            id: item.booking_id.clone(),
-            order: job.order.clone(),
-            ..Default::default()
-        });
-        plan.entries.push(PlanEntry {
-            machine_id: item.machine_id,
-            booking_id: item.booking_id,
-            assignment,
-            ..Default::default()
-        });
-    }
-}
-
-/// Where the pieces go when they next leave the plant, by lot and operation.
-fn destinations(todos: &[Todo]) -> HashMap<(&str, u32), &Stop> {
-    let mut stops = HashMap::new();
-    for todo in todos {
-        let (Some(job), Some(to)) = (&todo.job, todo.transfer.as_ref().and_then(|leg| leg.to.as_ref()))
-        else {
-            continue;
-        };
-        // The job's later operations may come after an outside step.
-        let operations =
-            job.operations.iter().filter(|k| **k == todo.operation || **k > todo.operation && !to.is_outside);
-        stops.extend(operations.map(|k| ((todo.booking_id.as_str(), *k), to)));
-    }
-    stops
+pub fn step_name(step: &OwnStep) -> &str {
+    let (first, rest) = step.name.split_once(' ').unwrap_or((&step.name, ""));
+    if first == step.number { rest } else { &step.name }
 }
 
 /// The open steps of a job in words, for a dispatch list.
@@ -320,85 +291,11 @@ pub fn dispatch_list(
     zone: &TimeZone,
     language: Language,
 ) -> Table {
-    let mut columns = vec![
-        bilingual(msg!("label-export-machine", "machine")),
-        bilingual(msg!("label-export-start", "start")),
-        bilingual(msg!("label-export-end", "end")),
-        bilingual(msg!("label-export-setup-family", "setup family")),
-        bilingual(msg!("label-export-changeover-min", "changeover (min)")),
-        bilingual(msg!("label-export-state", "state")),
-        bilingual(msg!("label-export-booking", "booking")),
-        bilingual(msg!("label-export-order", "order")),
-        bilingual(msg!("label-export-operation", "operation")),
-        bilingual(msg!("label-export-quantity", "quantity")),
-        bilingual(msg!("label-export-material", "material")),
-        bilingual(msg!("label-export-then", "then")),
-    ];
-    let destinations = destinations(todos);
-    if !destinations.is_empty() {
-        columns.extend([
-            bilingual(msg!("label-export-send-to", "send to")),
-            bilingual(msg!("label-export-send-address", "address")),
-            bilingual(msg!("label-export-send-contact", "contact")),
-        ]);
-    }
-    let has_notices = plan.entries.iter().any(|entry| !entry.notices.is_empty());
-    columns.extend(has_notices.then(|| bilingual(msg!("label-export-notices", "notices"))));
-    let orders: HashMap<&str, _> =
-        bookings.iter().filter_map(|booking| Some((booking.id.as_str(), booking.order.as_ref()?))).collect();
-    let mut rows = Vec::new();
-    for (entry, at) in plan.entries.iter().filter_map(|entry| Some((entry, entry.assignment.as_ref()?))) {
-        let order = orders.get(entry.booking_id.as_str());
-        let quantity =
-            Some(at.sub_lot_quantity).filter(|pieces| *pieces > 0).or(order.map(|order| order.quantity));
-        let step = order.and_then(|order| order.route.get(at.operation as usize));
-        let lot = if at.sub_lot > 1 {
-            format!("{}-{}", entry.booking_id, at.sub_lot)
-        } else {
-            entry.booking_id.clone()
-        };
-        let mut row = vec![
-            entry.machine_id.as_str().into(),
-            time(at.start_s, zone),
-            time(at.end_s, zone),
-            entry.setup_family.as_str().into(),
-            ratio(at.changeover_s, 60),
-            word(at.state().as_str_name()),
-            lot.as_str().into(),
-            order.map_or("", |order| &order.reference).into(),
-            (at.operation + 1).into(),
-            quantity.map_or_else(blank, Value::from),
-            order.map_or("", |order| &order.material).into(),
-            step.map_or("", |step| &step.outside_step).into(),
-        ];
-        if let Some(to) = destinations.get(&(lot.as_str(), at.operation)) {
-            let contact = format!("{} {}", to.contact_name, to.contact_phone);
-            let name = format!("{} {}", to.name, to.processor_name);
-            row.extend([name.trim_end(), to.address.as_str(), contact.trim()].map(Value::from));
-        }
-        if has_notices {
-            row.resize(columns.len() - 1, blank());
-            row.push(notices(entry.notices(), language).join(language.choose("; |；")).as_str().into());
-        }
-        row.resize(columns.len(), blank());
-        rows.push((&entry.machine_id, at.start_s, row));
-    }
-    for changeover in &plan.changeovers {
-        let window = changeover.window.unwrap_or_default();
-        let mut row = vec![
-            changeover.machine_id.as_str().into(),
-            time(window.start_s, zone),
-            time(window.end_s, zone),
-            changeover.setup_family.as_str().into(),
-            ratio(changeover.changeover_s, 60),
-            "changeover".into(),
-        ];
-        row.resize(columns.len(), blank());
-        rows.push((&changeover.machine_id, window.start_s, row));
-    }
-    rows.sort_by_key(|(machine, start_s, _)| (*machine, *start_s));
-    Table {
-        rows: rows.into_iter().map(|(.., row)| row).collect(),
-        ..Table::new(bilingual(msg!("label-export-plan", "Plan")), &columns, language)
-    }
+    let whole = WholePlan {
+        plan: plan.clone(),
+        bookings: bookings.to_vec(),
+        todos: todos.to_vec(),
+        ..Default::default()
+    };
+    whole.table(zone, language)
 }

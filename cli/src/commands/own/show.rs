@@ -11,7 +11,7 @@ use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     GetOwnOrderRequest, GetOwnOrderResponse, ListOwnOrdersRequest, OwnLink, OwnOrder, OwnOrderStatus,
-    OwnOrderView, OwnPriority, OwnRun, OwnStepStatus, OwnStepView,
+    OwnOrderView, OwnPriority, OwnRun, OwnStep, OwnStepStatus, OwnStepView,
 };
 
 #[derive(Args, Debug)]
@@ -185,6 +185,11 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
         "RULES",
     ]);
     for (number, (step, at)) in (1..).zip(order.steps.iter().zip(&view.steps)) {
+        // A route that begins at a vendor has an empty step before it, which has made nothing.
+        if at.outside.is_some() && at.status() == OwnStepStatus::Done && !takes_time(step) {
+            continue;
+        }
+
         let (time, is_bought) = (at.window.unwrap_or_default(), at.status() == OwnStepStatus::Bought);
         sheet.row([
             count(number),
@@ -215,6 +220,10 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
     }
     sheet.drop_if_empty(&["DONE", "ASSUMED", "SCRAPPED", "STATE", "THEN", "HOLDS", "RULES"]);
     sheet
+}
+
+fn takes_time(step: &OwnStep) -> bool {
+    [step.setup_s, step.cycle_ms, step.lot_s] != [0; 3] || step.choices.iter().any(|it| it.cycle_ms.is_some())
 }
 
 fn print_outside_steps(view: &OwnOrderView, output: &mut Output) -> Result<(), Failure> {

@@ -3,6 +3,7 @@
 use super::keyed;
 use crate::parse;
 use millpool_proto::v1::{OwnChoice, OwnLink, OwnNeed, OwnStep};
+use millpool_tables::export::step_name;
 use millpool_tables::text::fold;
 
 const STEP: &str = "machines and then key=value, e.g. 'lathe-1,lathe-2 setup=20m run=2m'";
@@ -17,7 +18,7 @@ const NONE: &str = "-";
 /// What identifies a known step, the most certain first.
 const IDENTITIES: [fn(&OwnStep, &OwnStep) -> bool; 3] = [
     |new, old| !new.number.is_empty() && new.number == old.number,
-    |new, old| !new.name.is_empty() && new.name == old.name,
+    |new, old| !new.name.is_empty() && (new.name == old.name || new.name == step_name(old)),
     |new, old| new.choices.iter().map(|it| &it.name).eq(old.choices.iter().map(|it| &it.name)),
 ];
 
@@ -64,6 +65,11 @@ impl Stated {
         let states_fixtures = self.states("fixture") || self.states("die");
         step.needs.retain(|need| if need.is_setup_only { !self.states("setter") } else { !states_fixtures });
         self.settings.iter().try_for_each(|setting| set(&mut step, setting))?;
+
+        // The next import looks for the name with its number.
+        if step.number == known.number && step.name == step_name(known) {
+            step.name.clone_from(&known.name);
+        }
 
         if [step.setup_s, step.cycle_ms, step.lot_s] == [0; 3]
             && step.choices.iter().any(|it| it.cycle_ms.is_none())
@@ -236,7 +242,7 @@ mod tests {
     #[test]
     fn a_restated_route_keeps_what_it_leaves_out() {
         let saw = "saw number=10 lot=1h";
-        let mill = "mill number=20 name=铣 setup=1h run=2m wait=2d outside=plating setter=Li fixture=J1";
+        let mill = "mill number=20 name=20 铣 setup=1h run=2m wait=2d outside=plating setter=Li fixture=J1";
         let known = [saw, mill].map(|text| read(text).unwrap());
 
         for (stated, expected) in [

@@ -6,6 +6,7 @@ use crate::commands::Context;
 use crate::failure::Failure;
 use clap::Args;
 use millpool_proto::v1::{OwnOrder, OwnPin, OwnStep, OwnStepView};
+use millpool_tables::export::step_name;
 use millpool_tables::text::fold;
 
 #[derive(Args, Debug)]
@@ -50,7 +51,7 @@ pub(super) fn label(sent: &str, index: u32, name: &str) -> String {
 /// The label of the step at an index.
 pub(super) fn label_in(order: &OwnOrder, index: u32) -> String {
     let step = order.steps.get(index as usize).cloned().unwrap_or_default();
-    format!("{} {}", number(&step, index), step.name).trim_end().to_owned()
+    format!("{} {}", number(&step, index), step_name(&step)).trim_end().to_owned()
 }
 
 fn number(step: &OwnStep, index: u32) -> String {
@@ -95,7 +96,7 @@ fn is_named(order: &OwnOrder, index: u32, wanted: &str) -> bool {
     let step = &order.steps[index as usize];
     let own_number = fold(&number(step, index));
     let wanted_number = wanted.trim_start_matches("op").trim_start_matches("工序").trim();
-    let names = [&step.number, &step.name, &step.outside_step, &label_in(order, index)];
+    let names = [step.number.as_str(), step_name(step), &step.outside_step, &label_in(order, index)];
 
     !wanted_number.is_empty()
         && (own_number.trim_start_matches('0') == wanted_number.trim_start_matches('0')
@@ -112,7 +113,7 @@ mod tests {
             name: name.into(),
             ..Default::default()
         };
-        let steps = [("0", "下料"), ("1", "turn"), ("0020", "turn")].map(step).into();
+        let steps = [("0", "0 下料"), ("1", "turn"), ("0020", "turn")].map(step).into();
         OwnOrder { reference: "A".into(), steps, ..Default::default() }
     }
 

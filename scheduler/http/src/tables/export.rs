@@ -11,7 +11,6 @@ use millpool_proto::v1;
 use millpool_scheduler_service::api::path;
 use millpool_tables::write::{Format, Language, Table};
 use millpool_tables::{export, templates};
-use std::collections::BTreeSet;
 use tonic::Status;
 
 const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
@@ -87,7 +86,7 @@ pub(crate) async fn template(
     file.download(table).await
 }
 
-/// `GET /tables/export/{bookings,machines,plan}.{xlsx,csv}?plant=ID&lang=zh&zone=ZONE`.
+/// `GET /tables/export/{bookings,machines,plan,own-orders}.{xlsx,csv}?plant=ID&lang=zh&zone=ZONE`.
 pub(crate) async fn list(
     app: Shared,
     Path(file): Path<String>,
@@ -103,51 +102,38 @@ pub(crate) async fn list(
             &or_empty(api.offers().await)?,
             file.language,
         ),
-        "plan" => {
-            let mut plan = api
-                .call(
-                    path::GetPlan,
-                    v1::GetPlanRequest { plant_id: options.plant.clone(), ..Default::default() },
-                )
-                .await?;
-            let mut bookings = or_empty(api.bookings(false).await)?;
-            // A member may not list bookings.
-            if bookings.is_empty() {
-                if !options.plant.is_empty() {
-                    bookings = or_empty(api.jobs(&options.plant).await)?;
-                }
-                for listed in or_empty(dispatch_lists(&api, &plan).await)? {
-                    export::add_own_work(&mut plan, &mut bookings, listed);
-                }
-                export::label_machines(&mut plan, &api.machines(&options.plant).await?);
-            }
-            let todos = or_empty(todos(&api, &options.plant).await)?;
-            export::dispatch_list(&plan, &bookings, &todos, &zone, file.language)
-        }
+        "plan" => plan(&api, &options.plant).await?.table(&zone, file.language),
+        "own-orders" => export::own_orders(&api.own_orders(&options.plant).await?, &zone, file.language),
         other => {
             return Err(Error::of_field(
                 "file",
                 other,
-                msg!("accepted-download", "{names}", names = "bookings, machines or plan"),
+                msg!("accepted-download", "{names}", names = "bookings, machines, plan or own-orders"),
             ));
         }
     };
     file.download(table).await
 }
 
-/// The dispatch lists of the plants in a plan.
-async fn dispatch_lists(
-    api: &Api<'_>,
-    plan: &v1::GetPlanResponse,
-) -> Result<Vec<v1::GetDispatchListResponse>> {
-    let mut lists = Vec::new();
-    for plant_id in plan.rows.iter().map(|row| row.plant_id.clone()).collect::<BTreeSet<_>>() {
-        lists.push(
-            api.call(path::GetDispatchList, v1::GetDispatchListRequest { plant_id, consistency: None })
-                .await?,
-        );
+async fn plan(api: &Api<'_>, plant: &str) -> Result<export::WholePlan> {
+    let request = v1::GetPlanRequest { plant_id: plant.to_owned(), ..Default::default() };
+    let mut whole = export::WholePlan {
+        plan: api.call(path::GetPlan, request).await?,
+        bookings: or_empty(api.bookings(false).await)?,
+        todos: or_empty(todos(api, plant).await)?,
+        ..Default::default()
+    };
+
+    // A member may not list bookings.
+    if whole.bookings.is_empty() {
+        whole.own_orders = or_empty(api.own_orders(plant).await)?;
+        whole.machines = api.machines(plant).await?;
+        for request in whole.dispatch_requests() {
+            let list: Result<v1::GetDispatchListResponse> = api.call(path::GetDispatchList, request).await;
+            whole.jobs.extend(or_empty(list.map(|list| list.jobs))?);
+        }
     }
-    Ok(lists)
+    Ok(whole)
 }
 
 /// The to-do lines of a plant, or of all that the caller may see if `plant` is empty.

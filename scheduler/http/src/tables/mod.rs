@@ -82,13 +82,15 @@ impl<'a> Api<'a> {
         Ok(self.app.backend.all(path::ListParts, &self.metadata, request, split).await?)
     }
 
-    /// The company's open own orders.
-    async fn own_orders(&self) -> Result<Vec<v1::OwnOrderView>> {
+    /// The own orders of a plant, or of all if `plant` is empty, that are open or only assumed to be done.
+    async fn own_orders(&self, plant: &str) -> Result<Vec<v1::OwnOrderView>> {
         let mut orders = Vec::new();
         loop {
             let request = v1::ListOwnOrdersRequest {
+                plant_id: plant.to_owned(),
                 offset: orders.len() as u32,
                 page_size: 500,
+                includes_assumed_done: true,
                 ..Default::default()
             };
             let page: v1::ListOwnOrdersResponse = self.call(path::ListOwnOrders, request).await?;
@@ -104,19 +106,6 @@ impl<'a> Api<'a> {
         let request = |page| v1::ListOffersRequest { page, ..Default::default() };
         let split = |response: v1::ListOffersResponse| (response.offers, response.next_page_token);
         Ok(self.app.backend.all(path::ListOffers, &self.metadata, request, split).await?)
-    }
-
-    /// A plant's jobs as bookings, for a member, who may not list bookings.
-    async fn jobs(&self, plant: &str) -> Result<Vec<v1::Booking>> {
-        let request = v1::GetDispatchListRequest { plant_id: plant.to_owned(), consistency: None };
-        let response: v1::GetDispatchListResponse = self.call(path::GetDispatchList, request).await?;
-        let booking = |job: v1::Job| v1::Booking {
-            id: job.booking_id.split('-').next().unwrap_or_default().to_owned(),
-            buyer: job.buyer_id,
-            order: job.order,
-            ..Default::default()
-        };
-        Ok(response.jobs.into_iter().map(booking).collect())
     }
 
     async fn bookings(&self, own_only: bool) -> Result<Vec<v1::Booking>> {

@@ -99,6 +99,79 @@ async fn a_planner_enters_pins_reports_and_buys_own_work() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_planner_holds_moves_and_follows_an_order() {
+    let shop = Shop::of(Cluster::start(1).await).await;
+    let order = "own add A --part FL-2207 --quantity 100 --due +6d \
+                 --step 车床1_number=10_name=精车_setup=30m_run=6m_wait=2d_outside=电镀 --step 车床1_number=20_run=1m";
+
+    shop.types(&[
+        ("own machine 车床1 --shift daily_00:00-24:00", 0, "Applied."),
+        ("own machine 车床2 --shift daily_00:00-24:00", 0, "Applied."),
+        (order, 0, "1 on time"),
+        ("own when FL-2207 --quantity 10", 0, "Complete by"),
+        ("own edit A --step 车床1_run=5m --step 车床1", 0, "Applied."),
+        ("own sheet --machine 车床1 --day now..+8h", 0, "10 精车"),
+        ("own sheet --machine 车床9", 2, "no machine '车床9'"),
+        ("block 车床1 +1h..+9d --dry-run", 0, "Delayed own orders: 1, of which 1 newly late"),
+        ("block 车床1 +1h..+9d", 0, "Delayed own orders: 1, of which 1 newly late"),
+        ("block 车床1 now..+10d --undo", 0, "Unblocked 车床1"),
+        ("own hold A", 0, "1 on hold"),
+        ("own edit A --note 去毛刺", 0, "Applied."),
+        ("own list --status held", 0, "FL-2207"),
+        ("export plan - --lang zh", 0, "已暂停,w000001,A,1,100,,电镀,FL-2207,10,精车,"),
+        ("own resume A", 0, "1 on time"),
+        ("own progress A op10 --done 20 --scrapped 3 --running", 0, "Applied."),
+        ("own list", 0, "3 short"),
+        ("own interrupt A 精车 --done 25 --dry-run", 0, "Running steps that are interrupted"),
+        ("report down 车床1 --reason spindle --until +11d", 0, "Reported."),
+        ("own board", 0, "车床1 is down"),
+        ("own move A 1 --to 车床2 --done 30", 0, "Applied."),
+        ("own sheet --machine 车床2 --day now..+8h", 0, " 67 "),
+        ("own pin A op20 --machine 车床2", 1, "车床2"),
+        ("own pin A op20 --machine 车床2 --any-machine --dry-run", 0, "1 on time"),
+        ("own stand-in 车床2 --for 车床1", 0, "1 on time"),
+        ("own stand-in", 0, "车床2"),
+        ("own vendors", 0, "No parts are at a vendor."),
+        ("own outside A 2 --sent", 2, "no outside step follows step '20'"),
+        ("own outside A 电镀 --sent --expected +8d", 1, "add --accept-late"),
+        ("own outside A 电镀 --sent --expected +3d", 0, "Applied."),
+        ("own vendors", 0, "sent"),
+        ("export own-orders - --lang zh", 0, ",按期,,3,电镀,"),
+        ("own outside A op10 --returned", 0, "Applied."),
+        ("own show A", 0, "returned"),
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_step_in_mid_route_is_bought() {
+    let shop = Shop::of(Cluster::start(1).await).await;
+    shop.link_buyer().await;
+    commit(&shop.api, adding([shop.order("A", 400, &[("mill-1", 1), ("mill-2", 30), ("mill-1", 1)])])).await;
+    let quote = "own buy A --from-step 2 --steps 1 --material steel --size 50x50x50 --mass 1kg";
+
+    shop.types(&[(quote, 0, "ORDER COMPLETE"), (&format!("{quote} --book --accept-late"), 0, "b000001")])
+        .await;
+
+    let statuses: Vec<_> = view(&shop.api, "A").await.steps.iter().map(|step| step.status()).collect();
+    assert_eq!(statuses, [OwnStepStatus::Waiting, OwnStepStatus::Bought, OwnStepStatus::Waiting]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn exports_go_beyond_a_page_and_a_dispatch_list() {
+    let shop = Shop::of(Cluster::start(1).await).await;
+    let orders: Vec<_> =
+        (0..510).map(|n| shop.order(&format!("WO-{n}"), 4000, &[("mill-1", 1), ("mill-2", 1)])).collect();
+    let mut request = v1::PlanOwnWorkRequest { seconds: 1, ..planning(adding(orders)) };
+    apply(&shop.api, &shop.api.await_own_draft(&mut request, |_| {}).await.unwrap()).await.unwrap();
+
+    for (line, rows) in [("export plan -", 1020), ("export own-orders -", 510)] {
+        let (_, csv) = millpool(shop.cluster.ports(shop.node).0, line, &mut io::sink()).await;
+        assert_eq!(csv.matches("WO-").count(), rows, "{line}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_planner_sets_resources_overtime_and_constraints() {
     let shop = Shop::of(Cluster::start(1).await).await;
     let order = "--quantity 10 --release +1d --due +9d --part P --seconds 1 \

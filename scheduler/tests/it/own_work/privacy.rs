@@ -160,13 +160,16 @@ async fn no_rpc_export_metric_log_or_webhook_shows_an_own_order_to_anybody_else(
     let (other_plant, draft) = (second_plant(&shop).await, plant_markers(&shop).await);
 
     let owners = [
+        "BlockTime",
         "GetDispatchList",
         "GetJob",
         "GetOwnDraft",
         "GetOwnOrder",
         "GetPlanningBoard",
         "ListOwnOrders",
+        "WithdrawOffer",
         DOWNLOADS[0],
+        DOWNLOADS[1],
     ];
     assert_eq!(showing_markers(&shop, "member:acme", &draft).await, owners.into());
     assert_eq!(showing_markers(&shop, "agent:p-1", &draft).await, ["GetJob"].into());
