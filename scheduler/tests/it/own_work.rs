@@ -4,6 +4,7 @@ mod catch_up;
 mod command_line;
 mod drafts;
 mod large;
+mod mornings;
 mod privacy;
 mod purchases;
 mod shop_floor;
@@ -87,7 +88,13 @@ fn removing(reference: &str) -> v1::OwnChange {
 }
 
 fn pinning(reference: &str, machine: &str, start_s: i64) -> v1::OwnChange {
-    let pin = v1::OwnPin { reference: reference.into(), step: 0, machine: machine.into(), start_s };
+    let pin = v1::OwnPin {
+        reference: reference.into(),
+        step: 0,
+        machine: machine.into(),
+        start_s,
+        adds_machine: false,
+    };
     v1::OwnChange { pins: vec![pin], ..Default::default() }
 }
 

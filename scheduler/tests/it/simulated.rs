@@ -38,6 +38,11 @@ pub fn now_ms() -> i64 {
     ORIGIN.get().map_or_else(|| Clock::wall().now_ms(), |(began, ms)| ms + began.elapsed().as_millis() as i64)
 }
 
+/// Sets this thread's simulated wall clock. No timer fires for the time that is skipped.
+pub fn set_now_ms(ms: i64) {
+    ORIGIN.set(Some((Instant::now(), ms)));
+}
+
 /// Takes connections, which all break when the token is cancelled.
 type Listener = (mpsc::UnboundedSender<io::Result<DuplexStream>>, CancellationToken);
 
