@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { create } from '@bufbuild/protobuf';
-import type { Locator } from '@playwright/test';
 import { AdminService } from '../src/gen/millpool/v1/admin_pb';
 import { ReviewRule } from '../src/gen/millpool/v1/company_pb';
 import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
@@ -23,14 +22,12 @@ import {
   seedRules,
   todo,
 } from './support/jobs';
+import { picture, WIDTH } from './support/picture';
 import { expect, test, visit } from './support/screens';
 import { id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
-import { switchLanguage } from './support/test';
 
 const REFERENCE = 'PO-2701';
-/** Narrow, so that a picture stays legible on a phone. A printed sheet needs its full width. */
-const WIDTH = { screen: 560, sheet: 800 };
 
 const fenOf = (amount: string) => Number(amount.replace(/\D/g, ''));
 
@@ -38,26 +35,6 @@ const fenOf = (amount: string) => Number(amount.replace(/\D/g, ''));
 function amountsIn(page: string): string[] {
   const text = readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
   return [...text.matchAll(/(\d+\.\d\d) \|$/gm)].map(([, amount]) => `¥${amount}`);
-}
-
-/** Saves an element as NAME.png and NAME.zh-CN.png. Without MANUAL_PICTURES, it only checks that the element is there. */
-async function picture(name: string, target: Locator, width = WIDTH.screen) {
-  await expect(target).toBeVisible();
-  const [folder, page] = [process.env.MANUAL_PICTURES, target.page()];
-  if (!folder) return;
-  const size = page.viewportSize()!;
-  await page.setViewportSize({ width, height: 1400 });
-  await page.mouse.move(0, 0);
-  // A handle, because the locator's English name does not match in Chinese.
-  const element = (await target.elementHandle())!;
-  for (const suffix of ['', '.zh-CN']) {
-    // Nothing signals that a language's server messages have loaded.
-    await page.waitForTimeout(700);
-    const style = '.bar nav, .toast { visibility: hidden }';
-    await element.screenshot({ path: join(folder, `${name}${suffix}.png`), animations: 'disabled', style });
-    await switchLanguage(page);
-  }
-  await page.setViewportSize(size);
 }
 
 async function seed(cluster: Cluster) {

@@ -7,6 +7,7 @@ import {
   OwnStepStatus,
   PlanOwnWorkResponseSchema,
 } from '../src/gen/millpool/v1/own_work_pb';
+import { select } from './support/basket';
 import { drag } from './support/board';
 import {
   allowBuying,
@@ -144,7 +145,8 @@ test('steps move by mouse, keyboard and form, and a cancelled replan changes not
   const { startS } = (await cover()).window!;
   const from = await chartPoint(page, MILL_1, startS + 6n * HOUR);
   await drag(page, from, await chartPoint(page, LATHE, startS + 30n * HOUR));
-  await expect(form.getByRole('row', { name: 'Step 1' }), 'a lathe cannot do it').toContainText(/MILL 1.*MILL 1/);
+  await expect(form.getByRole('row', { name: 'Step 1' })).toContainText(/MILL 1.*LATHE 3/);
+  await expect(form).toContainText('The routing does not name LATHE 3');
   await button(form, 'Cancel').click();
   await drag(page, from, await chartPoint(page, MILL_2, startS + 54n * HOUR));
   await expect(form).toContainText('Orders that are no longer on time: 1');
@@ -278,4 +280,65 @@ test('a machinist has one list, and the planner corrects, completes and deletes 
   for (const label of [/Travel X/, /Travel Y/, /Travel Z/, /^Rate/]) await machine.getByLabel(label).fill('200');
   await confirm(machine);
   await expect(row(page, 'Saw')).toContainText('200 × 200 × 200');
+});
+
+test('a block names the own orders that it delays, and one stuck step is bought', async ({ page, start }) => {
+  const cluster = await start();
+  await seedAlliance(cluster);
+  await workAroundTheClock(cluster);
+  await allowBuying(cluster);
+  const own = await ownWork(cluster);
+  await own.change({ orders: [ownOrder('HUB', ['LATHE 3', 'MILL 1', 'LATHE 3'], 3)] });
+
+  await openAs(page, cluster, PLANNER, '/calendar');
+  await button(page, 'Block time').click();
+  const time = dialog(page, 'Lend or block time');
+  await pick(page, time.getByLabel('Machines'), 'MILL 1');
+  await time.getByLabel('From').fill(wall(inDays(0)));
+  await time.getByLabel('Until').fill(wall(inDays(10)));
+  await expect(time.getByRole('list', { name: 'Delayed own orders' })).toContainText('HUB');
+  await confirm(time, 'Block and delay own orders');
+
+  await visit(page, '/planning');
+  await button(page, 'Buy from the pool').click();
+  const form = dialog(page, 'Buy HUB');
+  await select(page, 'What to buy', 'From: Step 2');
+  await select(page, 'Up to', 'Only this step');
+  await describeStock(form);
+  await button(form, 'Get a quote').click();
+  await expect(form.getByRole('radio', { checked: true })).toHaveAccessibleName(/order complete on .* sooner On time/);
+  await form.getByLabel('Phone or email').fill('023-6500 0000');
+  await form.getByLabel('Delivery address').fill('沙坪坝区井口工业园');
+  await form.getByRole('button', { name: 'Book for' }).click();
+  await expect(form).toContainText('Booked as');
+  expect((await own.view('HUB')).steps.slice(1)).toMatchObject([
+    { status: OwnStepStatus.BOUGHT },
+    { status: OwnStepStatus.WAITING, machineName: 'LATHE 3' },
+  ]);
+});
+
+test('a rush order interrupts a running lot, and scrap leaves that lot short', async ({ page, start }) => {
+  const cluster = await start();
+  await seedAlliance(cluster);
+  await workAroundTheClock(cluster);
+  const own = await ownWork(cluster);
+  const long = ownOrder('LONG', ['LATHE 3'], 100, 20);
+  await own.change({
+    orders: [{ ...long, steps: [{ ...long.steps[0], progress: { isRunning: true, piecesDone: 2 } }] }],
+  });
+  await own.change({ orders: [ownOrder('RUSH', ['LATHE 3'], 2, 1)] });
+
+  await openAs(page, cluster, PLANNER, '/planning');
+  await button(page, 'Interrupt LONG').click();
+  await save(dialog(page, 'Interrupt LONG'), 'Interrupt');
+  await expect(page.getByRole('group', { name: 'On time' })).toContainText('2');
+
+  await openTab(page, 'Own orders');
+  await button(page, 'LONG').click();
+  await button(page, 'Correct progress').click();
+  await expect(page.getByLabel('Pieces done')).toHaveValue('2');
+  await page.getByLabel('Pieces done').fill('7');
+  await page.getByLabel('Pieces scrapped').fill('3');
+  await save(dialog(page, 'Progress of LONG'));
+  await expect(dialog(page, 'Own order LONG')).toContainText(/Complete3 pcs short.*7 done · 3 scrapped/);
 });

@@ -10,6 +10,7 @@ import {
   pick,
   PLANNER,
   plantId,
+  reportDown,
   wall,
   workAroundTheClock,
 } from '../support/own';
@@ -90,10 +91,52 @@ test('a plant with own and pool work', async ({ page, start }) => {
   await audit(page, 'planning-pin-refused', 'plant /planning', 'Take back time from pool work');
   await page.getByLabel('Take back time').click();
   await expect(button(page, 'Pin and take back time')).toBeEnabled();
+  await expect(page.getByText(/¥[\d,.]+ of lost pay/)).toBeVisible();
   await audit(page, 'planning-preview', 'plant /planning', 'would be displaced');
 
   await openAs(page, cluster, 'operator@alliance.example', '/insights?tab=utilisation');
   const gain = page.getByRole('table', { name: 'With and without the pool' }).getByRole('row');
   await expect(gain.filter({ hasText: '嘉陵精密' }).getByRole('cell').nth(3), 'own hours').toHaveText('56');
   await expect(gain.filter({ hasText: '北碚机械' }).getByRole('cell').nth(1)).toHaveText('–');
+});
+
+test('a breakdown, a vendor and the day’s sheets', async ({ page, start }) => {
+  const cluster = await start();
+  await seedAlliance(cluster);
+  await workAroundTheClock(cluster);
+  await book(cluster, await tokenOf(cluster, 'buyer@yubei.example'), { route: [step('lathe')] });
+  const own = await ownWork(cluster);
+  const housing = ownOrder('MO-2701', ['MILL 1'], 8, 3);
+  const plated = { ...housing.steps[0], outsideStep: '电镀', waitS: 86_400, progress: { isRunning: true } };
+  await own.change({
+    orders: [
+      { ...housing, steps: [plated] },
+      { ...ownOrder('MO-2702', ['MILL 2'], 40, 2), part: '输出轴', note: '首件送检' },
+    ],
+  });
+  await reportDown(cluster, 'jialing-mill-1', 4);
+
+  await openAs(page, cluster, PLANNER, '/planning');
+  await audit(page, 'planning-outage', 'plant /planning', 'MILL 1 is down');
+  await button(page, 'Name a stand-in').first().click();
+  await pick(page, page.getByLabel('Stand-in', { exact: true }), 'LATHE 3');
+  await button(page, 'Preview').click();
+  await audit(page, 'planning-stand-in', 'plant /planning', 'Running steps that are interrupted');
+  await button(page, 'Close').click();
+
+  await button(page, 'When can you deliver?').click();
+  await pick(page, page.getByLabel('Part, or an order'), '输出', '输出轴');
+  await page.getByLabel('Quantity').fill('5');
+  await button(page, 'Find a date').click();
+  await audit(page, 'planning-delivery', 'plant /planning', 'No other order becomes late');
+  await button(page, 'Close').click();
+
+  await button(page, 'MO-2701').click();
+  await button(page, 'Update outside step').click();
+  await audit(page, 'planning-outside', 'plant /planning', 'Sent on');
+  await button(page, 'Cancel').click();
+  await visit(page, '/work/sheets');
+  // Just before midnight, today has no work left.
+  await page.getByLabel('Date').fill(wall(inDays(1)).slice(0, 10));
+  await audit(page, 'work-sheets', 'plant /work/sheets', '首件送检');
 });

@@ -5,7 +5,8 @@ import { AccessService } from '../../src/gen/millpool/v1/access_pb';
 import type { OwnChangeSchema } from '../../src/gen/millpool/v1/own_order_pb';
 import { OwnDraftStatus, OwnWorkService } from '../../src/gen/millpool/v1/own_work_pb';
 import { PlantService } from '../../src/gen/millpool/v1/plant_pb';
-import { addDays, secondsOf, wallTime } from '../../src/plant/common/time';
+import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
+import { addDays, DAY_S, secondsOf, wallTime } from '../../src/plant/common/time';
 import type { Cluster } from './cluster';
 import { id, inDays, tokenOf } from './seed';
 
@@ -50,6 +51,13 @@ export function workAroundTheClock(cluster: Cluster) {
 export function block(cluster: Cluster, machineId: string, days: number) {
   const windows = [{ startS: inDays(0), endS: inDays(days) }];
   return cluster.client(PlantService).blockTime({ requestId: id(), machineIds: [machineId], windows });
+}
+
+export async function reportDown(cluster: Cluster, machineId: string, days: number) {
+  const value = { reason: '主轴异响', expectedUntilS: BigInt((await cluster.nowS()) + days * DAY_S) };
+  await cluster
+    .client(ShopFloorService, await tokenOf(cluster, PLANNER))
+    .reportWork({ requestId: id(), machineId, report: { case: 'down', value } });
 }
 
 export function allowBuying(cluster: Cluster) {

@@ -138,7 +138,7 @@ export function GanttChart({ model, booking, bounds, ...props }: Props): ReactNo
           aria-describedby={helpId}
           style={{ maxHeight: AXIS_HEIGHT + Math.max(4, model.rows.length) * ROW_HEIGHT }}
         />
-        {model.machines === 0 && (
+        {model.rows.length === 0 && (
           <div className="gantt-nothing muted">{t('No machine matches the filters.', '没有符合筛选条件的设备。')}</div>
         )}
         {hoveredRow && (

@@ -26,6 +26,7 @@ type Box = [x: number, y: number, width: number, height: number];
 const FAMILY = "system-ui, 'Segoe UI', 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
 /** Lower rows have no text and no rounded corners. */
 const DETAILED_ROW = 16;
+const HATCH_PX = 9;
 
 function overlaps(view: Viewport, span: Span): boolean {
   return span.end > view.start && span.start < view.end;
@@ -88,7 +89,52 @@ function drawLabel(pen: Pen, bar: Bar, [x, y, width, height]: Box, left: number,
     id.replace(/^b0*/, '#'),
   ];
   const text = texts.find((candidate) => pen.measureText(mark + candidate).width <= room);
-  if (text) pen.fillText(mark + text, left + 5, y + height / 2 + 0.5);
+  if (!text) return;
+
+  const middle = y + height / 2 + 0.5;
+  if (bar.pauses?.length) {
+    // An outline keeps the text legible over a pause.
+    pen.strokeStyle = STATES[bar.state].fill;
+    pen.lineWidth = 4;
+    pen.lineJoin = 'round';
+    pen.strokeText(mark + text, left + 5, middle);
+  }
+  pen.fillText(mark + text, left + 5, middle);
+}
+
+function drawPauses(pen: Pen, view: Viewport, bar: Bar): void {
+  if (!bar.pauses) return;
+
+  const [, y, , height] = boxOf(view, bar, bar.row);
+  for (const pause of bar.pauses.filter((span) => overlaps(view, span))) {
+    const [x, , width] = boxOf(view, pause, bar.row, 0);
+    fill(pen, INK.pause, x, y, width, height);
+  }
+}
+
+function drawDashedOutline(pen: Pen, [x, y, width, height]: Box): void {
+  pen.strokeStyle = INK.text;
+  pen.lineWidth = 1;
+  pen.setLineDash([3, 2]);
+  pen.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
+  pen.setLineDash([]);
+}
+
+function drawOutage(pen: Pen, [x, y, width, height]: Box): void {
+  pen.save();
+  pen.beginPath();
+  pen.rect(x, y, width, height);
+  pen.clip();
+
+  for (let left = x - height; left < x + width; left += HATCH_PX) {
+    pen.moveTo(left, y + height);
+    pen.lineTo(left + height, y);
+  }
+  pen.strokeStyle = INK.outage;
+  pen.lineWidth = 1.5;
+  pen.globalAlpha = 0.45;
+  pen.stroke();
+  pen.restore();
 }
 
 /** A dot on the corner at which a pinned bar starts. */
@@ -101,7 +147,12 @@ function drawPin(pen: Pen, [x, y]: Box): void {
 }
 
 function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
-  if (view.rowHeight < DETAILED_ROW) return drawOverview(pen, view, bars);
+  if (view.rowHeight < DETAILED_ROW) {
+    drawOverview(pen, view, bars);
+    for (const bar of bars) drawPauses(pen, view, bar);
+    return;
+  }
+
   const changeoverOf = (bar: Bar): Span => ({ start: bar.start, end: Math.min(bar.end, bar.start + bar.changeoverS) });
   pen.font = `11px ${FAMILY}`;
   for (const state of Object.keys(STATES) as BarState[]) {
@@ -118,6 +169,10 @@ function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
     for (const [bar] of boxes) {
       if (bar.changeoverS * view.pixelsPerSecond >= 1) pen.fillRect(...boxOf(view, changeoverOf(bar), bar.row));
     }
+    for (const [bar, box] of boxes) {
+      drawPauses(pen, view, bar);
+      if (bar.isAssumed) drawDashedOutline(pen, box);
+    }
     pen.fillStyle = STATES[state].text;
     for (const [bar, box] of boxes) {
       drawLabel(pen, bar, box, Math.max(view.labelWidth, view.x(changeoverOf(bar).end)), t);
@@ -126,10 +181,10 @@ function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
   for (const bar of bars) if (bar.isPinned) drawPin(pen, boxOf(view, bar, bar.row));
 }
 
-/** Shades the rows that a bar cannot move to, and outlines its new place. */
+/** Shades the rows that a bar's routing does not name, and outlines its new place. */
 function drawMoved(pen: Pen, view: Viewport, rows: [number, Row][], moved: Bar): void {
   for (const [index] of rows) {
-    if (!moved.targets?.includes(index)) fill(pen, 'rgba(16, 35, 60, 0.2)', ...boxOf(view, view, index, 0));
+    if (!moved.eligible?.includes(index)) fill(pen, 'rgba(16, 35, 60, 0.2)', ...boxOf(view, view, index, 0));
   }
   const box = boxOf(view, moved, moved.row);
   fill(pen, 'rgba(255, 197, 61, 0.75)', ...box);
@@ -180,11 +235,11 @@ function drawNames(pen: Pen, view: Viewport, rows: [number, Row][], { model }: S
       freeFrom = top + DETAILED_ROW;
     } else if (rowHeight >= DETAILED_ROW) {
       pen.font = `12px ${FAMILY}`;
-      pen.fillStyle = INK.text;
+      pen.fillStyle = row.outage ? INK.outage : INK.text;
       pen.fillText(shortened(pen, row.name, labelWidth - detailWidth - 24), 16, top + rowHeight / 2);
       if (!detailWidth) continue;
       pen.font = `11px ${FAMILY}`;
-      pen.fillStyle = INK.muted;
+      pen.fillStyle = row.outage ? INK.outage : INK.muted;
       const detail = shortened(pen, row.detail, detailWidth - 4);
       pen.fillText(detail, labelWidth - 8 - pen.measureText(detail).width, top + rowHeight / 2);
     }
@@ -267,6 +322,10 @@ export function draw(pen: Pen, view: Viewport, scene: Scene, moved?: Bar): numbe
     for (const span of row.changeovers) if (overlaps(view, span)) pen.fillRect(...boxOf(view, span, index));
   }
   drawBars(pen, view, bars, scene.t);
+  for (const bar of bars) if (bar.isFaded) fill(pen, 'rgba(255, 255, 255, 0.85)', ...boxOf(view, bar, bar.row));
+  for (const [index, { outage }] of rows) {
+    if (outage && overlaps(view, outage)) drawOutage(pen, boxOf(view, outage, index, 0));
+  }
   drawRiskArrows(pen, view, rows);
   if (scene.highlighted.length > 0) drawHighlight(pen, view, scene);
   if (moved) drawMoved(pen, view, rows, moved);

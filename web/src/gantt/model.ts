@@ -2,7 +2,8 @@
 
 import type { Window } from '../gen/millpool/v1/common_pb';
 
-export type BarState = 'planned' | 'frozen' | 'running' | 'finished' | 'held' | 'pool' | 'atRisk';
+export type BarState =
+  'planned' | 'frozen' | 'running' | 'assumed' | 'stopped' | 'outside' | 'finished' | 'held' | 'pool' | 'atRisk';
 
 export interface Span {
   start: number;
@@ -22,8 +23,16 @@ export interface Bar extends Span {
   /** Its possible captions, longest first; by default, forms of `bookingId`. */
   labels?: string[];
   isPinned?: boolean;
+  /** Nobody has confirmed its state, so it has a dashed outline. */
+  isAssumed?: boolean;
+  /** The parts that are drawn pale, because no work is done in them. */
+  pauses?: Span[];
+  /** A search does not match it. */
+  isFaded?: boolean;
   /** The rows that it can be moved to, in ascending order. Without any it cannot be moved. */
   targets?: number[];
+  /** The targets that its routing names. Other rows are shaded while it moves. */
+  eligible?: number[];
 }
 
 /** A machine, or the heading of a plant's machines. */
@@ -39,6 +48,8 @@ export interface Row {
   lent?: Span[];
   /** Tinted. */
   overtime?: Span[];
+  /** Hatched. */
+  outage?: Span;
   changeovers: Span[];
   /** By start. */
   bars: Bar[];

@@ -15,6 +15,9 @@ export const STATES: Record<BarState, Look> = {
   planned: { fill: '#a3c9f0', text: '#10233c', name: (t) => t('Planned', '已排产') },
   frozen: { fill: '#2f6fb5', text: '#ffffff', name: (t) => t('Frozen', '已锁定') },
   running: { fill: '#1f8456', text: '#ffffff', name: (t) => t('Running', '加工中') },
+  assumed: { fill: '#a9dfc3', text: '#10233c', name: (t) => t('Running (assumed)', '加工中（按计划推定）') },
+  stopped: { fill: '#d9dde3', text: '#000000', name: (t) => t('Stopped by a breakdown', '因停机中断') },
+  outside: { fill: '#e3c9a3', text: '#10233c', name: (t) => t('Outside step', '外协') },
   atRisk: { fill: '#d42a30', text: '#ffffff', name: (t) => t('At risk', '交期有风险') },
 };
 
@@ -23,6 +26,8 @@ export const INK = {
   closed: '#edf0f4',
   lent: '#cdbcf0',
   overtime: '#ffd98a',
+  outage: '#a8200d',
+  pause: 'rgba(237, 240, 244, 0.78)',
   heading: '#e1e9f3',
   grid: 'rgba(16, 35, 60, 0.07)',
   line: '#d3dae3',

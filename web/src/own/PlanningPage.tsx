@@ -1,4 +1,4 @@
-import { PlusOutlined, SyncOutlined, ThunderboltOutlined, UploadOutlined } from '@ant-design/icons';
+import { FieldTimeOutlined, PlusOutlined, SyncOutlined, ThunderboltOutlined, UploadOutlined } from '@ant-design/icons';
 import { Alert, Button } from 'antd';
 import { lazy, type ReactNode } from 'react';
 import { useT } from '../i18n';
@@ -12,12 +12,14 @@ import { PageTabs } from '../ui/PageTabs';
 import { type Board, useBoard } from './api';
 import { BoardTab } from './board/BoardTab';
 import { usePeriod } from './board/period';
+import { DeliveryDialog } from './delivery/DeliveryDialog';
 import { ChangeDialog } from './draft/dialogs';
 import { OrderForm } from './form/OrderForm';
 import { LoadTab } from './load/LoadTab';
 import { OrderDialog } from './orders/OrderDialog';
 import { OrdersTab } from './orders/OrdersTab';
 import { SettingsTab } from './settings/SettingsTab';
+import { SheetsButton } from './sheets/SheetsButton';
 import './own.css';
 
 const CatchUpDialog = lazy(() => import('./catchup/CatchUpDialog'));
@@ -64,6 +66,13 @@ function Actions({ board }: { board: Board }): ReactNode {
       >
         {t('Catch up', '赶工')}
       </Button>
+      <Button
+        icon={<FieldTimeOutlined aria-hidden />}
+        onClick={() => open((close) => <DeliveryDialog board={board} onClose={close} />)}
+      >
+        {t('When can you deliver?', '交期试算')}
+      </Button>
+      <SheetsButton />
     </div>
   );
 }

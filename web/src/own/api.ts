@@ -30,6 +30,7 @@ interface OrderFilter {
   plantId?: string;
   statuses?: OwnOrderStatus[];
   search?: string;
+  includesAssumedDone?: boolean;
   offset?: number;
   pageSize: number;
 }

@@ -34,6 +34,7 @@ const PriceListPage = lazy(() => import('./prices/PriceListPage'));
 const ReportsPage = lazy(() => import('./reports/ReportsPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
 const SessionsPage = lazy(() => import('./SessionsPage'));
+const SheetsPage = lazy(() => import('../own/sheets/SheetsPage'));
 const WorkPage = lazy(() => import('./work/WorkPage'));
 
 const WORK: NavItem = { to: '/work', label: (t) => t('Work', '任务'), icon: <ProfileOutlined /> };
@@ -77,6 +78,7 @@ export default function Area(): ReactNode {
         <AreaRoutes home="/work">
           <Route element={<NeedsPlant />}>
             <Route path="/work" element={<WorkPage />} />
+            <Route path="/work/sheets" element={<SheetsPage />} />
             <Route path="/orders/:id" element={<OrderAsJob />} />
             <Route path="/jobs/:id" element={<JobPage />} />
             <Route path="/planning" element={<PlanningPage />} />

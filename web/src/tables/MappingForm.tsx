@@ -82,8 +82,8 @@ export function MappingForm({
           : t('Mapping', '对应关系')
       }
       hint={t(
-        'Correct any suggestion that is wrong. The mapping is kept for your company’s next import.',
-        '已填入建议，如有不对请修改。对应关系会为本企业保存，下次导入时自动套用。',
+        'Correct any suggestion that is wrong. The mapping is kept for the next import.',
+        '已填入建议，如有不对请修改。对应关系会保存下来，下次导入时自动套用。',
       )}
       actions={
         decisions.some(({ answered }) => answered) && (

@@ -27,7 +27,7 @@ export interface Table {
   skipsErrors: boolean;
   /** Reads these files again without the orders that have errors. */
   skipErrors(): void;
-  /** Saves the answers for the company. */
+  /** Saves the answers for the company, or those about own orders for the plant. */
   saveMapping(): Promise<void>;
 }
 
@@ -53,7 +53,10 @@ export function useTable(
   files: File[],
   drawingNames: string[] = [],
 ): Table {
-  const [lang, storageKey, file] = [useT().language, `answers.${usePerson().login}.${kind}`, files[0]?.name];
+  const lang = useT().language;
+  const plantId = kind === 'own' ? params.plant : undefined;
+  const storageKey = ['answers', usePerson().login, kind, plantId].filter(Boolean).join('.');
+  const file = files[0]?.name;
   const [given, setGiven] = useState(() => load<Given>('localStorage', storageKey));
   const [round, setRound] = useState(0);
   const { answers, ignoreSaved } = given && given.file === file ? given : { answers: [], ignoreSaved: false };
@@ -107,7 +110,7 @@ export function useTable(
     startAgain: () => give({ file, ignoreSaved: true, answers: [] }),
     saveMapping: async () => {
       const mappingJson = query.data?.mapping;
-      if (mappingJson) await mappingService.putImportMapping({ requestId: newRequestId(), kind, mappingJson });
+      if (mappingJson) await mappingService.putImportMapping({ requestId: newRequestId(), kind, plantId, mappingJson });
       save('localStorage', storageKey, undefined);
     },
   };

@@ -1,8 +1,9 @@
-/** What the planner must look at: orders that miss their due date, and pins that cannot hold. */
+/** What the planner must look at: late and held orders, overdue vendors, and pins that cannot hold. */
 
 import { Pagination } from 'antd';
 import { type ReactNode, useState } from 'react';
 import type { OwnPin } from '../../gen/millpool/v1/own_order_pb';
+import { OwnOrderStatus, type OwnOrderView } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
@@ -11,25 +12,37 @@ import { usePlant } from '../../plant/plants/chosen';
 import { Loaded } from '../../ui/Loaded';
 import { Section } from '../../ui/Section';
 import { type Board, useOwnOrders } from '../api';
-import { BuyButton } from '../buy/BuyButton';
 import { Delays } from '../orders/Delays';
 import { OrderLink } from '../orders/OrderLink';
 import { PinButtons } from '../orders/pins';
-import { BEHIND, StatusPill, stepTitle } from '../status';
+import { StepName } from '../orders/StepName';
+import { OutsideButton } from '../outside/OutsideButton';
+import { OutsideFacts } from '../outside/OutsideFacts';
+import { HoldButton } from '../remedies/orderButtons';
+import { Remedies } from '../remedies/Remedies';
+import { BEHIND, StatusPill } from '../status';
+import { outsideKey } from './vendorRows';
 
 const PAGE_SIZE = 10;
 
-export function LateOrders({ board, total }: { board: Board; total: number }): ReactNode {
+interface OrdersProps {
+  title: string;
+  statuses: OwnOrderStatus[];
+  total: number;
+  actions(view: OwnOrderView): ReactNode;
+}
+
+function Orders({ title, statuses, total, actions }: OrdersProps): ReactNode {
   const [t, format, [chosen, setPage]] = [useT(), useFormat(), useState(1)];
   const page = Math.min(chosen, Math.ceil(total / PAGE_SIZE));
   const query = useOwnOrders({
     plantId: usePlant().id,
-    statuses: BEHIND,
+    statuses,
     offset: (page - 1) * PAGE_SIZE,
     pageSize: PAGE_SIZE,
   });
   return (
-    <Section title={t('Late and unplanned orders', '延期和未排入的订单')}>
+    <Section title={title}>
       <Loaded query={query}>
         {({ orders }) => (
           <ul className="own-list">
@@ -47,7 +60,7 @@ export function LateOrders({ board, total }: { board: Board; total: number }): R
                     </div>
                     <Delays view={view} />
                   </div>
-                  <BuyButton view={view} board={board} />
+                  {actions(view)}
                 </li>
               );
             })}
@@ -68,6 +81,55 @@ export function LateOrders({ board, total }: { board: Board; total: number }): R
   );
 }
 
+export function LateOrders({ board, total }: { board: Board; total: number }): ReactNode {
+  const t = useT();
+  return (
+    <Orders
+      title={t('Late and unplanned orders', '延期和未排入的订单')}
+      statuses={BEHIND}
+      total={total}
+      actions={(view) => <Remedies view={view} board={board} />}
+    />
+  );
+}
+
+export function HeldOrders({ total }: { total: number }): ReactNode {
+  const t = useT();
+  return (
+    <Orders
+      title={t('Orders on hold', '已暂停的订单')}
+      statuses={[OwnOrderStatus.HELD]}
+      total={total}
+      actions={(view) => <HoldButton order={view.order!} />}
+    />
+  );
+}
+
+export function OverdueVendors({ board }: { board: Board }): ReactNode {
+  const t = useT();
+  const overdue = board.outsideSteps.filter(({ isOverdue }) => isOverdue);
+  if (overdue.length === 0) return null;
+
+  return (
+    <Section
+      title={t('Overdue at vendors', '外协逾期未回')}
+      hint={t('Ask the vendor, and enter the new date.', '请向外协厂确认，并登记新的回厂时间。')}
+    >
+      <ul className="own-list">
+        {overdue.map((step) => (
+          <li key={outsideKey(step)} className="own-late">
+            <div>
+              <OrderLink reference={step.reference} /> <span className="muted">{step.part}</span>
+              <OutsideFacts of={step} />
+            </div>
+            <OutsideButton of={step} />
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
 export function BrokenPins({ pins }: { pins: OwnPin[] }): ReactNode {
   const [t, format, machineName] = [useT(), useFormat(), useMachineName()];
   return (
@@ -79,7 +141,8 @@ export function BrokenPins({ pins }: { pins: OwnPin[] }): ReactNode {
         {pins.map((pin) => (
           <li key={`${pin.reference}/${pin.step}`} className="row">
             <OrderLink reference={pin.reference} />
-            {joined(stepTitle(t, pin.step), machineName(pin.machine), pin.startS > 0n && format.dateTime(pin.startS))}
+            <StepName of={pin} />
+            {joined(machineName(pin.machine), pin.startS > 0n && format.dateTime(pin.startS))}
             <PinButtons of={pin} isPinned />
           </li>
         ))}

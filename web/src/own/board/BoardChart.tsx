@@ -1,11 +1,11 @@
 import { Button } from 'antd';
-import { type ReactNode, useMemo } from 'react';
+import { type ReactNode, useMemo, useState } from 'react';
 import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { GanttChart, type LegendItem } from '../../gantt/GanttChart';
 import type { Bar, Row, Span } from '../../gantt/model';
 import { INK, STATES } from '../../gantt/palette';
-import type { BoardBar } from '../../gen/millpool/v1/own_work_pb';
+import type { BoardBar, BoardMachine } from '../../gen/millpool/v1/own_work_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
@@ -16,13 +16,21 @@ import type { Board } from '../api';
 import { constraintsText } from '../constraints';
 import { OrderLink } from '../orders/OrderLink';
 import { PinButtons, PinDialog } from '../orders/pins';
+import { OutsideButton } from '../outside/OutsideButton';
+import { OutsideFacts } from '../outside/OutsideFacts';
+import { InterruptButton } from '../remedies/InterruptButton';
+import { lotOfBar } from '../remedies/lot';
 import { stepTitle } from '../status';
-import { buildModel } from './model';
+import { BoardFilters } from './BoardFilters';
+import { buildModel, NO_FILTER } from './model';
 
 function legendOf(t: Translate): LegendItem[] {
   return [
     [t('Own order', '自有订单'), STATES.planned.fill],
     [STATES.running.name(t), STATES.running.fill],
+    [t('Assumed', '按计划推定'), STATES.assumed.fill, { border: `1px dashed ${INK.text}` }],
+    [t('Pause', '班间暂停'), STATES.planned.fill, { opacity: 0.35 }],
+    [STATES.outside.name(t), STATES.outside.fill],
     [t('Late', '延期'), STATES.atRisk.fill],
     [STATES.pool.name(t), STATES.pool.fill],
     [t('Hold or changeover', '预留或换型'), STATES.held.fill],
@@ -30,18 +38,21 @@ function legendOf(t: Translate): LegendItem[] {
     [t('Working time', '工作时间'), INK.open],
     [t('Overtime', '加班'), INK.overtime],
     [t('Lent', '共享时段'), INK.lent, { height: 4, boxShadow: 'none' }],
-    [t('Off, blocked or down', '休息、占用或停机'), INK.closed],
+    [t('Off or blocked', '休息或占用'), INK.closed],
+    [t('Down', '停机'), `repeating-linear-gradient(135deg, ${INK.outage} 0 1px, ${INK.closed} 1px 4px)`],
   ];
 }
 
 function BarFacts({ bar, row }: { bar: BoardBar | undefined; row: Row }): ReactNode {
   const [t, format, zone] = [useT(), useFormat(), useZone()];
   if (!bar?.window) return null;
+
+  const running = bar.isAssumed ? STATES.assumed : STATES.running;
   return (
     <div>
       <strong>
         {bar.id
-          ? joined(bar.reference || bar.id, bar.part, stepTitle(t, bar.step, bar.stepName))
+          ? joined(bar.reference || bar.id, bar.part, stepTitle(t, bar.step, bar.stepLabel))
           : t('Hold or changeover', '预留或换型')}
       </strong>
       <div>
@@ -49,7 +60,7 @@ function BarFacts({ bar, row }: { bar: BoardBar | undefined; row: Row }): ReactN
           row.name,
           period(format, bar.window, zone),
           bar.isOwn ? t('Own order', '自有订单') : STATES.pool.name(t),
-          bar.running && STATES.running.name(t),
+          bar.running && (row.outage ? STATES.stopped : running).name(t),
           bar.late && (bar.isOwn ? t('Late', '延期') : STATES.atRisk.name(t)),
           bar.pinned && (bar.pinIsBroken ? t('Its pin cannot hold', '锁定无法满足') : t('Pinned', '已锁定')),
         )}
@@ -58,6 +69,7 @@ function BarFacts({ bar, row }: { bar: BoardBar | undefined; row: Row }): ReactN
         {joined(
           bar.run > 0 &&
             t(`Run ${bar.run} of a split step: ${bar.pieces} pcs`, `分机加工第 ${bar.run} 批：${bar.pieces} 件`),
+          bar.dueS > 0n && `${t('due', '交期')} ${format.date(bar.dueS)}`,
           constraintsText(bar, t),
         )}
       </div>
@@ -67,27 +79,58 @@ function BarFacts({ bar, row }: { bar: BoardBar | undefined; row: Row }): ReactN
 
 export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: Span; toolbar: ReactNode }): ReactNode {
   const [t, names, open] = [useT(), useCatalogue(), useOpenDialog()];
-  const model = useMemo(
-    () =>
-      buildModel(board, ({ down, machine, className }) =>
-        down ? t('Down', '停机') : (machine?.groups[0] ?? names.className(className)),
-      ),
-    [board, names, t],
-  );
+  const [filter, setFilter] = useState(NO_FILTER);
+  const model = useMemo(() => {
+    const ofMachine = ({ down, machine, className }: BoardMachine): string =>
+      down ? t('Down', '停机') : (machine?.groups[0] ?? names.className(className));
+    return buildModel(board, { ofMachine, ofVendor: t('Outside', '外协') }, filter);
+  }, [board, names, t, filter]);
+
+  function facts({ key }: Bar, row: Row): ReactNode {
+    const outside = model.outsideSources.get(key);
+    if (!outside) return <BarFacts bar={model.sources.get(key)} row={row} />;
+
+    return (
+      <div>
+        <strong>{joined(outside.reference, outside.part)}</strong>
+        <OutsideFacts of={outside} />
+      </div>
+    );
+  }
 
   function pin({ key, row, start, targets }: Bar): void {
     const [source, to] = [model.sources.get(key), { machine: model.machineIds[row]!, start }];
     if (source && targets?.length) open((close) => <PinDialog of={source} to={to} onClose={close} />);
   }
 
-  function selection({ key, targets }: Bar, row: Row, clear: () => void): ReactNode {
+  function actions({ key, targets, row }: Bar): ReactNode {
+    const outside = model.outsideSources.get(key);
+    if (outside) {
+      return (
+        <>
+          <OrderLink reference={outside.reference} text={t('Open order', '查看订单')} />
+          <OutsideButton of={outside} />
+        </>
+      );
+    }
+
     const bar = model.sources.get(key)!;
+    if (!bar.isOwn) return bar.id && <Link to={`/jobs/${bar.id}`}>{t('Job sheet', '工序卡')}</Link>;
+
+    return (
+      <>
+        <OrderLink reference={bar.reference} text={t('Open order', '查看订单')} />
+        {bar.running && <InterruptButton of={lotOfBar(bar, model.machineIds[row]!)} />}
+        {Boolean(targets?.length) && <PinButtons of={bar} isPinned={bar.pinned} />}
+      </>
+    );
+  }
+
+  function selection(bar: Bar, row: Row, clear: () => void): ReactNode {
     return (
       <div className="gantt-selection">
-        <BarFacts bar={bar} row={row} />
-        {bar.isOwn && <OrderLink reference={bar.reference} text={t('Open order', '查看订单')} />}
-        {!bar.isOwn && bar.id && <Link to={`/jobs/${bar.id}`}>{t('Job sheet', '工序卡')}</Link>}
-        {Boolean(targets?.length) && <PinButtons of={bar} isPinned={bar.pinned} />}
+        {facts(bar, row)}
+        {actions(bar)}
         <Button onClick={clear}>{t('Clear selection', '取消选择')}</Button>
       </div>
     );
@@ -98,7 +141,12 @@ export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: S
       <GanttChart
         model={model}
         bounds={bounds}
-        toolbar={toolbar}
+        toolbar={
+          <>
+            {toolbar}
+            <BoardFilters board={board} filter={filter} onChange={setFilter} />
+          </>
+        }
         label={t(
           `Gantt chart. Machines: ${model.machines}. Steps: ${model.bars.length}. Each order’s details list its steps too.`,
           `甘特图：${model.machines} 台设备，${model.bars.length} 道工序。订单详情中也列有各道工序。`,
@@ -108,7 +156,7 @@ export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: S
           '拖动自有订单的工序即可调整并锁定；也可先选中，用 Shift+方向键移动，再按回车。',
         )}
         legend={legendOf(t)}
-        tip={(bar, row) => <BarFacts bar={model.sources.get(bar.key)} row={row} />}
+        tip={facts}
         selection={selection}
         onDrop={pin}
       />

@@ -6,8 +6,9 @@ import { useFormat } from '../../lib/format';
 import { PlantDisturbance } from '../../plant/common/PlantDisturbance';
 import { Figures } from '../../ui/Figures';
 import type { Board } from '../api';
-import { BrokenPins, LateOrders } from './Attention';
+import { BrokenPins, HeldOrders, LateOrders, OverdueVendors } from './Attention';
 import { BoardChart } from './BoardChart';
+import { Outages } from './Outages';
 
 interface Props {
   board: Board;
@@ -37,11 +38,11 @@ function FirstSteps({ hasMachines }: { hasMachines: boolean }): ReactNode {
 
 export function BoardTab({ board, bounds, isLoading, toolbar }: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const { onTime = 0, late = 0, unplanned = 0 } = board.totals ?? {};
+  const { onTime = 0, late = 0, unplanned = 0, held = 0 } = board.totals ?? {};
   const [endS, hasMachines] = [board.window?.endS ?? bounds.end, board.machines.length > 0];
   return (
     <div className="stack own-board">
-      {onTime + late + unplanned === 0 ? (
+      {onTime + late + unplanned + held === 0 ? (
         <FirstSteps hasMachines={hasMachines} />
       ) : (
         <Figures
@@ -62,10 +63,13 @@ export function BoardTab({ board, bounds, isLoading, toolbar }: Props): ReactNod
           )}
         />
       )}
+      <Outages board={board} />
       {hasMachines && <BoardChart board={board} bounds={bounds} toolbar={toolbar} />}
       <PlantDisturbance />
+      <OverdueVendors board={board} />
       {board.brokenPins.length > 0 && <BrokenPins pins={board.brokenPins} />}
       {late + unplanned > 0 && <LateOrders board={board} total={late + unplanned} />}
+      {held > 0 && <HeldOrders total={held} />}
     </div>
   );
 }

@@ -1,24 +1,58 @@
 /** A plant's board as rows of bars. */
 
-import { type Bar, type BarState, type Model, type Row, spanOf } from '../../gantt/model';
-import type { BoardBar, BoardMachine, GetPlanningBoardResponse } from '../../gen/millpool/v1/own_work_pb';
+import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from '../../gantt/model';
+import type {
+  BoardBar,
+  BoardMachine,
+  GetPlanningBoardResponse,
+  OwnOutsideView,
+} from '../../gen/millpool/v1/own_work_pb';
+import { matches } from '../../lib/search';
 import { joined } from '../../lib/text';
+import { outsideKey, vendorRows } from './vendorRows';
 
 export interface BoardModel extends Model {
   /** By row. */
   machineIds: string[];
   /** By a bar's key. */
   sources: Map<string, BoardBar>;
+  /** By a bar's key. */
+  outsideSources: Map<string, OwnOutsideView>;
 }
 
-function stateOf({ isOwn, id, late, running }: BoardBar): BarState {
+export interface BoardFilter {
+  /** Keeps the rows with a matching order or part, and fades their other bars. */
+  search: string;
+  /** Empty for all machines and vendors. */
+  machineIds: string[];
+}
+
+export const NO_FILTER: BoardFilter = { search: '', machineIds: [] };
+
+/** The small print beside the rows' names. */
+interface Details {
+  ofMachine(machine: BoardMachine): string;
+  ofVendor: string;
+}
+
+function stateOf({ isOwn, id, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
+  if (running && isDown) return 'stopped';
   if (!isOwn) return id ? 'pool' : 'held';
   if (late) return 'atRisk';
-  return running ? 'running' : 'planned';
+  if (!running) return 'planned';
+  return isAssumed ? 'assumed' : 'running';
+}
+
+/** The parts of a span that are outside the working time, which is in order. */
+function pausesIn(span: Span, working: Span[]): Span[] {
+  const worked = working.filter(({ start, end }) => end > span.start && start < span.end);
+  return [span.start, ...worked.map(({ end }) => end)]
+    .map((start, index) => ({ start, end: worked[index]?.start ?? span.end }))
+    .filter(({ start, end }) => start < end);
 }
 
 /** An own step that pauses for pool work spans it. This cuts the step into the parts around that work. */
-function withPauses(bars: BoardBar[]): BoardBar[] {
+function aroundPoolWork(bars: BoardBar[]): BoardBar[] {
   const pool = bars.filter(({ isOwn }) => !isOwn).map(({ window }) => window!);
   const partsOf = (bar: BoardBar): BoardBar[] => {
     const window = bar.window!;
@@ -43,14 +77,27 @@ export function machineOptions(machines: BoardMachine[]): { value: string; label
   return byName(machines).map(({ machine }) => ({ value: machine!.id, label: machine!.name }));
 }
 
-export function buildModel(board: GetPlanningBoardResponse, detailOf: (machine: BoardMachine) => string): BoardModel {
-  const machines = byName(board.machines);
+export function buildModel(board: GetPlanningBoardResponse, details: Details, filter = NO_FILTER): BoardModel {
+  const search = filter.search.trim();
+  const showsAll = filter.machineIds.length === 0;
+  const isFound = ({ reference, part, id }: BoardBar): boolean => !search || matches(search, reference || id, part);
+  const isShown = ({ machine, bars }: BoardMachine): boolean =>
+    showsAll ? !search || bars.some(isFound) : filter.machineIds.includes(machine!.id);
+
+  const machines = byName(board.machines.filter(isShown));
+  const working = machines.map((machine) => machine.working.map(spanOf));
+  const machineRows = [...machines.keys()];
   const machineIds = machines.map(({ machine }) => machine!.id);
   const rowOf = new Map(machineIds.map((id, row) => [id, row]));
   const sources = new Map<string, BoardBar>();
 
   function barOf(source: BoardBar, row: number): Bar {
-    const [span, state, name] = [spanOf(source.window), stateOf(source), source.reference || source.id];
+    const span = spanOf(source.window);
+    // The board has no working time for the past.
+    const ahead = { ...span, start: Math.max(span.start, Number(board.nowS)) };
+    const state = stateOf(source, machines[row]!.down);
+    const name = source.reference || source.id;
+    const detail = joined(source.stepLabel, source.run > 0 && `×${source.pieces}`);
     const [step, place] = [`${source.id}/${source.step}/${Math.max(source.run, 1)}`, `${row}@${span.start}`];
     // Holds have no id, and a step that pauses for pool work has several bars.
     const key = source.id && !sources.has(step) ? step : `${step}/${place}`;
@@ -67,22 +114,45 @@ export function buildModel(board: GetPlanningBoardResponse, detailOf: (machine: 
       // The chart joins the bars of a sub-lot with a line, and runs do not follow each other.
       subLot: Math.max(source.run - 1, 0),
       changeoverS: 0,
-      labels: [joined(name, source.stepName, source.run > 0 && `×${source.pieces}`), name, name.slice(-4)],
+      // Without brackets, order 60108 at step 1 would look like order 60108-1.
+      labels: detail ? [`${name} (${detail})`, name] : [name],
       isPinned: source.pinned,
-      targets: isMovable ? source.eligibleMachineIds.flatMap((id) => rowOf.get(id) ?? []).sort((a, b) => a - b) : [],
+      isAssumed: source.running && source.isAssumed,
+      isFaded: !isFound(source),
+      pauses: source.isOwn ? pausesIn(ahead, working[row]!) : undefined,
+      targets: isMovable ? machineRows : [],
+      eligible: source.eligibleMachineIds.flatMap((id) => rowOf.get(id) ?? []),
     };
   }
 
   const rows = machines.map((machine, row): Row => ({
     name: machine.machine!.name,
-    detail: detailOf(machine),
+    detail: details.ofMachine(machine),
     plantName: '',
     machines: 0,
-    open: machine.working.map(spanOf),
+    open: working[row]!,
+    outage: machine.outage && spanOf(machine.outage),
     lent: machine.lent.map(spanOf),
     overtime: board.overtime.filter((time) => time.machine === machineIds[row]).map(({ window }) => spanOf(window)),
     changeovers: [],
-    bars: withPauses(machine.bars).map((bar) => barOf(bar, row)),
+    bars: aroundPoolWork(machine.bars).map((bar) => barOf(bar, row)),
   }));
-  return { rows, bars: rows.flatMap((row) => row.bars), machines: rows.length, machineIds, sources };
+
+  const outside = board.outsideSteps.filter(
+    ({ reference, part, name }) => showsAll && matches(search, reference, part, name),
+  );
+  const orderIds = new Map(
+    [...sources.values()].filter(({ isOwn }) => isOwn).map(({ reference, id }) => [reference, id]),
+  );
+  const outsideSources = new Map(outside.map((step) => [outsideKey(step), step]));
+  rows.push(...vendorRows(outside, rows.length, details.ofVendor, orderIds));
+
+  return {
+    rows,
+    bars: rows.flatMap((row) => row.bars),
+    machines: machines.length,
+    machineIds,
+    sources,
+    outsideSources,
+  };
 }

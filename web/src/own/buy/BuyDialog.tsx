@@ -32,8 +32,8 @@ function Booked({ id, alias }: { id: string; alias: string }): ReactNode {
         </>
       }
       description={t(
-        `The steps have left your machines, and later orders now wait for these parts. Open the booking to see where the material goes, and to follow it. It is named ${alias}, so that your reference stays private.`,
-        `这些工序已从本厂排产中移出，后续订单改为等待这批零件。请打开该订单，查看发料去向并跟踪进度。为保密起见，该订单对外显示为 ${alias}。`,
+        `The steps have left your machines, and later steps and orders now wait for these parts. Open the booking to see where the material goes, and to follow it. It is named ${alias}, so that your reference stays private.`,
+        `这些工序已从本厂排产中移出，后续工序和订单改为等待这批零件。请打开该订单，查看发料去向并跟踪进度。为保密起见，该订单对外显示为 ${alias}。`,
       )}
     />
   );
@@ -61,7 +61,7 @@ function Purchase({ view, board, onClose }: Props): ReactNode {
         initialValues={initialValues(view, board.machines)}
         onFinish={ask}
       >
-        <PurchaseFields view={view} />
+        <PurchaseFields view={view} choosesEnd />
         {asking.error && <ProblemAlert problem={problemOf(asking.error)} />}
         <div className="plant-buttons">
           <Button onClick={onClose}>{t('Cancel', '取消')}</Button>
@@ -74,6 +74,7 @@ function Purchase({ view, board, onClose }: Props): ReactNode {
         <Checkout
           {...quoted}
           dueS={dueS}
+          steps={view.steps}
           address={address}
           onBack={() => setQuoted(undefined)}
           onRequote={ask}

@@ -12,7 +12,7 @@ import {
   OrderSchema,
 } from '../../gen/millpool/v1/booking_pb';
 import { Handover } from '../../gen/millpool/v1/fulfilment_terms_pb';
-import type { OwnPurchase, QuoteOwnOrderResponse } from '../../gen/millpool/v1/own_work_pb';
+import type { OwnPurchase, OwnStepView, QuoteOwnOrderResponse } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Store, useStore } from '../../lib/store';
@@ -35,6 +35,7 @@ export interface Quoted {
 
 interface Props extends Quoted {
   dueS: bigint;
+  steps: OwnStepView[];
   /** The plant's, if it is known. */
   address?: string;
   onBack(): void;
@@ -46,20 +47,33 @@ interface Props extends Quoted {
 function OptionFacts({ option, quote, purchase, dueS }: Quoted & { option: Option; dueS: bigint }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const arrivesS = option.promisedByS + BigInt(purchase.deliveryS);
-  const gainS = quote.ownCompletesAtS - arrivesS;
-  const [arrives, gain, late] = [format.dateTime(arrivesS), format.duration(gainS), format.duration(arrivesS - dueS)];
+  const completesS = quote.completesAtS[quote.options.indexOf(option)] ?? arrivesS;
+  const gainS = quote.ownCompletesAtS - completesS;
+
+  const arrives = format.dateTime(arrivesS);
+  const completes = format.dateTime(completesS);
+  const gain = format.duration(gainS);
+  const late = format.duration(completesS - dueS);
+
   return (
     <span className="row">
       <b>{format.money(option.price?.totalFen ?? 0)}</b>
       {t(`here by ${arrives}`, `${arrives} 前到厂`)}
-      {gainS > 0n && <Pill tone="good">{t(`${gain} sooner`, `提前 ${gain}`)}</Pill>}
-      {gainS <= 0n && quote.ownCompletesAtS > 0n && (
-        <Pill tone="bad">{t('No sooner than your plant', '不比本厂自制快')}</Pill>
-      )}
-      {arrivesS > dueS ? (
-        <Pill tone="warning">{t(`Still ${late} late`, `仍延期 ${late}`)}</Pill>
+      {completesS === 0n ? (
+        <Pill tone="bad">{t('The other steps do not fit', '其余工序排不下')}</Pill>
       ) : (
-        <Pill tone="good">{t('On time', '可按期')}</Pill>
+        <>
+          {completesS > arrivesS && <span>{t(`order complete on ${completes}`, `整单 ${completes} 完工`)}</span>}
+          {gainS > 0n && <Pill tone="good">{t(`${gain} sooner`, `提前 ${gain}`)}</Pill>}
+          {gainS <= 0n && quote.ownCompletesAtS > 0n && (
+            <Pill tone="bad">{t('No sooner than your plant', '不比本厂自制快')}</Pill>
+          )}
+          {completesS > dueS ? (
+            <Pill tone="warning">{t(`Still ${late} late`, `仍延期 ${late}`)}</Pill>
+          ) : (
+            <Pill tone="good">{t('On time', '可按期')}</Pill>
+          )}
+        </>
       )}
       <OvertimeNote option={option} />
     </span>
@@ -100,7 +114,7 @@ function withDetails(quoted: Order, { contactName, contactPhone, address }: Cont
 }
 
 /** The quoted options with the time that each gains, and the booking of one. */
-export function Checkout({ address, onBack, onRequote, onBooked, ...quoted }: Props): ReactNode {
+export function Checkout({ address, steps, onBack, onRequote, onBooked, ...quoted }: Props): ReactNode {
   const [t, format, person, { quote, purchase }] = [useT(), useFormat(), usePerson(), quoted];
   const [[chosen, choose], [files]] = [useState(0), useState(() => new Store({ drawings: [] as DraftDrawing[] }))];
   const [{ drawings }, uploads] = [useStore(files), useUploads(files)];
@@ -123,7 +137,12 @@ export function Checkout({ address, onBack, onRequote, onBooked, ...quoted }: Pr
     format.dateTime(quote.ownCompletesAtS),
     freshDraft(person),
   ];
-  const [pieces, step] = [quote.order?.quantity, quote.fromStep + 1];
+  const pieces = quote.order?.quantity;
+  const bought = steps
+    .slice(quote.fromStep, purchase.stepCount ? quote.fromStep + purchase.stepCount : undefined)
+    .map(({ label }) => label)
+    .join(t(', ', '、'));
+
   return (
     <Form<Contact>
       name="checkout"
@@ -140,8 +159,8 @@ export function Checkout({ address, onBack, onRequote, onBooked, ...quoted }: Pr
     >
       <div>
         {t(
-          `${pieces} pieces, from step ${step} on. You provide the material. `,
-          `共 ${pieces} 件，从工序 ${step} 起外购，由本厂供料。`,
+          `${pieces} pieces. Steps to buy: ${bought}. You provide the material. `,
+          `共 ${pieces} 件，外购工序 ${bought}，由本厂供料。`,
         )}
         {quote.ownCompletesAtS > 0n
           ? t(`Your plant would complete them on ${ownDate}.`, `本厂自制预计 ${ownDate} 完工。`)

@@ -21,29 +21,40 @@ export function StockFields(): ReactNode {
   );
 }
 
-/** What the pool needs to know, and an own order lacks. */
-export function PurchaseFields({ view }: { view: OwnOrderView }): ReactNode {
+/** What the pool needs to know, and an own order lacks. With `choosesEnd`, later steps can stay at the plant. */
+export function PurchaseFields({ view, choosesEnd }: { view: OwnOrderView; choosesEnd?: boolean }): ReactNode {
   const [t, names, first] = [useT(), useCatalogue(), firstToBuy(view)];
   const from = (Form.useWatch('fromStep') as number | undefined) ?? first;
-  const steps = view.order!.steps.map(({ name }, index) => ({ index, title: stepTitle(t, index, name) }));
-  const scopes = steps.slice(first).map(({ index, title }) => ({
-    value: index,
-    label: index === 0 ? t('The whole order', '整张订单') : t(`${title} and after`, `${title} 及之后`),
+  const count = Form.useWatch('stepCount') as number | undefined;
+  const form = Form.useFormInstance();
+
+  const steps = view.steps.map(({ label }, index) => ({ index, title: stepTitle(t, index, label) }));
+  const starts = steps
+    .slice(first)
+    .map(({ index, title }) => ({ value: index, label: t(`From: ${title}`, `从${title} 起`) }));
+  const ends = steps.slice(from, -1).map(({ title }, offset) => ({
+    value: offset + 1,
+    label: offset === 0 ? t('Only this step', '仅这一道工序') : title,
   }));
   const classes = names.classes.map(({ id }) => ({ value: id, label: names.className(id) }));
   return (
     <>
       <div className="own-fields">
         <Form.Item name="fromStep" label={t('What to buy', '外购范围')}>
-          <Select options={scopes} />
+          <Select options={starts} onChange={() => form.setFieldValue('stepCount', 0)} />
         </Form.Item>
+        {choosesEnd && (
+          <Form.Item name="stepCount" label={t('Up to', '外购到')}>
+            <Select options={[...ends, { value: 0, label: t('The last step', '最后一道工序') }]} />
+          </Form.Item>
+        )}
         <Form.Item name="material" label={t('Material', '材料')} rules={[{ ...required(t), whitespace: true }]}>
           <CatalogueInput entries={names.materials} placeholder={t('Such as 45 or 6061', '如 45 钢、6061')} />
         </Form.Item>
       </div>
       <StockFields />
       <div className="own-fields">
-        {steps.slice(from).map(({ index, title }) => (
+        {steps.slice(from, count ? from + count : undefined).map(({ index, title }) => (
           <Form.Item
             key={index}
             name={['classes', index]}

@@ -13,6 +13,7 @@ import { ProblemAlert } from '../../ui/ProblemAlert';
 import { useOwnOrder } from '../api';
 import type { Drafting } from '../draft/useOwnDraft';
 import { BookingLink } from '../orders/OrderLink';
+import { useStepLabel } from '../orders/StepName';
 import { DescribeButton } from './descriptions';
 
 function PurchaseFacts({ purchase }: { purchase: OwnPackagePurchase }): ReactNode {
@@ -22,7 +23,7 @@ function PurchaseFacts({ purchase }: { purchase: OwnPackagePurchase }): ReactNod
 
   const { quantity, material, size, massG } = purchase.order!;
   const promised = format.dateTime(purchase.promisedByS);
-  const step = purchase.fromStep + 1;
+  const step = useStepLabel({ reference: purchase.reference, step: purchase.fromStep });
 
   return (
     <div>
@@ -31,7 +32,7 @@ function PurchaseFacts({ purchase }: { purchase: OwnPackagePurchase }): ReactNod
       <div className="muted">
         {joined(
           t(`${quantity} pcs`, `${quantity} 件`),
-          step > 1 && t(`from step ${step} on`, `从工序 ${step} 起`),
+          purchase.fromStep > 0 && step && t(`from step ${step} on`, `从工序 ${step} 起`),
           materialName(material),
           size && `${size.xMm} × ${size.yMm} × ${size.zMm} mm`,
           `${format.number(Number(massG) / 1000, 3)} kg`,

@@ -11,6 +11,7 @@ import { BEHIND } from '../status';
 import { gapText } from './gap';
 import { Counts, DemandTable, EffectTable, MoveTable, OPEN_ROWS_MAX } from './tables';
 import type { Drafting } from './useOwnDraft';
+import { Warnings } from './Warnings';
 
 function Verdict({ draft }: { draft: OwnDraft }): ReactNode {
   const t = useT();
@@ -38,16 +39,28 @@ function Verdict({ draft }: { draft: OwnDraft }): ReactNode {
 }
 
 export function DraftDetails({ draft, showsLoad }: { draft: OwnDraft; showsLoad?: boolean }): ReactNode {
-  const [t, { orders, moves, poolMoves, stepsMoved }] = [useT(), draft];
+  const [t, { orders, moves, poolMoves, stepsMoved, interrupted }] = [useT(), draft];
   const demand = draft.demand.filter(({ workS }) => workS > 0n);
   const titles = {
     orders: t('Completion of the orders concerned', '相关订单的完工时间'),
     moves: t(`Steps that move: ${stepsMoved}`, `调整的工序：${stepsMoved} 道`),
     pool: t(`Pool work that moves: ${poolMoves.length}`, `调整的联盟任务：${poolMoves.length} 项`),
+    interrupted: t(
+      `Running steps that are interrupted: ${interrupted.length}`,
+      `中断的在制工序：${interrupted.length} 道`,
+    ),
     demand: t('Load against capacity', '负荷与产能'),
   };
   return (
     <div>
+      {interrupted.length > 0 && (
+        <Fold title={titles.interrupted} isOpen>
+          <div className="muted">
+            {t('Finished pieces are kept. The rest needs a new setup.', '已完成数量保留，剩余部分需重新调机。')}
+          </div>
+          <MoveTable label={titles.interrupted} moves={interrupted} nowhere={t('Unplanned', '未排入')} />
+        </Fold>
+      )}
       {orders.length > 0 && (
         <Fold title={titles.orders} isOpen={orders.length <= OPEN_ROWS_MAX || draft.ordersNewlyLate > 0}>
           <EffectTable label={titles.orders} orders={orders} />
@@ -98,7 +111,7 @@ function TakeBack({ drafting: { draft, phase, takeBack, planAgain } }: { draftin
           )}
         </div>
       </div>
-      {takeBack && draft?.after && <Displaced operations={draft.takenBack} />}
+      {takeBack && draft?.after && <Displaced operations={draft.takenBack} cost={draft.takeBackCost} />}
     </>
   );
 }
@@ -138,6 +151,10 @@ export function DraftPreview({ drafting, showsLoad }: { drafting: Drafting; show
       {isPlanned && (
         <>
           <Verdict draft={draft} />
+          <Warnings
+            title={t('The export replaces values that a planner set', '以下手工调整将被本次导入覆盖')}
+            notes={draft.overruled}
+          />
           <TakeBack drafting={drafting} />
           <Counts draft={draft} />
           <DraftDetails draft={draft} showsLoad={showsLoad} />

@@ -28,6 +28,8 @@ export function Counts({ draft: { before, after } }: { draft: OwnDraft }): React
         ...row(t('Orders on time', '按期订单'), 'onTime'),
         ...row(t('Late orders', '延期订单'), 'late'),
         ...row(t('Unplanned orders', '未排入订单'), 'unplanned'),
+        ...row(t('Orders on hold', '暂停订单'), 'held'),
+        ...row(t('Overdue at vendors', '外协逾期未回'), 'overdueOutsideSteps'),
         ...row(t('Total lateness', '累计延期'), 'latenessS', format.duration),
         ...row(t('Pins that cannot hold', '无法满足的锁定'), 'brokenPins'),
       ]}
@@ -73,7 +75,8 @@ export function MoveTable({ label, moves, nowhere }: { label: string; moves: Own
       columns={[
         {
           title: t('Step', '工序'),
-          cell: ({ reference, step }) => (reference ? joined(reference, stepTitle(t, step)) : t('A hold', '预留')),
+          cell: ({ reference, step, stepLabel }) =>
+            reference ? joined(reference, stepTitle(t, step, stepLabel)) : t('A hold', '预留'),
         },
         { title: t('From', '调整前'), cell: (move) => place(move.fromMachineId, move.from) ?? '–' },
         { title: t('To', '调整后'), cell: (move) => place(move.toMachineId, move.to) ?? nowhere },

@@ -7,6 +7,7 @@ import { required, rule } from '../../plant/common/fields';
 import { isDate } from '../../plant/common/time';
 import { usePlant } from '../../plant/plants/chosen';
 import { type Board, ownWorkService } from '../api';
+import type { Proposal } from '../delivery/proposal';
 import { ChangeForm } from '../draft/dialogs';
 import { Fold } from '../../ui/Fold';
 import { priorityName } from '../status';
@@ -89,16 +90,24 @@ function OtherFields(): ReactNode {
   );
 }
 
+interface Props {
+  board: Board;
+  view?: OwnOrderView;
+  /** A new order's first values, and the overtime that is added with it. */
+  proposal?: Proposal;
+  onClose(): void;
+}
+
 /** Edits `view`, or adds an order. */
-export function OrderForm({ board, view, onClose }: { board: Board; view?: OwnOrderView; onClose(): void }): ReactNode {
+export function OrderForm({ board, view, proposal, onClose }: Props): ReactNode {
   const [t, { id, timeZone }] = [useT(), usePlant()];
   return (
     <ChangeForm
       title={view ? t('Edit order', '编辑订单') : t('Add an order', '添加订单')}
       action={t('Save', '保存')}
       done={t('Order saved', '订单已保存')}
-      initial={view ? valuesOf(view, timeZone) : NEW_ORDER}
-      changeOf={(values) => changeOf(values, id, timeZone, view)}
+      initial={view ? valuesOf(view, timeZone) : (proposal?.values ?? NEW_ORDER)}
+      changeOf={(values) => ({ ...changeOf(values, id, timeZone, view), overtime: proposal?.overtime ?? [] })}
       objection={({ ordersAdded }) => !view && ordersAdded === 0 && takenText(t)}
       onClose={onClose}
     >
@@ -108,10 +117,13 @@ export function OrderForm({ board, view, onClose }: { board: Board; view?: OwnOr
           className="plant-impact"
           showIcon
           title={t(
-            'The next import can overwrite changes to this order.',
-            '该订单来自导入，下次导入可能覆盖这里的修改。',
+            'This order was imported. A value that you change stays until the export changes it too.',
+            '该订单来自导入，这里的修改会一直保留，直到表格中的同一项发生变化。',
           )}
         />
+      )}
+      {Boolean(proposal?.overtime.length) && (
+        <p>{t('Saving also adds the overtime for this date.', '保存时将一并安排该交期所需的加班。')}</p>
       )}
       <MainFields isNew={!view} />
       <StepFields board={board} />

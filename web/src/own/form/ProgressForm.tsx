@@ -1,6 +1,6 @@
 import { Form } from 'antd';
 import type { ReactNode } from 'react';
-import type { OwnOrderView } from '../../gen/millpool/v1/own_work_pb';
+import { type OwnOrderView, OwnStepStatus } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
 import { usePlant } from '../../plant/plants/chosen';
 import type { Board } from '../api';
@@ -20,10 +20,21 @@ function Steps({ board, view }: Props): ReactNode {
   return (
     <Form.List name="steps">
       {() =>
-        view.order!.steps.map(({ name }, index) => (
-          <div key={index} role="group" aria-label={stepTitle(t, index)} className="own-step">
-            <b>{stepTitle(t, index, name)}</b>
-            {view.steps[index]!.runs.length > 1 && (
+        view.steps.map(({ label, runs, status, isAssumed, piecesDone, piecesAssumed }, index) => (
+          <div key={index} role="group" aria-label={stepTitle(t, index, label)} className="own-step">
+            <b>{stepTitle(t, index, label)}</b>
+            {isAssumed && status === OwnStepStatus.DONE && (
+              <div className="muted">{t('It is only assumed to be done.', '该工序按计划推定已完工，尚未确认。')}</div>
+            )}
+            {piecesAssumed > 0 && (
+              <div className="muted">
+                {t(
+                  `By the plan, ${piecesDone + piecesAssumed} would be done now.`,
+                  `按计划推定，目前应已完成 ${piecesDone + piecesAssumed} 件。`,
+                )}
+              </div>
+            )}
+            {runs.length > 1 && (
               <div className="muted">
                 {t(
                   'This step is split. Enter the pieces of all its machines; a correction joins its runs.',
@@ -50,7 +61,12 @@ export function ProgressForm({ board, view, onClose }: Props & { onClose(): void
       changeOf={(values) => changeOf(values, id, timeZone, view)}
       onClose={onClose}
     >
-      <p>{t(`Enter ${quantity} for a step that is finished.`, `已完工的工序请填 ${quantity}。`)}</p>
+      <p>
+        {t(
+          `Count only good pieces as done. A step is finished when they and all scrap so far add up to ${quantity}.`,
+          `已完成数量只填合格品。合格数加上累计报废数达到 ${quantity}，该工序即为完工。`,
+        )}
+      </p>
       <Steps board={board} view={view} />
     </ChangeForm>
   );

@@ -28,6 +28,7 @@ export function ProgressFields({ index, choices }: Props): ReactNode {
   return (
     <div className="own-fields">
       <Amount name={[index, 'done']} unit="pieces" label={t('Pieces done', '已完成数量')} placeholder="0" />
+      <Amount name={[index, 'scrapped']} unit="pieces" label={t('Pieces scrapped', '报废数量')} placeholder="0" />
       <Form.Item name={[index, 'runningOn']} label={t('Running on', '正在加工的设备')}>
         <Select
           allowClear
@@ -150,14 +151,18 @@ function Step({ index, choices }: Props): ReactNode {
 
 export function StepFields({ board }: { board: Board }): ReactNode {
   const [t, choices] = [useT(), useChoices(board)];
+  const form = Form.useFormInstance();
+  const titleOf = (index: number): string =>
+    stepTitle(t, index, form.getFieldValue(['steps', index, 'number']) as string);
+
   return (
     <Form.List name="steps">
       {(rows, { add, remove, move }) => (
         <>
           {rows.map(({ key, name: index }) => (
-            <div key={key} role="group" aria-label={stepTitle(t, index)} className="own-step">
+            <div key={key} role="group" aria-label={titleOf(index)} className="own-step">
               <div className="plant-head">
-                <b>{stepTitle(t, index)}</b>
+                <b>{titleOf(index)}</b>
                 <span>
                   {index > 0 && (
                     <Button

@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { OwnChoiceKind, OwnPriority } from '../../gen/millpool/v1/own_order_pb';
-import { OwnOrderViewSchema, OwnStepStatus } from '../../gen/millpool/v1/own_work_pb';
+import { OwnOrderStatus, OwnOrderViewSchema, OwnStepStatus } from '../../gen/millpool/v1/own_work_pb';
 import { changeOf, choiceKey, NEW_MACHINE, NEW_ORDER, NEW_STEP, type StepValues, valuesOf, withNeeds } from './values';
 
 const ZONE = 'Asia/Shanghai';
@@ -18,11 +18,22 @@ const view = create(OwnOrderViewSchema, {
     reference: 'MO-1',
     plantId: 'p',
     quantity: 600,
+    isHeld: true,
+    note: '首件送检 ',
     dueS: 1_800_000_059n,
     priority: OwnPriority.HIGH,
     links: [{ reference: 'MO-0', lagS: 61 }, { bookingId: 'b000012' }],
     steps: [
-      { choices, setupS: 1, cycleMs: 12_347, lotS: 100, transferBatch: 60, waitS: 7, outsideStep: '镀锌' },
+      {
+        choices,
+        number: '010',
+        setupS: 1,
+        cycleMs: 12_347,
+        lotS: 100,
+        transferBatch: 60,
+        waitS: 7,
+        outsideStep: '镀锌',
+      },
       { choices, cycleMs: 1000, sharesSetup: true, setupFamily: 'Φ40', machinesMax: 3, needs, wholeCycles: true },
     ],
   },
@@ -82,4 +93,14 @@ test('a split step is running on the machine of the run that has started', () =>
   });
 
   expect(valuesOf(split, ZONE).steps[0].runningOn).toBe('m2');
+});
+
+test('scrap is stated with its step, and an assumed completion is not confirmed by accident', () => {
+  const assumed = { ...view, status: OwnOrderStatus.DONE, isAssumedDone: true };
+  const steps = [values.steps[0], { ...values.steps[1], scrapped: '3' }];
+
+  const [first, second] = changeOf({ ...values, steps }, 'p', ZONE, assumed).orders[0].steps;
+
+  expect(first.progress).toBeUndefined();
+  expect(second.progress).toMatchObject({ piecesDone: 5, piecesScrapped: 3, isDone: false });
 });

@@ -8,6 +8,8 @@ import {
   OwnChoiceKind,
   OwnChoiceSchema,
   OwnPriority,
+  type OwnProgress,
+  OwnProgressSchema,
   type OwnStep,
   OwnStepSchema,
 } from '../../gen/millpool/v1/own_order_pb';
@@ -31,6 +33,7 @@ export const NEW_STEP = {
   /** Its index in the stored route; -1 for a new step. */
   origin: -1,
   name: '',
+  number: '',
   /** Keys from `choiceKey`. */
   choices: [] as string[],
   /** By key: the times that differ from the step's. */
@@ -48,6 +51,7 @@ export const NEW_STEP = {
   needs: [] as Need[],
   wholeCycles: false,
   done: '',
+  scrapped: '',
   runningOn: undefined as string | undefined,
 };
 
@@ -99,10 +103,22 @@ export function withNeeds(needs: Need[], typed: string[], isSetupOnly: boolean):
 
 const shown = (unit: Unit, value: number): string => (value ? unit.show(value) : '');
 
+/** Untouched text keeps its spaces, because the server takes any difference for a planner's decision. */
+const trimmed = (text: string, was?: string): string => (text === was ? text : text.trim());
+
+/** A step that is done without a count has made all pieces that were not scrapped. */
+function goodPieces({ order, steps }: OwnOrderView, index: number): number {
+  const { status, piecesDone, isAssumed } = steps[index]!;
+  if (status !== OwnStepStatus.DONE || (piecesDone > 0 && !isAssumed)) return piecesDone;
+
+  const scrapped = steps.slice(0, index + 1).reduce((sum, step) => sum + step.piecesScrapped, 0);
+  return Math.max(0, order!.quantity - scrapped);
+}
+
 function stepValues(view: OwnOrderView, origin: number): StepValues {
   const step = view.order!.steps[origin]!;
   const planned = view.steps[origin]!;
-  const { status, piecesDone, runs } = planned;
+  const { piecesScrapped, runs } = planned;
   // A split step counts as running once any run has started, but names its first run's machine.
   const running = (runs.length > 0 ? runs : [planned]).find((run) => run.status === OwnStepStatus.RUNNING);
 
@@ -120,6 +136,7 @@ function stepValues(view: OwnOrderView, origin: number): StepValues {
   return {
     origin,
     name: step.name,
+    number: step.number,
     choices: Object.keys(times),
     times,
     setup: shown(minutes, step.setupS),
@@ -134,7 +151,8 @@ function stepValues(view: OwnOrderView, origin: number): StepValues {
     machinesMax: shown(machines, step.machinesMax),
     needs: step.needs,
     wholeCycles: step.wholeCycles,
-    done: shown(pieces, status === OwnStepStatus.DONE ? view.order!.quantity : piecesDone),
+    done: shown(pieces, goodPieces(view, origin)),
+    scrapped: shown(pieces, piecesScrapped),
     runningOn: running?.machineId,
   };
 }
@@ -167,10 +185,20 @@ function choiceOf(key: string, times: StepValues['times'][string] = {}): OwnChoi
   });
 }
 
-function stepOf(step: StepValues, statesProgress: boolean): OwnStep {
-  const progress = { piecesDone: pieces.read(step.done), isRunning: Boolean(step.runningOn), machine: step.runningOn };
+function progressOf(step: StepValues, staysDone: boolean): OwnProgress {
+  return create(OwnProgressSchema, {
+    piecesDone: pieces.read(step.done),
+    piecesScrapped: pieces.read(step.scrapped),
+    isDone: staysDone,
+    isRunning: Boolean(step.runningOn),
+    machine: step.runningOn,
+  });
+}
+
+function stepOf(step: StepValues, was?: StepValues, progress?: OwnProgress): OwnStep {
   return create(OwnStepSchema, {
-    name: step.name.trim(),
+    name: trimmed(step.name, was?.name),
+    number: step.number,
     choices: step.choices.map((key) => choiceOf(key, step.times[key])),
     setupS: minutes.read(step.setup),
     cycleMs: cycle.read(step.cycle),
@@ -178,30 +206,35 @@ function stepOf(step: StepValues, statesProgress: boolean): OwnStep {
     lotS: minutes.read(step.lot),
     transferBatch: pieces.read(step.batch),
     waitS: hours.read(step.wait),
-    outsideStep: step.outside.trim(),
+    outsideStep: trimmed(step.outside, was?.outside),
     sharesSetup: step.sharesSetup,
-    setupFamily: step.family.trim(),
+    setupFamily: trimmed(step.family, was?.family),
     machinesMax: machines.read(step.machinesMax),
     needs: step.needs,
     wholeCycles: step.wholeCycles,
-    progress: statesProgress ? progress : undefined,
+    progress,
   });
 }
 
 /**
  * Progress that the planner did not touch is left out, so that a report made meanwhile stays. It is stated where the server
- * could not carry it over: in a complete order, and when steps that share a name change places.
+ * could not carry it over: in an order that is confirmed complete, and when steps that share a name change places.
  */
 function routeOf(steps: StepValues[], old?: OwnOrderView): OwnStep[] {
   const before = old?.steps.map((_, index) => stepValues(old, index)) ?? [];
   const isRearranged = steps.some(({ origin }, index) => origin !== index && index < before.length);
   const isShared = (name: string): boolean =>
     [before, steps].some((all) => all.filter((step) => step.name === name).length > 1);
+  const isComplete = old?.status === OwnOrderStatus.DONE && !old.isAssumedDone;
+
   return steps.map((step) => {
     const was = before[step.origin];
-    const isKept = was?.done === step.done && was.runningOn === step.runningOn;
+    const isKept = was?.done === step.done && was.scrapped === step.scrapped && was.runningOn === step.runningOn;
     const isAmbiguous = isRearranged && isShared(step.name);
-    return stepOf(step, !isKept || isAmbiguous || was.name !== step.name || old?.status === OwnOrderStatus.DONE);
+    if (isKept && was.name === step.name && !isAmbiguous && !isComplete) return stepOf(step, was);
+
+    const staysDone = isKept && old?.steps[step.origin]?.status === OwnStepStatus.DONE;
+    return stepOf(step, was, progressOf(step, staysDone));
   });
 }
 
@@ -217,10 +250,11 @@ export function changeOf(values: OrderValues, plantId: string, zone: string, old
     dueS: time(`${values.dueDate}T${values.dueTime || END_OF_DAY}`, old?.order?.dueS),
     releaseS: time(values.release, old?.order?.releaseS),
     priority: values.priority,
-    part: values.part.trim(),
-    customer: values.customer.trim(),
-    material: values.material.trim(),
-    note: values.note.trim(),
+    part: trimmed(values.part, old?.order?.part),
+    customer: trimmed(values.customer, old?.order?.customer),
+    material: trimmed(values.material, old?.order?.material),
+    note: trimmed(values.note, old?.order?.note),
+    isHeld: old?.order?.isHeld,
     steps: routeOf(values.steps, old),
     links: values.links.map(({ kind, target, lag }) => ({
       ...(kind === 'own' ? { reference: target.trim() } : { bookingId: target.trim().toLowerCase() }),

@@ -1,4 +1,4 @@
-import { Alert } from 'antd';
+import { Alert, Checkbox } from 'antd';
 import { type ReactNode, useEffect, useState } from 'react';
 import type { OwnChange } from '../../gen/millpool/v1/own_order_pb';
 import type { WorkedOrder } from '../../gen/millpool/web/v1/import_pb';
@@ -7,6 +7,7 @@ import { Section } from '../../ui/Section';
 import { ApplyButton } from '../draft/ApplyButton';
 import { DraftPreview } from '../draft/DraftPreview';
 import { useOwnDraft } from '../draft/useOwnDraft';
+import { Warnings } from '../draft/Warnings';
 import { WorkedExample } from './WorkedExample';
 
 /** More work than this on one machine suggests a misread time or missing shifts. */
@@ -27,8 +28,14 @@ export function ImportPreview({ change, examples, onApplied }: Props): ReactNode
   useEffect(() => void plan(first), [plan, first]);
   const overloaded =
     draft?.demand.filter(({ workS, weeklyS }) => Number(workS) > WEEKS_MAX * Number(weeklyS)).length ?? 0;
+
+  const doubts = draft?.doubts ?? [];
+  const [confirmedDraftId, setConfirmedDraftId] = useState<string>();
+  const isConfirmed = confirmedDraftId === draft?.id;
+
   return (
     <>
+      <Warnings title={t('Is this the right export?', '请确认表格是否有误')} notes={doubts} />
       {examples.length > 0 && (
         <Section
           title={t(
@@ -62,7 +69,24 @@ export function ImportPreview({ change, examples, onApplied }: Props): ReactNode
           <DraftPreview drafting={drafting} showsLoad />
         </div>
         <div className="import-actions at-end">
-          <ApplyButton drafting={drafting} action={t('Import', '确认导入')} onApplied={onApplied} />
+          {doubts.length > 0 && (
+            <Checkbox
+              checked={isConfirmed}
+              onChange={({ target }) => setConfirmedDraftId(target.checked ? draft?.id : undefined)}
+            >
+              {t(
+                'I have read the warning above. This export is current and complete',
+                '已核对上方提示，这份表格是最新且完整的',
+              )}
+            </Checkbox>
+          )}
+          <ApplyButton
+            drafting={drafting}
+            action={t('Import', '确认导入')}
+            isDangerous={doubts.length > 0}
+            disabled={doubts.length > 0 && !isConfirmed}
+            onApplied={onApplied}
+          />
         </div>
       </Section>
     </>

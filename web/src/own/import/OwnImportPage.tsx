@@ -33,8 +33,8 @@ function Guide(): ReactNode {
         </li>
         <li>
           {t(
-            'Import the new export every day. Progress is updated, and pins and pool promises are kept.',
-            '之后每天导入最新表格即可更新进度，已锁定的工序和联盟任务的承诺不受影响。',
+            'Import the new export every day. Progress is updated, and your own changes and pool promises are kept.',
+            '之后每天导入最新表格即可更新进度，手工调整和联盟任务的承诺不受影响。',
           )}
         </li>
       </ol>

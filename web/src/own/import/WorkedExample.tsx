@@ -6,6 +6,14 @@ import { joined } from '../../lib/text';
 import { PlainTable } from '../../ui/PlainTable';
 import { constraintsText } from '../constraints';
 
+function piecesLeft({ quantity, steps }: OwnOrder, index: number): number {
+  const { progress } = steps[index]!;
+  if (progress?.isDone) return 0;
+
+  const scrapped = steps.slice(0, index + 1).reduce((sum, step) => sum + (step.progress?.piecesScrapped ?? 0), 0);
+  return Math.max(0, quantity - scrapped - (progress?.piecesDone ?? 0));
+}
+
 /** One order as it was read, with the arithmetic of each step. */
 export function WorkedExample({ order, workS }: { order: OwnOrder; workS: bigint[] }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -26,6 +34,7 @@ export function WorkedExample({ order, workS }: { order: OwnOrder; workS: bigint
       <span className="muted">
         {joined(
           order.part,
+          order.isHeld && t('on hold', '已暂停'),
           `${format.number(order.quantity)} ${t('pcs', '件')}`,
           t('due ', '交期 ') + format.date(order.dueS),
           order.releaseS > 0n && t('not before ', '最早开工 ') + format.date(order.releaseS),
@@ -34,13 +43,17 @@ export function WorkedExample({ order, workS }: { order: OwnOrder; workS: bigint
       </span>
       <PlainTable
         label={order.reference}
-        rows={order.steps.map((step, index) => ({ step, hours: Number(workS[index]) / 3600 }))}
+        rows={order.steps.map((step, index) => ({
+          step,
+          left: piecesLeft(order, index),
+          hours: Number(workS[index]) / 3600,
+        }))}
         columns={[
           {
             title: t('Step', '工序与设备'),
             cell: ({ step }) => (
               <>
-                {step.name}
+                {step.number} {step.name}
                 <div className="small-print">{step.choices.map(({ name }) => name).join(t(', ', '、'))}</div>
               </>
             ),
@@ -62,7 +75,7 @@ export function WorkedExample({ order, workS }: { order: OwnOrder; workS: bigint
           {
             title: t('Pieces left', '剩余件数'),
             isFigure: true,
-            cell: ({ step }) => format.number(order.quantity - (step.progress?.piecesDone ?? 0)),
+            cell: ({ left }) => format.number(left),
           },
           { title: t('Hours left', '剩余小时'), isFigure: true, cell: ({ hours }) => format.number(hours, 2) },
         ]}

@@ -19,6 +19,10 @@ import { BuyButton } from '../buy/BuyButton';
 import { ChangeDialog } from '../draft/dialogs';
 import { OrderForm } from '../form/OrderForm';
 import { ProgressForm } from '../form/ProgressForm';
+import { OutsideButton } from '../outside/OutsideButton';
+import { InterruptButton } from '../remedies/InterruptButton';
+import { lotOfStep } from '../remedies/lot';
+import { HoldButton } from '../remedies/orderButtons';
 import { Delays } from './Delays';
 import { OrderFacts, StepList } from './OrderFacts';
 import { BookingLink, OrderLink } from './OrderLink';
@@ -72,7 +76,8 @@ function Actions({ view, board, onClose }: Props & { view: OwnOrderView }): Reac
       <Button onClick={() => open((close) => <ProgressForm board={board} view={view} onClose={close} />)}>
         {t('Correct progress', '更正进度')}
       </Button>
-      {isOpen && <Button onClick={end(false)}>{t('Mark complete', '标记完工')}</Button>}
+      {isOpen && <HoldButton order={view.order!} />}
+      {(isOpen || view.isAssumedDone) && <Button onClick={end(false)}>{t('Mark complete', '标记完工')}</Button>}
       <BuyButton view={view} board={board} />
       <Button danger onClick={end(true)}>
         {t('Delete', '删除')}
@@ -92,10 +97,15 @@ function Details({ data: { order, waitedForBy }, ...props }: Props & { data: Get
       {lagS ? ` + ${format.duration(lagS)}` : ''}
     </div>
   );
-  const pinButtons = ({ status, isAssumed, pin }: OwnStepView, step: number): ReactNode =>
-    (status === OwnStepStatus.WAITING || (status === OwnStepStatus.RUNNING && isAssumed)) && (
-      <PinButtons of={{ reference, step }} isPinned={Boolean(pin)} />
-    );
+  const stepButtons = ({ status, isAssumed, pin }: OwnStepView, step: number): ReactNode => (
+    <span className="own-buttons">
+      {status === OwnStepStatus.RUNNING && <InterruptButton of={lotOfStep(view, step)} />}
+      {(status === OwnStepStatus.WAITING || (status === OwnStepStatus.RUNNING && isAssumed)) && (
+        <PinButtons of={{ reference, step }} isPinned={Boolean(pin)} />
+      )}
+    </span>
+  );
+
   return (
     <div className="stack">
       {isHere ? (
@@ -115,7 +125,11 @@ function Details({ data: { order, waitedForBy }, ...props }: Props & { data: Get
         ]}
       />
       <Delays view={view} />
-      <StepList view={view} actions={isHere ? pinButtons : undefined} />
+      <StepList
+        view={view}
+        actions={isHere ? stepButtons : undefined}
+        outsideActions={(step) => isHere && <OutsideButton of={step} />}
+      />
     </div>
   );
 }

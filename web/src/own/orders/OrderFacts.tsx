@@ -1,5 +1,10 @@
 import type { ReactNode } from 'react';
-import { type OwnOrderView, OwnStepStatus, type OwnStepView } from '../../gen/millpool/v1/own_work_pb';
+import {
+  type OwnOrderView,
+  type OwnOutsideView,
+  OwnStepStatus,
+  type OwnStepView,
+} from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
@@ -8,6 +13,7 @@ import { useZone } from '../../plant/plants/chosen';
 import { type Fact, Facts } from '../../ui/Facts';
 import { Pill } from '../../ui/Pill';
 import { constraintsText } from '../constraints';
+import { OutsideFacts } from '../outside/OutsideFacts';
 import { priorityName, StatusPill, stepTitle } from '../status';
 import '../own.css';
 
@@ -73,21 +79,22 @@ function Places({ step }: { step: OwnStepView }): ReactNode {
 interface StepsProps {
   view: OwnOrderView;
   actions?(step: OwnStepView, index: number): ReactNode;
+  outsideActions?(step: OwnOutsideView): ReactNode;
 }
 
-export function StepList({ view, actions }: StepsProps): ReactNode {
+export function StepList({ view, actions, outsideActions }: StepsProps): ReactNode {
   const t = useT();
   const format = useFormat();
 
   return (
     <ol className="own-list" aria-label={t('Route', '工艺路线')}>
       {view.steps.map((step, index) => {
-        const { name, waitS, outsideStep, transferBatch, ...constraints } = view.order!.steps[index]!;
+        const { waitS, outsideStep, transferBatch, ...constraints } = view.order!.steps[index]!;
         const [work, wait] = [format.duration(step.workS), format.duration(waitS)];
         return (
           <li key={index}>
             <div className="row">
-              <b>{stepTitle(t, index, name)}</b>
+              <b>{stepTitle(t, index, step.label)}</b>
               <StepMarks step={step} />
               {actions?.(step, index)}
             </div>
@@ -96,12 +103,20 @@ export function StepList({ view, actions }: StepsProps): ReactNode {
               {joined(
                 step.workS > 0n && t(`${work} of work`, `工时 ${work}`),
                 step.piecesDone > 0 && t(`${step.piecesDone} done`, `已完成 ${step.piecesDone} 件`),
+                step.piecesAssumed > 0 &&
+                  t(`${step.piecesAssumed} assumed but not confirmed`, `另按计划推定 ${step.piecesAssumed} 件`),
                 step.piecesScrapped > 0 && t(`${step.piecesScrapped} scrapped`, `报废 ${step.piecesScrapped} 件`),
                 transferBatch > 0 && t(`handed on in batches of ${transferBatch}`, `每 ${transferBatch} 件转序`),
                 constraintsText({ ...constraints, keepsSetup: step.keepsSetup }, t),
                 waitS > 0 && t(`then ${outsideStep || 'a wait'}, ${wait}`, `之后${outsideStep || '等待'} ${wait}`),
               )}
             </div>
+            {step.outside && (
+              <div className="own-late own-outside">
+                <OutsideFacts of={step.outside} />
+                {outsideActions?.(step.outside)}
+              </div>
+            )}
           </li>
         );
       })}

@@ -1,4 +1,5 @@
-import { Pagination, Segmented } from 'antd';
+import { DownloadOutlined } from '@ant-design/icons';
+import { Button, Pagination, Segmented } from 'antd';
 import type { ReactNode } from 'react';
 import { OwnOrderStatus, type OwnOrderView, OwnStepStatus } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
@@ -16,6 +17,7 @@ import { OrderLink } from './OrderLink';
 const PAGE_SIZE = 25;
 const STATUSES = new Map([
   ['behind', BEHIND],
+  ['held', [OwnOrderStatus.HELD]],
   ['done', [OwnOrderStatus.DONE]],
 ]);
 
@@ -25,6 +27,7 @@ function OrderTable({ orders }: { orders: OwnOrderView[] }): ReactNode {
   const progress = ({ steps, bookingId }: OwnOrderView): string =>
     joined(
       `${steps.filter(({ status }) => status === OwnStepStatus.DONE).length} / ${steps.length}`,
+      steps.some(({ status, isAssumed }) => status === OwnStepStatus.DONE && isAssumed) && t('assumed', '含推定'),
       bookingId && t('bought', '已外购'),
     );
   return (
@@ -52,6 +55,18 @@ function OrderTable({ orders }: { orders: OwnOrderView[] }): ReactNode {
   );
 }
 
+function ExportButton(): ReactNode {
+  const t = useT();
+  const plant = usePlant();
+  const query = new URLSearchParams({ plant: plant.id, zone: plant.timeZone, lang: t.language });
+
+  return (
+    <Button icon={<DownloadOutlined aria-hidden />} href={`/tables/export/own-orders.xlsx?${query}`} download>
+      {t('Export all with dates', '导出订单交期表')}
+    </Button>
+  );
+}
+
 export function OrdersTab(): ReactNode {
   const [t, [search, setSearch], [status, setStatus], paging] = [
     useT(),
@@ -63,6 +78,7 @@ export function OrdersTab(): ReactNode {
   const query = useOwnOrders({
     plantId: usePlant().id,
     statuses: STATUSES.get(status),
+    includesAssumedDone: !STATUSES.has(status),
     search: search.trim(),
     offset,
     pageSize: PAGE_SIZE,
@@ -78,9 +94,11 @@ export function OrdersTab(): ReactNode {
           options={[
             { value: '', label: t('Open', '未完工') },
             { value: 'behind', label: t('Late or unplanned', '延期或未排入') },
+            { value: 'held', label: t('On hold', '暂停') },
             { value: 'done', label: t('Complete', '已完工') },
           ]}
         />
+        <ExportButton />
       </div>
       <Loaded query={query}>{({ orders }) => <OrderTable orders={orders} />}</Loaded>
       <Pagination

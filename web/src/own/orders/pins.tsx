@@ -1,4 +1,4 @@
-import { Button, Checkbox, Form, Input, Select } from 'antd';
+import { Alert, Button, Checkbox, Form, Input } from 'antd';
 import type { ReactNode } from 'react';
 import type { OwnStepView } from '../../gen/millpool/v1/own_work_pb';
 import { useT } from '../../i18n';
@@ -14,18 +14,23 @@ import { useOpenDialog } from '../../ui/DialogHost';
 import { Loaded } from '../../ui/Loaded';
 import { useOwnOrder } from '../api';
 import { ChangeDialog, ChangeForm } from '../draft/dialogs';
+import { MachineSelect } from '../form/MachineSelect';
 import { stepTitle } from '../status';
+import { useStepLabel } from './StepName';
 
 interface Props {
   of: { reference: string; step: number };
   /** Where the step was dropped. That place is previewed at once. */
   to?: { machine: string; start: number };
+  /** The planner is after another machine, so the form starts without a machine or a time. */
+  changesMachine?: boolean;
   onClose(): void;
 }
 
 function PinForm({
   of: { reference, step },
   to,
+  changesMachine,
   title,
   view,
   onClose,
@@ -33,12 +38,13 @@ function PinForm({
   const [t, zone, machineName] = [useT(), useZone(), useMachineName()];
   const startS = to?.start ?? view.window?.startS;
   const initial = {
-    machine: to?.machine ?? view.pin?.machine ?? view.machineId,
+    machine: changesMachine ? '' : (to?.machine ?? view.pin?.machine ?? view.machineId),
     start: startS ? wallTime(startS, zone) : '',
-    isMachineOnly: !to && view.pin?.startS === 0n,
+    isMachineOnly: changesMachine || (!to && view.pin?.startS === 0n),
   };
   const [form] = Form.useForm<typeof initial>();
-  const { isMachineOnly } = useValues(form, initial);
+  const { isMachineOnly, machine: chosen } = useValues(form, initial);
+  const isUnlisted = (machine: string): boolean => !view.eligibleMachineIds.includes(machine);
   const future = rule(
     (text) => !(secondsOf(text, zone) > nowS()) && t('Enter a time in the future.', '请填写晚于当前的时间。'),
   );
@@ -51,7 +57,15 @@ function PinForm({
       initial={initial}
       previewsAtOnce={to && to.start > nowS()}
       changeOf={({ machine, start }) => ({
-        pins: [{ reference, step, machine, startS: isMachineOnly ? 0n : BigInt(secondsOf(start, zone)) }],
+        pins: [
+          {
+            reference,
+            step,
+            machine,
+            addsMachine: isUnlisted(machine),
+            startS: isMachineOnly ? 0n : BigInt(secondsOf(start, zone)),
+          },
+        ],
       })}
       onClose={onClose}
     >
@@ -65,7 +79,7 @@ function PinForm({
       )}
       <div className="plant-fields">
         <Form.Item name="machine" label={t('Machine', '设备')} rules={[required(t)]}>
-          <Select options={view.eligibleMachineIds.map((value) => ({ value, label: machineName(value) }))} />
+          <MachineSelect eligible={view.eligibleMachineIds} />
         </Form.Item>
         {!isMachineOnly && (
           <Form.Item name="start" label={t('Start', '开工时间')} rules={[future]}>
@@ -73,6 +87,17 @@ function PinForm({
           </Form.Item>
         )}
       </div>
+      {chosen && isUnlisted(chosen) && (
+        <Alert
+          type="warning"
+          className="plant-impact"
+          showIcon
+          title={t(
+            `The routing does not name ${machineName(chosen)}. It is added to this step, with the same times.`,
+            `工艺路线中没有 ${machineName(chosen)}，将按原工时把它加入这道工序。`,
+          )}
+        />
+      )}
       <Form.Item name="isMachineOnly" valuePropName="checked">
         <Checkbox>{t('Pin only the machine, and leave the time free', '只锁定设备，时间由系统安排')}</Checkbox>
       </Form.Item>
@@ -83,10 +108,9 @@ function PinForm({
 export function PinDialog(props: Props): ReactNode {
   const [t, { reference, step }] = [useT(), props.of];
   const query = useOwnOrder(reference);
-  const [view, title] = [
-    query.data?.order?.steps[step],
-    `${t('Pin', '锁定')} ${joined(reference, stepTitle(t, step))}`,
-  ];
+  const view = query.data?.order?.steps[step];
+  const title = `${t('Pin', '锁定')} ${joined(reference, stepTitle(t, step, view?.label))}`;
+
   if (view) return <PinForm {...props} title={title} view={view} />;
   return (
     !query.isPending && (
@@ -97,12 +121,13 @@ export function PinDialog(props: Props): ReactNode {
   );
 }
 
-function UnpinDialog({ of: { reference, step }, onClose }: Props): ReactNode {
+export function UnpinDialog({ of: { reference, step }, onClose }: Props): ReactNode {
   const t = useT();
+  const label = useStepLabel({ reference, step });
   const action = t('Unpin', '解除锁定');
   return (
     <ChangeDialog
-      title={`${action} ${joined(reference, stepTitle(t, step))}`}
+      title={`${action} ${joined(reference, label && stepTitle(t, step, label))}`}
       action={action}
       done={t('Pin removed', '已解除锁定')}
       change={{ pins: [{ reference, step }] }}

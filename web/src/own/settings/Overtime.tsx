@@ -16,7 +16,7 @@ import { Section } from '../../ui/Section';
 import { ChangeDialog, ChangeForm } from '../draft/dialogs';
 import { overtimeWindow } from './overtimeWindow';
 
-function OvertimeForm({ onClose }: { onClose(): void }): ReactNode {
+export function OvertimeForm({ machineId, onClose }: { machineId?: string; onClose(): void }): ReactNode {
   const t = useT();
   const { id: plantId, timeZone } = usePlant();
   const today = wallDate(nowS(), timeZone);
@@ -26,7 +26,7 @@ function OvertimeForm({ onClose }: { onClose(): void }): ReactNode {
       title={t('Add overtime', '安排加班')}
       action={t('Save', '保存')}
       done={t('Overtime added', '加班已安排')}
-      initial={{ machineIds: [] as string[], date: today, start: '18:00', end: '21:00' }}
+      initial={{ machineIds: machineId ? [machineId] : [], date: today, start: '18:00', end: '21:00' }}
       changeOf={({ machineIds, date, start, end }) => ({
         overtime: machineIds.map((machine) => ({
           plantId,

@@ -13,6 +13,7 @@ import { ChangeDialog } from '../draft/dialogs';
 import { MachineForm } from './MachineForm';
 import { Overtime } from './Overtime';
 import { Resources } from './Resources';
+import { StandIns } from './StandIns';
 
 function progressText(isReported: boolean, t: Translate): string {
   return isReported
@@ -83,6 +84,7 @@ export function SettingsTab({ board }: { board: Board }): ReactNode {
           ]}
         />
       </Section>
+      <StandIns standIns={board.standIns} />
       <Resources resources={board.resources} />
       <Overtime overtime={board.overtime} />
     </div>

@@ -46,7 +46,8 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
   const [form] = Form.useForm(props.form);
   const [problem, setProblem] = useState<Problem>();
   const showAtField = useFieldProblems(form);
-  const displaced = preview?.data?.length ?? 0;
+  const displaced = preview?.data?.disturbed.length ?? 0;
+  const delaysOwn = Boolean(preview?.data?.impact?.ownOrders?.total);
   const write = useWrite(
     async ({ values, accept }: { values: V; accept: boolean }, requestId) => {
       await props.send(values, requestId, accept);
@@ -61,6 +62,11 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
       if (!showAtField(refusal, name)) setProblem(refusal);
     },
   );
+
+  function buttonLabel(): string {
+    if (displaced > 0) return t(`${action} and reschedule`, `${action}并重排工序`);
+    return delaysOwn ? t(`${action} and delay own orders`, `${action}并接受订单延期`) : action;
+  }
 
   async function submit(values: V): Promise<void> {
     if (preview && !preview.data) return;
@@ -90,12 +96,12 @@ export function WriteForm<V extends object>(props: Props<V>): ReactNode {
         <Button
           type="primary"
           htmlType="submit"
-          danger={props.isDangerous || displaced > 0}
+          danger={props.isDangerous || displaced > 0 || delaysOwn}
           icon={<CheckOutlined aria-hidden />}
           loading={write.pending}
           disabled={props.disabled || Boolean(preview?.isEnabled && !preview.data)}
         >
-          {displaced > 0 ? t(`${action} and reschedule`, `${action}并重排工序`) : action}
+          {buttonLabel()}
         </Button>
       </div>
     </Form>

@@ -68,14 +68,15 @@ function TaskDialog({
   children,
 }: TaskProps & { title: string; children: ReactNode }): ReactNode {
   const t = useT();
-  const { operation, pieces } = task.item;
+  const { operation, pieces, own } = task.item;
+  const step = own?.stepLabel || operation + 1;
   return (
     <Dialog title={title} width={460} onClose={onClose}>
       <p className="work-subject">
         <b>{titleOf(task)}</b>
         <br />
         {queue?.machine.name ?? task.item.machineId} ·{' '}
-        {t(`operation ${operation + 1} · ${pieces} pcs`, `工序 ${operation + 1} · ${pieces} 件`)}
+        {t(`operation ${step} · ${pieces} pcs`, `工序 ${step} · ${pieces} 件`)}
       </p>
       {children}
     </Dialog>

@@ -136,7 +136,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
     </Button>
   );
   const facts = item.own
-    ? [item.own.part, item.material, stepTitle(t, item.operation, item.own.stepName)]
+    ? [item.own.part, item.material, stepTitle(t, item.operation, item.own.stepLabel)]
     : [
         titleOf(task) !== item.bookingId && item.bookingId,
         job?.buyerName || job?.buyerId,

@@ -6,6 +6,7 @@ import { JobStage } from '../../gen/millpool/v1/fulfilment_pb';
 import { type Translate, useT } from '../../i18n';
 import { load, save } from '../../lib/storage';
 import { useFilter, useParam } from '../../lib/useParam';
+import { SheetsButton } from '../../own/sheets/SheetsButton';
 import { LinkButton } from '../../ui/LinkButton';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
@@ -84,6 +85,7 @@ export default function WorkPage(): ReactNode {
   const query = new URLSearchParams({ plant: plant.id, zone: plant.timeZone, lang: t.language });
   const actions = (
     <>
+      <SheetsButton />
       <Button icon={<DownloadOutlined aria-hidden />} href={`/tables/export/plan.xlsx?${query}`} download>
         {t('Export to Excel', '导出 Excel')}
       </Button>
