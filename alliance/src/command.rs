@@ -14,6 +14,7 @@ use crate::documents::Extension;
 use crate::fulfilment::{FairAct, Fulfil, PolicyChange};
 use crate::ledger::{Billing, Segment};
 use crate::notifications::Cursor;
+use crate::orders::agreement::Priced;
 use crate::orders::arrange::{Change, Layout};
 use crate::orders::booking::Booking;
 use crate::orders::order::{Order, Terms};
@@ -337,6 +338,24 @@ impl Command {
     #[doc(hidden)]
     pub fn without_overtime(&self) -> &Command {
         self.way().map_or(self, |way| &way.command)
+    }
+
+    /// A counter or an answer with a fixed price, unless that is 0.
+    #[doc(hidden)]
+    pub fn at_price(self, fen_per_piece: i64) -> Command {
+        match fen_per_piece {
+            0 => self,
+            _ => Command::carrying(Extension::Priced(Arc::new(Priced { command: self, fen_per_piece }))),
+        }
+    }
+
+    /// The reverse.
+    #[doc(hidden)]
+    pub fn priced(&self) -> Option<&Priced> {
+        match self {
+            Command::PutDocument(Document { extension: Some(Extension::Priced(priced)), .. }) => Some(priced),
+            _ => None,
+        }
     }
 
     /// The plant, outbox and events, if it is an agent's report.

@@ -8,9 +8,12 @@ use crate::base::id::{BookingId, MachineId, MemberId, PlantId, PrincipalId};
 use crate::base::refusal::Refusal;
 use crate::base::window::Windows;
 use crate::capacity::registry::Machine;
+use crate::capacity::registry::Role;
 use crate::command::{Caller, Event, Move};
+use crate::command::{Command, Entry};
 use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
 use crate::orders::agreement::AgreedRate;
+use crate::orders::agreement::Line;
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
@@ -63,6 +66,9 @@ impl State {
         id: &BookingId,
         fee_max_fen: i64,
     ) -> Verdict {
+        if caller.role == Role::Buyer {
+            self.hand_over_blanks(before, *id);
+        }
         self.charge_amendment(before, caller, id, fee_max_fen)
     }
 
@@ -427,5 +433,48 @@ impl State {
     /// Whether a plant has stated an order's times itself.
     pub(crate) fn ask_has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
         self.has_plant_times(order, plant)
+    }
+}
+
+// Questions of price lines.
+impl State {
+    /// Whether the policy has fair outcomes.
+    pub(crate) fn ask_has_fair_outcomes(&self) -> bool {
+        self.policy_extension().fair_outcomes
+    }
+
+    /// The lines of a booking's one-off costs.
+    pub(crate) fn ask_one_off_lines(&self, whole: Whole<'_>) -> Vec<Line> {
+        self.one_off_lines(whole)
+    }
+
+    /// Whether all operations of a job are finished.
+    pub(crate) fn ask_has_finished_job(&self, lot: &Booking, job: u32) -> bool {
+        self.has_finished_job(lot, job)
+    }
+
+    /// Whether pieces have left for a line's outside step or delivery.
+    pub(crate) fn ask_has_sent(&self, lot: &Booking, line: &Line) -> bool {
+        self.has_sent(lot, line)
+    }
+
+    /// Whether a lot's plant has bought its material, at the buyer's risk.
+    pub(crate) fn ask_has_bought_material(&self, lot: &Booking) -> bool {
+        self.has_bought_material(lot)
+    }
+
+    /// Whether a job's counter is open.
+    pub(crate) fn ask_has_counter(&self, id: BookingId, job: u32) -> bool {
+        self.traveller(id).and_then(|t| t.job(job)).is_some_and(|job| job.counter.is_some())
+    }
+
+    /// A copy in which its buyer has cancelled a booking; None if it cannot.
+    pub(crate) fn ask_after_cancelling(&self, booking: BookingId) -> Option<State> {
+        let caller = Caller { role: Role::Buyer, id: self.bookings().get(&booking)?.buyer.clone() };
+        let command = Command::Cancel { booking, reason: String::new() };
+
+        let mut after = self.clone();
+        after.attempt(self.revision + 1, &Entry { at: self.now, caller, request: None, command }).ok()?;
+        Some(after)
     }
 }

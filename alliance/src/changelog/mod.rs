@@ -242,6 +242,13 @@ impl State {
                 none.number("extra_s", it.extra_s),
             );
         }
+
+        if let Some(priced) = entry.command.priced() {
+            self.requested_change(&Entry { command: priced.command.clone(), ..entry.clone() }, records);
+            let price = Facts::of("fen_per_piece", priced.fen_per_piece).since(&none);
+            return records.0.last_mut().into_iter().for_each(|record| record.fields.extend(price.clone()));
+        }
+
         match entry.command.without_overtime() {
             Command::Cancel { booking, reason } => {
                 records.step("cancel-booking", booking, party(booking), Facts::of("reason", reason))

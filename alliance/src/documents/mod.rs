@@ -14,7 +14,7 @@ use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
 use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
-use crate::orders::agreement::AgreementImage;
+use crate::orders::agreement::{AgreementImage, Priced};
 use crate::overtime::{ApplyWay, LendOvertime, OvertimeImage};
 use crate::own::{Edit, OwnImage};
 use crate::shopfloor::reports::{CountedReport, ReportImage};
@@ -143,6 +143,8 @@ pub enum Extension {
     CountedReport(Arc<CountedReport>),
     /// In an image: the sources of counts, and recent refusals.
     ReportTables(ReportImage),
+    /// In a command: a counter or an answer with a fixed price.
+    Priced(Arc<Priced>),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

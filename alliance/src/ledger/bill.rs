@@ -3,6 +3,7 @@
 use super::{Item, Promised, Source, Split, share};
 use crate::base::id::{MachineId, MemberId};
 use crate::base::window::{Window, Windows};
+pub use crate::orders::amounts::Posted;
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
 
@@ -49,21 +50,6 @@ pub struct Usage {
     pub run_s: i64,
     /// Time that is not charged.
     pub excluded_s: i64,
-}
-
-/// What a reversal of an entry would take back.
-#[derive(Clone, Debug, PartialEq, Eq, Copy)]
-pub struct Posted {
-    /// The entry.
-    pub entry: u64,
-    /// Its amounts, less any credit for a dispute.
-    pub split: Split,
-    /// Its time.
-    pub machine_s: i64,
-    /// Its energy.
-    pub energy_wh: i64,
-    /// Its emissions.
-    pub carbon_g: i64,
 }
 
 /// The charge for one operation or trip.

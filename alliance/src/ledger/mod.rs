@@ -9,6 +9,8 @@ mod bill;
 mod books;
 mod changes;
 mod command;
+#[doc(hidden)]
+pub mod detail;
 mod month;
 pub mod ownership;
 pub(crate) mod payout;

@@ -1,17 +1,7 @@
 //! The division of an amount by the commercial terms.
 
 use crate::capacity::commercial::WHOLE_BP;
-
-/// What a buyer pays, and the parts of it that the payee does not get.
-#[derive(Clone, Debug, PartialEq, Eq, Copy, Default)]
-pub struct Split {
-    /// The whole amount.
-    pub gross_fen: i64,
-    /// VAT.
-    pub tax_fen: i64,
-    /// The alliance's fee.
-    pub fee_fen: i64,
-}
+pub use crate::orders::amounts::Split;
 
 impl Split {
     /// Divides an amount that is not negative. VAT is rounded half up, and the fee down.

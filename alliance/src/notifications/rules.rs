@@ -140,7 +140,7 @@ impl State {
             quantity: whole.quantity(),
             pieces_good: whole.delivery().map_or(0, |delivery| delivery.pieces_good),
             promised_by: promise.by,
-            amount_fen: promise.price.total_fen() + self.agreed_overtime_fen(whole.first.id),
+            amount_fen: self.maximum_fen(*whole),
             ..self.next_notification(topic, Account::Buyer(first.buyer.clone()), first.id.to_string())
         });
     }

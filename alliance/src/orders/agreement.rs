@@ -1,6 +1,12 @@
 //! What a buyer and the pool have agreed for a booking. Since format 19; earlier bookings have no record, and keep their rules.
 
+mod fixed;
+mod lines;
 mod rules;
+
+pub use fixed::{FixedPrice, LotPrices, OfferedPrice, Priced, ProposedPrice};
+pub(crate) use fixed::{divided, not_fixable};
+pub use lines::{Cancelled, Earned, Late, Line, LineKind, LossCredit, Lost, Rule, Sheet, by_kind};
 
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId};
@@ -25,6 +31,8 @@ pub struct Agreement {
     pub rates: Vec<AgreedRate>,
     /// What the price includes besides machining.
     pub supplies: Supplies,
+    /// Its price. None if it was booked without fair outcomes.
+    pub sheet: Option<Arc<Sheet>>,
 }
 
 /// A machine's rates as they were accepted.
@@ -48,6 +56,7 @@ impl Agreement {
             deadline: None,
             rates: Vec::new(),
             supplies: Supplies::default(),
+            sheet: None,
         }
     }
 
@@ -77,6 +86,10 @@ tables! {
     pub(crate) struct Tables {
         /// One for each booking.
         agreements: Table<BookingId, Arc<Agreement>> = key(|row| row.booking),
+        /// The lots that have fixed prices.
+        fixed: Table<BookingId, Arc<LotPrices>> = key(|row| row.lot),
+        /// The enquiries whose answers have some.
+        offered: Table<String, Arc<OfferedPrice>> = key(|row| row.enquiry.clone()),
     }
 }
 
@@ -84,5 +97,6 @@ impl Tables {
     /// Drops the agreement of a purged booking.
     pub(crate) fn purge(&mut self, id: &BookingId) {
         self.agreements.take(id);
+        self.fixed.take(id);
     }
 }

@@ -2,6 +2,7 @@
 
 #[doc(hidden)]
 pub mod agreement;
+pub(crate) mod amounts;
 pub mod arrange;
 pub mod booking;
 pub(crate) mod cancellation;

@@ -38,6 +38,11 @@ impl State {
 
     /// The part of it that no call uses, because the work has left its overtime. A repair spends it first.
     pub fn spare_overtime_fen(&self, lot: BookingId) -> i64 {
+        if self.has_lines(lot) {
+            return self.agreed_overtime_fen(lot)
+                - self.overtime_of(lot).iter().map(Call::charged_fen).sum::<i64>();
+        }
+
         let calls = self.overtime_of(lot).iter().filter(|call| !call.is_rescue);
         self.agreed_overtime_fen(lot) - calls.map(|call| call.fen).sum::<i64>()
     }
@@ -45,8 +50,12 @@ impl State {
     /// What overtime to save a lot's promise may still cost others; None if it gets none. A buyer's own delay is not made up for.
     fn others_budget_fen(&self, lot: &Booking) -> Option<i64> {
         let limit_fen = Some(self.ask_overtime_limit_fen()).filter(|fen| *fen > 0)?;
-        let spent_fen: i64 =
-            self.overtime_of(lot.id).iter().filter(|call| call.is_rescue).map(|call| call.fen).sum();
+        let spent_fen: i64 = self
+            .overtime_of(lot.id)
+            .iter()
+            .filter(|call| call.is_rescue)
+            .map(|call| call.fen - call.buyers_fen)
+            .sum();
         (self.ask_who_delayed(lot, None) != Payer::Buyer).then_some(limit_fen - spent_fen)
     }
 
@@ -56,7 +65,10 @@ impl State {
         if !(self.has_overtime() && is_confirmed && lot.at_risk() && self.now < lot.work_due()) {
             return None;
         }
-        self.others_budget_fen(lot).max(Some(self.spare_overtime_fen(lot.id)).filter(|fen| *fen > 0))
+
+        let spare_fen = Some(self.spare_overtime_fen(lot.id)).filter(|fen| *fen > 0);
+        let shared_fen = spare_fen.filter(|_| self.has_lines(lot.id)).unwrap_or(0);
+        self.others_budget_fen(lot).map(|fen| fen + shared_fen).max(spare_fen)
     }
 
     /// A copy in which a lot's running work has this overtime.
@@ -101,6 +113,10 @@ impl State {
                 payer: rescued.map_or(Payer::Buyer, |lot| self.ask_who_delayed(lot, Some(machine))),
                 is_rescue: rescued.is_some(),
                 is_settled: false,
+                buyers_fen: rescued
+                    .filter(|_| self.has_lines(lot))
+                    .map_or(0, |_| self.spare_overtime_fen(lot).max(0)),
+                pieces_before: 0,
             };
             calls.push(call.clone());
             self.overtime.edit(lot, |purchase| purchase.calls.push(call));
@@ -122,7 +138,11 @@ impl State {
         let lot = before.booking(&id)?;
         let calls =
             self.open_claims(id, claims, (lot.hold_expires_at - self.now).max(0), Some(lot), leaving)?;
-        let others_fen = calls.iter().filter(|call| call.is_rescue).map(|call| call.fen).reduce(|a, b| a + b);
+        let others_fen = calls
+            .iter()
+            .filter(|call| call.is_rescue)
+            .map(|call| call.fen - call.buyers_fen)
+            .reduce(|a, b| a + b);
         if !lot.at_risk() || others_fen > before.rescue_budget_fen(lot).and(before.others_budget_fen(lot)) {
             return Err(no_rescue());
         }

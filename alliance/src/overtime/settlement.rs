@@ -1,9 +1,10 @@
-//! Calls follow their work. One that is not firm is dropped when its work leaves it, and a firm one is paid when its lot closes.
-//! If the work misses a firm call, or the lot is late after all, the buyer's premium falls on whoever caused that.
+//! Calls follow their work. One that is not firm is dropped when its work leaves it, and a firm one is paid when its operation
+//! ends. If the work misses a firm call, the buyer's premium falls on whoever caused that. A booking without price lines pays when
+//! its lot closes, and any lateness counts as a miss.
 
 use super::types::{Call, OvertimePurchase, Payer};
 use crate::base::id::{BookingId, MachineId};
-use crate::base::window::Window;
+use crate::base::window::{STAYS_S, Window};
 use crate::command::Move;
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::schedule::rescheduling::Cause;
@@ -37,9 +38,14 @@ impl State {
         self.changed_with_overtime().into_iter().for_each(|id| self.announce_calls(id));
     }
 
+    /// The bookings whose calls this entry has changed.
+    pub(crate) fn changed_overtime(&self) -> impl Iterator<Item = BookingId> {
+        self.overtime.purchases.changed().map(|(id, ..)| *id)
+    }
+
     fn changed_with_overtime(&self) -> BTreeSet<BookingId> {
         let changed = self.changes.bookings.keys().map(|id| id.whole());
-        let changed = changed.chain(self.overtime.purchases.changed().map(|(id, ..)| *id));
+        let changed = changed.chain(self.changed_overtime());
         changed.filter(|id| self.overtime.purchases.get(id).is_some()).collect()
     }
 
@@ -47,6 +53,8 @@ impl State {
     pub(crate) fn follow_calls(&mut self, id: BookingId) -> bool {
         let (mut kept, mut closed) = (Vec::new(), BTreeSet::new());
         let Some(purchase) = self.overtime.purchases.get(&id.whole()).cloned() else { return false };
+        let mut spare_fen = self.spare_overtime_fen(id);
+
         for mut call in purchase.calls.iter().cloned() {
             let work = self.work_during(id, &call.machine, call.window);
             (call.lot, call.operation) = work.unwrap_or((call.lot, call.operation));
@@ -60,8 +68,7 @@ impl State {
                 continue;
             }
             if !call.is_settled {
-                (call.payer, call.is_settled) =
-                    (self.present_payer(&lot, &call, work.is_some()), !lot.is_open());
+                self.follow_call(&lot, &mut call, work.is_some(), &mut spare_fen);
                 if call.is_settled {
                     self.on_overtime_settled(&lot, &call);
                 }
@@ -71,6 +78,56 @@ impl State {
         self.overtime.edit(id, |purchase| purchase.calls = kept);
         closed.iter().for_each(|machine| self.close_overtime(machine));
         !closed.is_empty()
+    }
+
+    /// Sets who bears a call, and whether it is due.
+    fn follow_call(&self, lot: &Booking, call: &mut Call, is_used: bool, spare_fen: &mut i64) {
+        let payer = self.present_payer(lot, call, is_used);
+        call.is_settled = !lot.is_open();
+        if !self.has_lines(lot.id) {
+            call.payer = payer;
+            return;
+        }
+
+        // A repair may have spent the buyer's premium on another evening.
+        *spare_fen += call.charged_fen();
+        if payer != Payer::Buyer || call.fen <= *spare_fen {
+            call.payer = payer;
+        }
+        if !is_used && !has_begun(lot, call) {
+            call.buyers_fen = 0;
+        }
+        *spare_fen -= call.charged_fen();
+        call.is_settled |= lot.steps.get(call.operation as usize).is_some_and(|step| step.is_finished());
+    }
+
+    /// Notes a count. If it has not risen over an evening that had time for a piece, that evening was not worked.
+    pub(crate) fn count_overtime(&mut self, id: BookingId, operation: u32, pieces: u32, at: i64) {
+        let lot = self.bookings().get(&id).filter(|_| self.has_lines(id) && !self.overtime_of(id).is_empty());
+        let Some(lot) = lot.filter(|lot| (1..lot.pieces_for(operation)).contains(&pieces.into())) else {
+            return;
+        };
+        let piece_s = lot.order.route[operation as usize].piece_ms() / 1000;
+
+        let mut calls = self.overtime_of(id).to_vec();
+        for call in
+            calls.iter_mut().filter(|call| (call.lot, call.operation) == (id, operation) && !call.is_settled)
+        {
+            let was_idle =
+                at >= call.window.end && pieces == call.pieces_before && piece_s <= call.window.length();
+            if at <= call.window.start + STAYS_S {
+                call.pieces_before = pieces;
+            } else if let Some(seller) = self.seller_of(call).filter(|_| was_idle) {
+                call.payer = seller;
+                call.buyers_fen = 0;
+            }
+        }
+        self.overtime.edit(id, |purchase| purchase.calls = calls);
+    }
+
+    fn seller_of(&self, call: &Call) -> Option<Payer> {
+        let plant = self.plants().get(&self.stations().get(&call.machine)?.machine.plant)?;
+        Some(Payer::Member(plant.member.clone()))
     }
 
     fn close_overtime(&mut self, machine: &MachineId) {
@@ -84,14 +141,14 @@ impl State {
 
     /// Who bears a call after this entry. The cause of a miss is taken when it happens, because later events hide it.
     fn present_payer(&self, lot: &Booking, call: &Call, is_used: bool) -> Payer {
-        let seller = self.stations().get(&call.machine).and_then(|it| self.plants().get(&it.machine.plant));
-        let seller = seller.map(|plant| Payer::Member(plant.member.clone()));
+        let seller = self.seller_of(call);
         let was_used = self.bookings().was(&lot.id).is_some_and(|was| uses(was, call));
         // A stop finishes the pieces that are made, and moves the rest to a new lot.
         let rest = self.lots(&lot.id).pop().filter(|last| self.bookings().was(&last.id).is_none());
         let is_missed =
             was_used && !is_used && lot.amended_at != self.now && (rest.is_some() || !has_begun(lot, call));
-        let is_late = lot.status == Status::Completed && lot.lateness_s() > Some(0);
+        let is_late =
+            lot.status == Status::Completed && lot.lateness_s() > Some(0) && !self.has_lines(lot.id);
         let payer = if is_used && !was_used && !call.is_rescue { Payer::Buyer } else { call.payer.clone() };
         if !is_missed && !is_late {
             return payer;
@@ -123,7 +180,12 @@ impl State {
     pub fn kept_overtime_fen(&self, lots: &[Arc<Booking>]) -> i64 {
         let calls = lots.first().into_iter().flat_map(|first| self.overtime_of(first.id));
         let stays = |call: &&Call| call.firm_at < self.now || lots.iter().any(|lot| uses(lot, call));
-        calls.filter(|call| !call.is_rescue).filter(stays).map(|call| call.fen).sum()
+        let accepted_fen = |call: &Call| match self.has_lines(call.lot) {
+            true => call.charged_fen(),
+            false if call.is_rescue => 0,
+            false => call.fen,
+        };
+        calls.filter(stays).map(accepted_fen).sum()
     }
 
     /// Drops the overtime that an amended booking no longer needs, from the plan and from its price.
@@ -207,9 +269,7 @@ impl State {
 /// A buyer bears no more than it has accepted, idle calls are firm, and a closed booking's are settled.
 pub(crate) fn check(state: &State, found: &mut Vec<String>) {
     for OvertimePurchase { booking, agreed_fen, calls } in state.overtime.purchases.values().map(|it| &**it) {
-        if calls.iter().filter(|call| call.payer == Payer::Buyer).map(|call| call.fen).sum::<i64>()
-            > *agreed_fen
-        {
+        if calls.iter().map(Call::charged_fen).sum::<i64>() > *agreed_fen {
             found.push(format!("{booking}: its buyer bears more overtime than it has accepted"));
         }
         let is_open = state.lots(booking).iter().any(|lot| lot.is_open());

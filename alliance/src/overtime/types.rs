@@ -132,6 +132,17 @@ pub struct Call {
     pub is_rescue: bool,
     /// The premium is posted.
     pub is_settled: bool,
+    /// The part of a repair's premium that the buyer had accepted for other overtime. Since format 19.
+    pub buyers_fen: i64,
+    /// The last count that was reported before it began. Since format 19.
+    pub pieces_before: u32,
+}
+
+impl Call {
+    /// What the buyer bears of it.
+    pub fn charged_fen(&self) -> i64 {
+        if self.payer == Payer::Buyer { self.fen } else { self.buyers_fen }
+    }
 }
 
 /// A booking's overtime.

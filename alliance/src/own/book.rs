@@ -91,6 +91,8 @@ pub struct Record {
     pub exported: Option<Arc<OwnOrder>>,
     /// The steps that its next purchase makes, if they are not the last ones. Since format 19.
     pub intent: Option<Intent>,
+    /// An import of format 19 has listed it, so it is known which values are the export's.
+    pub is_merged: bool,
 }
 
 /// Steps that are about to be bought. A booking alone does not say where in the route it belongs.

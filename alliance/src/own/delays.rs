@@ -185,6 +185,18 @@ impl<'a> OwnPlan<'a> {
         if let Some(t) = next.filter(|_| chain.len() < DELAYS_MAX) {
             let (of, step) = self.step_of(self.timing.positions.whole_task(t) as u32);
             let task = &self.plan.tasks[t];
+            if let Some(station) = task.machine.and_then(|m| self.station(m))
+                && let Some(down) = &station.down
+            {
+                let what = msg!(
+                    "own-wait-closed",
+                    "{machine}, which is down or blocked",
+                    machine = station.machine.name
+                );
+                chain.push(self.delay(of.index, step, down.until, &what));
+                return chain;
+            }
+
             let text = msg!(
                 "own-delay-work",
                 "Step {number} of {reference} waits for nothing, and takes {minutes} min of working time",

@@ -35,6 +35,42 @@ fn pick<T: Clone + PartialEq>(base: &T, ours: &T, theirs: &T) -> T {
     if theirs == base { ours } else { theirs }.clone()
 }
 
+/// Merges lists item by item. `is_same` recognises two versions of one item.
+fn pick_each<T: Clone + PartialEq>(
+    base: &[T],
+    ours: &[T],
+    theirs: &[T],
+    is_same: fn(&T, &T) -> bool,
+) -> Vec<T> {
+    let mut merged: Vec<T> =
+        theirs.iter().filter(|it| ours.contains(it) || !base.contains(it)).cloned().collect();
+    for added in ours.iter().filter(|it| !base.contains(it)) {
+        if !merged.iter().any(|it| is_same(it, added)) {
+            merged.push(added.clone());
+        }
+    }
+
+    if theirs == base { ours.to_vec() } else { merged }
+}
+
+/// The base for an order whose last export is unknown. What an export may lack counts as the planner's.
+pub(super) fn required_part(order: &OwnOrder) -> OwnOrder {
+    let step = |step: &OwnStep| OwnStep {
+        shares_setup: false,
+        setup_family: String::new(),
+        machines_max: 0,
+        needs: Vec::new(),
+        whole_cycles: false,
+        ..step.clone()
+    };
+    let steps = order.steps.iter().map(step).collect();
+
+    OwnOrder {
+        priority: order.priority,
+        ..OwnOrder::new(&order.reference, order.plant.clone(), order.quantity, order.due, steps)
+    }
+}
+
 /// The merged order, with the new export's progress.
 pub(super) fn order(base: &OwnOrder, ours: &OwnOrder, theirs: &OwnOrder) -> OwnOrder {
     let plant = pick(&base.plant, &ours.plant, &theirs.plant);
@@ -52,7 +88,9 @@ pub(super) fn order(base: &OwnOrder, ours: &OwnOrder, theirs: &OwnOrder) -> OwnO
         due: pick(&base.due, &ours.due, &theirs.due),
         release: pick(&base.release, &ours.release, &theirs.release),
         priority: pick(&base.priority, &ours.priority, &theirs.priority),
-        links: pick(&base.links, &ours.links, &theirs.links),
+        links: pick_each(&base.links, &ours.links, &theirs.links, |a, b| {
+            a.reference == b.reference && a.booking == b.booking
+        }),
         part: pick(&base.part, &ours.part, &theirs.part),
         customer: pick(&base.customer, &ours.customer, &theirs.customer),
         material: pick(&base.material, &ours.material, &theirs.material),
@@ -77,7 +115,7 @@ fn step(base: &OwnStep, ours: &OwnStep, theirs: &OwnStep) -> OwnStep {
         shares_setup: pick(&base.shares_setup, &ours.shares_setup, &theirs.shares_setup),
         setup_family: pick(&base.setup_family, &ours.setup_family, &theirs.setup_family),
         machines_max: pick(&base.machines_max, &ours.machines_max, &theirs.machines_max),
-        needs: pick(&base.needs, &ours.needs, &theirs.needs),
+        needs: pick_each(&base.needs, &ours.needs, &theirs.needs, |a, b| a.resource == b.resource),
         whole_cycles: pick(&base.whole_cycles, &ours.whole_cycles, &theirs.whole_cycles),
     }
 }

@@ -86,7 +86,8 @@ impl State {
         let command = entry.command.without_overtime();
         // 1. Reprice jobs on machines whose rates changed. Later passes use the new rates.
         self.follow_rates(command);
-        // 2. Open travellers, release held reports and follow dossiers. This can change bookings, so it precedes billing.
+        // 2. Open agreements and travellers, release held reports and follow dossiers. This precedes billing.
+        self.open_agreement(command);
         self.prepare_travellers(command, known);
         // 3. Drop or pay the overtime of changed bookings. Dropping can displace work.
         self.follow_overtime();
@@ -98,7 +99,7 @@ impl State {
         self.reconcile_travellers();
         // 7. Record agreements, and count promises and breakdowns. The bill has the rates, and says whether an amended promise
         // was already broken.
-        self.follow_agreements(command);
+        self.follow_agreements();
         self.record_promises(known);
         self.record_outages();
         // 8. Log who changed which rows, now that none of them changes again.
@@ -181,6 +182,7 @@ impl State {
                 Some(Extension::PutPrices(prices)) => self.put_prices(caller, prices),
                 Some(Extension::SavePlant(form)) => self.save_plant(caller, form),
                 Some(Extension::CountedReport(report)) => self.report_counted(report),
+                Some(Extension::Priced(priced)) => self.state_price(caller, priced),
                 Some(Extension::MarkRead(read)) => self.mark_read(caller, read),
                 _ => self.put_document(document),
             },

@@ -97,10 +97,19 @@ impl State {
     pub fn price(&self, order: &Order, machines: &[MachineId]) -> Result<(Price, Carbon), Refusal> {
         let (mut price, carbon) = self.price_of_work(order, machines)?;
         price.processing_fen += self.supplies_on(order, machines.iter()).total_fen();
+
+        for (k, (operation, id)) in order.route.iter().zip(machines).enumerate() {
+            let machine = &self.station(id)?.machine;
+            if let Some(fen) = self.offered_fen_per_piece(order, k, &machine.plant) {
+                let by_use = price::reckon(operation, order.quantity, machine);
+                price.processing_fen += fen * order.quantity - by_use.processing_fen;
+                price.setup_fen -= by_use.setup_fen;
+            }
+        }
         Ok((price, carbon))
     }
 
-    /// The same without supplies.
+    /// The same by use, and without supplies.
     pub(super) fn price_of_work(
         &self,
         order: &Order,

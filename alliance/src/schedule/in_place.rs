@@ -28,7 +28,7 @@ impl Order {
                 && new.setup_family == was.setup_family
                 && new.outside_step == was.outside_step
                 && new.wait_s <= was.wait_s
-                && stated_s(new, self.quantity) <= stated_s(was, old.quantity)
+                && new.lot_time_s(self.quantity) <= was.lot_time_s(old.quantity)
         };
 
         self.quantity <= old.quantity
@@ -40,9 +40,11 @@ impl Order {
     }
 }
 
-/// An operation's stated time for a lot, seconds.
-fn stated_s(operation: &Operation, quantity: i64) -> i64 {
-    operation.setup_s + operation.run_s_per_lot + operation.piece_ms() * quantity / 1000
+impl Operation {
+    /// Its stated time for a lot, seconds.
+    pub(crate) fn lot_time_s(&self, quantity: i64) -> i64 {
+        self.setup_s + self.run_s_per_lot + self.piece_ms() * quantity / 1000
+    }
 }
 
 fn has_seats_of(new: &Lot, old: &Booking) -> bool {

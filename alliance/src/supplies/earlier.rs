@@ -2,6 +2,7 @@
 
 use super::types::{AgreedSupplies, Earlier, PriceList};
 use crate::base::id::{BookingId, PlantId};
+use crate::orders::agreement::FixedPrice;
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
@@ -44,8 +45,13 @@ impl State {
     /// None for more pieces or other blanks, which are a new purchase.
     fn earlier(&self, booking: BookingId, order: &Order, is_remake: bool) -> Option<Arc<Earlier>> {
         let lots = self.lots(&booking.whole());
-        let whole =
-            Whole::of(&lots).filter(|whole| order.supplies().any() && order.quantity <= whole.quantity())?;
+        let whole = Whole::of(&lots).filter(|whole| order.quantity <= whole.quantity())?;
+        let same_work = lots.iter().rev().filter(|lot| order.is_within(&lot.order.lot_of(order.quantity)));
+        let fixed: Vec<FixedPrice> = same_work.flat_map(|lot| self.fixed_prices(lot.id)).cloned().collect();
+        if fixed.is_empty() && !order.supplies().any() {
+            return None;
+        }
+
         let old = &whole.first.order;
         let is_ordered = !is_remake
             && (&old.outside_step_before, old.wait_before_s)
@@ -55,6 +61,7 @@ impl State {
         order.has_blanks_of(old).then(|| {
             Arc::new(Earlier {
                 order: order.clone(),
+                fixed,
                 agreed: rows().flat_map(|(_, row)| row.operations.clone()).collect(),
                 blanks: rows()
                     .filter(|_| is_ordered)
@@ -80,6 +87,7 @@ impl State {
             order: order.clone(),
             agreed: unlisted.map(only_delivery).collect(),
             blanks: Vec::new(),
+            fixed: Vec::new(),
         }))
     }
 
@@ -89,6 +97,11 @@ impl State {
             .earlier
             .as_deref()
             .filter(|it| it.order.reference == order.reference && it.order.has_blanks_of(order))
+    }
+
+    /// The fixed prices that an order takes over.
+    pub(crate) fn earlier_prices(&self, order: &Order) -> &[FixedPrice] {
+        self.earlier_for(order).map_or(&[], |earlier| &earlier.fixed)
     }
 
     /// When a plant has an order's blanks, if it has ordered enough of them already.

@@ -1,7 +1,7 @@
 //! Material, outside steps and delivery that plants provide. Since format 18.
 //!
 //! Each supply belongs to one operation and is part of its price: material to the first, an outside step to the one before it,
-//! and delivery to the last. So promises, charges, credits and stand-ins need no rules of their own for supplies.
+//! and delivery to the last. The booking's price lines say when each is earned.
 
 mod choice;
 mod earlier;

@@ -52,6 +52,27 @@ impl State {
             .unwrap_or_default()
     }
 
+    /// Those of them that are part of the operation's own charge: none, if the booking has price lines.
+    pub(crate) fn supplies_in_charge(&self, lot: &Booking, k: usize) -> PricedSupplies {
+        if self.has_lines(lot.id) { PricedSupplies::default() } else { self.agreed_supplies(lot, k) }
+    }
+
+    /// The least that an operation's supplies cost, however few pieces there are.
+    pub(crate) fn least_supplies(&self, lot: &Booking, k: usize) -> PricedSupplies {
+        let Some(AgreedSupplies { rates, .. }) = self.supplied_operation(lot.id, k) else {
+            return PricedSupplies::default();
+        };
+        let steps_fen = rates.outside_steps.iter().map(|rate| rate.minimum_fen).sum();
+
+        PricedSupplies {
+            quantity: lot.order.quantity,
+            material_fen: rates.materials.iter().map(|rate| rate.minimum_fen).sum(),
+            step_before_fen: steps_fen,
+            step_after_fen: steps_fen,
+            delivery_fen: rates.delivery.iter().map(|rate| rate.minimum_fen).sum(),
+        }
+    }
+
     /// What an operation's supplies would cost at a plant; None if the plant does not provide them.
     #[doc(hidden)]
     pub fn supplies_fen_at(&self, lot: &Booking, k: usize, plant: &PlantId) -> Option<i64> {
@@ -103,14 +124,15 @@ impl State {
         }
     }
 
-    /// Fixes the supplies of a lot that is about to be placed. Refused if a plant does not list them, or cannot get the material
-    /// in time. An option stays bookable for as long as its quote is valid.
+    /// Fixes the prices of a lot that is about to be placed. Refused if a plant does not list its supplies, or cannot get the
+    /// material in time. An option stays bookable for as long as its quote is valid.
     pub(crate) fn promise_supplies(
         &mut self,
         lot: BookingId,
         order: &Order,
         placement: &[(MachineId, i64)],
     ) -> Result<(), Refusal> {
+        self.promise_fixed_prices(lot, order, placement);
         if !order.supplies().any() {
             self.supplies.purge(&lot);
             return Ok(());
@@ -174,6 +196,7 @@ impl State {
 
     /// Gives the rest of a split lot the same prices. Each part's amounts follow its quantity.
     pub(crate) fn split_supplies(&mut self, lot: BookingId, rest: BookingId) {
+        self.set_fixed_prices(rest, self.fixed_prices(lot).to_vec());
         if let Some(row) = self.supplies.lots.get(&lot).cloned() {
             self.supplies.lots.put(rest, Arc::new(LotSupplies { lot: rest, ..LotSupplies::clone(&row) }));
         }

@@ -1,6 +1,7 @@
 //! Price lists, and the supplies of booked lots. Amounts include VAT.
 
 use crate::base::id::{BookingId, PlantId};
+use crate::orders::agreement::FixedPrice;
 use crate::orders::order::Order;
 
 /// Most that one supply of a lot can cost, so that sums cannot overflow.
@@ -138,4 +139,5 @@ pub(crate) struct Earlier {
     pub(super) agreed: Vec<AgreedSupplies>,
     /// The supplier, the pieces, and when they are ready.
     pub(super) blanks: Vec<(PlantId, i64, i64)>,
+    pub(super) fixed: Vec<FixedPrice>,
 }

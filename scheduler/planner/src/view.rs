@@ -127,6 +127,7 @@ impl<'a> View<'a> {
         fn review_ends(order: &Order, machine: &Machine) -> Option<i64>;
         fn material_arrives(order: &Order, from: i64) -> i64;
         fn listed_supplies(order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies>;
+        fn offered_fen_per_piece(order: &Order, k: usize, plant: &PlantId) -> Option<i64>;
         fn supplies_fen_at(lot: &Booking, k: usize, plant: &PlantId) -> Option<i64>;
         fn unsupplied(order: &Order, k: usize, plants: BTreeSet<&PlantId>) -> Refusal;
         fn supplied_from(order: &Order, plant: &PlantId, from: i64) -> i64;

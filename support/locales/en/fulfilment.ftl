@@ -110,3 +110,5 @@ event-report-applied = The held report on operation { STEP($operation) } was app
 event-report-discarded = The held report of { TIME($at) } on operation { STEP($operation) } was discarded
 event-timed-out = No answer in time: { $outcome }
 event-remake-pending = The remake cannot be planned yet; the pieces are credited, and the buyer orders it from the to-do list
+accepted-no-fixed-price = a fixed price is for an answer or a counter on an order under fair outcomes, and not for a remake. Leave it empty
+accepted-if-confirmed-piece-price = { MONEY($fen) } a piece is far from the { MONEY($by_use_fen) } that a piece costs at your rates. Check for a typing error

@@ -110,3 +110,5 @@ event-report-applied = 工序 { STEP($operation) } 的待确认报工已生效
 event-report-discarded = 工序 { STEP($operation) } 在 { TIME($at) } 的待确认报工已作废
 event-timed-out = 超时未处理：{ $outcome }
 event-remake-pending = 补做暂时无法排产；已先行退款，请需求方稍后在待办中发起补做
+accepted-no-fixed-price = 固定单价仅适用于公平处理规则下订单的报价或议价，不适用于补做。请留空
+accepted-if-confirmed-piece-price = 单价 { MONEY($fen) } 与按本厂费率算出的 { MONEY($by_use_fen) } 相差很大，请核对是否输错

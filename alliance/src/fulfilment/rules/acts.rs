@@ -64,13 +64,25 @@ pub(super) struct Words<'a> {
 }
 
 impl State {
-    pub(super) fn act(&mut self, caller: &Caller, act: &Act, layout: &Layout) -> Result<(), Refusal> {
+    /// Takes a step. Only a counter has a price.
+    pub(crate) fn act(
+        &mut self,
+        caller: &Caller,
+        act: &Act,
+        layout: &Layout,
+        fen_per_piece: Option<i64>,
+    ) -> Result<(), Refusal> {
         let words = Words { action: Some(act.action), text: &act.text, files: &act.files };
         let permit = |state: &State, t: &Traveller, party: &Party, subject| {
             state.permit(t, party, act.action, subject)
         };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, _, subject| {
             act.check_in(state.format)?;
+            if act.action == Action::Counter {
+                state.check_fixable(act, fen_per_piece)?;
+                state.propose_price(act.booking, act.subject, fen_per_piece);
+            }
+
             state
                 .take_fair_step(t, subject, act, layout)
                 .unwrap_or_else(|| state.take_step(t, subject, act, layout))

@@ -1,4 +1,4 @@
-//! Counters: a plant's proposal of other times or a one-off cost.
+//! Counters: a plant's proposal of other times, a one-off cost or a fixed price.
 
 use super::placement::check_agreed;
 use super::*;
@@ -37,10 +37,14 @@ impl State {
             <= share(lot.order.quantity, self.fulfilment_rules().early_overrun_bp.into(), WHOLE_BP).max(1)
     }
 
-    /// What other times add to an operation's setup and processing, at its locked rates.
+    /// What other times add to an operation's setup and processing, at its locked rates. None at a fixed price.
     fn added_fen(&self, lot: &Booking, times: &OperationTimes) -> Option<(i64, i64)> {
         let rates = self.work(lot.id, times.operation)?.rates.as_ref()?;
         let machine = &self.stations().get(&rates.owner.machine)?.machine;
+        if self.fixed_fen(lot, times.operation as usize, &machine.plant).is_some() {
+            return None;
+        }
+
         let pieces = match lot.steps[times.operation as usize].progress {
             Progress::Running { pieces_good, .. } if !self.is_early(lot, pieces_good) => {
                 (lot.order.quantity - i64::from(pieces_good)).max(0)
@@ -89,7 +93,9 @@ impl State {
         }
         let mut times = act.times.clone();
         times.retain(|times| with_times(&lot.order, times) != lot.order.route[times.operation as usize]);
-        if times.is_empty() && act.amount_fen == 0 {
+        let price = self.proposed_fen_per_piece(lot.id, act.subject);
+        let fixed_extra_fen = price.map(|fen| self.fixed_extra_fen(lot, &t.jobs[j], fen)).transpose()?;
+        if times.is_empty() && act.amount_fen == 0 && price.is_none() {
             return Err(Refusal::new(
                 Reason::InvalidField,
                 msg!("counter-empty", "a counter needs other times or a one-off cost"),
@@ -104,9 +110,11 @@ impl State {
         job.has_overrun |= is_overrun;
         job.counter_fen = times
             .iter()
-            .map(|times| self.added_fen(lot, times).map_or(0, |(setup, run)| setup + run))
+            .map(|times| {
+                self.added_fen(lot, times).filter(|_| price.is_none()).map_or(0, |(setup, run)| setup + run)
+            })
             .collect();
-        let extra_fen = act.amount_fen + job.counter_fen.iter().sum::<i64>();
+        let extra_fen = act.amount_fen + fixed_extra_fen.unwrap_or_else(|| job.counter_fen.iter().sum());
         job.counter = Some(Counter {
             times,
             one_off_fen: act.amount_fen,
@@ -144,7 +152,9 @@ impl State {
         let Progress::Running { started_at, pieces_good } = step.progress else { return None };
         let place = step.place.as_ref()?;
         let station = self.stations().get(&place.machine)?;
-        self.work(id, k).filter(|work| work.down_since == 0 && work.down_s == 0)?;
+        self.work(id, k).filter(|work| {
+            work.down_since == 0 && work.down_s == 0 && self.fixed_work_fen(lot, k as usize, work).is_none()
+        })?;
         let worked_s = |until: i64| {
             let all_s = if operation.splittable {
                 station.open.work_between(started_at, until)
@@ -190,7 +200,7 @@ impl State {
         let job = &mut t.jobs[j];
         let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
         check_agreed(act, extra_fen)?;
-        if one_off_fen > 0 {
+        if one_off_fen > 0 && !self.has_lines(job.lot) {
             self.check_credit_for(&t.buyer, extra_fen + job.one_off_fen - job.one_off_charged_fen)?;
         }
         within("promised_by_s", act.promised_by, 0, LATEST)?;
@@ -215,6 +225,10 @@ impl State {
             .collect();
         self.unschedule(id, &moved, DisturbanceKind::Overrun, &reason);
         let mut lot = Booking::clone(self.booking(&id)?);
+        if let Some(fen_per_piece) = self.proposed_fen_per_piece(id, job.id) {
+            self.fix_price(&mut lot, job, fen_per_piece, extra_fen - one_off_fen)?;
+        }
+
         for (times, fen) in times.iter().zip(std::mem::take(&mut job.counter_fen)) {
             let setup_fen = self.added_fen(&lot, times).map_or(0, |(setup, _)| setup);
             let price = &mut lot.promise.price;

@@ -98,9 +98,7 @@ impl State {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
         let is_owed = self.owes_remake(t, &t.jobs[j]);
         let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
-        let quoted: Option<i64> =
-            job.operations.iter().map(|k| Some(self.work(lot.id, *k)?.machining.quoted_fen)).sum();
-        job.pay_fen = quoted.map_or(job.pay_fen, |fen| fen + job.one_off_fen);
+        job.pay_fen = self.job_pay_fen(job).unwrap_or(job.pay_fen);
         let needs_approval = options.is_some_and(|options| options.first_article)
             && job.covers(lot.id, lot.steps.len() as u32 - 1);
         job.first_article = needs_approval.then(|| job.first_article.unwrap_or(FirstArticle::Required));

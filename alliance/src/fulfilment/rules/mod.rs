@@ -7,7 +7,9 @@ mod amendments;
 mod blame;
 mod companies;
 mod counters;
+mod earning;
 mod fair;
+mod fixed_prices;
 mod frozen;
 mod inbox;
 mod invariants;
@@ -73,7 +75,7 @@ impl State {
         match command {
             Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
                 Some(act) => self.act_fairly(caller, &act)?,
-                None => self.act(caller, &act, &layout)?,
+                None => self.act(caller, &act, &layout, None)?,
             },
             Fulfil::PutCompany(company) => self.put_company(caller, company)?,
             Fulfil::Report(report) => self.report_dated(caller, report)?,

@@ -27,8 +27,12 @@ impl State {
         })
     }
 
-    /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped.
+    /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped, unless they are price lines.
     pub(super) fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
+        if self.has_lines(lot.id) {
+            return;
+        }
+
         for job in
             t.jobs.iter_mut().filter(|job| job.lot == lot.id && job.one_off_fen > job.one_off_charged_fen)
         {

@@ -150,12 +150,24 @@ impl State {
         )
     }
 
-    /// An operation's price at a machine's present rates, with its supplies.
+    /// An operation's charge at a machine's present rates or its plant's fixed price, with the supplies that are part of it.
     pub(super) fn operation_fen(&self, lot: &Booking, k: u32, machine: &Machine) -> i64 {
         let priced = price::reckon(&lot.order.route[k as usize], lot.order.quantity, machine);
-        priced.processing_fen
-            + priced.setup_fen
-            + self.supplies_fen_at(lot, k as usize, &machine.plant).unwrap_or(0)
+        let work_fen = self
+            .fixed_fen(lot, k as usize, &machine.plant)
+            .unwrap_or(priced.processing_fen + priced.setup_fen);
+
+        work_fen
+            + self
+                .supplies_fen_at(lot, k as usize, &machine.plant)
+                .filter(|_| !self.has_lines(lot.id))
+                .unwrap_or(0)
+    }
+
+    /// The supplies that are lines of their own instead.
+    pub(super) fn supply_lines_fen(&self, lot: &Booking, k: u32, machine: &MachineId) -> i64 {
+        let station = self.stations().get(machine).filter(|_| self.has_lines(lot.id));
+        station.and_then(|it| self.supplies_fen_at(lot, k as usize, &it.machine.plant)).unwrap_or(0)
     }
 
     /// By how much a lot would exceed its price limit with these moves, fen. The limit is the promise, plus the policy's share of
@@ -180,14 +192,16 @@ impl State {
                 *to != rates.owner.machine && self.agreed_rates(lot.id, k, rates, &station.machine).is_none()
             });
             let priced = other.map(|station| self.operation_fen(lot, k, &station.machine));
-            old_fen += work.machining.quoted_fen + work.trip.quoted_fen;
+            old_fen += work.machining.quoted_fen
+                + work.trip.quoted_fen
+                + self.supply_lines_fen(lot, k, &rates.owner.machine);
             moved_fen += other.map_or(0, |_| work.machining.quoted_fen);
             let limit_fen = self.owner_of(to).filter(|_| self.is_fair(lot.id)).and_then(|owner| {
                 let is_own = owner.member == rates.owner.member && self.has_given_up(lot, &owner.member);
                 self.pay_limit_fen(lot.id, k, &owner.member).or(is_own.then_some(work.machining.quoted_fen))
             });
             let own_fen = priced.unwrap_or(work.machining.quoted_fen);
-            new_fen += own_fen.min(limit_fen.unwrap_or(i64::MAX));
+            new_fen += own_fen.min(limit_fen.unwrap_or(i64::MAX)) + self.supply_lines_fen(lot, k, to);
             new_fen += match previous.replace((to, other.is_some())) {
                 Some((from, has_moved)) if has_moved || other.is_some() => self.trip(from, to).fen,
                 _ => work.trip.quoted_fen,
@@ -201,7 +215,14 @@ impl State {
     #[doc(hidden)]
     pub fn stand_in_budget_fen(&self, lot: &Booking) -> Option<i64> {
         let tracked = self.traveller(lot.id)?.lots.get(usize::from(lot.id.lot()))?;
-        Some(self.price_limit_fen(lot, tracked, lot.promise.price.total_fen()))
+        let work_fen = self.sheet(lot.id).map_or(lot.promise.price.total_fen(), |sheet| {
+            sheet
+                .of(lot.id)
+                .filter(|line| line.kind.rule().limits_stand_ins)
+                .map(|line| line.pay_fen.min(line.most_fen))
+                .sum()
+        });
+        Some(self.price_limit_fen(lot, tracked, work_fen))
     }
 
     fn price_limit_fen(&self, lot: &Booking, tracked: &TrackedLot, moved_fen: i64) -> i64 {

@@ -102,6 +102,12 @@ impl State {
         if !self.travellers().is_empty() {
             for id in self.changed_travellers() {
                 self.edit_traveller(id, State::reconcile);
+                // One-off costs and proposed prices follow the jobs, which follow the bill.
+                if self.promised_one_offs_fen(id) > 0
+                    || self.sheet(id).is_some_and(|it| !it.proposed.is_empty())
+                {
+                    self.settle_now(id);
+                }
             }
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::base::id::BookingId;
 use crate::command::Changes;
+use crate::ledger::detail::EntryDetail;
 use crate::ledger::*;
 use crate::orders::booking::Status;
 use crate::orders::lots::Whole;
@@ -23,6 +24,11 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
     }
     for (id, bill) in ledger.bills.iter() {
         let lots = state.lots(id);
+        found.extend(
+            Whole::of(&lots)
+                .and_then(|whole| price_fault(state, whole, bill))
+                .map(|fault| format!("{id}: {fault}")),
+        );
         if lots.iter().any(|lot| state.ask_withholds_charges(lot.id)) {
             continue;
         }
@@ -43,10 +49,28 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
     }
 }
 
+/// A booking's lines add up to its lots' prices with its extras, which is its signed maximum, and its charges stay within that.
+fn price_fault(state: &State, whole: Whole<'_>, bill: &Bill) -> Option<String> {
+    let id = whole.first.id;
+    let sheet = state.sheet(id)?;
+    let shown_fen =
+        whole.promise().price.total_fen() + state.agreed_overtime_fen(id) + state.promised_one_offs_fen(id);
+    let maxima = [shown_fen, state.maximum_fen(whole), bill.promise.price_fen];
+    if maxima != [shown_fen; 3] {
+        return Some(format!("has the maximum prices {maxima:?}"));
+    }
+
+    let posted = sheet.lines.iter().map(|it| it.posted).chain(sheet.credits.iter().map(|it| it.posted));
+    let charged_fen = bill.charged_fen() + posted.flatten().map(|it| it.split.gross_fen).sum::<i64>();
+    (charged_fen > shown_fen).then(|| format!("is charged {charged_fen}, above its maximum of {shown_fen}"))
+}
+
 /// Recomputes the books from the records of a whole log.
 #[derive(Default)]
 pub struct Auditor {
     next: u64,
+    /// The last record says that the next entry is a price line's.
+    has_detail: bool,
     /// Lines and net debit.
     sums: BTreeMap<(Account, Month), (u64, i64)>,
     /// Promised price and charges.
@@ -110,6 +134,7 @@ impl Auditor {
             Body::Entry(entry) => self.read_entry(entry)?,
             _ => {}
         }
+        self.has_detail = EntryDetail::of(record).is_some();
         Ok(())
     }
 
@@ -133,6 +158,10 @@ impl Auditor {
             }
         }
         let Some(booking) = item.booking else { return Ok(()) };
+        if self.has_detail {
+            self.bookings.entry(booking).or_default().1 += entry.split().gross_fen;
+            return Ok(());
+        }
         if matches!(item.kind, Kind::AmendmentFee | Kind::OneOffCost) || self.fees.contains(&item.refers_to) {
             self.fees.insert(entry.id);
             return Ok(());

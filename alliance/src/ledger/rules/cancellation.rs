@@ -19,6 +19,11 @@ const FREE_SHIFT_S: i64 = 3600;
 impl State {
     /// What a buyer would pay for cancelling a booking now, with the premium for firm overtime.
     pub fn cancellation_fee_fen(&self, id: &BookingId) -> i64 {
+        if let Some(after) = self.sheet(*id).and_then(|_| self.ask_after_cancelling(*id)) {
+            let charged_fen = |state: &State| state.ledger.charged_fen(&id.whole()).unwrap_or(0);
+            return (charged_fen(&after) - charged_fen(self)).max(0);
+        }
+
         self.cancelled_slots(id).iter().map(|slot| slot.left.gross_fen).sum::<i64>()
             + self.firm_overtime_fen(*id)
     }
@@ -67,9 +72,10 @@ impl State {
                     .place
                     .as_ref()
                     .filter(|_| step.is_planned() && self.agreed_start(lot, k as u32) < Some(until))?;
-                let price_fen = billed.allowance_fen(&work.machining, lot.promise.price.total_fen());
+                let price_fen =
+                    billed.allowance_fen(&work.machining, self.lot_budget_fen(lot, &bill.promise));
                 let fen = share(
-                    price_fen.min(work.machining.quoted_fen) - self.agreed_supplies(lot, k).total_fen(),
+                    price_fen.min(work.machining.quoted_fen) - self.supplies_in_charge(lot, k).total_fen(),
                     terms.cancellation_fee_bp.into(),
                     WHOLE_BP,
                 );

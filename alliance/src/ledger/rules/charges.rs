@@ -12,26 +12,16 @@ use crate::orders::booking::{Booking, Progress, Status};
 use crate::orders::lots::Whole;
 use crate::orders::price::{self, div_up};
 use crate::orders::retention::FORGOTTEN_MAX;
-use crate::overtime::Payer;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
 
-fn machining_item(lot: &Booking, operation: usize, rates: &Rates) -> Item {
-    // A line with supplies says nothing about the cost of a five-axis hour.
-    let five_axis = rates.five_axis && !lot.order.supplies_of(&[operation as u32]).any();
-    Item { five_axis, ..item_of(Kind::Machining, lot, operation, Some(&rates.owner)) }
+/// What the charges for work may add up to. After scrap, its credit keeps the limit, so that other members are paid in full.
+pub(super) fn room_fen(whole: Whole<'_>, most_fen: i64) -> i64 {
+    if last_loss(whole.lots).is_some() { i64::MAX } else { most_fen }
 }
 
-/// A lot's share of the promise. A remake earns what the short delivery left unpaid.
-pub(super) fn budget_fen(lot: &Booking, promise: &Promised) -> i64 {
-    match lot.is_remake {
-        true => share(promise.price_fen, lot.order.quantity, promise.quantity),
-        false => lot.promise.price.total_fen(),
-    }
-}
-
-fn promised(whole: Whole<'_>, with_drawings: bool, is_fair: bool) -> Promised {
+pub(super) fn promised(whole: Whole<'_>, with_drawings: bool, is_fair: bool) -> Promised {
     let details = whole.first.order.details.iter().filter(|_| with_drawings);
     Promised {
         drawings: details
@@ -52,12 +42,12 @@ fn promised(whole: Whole<'_>, with_drawings: bool, is_fair: bool) -> Promised {
 }
 
 /// One pass over a booking's lots.
-struct Pass<'a> {
-    promise: &'a Promised,
+pub(super) struct Pass<'a> {
+    pub(super) promise: &'a Promised,
     /// What the remaining charges may add up to.
-    room_fen: i64,
+    pub(super) room_fen: i64,
     /// The correction that caused it.
-    correction: Option<&'a Correction>,
+    pub(super) correction: Option<&'a Correction>,
 }
 
 impl Pass<'_> {
@@ -77,6 +67,8 @@ impl State {
             return Ok(());
         }
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
+        let with_other_overtime = self.changed_overtime().filter(|id| self.has_lines(*id));
+        changed.extend(with_other_overtime);
         changed.dedup();
         for id in changed {
             let was_fen = self.ledger.bills.get(&id).map(|bill| bill.promise.price_fen);
@@ -129,12 +121,9 @@ impl State {
     pub(super) fn settle(&mut self, id: &BookingId, correction: Option<&Correction>) {
         let lots = self.lots(id);
         let Some(whole) = Whole::of(&lots) else { return };
-        let (promise, was) = (
-            promised(whole, self.ask_has_traveller(*id), self.ask_is_fair(*id)),
-            self.ledger.bills.get(id).cloned(),
-        );
+        let was = self.ledger.bills.get(id).cloned();
         let mut bill = was.as_deref().cloned().unwrap_or_else(|| Bill {
-            promise: promise.clone(),
+            promise: promised(whole, false, false),
             is_logged: false,
             lots: Vec::with_capacity(lots.len()),
             cancellation_fen: 0,
@@ -144,49 +133,99 @@ impl State {
             broken: None,
             final_at: 0,
         });
-        let is_promised = whole.status() == Status::Confirmed || whole.has_finished_work();
-        if is_promised && (!bill.is_logged || bill.promise != promise) {
-            self.log(Body::Promise(Arc::new(promise.clone())));
-            bill.is_logged = true;
-        }
 
-        let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
-        let most_fen = (due_fen - bill.cancellation_fen).max(0);
-        // After scrap, the credit for it keeps the total within the limit, so that other members are paid in full.
-        let room_fen = if last_loss(&lots).is_some() { i64::MAX } else { most_fen };
-        let mut pass = Pass { promise: &promise, room_fen, correction };
-        // An amendment has emptied the bill.
-        let agreement = self.agreement(*id).filter(|_| bill.lots.is_empty()).cloned();
-        for (index, lot) in lots.iter().enumerate() {
-            if index == bill.lots.len() {
-                // An operation that has no place when the ledger begins keeps an even share until it gets one.
-                let quoted_fen = share(lot.promise.price.total_fen(), 1, lot.steps.len() as i64);
-                let work = Work { machining: Charge { quoted_fen, ..Charge::default() }, ..Work::default() };
-                bill.lots.push(LotBill { works: vec![work; lot.steps.len()] });
-            }
-            self.fix_rates(lot, &mut bill.lots[index], agreement.as_ref());
-            (0..lot.steps.len()).for_each(|k| self.settle_work(lot, &mut bill.lots[index], k, &mut pass));
-            self.refund_resold(lot);
+        if self.has_lines(*id) {
+            self.settle_with_lines(whole, &mut bill, correction);
+        } else {
+            self.settle_without_lines(whole, &mut bill, correction);
         }
-        bill.promise = promise;
-        self.settle_scrap(&lots, &mut bill, most_fen);
-        self.settle_delay(whole, &mut bill);
 
         let is_open = lots.iter().any(|lot| lot.is_open());
-        let unpaid =
-            self.overtime_of(*id).iter().filter(|call| call.payer == Payer::Buyer && !call.is_settled);
-        let overtime_fen: i64 = unpaid.map(|call| call.fen).sum();
-        bill.committed_fen =
-            if is_open { bill.promise.price_fen + overtime_fen - bill.charged_fen() } else { 0 };
         bill.final_at = match bill.final_at {
             _ if is_open || whole.shortfall().is_ok() || self.ask_awaits_acceptance(*id) => 0,
             0 => self.now + CORRECTABLE_S,
             at => at,
         };
-        if !is_open && !whole.has_finished_work() {
+        let has_charged_line =
+            self.sheet(*id).is_some_and(|it| it.lines.iter().any(|line| line.posted.is_some()));
+        if !is_open && !whole.has_finished_work() && !has_charged_line {
             self.ledger.forget(id);
         } else if was.as_deref() != Some(&bill) {
             self.ledger.put_bill(Arc::new(bill));
+        }
+    }
+
+    /// Gives a bill its promise, and logs that if it is new.
+    pub(super) fn sign_promise(&mut self, whole: Whole<'_>, bill: &mut Bill, promise: &Promised) {
+        let is_promised = whole.status() == Status::Confirmed || whole.has_finished_work();
+        if is_promised && (!bill.is_logged || bill.promise != *promise) {
+            self.log(Body::Promise(Arc::new(promise.clone())));
+            bill.is_logged = true;
+        }
+        bill.promise = promise.clone();
+    }
+
+    /// The agreement whose rates apply, if an amendment has emptied the bill.
+    pub(super) fn agreement_to_rate(&self, bill: &Bill) -> Option<Agreement> {
+        self.agreement(bill.promise.booking).filter(|_| bill.lots.is_empty()).cloned()
+    }
+
+    pub(super) fn rate_lot(&mut self, lot: &Booking, bill: &mut Bill, agreement: Option<&Agreement>) {
+        let index = usize::from(lot.id.lot());
+        if index == bill.lots.len() {
+            // An operation that has no place when the ledger begins keeps an even share until it gets one.
+            let quoted_fen = share(lot.promise.price.total_fen(), 1, lot.steps.len() as i64);
+            let work = Work { machining: Charge { quoted_fen, ..Charge::default() }, ..Work::default() };
+            bill.lots.push(LotBill { works: vec![work; lot.steps.len()] });
+        }
+        self.fix_rates(lot, &mut bill.lots[index], agreement);
+    }
+
+    pub(super) fn charge_lot(&mut self, lot: &Booking, bill: &mut LotBill, pass: &mut Pass<'_>) {
+        (0..lot.steps.len()).for_each(|k| self.settle_work(lot, bill, k, pass));
+        self.refund_resold(lot);
+    }
+
+    /// What the promise allows for a lot's bill. A remake earns what the short delivery left unpaid.
+    pub(super) fn lot_budget_fen(&self, lot: &Booking, promise: &Promised) -> i64 {
+        match self.sheet(lot.id) {
+            Some(sheet) => sheet.work_fen(lot.id),
+            None if lot.is_remake => share(promise.price_fen, lot.order.quantity, promise.quantity),
+            None => lot.promise.price.total_fen(),
+        }
+    }
+
+    /// An operation's price for all pieces of its lot, if that is fixed at the plant which has it.
+    pub(crate) fn fixed_work_fen(&self, lot: &Booking, k: usize, work: &Work) -> Option<i64> {
+        let fen =
+            self.fixed_fen(lot, k, &self.stations().get(&work.rates.as_ref()?.owner.machine)?.machine.plant)?;
+
+        Some(match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
+            (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
+                share(fen, (*pieces_good).into(), pieces_after(lot, k)).min(fen)
+            }
+            _ => fen,
+        })
+    }
+
+    /// What an operation earns at its plant's own price if the whole lot is delivered.
+    pub(super) fn own_price_fen(&self, lot: &Booking, k: u32, work: &Work) -> i64 {
+        let metered =
+            work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
+        let by_use = share(metered, lot.order.quantity, self.worked_pieces(lot, k));
+
+        self.fixed_work_fen(lot, k as usize, work)
+            .unwrap_or(by_use)
+            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
+            .min(work.machining.quoted_fen)
+    }
+
+    fn machining_item(&self, lot: &Booking, operation: usize, rates: &Rates) -> Item {
+        // A line with supplies says nothing about the cost of a five-axis hour.
+        let has_supplies = !self.has_lines(lot.id) && lot.order.supplies_of(&[operation as u32]).any();
+        Item {
+            five_axis: rates.five_axis && !has_supplies,
+            ..item_of(Kind::Machining, lot, operation, Some(&rates.owner))
         }
     }
 
@@ -238,7 +277,7 @@ impl State {
                         item_of(Kind::ScrapCredit, lot, k, Some(&rates.owner)),
                         None,
                     );
-                    self.repost(&mut work.machining.posted, machining_item(lot, k, rates), None);
+                    self.repost(&mut work.machining.posted, self.machining_item(lot, k, rates), None);
                 }
                 let agreed = work.rates.as_ref().and_then(|rates| {
                     Some((
@@ -247,8 +286,10 @@ impl State {
                     ))
                 });
                 let quoted = price::reckon(&lot.order.route[k], lot.order.quantity, &machine);
-                let (time_fen, supplies_fen) =
-                    (quoted.processing_fen + quoted.setup_fen, self.agreed_supplies(lot, k).total_fen());
+                let time_fen = self
+                    .fixed_fen(lot, k, &machine.plant)
+                    .unwrap_or(quoted.processing_fen + quoted.setup_fen);
+                let supplies_fen = self.supplies_in_charge(lot, k).total_fen();
                 let own_fen = time_fen + supplies_fen;
                 let most_fen =
                     self.ask_pay_limit_fen(lot.id, k as u32, &owner.member).filter(|fen| *fen < own_fen);
@@ -289,17 +330,18 @@ impl State {
         let mut work = bill.works[k].clone();
         let Some(rates) = work.rates.clone() else { return };
         let (quantity, terms) = (lot.order.quantity, pass.promise.terms);
-        let budget_fen = budget_fen(lot, pass.promise);
+        let budget_fen = self.lot_budget_fen(lot, pass.promise);
         work.usage = work.usage.or_else(|| self.metered(lot, k, &work, Source::Measured, 0));
         let is_new = work.usage.is_some() && work.machining.full_fen.is_none();
         let correction = pass.correction.filter(|c| (c.booking, c.operation as usize) == (lot.id, k));
         let supplies = self.earned_supplies(lot, k, &work);
+        let fixed_fen = self.fixed_work_fen(lot, k, &work);
         // After scrap, the time was for fewer pieces than the lot has.
         let uncapped_fen = work.usage.map_or(0, |usage| {
             let arrived = self.worked_pieces(lot, k as u32).max(1) as u128;
-            i64::try_from((rates.metered_fen(&usage) as u128 * quantity as u128).div_ceil(arrived))
-                .unwrap_or(i64::MAX)
-                .saturating_add(supplies.total_fen())
+            let by_use =
+                i64::try_from((rates.metered_fen(&usage) as u128 * quantity as u128).div_ceil(arrived));
+            fixed_fen.unwrap_or(by_use.unwrap_or(i64::MAX)).saturating_add(supplies.total_fen())
         });
         if is_new {
             work.machining.allowance_fen = bill.allowance_fen(&work.machining, budget_fen);
@@ -320,7 +362,7 @@ impl State {
         }
         let due = pass.due_fen(&work.machining, pieces_after(lot, k), quantity);
         if is_new || correction.is_some() || due != gross_fen(work.machining.posted) {
-            let mut item = machining_item(lot, k, &rates);
+            let mut item = self.machining_item(lot, k, &rates);
             if let Some(usage) = &work.usage {
                 self.attach_evidence(
                     &mut item,
@@ -334,6 +376,8 @@ impl State {
                 item.note.clone_from(&correction.reason);
             } else if is_finished && !is_new {
                 item.note = self.ask_loss_note(lot, k as u32);
+            } else if fixed_fen.is_some() {
+                item.note = "按件计价 Fixed price per good piece".into();
             }
             if supplies.total_fen() > 0 {
                 // The reversal must not list the new line's supplies.
@@ -344,7 +388,7 @@ impl State {
             // The promise cuts a stand-in's time and supplies alike.
             let Charge { allowance_fen, quoted_fen, .. } = work.machining;
             let supplies = supplies.scaled(allowance_fen.min(quoted_fen), quoted_fen);
-            super::supplies::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
+            super::frozen::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
             self.repost(
                 &mut work.machining.posted,
                 item,

@@ -5,6 +5,7 @@ use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal};
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
+use crate::orders::agreement::Line;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
@@ -40,8 +41,27 @@ impl State {
         (self.format >= Format::V17).then(|| self.vat_bp(item.booking, split.gross_fen, split.tax_fen))
     }
 
+    /// Whether a charge is that of a price line, and not the bill's for metered work.
+    pub(super) fn is_of_line(&self, entry: &LedgerEntry) -> bool {
+        entry.item.booking.and_then(|id| self.sheet(id)).is_some_and(|sheet| {
+            entry.item.kind == Kind::Machining && entry.item.machine.is_none()
+                || sheet.lines.iter().any(|line| line.entries.contains(&entry.id))
+        })
+    }
+
     /// From format 17 on, a dispute follows its charge to the entry that has replaced it.
     fn tracked_charge(&mut self, entry: &LedgerEntry) -> Tracked<'_> {
+        if self.is_of_line(entry) {
+            let mut lines =
+                entry.item.booking.and_then(|id| self.sheet_mut(id)).into_iter().flat_map(|it| &mut it.lines);
+            return match lines.find(|line| line.entries.contains(&entry.id)) {
+                Some(Line { waived_fen, posted: Some(posted), .. }) => {
+                    Tracked::Charge { waived_fen, left: &mut posted.split }
+                }
+                _ => Tracked::Gone,
+            };
+        }
+
         let (item, follows, ledger) = (&entry.item, self.format >= Format::V17, &mut self.ledger);
         let slot = ledger.slots.iter().find(|(_, slot)| slot.entry == entry.id).map(|(key, _)| key.clone());
         if let Some(key) = slot {

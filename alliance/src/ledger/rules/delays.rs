@@ -4,6 +4,7 @@ use super::items::{gross_fen, item_of};
 use crate::base::format::Format;
 use crate::base::id::BookingId;
 use crate::ledger::*;
+use crate::orders::agreement::Late;
 use crate::orders::booking::{Booking, Status, is_blameless};
 use crate::orders::lots::Whole;
 use crate::orders::price::div_up;
@@ -57,6 +58,24 @@ impl State {
         }
     }
 
+    /// The delay of the ordered pieces that earns a credit, once none of them is open.
+    fn ordered_late_s(&self, whole: Whole<'_>) -> i64 {
+        if whole.ordered().any(|lot| lot.is_open()) || !self.ask_is_fair(whole.first.id) {
+            return 0;
+        }
+        whole
+            .ordered()
+            .filter(|lot| lot.status == Status::Completed)
+            .map(|lot| self.ask_creditable_late_s(lot))
+            .fold(0, i64::max)
+    }
+
+    /// What a delay returns of the lines that were paid for an earlier date.
+    pub(super) fn late_refund(&self, bill: &Bill, late_s: i64) -> Split {
+        let paid = self.posted_lines(bill.promise.booking, |kind| kind.rule().late == Late::Refunded);
+        Split::of(share(paid.gross_fen.max(0), late_s.min(DAY_S), DAY_S), bill.promise.terms.vat_bp, 0)
+    }
+
     /// The alliance pays this credit, and the fair rules share it out. A late remake earns it on its own pieces.
     fn fair_late_credit(&self, whole: Whole<'_>, bill: &mut Bill) -> (i64, i64) {
         // A credit that was posted under the frozen rules stays with its member.
@@ -68,13 +87,13 @@ impl State {
         }
         // Parts that came late earn it even if the rest was cancelled.
         let is_delivered = |lot: &Booking| !lot.is_remake && lot.status == Status::Completed;
-        let delivered = whole.lots.iter().filter(|lot| is_delivered(lot));
-        let late_s = delivered.map(|lot| self.ask_creditable_late_s(lot)).fold(0, i64::max);
+        let late_s = self.ordered_late_s(whole);
         let lots = || whole.lots.iter().zip(&bill.lots);
         let ordered_fen = lots()
             .filter(|(lot, _)| is_delivered(lot))
             .map(|(_, billed)| billed.charged().gross_fen)
-            .sum::<i64>();
+            .sum::<i64>()
+            + self.posted_lines(whole.first.id, |kind| kind.rule().late == Late::Counts).gross_fen;
         let (mut fen, mut longest_s) = late_credit(whole, bill, ordered_fen.max(0), late_s);
         for (lot, billed) in lots().filter(|(lot, _)| lot.is_remake && lot.status == Status::Completed) {
             let late_s = self.ask_creditable_late_s(lot);
@@ -107,7 +126,10 @@ impl State {
     /// Posts the credit of a late booking once it is complete.
     pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
         let terms = bill.promise.terms;
-        if terms.late_credit_bp_per_day == 0 {
+        if terms.late_credit_bp_per_day == 0
+            && bill.late_credit.is_none()
+            && self.late_refund(bill, DAY_S).gross_fen == 0
+        {
             return;
         }
         let (fen, late_s) = match self.ask_is_fair(whole.first.id) {
@@ -119,6 +141,9 @@ impl State {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },
             false => Split::of(fen, terms.vat_bp, 0),
         };
+
+        let credit = credit + self.late_refund(bill, self.ordered_late_s(whole));
+        let fen = credit.gross_fen;
         let has_other_vat = bill
             .late_credit
             .is_some_and(|posted| posted.split.tax_fen != -credit.tax_fen && self.format >= Format::V17);

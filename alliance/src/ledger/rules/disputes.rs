@@ -190,6 +190,7 @@ impl State {
         self.ledger.disputes.values().filter(move |dispute| {
             let item = &dispute.entry.item;
             (item.kind, item.booking, item.lot, item.operation) == charge
+                && !self.is_of_line(&dispute.entry)
                 && (dispute.account.is_buyer() || dispute.credit_fen > 0)
         })
     }

@@ -82,6 +82,9 @@ impl State {
                 self.meter_end(booking, operation, source, made);
                 self.on_times_measured(booking, operation);
             }
+            Happening::Progress { booking, operation, pieces_good, .. } => {
+                self.count_overtime(booking, operation, pieces_good, event.at)
+            }
             Happening::Down { .. } | Happening::Up | Happening::Gap { .. } => self.meter_outage(event),
             _ => {}
         }
@@ -159,6 +162,7 @@ impl State {
                 reported_s == 0 || work.has_gap || (seen.known_s > 0 && seen.unknown_s > TICK_S)
             }
             // Start and end were entered together, after the work.
+            Source::Manual if self.has_lines(lot.id) => reported_s < TICK_S,
             Source::Manual => reported_s < self.measurable_s(lot, k, made).max(TICK_S),
             Source::Planned => true,
             Source::Corrected | Source::Interrupted => false,
@@ -173,9 +177,16 @@ impl State {
         let lost_s = seen_down_s.max(work.down_s + still_down_s) + seen.away_s;
         // A report that is shorter than the elapsed time has left pauses out already.
         let worked_s = (span.length().max(reported_s) - lost_s).clamp(0, reported_s.min(MEASURED_MAX_S));
+        let least_s = if source == Source::Manual && self.has_lines(lot.id) {
+            self.measurable_s(lot, k, made)
+        } else {
+            0
+        };
+        let worked_s = worked_s.max(least_s);
+
         let setup_s = worked_s.min(if seen.setup_s > 0 { seen.setup_s } else { planned_setup_s });
         let run_s = share(worked_s - setup_s, pieces, made.max(pieces));
-        Some(Usage { source, setup_s, run_s, excluded_s: reported_s - setup_s - run_s })
+        Some(Usage { source, setup_s, run_s, excluded_s: (reported_s - setup_s - run_s).max(0) })
     }
 
     fn observed(

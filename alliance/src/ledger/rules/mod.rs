@@ -8,7 +8,10 @@ mod credit_code;
 mod credits;
 mod delays;
 mod disputes;
+mod frozen;
 mod items;
+mod lines;
+mod material;
 mod metering;
 mod month_end;
 mod outcomes;
@@ -18,7 +21,6 @@ mod posting;
 mod profiles;
 mod receivables;
 mod scrap;
-mod supplies;
 mod upgrade;
 mod vat;
 

@@ -1,6 +1,5 @@
 //! Amounts that the rules for fair outcomes need from a bill, and the bill of a lot that is split.
 
-use super::charges::budget_fen;
 use super::delays::credit_fen;
 use super::items::item_of;
 use super::payouts::net_fen;
@@ -53,21 +52,22 @@ impl State {
     pub(crate) fn loss_value_fen(&self, lot: &Booking, k: u32, pieces: i64, is_worked: bool) -> i64 {
         let Some(work) = self.work(lot.id, k) else { return 0 };
         let (good, quantity) = (pieces_after(lot, k as usize), lot.order.quantity);
-        let metered =
-            work.rates.as_ref().zip(work.usage).map_or(0, |(rates, usage)| rates.metered_fen(&usage));
-        let own_fen = share(metered, quantity, self.worked_pieces(lot, k))
-            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
-            .min(work.machining.quoted_fen);
+        let own_fen = self.own_price_fen(lot, k, work);
         let full_fen = own_fen.max(work.machining.full_fen.unwrap_or(0));
         let [with, without] =
             [good + pieces, good].map(|pieces| lot.net_pay_fen(share(full_fen, pieces, quantity)));
         let credit_fen = -work.scrap_credit.map_or(0, |posted| net_fen(posted.split));
         let lost = (lot.pieces_for(k) - good).max(pieces);
-        share(credit_fen, pieces, lost) + if is_worked { with - without } else { 0 }
+        let never_came = if k == 0 { self.ask_unworked_pieces(lot.id, 0) } else { 0 };
+        let lines_fen = if is_worked || k > 0 { self.refunded_lines_fen(lot, k) } else { 0 };
+
+        share(lines_fen, pieces, (lost - never_came).max(pieces))
+            + share(credit_fen, pieces, lost)
+            + if is_worked { with - without } else { 0 }
     }
 
     fn posted_on(&self, lot: &Booking) -> Split {
-        self.lot_bill(lot.id).map(LotBill::charged).unwrap_or_default()
+        self.lot_bill(lot.id).map(LotBill::charged).unwrap_or_default() + self.posted_supplies(lot.id)
     }
 
     /// What losing a whole lot would cost the member of its last operation.
@@ -112,6 +112,11 @@ impl State {
 
     /// Makes a lot's work that is not charged yet free of charge.
     pub(crate) fn waive_lot(&mut self, lot: &Booking) {
+        let lines = self.sheet_mut(lot.id).into_iter().flat_map(|sheet| &mut sheet.lines);
+        lines
+            .filter(|line| line.lot == lot.id && line.posted.is_none())
+            .for_each(|line| line.waived_fen = line.pay_fen);
+
         for k in 0..lot.steps.len() as u32 {
             self.edit_work(lot.id, k, |work| {
                 for charge in
@@ -133,7 +138,7 @@ impl State {
         let fen = open
             .map(|charge| charge.quoted_fen)
             .sum::<i64>()
-            .min(budget_fen(lot, &bill.promise) - taken)
+            .min(self.lot_budget_fen(lot, &bill.promise) - taken)
             .max(0);
         share(fen, pieces_after(lot, lot.steps.len() - 1), lot.order.quantity)
     }
@@ -149,7 +154,9 @@ impl State {
         self.ledger.bills.get(&id).map_or(0, |bill| {
             let (terms, mut charged) = (bill.promise.terms, bill.charged());
             let credit = charged.credit(credit_fen(terms, charged.gross_fen, late_s), Some(terms.vat_bp));
-            credit.gross_fen - credit.tax_fen
+            let refund = self.late_refund(bill, late_s);
+
+            credit.gross_fen - credit.tax_fen + refund.gross_fen - refund.tax_fen
         })
     }
 
@@ -160,7 +167,8 @@ impl State {
         let late_s = lots.iter().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
         let Some((bill, first)) = self.ledger.bills.get(&id).zip(lots.first()) else { return 0 };
 
-        first.net_of_vat_fen(credit_fen(bill.promise.terms, bill.promise.price_fen, late_s))
+        let base_fen = lots.iter().map(|lot| self.lot_budget_fen(lot, &bill.promise)).sum();
+        first.net_of_vat_fen(credit_fen(bill.promise.terms, base_fen, late_s))
     }
 
     /// What a member is to earn for the operations of a lot that are placed with it, without VAT and fee.
@@ -171,7 +179,8 @@ impl State {
             step.place.is_some() && work.rates.as_ref().is_some_and(|it| it.owner.member == *member)
         });
 
-        lot.net_pay_fen(own.map(|(work, _)| work.machining.quoted_fen).sum())
+        let work_fen: i64 = own.map(|(work, _)| work.machining.quoted_fen).sum();
+        lot.net_pay_fen(work_fen + if work_fen > 0 { self.unposted_lines_fen(lot, Some(member)) } else { 0 })
     }
 
     /// Divides the bill of a lot whose `rest` has become a new lot during operation `k`. Work that is done is shared by the pieces,
@@ -199,6 +208,9 @@ impl State {
         let mut works = Vec::new();
         for (index, old) in kept.works.iter_mut().enumerate() {
             let run_fen = |pieces| {
+                if let Some(fen) = self.fixed_work_fen(was, index, old) {
+                    return Some(share(fen, pieces, quantity));
+                }
                 let rates = old.rates.as_ref()?;
                 let machine = &self.stations().get(&rates.owner.machine)?.machine;
                 Some(div_up(
@@ -206,7 +218,7 @@ impl State {
                     3600,
                 ))
             };
-            let supplies = self.agreed_supplies(was, index);
+            let supplies = self.supplies_in_charge(was, index);
             // The price less the run time and supplies of the pieces that are not in this lot.
             let without = |pieces| {
                 let run_fen = |pieces| run_fen(pieces).unwrap_or(0) + supplies.for_pieces(pieces).total_fen();

@@ -2,7 +2,7 @@
 
 use super::items::item_of;
 use super::scrap::pieces_after;
-use crate::base::id::{BookingId, MemberId};
+use crate::base::id::BookingId;
 use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
@@ -46,20 +46,23 @@ impl State {
         let bill = self.ledger.bills.get(&lot.id.whole())?;
         let quoted_fen: i64 =
             bill.lots.get(usize::from(lot.id.lot()))?.charges().map(|charge| charge.quoted_fen).sum();
-        Some(quoted_fen - super::charges::budget_fen(lot, &bill.promise))
+        let work_gap_fen = quoted_fen - self.lot_budget_fen(lot, &bill.promise);
+
+        Some(match self.supplies_gap_fen(lot.id) {
+            0 => work_gap_fen,
+            supplies_gap_fen => work_gap_fen.max(0) + supplies_gap_fen,
+        })
     }
 
     pub(crate) fn earnings(&self, lot: &Booking, k: u32) -> Option<Earnings> {
         let work = self.work(lot.id, k)?;
         let (rates, quantity) = (work.rates.as_ref()?, lot.order.quantity);
-        let own_fen = share(rates.metered_fen(&work.usage?), quantity, self.worked_pieces(lot, k))
-            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
-            .min(work.machining.quoted_fen);
+        let own_fen = work.usage.map(|_| self.own_price_fen(lot, k, work))?;
         let [own_fen, paid_fen] = [own_fen, work.machining.full_fen?]
             .map(|fen| lot.net_pay_fen(share(fen, pieces_after(lot, k as usize), quantity)));
         Some(Earnings {
             member: Account::Member(rates.owner.member.clone()),
-            machining_short_fen: (own_fen - paid_fen).max(0),
+            machining_short_fen: (own_fen - paid_fen).max(0) + self.supplies_short_fen(lot, k),
             trip_fen: work.trip.posted.map_or(0, |posted| net_fen(posted.split)),
             trip_short_fen: lot.net_of_vat_fen(work.trip.quoted_fen)
                 - lot.net_of_vat_fen(work.trip.full_fen?),
@@ -87,12 +90,7 @@ impl State {
         }
     }
 
-    pub(crate) fn charge_one_off(&mut self, lot: &Booking, operation: u32, member: MemberId, fen: i64) {
-        let item = Item { member: Some(member), ..item_of(Kind::OneOffCost, lot, operation as usize, None) };
-        self.charge(item.clone(), item.payee(), lot.split(fen));
-    }
-
-    /// Pays a plant its premium. The released kinds cannot grow, so a buyer's is a one-off cost and any other is compensation.
+    /// Pays a plant its premium. What others than the buyer bear of it is compensation.
     pub(crate) fn post_overtime(&mut self, lot: &Booking, call: &Call) {
         let Some(owner) = self.owner_of(&call.machine).filter(|_| call.fen > 0) else { return };
         let (minutes, operation) = (call.window.length() / 60, call.operation);
@@ -108,13 +106,14 @@ impl State {
         let payer = match &call.payer {
             Payer::Member(member) => Account::Member(member.clone()),
             Payer::Alliance => Account::Fee,
+            Payer::Buyer if self.has_lines(lot.id) => return,
             Payer::Buyer => {
                 let item = Item { note, ..item_of(Kind::OneOffCost, lot, operation as usize, Some(&owner)) };
                 self.charge(item.clone(), item.payee(), lot.split(call.fen));
                 return;
             }
         };
-        let (payee, fen) = (Account::Member(owner.member), lot.net_pay_fen(call.fen));
+        let (payee, fen) = (Account::Member(owner.member), lot.net_pay_fen(call.fen - call.buyers_fen));
         self.pay_out_for(lot, Payout { kind: Kind::Compensation, operation, payer, payee, fen }, note);
     }
 

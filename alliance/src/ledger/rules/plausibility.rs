@@ -58,6 +58,21 @@ fn question_rate(field: &str, fen: i64, old: Option<i64>, median: Option<i64>) -
 }
 
 impl State {
+    /// Questions a fixed price that is far from what a piece costs by use. The price of the whole lot is the likely error.
+    #[doc(hidden)]
+    pub fn question_piece_price(fen: i64, by_use_fen: i64) -> Result<(), Refusal> {
+        if fen == 0 || !is_far(fen, by_use_fen.max(1), CHANGE_FACTOR) {
+            return Ok(());
+        }
+
+        let accepted = msg!(
+            "accepted-if-confirmed-piece-price",
+            "a price nearer to the {by_use_fen} that a piece costs at your rates, or this one if you confirm it",
+            by_use_fen; fen
+        );
+        question("fen_per_piece", fen, accepted)
+    }
+
     /// Questions a premium for overtime.
     #[doc(hidden)]
     pub fn question_premium(bp: u32) -> Result<(), Refusal> {

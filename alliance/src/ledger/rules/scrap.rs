@@ -131,6 +131,9 @@ impl State {
             let lost_fen = sum(&lost).gross_fen;
             lost.extend(billed.works[k].scrap_credit.take_if(|credit| -credit.split.gross_fen <= lost_fen));
         }
+        if lot.steps[0].is_planned() {
+            lost.extend(self.restart_lines(lot.id));
+        }
         if !lost.is_empty() {
             let item = item_of(Kind::LostLotCredit, &lot, operation, self.owner_of(machine).as_ref());
             self.charge(item.clone(), item.payee(), -sum(&lost));

@@ -1,6 +1,6 @@
 //! Recording agreements, and what they mean for an amendment.
 
-use super::Agreement;
+use super::{Agreement, Line, LineKind, Sheet};
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::Refusal;
@@ -26,7 +26,53 @@ impl State {
         self.agreement(lot.id).map_or_else(|| lot.order.supplies(), |agreement| agreement.supplies)
     }
 
-    /// The only function that changes an agreement.
+    /// The price of a lot's booking, if it has lines.
+    #[doc(hidden)]
+    pub fn sheet(&self, lot: BookingId) -> Option<&Sheet> {
+        self.agreement(lot)?.sheet.as_deref()
+    }
+
+    pub(crate) fn has_lines(&self, lot: BookingId) -> bool {
+        self.sheet(lot).is_some()
+    }
+
+    pub(crate) fn sheet_mut(&mut self, lot: BookingId) -> Option<&mut Sheet> {
+        self.sheet(lot)?;
+        Arc::make_mut(self.agreements.agreements.get_mut(&lot.whole())?).sheet.as_mut().map(Arc::make_mut)
+    }
+
+    /// The lines that add up to a booking's maximum price.
+    #[doc(hidden)]
+    pub fn promised_lines(&self, id: BookingId) -> impl Iterator<Item = &Line> {
+        let is_remade = |line: &Line| {
+            (line.kind.is_work() || line.kind.is_supply())
+                && self.bookings().get(&line.lot).is_some_and(|lot| lot.is_remake)
+        };
+        self.sheet(id).into_iter().flat_map(|sheet| &sheet.lines).filter(move |line| !is_remade(line))
+    }
+
+    /// The one-off costs in that price.
+    #[doc(hidden)]
+    pub fn promised_one_offs_fen(&self, id: BookingId) -> i64 {
+        self.promised_lines(id).filter(|line| line.kind == LineKind::OneOff).map(|line| line.most_fen).sum()
+    }
+
+    /// The most that a booking costs, without fees. One without lines has its one-off costs on top.
+    #[doc(hidden)]
+    pub fn maximum_fen(&self, whole: Whole<'_>) -> i64 {
+        match self.sheet(whole.first.id) {
+            Some(_) => self.promised_lines(whole.first.id).map(|line| line.most_fen).sum(),
+            None => whole.promise().price.total_fen() + self.agreed_overtime_fen(whole.first.id),
+        }
+    }
+
+    /// Whether a new booking gets price lines.
+    #[doc(hidden)]
+    pub fn prices_by_lines(&self) -> bool {
+        self.format >= Format::V19 && self.policy.fulfilment.is_some() && self.ask_has_fair_outcomes()
+    }
+
+    /// The only function that changes an agreement's terms.
     fn agree(&mut self, agreement: Agreement) {
         if self.agreement(agreement.booking) != Some(&agreement) {
             self.agreements.agreements.put(agreement.booking, Arc::new(agreement));
@@ -42,22 +88,23 @@ impl State {
         self.agree(with_choices(agreement, order, terms));
     }
 
-    /// The pass after every command: opens the agreement of a new booking, and records new promises and rates.
-    pub(crate) fn follow_agreements(&mut self, command: &Command) {
-        if self.format < Format::V19 {
-            return;
+    /// Opens the agreement of a new booking, before it is billed.
+    pub(crate) fn open_agreement(&mut self, command: &Command) {
+        if let Command::Book { order, terms, .. }
+        | Command::Arrange { change: Change::Book { order, terms, .. }, .. } = command
+            && self.format >= Format::V19
+        {
+            let sheet = self.prices_by_lines().then(Arc::default);
+            let opened = Agreement { sheet, ..Agreement::new(BookingId::numbered(self.bookings_given)) };
+            self.agree(with_choices(opened, order, terms));
         }
+    }
 
+    /// The pass after every command: records new promises and rates.
+    pub(crate) fn follow_agreements(&mut self) {
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
         changed.dedup();
         changed.into_iter().for_each(|id| self.follow_agreement(id));
-
-        if let Command::Book { order, terms, .. }
-        | Command::Arrange { change: Change::Book { order, terms, .. }, .. } = command
-        {
-            let opened = Agreement::new(BookingId::numbered(self.bookings_given));
-            self.agree(self.with_outcome(with_choices(opened, order, terms)));
-        }
     }
 
     /// Records a booking's present promise and rates.

@@ -100,6 +100,8 @@ impl Editor<'_> {
             bytes: bytes as u32,
             sub_lot: None,
             intent: None,
+            is_merged: self.change.is_import && self.state.format >= Format::V19
+                || old.is_some_and(|old| old.record.is_merged),
         });
         let mut row = Row { record, route, outlook: Outlook::default() };
         if let Some(old) = old.filter(|_| self.change.is_import) {
@@ -147,9 +149,8 @@ impl Editor<'_> {
             return merging?.last_export().cloned();
         };
 
-        let by_hand =
-            || Arc::new(OwnOrder { note: String::new(), hold: None, ..OwnOrder::clone(&old.order) });
-        let base = old.last_export().cloned().unwrap_or_else(by_hand);
+        let last = old.last_export().unwrap_or(&old.order);
+        let base = if old.is_merged { last.clone() } else { Arc::new(merge::required_part(last)) };
         merge::complete(order, Some(&base));
 
         let merged = merge::order(&base, &old.order, order);

@@ -136,7 +136,11 @@ impl Statement<'_> {
 
         self.stated.pieces_scrapped <= task.pieces_lost()
             && match self.stated.count() {
-                Some(count) => count.abs_diff(planned) <= running * (per_cycle.max(1) + per_minute),
+                // The plan's number already leaves out the piece in the machine.
+                Some(count) if count < planned => {
+                    planned - count <= running * (per_cycle.max(1) - 1 + per_minute)
+                }
+                Some(count) => count - planned <= running * (per_cycle.max(1) + per_minute),
                 None => self.stated.pieces_done <= planned,
             }
     }

@@ -60,12 +60,18 @@ impl State {
                 let message = msg!("enquiry-unsupplied", "the buyer wants material, outside steps or delivery included; add them to your price list, allow their days in the route, or decline");
                 Refusal::new(Reason::InvalidField, message)
             })?;
+            let fen = self.offered_fen_per_piece(order, k, plant).map_or(fen, |each| each * order.quantity);
             (total_fen, total_s) = (total_fen + fen + supplies.total_fen(), total_s + work_s);
         }
         Ok((total_fen, total_s))
     }
 
-    pub(super) fn answer_enquiry(&mut self, caller: &Caller, answer: PlantAnswer) -> Result<(), Refusal> {
+    pub(super) fn answer_enquiry(
+        &mut self,
+        caller: &Caller,
+        answer: PlantAnswer,
+        fen_per_piece: Option<i64>,
+    ) -> Result<(), Refusal> {
         let unknown = || Refusal::unknown("enquiry_id", &answer.enquiry);
         let mut enquiry = Enquiry::clone(self.enquiry(&answer.enquiry).ok_or_else(unknown)?);
         let is_own = |asked: &AskedPlant| {
@@ -93,6 +99,12 @@ impl State {
         };
         let (words, needs_reason) = (answer.text.trim(), order.is_none() || answer.one_off_fen > 0);
         text("text", &words.replace(['\r', '\n', '\t'], " "), needs_reason.into(), 500)?;
+
+        let prices = order.as_ref().zip(fen_per_piece).map(|(order, fen)| {
+            divided(order, &Vec::from_iter(0..order.route.len() as u32), &answer.plant, fen)
+        });
+        self.offer_prices(&answer.enquiry, &answer.plant, prices.transpose()?.unwrap_or_default());
+
         let asked = &mut enquiry.plants[index];
         (asked.stage, asked.order, asked.text) = (stage, order, words.to_owned());
         self.alert_of_enquiry(&enquiry, &Account::Buyer(enquiry.buyer.clone()), &summary, words);
@@ -180,7 +192,7 @@ impl State {
                 msg!("enquiry-booked-otherwise", "an answer is booked at its own plant, and without a hold");
             return Err(Refusal::new(Reason::InvalidField, message));
         }
-        self.check_credit_for(buyer, answer.one_off_fen)?;
+        self.check_credit_for(buyer, if self.has_lines(id) { 0 } else { answer.one_off_fen })?;
         let mut enquiry = self.own_enquiry(buyer, &answer.enquiry)?;
         enquiry
             .plants

@@ -285,6 +285,7 @@ impl State {
                 self.parts.put_enquiry(Arc::new(Enquiry { next_timeout: self.now + KEPT_S, ..enquiry }));
             } else {
                 self.parts.purge_enquiry(&enquiry);
+                self.forget_offered_prices(&enquiry.id);
             }
         }
     }

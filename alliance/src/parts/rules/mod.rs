@@ -7,13 +7,30 @@ mod library;
 use crate::base::format::Format;
 use crate::base::id::{BookingId, PlantId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal, text, within};
+use crate::command::Command;
 use crate::command::{Caller, Reply};
+use crate::fulfilment::{Act, Action, Fulfil};
+use crate::orders::agreement::{Priced, divided, not_fixable};
 use crate::orders::details::Drawing;
 use crate::orders::order::{Operation, Order};
 use crate::parts::*;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
+
+impl Priced {
+    /// Its step, if it is one.
+    pub fn counter(&self) -> Option<&Act> {
+        let Command::Fulfil(command) = &self.command else { return None };
+        if let Fulfil::Act(act, _) = &**command { Some(act) } else { None }
+    }
+
+    /// Its answer, if it is one.
+    pub fn answer(&self) -> Option<&PlantAnswer> {
+        let Command::Parts(command) = &self.command else { return None };
+        if let PartCommand::Answer(answer) = &**command { Some(answer) } else { None }
+    }
+}
 
 impl State {
     pub(crate) fn change_parts(&mut self, caller: &Caller, command: PartCommand) -> Result<Reply, Refusal> {
@@ -22,8 +39,24 @@ impl State {
             PartCommand::Save(order) => self.save_part(&caller.id, &order)?,
             PartCommand::Remove(name) => self.remove_part(&caller.id, &name)?,
             PartCommand::Ask(new) => self.open_enquiry(&caller.id, new)?,
-            PartCommand::Answer(answer) => self.answer_enquiry(caller, answer)?,
+            PartCommand::Answer(answer) => self.answer_enquiry(caller, answer, None)?,
             PartCommand::Close(id) => self.withdraw_enquiry(&caller.id, &id)?,
+        }
+        Ok(Reply::Stored)
+    }
+
+    /// Applies an answer or a counter with a fixed price.
+    pub(crate) fn state_price(&mut self, caller: &Caller, priced: &Priced) -> Result<Reply, Refusal> {
+        self.require_format(Format::V19, "fen_per_piece")?;
+
+        match (priced.counter(), priced.answer()) {
+            (Some(act), _) if act.action == Action::Counter => {
+                self.act(caller, act, &Default::default(), Some(priced.fen_per_piece))?
+            }
+            (_, Some(answer)) if self.prices_by_lines() => {
+                self.answer_enquiry(caller, answer.clone(), Some(priced.fen_per_piece))?
+            }
+            _ => return Err(not_fixable(priced.fen_per_piece)),
         }
         Ok(Reply::Stored)
     }

@@ -8,5 +8,8 @@ encode! { struct OvertimeOffer { offer, terms } }
 encode! { struct Period { window, notice_s, terms } }
 encode! { struct Supply { machine, periods } }
 encode! { enum Payer { Buyer = 1, Member(member) = 2, Alliance = 3 } }
-encode! { struct Call { machine, window, firm_at, fen, lot, operation, payer, is_rescue, is_settled } }
+encode! {
+    struct Call { machine, window, firm_at, fen, lot, operation, payer, is_rescue, is_settled }
+    later { 1: buyers_fen, 2: pieces_before }
+}
 encode! { struct OvertimePurchase { booking, agreed_fen, calls } }

@@ -42,7 +42,7 @@ encode! { struct Site { plant, reports_progress, zone } later { 1: revision } }
 encode! { struct Resource { id, groups, shifts } later { 1: extra_time, 2: replaces } }
 encode! {
     struct Record { number, order, waits_for, imported_at, closed_at, purchase, bytes }
-    later { 1: sub_lot, 2: exported, 3: intent }
+    later { 1: sub_lot, 2: exported, 3: intent, 4: is_merged }
 }
 encode! { struct Purchase { number, booking, from_step, delivery_s } later { 1: step_count } }
 encode! {

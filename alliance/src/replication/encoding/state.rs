@@ -43,7 +43,7 @@ encode! {
         let crate::overtime::Stored { offers: overtime_offers, supplies, purchases } = overtime.stored();
         let learning::risks::Stored { pool: pool_risks, outages } = risks.stored();
         let orders::tables::Stored { bookings } = orders.stored();
-        let orders::agreement::Stored { agreements } = agreements.stored();
+        let orders::agreement::Stored { agreements, fixed, offered } = agreements.stored();
         let shopfloor::reports::Stored { counts, pending_counts, refused_reports, aftermath, step_times } = reports.stored();
         let schedule::tables::Stored { stations } = schedule.stored();
         let shopfloor::tables::Stored { agents, sessions, accounts, tallies, silences } = shopfloor.stored();
@@ -70,6 +70,7 @@ encode! {
             190: holidays, 191: rates, 192: adjustments, 193: watched,
             200: overtime_offers, 201: supplies, 202: purchases, 203: pool_risks, 204: outages,
             210: price_lists, 211: lot_supplies, 212: drafts, 213: unread, 220: agreements,
+            230: fixed, 231: offered,
             230: counts, 231: pending_counts, 232: refused_reports, 233: aftermath, 234: step_times,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],

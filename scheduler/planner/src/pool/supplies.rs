@@ -1,4 +1,4 @@
-//! What an order's supplies mean for an operation's modes: fewer plants, a higher price, and a lead time.
+//! What an order's supplies and fixed prices mean for an operation's modes: fewer plants, a higher price, and a lead time.
 
 use super::Pool;
 use crate::view::View;
@@ -15,6 +15,12 @@ impl Pool {
         k: usize,
         modes: &mut Vec<Mode>,
     ) -> Result<(), Refusal> {
+        for mode in modes.iter_mut() {
+            if let Some(fen) = state.offered_fen_per_piece(order, k, self.plant_of_mode(mode)) {
+                mode.charge = fen * order.quantity;
+            }
+        }
+
         let needed = order.supplies_of(&[k as u32]);
         if !needed.any() {
             return Ok(());

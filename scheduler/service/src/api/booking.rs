@@ -109,7 +109,7 @@ fn read_wish(
         // An option booked as quoted is owed what it said, wherever it is placed in the end.
         if let Some(price) = option.price {
             // What is free may cost a fen then: a limit of 0 is none, in the log as well.
-            let said = price.total_fen.max(1);
+            let said = price.total_fen.saturating_sub(price.one_off_fen).max(1);
             terms.price_max_fen = Some(terms.price_max_fen.map_or(said, |most| most.min(said)));
         }
         if option.promised_by_s > 0 {

@@ -109,7 +109,14 @@ impl<'a> View<'a> {
             .map_or(0, |answer| answer.one_off_fen);
         let order = asked.order.as_deref().filter(|_| with_answers);
         let lowest = order.and_then(|order| self.state.lowest_price_at(order, &asked.plant).ok());
+        let piece_fen = |order: &Order| {
+            (0..order.route.len())
+                .filter_map(|k| self.state.offered_fen_per_piece(order, k, &asked.plant))
+                .sum()
+        };
+
         v1::AskedPlant {
+            fen_per_piece: asked.order.as_deref().map_or(0, piece_fen),
             plant_id: asked.plant.to_string(),
             plant_name: self.state.plant_name(&asked.plant),
             stage: asked.stage.wire(),

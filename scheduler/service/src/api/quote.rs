@@ -151,6 +151,8 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
         state.supplies_on(&lot, seats.iter().map(|(machine, _)| machine))
     });
     let supplies = order.supplies().any().then(|| wire::supply_amounts(lots));
+    let one_off_fen =
+        order.booked_answer().filter(|_| state.prices_by_lines()).map_or(0, |it| it.one_off_fen);
     let mut stations = c.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
     let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
 
@@ -174,7 +176,10 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
             .collect(),
         completes_at_s: c.completes_at,
         promised_by_s: *promised_by_s,
-        price: Some(v1::Price { supplies, ..wire::price_with_overtime(&c.price, way.premium_fen) }),
+        price: Some(v1::Price {
+            supplies,
+            ..wire::price_with_extras(&c.price, way.premium_fen, one_off_fen)
+        }),
         overtime: claims.iter().map(|claim| claim.wire()).collect(),
         carbon: Some(v1::Carbon { is_estimated, ..wire::carbon(&c.carbon) }),
         valid_until_s: c

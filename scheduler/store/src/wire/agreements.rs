@@ -1,14 +1,49 @@
 //! Agreements.
 
-use super::Mapped;
 use super::convert::or_default;
-use millpool_alliance::agreement::{AgreedRate, Agreement, AgreementImage};
-use millpool_alliance::{BookingId, Refusal};
+use super::{Mapped, required};
+use millpool_alliance::agreement::*;
+use millpool_alliance::fulfilment::{Act, Fulfil};
+use millpool_alliance::parts::{PartCommand, PlantAnswer};
+use millpool_alliance::{BookingId, Command, Refusal};
 use millpool_proto::state::v1 as pb;
+use millpool_proto::v1;
 
 structs! {
     AgreedRate => pb::AgreedRate { machine: machine_id, setup_fen_per_hour, run_fen_per_hour }
-    AgreementImage => pb::AgreementImage { agreements }
+    AgreementImage => pb::AgreementImage { agreements, fixed, offered }
+    Sheet => pb::PriceSheet { lines, credits, proposed }
+    Line => pb::Line {
+        kind, lot, operation, subject, payee, most_fen, pay_fen, minimum_fen, is_kept, waived_fen, posted, entries,
+    }
+    LossCredit => pb::LossCredit { kind, lot, operation, member, posted }
+    ProposedPrice => pb::ProposedPrice { job, fen_per_piece }
+    FixedPrice => pb::FixedPrice { operation, plant, fen_per_piece }
+    LotPrices => pb::LotPrices { lot, prices }
+    OfferedPrice => pb::OfferedPrice { enquiry, prices }
+}
+
+variants! { LineKind => v1::LineKind { Machining, Setup, Trip, Material, OutsideStep, Delivery, Overtime, OneOff } }
+
+map! {
+    Priced => pb::PricedCommand,
+    |own| pb::PricedCommand {
+        counter: own.counter().map(Mapped::wire),
+        answer: own.answer().map(Mapped::wire),
+        fen_per_piece: own.fen_per_piece,
+    },
+    |wire| read_priced(wire)
+}
+
+fn read_priced(wire: pb::PricedCommand) -> Result<Priced, Refusal> {
+    let command = match wire.counter {
+        Some(act) => Command::Fulfil(Box::new(Fulfil::Act(Act::read(act)?, Default::default()))),
+        None => Command::Parts(Box::new(PartCommand::Answer(PlantAnswer::read(required(
+            "answer",
+            wire.answer,
+        )?)?))),
+    };
+    Ok(Priced { command, fen_per_piece: wire.fen_per_piece })
 }
 
 map!(Agreement => pb::Agreement, |own| write(own), |wire| read(wire));
@@ -21,6 +56,7 @@ fn write(own: &Agreement) -> pb::Agreement {
         deadline_s: own.deadline,
         rates: own.rates.wire(),
         supplies: or_default::wire(&own.supplies),
+        sheet: own.sheet.wire(),
     }
 }
 
@@ -31,5 +67,6 @@ fn read(wire: pb::Agreement) -> Result<Agreement, Refusal> {
     own.deadline = wire.deadline_s;
     own.rates = Mapped::read(wire.rates)?;
     own.supplies = or_default::read(wire.supplies)?;
+    own.sheet = Mapped::read(wire.sheet)?;
     Ok(own)
 }

@@ -3,6 +3,7 @@
 use super::convert::{optional, or_default, present, span, tolerant};
 use super::order::booked;
 use super::{Mapped, narrow, unknown_enum};
+use millpool_alliance::agreement::{Line, by_kind};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
 use millpool_alliance::overtime::Payer;
@@ -20,7 +21,7 @@ pub use millpool_proto::own_line;
 
 structs! {
     Terms => v1::Terms { objective, promised_by: promised_by_s as optional, price_max_fen as optional }
-    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen, overtime_fen, supplies }
+    Price => v1::Price { processing_fen, setup_fen, transport_fen; total_fen = Price::total_fen, overtime_fen, supplies, one_off_fen }
     Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g, is_estimated }
     Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
     Disturbance => v1::Disturbance {
@@ -155,13 +156,20 @@ fn changed_assignment(state: &State, lot: &Booking, index: usize) -> Option<v1::
     Some(shown)
 }
 
-/// A price with a premium for overtime, which counts as machine hours.
+/// A price with a premium for overtime and one-off costs, which count as machine hours.
 #[doc(hidden)]
-pub fn price_with_overtime(base: &Price, overtime_fen: i64) -> v1::Price {
-    v1::Price {
-        overtime_fen,
-        ..price(&Price { processing_fen: base.processing_fen + overtime_fen, ..*base })
-    }
+pub fn price_with_extras(base: &Price, overtime_fen: i64, one_off_fen: i64) -> v1::Price {
+    let processing_fen = base.processing_fen + overtime_fen + one_off_fen;
+    v1::Price { overtime_fen, one_off_fen, ..price(&Price { processing_fen, ..*base }) }
+}
+
+/// One amount of some lines, by kind.
+#[doc(hidden)]
+pub fn price_lines<'a>(
+    lines: impl Iterator<Item = &'a Line>,
+    amount: fn(&Line) -> i64,
+) -> Vec<v1::PriceLine> {
+    by_kind(lines, amount).into_iter().map(|(kind, fen)| v1::PriceLine { kind: kind.wire(), fen }).collect()
 }
 
 /// The sum of some supplies.
@@ -175,7 +183,7 @@ pub fn supply_amounts(each: impl Iterator<Item = PricedSupplies>) -> v1::SupplyA
     }
 }
 
-/// The promise of a lot and `others` with their supplies, and with the accepted premium, which goes with the first lot.
+/// The promise of a lot and `others` with their supplies. The premium and one-off costs go with the first lot.
 fn full_promise(
     state: &State,
     lot: &Booking,
@@ -183,6 +191,7 @@ fn full_promise(
     base: &Promise,
 ) -> v1::Promise {
     let overtime_fen = if lot.id.lot() == 0 { state.agreed_overtime_fen(lot.id) } else { 0 };
+    let one_off_fen = if lot.id.lot() == 0 { state.promised_one_offs_fen(lot.id) } else { 0 };
     let lots = others.iter().filter(|other| !other.is_remake).map(|other| &**other).chain([lot]);
     let supplies =
         lot.order.supplies().any().then(|| supply_amounts(lots.map(|lot| state.promised_supplies(lot))));
@@ -191,7 +200,7 @@ fn full_promise(
     let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
     v1::Promise {
         carbon: Some(v1::Carbon { is_estimated, ..carbon(&base.carbon) }),
-        price: Some(v1::Price { supplies, ..price_with_overtime(&base.price, overtime_fen) }),
+        price: Some(v1::Price { supplies, ..price_with_extras(&base.price, overtime_fen, one_off_fen) }),
         ..promise(base)
     }
 }
@@ -202,7 +211,9 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     let premiums = state.overtime_of(whole.first.id).iter().filter(|call| call.payer == Payer::Buyer);
     shown.delivery = whole.delivery().map(|delivery| v1::Delivery {
         pieces_good: narrow(delivery.pieces_good),
-        amount_due_fen: delivery.amount_due_fen + premiums.map(|call| call.fen).sum::<i64>(),
+        amount_due_fen: state
+            .delivered_fen(whole)
+            .unwrap_or_else(|| delivery.amount_due_fen + premiums.map(|call| call.fen).sum::<i64>()),
         accepted_short: whole.first.accepted_short,
     });
     if !whole.first.is_split {
@@ -236,8 +247,12 @@ pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     let late_s = all.lots.iter().map(|lot| late_s(lot, now)).max().unwrap_or(0);
     let steps = all.lots.iter().flat_map(|lot| (0..lot.steps.len()).map(move |k| (lot, k)));
     let assignments = steps.filter_map(|(lot, k)| lot_assignment(state, lot, k)).collect();
+    // A preview's lots have no lines yet.
+    let is_stored = state.lots(&all.first.id) == all.lots;
+    let price_lines =
+        price_lines(state.promised_lines(all.first.id).filter(|_| is_stored), |line| line.most_fen);
 
-    v1::Booking { at_risk, late_s, stage, assignments, ..whole(state, all) }
+    v1::Booking { at_risk, late_s, stage, assignments, price_lines, ..whole(state, all) }
 }
 
 /// By how much an open lot misses its promise, by the plan or the clock.
@@ -278,6 +293,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         charged_fen: None,
         stage: 0,
         late_s: 0,
+        price_lines: Vec::new(),
     }
 }
 

@@ -35,7 +35,7 @@ structs! {
     Company => v1::Company { account, sites, excluded_members, allowed_members, channels, revision }
     Alert => pb::Alert { account, number, at, booking, enquiry, reference, summary, text }
     OperationTimes => v1::OperationTimes { operation, setup_s, run_ms_per_piece }
-    Counter => v1::Counter { times, one_off_fen, extra_fen, reason, answer_by: answer_by_s }
+    Counter => v1::Counter { times, one_off_fen, extra_fen, reason, answer_by: answer_by_s; fen_per_piece }
     Job => pb::Job {
         id, lot, plant, member, operations, stage, offer_at, was_offered, review_by, pay_fen, counter,
         counter_fen, has_overrun, one_off_fen, one_off_charged_fen, first_article, first_article_by,

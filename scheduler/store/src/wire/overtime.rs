@@ -17,7 +17,7 @@ structs! {
     Supply => pb::OvertimeSupply { machine: machine_id, periods }
     Call => pb::OvertimeCall {
         machine: machine_id, window, firm_at: firm_at_s, fen, lot: lot_id, operation, payer: is_buyers & member_id as payer,
-        is_rescue, is_settled,
+        is_rescue, is_settled, buyers_fen, pieces_before,
     }
     OvertimePurchase => pb::OvertimePurchase { booking: booking_id, agreed_fen, calls }
     OvertimeImage => pb::OvertimeImage { offers, supplies, purchases }

@@ -43,7 +43,7 @@ structs! {
     Site => pb::OwnSite { plant, reports_progress, zone as or_default, revision }
     Resource => pb::OwnResource { id, groups, shifts, extra_time as windows("own.extra_time"), replaces }
     Record => pb::OwnRecord {
-        number, order, waits_for, imported_at, closed_at, purchase, bytes, sub_lot, exported, intent,
+        number, order, waits_for, imported_at, closed_at, purchase, bytes, sub_lot, exported, intent, is_merged,
     }
     Purchase => pb::OwnPurchase { number, booking, from_step, delivery_s, step_count }
     Plan => pb::OwnPlan {

@@ -144,7 +144,7 @@ impl Planner {
     /// A hold, an interruption or an export. An older format refuses it.
     fn remedy(&mut self, known: &v1::OwnOrderView) -> Option<v1::OwnChange> {
         let mut order = known.order.clone()?;
-        let step = known.steps.iter().position(|step| step.status() != v1::OwnStepStatus::Done)?;
+        let step = known.steps.iter().position(|step| step.status() != OwnStepStatus::Done)?;
         let mut change = v1::OwnChange::default();
 
         match self.random.random_range(0..3) {

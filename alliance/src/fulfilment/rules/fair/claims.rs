@@ -57,7 +57,10 @@ impl State {
         let fen = self.pay_limit_fen(lot.id, k, member).unwrap_or(0).min(lot.promise.price.total_fen());
         // The cancellation has paid for a step before the first operation.
         let paid_fen = if k == 0 { self.promised_supplies(&lot).step_before_fen } else { 0 };
-        let fen = fen - paid_fen - unused.step_after_fen - unused.delivery_fen;
+        let fen = match self.has_lines(lot.id) {
+            true => fen + unused.material_fen.min(self.promised_supplies(&lot).material_fen),
+            false => fen - paid_fen - unused.step_after_fen - unused.delivery_fen,
+        };
         self.charge_claim(&lot, (k, member.clone()), pieces, share(fen, pieces.into(), lot.order.quantity));
         if k == 0 && pieces > 0 && self.chosen_supplies(&lot).material {
             let leg = Transfer::new(0, lot.id, Cargo::Return, self.first_stop(t, &lot), buyer_stop(t));

@@ -99,7 +99,7 @@ impl State {
     }
 
     /// The plant at which an operation is or was made.
-    fn stop_of_step(&self, step: &Step) -> Option<Stop> {
+    pub(super) fn stop_of_step(&self, step: &Step) -> Option<Stop> {
         let plant = self.plants().get(self.plant_of_step(step)?)?;
         Some(plant_stop(&plant.id, &plant.member))
     }

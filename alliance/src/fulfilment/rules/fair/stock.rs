@@ -134,9 +134,13 @@ impl State {
     /// The transfers that bring a lot's pieces through the stages from `first` on, or back to the buyer.
     fn needs(&self, t: &Traveller, lot: &Booking, first: u32) -> Vec<Need> {
         let (last, mut needs) = (lot.steps.len() as u32, Vec::new());
-        // Unworked blanks that a plant supplies are its own, and never go to the buyer.
+        // Unworked blanks that a plant supplies are its own, unless a cancellation has paid for them.
         let is_supplied = self.chosen_supplies(lot).material;
-        if is_supplied && first == 0 && (lot.status == Status::Cancelled || t.job_of(lot.id, 0).is_none()) {
+        if is_supplied
+            && first == 0
+            && !self.buyer_owns_blanks(lot.id)
+            && (lot.status == Status::Cancelled || t.job_of(lot.id, 0).is_none())
+        {
             return needs;
         }
         if first > 0 {
@@ -252,7 +256,7 @@ impl State {
     }
 
     /// Adds a transfer that no stage accounts for. Returns its id.
-    pub(super) fn add_loose_transfer(&self, t: &mut Traveller, mut leg: Transfer) -> u32 {
+    pub(in crate::fulfilment) fn add_loose_transfer(&self, t: &mut Traveller, mut leg: Transfer) -> u32 {
         let answer_s = self.fulfilment_rules().answer_s;
         leg.send_by = self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), self.now, answer_s);
         (leg.id, leg.is_on_route, leg.position, leg.ready_at) =

@@ -102,6 +102,7 @@ impl State {
         for moved in moves.iter().filter(|moved| moved.booking == lot.id) {
             within("operation", moved.operation.into(), 0, lot.steps.len() as i64 - 1)?;
             fen += self.operation_fen(lot, moved.operation, &self.station(&moved.machine)?.machine);
+            fen += self.supply_lines_fen(lot, moved.operation, &moved.machine);
             fen += previous.replace(&moved.machine).map_or(0, |from| self.trip(from, &moved.machine).fen);
         }
         Ok(fen)

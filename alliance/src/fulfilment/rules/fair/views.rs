@@ -93,9 +93,26 @@ impl State {
 
     /// What a company can expect from a booking beyond what is posted, with the sign of its statement.
     pub fn expected_fen(&self, t: &Traveller, account: &Account) -> i64 {
-        let one_off =
-            |job: &Job| if job.is_current() { job.one_off_fen - job.one_off_charged_fen } else { 0 };
-        let mut fen = 0;
+        let one_off = |job: &Job| {
+            if job.is_current() && !self.has_lines(job.lot) {
+                job.one_off_fen - job.one_off_charged_fen
+            } else {
+                0
+            }
+        };
+        let lines_fen = |lot: &Arc<Booking>| match account {
+            Account::Member(member)
+                if t.jobs
+                    .iter()
+                    .any(|job| job.lot == lot.id && job.member == *member && job.is_current()) =>
+            {
+                lot.net_pay_fen(self.unposted_lines_fen(lot, Some(member)))
+            }
+            Account::Buyer(_) => self.unposted_lines_fen(lot, None),
+            _ => 0,
+        };
+
+        let mut fen = self.lots(&t.booking).iter().map(lines_fen).sum();
         for lot in self.lots(&t.booking).iter().filter(|lot| lot.is_open() || self.withholds_charges(lot.id))
         {
             let jobs = t.jobs.iter().filter(|job| job.lot == lot.id && job.is_current());

@@ -37,7 +37,7 @@ fn plated(steps: &[(&str, u32)]) -> OwnOrder {
 
 #[test]
 fn a_running_step_keeps_its_end_unless_a_count_contradicts_it() {
-    for (count, end_h) in [(0, 60), (24, 60), (23, 60), (10, 74), (40, 44)] {
+    for (count, end_h) in [(0, 60), (24, 60), (25, 60), (23, 61), (10, 74), (40, 44)] {
         let mut alliance = shop(false);
         let order = job("A", 99, &[("m1", 60)]);
         import(&mut alliance, &order, &[running(0)]);

@@ -99,6 +99,9 @@ async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Res
         admit(core, caller, action.duties(), &act.files).await?;
         return Ok(Step::Plain(Command::of_fair_act(act)));
     }
+
+    let fen_per_piece = request.fen_per_piece;
+    let is_confirmed = request.confirmed || request.preview;
     let mut act = read_act(request).map_err(|r| refused(&r))?;
     let own_files = if act.action == Action::OpenDrawing { &[][..] } else { &act.files };
     admit(core, caller, act.action.duties(), own_files).await?;
@@ -110,10 +113,23 @@ async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Res
     {
         act.entry = core.ledger_entry(caller.clone(), entry).await?;
     }
-    Ok(match act.action {
-        Action::Remake => Step::Remake(act),
-        _ => Step::Plain(Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default())))),
-    })
+    if act.action == Action::Remake {
+        return Ok(Step::Remake(act));
+    }
+
+    let command = Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default()))).at_price(fen_per_piece);
+    if let Some(by_use_fen) = piece_by_use_fen(core, caller, &command).filter(|_| !is_confirmed) {
+        State::question_piece_price(fen_per_piece, by_use_fen).map_err(|r| refused(&r))?;
+    }
+    Ok(Step::Plain(command))
+}
+
+/// None unless the command is a counter with a price, which the caller may make.
+fn piece_by_use_fen(core: &Core, caller: &Caller, command: &Command) -> Option<i64> {
+    let act = command.priced()?.counter()?;
+    let after = planner::after(&core.applied().as_of(core.clock.now_s()), caller, command.clone()).ok()?;
+
+    after.piece_by_use_fen(after.traveller(act.booking)?.job(act.subject)?)
 }
 
 pub(crate) async fn act(

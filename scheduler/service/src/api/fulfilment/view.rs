@@ -32,7 +32,8 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
             takes_part.then(|| v1::Fulfilment { jobs, ..Default::default() })?
         }
     };
-    let (order, promise) = (whole.order(), whole.promise());
+    let order = whole.order();
+    let has_lines = state.sheet(id).is_some();
     let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
     Some(v1::Fulfilment {
         unread: unread.filter_map(|(_, it)| super::inbox::shown(state, caller, it)).collect(),
@@ -44,8 +45,13 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         price_fen: if is_plant {
             0
         } else {
-            promise.price.total_fen() + state.agreed_overtime_fen(id) + shown.price_fen
+            state.maximum_fen(whole) + if has_lines { 0 } else { shown.price_fen }
         },
+        price_lines: wire::price_lines(
+            state.promised_lines(id).filter(|_| !is_plant && state.viewer().sees_money()),
+            |line| line.most_fen,
+        ),
+        allows_fixed_price: has_lines,
         ..shown
     })
 }
@@ -117,7 +123,15 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
     let pay_fen = if sees_pay && sees_money { job.pay_fen } else { 0 };
     let supplies = Some(lot.order.supplies_of(&job.operations)).filter(|it| it.any() && job.is_current());
     let agreed = operations().map(|k| state.agreed_supplies(lot, k as usize));
+    let fixed_fen: i64 = operations().filter_map(|k| state.fixed_fen(lot, k as usize, &job.plant)).sum();
+    let proposed_fen = state.proposed_fen_per_piece(lot.id, job.id).unwrap_or(0);
+
     v1::PlantJob {
+        pay_lines: wire::price_lines(
+            state.job_lines(job).filter(|_| pay_fen > 0 && job.is_current()),
+            |line| line.pay_fen,
+        ),
+        fen_per_piece: if sees_money { fixed_fen / lot.order.quantity } else { 0 },
         supplies: supplies.wire(),
         supply_amounts: (supplies.is_some() && pay_fen > 0).then(|| wire::supply_amounts(agreed)),
         id: job.id,
@@ -136,7 +150,11 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         net_pay_fen: lot.net_pay_fen(pay_fen),
         offer_at_s: job.offer_at,
         free_decline_until_s: job.review_by,
-        counter: job.counter.clone().filter(|_| sees_money).wire(),
+        counter: job
+            .counter
+            .as_ref()
+            .filter(|_| sees_money)
+            .map(|it| v1::Counter { fen_per_piece: proposed_fen, ..it.wire() }),
         first_article: job.first_article.wire(),
         drawing_revision: job.drawing_revision,
         end_cause: job.end_cause.wire(),

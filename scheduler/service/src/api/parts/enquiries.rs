@@ -113,6 +113,16 @@ fn read_answer(
     })
 }
 
+/// What a piece of an answer costs at its plant's rates, without supplies.
+fn piece_by_use_fen(state: &State, caller: &Caller, answer: &PlantAnswer) -> Option<i64> {
+    let work =
+        answer.work.as_ref().filter(|_| crate::api::capacity::sees_plant(state, caller, &answer.plant))?;
+    let work = Order::clone(work).with_supplies(Default::default());
+    state.check_order(&work).ok()?;
+
+    Some(state.lowest_price_at(&work, &answer.plant).ok()?.0 / work.quantity)
+}
+
 pub(crate) async fn answer(
     core: Core,
     caller: Caller,
@@ -121,8 +131,15 @@ pub(crate) async fn answer(
     let (request_id, id) = (take(&mut request.request_id), request.enquiry_id.clone());
     let key = (!request.preview).then(|| key(path::AnswerEnquiry, &request_id, &request)).transpose()?;
     core.linearize().await?;
-    let command =
-        command(PartCommand::Answer(read_answer(&core, &caller, request).map_err(|r| refused(&r))?));
+
+    let fen_per_piece = if request.decline { 0 } else { request.fen_per_piece };
+    let is_confirmed = request.confirmed || request.preview;
+    let answer = read_answer(&core, &caller, request).map_err(|r| refused(&r))?;
+    if let Some(by_use_fen) = piece_by_use_fen(&current(&core), &caller, &answer).filter(|_| !is_confirmed) {
+        State::question_piece_price(fen_per_piece, by_use_fen).map_err(|r| refused(&r))?;
+    }
+
+    let command = command(PartCommand::Answer(answer)).at_price(fen_per_piece);
     let (revision, state) = match key {
         Some(key) => (core.execute(caller.clone(), key, command).await?.revision, current(&core)),
         None => {

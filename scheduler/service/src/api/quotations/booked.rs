@@ -35,7 +35,7 @@ fn find(state: &State, owner: &Caller, key: &Request) -> Option<v1::LineBooking>
     Some(v1::LineBooking {
         booking_id: whole.first.id.to_string(),
         quantity: whole.quantity() as u32,
-        total_fen: promise.price.total_fen() + state.agreed_overtime_fen(whole.first.id),
+        total_fen: state.maximum_fen(whole),
         promised_by_s: promise.by,
     })
 }

@@ -1,17 +1,55 @@
-//! The supplies in an operation's charge, and what a cancellation costs of them.
+//! Bookings without price lines: those from before format 19, and those without fair outcomes. Their supplies are part of an
+//! operation's charge, and premiums and one-off costs are posted once, outside the promise. Released logs replay through this
+//! code, so it must not change.
 
+use super::charges::{Pass, promised, room_fen};
 use super::items::item_of;
-use crate::base::id::{BookingId, MemberId};
+use crate::base::id::MemberId;
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Progress, Status};
+use crate::orders::lots::Whole;
+use crate::overtime::Payer;
 use crate::state::State;
 use crate::supplies::PricedSupplies;
-use std::sync::Arc;
 
 impl State {
+    pub(super) fn settle_without_lines(
+        &mut self,
+        whole: Whole<'_>,
+        bill: &mut Bill,
+        correction: Option<&Correction>,
+    ) {
+        let id = whole.first.id;
+        let promise = promised(whole, self.ask_has_traveller(id), self.ask_is_fair(id));
+        self.sign_promise(whole, bill, &promise);
+
+        let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
+        let most_fen = (due_fen - bill.cancellation_fen).max(0);
+        let mut pass = Pass { promise: &promise, room_fen: room_fen(whole, most_fen), correction };
+        let agreement = self.agreement_to_rate(bill);
+        for (index, lot) in whole.lots.iter().enumerate() {
+            self.rate_lot(lot, bill, agreement.as_ref());
+            self.charge_lot(lot, &mut bill.lots[index], &mut pass);
+        }
+
+        self.settle_scrap(whole.lots, bill, most_fen);
+        self.settle_delay(whole, bill);
+
+        let is_open = whole.lots.iter().any(|lot| lot.is_open());
+        let unpaid =
+            self.overtime_of(id).iter().filter(|call| call.payer == Payer::Buyer && !call.is_settled);
+        let overtime_fen: i64 = unpaid.map(|call| call.fen).sum();
+        bill.committed_fen = if is_open { promise.price_fen + overtime_fen - bill.charged_fen() } else { 0 };
+    }
+
+    pub(crate) fn charge_one_off(&mut self, lot: &Booking, operation: u32, member: MemberId, fen: i64) {
+        let item = Item { member: Some(member), ..item_of(Kind::OneOffCost, lot, operation as usize, None) };
+        self.charge(item.clone(), item.payee(), lot.split(fen));
+    }
+
     /// What an operation's supplies add to its metered time if the whole lot is delivered.
     pub(super) fn earned_supplies(&self, lot: &Booking, k: usize, work: &Work) -> PricedSupplies {
-        let agreed = self.agreed_supplies(lot, k);
+        let agreed = self.supplies_in_charge(lot, k);
         let earned = match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
             (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
                 let passed = super::scrap::pieces_after(lot, k);
@@ -22,59 +60,10 @@ impl State {
         within_fen(earned, work.machining.quoted_fen)
     }
 
-    /// The cancellation fees on the blanks that plants have ordered, and that the `amended` lots do not use. Reselling the machine's
-    /// time does not return them, so they are one-off costs.
-    pub(super) fn material_fees(&self, id: &BookingId, amended: &[Arc<Booking>]) -> Vec<Slot> {
-        let (mut fees, mut needed): (_, Vec<i64>) =
-            (Vec::new(), amended.iter().map(|lot| lot.order.quantity).collect());
-        for lot in self.lots(id).iter().filter(|lot| lot.status == Status::Confirmed && !lot.is_remake) {
-            let (terms, first) = (lot.terms.as_deref().copied().unwrap_or_default(), &lot.steps[0]);
-            let window_s = i64::from(terms.cancellation_window_s);
-            let place = first
-                .place
-                .as_ref()
-                .filter(|place| first.is_planned() && (window_s == 0 || place.start < self.now + window_s));
-            let Some((supplier, place)) = self.material_supplier(lot).zip(place) else { continue };
-            let mut unused = lot.order.quantity;
-            for (new, needed) in amended.iter().zip(&mut needed) {
-                let station =
-                    new.steps[0].place.as_ref().and_then(|place| self.stations().get(&place.machine));
-                if new.order.has_blanks_of(&lot.order)
-                    && station.is_some_and(|it| it.machine.plant == *supplier)
-                {
-                    (unused, *needed) = ((unused - *needed).max(0), (*needed - unused).max(0));
-                }
-            }
-            let material_fen =
-                self.agreed_supplies(lot, 0).material_fen.min(self.promised_supplies(lot).material_fen);
-            let fen = share(
-                share(material_fen, unused, lot.order.quantity),
-                terms.cancellation_fee_bp.into(),
-                WHOLE_BP,
-            );
-            if fen > 0 && !self.ask_waives_fee(*id) {
-                let note = format!("{unused} 件毛坯的备料取消费 Cancellation fee for {unused} blanks");
-                let item = Item {
-                    note,
-                    ..item_of(Kind::OneOffCost, lot, 0, self.owner_of(&place.machine).as_ref())
-                };
-                fees.push(Slot {
-                    entry: 0,
-                    item,
-                    end: 0,
-                    unsold: Vec::new(),
-                    left: lot.split(fen),
-                    bookings_given: 0,
-                });
-            }
-        }
-        fees
-    }
-
     /// Charges a cancelled lot once for the outside step that its blanks have left for.
     pub(crate) fn charge_step_before(&mut self, lot: &Booking, member: MemberId) {
         let fen =
-            self.agreed_supplies(lot, 0).step_before_fen.min(self.promised_supplies(lot).step_before_fen);
+            self.supplies_in_charge(lot, 0).step_before_fen.min(self.promised_supplies(lot).step_before_fen);
         if fen > 0 {
             self.drop_step(lot.id, 0, |priced| priced.step_before_fen = 0);
             let note = "取消前毛坯已送外协 The blanks had left for an outside step before the cancellation"
@@ -86,7 +75,7 @@ impl State {
 
     /// Takes an outside step out of a cancelled lot's charge, unless the pieces have left for it.
     pub(super) fn refund_unused_step(&mut self, lot: &Booking, k: usize, work: &mut Work) {
-        let fen = self.agreed_supplies(lot, k).step_after_fen;
+        let fen = self.supplies_in_charge(lot, k).step_after_fen;
         if fen > 0 && lot.status == Status::Cancelled && !self.ask_has_left_for_step(lot.id, k as u32) {
             self.drop_step(lot.id, k, |priced| priced.step_after_fen = 0);
             let Charge { quoted_fen, full_fen, .. } = &mut work.machining;

@@ -1,0 +1,119 @@
+//! What jobs and transfers mean for a booking's price lines.
+
+use super::*;
+use crate::orders::agreement::{Line, LineKind};
+
+impl State {
+    /// The one-off costs of the current jobs, and of those that the buyer has dropped.
+    pub(crate) fn one_off_lines(&self, whole: Whole<'_>) -> Vec<Line> {
+        let first = whole.first;
+        let Some(t) = self.traveller(first.id) else { return Vec::new() };
+        let answer = first.order.booked_answer().filter(|answer| answer.one_off_fen > 0);
+        if let Some(answer) = answer.filter(|_| t.jobs.is_empty()) {
+            // Its job is made later in this entry.
+            return vec![Line::new(LineKind::OneOff, first.id, 0, None, answer.one_off_fen)];
+        }
+
+        let is_dropped = |job: &Job| matches!(job.end_cause, Some(EndCause::Cancelled | EndCause::Amended));
+        let line = |job: &Job| {
+            let lot = self.bookings().get(&job.lot).map_or(first.id, |lot| lot.id);
+            let operation = job.first().min(first.steps.len() as u32 - 1);
+            Line {
+                subject: job.id.into(),
+                is_kept: is_dropped(job),
+                ..Line::new(LineKind::OneOff, lot, operation, Some(job.member.clone()), job.one_off_fen)
+            }
+        };
+        t.jobs
+            .iter()
+            .filter(|job| job.one_off_fen > 0 && (job.is_current() || is_dropped(job)))
+            .map(line)
+            .collect()
+    }
+
+    /// The lines that add up to a job's pay.
+    #[doc(hidden)]
+    pub fn job_lines<'a>(&'a self, job: &'a Job) -> impl Iterator<Item = &'a Line> {
+        self.lines_of(job.lot).filter(|line| match line.kind {
+            LineKind::OneOff => line.subject == i64::from(job.id),
+            _ => line.payee.as_ref() == Some(&job.member) && job.operations.contains(&line.operation),
+        })
+    }
+
+    pub(super) fn job_pay_fen(&self, job: &Job) -> Option<i64> {
+        let fen: Option<i64> = match self.sheet(job.lot) {
+            // A one-off cost gets its line after its job.
+            Some(_) => Some(
+                self.job_lines(job)
+                    .filter(|line| line.kind != LineKind::OneOff)
+                    .map(|line| line.pay_fen)
+                    .sum(),
+            ),
+            None => job.operations.iter().map(|k| Some(self.work(job.lot, *k)?.machining.quoted_fen)).sum(),
+        };
+        Some(fen? + job.one_off_fen)
+    }
+
+    pub(crate) fn has_finished_job(&self, lot: &Booking, id: u32) -> bool {
+        let job = self.traveller(lot.id).and_then(|t| t.job(id));
+        job.is_some_and(|job| {
+            job.operations.iter().all(|k| lot.steps.get(*k as usize).is_some_and(Step::is_finished))
+        })
+    }
+
+    /// Whether pieces have left for a line's outside step or delivery.
+    pub(crate) fn has_sent(&self, lot: &Booking, line: &Line) -> bool {
+        let next = line.subject as u32;
+        let is_made = lot.steps[line.operation as usize].is_finished();
+        let Some(t) = self.traveller(lot.id) else { return is_made };
+        if next == 0 {
+            // Treated blanks stay with their plant if the job moves, so the buyer pays once they are its own.
+            let is_payees =
+                |leg: &Transfer| Some(&leg.from.keeper) == line.payee.clone().map(Account::Member).as_ref();
+            let is_cancelled = lot.status == Status::Cancelled
+                && t.jobs.iter().any(|job| {
+                    job.covers(lot.id, 0) && job.end_cause.is_none_or(|it| it == EndCause::Cancelled)
+                });
+            return is_made || is_cancelled && t.route(lot.id).any(|leg| leg.sent_at != 0 && is_payees(leg));
+        }
+
+        let is_meant = |leg: &Transfer| {
+            if line.kind == LineKind::Delivery { leg.to.is_buyer() } else { leg.operation() >= next }
+        };
+        is_made && t.route(lot.id).any(|leg| leg.sent_at != 0 && is_meant(leg))
+    }
+
+    /// A plant buys a lot's material once it is bound to the job. It keeps it if it gives the buyer cause to cancel.
+    pub(crate) fn has_bought_material(&self, lot: &Booking) -> bool {
+        let Some(job) = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0)) else { return false };
+        let is_bound =
+            job.stage > JobStage::Accepted || job.stage == JobStage::Accepted && self.now >= job.review_by;
+        let was = self.bookings().was(&lot.id).map_or(lot, |was| was);
+
+        is_bound
+            && job.counter.is_none()
+            && !(was.at_risk() && self.has_given_up(lot, &job.member))
+            && !was.steps[0].is_unbegun(self.now)
+    }
+
+    /// Whether a cancelled lot's blanks are paid, and so belong to the buyer.
+    pub(super) fn buyer_owns_blanks(&self, lot: BookingId) -> bool {
+        self.lines_of(lot).any(|line| line.kind == LineKind::Material && line.is_kept)
+    }
+
+    /// Lets the buyer collect the bought blanks that its amendment no longer needs.
+    pub(crate) fn hand_over_blanks(&mut self, before: &State, id: BookingId) {
+        let unused = before.unused_blanks(&id, &self.lots(&id));
+
+        for blanks in unused.iter().filter(|it| it.are_bought && it.pieces > 0) {
+            let Some(plant) = before.stop_of_step(&blanks.lot.steps[0]) else { continue };
+            self.edit_traveller(id, |state, t| {
+                let leg = Transfer::new(0, id, Cargo::Return, plant, transfers::buyer_stop(t));
+                state.add_loose_transfer(
+                    t,
+                    Transfer { pieces: blanks.pieces as u32, arranged_by: Arranger::Receiver, ..leg },
+                )
+            });
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! Billing by price lines. After each change, `pricing` derives a booking's lines from its places, supplies, overtime and jobs.
+//! `dues` says what each line comes to, `posting` posts the difference, and `sums` serves the other rules.
+
+mod dues;
+mod posting;
+mod pricing;
+mod sums;
+
+use super::charges::{Pass, promised, room_fen};
+use crate::ledger::*;
+use crate::orders::lots::Whole;
+use crate::state::State;
+
+impl State {
+    pub(super) fn settle_with_lines(
+        &mut self,
+        whole: Whole<'_>,
+        bill: &mut Bill,
+        correction: Option<&Correction>,
+    ) {
+        let id = whole.first.id;
+        let agreement = self.agreement_to_rate(bill);
+        whole.lots.iter().for_each(|lot| self.rate_lot(lot, bill, agreement.as_ref()));
+        self.replace_lines(whole, self.price_lines(whole, bill));
+
+        let promise = Promised { price_fen: self.maximum_fen(whole), ..promised(whole, true, true) };
+        self.sign_promise(whole, bill, &promise);
+
+        let most_fen = (self.work_due_fen(whole, bill) - bill.cancellation_fen).max(0);
+        let mut pass = Pass { promise: &promise, room_fen: room_fen(whole, most_fen), correction };
+        for (lot, billed) in whole.lots.iter().zip(&mut bill.lots) {
+            self.charge_lot(lot, billed, &mut pass);
+        }
+
+        self.settle_scrap(whole.lots, bill, most_fen);
+        self.post_lines(whole, bill);
+        self.settle_delay(whole, bill);
+
+        bill.committed_fen = match whole.lots.iter().any(|lot| lot.is_open()) {
+            true => {
+                (promise.price_fen - bill.charged_fen() - self.posted_lines(id, |_| true).gross_fen).max(0)
+            }
+            false => whole.lots.iter().map(|lot| self.unposted_lines_fen(lot, None)).sum(),
+        };
+    }
+}
