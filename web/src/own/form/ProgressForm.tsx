@@ -5,6 +5,7 @@ import { useT } from '../../i18n';
 import { usePlant } from '../../plant/plants/chosen';
 import type { Board } from '../api';
 import { ChangeForm } from '../draft/dialogs';
+import { isCarrier } from '../outside/carrier';
 import { stepTitle } from '../status';
 import { useChoices } from './choices';
 import { ProgressFields } from './StepFields';
@@ -21,7 +22,13 @@ function Steps({ board, view }: Props): ReactNode {
     <Form.List name="steps">
       {() =>
         view.steps.map(({ label, runs, status, isAssumed, piecesDone, piecesAssumed }, index) => (
-          <div key={index} role="group" aria-label={stepTitle(t, index, label)} className="own-step">
+          <div
+            key={index}
+            role="group"
+            aria-label={stepTitle(t, index, label)}
+            className="own-step"
+            hidden={isCarrier(view, index)}
+          >
             <b>{stepTitle(t, index, label)}</b>
             {isAssumed && status === OwnStepStatus.DONE && (
               <div className="muted">{t('It is only assumed to be done.', '该工序按计划推定已完工，尚未确认。')}</div>

@@ -53,7 +53,7 @@ export function WorkedExample({ order, workS }: { order: OwnOrder; workS: bigint
             title: t('Step', '工序与设备'),
             cell: ({ step }) => (
               <>
-                {step.number} {step.name}
+                {step.name}
                 <div className="small-print">{step.choices.map(({ name }) => name).join(t(', ', '、'))}</div>
               </>
             ),

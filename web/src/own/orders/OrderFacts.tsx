@@ -13,6 +13,7 @@ import { useZone } from '../../plant/plants/chosen';
 import { type Fact, Facts } from '../../ui/Facts';
 import { Pill } from '../../ui/Pill';
 import { constraintsText } from '../constraints';
+import { isCarrier } from '../outside/carrier';
 import { OutsideFacts } from '../outside/OutsideFacts';
 import { priorityName, StatusPill, stepTitle } from '../status';
 import '../own.css';
@@ -89,6 +90,14 @@ export function StepList({ view, actions, outsideActions }: StepsProps): ReactNo
   return (
     <ol className="own-list" aria-label={t('Route', '工艺路线')}>
       {view.steps.map((step, index) => {
+        const outside = step.outside && (
+          <div className="own-late own-outside">
+            <OutsideFacts of={step.outside} />
+            {outsideActions?.(step.outside)}
+          </div>
+        );
+        if (isCarrier(view, index)) return <li key={index}>{outside}</li>;
+
         const { waitS, outsideStep, transferBatch, ...constraints } = view.order!.steps[index]!;
         const [work, wait] = [format.duration(step.workS), format.duration(waitS)];
         return (
@@ -111,12 +120,7 @@ export function StepList({ view, actions, outsideActions }: StepsProps): ReactNo
                 waitS > 0 && t(`then ${outsideStep || 'a wait'}, ${wait}`, `之后${outsideStep || '等待'} ${wait}`),
               )}
             </div>
-            {step.outside && (
-              <div className="own-late own-outside">
-                <OutsideFacts of={step.outside} />
-                {outsideActions?.(step.outside)}
-              </div>
-            )}
+            {outside}
           </li>
         );
       })}

@@ -11,6 +11,7 @@ import { Loaded } from '../../ui/Loaded';
 import { PlainTable } from '../../ui/PlainTable';
 import { SearchBox } from '../../ui/SearchBox';
 import { useOwnOrders } from '../api';
+import { isCarrier } from '../outside/carrier';
 import { BEHIND, priorityName, StatusPill } from '../status';
 import { OrderLink } from './OrderLink';
 
@@ -24,12 +25,15 @@ const STATUSES = new Map([
 function OrderTable({ orders }: { orders: OwnOrderView[] }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   if (orders.length === 0) return <div className="empty-note">{t('No orders match.', '没有符合条件的订单。')}</div>;
-  const progress = ({ steps, bookingId }: OwnOrderView): string =>
-    joined(
+  const progress = (view: OwnOrderView): string => {
+    const steps = view.steps.filter((_, index) => !isCarrier(view, index));
+    return joined(
       `${steps.filter(({ status }) => status === OwnStepStatus.DONE).length} / ${steps.length}`,
       steps.some(({ status, isAssumed }) => status === OwnStepStatus.DONE && isAssumed) && t('assumed', '含推定'),
-      bookingId && t('bought', '已外购'),
+      view.bookingId && t('bought', '已外购'),
     );
+  };
+
   return (
     <PlainTable
       label={t('Own orders', '自有订单')}
