@@ -41,32 +41,33 @@ pub(super) async fn run(args: &SheetArgs, context: &mut Context<'_>) -> Result<(
         }
     }
 
+    let assumes_progress = board.plant.as_ref().is_some_and(|plant| !plant.reports_progress);
     context.output.answer("GetPlanningBoardResponse", &board, |output| {
         output.line(plant_time::stretches(board.window.as_slice(), &output.clock))?;
-        board.machines.iter().try_for_each(|row| print_machine(row, output))
+        board.machines.iter().try_for_each(|row| print_machine(row, assumes_progress, output))
     })?;
     board::notice_cut(window, &board, &mut context.output)
 }
 
-fn print_machine(row: &BoardMachine, output: &mut Output) -> Result<(), Failure> {
+fn print_machine(row: &BoardMachine, assumes_progress: bool, output: &mut Output) -> Result<(), Failure> {
     let name = row.machine.as_ref().map_or("", |machine| &machine.name);
     let state = remarks(&[(row.down, "down"), (row.bars.is_empty(), "no work")]);
     output.line(format!("\n{}  {state}", output.paint(Tone::Strong, name)).trim_end())?;
 
     if !row.bars.is_empty() {
-        output.sheet(&sheet(&row.bars, &output.clock))?;
+        output.sheet(&sheet(&row.bars, assumes_progress, &output.clock))?;
     }
     Ok(())
 }
 
-fn sheet(bars: &[BoardBar], clock: &Clock) -> Sheet {
+fn sheet(bars: &[BoardBar], assumes_progress: bool, clock: &Clock) -> Sheet {
     let mut sheet = Sheet::new(&[
         "START", "END", "ORDER", "PART", "STEP", ">PIECES", ">MADE", "DUE", "NEXT", "STATE", "HOLDS", "NOTE",
     ]);
 
     for bar in bars {
         let time = bar.window.unwrap_or_default();
-        let is_estimate = bar.is_assumed && bar.pieces_made > 0;
+        let is_estimate = assumes_progress && bar.is_own && bar.pieces_made > 0;
         sheet.row([
             display::time(time.start_s, clock),
             display::time(time.end_s, clock),

@@ -97,10 +97,11 @@ fn is_named(order: &OwnOrder, index: u32, wanted: &str) -> bool {
     let own_number = fold(&number(step, index));
     let wanted_number = wanted.trim_start_matches("op").trim_start_matches("工序").trim();
     let names = [step.number.as_str(), step_name(step), &step.outside_step, &label_in(order, index)];
+    let mut names = names.into_iter().chain(step.outside_step.split([' ', ',']));
 
     !wanted_number.is_empty()
         && (own_number.trim_start_matches('0') == wanted_number.trim_start_matches('0')
-            || names.iter().any(|name| fold(name) == wanted))
+            || names.any(|name| fold(name) == wanted))
 }
 
 #[cfg(test)]
@@ -124,6 +125,15 @@ mod tests {
         {
             assert_eq!(index_of(text, &order()), Ok(index), "{text}");
         }
+    }
+
+    #[test]
+    fn a_process_or_a_vendor_names_the_step_before_it() {
+        let mut order = order();
+        order.steps[1].outside_step = "电镀 电镀厂".into();
+
+        assert_eq!(index_of("电镀", &order), Ok(1));
+        assert_eq!(index_of("电镀厂", &order), Ok(1));
     }
 
     #[test]
