@@ -17,6 +17,19 @@ fn protos(dir: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
+/// A Rust list of the public files' import paths and texts.
+fn public_schema(names: impl Iterator<Item = impl AsRef<str>>) -> std::io::Result<String> {
+    let mut list = String::from("&[");
+    for name in names {
+        let name = name.as_ref();
+        if name.starts_with("millpool/v1/") && name != "millpool/v1/peers.proto" {
+            let text = std::fs::read_to_string(Path::new("proto").join(name))?;
+            list += &format!("({name:?}, {text:?}),\n");
+        }
+    }
+    Ok(list + "]")
+}
+
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed=proto");
     let mut files = Vec::new();
@@ -24,6 +37,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let descriptors = protox::compile(&files, ["proto"])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
+    std::fs::write(out.join("schema.rs"), public_schema(descriptors.file.iter().map(|file| file.name()))?)?;
 
     let mut bare = descriptors.clone();
     bare.file.iter_mut().for_each(|file| file.source_code_info = None);

@@ -47,6 +47,10 @@ pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descrip
 #[doc(hidden)]
 pub const BARE_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/bare_descriptors.bin"));
 
+/// The import path and text of each file that clients need.
+#[doc(hidden)]
+pub static PUBLIC_SCHEMA: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/schema.rs"));
+
 /// What the text form of a [`v1::JoinToken`] begins with.
 pub const JOIN_TOKEN_PREFIX: &str = "millpool-join-";
 

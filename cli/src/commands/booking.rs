@@ -98,7 +98,7 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
         terms: Some(terms),
         option,
         hold_s: args.hold.unwrap_or(0),
-        commercial_terms: None,
+        ..BookRequest::default()
     };
     let booked = client.book(request).await?;
     details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
