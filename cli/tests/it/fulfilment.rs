@@ -129,6 +129,7 @@ fn troubled() -> Fulfilment {
 fn pool() -> Pool {
     let pool = Pool::new().with_booking(sample::booking(ID));
     let line = |kind: EntryKind, fen| ConsequenceLine {
+        detail: None,
         kind: kind.into(),
         note: "The plant gave the job up".into(),
         fen,

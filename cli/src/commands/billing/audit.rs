@@ -243,6 +243,7 @@ async fn records(month: &MonthArgs, limit: LimitArgs, context: &mut Context<'_>)
                 month: month.get(),
                 page: Some(page),
                 consistency: None,
+                with_annotations: false,
             })
             .await?;
         let head =

@@ -619,8 +619,10 @@ impl AdminService for Service {
 
     async fn get_policy(&self, _: Request<GetPolicyRequest>) -> Result<Response<GetPolicyResponse>, Status> {
         let header = self.header();
-        self.serve("GetPolicy", |state| Ok(GetPolicyResponse { header, policy: Some(state.policy.clone()) }))
-            .await
+        self.serve("GetPolicy", |state| {
+            Ok(GetPolicyResponse { header, policy: Some(state.policy.clone()), ..Default::default() })
+        })
+        .await
     }
 
     async fn put_policy(

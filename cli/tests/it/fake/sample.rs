@@ -139,6 +139,7 @@ pub fn booking_at_risk(id: &str) -> Booking {
     booking.completes_at_s += 8 * HOUR;
     booking.assignments[0].set_state(OperationState::Running);
     booking.disturbances.push(Disturbance {
+        cause: 0,
         typed_reason: None,
         kind: DisturbanceKind::Breakdown.into(),
         at_s: NOW_S - 600,

@@ -294,7 +294,11 @@ pub(super) async fn get_policy(
             .credit_limits
             .retain(|limit| caller.role == Role::Buyer && limit.buyer_id == caller.id.as_str());
     }
-    Ok(v1::GetPolicyResponse { header: Some(core.header(view.revision)), policy: Some(policy) })
+    Ok(v1::GetPolicyResponse {
+        header: Some(core.header(view.revision)),
+        policy: Some(policy),
+        suggested_commercial: None,
+    })
 }
 
 pub(super) async fn put_policy(

@@ -32,6 +32,7 @@ fn between(before: &State, after: &State, caller: &Caller, id: BookingId) -> Vec
             (fen != 0).then(|| v1::ConsequenceLine {
                 kind: entry.item.kind.wire(),
                 note: entry.item.note.clone(),
+                detail: None,
                 fen,
             })
         };

@@ -25,6 +25,7 @@ pub(super) fn of(state: &State, caller: &Caller) -> Option<v1::LastDisturbance> 
     Some(v1::LastDisturbance {
         at_s: record.at,
         kind: record.kind.map_or(0, |kind| kind.wire()),
+        cause: 0,
         steps: steps.wire(),
         promises_saved: endangered.difference(&at_risk).count() as u32,
         promises_at_risk: at_risk.len() as u32,

@@ -25,7 +25,7 @@ structs! {
     Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g, is_estimated }
     Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
     Disturbance => v1::Disturbance {
-        kind, at: at_s, machine: machine_id as unchecked, operation, reason, typed_reason as tolerant,
+        kind, at: at_s, machine: machine_id as unchecked, operation, reason, typed_reason as tolerant; cause,
     }
     Place => pb::Place { start & end: window as span("place.window"), machine: machine_id, changeover_s }
     Step => pb::Step {

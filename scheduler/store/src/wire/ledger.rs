@@ -27,7 +27,7 @@ structs! {
         pieces_scrapped, pieces_charged, energy_measured, grid_factor,
     }
     Posting => v1::Posting { account, amount_fen, line }
-    LedgerEntry => v1::LedgerEntry { id, month, at: posted_at_s, item, postings }
+    LedgerEntry => v1::LedgerEntry { id, month, at: posted_at_s, item, postings; detail }
     Promised => v1::PromiseRecord {
         booking: booking_id, buyer: buyer_id, by: by_s, price_fen, quantity, terms, drawings,
     }
@@ -241,5 +241,6 @@ pub fn line(entry: &LedgerEntry, account: &Account) -> Option<v1::StatementLine>
         paid_fen,
         tax_fen: split.tax_fen,
         fee_fen: if is_member { split.fee_fen } else { 0 },
+        detail: None,
     })
 }

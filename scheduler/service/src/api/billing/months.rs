@@ -84,6 +84,7 @@ fn settlement(state: &State, month: Month) -> v1::Settlement {
         transfers: ledger.all_totals(month).filter_map(|totals| transfer(state, totals)).collect(),
         total_fen: buyers_fen(ledger, month),
         open_disputes: open.count() as u32,
+        incomplete_members: Vec::new(),
     }
 }
 

@@ -94,6 +94,7 @@ pub(crate) async fn todos(
             .collect(),
         next_page_token,
         unread,
+        billing: Vec::new(),
         incomplete_plants: plants
             .filter_map(|it| crate::api::plant_profile::incomplete(&state, it))
             .collect(),

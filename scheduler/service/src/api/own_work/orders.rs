@@ -145,6 +145,7 @@ fn delays(scope: &Scope, own: &OwnPlan<'_>, of: OrderView<'_>) -> Vec<v1::OwnDel
             reference,
             step,
             until_s: delay.until,
+            kind: 0,
             text,
             typed_text,
         })
