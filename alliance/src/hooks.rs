@@ -38,6 +38,7 @@ impl State {
     pub(crate) fn on_hold_expired(&mut self, id: &BookingId) {
         self.ledger.forget(id);
         self.follow_calls(*id);
+        self.feed_expired_hold(*id);
     }
 
     /// A buyer is cancelling a booking, which still has its planned time.

@@ -66,6 +66,7 @@ pub struct State {
     pub(crate) fulfilment: fulfilment::Tables,
     pub(crate) dossiers: fulfilment::Dossiers,
     pub(crate) reminders: fulfilment::reminders::Tables,
+    pub(crate) feeds: fulfilment::feed::Tables,
     pub(crate) parts: parts::Tables,
     pub(crate) learning: learning::Tables,
     pub(crate) risks: learning::risks::Tables,

@@ -98,6 +98,9 @@ pub(crate) struct Args {
     /// Open this many bookings under the recommended policy, then measure to-do lists
     #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = count(1..=100_000))]
     pub(crate) todo: Option<usize>,
+    /// Open this many event feeds, then measure their latency and memory
+    #[arg(long, value_name = "FEEDS", group = "run", help_heading = RUNS, value_parser = count(1..=10_000))]
+    pub(crate) feeds: Option<usize>,
     /// Kill the leader this many times under load, and measure failover time
     #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) kills: Option<u32>,

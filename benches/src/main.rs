@@ -26,6 +26,7 @@ mod direct;
 mod disturbed;
 mod drawings;
 mod etcd;
+mod feeds;
 mod floor;
 mod kills;
 mod labels;
@@ -158,6 +159,8 @@ async fn measure(stage: &mut Stage, args: &Args, results: &mut Results) -> anyho
         rush::run(stage, args, orders, results).await
     } else if let Some(bookings) = args.todo {
         todo::run(stage, args, bookings, results).await
+    } else if let Some(count) = args.feeds {
+        feeds::run(stage, args.seed, count, results).await
     } else if let Some(kills) = args.kills {
         kills::run(stage, kills, results).await
     } else {

@@ -84,6 +84,18 @@ pub(crate) const ONE_START: Target = Target {
     limit: Most(10.0),
     unit: "s",
 };
+pub(crate) const FEED_LATENCY: Target = Target {
+    label: "p99 from a booking's request to its event",
+    json_name: "p99 from a booking's request to its event",
+    limit: Most(1000.0),
+    unit: "ms",
+};
+pub(crate) const FEED_MEMORY: Target = Target {
+    label: "memory that the feeds add to all nodes",
+    json_name: "memory that the feeds add to all nodes",
+    limit: Most(100.0),
+    unit: "MB",
+};
 pub(crate) const TODO_LIST: Target = Target {
     label: "p99 latency of a to-do page, slowest role",
     json_name: "p99 of a to-do page",

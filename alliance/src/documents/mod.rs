@@ -9,6 +9,7 @@ use crate::base::id::PrincipalId;
 use crate::capacity::holidays::{HolidayImage, PutHolidays};
 use crate::capacity::registry::Role;
 use crate::command::Caller;
+use crate::fulfilment::feed::FeedImage;
 use crate::fulfilment::reminders::{MarkRead, ReminderImage, SavePlant};
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
@@ -145,6 +146,8 @@ pub enum Extension {
     ReportTables(ReportImage),
     /// In a command: a counter or an answer with a fixed price.
     Priced(Arc<Priced>),
+    /// In an image: companies' events.
+    FeedTables(FeedImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

@@ -13,6 +13,7 @@ mod company;
 mod dossier;
 mod dossiers;
 mod fair_act;
+pub mod feed;
 mod job;
 pub mod reminders;
 mod rules;
@@ -21,6 +22,7 @@ mod tables;
 
 mod transfer;
 mod traveller;
+mod waypoint;
 
 pub use crate::capacity::operating_rules::{Position, Rules};
 pub use crate::ledger::payout::Payout;
@@ -30,8 +32,8 @@ pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
 pub use dossier::{
     CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark,
-    MarkKind, Movement, MovementKind, NamedStop, PayLimit, PaymentCause, Processor, Setback, Turn,
-    WaitReason,
+    MarkKind, Movement, MovementKind, NamedStop, PartyClaim, PayLimit, PaymentCause, Processor, Setback,
+    Turn, WaitReason,
 };
 pub use dossiers::DossierImage;
 pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};

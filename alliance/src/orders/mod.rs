@@ -7,6 +7,8 @@ pub mod arrange;
 pub mod booking;
 pub(crate) mod cancellation;
 pub mod details;
+#[doc(hidden)]
+pub mod disturbance;
 pub mod eligibility;
 pub mod lots;
 pub mod nc_program;
@@ -14,6 +16,7 @@ pub(crate) mod options;
 pub mod order;
 pub mod pieces;
 pub mod price;
+pub mod references;
 mod register;
 pub mod retention;
 pub(crate) mod tables;

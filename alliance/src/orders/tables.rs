@@ -1,6 +1,7 @@
 //! The table of bookings, and its indexes.
 
 use crate::base::declare::tables;
+use crate::base::encoding::checksum;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
 use crate::base::table::Index;
 use crate::orders::booking::Booking;
@@ -16,12 +17,37 @@ tables! {
         open: Index<BookingId>,
         over: Index<Over>,
         of_buyer: Index<(PrincipalId, BookingId)>,
+        /// The first lots that have a reference, by its key.
+        references: Index<(u64, BookingId)>,
         holds: Index<(i64, BookingId)>,
         begun: Index<(MachineId, BookingId, u32)>,
     }
 }
 
+/// References that differ only in the spaces around them have the same key.
+pub(super) fn reference_key(reference: &str) -> u64 {
+    checksum(&reference.trim().to_owned())
+}
+
 impl Tables {
+    pub(super) fn unindex_reference(&mut self, booking: &Booking) {
+        self.references.take(&(reference_key(&booking.order.reference), booking.id));
+    }
+
+    fn index_reference(&mut self, old: Option<&Booking>, booking: &Booking) {
+        let reference = &booking.order.reference;
+        if booking.id.lot() != 0 || old.is_some_and(|old| old.order.reference == *reference) {
+            return;
+        }
+
+        if let Some(old) = old {
+            self.unindex_reference(old);
+        }
+        if !reference.trim().is_empty() {
+            self.references.add((reference_key(reference), booking.id));
+        }
+    }
+
     fn load_booking(&mut self, booking: Arc<Booking>) {
         self.index(None, &booking);
         self.bookings.put(booking.id, booking);
@@ -29,6 +55,8 @@ impl Tables {
 
     /// Updates the indexes for a booking's new version.
     pub(super) fn index(&mut self, old: Option<&Booking>, booking: &Booking) {
+        self.index_reference(old, booking);
+
         let id = booking.id;
         let in_work = |b: &Booking| -> Vec<_> { b.in_work().map(|(on, k)| (on.clone(), id, k)).collect() };
         let (was, is) = (old.map(in_work).unwrap_or_default(), in_work(booking));

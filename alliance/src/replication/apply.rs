@@ -104,7 +104,8 @@ impl State {
         self.record_outages();
         // 8. Log who changed which rows, now that none of them changes again.
         self.log_changes(entry);
-        // 9. Queue webhook events for the bookings' final status.
+        // 9. Store feed and webhook events for the bookings' final status.
+        self.feed_status_changes();
         self.notify_changes(command);
         // 10. Retime own work around the final pool schedule, or refuse pool work for which it cannot give way.
         self.follow_own_work(&entry.command)?;

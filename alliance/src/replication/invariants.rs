@@ -273,6 +273,7 @@ fn check_derived(state: &State, found: &mut Vec<String>) {
         state.ledger.stale_indexes(&again.ledger),
         state.people.stale_indexes(&again.people),
         state.fulfilment.stale_indexes(&again.fulfilment),
+        state.feeds.stale_indexes(&again.feeds),
         state.parts.stale_indexes(&again.parts),
         state.own.stale_indexes(&again.own),
         state.overtime.stale_indexes(&again.overtime),

@@ -150,6 +150,7 @@ impl State {
             unless_empty(self.supplies.image()).map(Extension::SupplyTables),
             unless_empty(self.reminders.image()).map(Extension::ReminderTables),
             unless_empty(self.agreements.image()).map(Extension::AgreementTables),
+            unless_empty(self.feeds.image()).map(Extension::FeedTables),
             unless_empty(self.reports.image()).map(Extension::ReportTables),
         ];
         image
@@ -164,6 +165,7 @@ impl State {
         let (mut holidays, mut vat, mut slots, mut dossiers, mut overtime, mut risks) = Default::default();
         let (mut supplies, mut reminders) = Default::default();
         let mut agreements = Default::default();
+        let mut feeds = Default::default();
         let mut reports = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
@@ -176,6 +178,7 @@ impl State {
                 Extension::SupplyTables(tables) => supplies = tables.clone(),
                 Extension::ReminderTables(tables) => reminders = tables.clone(),
                 Extension::AgreementTables(tables) => agreements = tables.clone(),
+                Extension::FeedTables(tables) => feeds = tables.clone(),
                 Extension::ReportTables(tables) => reports = tables.clone(),
                 _ => {}
             }
@@ -209,6 +212,7 @@ impl State {
             risks: learning::risks::Tables::load(&mut risks),
             supplies: crate::supplies::Tables::load(&mut supplies),
             reminders: fulfilment::reminders::Tables::load(&mut reminders),
+            feeds: fulfilment::feed::Tables::load(&mut feeds),
             parts: parts::Tables::load(&mut image.parts),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),

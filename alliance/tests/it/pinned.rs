@@ -167,6 +167,9 @@ fn the_constants_of_format_17_never_change() {
         "base/stored_text.rs" { SIZE_MAX = 2048 }
         "documents/mod.rs" { DOCUMENT_BYTES_MAX = 200 << 10 }
         "documents/rules.rs" { DOCUMENTS_MAX = 4096, PART_MAX = 127 }
+        "fulfilment/feed.rs" {
+            COMPANY_ITEMS_MAX = 10_000, ITEMS_MAX = 100_000, KEPT_S = 30 * 86_400, DROPPED_MAX = 8,
+        }
         "fulfilment/rules/acts.rs" {
             TEXT_LENGTH_MAX = 500, FILES_MAX = 6, MESSAGES_MAX = 100, MESSAGE_BYTES_MAX = 16 << 20,
         }
@@ -249,7 +252,7 @@ fn the_constants_of_format_18_never_change() {
         "fulfilment/dossiers.rs" { POLICY = 0 }
         "fulfilment/rules/fair/inspection.rs" { ROUNDING_FEN = 99 }
         "fulfilment/rules/fair/journal.rs" { MOVEMENTS_MAX = 400 }
-        "fulfilment/rules/fair/mod.rs" { OFF_ACCOUNT = u32::MAX }
+        "fulfilment/waypoint.rs" { OFF_ACCOUNT = u32::MAX }
         "fulfilment/rules/fair/shipments.rs" { TRANSFERS_MAX = 60 }
         "fulfilment/rules/fair/stopping.rs" { OVERRUN_MIN_BP = 2000 }
         "fulfilment/rules/fair/waiting.rs" { SETBACKS_MAX = 16 }

@@ -39,6 +39,7 @@
 pub mod backup;
 pub mod drawings;
 pub mod error;
+mod events;
 pub mod instance;
 mod order_list;
 mod own_work;
@@ -56,6 +57,7 @@ use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
 pub use error::{ClientError, ErrorKind, REQUEST_ID_REUSED};
+pub use events::Events;
 pub use order_list::LIST_ORDERS_MAX;
 pub use rpc::Write;
 pub use watch::{Watch, WatchEvent};

@@ -80,6 +80,7 @@ write!(
     PutCompanyRequest,
     ApplyPresetRequest,
     BuyOwnOrderRequest,
+    SyncOwnOrdersRequest,
     BookSlotRequest,
     PutHourlyMachineRequest,
     ExtendSlotRequest,
@@ -159,6 +160,15 @@ methods! {
     write amend_booking AmendBooking(AmendBookingRequest) -> AmendBookingResponse;
     /// Accepts or remakes a short delivery, or previews that. An empty request id is filled in.
     write resolve_short_delivery ResolveShortDelivery(ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse;
+
+    /// Your company's events after a cursor.
+    read list_events ListEvents(ListEventsRequest) -> ListEventsResponse;
+    /// Whose token this is.
+    read who_am_i WhoAmI(WhoAmIRequest) -> WhoAmIResponse;
+    /// The cluster's addresses, CA and schema.
+    read get_connection GetConnection(GetConnectionRequest) -> GetConnectionResponse;
+    /// Adds, updates and finishes own orders. An empty request id is filled in.
+    write sync_own_orders SyncOwnOrders(SyncOwnOrdersRequest) -> SyncOwnOrdersResponse;
 
     /// Starts planning a change to your own work.
     read plan_own_work PlanOwnWork(PlanOwnWorkRequest) -> PlanOwnWorkResponse;

@@ -4,13 +4,16 @@ use crate::error::{self, Error, Result, internal, transport};
 use crate::json::{self, DESCRIPTORS};
 use crate::transcode::transcode;
 use crate::{Shared, guard};
+use axum::Extension;
 use axum::body::Body;
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::IntoResponse as _;
 use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
 use futures::{StreamExt as _, stream};
 use millpool_messages::msg;
-use millpool_scheduler_service::api::{MESSAGE_BYTES_READ_MAX, Operation, bytes_read_max, check_lists};
+use millpool_scheduler_service::api::{
+    Exchange, MESSAGE_BYTES_READ_MAX, Operation, bytes_read_max, check_lists,
+};
 use prost_reflect::{MessageDescriptor, MethodDescriptor};
 use serde_json::json;
 use std::convert::Infallible;
@@ -88,7 +91,13 @@ fn translate_large(rpc: &str, message: MessageDescriptor, json: &[u8]) -> Result
 }
 
 /// `POST /package.Service/Method`.
-pub(crate) async fn call(app: Shared, uri: Uri, headers: HeaderMap, body: Body) -> Result {
+pub(crate) async fn call(
+    app: Shared,
+    Extension(exchange): Extension<Exchange>,
+    uri: Uri,
+    headers: HeaderMap,
+    body: Body,
+) -> Result {
     let known = Operation::of(uri.path()).and_then(|operation| Some((operation.path, method(operation)?)));
     let (path, method) = known.ok_or_else(|| {
         Error::from(transport(
@@ -123,7 +132,7 @@ pub(crate) async fn call(app: Shared, uri: Uri, headers: HeaderMap, body: Body) 
             }
             Err(error) => (Err(error.status), Deadline(None)),
         };
-        let body = envelopes(responses, encoding, method.output(), deadline);
+        let body = envelopes(responses, encoding, method.output(), deadline, exchange);
         return Ok(([("content-type", media_type), ("x-accel-buffering", "no")], body).into_response());
     }
     let (metadata, request, deadline) = opened?;
@@ -203,9 +212,11 @@ fn envelopes(
     encoding: Encoding,
     message: MessageDescriptor,
     deadline: Deadline,
+    exchange: Exchange,
 ) -> Body {
     let envelopes = stream::unfold(Some(responses), move |responses| {
         let message = message.clone();
+        let exchange = exchange.clone();
         async move {
             let next =
                 async |mut responses: Streaming<Bytes>| match deadline.limit(responses.message()).await? {
@@ -219,7 +230,9 @@ fn envelopes(
             let end = match next {
                 Ok(Some((bytes, responses))) => return Some((envelope(0, &bytes), Some(Ok(responses)))),
                 Ok(None) => json!({}),
-                Err(status) => json!({ "error": error::to_json(&status) }),
+                Err(status) => {
+                    json!({ "error": error::to_json(&exchange.report(&status).unwrap_or(status)) })
+                }
             };
             Some((envelope(END_OF_STREAM, end.to_string().as_bytes()), None))
         }

@@ -63,6 +63,9 @@ impl IntoResponse for Error {
         if let Some(seconds) = wait.and_then(|seconds| HeaderValue::try_from(seconds).ok()) {
             response.headers_mut().insert(header::RETRY_AFTER, seconds);
         }
+
+        // `guard` logs and translates it.
+        response.extensions_mut().insert(self.status);
         response
     }
 }

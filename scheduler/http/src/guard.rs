@@ -10,7 +10,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use cookie::{Cookie, SameSite};
 use millpool_alliance::{Reason, Refusal};
 use millpool_messages::{Message, msg};
-use millpool_scheduler_service::api::{IN_DOUBT, SIDE, failed_with, reasons};
+use millpool_scheduler_service::api::{Exchange, IN_DOUBT, SIDE, failed_with, reasons};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::net::IpAddr;
 use std::time::Duration;
@@ -28,10 +28,19 @@ pub(crate) async fn guard(app: Shared, mut request: Request, next: Next) -> Resp
         let client = throttle::network(app.trusted_proxies.client(peer, request.headers()));
         request.extensions_mut().insert(Client(client));
     }
+    let exchange = Exchange::begin(&app.core, &request);
+    request.extensions_mut().insert(exchange.clone());
+
     let mut response = match check_host(&app, &request).and_then(|()| check_site(&app, &request)) {
         Ok(()) => route(request, next).await,
         Err(error) => error.into_response(),
     };
+    exchange.identify(response.headers_mut());
+    if let Some(translated) = response.extensions().get().and_then(|status| exchange.report(status)) {
+        response.headers_mut().remove(header::CONTENT_LENGTH);
+        *response.body_mut() = crate::error::to_json(&translated).to_string().into();
+    }
+
     let defaults = [
         ("content-security-policy", POLICY),
         ("x-content-type-options", "nosniff"),

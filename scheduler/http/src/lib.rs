@@ -3,6 +3,7 @@
 //! RPCs are translated and passed to the gRPC services in this process, so they obey the same table of operations, access rules
 //! and limits. A session cookie holds a bearer token like any other.
 
+mod api_download;
 mod assets;
 mod auth;
 mod backend;
@@ -31,7 +32,7 @@ pub use transcode::transcode;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 use axum::routing::{MethodRouter, get, post};
-use millpool_scheduler_service::api::{Core, path};
+use millpool_scheduler_service::api::{API_DOWNLOAD, Core, path};
 use std::sync::Arc;
 use std::time::Duration;
 use tonic::service::Routes;
@@ -147,6 +148,7 @@ fn routes() -> Vec<(&'static str, Option<&'static str>, Handler)> {
         ("/tables/own", Some(path::PlanOwnWork), post(tables::import::own)),
         ("/tables/templates/{file}", None, get(tables::export::template)),
         ("/tables/export/{file}", Some(path::ListMachines), get(tables::export::list)),
+        (API_DOWNLOAD, Some(path::GetConnection), get(api_download::download)),
         ("/downloads/{file}", Some(path::GetCheckpoint), get(tables::billing::download)),
         ("/openapi.json", None, get(openapi::document)),
         ("/", None, get(assets::file)),

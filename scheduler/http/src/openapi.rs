@@ -1,5 +1,7 @@
 //! The OpenAPI document, generated from the table of operations and the schema's comments.
 
+mod examples;
+
 use crate::connect;
 use crate::json::{self, DESCRIPTORS};
 use axum::http::HeaderMap;
@@ -42,11 +44,16 @@ fn generate() -> Value {
 
 fn describe(operation: &Operation, method: &MethodDescriptor, schemas: &mut Schemas) -> Value {
     let roles: Vec<String> = operation.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
+    let mut body = content(schemas.message(&method.input()));
+    if let Some(example) = examples::request(operation.path) {
+        body["application/json"]["example"] = example;
+    }
+
     json!({
         "operationId": method.name(),
         "tags": [method.parent_service().name()],
         "description": format!("{}\n\nRoles: {}.", comment(&method.parent_file(), method.path()), roles.join(", ")),
-        "requestBody": { "required": true, "content": content(schemas.message(&method.input())) },
+        "requestBody": { "required": true, "content": body },
         "responses": responses(content(schemas.message(&method.output()))),
     })
 }
@@ -126,6 +133,9 @@ impl Schemas {
                 properties.insert(field.json_name().to_owned(), schema);
             }
             self.0[name] = json!({ "type": "object", "description": comment(&file, message.path()), "properties": properties });
+            if let Some(required) = examples::required(name) {
+                self.0[name]["required"] = json!(required);
+            }
         }
         reference(name)
     }

@@ -332,11 +332,16 @@ fn report(what: &str, served: Result<(), tonic::transport::Error>) {
 
 /// What tells of the services. The contract is read once: the simulation and the fuzzer start nodes by the thousand.
 static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
-    let reflection = tonic_reflection::server::Builder::configure()
-        .register_encoded_file_descriptor_set(millpool_proto::DESCRIPTORS)
-        .build_v1()
-        .expect("the contract's own description");
-    Routes::new(reflection.max_decoding_message_size(QUESTION_BYTES_MAX))
+    let builder = || {
+        tonic_reflection::server::Builder::configure()
+            .register_encoded_file_descriptor_set(millpool_proto::DESCRIPTORS)
+    };
+    let current = builder().build_v1().expect("the contract's own description");
+    // Python's client knows only this version.
+    let alpha = builder().build_v1alpha().expect("the contract's own description");
+
+    Routes::new(current.max_decoding_message_size(QUESTION_BYTES_MAX))
+        .add_service(alpha.max_decoding_message_size(QUESTION_BYTES_MAX))
 });
 
 /// The services of the public API, and what tells of them.
@@ -349,6 +354,10 @@ async fn received(Shared(core): Shared<Core>, request: axum::extract::Request, n
     core.receive(request, next).await.unwrap_or_else(Status::into_http)
 }
 
+async fn identified(Shared(core): Shared<Core>, request: axum::extract::Request, next: Next) -> Response {
+    api::Exchange::begin(&core, &request).finish_grpc(next.run(request).await)
+}
+
 /// Serves the public API on what comes in, until told to stop.
 pub async fn serve_public<I, IO, E>(core: Core, incoming: I, server: Server, stop: watch::Receiver<bool>)
 where
@@ -358,10 +367,12 @@ where
 {
     let (health, health_service) = tonic_health::server::health_reporter();
     tokio::spawn(health::report(core.clone(), health));
+    let routes = services(&core).into_axum_router().layer(from_fn_with_state(core, identified));
+
     let served = server
         .concurrency_limit_per_connection(REQUESTS_PER_CONNECTION_MAX)
         .max_concurrent_streams(STREAMS_PER_CONNECTION_MAX)
-        .add_routes(services(&core))
+        .add_routes(Routes::from(routes).prepare())
         .add_service(health_service.max_decoding_message_size(QUESTION_BYTES_MAX))
         .serve_with_incoming_shutdown(incoming, stopped(stop));
     report("public", served.await);

@@ -6,7 +6,7 @@
 use crate::planner::Failure;
 use millpool_alliance::{Reason, Refusal};
 use millpool_locales::dated;
-use millpool_messages::{Message, msg};
+use millpool_messages::{Arg, Message, msg};
 use std::collections::HashMap;
 use std::time::Duration;
 use tonic::{Code, Status};
@@ -87,6 +87,14 @@ pub fn refused(refusal: &Refusal) -> Status {
             metadata.insert(key.to_owned(), value.clone());
         }
     }
+    if typed.is_confirmable() || refusal.field == "confirmed" {
+        metadata.insert("confirmable".to_owned(), "true".to_owned());
+    }
+
+    if let Some(Arg::Text(id)) = typed.arg("booking_id") {
+        metadata.insert("booking_id".to_owned(), id.clone());
+    }
+
     let mut details = ErrorDetails::with_error_info(refusal.reason.code(), DOMAIN, metadata);
     if code == Code::InvalidArgument {
         details.add_bad_request_violation(&refusal.field, &message);

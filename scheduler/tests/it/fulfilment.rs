@@ -1,9 +1,11 @@
 //! Fulfilment through the API, with the real planner.
 
 mod declines;
+mod events;
 mod learning;
 mod outcomes;
 mod parts;
+mod statements;
 
 use crate::harness::*;
 use crate::http::*;

@@ -326,6 +326,12 @@ impl Cluster {
         }
     }
 
+    /// A client of a simulated node that buffers almost nothing of a stream.
+    pub fn unbuffered(&self, index: usize, token: &str) -> Client {
+        let endpoint = endpoint(self.nodes[index].public).initial_stream_window_size(64);
+        Client::over(self.simulation().network.dial(&endpoint, Default::default()), token)
+    }
+
     /// An operator's client of a node.
     pub fn operator(&self, index: usize) -> Client {
         self.client(index, "operator:op")

@@ -1,6 +1,8 @@
 //! The API as JSON on the web listener.
 
+mod connecting;
 mod imports;
+mod references;
 
 use crate::harness::*;
 use crate::http::*;

@@ -8,6 +8,7 @@ mod mornings;
 mod privacy;
 mod purchases;
 mod shop_floor;
+mod sync;
 
 use crate::harness::*;
 use millpool_cli::client::{Client as Api, ClientError};

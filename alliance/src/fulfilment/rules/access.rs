@@ -42,6 +42,20 @@ impl Party {
         t.job(job).is_none_or(|job| job.plant == *plant)
     }
 
+    /// The plants of a company that take part in a booking, and cover a subject.
+    pub(super) fn plants_covering(t: &Traveller, account: &Account, subject: u32) -> Vec<PlantId> {
+        let own = t.jobs.iter().filter(|job| job.account() == *account);
+        let mut plants: Vec<PlantId> = own.map(|job| job.plant.clone()).collect();
+        plants.sort();
+        plants.dedup();
+
+        plants.retain(|plant| {
+            Party { account: account.clone(), plant: Some(plant.clone()), role: Role::Member }
+                .covers(t, subject)
+        });
+        plants
+    }
+
     /// Whether it answers for a stop. One outside the plants is the business of the whole company that keeps the parts.
     pub fn is_at(&self, stop: &Stop) -> bool {
         stop.keeper == self.account

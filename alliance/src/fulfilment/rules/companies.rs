@@ -239,48 +239,61 @@ impl State {
         last.filter(|alert| alert.account == company.account).map_or(delivered, |alert| alert.number)
     }
 
-    /// Queues an alert, if the company has a channel.
+    /// Tells a company through its feed and its channels.
     pub(crate) fn alert(&mut self, account: &Account, summary: &Message, fill: impl FnOnce(&mut Alert)) {
-        let Some(company) = self
-            .companies()
-            .get(account)
-            .filter(|company| !company.channels.is_empty() && self.gets_alerts(account))
-        else {
-            return;
-        };
-        let number = self.last_alert(company) + 1;
-        let (reference, text) = Default::default();
-        let mut alert = Alert {
+        let mut alert = self.blank_alert(account, summary);
+        fill(&mut alert);
+
+        if let Some(number) = self.next_alert(account) {
+            alert.number = number;
+            self.queue_alert(alert.clone());
+        }
+        self.feed_alert(alert);
+    }
+
+    fn blank_alert(&self, account: &Account, summary: &Message) -> Alert {
+        Alert {
             account: account.clone(),
-            number,
+            number: 0,
             at: self.now,
             booking: None,
             enquiry: String::new(),
-            reference,
+            reference: String::new(),
             summary: summary.bare(),
-            text,
-        };
-        fill(&mut alert);
-        self.fulfilment.alerts.put((account.clone(), number), Arc::new(alert));
-        self.fulfilment.alerts.take(&(account.clone(), number.saturating_sub(ALERTS_MAX)));
+            text: String::new(),
+        }
     }
 
-    /// Queues a traveller's new events for all who see them, except their authors.
+    /// The number of a company's next alert; None if no channel would get it.
+    fn next_alert(&self, account: &Account) -> Option<u64> {
+        let company = self.companies().get(account)?;
+        (!company.channels.is_empty() && self.gets_alerts(account)).then(|| self.last_alert(company) + 1)
+    }
+
+    fn queue_alert(&mut self, alert: Alert) {
+        self.fulfilment.alerts.take(&(alert.account.clone(), alert.number.saturating_sub(ALERTS_MAX)));
+        self.fulfilment.alerts.put((alert.account.clone(), alert.number), Arc::new(alert));
+    }
+
+    /// Tells a traveller's new events to all who see them. An author's own channels are left out.
     pub(super) fn alert_parties(&mut self, old: &Traveller, t: &Traveller) {
         for event in t.timeline.iter().filter(|event| event.number > old.events_given) {
             let members = event.members.iter().map(|id| (Account::Member(id.clone()), t.was_offered_to(id)));
             for (account, knows_order) in members.chain([(t.account(), true)]) {
-                if event.author.as_ref() != Some(&account) {
-                    self.alert(&account, &event.summary, |alert| {
-                        alert.booking = Some(t.booking);
-                        alert.text.clone_from(&event.text);
-                        if knows_order {
-                            alert.reference.clone_from(&t.reference);
-                        }
+                let number = self.next_alert(&account).filter(|_| event.author.as_ref() != Some(&account));
+                if let Some(number) = number {
+                    self.queue_alert(Alert {
+                        number,
+                        booking: Some(t.booking),
+                        reference: if knows_order { t.reference.clone() } else { String::new() },
+                        text: event.text.clone(),
+                        ..self.blank_alert(&account, &event.summary)
                     });
                 }
+                self.feed_timeline_event(t, event, account, number.unwrap_or(0));
             }
         }
+
         let is_fair = self.is_fair(t.booking);
         let for_operators = |t: &Traveller| {
             t.todos

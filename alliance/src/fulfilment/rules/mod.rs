@@ -7,8 +7,10 @@ mod amendments;
 mod blame;
 mod companies;
 mod counters;
+mod delivery_notes;
 mod earning;
 mod fair;
+mod feeds;
 mod fixed_prices;
 mod frozen;
 mod inbox;
@@ -99,7 +101,9 @@ impl State {
         self.fulfilment.touched.insert(t.booking);
         if t != *old {
             self.alert_parties(&old, &t);
+            self.feed_turns(&old, &t);
             self.note_messages(&old, &t);
+            self.log_delivery_notes(&old, &t);
             self.fulfilment.put(Arc::new(t));
         }
         Some(result)

@@ -78,6 +78,7 @@ impl State {
         self.orders.over.take(over);
         let Some(booking) = self.orders.bookings.take(&over.id) else { return };
         self.orders.of_buyer.take(&(booking.buyer.clone(), over.id));
+        self.orders.unindex_reference(&booking);
         self.forget_sessions(&over.id);
         self.on_booking_purged(&over.id);
         // The last work on a line stays while a changeover counts on it, and nobody needs to know whose it was.

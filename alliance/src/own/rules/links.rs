@@ -13,6 +13,13 @@ pub(super) fn check(rows: &Rows) -> Result<(), Refusal> {
     (0..rows.rows.len()).try_for_each(|order| walk.level(order).map(drop))
 }
 
+/// The rows that lead to the refusal of [`check`].
+pub(super) fn faulty_path(rows: &Rows) -> Vec<usize> {
+    let mut walk = Walk { rows, levels: vec![0; rows.rows.len()], path: Vec::new() };
+    let is_faulty = (0..rows.rows.len()).any(|order| walk.level(order).is_err());
+    if is_faulty { walk.path } else { Vec::new() }
+}
+
 struct Walk<'a> {
     rows: &'a Rows,
     /// By order: the length of its longest chain; 0 until it is known.

@@ -1,6 +1,7 @@
 //! The rules of own work.
 
 mod edits;
+mod faults;
 mod follow;
 mod invariants;
 mod links;

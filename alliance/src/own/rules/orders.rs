@@ -90,7 +90,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Numbers the new orders first, so that a link may name a later one.
-    fn give_numbers(&mut self) -> Result<(), Refusal> {
+    pub(super) fn give_numbers(&mut self) -> Result<(), Refusal> {
         within("change.orders (count)", self.change.orders.len() as i64, 0, OPEN_ORDERS_MAX as i64)?;
         let mut seen = BTreeSet::new();
         for (i, order) in self.change.orders.iter().enumerate() {

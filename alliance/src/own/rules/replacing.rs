@@ -36,6 +36,17 @@ impl Editor<'_> {
         Ok(())
     }
 
+    /// Tries each order, and returns the refusals by index.
+    pub(super) fn try_orders(&mut self) -> BTreeMap<usize, Refusal> {
+        let is_new_export = self.change.is_import && self.is_new_export();
+        let mut origins = Origins::new();
+
+        let orders = self.change.orders.iter().enumerate();
+        orders
+            .filter_map(|(i, order)| Some((i, self.put(order, is_new_export, &mut origins).err()?)))
+            .collect()
+    }
+
     /// News of one order may be a correction in the same file.
     fn is_new_export(&self) -> bool {
         let known = |reference: &str| {

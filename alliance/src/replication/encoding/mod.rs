@@ -2,6 +2,7 @@
 
 mod access;
 mod agreements;
+mod feed;
 mod fulfilment;
 mod learning;
 mod ledger;

@@ -32,7 +32,7 @@ encode! {
     with |sink,
         holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
-        access, fulfilment, dossiers, parts, learning, documents, notifications, idempotency, own,
+        access, fulfilment, dossiers, parts, learning, documents, notifications, idempotency, own, feeds,
     | {
         let capacity::tables::Stored { members, plants, offers, calendars } = capacity.stored();
         let capacity::holidays::Stored { holidays } = holidays.stored();
@@ -51,6 +51,7 @@ encode! {
         let people::access::Stored { profiles, tokens, issuers, memberships, links, viewer: _ } = access.stored();
         let fulfilment::Stored { travellers, companies, alerts, hourly } = fulfilment.stored();
         let fulfilment::StoredDossiers { dossiers, policy: policy_extension } = dossiers.stored();
+        let fulfilment::feed::Stored { feeds, items: feed_items } = feeds.stored();
         let parts::Stored { library, enquiries } = parts.stored();
         let learning::Stored { series, promises, days, plans, refused, hours, cursor } = learning.stored();
         let notifications::Stored { notifications, cursors, warnings } = notifications.stored();
@@ -70,8 +71,9 @@ encode! {
             190: holidays, 191: rates, 192: adjustments, 193: watched,
             200: overtime_offers, 201: supplies, 202: purchases, 203: pool_risks, 204: outages,
             210: price_lists, 211: lot_supplies, 212: drafts, 213: unread, 220: agreements,
-            230: fixed, 231: offered,
+            221: fixed, 222: offered,
             230: counts, 231: pending_counts, 232: refused_reports, 233: aftermath, 234: step_times,
+            280: feeds, 281: feed_items,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

@@ -44,6 +44,12 @@ impl State {
                 "accepted-request-id-not-refused",
                 "a new request id: the first request with this one was refused, and that is final"
             ),
+            _ if !answer.reply.lots().is_empty() => msg!(
+                "accepted-request-id-has-booking",
+                "the same body as the first time: this id was used for booking {booking_id}, so read that booking \
+                 before you send the request under a new id",
+                booking_id = answer.reply.lots()[0].id.whole()
+            ),
             _ => msg!(
                 "accepted-request-id-not-reused",
                 "a new request id for a new request: this one was used with another body"

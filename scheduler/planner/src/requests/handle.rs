@@ -15,6 +15,7 @@ use crate::orders::{Offers, Quoted};
 use crate::pool::Pool;
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::Actor;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::{Command, Order, Outcome, PlantId, Reason, Refusal, Reply, State};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
@@ -64,6 +65,8 @@ pub struct Handle {
     in_doubt: bool,
     /// The person or named token that the audit log names for its writes.
     actor: Option<Arc<Actor>>,
+    /// Its bookings are refused if this is booked already.
+    unique: Option<Arc<OrderLine>>,
 }
 
 impl Handle {
@@ -87,6 +90,7 @@ impl Handle {
                 offload,
                 turns,
                 actor: None,
+                unique: None,
                 in_doubt: false,
             },
             tasks,
@@ -124,6 +128,12 @@ impl Handle {
     /// A handle whose writes name this actor in the audit log. Without one, they name their caller.
     pub fn acting(&self, actor: Option<Arc<Actor>>) -> Self {
         Handle { actor, ..self.clone() }
+    }
+
+    /// A handle that books only if the caller has no booking of this line.
+    #[doc(hidden)]
+    pub fn booking_once(&self, line: Option<OrderLine>) -> Self {
+        Handle { unique: line.map(Arc::new), ..self.clone() }
     }
 
     /// Sets the plants that are disconnected. They work from their last dispatch lists, so for this term plans and repairs
@@ -247,6 +257,7 @@ impl Handle {
         self.call(|answer| {
             Task::Write(Box::new(Write {
                 actor: self.actor.clone(),
+                unique: self.unique.clone(),
                 caller,
                 request,
                 intent,
@@ -267,7 +278,8 @@ impl Handle {
         request: Request,
         refusal: Refusal,
     ) -> Result<Arc<Outcome>, Failure> {
-        match self.put(caller, Some(request), Intent::Do(Box::new(Command::Tick))).await {
+        let unconditional = self.booking_once(None);
+        match unconditional.put(caller, Some(request), Intent::Do(Box::new(Command::Tick))).await {
             Ok(done) if !matches!(done.result, Ok(Reply::Done)) => Ok(done),
             Ok(_) | Err(Failure::Refused(_)) => Err(Failure::Refused(refusal)),
             Err(failure) => Err(failure),
@@ -343,7 +355,18 @@ impl WeakHandle {
     pub(crate) fn upgrade(&self) -> Option<Handle> {
         let sender = self.sender.upgrade()?;
         let WeakHandle { clock, lists, disconnected, cpu, offload, turns, .. } = self.clone();
-        Some(Handle { sender, clock, lists, disconnected, cpu, offload, turns, actor: None, in_doubt: false })
+        Some(Handle {
+            sender,
+            clock,
+            lists,
+            disconnected,
+            cpu,
+            offload,
+            turns,
+            actor: None,
+            unique: None,
+            in_doubt: false,
+        })
     }
 
     /// Queues a write again, or responds with `answer` if the planner has stopped.

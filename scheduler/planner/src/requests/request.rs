@@ -5,6 +5,7 @@ use crate::optimise::Improvement;
 use crate::orders::{BookingRequest, Offers};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::Actor;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::{Command, Entry, Order, Outcome, State};
 use std::sync::Arc;
 use tokio::sync::oneshot;
@@ -21,6 +22,8 @@ pub(crate) struct Write {
     pub(crate) caller: Caller,
     pub(crate) request: Option<Request>,
     pub(crate) intent: Intent,
+    /// It is refused if the caller has a booking of this line.
+    pub(crate) unique: Option<Arc<OrderLine>>,
     /// A booking that would be late is refused, so that the slow path can try first.
     pub(crate) on_time_only: bool,
     pub(crate) placement_retries: u32,

@@ -383,6 +383,7 @@ fn a_quoted_placement_needs_time_for_notice() {
             caller: buyer("bo"),
             request: None,
             intent,
+            unique: None,
             on_time_only: false,
             placement_retries: 0,
             refusal_retries: 0,

@@ -39,7 +39,10 @@ pub(super) fn next(
             "text": first.text,
         });
         let timestamp = time(first.at).to_string();
-        let body = json!({ "id": message.id, "type": "order.event", "timestamp": timestamp, "data": data, "messages": [first.summary] });
+        let mut body = json!({ "id": message.id, "type": "order.event", "timestamp": timestamp, "data": data, "messages": [first.summary] });
+        if let Some(event) = crate::api::event_of_alert(state, first) {
+            body["event"] = json!(event);
+        }
         return Some(Message { body: body.to_string(), ..message });
     }
     for alert in waiting.take_while(|_| detail != Detail::Minimal) {

@@ -48,7 +48,11 @@ pub(super) fn next(webhook: &Webhook, state: &State, seq: u64, detail: Detail<'_
     let first = waiting.next()?;
     let (mut events, mut seq) = (1, first.seq);
     let body = if webhook.format == Format::Json {
-        data(first, &lines(first, state, detail, str::to_owned))
+        let mut body = data(first, &lines(first, state, detail, str::to_owned));
+        if let Some(event) = crate::api::event_of_notification(state, first) {
+            body["event"] = json!(event);
+        }
+        body
     } else {
         let locale = if webhook.language == Language::Zh { Locale::Chinese } else { Locale::English };
         let translator = Translator::new(locale, zone(state));

@@ -11,14 +11,19 @@ use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::overtime::Claim;
-use millpool_alliance::refusal::within;
+use millpool_alliance::references::OrderLine;
+use millpool_alliance::refusal::{text, within};
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{Booking, BookingId, Command, MachineId, Outcome, Reason, Refusal, State, Terms};
+use millpool_alliance::{
+    Booking, BookingId, Command, Format, MachineId, Outcome, Reason, Refusal, State, Terms,
+};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
+
+const REFERENCE_LENGTH_MAX: usize = 100;
 
 pub(super) async fn book(
     core: Core,
@@ -39,7 +44,10 @@ pub(super) async fn book_under(
     request: v1::BookRequest,
 ) -> Result<v1::BookResponse, Status> {
     let automatic = Automatic::of(request.order.as_ref());
-    let mut read = read_wish(&core, &caller, request);
+    let unique = unique_line(&request);
+    // This comes first, because an order that is booked already may be invalid by now.
+    let checked = unique.as_ref().map_or(Ok(()), |line| check_unique(&core, &caller, line));
+    let mut read = checked.and_then(|()| read_wish(&core, &caller, request));
     if let Ok((wish, ..)) = &read
         && let Some(missing) = core.missing_drawing(&caller.id, &wish.order).await?
     {
@@ -49,7 +57,8 @@ pub(super) async fn book_under(
     let outcome = match read {
         Ok((wish, lots, claims)) => {
             let (buyer, order) = (caller.id.clone(), wish.order.clone());
-            let booked = core.planner.book_option(caller, Some(key), wish, lots, claims).await;
+            let booked =
+                core.planner.booking_once(unique).book_option(caller, Some(key), wish, lots, claims).await;
             booked
                 .inspect_err(|failure| core.insights.count(&buyer, &order, failure))
                 .map_err(status::failure)?
@@ -65,6 +74,22 @@ pub(super) async fn book_under(
     });
     let notes = order::shown(notes.into_iter().flatten().chain(learned).flatten());
     Ok(v1::BookResponse { header: Some(header), booking: Some(booking), notes })
+}
+
+/// The line that a request may book only once.
+fn unique_line(request: &v1::BookRequest) -> Option<OrderLine> {
+    let order = request.order.as_ref().filter(|_| request.unique_reference)?;
+    let line = order.details.as_ref().map(|details| details.line.clone());
+    Some(OrderLine { reference: order.reference.clone(), line: line.unwrap_or_default() })
+}
+
+/// Checks the applied state. The planner checks again, with the bookings in flight.
+fn check_unique(core: &Core, caller: &Caller, line: &OrderLine) -> Result<(), Refusal> {
+    text("order.reference", line.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
+    core.consensus.with_view(|view| {
+        view.state.0.require_format(Format::V19, "unique_reference")?;
+        view.state.0.check_unique_reference(&caller.id, line)
+    })
 }
 
 pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {
@@ -229,7 +254,12 @@ pub(super) async fn list(
         Some(v1::Booking { charged_fen, ..wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now) })
     };
     let id = |b: &&Arc<Booking>| b.id.to_string();
-    let (shown, next_page_token) = match caller.role == Role::Buyer || request.own_only {
+    let own_only = caller.role == Role::Buyer || request.own_only;
+    let (shown, next_page_token) = match own_only {
+        _ if !request.reference.is_empty() => {
+            let found = state.bookings_by_reference(&request.reference);
+            page_of(found.filter(|b| !own_only || b.buyer == caller.id).filter(wanted), &request.page, id)?
+        }
         true => page_of(state.bookings_of(&caller.id, after).filter(wanted), &request.page, id)?,
         false => page_of(state.bookings().from(after).map(|(_, b)| b).filter(wanted), &request.page, id)?,
     };

@@ -60,15 +60,14 @@ pub(super) async fn create_token(
     let ticket = JoinTicket { plant, sha256: access::hash(&secret), expires_at, is_used: false };
     let outcome =
         core.planner.execute(caller, None, Command::PutJoinTicket(ticket)).await.map_err(failure)?;
-    let endpoints =
-        core.consensus.status().members.iter().map(|node| node.addresses.public.clone()).collect();
+    let v1::Connection { endpoints, ca_pem, .. } = core.connection();
     Ok(v1::CreateJoinTokenResponse {
         header: Some(core.header(outcome.revision)),
         token: Some(v1::JoinToken {
             plant_id: request.plant_id,
             endpoints,
             secret,
-            ca_pem: core.ca_pem.get().cloned().unwrap_or_default(),
+            ca_pem,
             ..Default::default()
         }),
         expires_at_s: expires_at,

@@ -88,6 +88,7 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (path::PlanOwnWork, "change.finish") => return None,
         // A row is refused on its own, in a successful response.
         (path::PlanOrderList, "orders.order")
+        | (path::SyncOwnOrders, "orders.steps" | "orders.links")
         | (path::ImportMachines, "machines.machine" | "machines.shifts") => {
             return None;
         }
@@ -106,6 +107,7 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (path::PlanOrderList, "orders") => {
             Limit { wording: Wording::Own(order_list::wrong_size), ..list(1, order_list::ORDERS_MAX) }
         }
+        (path::SyncOwnOrders, "orders" | "finish") => list(0, super::own_work::sync::ORDERS_MAX),
         (_, "basket.lines") | (path::BookQuotation, "offers") => list(1, quotations::LINES_MAX),
         (_, "basket.lines.quantities") => list(0, quotations::QUANTITIES_MAX),
         (path::RepriceQuotation, "choices") => list(0, quotations::LINES_MAX),

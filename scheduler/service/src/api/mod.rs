@@ -20,12 +20,15 @@ mod capacity;
 mod catalogue;
 mod clocks;
 mod companies;
+mod connection;
 mod consequences;
 mod diagnostics;
 mod dispatch;
 mod drawing_readers;
 mod drawings;
 mod enquiry_view;
+mod events;
+mod exchange;
 mod forward;
 mod fulfilment;
 mod holidays;
@@ -73,6 +76,12 @@ mod transport;
 
 pub use crate::status::{DOMAIN, failed, failed_with, reason, reasons, refused};
 pub use access::{Access, SIDE, hash as token_hash};
+#[doc(hidden)]
+pub use connection::API_DOWNLOAD;
+#[doc(hidden)]
+pub use events::{event_of_alert, event_of_notification};
+#[doc(hidden)]
+pub use exchange::Exchange;
 pub use forward::Forwarded;
 #[doc(hidden)]
 pub use list_length::{SCHEMA, check_lists};
@@ -184,6 +193,8 @@ pub struct Core {
     records: Records,
     agent_contacts: Arc<agent_contacts::AgentContacts>,
     agent_faults: Arc<agent_faults::AgentFaults>,
+    exchanges: Arc<exchange::Exchanges>,
+    feed_readers: Arc<events::Readers>,
     insights: Arc<insights::Insights>,
     order_lists: Arc<order_list::Registry>,
     own_drafts: Arc<own_work::Registry>,
@@ -224,6 +235,8 @@ impl Core {
             agent_contacts: Arc::default(),
             agent_faults: Arc::default(),
             insights: Arc::new(insights::Insights::new(clock.now_s())),
+            exchanges: Arc::default(),
+            feed_readers: Arc::default(),
             order_lists: Arc::default(),
             own_drafts: Arc::default(),
             quotation_locks: Arc::default(),
@@ -240,6 +253,7 @@ impl Core {
         tokio::spawn(core.clone().roll_standing_offers());
         tokio::spawn(core.clone().record_optimisations());
         tokio::spawn(core.clone().keep_reporting_demand());
+        background::spawn(&core, events::wake_readers(core.clone()));
         order_list::maintain(core.clone());
         own_work::drafts::maintain(core.clone());
         quotations::maintain(core.clone());

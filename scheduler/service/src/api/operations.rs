@@ -421,6 +421,22 @@ operations! {
         ListAuditRecords list_audit_records(ListAuditRecordsRequest) -> ListAuditRecordsResponse,
             [Buyer(Finance | Former), Member(Finance | Former), Operator, Auditor], local(audit::list_audit_records);
     }
+    EventService in event_service_server {
+        ListEvents list_events(ListEventsRequest) -> ListEventsResponse,
+            [Buyer(Any), Member(Any)], local(super::events::list), at |_| Seen;
+        WatchEvents watch_events(WatchEventsRequest) -> WatchEventsResponse,
+            [Buyer(Any), Member(Any)], stream(super::events::watch, WatchEventsStream), at |_| Seen;
+    }
+    OwnSyncService in own_sync_service_server {
+        SyncOwnOrders sync_own_orders(SyncOwnOrdersRequest) -> SyncOwnOrdersResponse,
+            [Member(Planner)], leader(own_work::sync::sync), at |_| Seen;
+    }
+    ConnectionService in connection_service_server {
+        WhoAmI who_am_i(WhoAmIRequest) -> WhoAmIResponse,
+            [Buyer(Any | Former), Member(Any | Former), Agent, Operator, Auditor], local(super::connection::who_am_i), at |_| Seen;
+        GetConnection get_connection(GetConnectionRequest) -> GetConnectionResponse,
+            [Buyer(Any | Former), Member(Any | Former), Agent, Operator, Auditor], local(super::connection::get), at |_| Seen;
+    }
 }
 
 /// The path and the roles of every operation.

@@ -199,6 +199,12 @@ impl Core {
     /// Refuses to forward an order or policy that the cluster's format cannot store: an older leader would ignore its new fields.
     pub(super) async fn refuse_newer_order(&self, rpc: &str, request: &[u8]) -> Result<(), Status> {
         let format = self.consensus.with_view(|view| view.state.0.format());
+        if format < Format::V19
+            && rpc == path::Book
+            && v1::BookRequest::decode(request).is_ok_and(|it| it.unique_reference)
+        {
+            return self.require_cluster_format(Format::V19, "unique_reference").await;
+        }
         if format < Format::V18
             && let Some(feature) = feature_of_format_18(rpc, request)
         {

@@ -43,20 +43,28 @@ pub fn channel<T: Send + 'static>(reader: Quota) -> (Writer<T>, Answers<T>) {
 impl<T: prost::Message> Writer<T> {
     /// Sends a message; `revision` is the last one that the reader has if it is dropped here.
     pub async fn send(&self, message: T, revision: u64) -> Result<(), Gone> {
+        let too_slow = || {
+            failed_with(
+                Code::ResourceExhausted,
+                reasons::WATCHER_TOO_SLOW,
+                msg!("watch-too-slow", "the reader is too slow; resume from the last revision"),
+                &[("last_revision", revision.to_string())],
+            )
+        };
+        self.send_or_end(message, too_slow).await
+    }
+
+    /// Sends a message, or ends the stream with `too_slow`.
+    pub async fn send_or_end(&self, message: T, too_slow: impl FnOnce() -> Status) -> Result<(), Gone> {
         let sent = async {
             let room = self.reader.wait_for_room(message.encoded_len()).await;
             self.to.send((Ok(message), Some(room))).await
         };
+
         match tokio::time::timeout(SLOW_READER, sent).await {
             Ok(sent) => sent.map_err(|_| Gone),
             Err(_) => {
-                let status = failed_with(
-                    Code::ResourceExhausted,
-                    reasons::WATCHER_TOO_SLOW,
-                    msg!("watch-too-slow", "the reader is too slow; resume from the last revision"),
-                    &[("last_revision", revision.to_string())],
-                );
-                self.end(status);
+                self.end(too_slow());
                 Err(Gone)
             }
         }

@@ -132,7 +132,7 @@ pub(super) async fn create(
     Ok(v1::CreateTokenResponse {
         header: Some(core.header(outcome.revision)),
         token: if is_stored { secret } else { String::new() },
-        connection: None,
+        connection: Some(core.connection()),
     })
 }
 

@@ -24,7 +24,7 @@ oneof! {
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
         PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables, AgreementTables,
-        CountedReport, ReportTables, Priced,
+        CountedReport, ReportTables, Priced, FeedTables,
     }
 }
 

@@ -20,6 +20,7 @@ pub mod command;
 mod convert;
 mod documents;
 mod dossier;
+mod feed;
 mod fulfilment;
 mod join;
 mod learning;

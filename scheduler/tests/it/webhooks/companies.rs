@@ -68,6 +68,11 @@ async fn a_company_gets_its_own_events_at_allowed_hosts() {
         ["webhook-id", "webhook-timestamp", "webhook-signature"].map(|name| headers[name].to_str().unwrap());
     assert_eq!(signed, format!("v1,{}", signature(format!("{id}.{at}.{body}"))));
 
+    let event = &serde_json::from_str::<Value>(&body).unwrap()["event"];
+    let feed = buyer.rpc("EventService/ListEvents", json!({})).await.ok();
+    assert_eq!(event["kind"], "EVENT_KIND_BOOKED");
+    assert!(feed["events"].as_array().unwrap().contains(event), "{event}");
+
     allow(&operator, &[]).await;
     cancelled_order(&cluster, "buyer:bo", "LATER").await;
     shows_error(&buyer, 0, "不允许").await;

@@ -235,11 +235,25 @@ impl Planner {
             return drop(write.answer.send(Err(failure)));
         }
         let (mark, disconnected) = (self.in_flight.mark(), self.handle.disconnected.clone());
+        let logged = write.unique.as_ref().map(|_| self.consensus.status().last_log_index);
         let live = match self.live().await {
             Ok(live) => live,
             Err(failure) => return drop(write.answer.send(Err(failure))),
         };
         let term = live.term;
+
+        if let Some(line) = &write.unique
+            && live.state.answered(&write.caller, write.request.as_ref()).is_none()
+        {
+            // An entry that is past its deadline is not in the live state, but may still book this line.
+            if logged > Some(live.state.revision()) {
+                return drop(write.answer.send(Err(Failure::Overloaded)));
+            }
+            if let Err(refusal) = live.state.check_unique_reference(&write.caller.id, line) {
+                return self.refuse(refusal, write, mark, term);
+            }
+        }
+
         let entry = match &write.intent {
             Intent::Do(command) => {
                 live.execute(write.entry(at, Command::clone(command)), &disconnected.in_term(term))
@@ -443,6 +457,7 @@ impl Planner {
             caller,
             request: None,
             intent,
+            unique: None,
             on_time_only: false,
             placement_retries: 0,
             refusal_retries: 0,

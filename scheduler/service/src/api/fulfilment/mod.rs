@@ -6,4 +6,4 @@ mod feishu;
 pub(super) mod inbox;
 pub(super) mod lists;
 pub(super) mod steps;
-mod view;
+pub(super) mod view;

@@ -167,6 +167,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         times: operations().filter_map(times).collect(),
         is_remake: lot.is_remake,
         promised_by_s: lot.promise.by,
+        pieces_late: state.traveller(job.lot).map_or(0, |t| state.pieces_late(t, job)),
         pieces_held: state.pieces_held(job),
         ..Default::default()
     }
@@ -176,16 +177,16 @@ fn part(lot: &Booking) -> &str {
     lot.order.details.as_ref().map_or("", |details| &details.part)
 }
 
-fn states_amount(message: &Message) -> bool {
+pub(in crate::api) fn states_amount(message: &Message) -> bool {
     message.args().any(|(name, _)| name.ends_with("fen"))
 }
 
-fn english(message: &Message) -> String {
+pub(in crate::api) fn english(message: &Message) -> String {
     Translator::of(Locale::English).text(message)
 }
 
 /// A traveller and the party that reads it.
-pub(super) struct View<'a> {
+pub(in crate::api) struct View<'a> {
     state: &'a State,
     t: &'a Traveller,
     first: &'a Booking,
@@ -193,7 +194,7 @@ pub(super) struct View<'a> {
 }
 
 impl<'a> View<'a> {
-    pub(super) fn of(state: &'a State, caller: &Caller, id: BookingId) -> Option<Self> {
+    pub(in crate::api) fn of(state: &'a State, caller: &Caller, id: BookingId) -> Option<Self> {
         let t = state.traveller(id)?;
         Some(View { state, t, first: state.bookings().get(&t.booking)?, party: state.party(caller, t)? })
     }
@@ -249,6 +250,7 @@ impl<'a> View<'a> {
             has_fair_outcomes: dossier.is_some(),
             waits: dossier.as_ref().map(DossierView::waits).unwrap_or_default(),
             delays: dossier.as_ref().map(DossierView::delays).unwrap_or_default(),
+            claims: dossier.as_ref().map(DossierView::claims).unwrap_or_default(),
             movements: dossier.as_ref().map(DossierView::movements).unwrap_or_default(),
             price_fen: t
                 .jobs
@@ -399,6 +401,7 @@ impl<'a> View<'a> {
             accept_by_s: tracked.accept_by,
             accepted_at_s: tracked.accepted_at,
             actions: self.actions(tracked.id),
+            allows_wanted_remedy: self.state.allows_wanted_remedy(lot.id),
             is_remake: lot.is_remake,
             promised_by_s: lot.promise.by,
         })
@@ -416,6 +419,12 @@ impl<'a> View<'a> {
             actions: self.actions(rejection.id),
             disagreement: self.disagreement(rejection.id),
             pieces_overruled: self.state.overruled(rejection),
+            wanted_remedy: self
+                .state
+                .dossier(rejection.lot)
+                .and_then(|it| it.wanted_remedy(rejection.id))
+                .wire(),
+            is_remake_owed: self.state.is_remake_owed(rejection),
         }
     }
 
@@ -451,7 +460,7 @@ impl<'a> View<'a> {
         }
     }
 
-    pub(super) fn todo(&self, todo: &Todo) -> v1::Todo {
+    pub(in crate::api) fn todo(&self, todo: &Todo) -> v1::Todo {
         let (t, lot) = (self.t, self.lot_or_first(todo.lot));
         let mut shown = v1::Todo {
             kind: self

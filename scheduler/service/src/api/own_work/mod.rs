@@ -1,5 +1,6 @@
 //! `OwnWorkService`. Changes are `drafts` in the leader's `registry`, each with a `preview`. Any node serves `orders`, the
 //! `board` and the `load`. A `purchase` books a `pool_order`, and `catch_up` may make several. The caller's `scope` limits all of them.
+//! An ERP's `sync` plans and commits in one call.
 
 pub(super) mod board;
 mod catch_up;
@@ -12,6 +13,8 @@ mod preview;
 pub(super) mod purchase;
 mod registry;
 mod scope;
+pub(super) mod sync;
+mod sync_rows;
 
 pub(super) use registry::Registry;
 

@@ -9,7 +9,7 @@ use crate::wire::{Mapped as _, registry::window};
 use millpool_alliance::own::{
     Edit, HORIZON_S, OrderView, OwnPlan, OwnStatus, PoolMove, Stage, Task, matching,
 };
-use millpool_alliance::{BookingId, Caller, Command, Place, State, Status};
+use millpool_alliance::{BookingId, Caller, Command, MachineId, Place, State, Status};
 use millpool_proto::v1;
 
 const ORDERS_MAX: usize = 500;
@@ -45,6 +45,7 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
         orders_updated: count(is_updated) + draft.edit.change.remove.len() as u32,
         orders_newly_late: count(is_newly_late),
         machines_added: (after.stations().len() - before.stations().len()) as u32,
+        machines_changed: changed_machines(scope, planned),
         steps_moved: moved.len() as u32,
         moves: moved.iter().take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
         interrupted: interrupted.take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
@@ -65,7 +66,23 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
     }
 }
 
-fn is_updated((was, now): &Pair<'_>) -> bool {
+/// The names of the known machines that get another name, other groups or other shifts.
+fn changed_machines(scope: &Scope, Preview { before, after, .. }: &Preview) -> Vec<String> {
+    let settings = |state: &State, id: &MachineId| {
+        let own = state.own_plan(&scope.member);
+        let machine = own.and_then(|own| own.book.machines.iter().find(|it| it.id == *id));
+        machine.map(|it| (it.groups.clone(), it.shifts.clone())).unwrap_or_default()
+    };
+
+    let known = before.stations().iter().filter(|(id, _)| scope.covers_machine(before, id));
+    let changed = known.filter(|(id, old)| {
+        settings(before, id) != settings(after, id)
+            || after.stations().get(*id).is_some_and(|new| new.machine.name != old.machine.name)
+    });
+    changed.map(|(_, station)| station.machine.name.clone()).collect()
+}
+
+pub(super) fn is_updated((was, now): &Pair<'_>) -> bool {
     was.is_some_and(|was| {
         let mut tasks = was.route.iter().zip(now.route);
         (was.order, was.record.closed_at) != (now.order, now.record.closed_at)

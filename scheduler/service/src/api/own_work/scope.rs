@@ -122,7 +122,7 @@ impl Scope {
         Ok(Preview { draft, before, after })
     }
 
-    fn company_orders<'a>(&self, state: &'a State) -> BTreeMap<&'a str, &'a OwnOrder> {
+    pub(super) fn company_orders<'a>(&self, state: &'a State) -> BTreeMap<&'a str, &'a OwnOrder> {
         let records = state.own_plan(&self.member).into_iter().flat_map(|own| &own.book.orders);
         records.map(|record| (record.order.reference.as_str(), &*record.order)).collect()
     }

@@ -1,0 +1,57 @@
+//! Finding bookings by their buyers' references.
+
+use super::booking::{Booking, Status};
+use super::order::Order;
+use super::tables::reference_key;
+use crate::base::id::{BookingId, PrincipalId};
+use crate::base::refusal::{Reason, Refusal};
+use crate::state::State;
+use millpool_messages::msg;
+use std::sync::Arc;
+
+impl State {
+    /// The first lots of all buyers' bookings with this reference, by id.
+    #[doc(hidden)]
+    pub fn bookings_by_reference<'a>(&'a self, reference: &'a str) -> impl Iterator<Item = &'a Arc<Booking>> {
+        let key = reference_key(reference);
+        let indexed = self.orders.references.range((key, BookingId::numbered(0))..);
+
+        indexed
+            .take_while(move |(other, _)| *other == key)
+            .filter_map(|(_, id)| self.bookings().get(id))
+            .filter(move |lot| lot.order.reference.trim() == reference.trim())
+    }
+
+    /// Refuses an order whose reference and line its buyer has booked.
+    #[doc(hidden)]
+    pub fn check_unique_reference(
+        &self,
+        buyer: &PrincipalId,
+        OrderLine { reference, line }: &OrderLine,
+    ) -> Result<(), Refusal> {
+        let first = self.bookings_by_reference(reference).find(|lot| {
+            lot.buyer == *buyer && lot.status != Status::Expired && line_of(&lot.order) == line.trim()
+        });
+        let Some(first) = first else { return Ok(()) };
+
+        let accepted = msg!(
+            "accepted-reference-unique",
+            "a reference that you have not booked; this one is booking {booking_id}",
+            booking_id = first.id
+        );
+        Err(Refusal::of_field(Reason::AlreadyExists, "order.reference", reference, accepted))
+    }
+}
+
+/// A line of a buyer's purchase order.
+#[derive(Clone, Debug)]
+pub struct OrderLine {
+    /// The order's reference.
+    pub reference: String,
+    /// The line of its details; may be empty.
+    pub line: String,
+}
+
+fn line_of(order: &Order) -> &str {
+    order.details.as_ref().map_or("", |details| details.line.trim())
+}

@@ -1,0 +1,61 @@
+//! What a new client needs: addresses, the schema, its identity, and errors that it can read and quote.
+
+use super::*;
+use millpool_proto::v1;
+use tonic_reflection::pb::v1alpha::server_reflection_client::ServerReflectionClient;
+use tonic_reflection::pb::v1alpha::{ServerReflectionRequest, server_reflection_request::MessageRequest};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_token_leads_to_the_addresses_and_the_schema() {
+    let cluster = Cluster::start(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    let company = Http::of(&cluster, 0).token("member:acme");
+    let rights = json!({ "duties": ["DUTY_PLANNER"], "plantId": "p-1" });
+    let request = json!({ "requestId": "t", "name": "erp", "rights": rights, "validDays": 1 });
+    let issued = company.rpc("AccessService/CreateToken", request).await.ok();
+    let token = issued["token"].as_str().unwrap();
+
+    let me = company.token(token).rpc("ConnectionService/WhoAmI", json!({})).await.ok();
+    assert_eq!([&me["role"], &me["id"], &me["tokenName"]], ["ROLE_MEMBER", "acme", "erp"]);
+    assert_eq!(me["rights"], rights);
+
+    let download = company.token(token).get(issued["connection"]["downloadPath"].as_str().unwrap()).await;
+    let mut archive = zip::ZipArchive::new(std::io::Cursor::new(download.bytes)).unwrap();
+    let mut text = |name| archive.by_name(name).ok().map(|file| std::io::read_to_string(file).unwrap());
+    assert_eq!(issued["connection"]["endpoints"], json!([text("endpoints.txt").unwrap().trim()]));
+    assert!(text("proto/millpool/v1/event.proto").unwrap().contains("service EventService"));
+    assert_eq!(text("proto/millpool/v1/peers.proto"), None);
+
+    let question = ServerReflectionRequest {
+        host: String::new(),
+        message_request: Some(MessageRequest::ListServices(String::new())),
+    };
+    let mut reflection = ServerReflectionClient::new(cluster.client(0, token).line());
+    let mut answers =
+        reflection.server_reflection_info(futures::stream::iter([question])).await.unwrap().into_inner();
+    assert!(format!("{:?}", answers.message().await).contains("millpool.v1.EventService"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_error_is_in_the_callers_language_and_its_id_in_the_log() {
+    let cluster = Cluster::start(1).await;
+    let buyer = Http::of(&cluster, 0).token("buyer:bo");
+    let unknown = json!({ "bookingId": "b000009" });
+    let english = buyer.rpc("BookingService/GetBooking", unknown.clone()).await;
+    let chinese = buyer.with("accept-language", "zh-CN").rpc("BookingService/GetBooking", unknown).await;
+    assert!(english.json()["message"].as_str().unwrap().starts_with("booking_id is"));
+    assert!(chinese.json()["message"].as_str().unwrap().contains("订单"), "{chinese:?}");
+    assert_eq!(chinese.refusal(), english.refusal());
+
+    let mut request =
+        tonic::Request::new(v1::GetBookingRequest { booking_id: "b000009".into(), consistency: None });
+    request.metadata_mut().insert("accept-language", "zh".parse().unwrap());
+    let status = cluster.client(0, "buyer:bo").booking().get_booking(request).await.unwrap_err();
+    assert_eq!(chinese.json()["message"], status.message());
+    assert_eq!(said(&status).reason, "UNKNOWN_ID");
+
+    let over_grpc = status.metadata().get("millpool-response-id").unwrap().to_str().unwrap();
+    for id in [english.header("millpool-response-id"), over_grpc] {
+        eventually(id, async || (cluster.log(0).matches(id).count() == 1).then_some(())).await;
+    }
+}

@@ -1,0 +1,100 @@
+//! An ERP sends its plant's orders in one call.
+
+use super::*;
+use v1::OwnSyncOutcome::{self, Added, Refused, Unchanged, Updated};
+
+fn sending(orders: impl Into<Vec<v1::OwnOrder>>) -> v1::SyncOwnOrdersRequest {
+    v1::SyncOwnOrdersRequest { request_id: fresh(), orders: orders.into(), ..Default::default() }
+}
+
+async fn outcomes(api: &Api, request: v1::SyncOwnOrdersRequest) -> Vec<OwnSyncOutcome> {
+    api.sync_own_orders(request).await.unwrap().results.iter().map(|result| result.outcome()).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_faulty_order_is_refused_alone() {
+    let shop = Shop::simulated(1).await;
+    let order = |reference| shop.order(reference, 48, &[("mill-1", 2)]);
+    let orders = [
+        v1::OwnOrder { quantity: 0, ..order("empty") },
+        v1::OwnOrder { plant_id: String::new(), ..order(" D-2\u{3000}") },
+        order("D-2"),
+        shop.order("nowhere", 48, &[("laser-9", 1)]),
+        after("empty", order("waits")),
+        after("egg", order("hen")),
+        after("hen", order("egg")),
+        v1::OwnOrder { plant_id: "p-2".into(), ..order("foreign") },
+        order(" "),
+        after("D-2 ", order("D-3")),
+    ];
+    let results = shop.api.sync_own_orders(sending(orders)).await.unwrap().results;
+
+    let fields: Vec<&str> =
+        results.iter().filter_map(|it| Some(it.refusal.as_ref()?.field.as_str())).collect();
+    let expected = [
+        "0].quantity",
+        "2].reference",
+        "3].steps",
+        "4].links",
+        "5].links",
+        "6].links",
+        "7].plant_id",
+        "8].reference",
+    ];
+    assert_eq!(fields.len(), expected.len(), "{fields:?}");
+    assert!(fields.iter().zip(expected).all(|(field, part)| field.contains(part)), "{fields:?}");
+    assert_eq!(references(&shop.api).await, ["D-2", "D-3"]);
+    assert_eq!((results[9].outcome(), results[9].completes_at_s), (Added, shop.hour(4)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_news_counts_and_a_late_retry_undoes_nothing() {
+    let mut shop = Shop::simulated(3).await;
+    let [a, b] = ["A", "B"].map(|reference| shop.order(reference, 48, &[("mill-1", 2)]));
+    let first = sending([a.clone(), b]);
+    assert_eq!(outcomes(&shop.api, first.clone()).await, [Added, Added]);
+
+    commit(&shop.api, adding([v1::OwnOrder { due_s: shop.hour(30), ..a.clone() }])).await;
+    assert_eq!(outcomes(&shop.api, sending([a.clone()])).await, [Unchanged]);
+    assert_eq!(outcomes(&shop.api, sending([v1::OwnOrder { quantity: 20, ..a }])).await, [Updated]);
+
+    let leader = shop.cluster.leader().await;
+    shop.fail_over(leader).await;
+    assert_eq!(outcomes(&shop.api, first).await, [Unchanged, Unchanged]);
+    let stored = view(&shop.api, "A").await.order.unwrap();
+    assert_eq!((stored.quantity, stored.due_s), (20, shop.hour(30)));
+
+    let finishing = v1::SyncOwnOrdersRequest { finish: vec!["B ".into(), "old".into()], ..sending([]) };
+    assert_eq!(outcomes(&shop.api, finishing).await, [Updated, Unchanged]);
+    assert_eq!(references(&shop.api).await, ["A"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn another_plant_keeps_its_orders_and_its_preview() {
+    let shop = Shop::simulated(1).await;
+    shop.cluster.operator(0).capacity().put_plant(put_plant(plant("p-3", "acme", 0))).await.unwrap();
+    let there =
+        |reference| v1::OwnOrder { plant_id: "p-3".into(), ..shop.order(reference, 48, &[("saw", 1)]) };
+    commit(&shop.api, v1::OwnChange { machines: vec![machine("saw", "p-3")], ..adding([there("X")]) }).await;
+    let preview = plan(&shop.api, adding([there("Y")])).await.unwrap();
+
+    let request = sending(["X", "A"].map(|reference| shop.order(reference, 48, &[("mill-1", 2)])));
+    let unnamed = shop.api.sync_own_orders(request.clone()).await.unwrap_err();
+    assert_eq!(unnamed.metadata("accepted"), Some("p-1, p-3"));
+    let request = v1::SyncOwnOrdersRequest { plant_id: "p-1".into(), finish: vec!["X".into()], ..request };
+    assert_eq!(outcomes(&shop.api, request).await, [Refused, Added, Refused]);
+    apply(&shop.api, &preview).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_draft_names_the_machines_that_it_changes() {
+    let shop = Shop::simulated(1).await;
+    let saw = machine("saw", "p-1");
+    let change =
+        |machine, is_import| v1::OwnChange { machines: vec![machine], is_import, ..Default::default() };
+    assert_eq!(commit(&shop.api, change(saw.clone(), false)).await.machines_changed, [""; 0]);
+
+    let bare = v1::OwnMachine { shifts: Vec::new(), ..saw };
+    assert_eq!(plan(&shop.api, change(bare.clone(), true)).await.unwrap().machines_changed, [""; 0]);
+    assert_eq!(plan(&shop.api, change(bare, false)).await.unwrap().machines_changed, ["saw"]);
+}
