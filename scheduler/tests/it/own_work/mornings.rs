@@ -185,6 +185,6 @@ macro_rules! mornings {
     };
 }
 
-mornings!(with_counts, Detail::Counts, seed = 1);
+mornings!(with_counts, Detail::Counts, seed = 11);
 mornings!(with_statuses, Detail::Statuses, seed = 2);
 mornings!(with_open_orders, Detail::OpenOrders, seed = 3);
