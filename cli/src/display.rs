@@ -4,9 +4,11 @@ use crate::parse::Clock;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
-    BookingStatus, DisturbanceKind, MachineClass, MachineState, Objective, OperationState, OrderStage, Price,
-    Role, Shift, Size, Supplies, SupplyAmounts,
+    BookingStatus, DisturbanceCause, DisturbanceKind, MachineClass, MachineState, Objective, OperationState,
+    OrderStage, Price, PriceLine, Role, Shift, Size, Supplies, SupplyAmounts,
 };
+use millpool_tables::billing::kinds;
+use millpool_tables::write::Language;
 
 /// Digits in groups of three.
 pub fn grouped(number: u64) -> String {
@@ -38,6 +40,8 @@ pub(crate) fn processing(price: &Price) -> String {
     let processing = amount(price.processing_fen);
     let mut parts = supplies(None, price.supplies);
     parts.extend((price.overtime_fen != 0).then(|| format!("{} for overtime", amount(price.overtime_fen))));
+    parts
+        .extend((price.one_off_fen != 0).then(|| format!("{} for one-off costs", amount(price.one_off_fen))));
     if parts.is_empty() {
         return format!("{processing} processing");
     }
@@ -179,6 +183,11 @@ pub fn time(seconds: i64, clock: &Clock) -> String {
     zoned.strftime(&format!("{form}{offset}")).to_string()
 }
 
+/// Why one order of several was refused; empty if it was not.
+pub(crate) fn refusal(refusal: Option<&millpool_proto::v1::OrderRefusal>, clock: &Clock) -> String {
+    refusal.map(|refusal| legible(&refusal.message, &refusal.field, clock)).unwrap_or_default()
+}
+
 /// As far as orders may reach, seconds.
 const AHEAD_MAX_S: u64 = 366 * 86_400;
 
@@ -283,6 +292,19 @@ pub fn operation_state(state: OperationState) -> &'static str {
         OperationState::Running => "running",
         OperationState::Finished => "finished",
     }
+}
+
+/// A disturbance's precise cause, or else its kind.
+pub(crate) fn disturbance_cause(cause: DisturbanceCause, kind: DisturbanceKind) -> String {
+    match cause {
+        DisturbanceCause::Unspecified => disturbance(kind).to_owned(),
+        _ => cause.as_str_name().trim_start_matches("DISTURBANCE_CAUSE_").replace('_', " ").to_lowercase(),
+    }
+}
+
+/// A price by kind: "material 3.40".
+pub(crate) fn price_lines(lines: &[PriceLine]) -> Vec<String> {
+    lines.iter().map(|line| kinds::price_line(line, Language::English).to_lowercase()).collect()
 }
 
 /// A disturbance's kind.

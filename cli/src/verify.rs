@@ -59,6 +59,7 @@ pub fn statement<'a>(
     let head = Signed::open(&export.checkpoint)?;
     check_lines(statement, &export.records, &head.checkpoint)?;
     require(statement.advice.is_none(), "it has payment details, which no proof covers")?;
+    require(statement.parts.is_empty(), "it has part lines, which no proof covers")?;
     check_sums(statement)?;
     check_totals(statement, export, &head)?;
     let kept_size = check_continuity(export, &head, kept)?;

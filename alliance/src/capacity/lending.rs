@@ -10,6 +10,7 @@ use crate::capacity::offer::{self, Offer};
 use crate::capacity::registry::{Machine, Member, Plant, Policy, Role, SETUP_FAMILIES_MAX};
 use crate::command::{Caller, Disturbed, Reply};
 use crate::orders::booking::Booking;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::retention::OFFERS_OVER_MAX;
 use crate::overtime::OvertimeTerms;
 use crate::schedule::line::{Phase, Use};
@@ -344,11 +345,7 @@ impl State {
         let (id, machine) = (&offer.id.clone(), offer.machine.clone());
         let withdrawn = Offer { withdrawn: true, revision: self.revision, ..Offer::clone(offer) };
         self.capacity.offers.put(id.clone(), Arc::new(withdrawn));
-        let disturbed = self.reopen(
-            [machine].into(),
-            msg!("disturbance-offer-withdrawn", "its member took the offer back"),
-            &before,
-        );
+        let disturbed = self.reopen([machine].into(), DisturbanceCause::OfferWithdrawn.message(), &before);
         check_accepted(&disturbed, accept_disturbance)?;
         let offer = self.offers().get(id).ok_or_else(|| Refusal::unknown("offer_id", id))?;
         Ok(Reply::Offer(offer.clone(), disturbed))

@@ -382,16 +382,3 @@ impl Booking {
         self.at_risk() || !self.order.is_slot() && (self.is_unbegun(now) || self.is_overdue(now))
     }
 }
-
-/// Whether the member on whose machine a disturbance is recorded did not cause it, and so owes nothing for it.
-pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
-    let blameless = [
-        "disturbance-job-declined",
-        "disturbance-new-times",
-        "disturbance-material-missing",
-        "disturbance-alliance-holidays",
-        "disturbance-earlier-job-stopped",
-        "disturbance-overtime-dropped",
-    ];
-    disturbance.typed_reason.as_ref().is_some_and(|reason| blameless.contains(&reason.id()))
-}

@@ -5,6 +5,7 @@ use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::Refusal;
 use crate::base::window::{Window, ceil_tick, floor_tick};
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::Occupation;
 use crate::schedule::rescheduling::Cause;
 use crate::schedule::rules::conflict;
@@ -155,7 +156,7 @@ impl State {
             let after_closing_s = place.end - open.last().map_or(now, |last| last.end);
             let left_s = open.iter().map(Window::length).sum::<i64>() + after_closing_s;
             let end = ceil_tick(self.station(machine)?.open.go_on(now, left_s)).min(place.end);
-            let reason = msg!("disturbance-overrun", "the operation takes longer than planned");
+            let reason = DisturbanceCause::Overrun.message();
             let cause =
                 Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
             self.ends_at(&id, k, place, end, &cause);

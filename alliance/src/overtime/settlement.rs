@@ -7,6 +7,7 @@ use crate::base::id::{BookingId, MachineId};
 use crate::base::window::{STAYS_S, Window};
 use crate::command::Move;
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
 use millpool_messages::msg;
@@ -131,8 +132,7 @@ impl State {
     }
 
     fn close_overtime(&mut self, machine: &MachineId) {
-        let (before, reason) =
-            (self.clone(), msg!("disturbance-overtime-dropped", "overtime for other work was dropped"));
+        let (before, reason) = (self.clone(), DisturbanceCause::OvertimeDropped.message());
         self.recompute_open(machine);
         let cause =
             Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };

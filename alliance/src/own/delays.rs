@@ -19,10 +19,51 @@ pub struct Delay {
     pub until: i64,
     /// Who waits for what.
     pub text: Message,
+    /// What it waits for.
+    pub kind: DelayKind,
 }
 
 /// Something that a task waits for: until when, its name, and the task that causes it.
-type Wait = (i64, Message, Option<usize>);
+type Wait = (i64, Awaited, Option<usize>);
+
+/// What a step waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DelayKind {
+    /// Its machine, which makes another own order.
+    Machine,
+    /// Pool work on its machine.
+    Pool,
+    /// A tool that another order needs first.
+    Tool,
+    /// Its pinned start.
+    Pin,
+    /// Its machine, which is down or blocked.
+    Closed,
+    /// An outside step.
+    Outside,
+    /// Its material.
+    Material,
+    /// Parts from a booking in the pool.
+    Booking,
+    /// A linked order.
+    Order,
+    /// An earlier step.
+    Step,
+    /// Nothing: its own work takes this long.
+    Work,
+}
+
+/// The same with its name.
+struct Awaited {
+    kind: DelayKind,
+    name: Message,
+}
+
+impl DelayKind {
+    fn named(self, name: Message) -> Awaited {
+        Awaited { kind: self, name }
+    }
+}
 
 impl<'a> OwnPlan<'a> {
     /// The orders that have become late, later or unplanned, each as it was and as it is.
@@ -40,7 +81,7 @@ impl<'a> OwnPlan<'a> {
     pub fn completion_from(&self, of: OrderView<'a>, k: usize, parts_at: i64) -> Option<i64> {
         (k..of.route.len()).filter(|k| of.route[*k].is_open()).try_fold(ceil_tick(parts_at), |ready, k| {
             let ends = self.alternatives(of, k).filter_map(|(_, task)| self.end_in_gap(of, &task, ready));
-            Some(ends.min()? + of.order.steps[k].wait_after_s())
+            Some((ends.min()? + of.order.steps[k].wait_after_s()).max(of.route[k].outside.expected_at))
         })
     }
 
@@ -157,13 +198,20 @@ impl<'a> OwnPlan<'a> {
     pub fn delays(&self, of: OrderView<'_>) -> Vec<Delay> {
         let (mut chain, mut next) = (Vec::new(), self.last_task(of.index));
         if let (Some(bought), Some(until)) = (of.record.final_purchase(), of.outlook.completes_at) {
-            let what = msg!("own-wait-booking", "the parts from {booking}", booking = bought.booking);
+            let what = DelayKind::Booking.named(msg!(
+                "own-wait-booking",
+                "the parts from {booking}",
+                booking = bought.booking
+            ));
             chain.push(self.delay(of.index, bought.from_step as usize, until, &what));
         }
         let last = of.route.len() - 1;
         if let Some(window) = self.outside(of, last).and_then(|it| it.window).filter(|_| next.is_none()) {
-            let what =
-                msg!("own-wait-outside", "the outside step {name}", name = of.order.steps[last].outside_step);
+            let what = DelayKind::Outside.named(msg!(
+                "own-wait-outside",
+                "the outside step {name}",
+                name = of.order.steps[last].outside_step
+            ));
             chain.push(self.delay(of.index, last, window.end, &what));
         }
 
@@ -188,11 +236,11 @@ impl<'a> OwnPlan<'a> {
             if let Some(station) = task.machine.and_then(|m| self.station(m))
                 && let Some(down) = &station.down
             {
-                let what = msg!(
+                let what = DelayKind::Closed.named(msg!(
                     "own-wait-closed",
                     "{machine}, which is down or blocked",
                     machine = station.machine.name
-                );
+                ));
                 chain.push(self.delay(of.index, step, down.until, &what));
                 return chain;
             }
@@ -202,7 +250,7 @@ impl<'a> OwnPlan<'a> {
                 "Step {number} of {reference} waits for nothing, and takes {minutes} min of working time",
                 number = of.order.step_number(step), reference = of.order.reference, minutes = task.work_s() / 60; work_s = task.work_s()
             );
-            chain.push(Delay { order: of.index, step, until: task.end, text });
+            chain.push(Delay { order: of.index, step, until: task.end, text, kind: DelayKind::Work });
         }
         chain
     }
@@ -216,19 +264,22 @@ impl<'a> OwnPlan<'a> {
         let wait = last(self.waits_for_parts(t))
             .or_else(|| last(self.waits_for_machine(t)))
             .or_else(|| last(self.waits_for_tools(t)));
-        wait.map_or_else(|| msg!("own-wait-shift", "enough working time on its machine"), |(_, what, _)| what)
+        wait.map_or_else(
+            || msg!("own-wait-shift", "enough working time on its machine"),
+            |(_, what, _)| what.name,
+        )
     }
 
-    fn delay(&self, order: usize, step: usize, until: i64, what: &Message) -> Delay {
+    fn delay(&self, order: usize, step: usize, until: i64, what: &Awaited) -> Delay {
         let reference = &self.book.orders[order].order.reference;
         let text = msg!(
             "own-delay",
             "Step {number} of {reference} waits for {what}",
             number = self.book.orders[order].order.step_number(step),
             reference,
-            what
+            what = what.name
         );
-        Delay { order, step, until, text }
+        Delay { order, step, until, text, kind: what.kind }
     }
 
     fn last_task(&self, order: usize) -> Option<usize> {
@@ -239,29 +290,46 @@ impl<'a> OwnPlan<'a> {
     fn waits_for_parts(&self, t: usize) -> Vec<Wait> {
         let ((of, _), task) = (self.step_of(t as u32), &self.plan.tasks[t]);
         let mut waits = vec![
-            (ceil_tick(of.order.release), msg!("own-wait-material", "its material"), None),
-            (task.pinned_start, msg!("own-wait-pin", "its pinned start"), None),
+            (
+                ceil_tick(of.order.release),
+                DelayKind::Material.named(msg!("own-wait-material", "its material")),
+                None,
+            ),
+            (task.pinned_start, DelayKind::Pin.named(msg!("own-wait-pin", "its pinned start")), None),
         ];
         for (booking, lag_s) in
             of.order.links.iter().filter_map(|link| Some((link.booking?, i64::from(link.lag_s))))
         {
-            let what = msg!("own-wait-booking", "the parts from {booking}", booking);
+            let what =
+                DelayKind::Booking.named(msg!("own-wait-booking", "the parts from {booking}", booking));
             waits.extend(self.plan.arrival(booking).map(|at| (at + lag_s, what, None)));
         }
         for (index, lag_s) in self.book.predecessors(of.index) {
             let other = self.order(index);
-            let what = msg!("own-wait-order", "order {other}", other = other.order.reference);
+            let what = DelayKind::Order.named(msg!(
+                "own-wait-order",
+                "order {other}",
+                other = other.order.reference
+            ));
             waits.extend(other.outlook.completes_at.map(|at| (at + lag_s, what, self.last_task(index))));
         }
         for earlier in self.timing.earlier_steps(self.plan, t) {
             let (whole, k) = self.step_of(self.timing.positions.whole_task(earlier) as u32);
             let bought = whole.record.purchase.filter(|_| whole.route[k].stage == Stage::Bought);
             let what = match (bought, whole.order.steps[k].outside_step.as_str()) {
-                (Some(bought), _) => {
-                    msg!("own-wait-booking", "the parts from {booking}", booking = bought.booking)
+                (Some(bought), _) => DelayKind::Booking.named(msg!(
+                    "own-wait-booking",
+                    "the parts from {booking}",
+                    booking = bought.booking
+                )),
+                (_, "") => DelayKind::Step.named(msg!(
+                    "own-wait-step",
+                    "step {number}",
+                    number = whole.order.step_number(k)
+                )),
+                (_, name) => {
+                    DelayKind::Outside.named(msg!("own-wait-outside", "the outside step {name}", name))
                 }
-                (_, "") => msg!("own-wait-step", "step {number}", number = whole.order.step_number(k)),
-                (_, name) => msg!("own-wait-outside", "the outside step {name}", name),
             };
             let cause = self.plan.tasks[earlier].is_open().then_some(earlier);
             waits.extend(self.timing.after_step(self.plan, earlier, t, task).map(|at| (at, what, cause)));
@@ -287,7 +355,12 @@ impl<'a> OwnPlan<'a> {
                 let other = &self.step_of(holder as u32).0.order.reference;
                 waits.push((
                     until,
-                    msg!("own-wait-tool", "{name}, which {other} needs first", name, other),
+                    DelayKind::Tool.named(msg!(
+                        "own-wait-tool",
+                        "{name}, which {other} needs first",
+                        name,
+                        other
+                    )),
                     Some(holder),
                 ));
             }
@@ -302,11 +375,20 @@ impl<'a> OwnPlan<'a> {
         let line = self.state.own_line(station).map_or(&[][..], |line| line);
         if let Some(ahead) = line[..line.partition_point(|held| held.planned.start < task.start)].last() {
             let other = &self.step_of(ahead.task).0.order.reference;
-            let what = msg!("own-wait-machine", "{machine}, which is making {other}", machine, other);
+            let what = DelayKind::Machine.named(msg!(
+                "own-wait-machine",
+                "{machine}, which is making {other}",
+                machine,
+                other
+            ));
             waits.push((ahead.planned.end, what, Some(ahead.task as usize)));
         }
         if let Some(pool) = station.line.iter().rfind(|o| o.end <= task.start) {
-            waits.push((pool.end, msg!("own-wait-pool", "pool work on {machine}", machine), None));
+            waits.push((
+                pool.end,
+                DelayKind::Pool.named(msg!("own-wait-pool", "pool work on {machine}", machine)),
+                None,
+            ));
         }
         let closed = station
             .blocks
@@ -316,7 +398,11 @@ impl<'a> OwnPlan<'a> {
         if let Some(until) = closed.filter(|end| *end <= task.start).max() {
             waits.push((
                 until,
-                msg!("own-wait-closed", "{machine}, which is down or blocked", machine),
+                DelayKind::Closed.named(msg!(
+                    "own-wait-closed",
+                    "{machine}, which is down or blocked",
+                    machine
+                )),
                 None,
             ));
         }

@@ -34,7 +34,7 @@ mod vendors;
 mod view;
 
 pub use book::{Book, Intent, Purchase, Record, Resource, Site, SubLot};
-pub use delays::Delay;
+pub use delays::{Delay, DelayKind};
 pub use edit::{
     Edit, ExtraTime, Interruption, MachineSettings, OutsideReport, OwnChange, Pin, PlantSettings, PoolMove,
     Seat, Split, StandIn, Stop, TakenBack,

@@ -7,10 +7,11 @@ use crate::base::id::{BookingId, MachineId};
 use crate::base::stored_text;
 use crate::base::window::{Windows, ceil_tick};
 use crate::orders::booking::{Booking, DISTURBANCES_MAX, Disturbance, DisturbanceKind, Place, Step};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::{Occupation, Phase, Station, Use};
 use crate::schedule::rules::TooSoon;
 use crate::state::State;
-use millpool_messages::{Message, msg};
+use millpool_messages::Message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
@@ -19,8 +20,7 @@ pub const PUT_OFF_MAX_S: i64 = 3600;
 /// Who writes up a day's work in the evening, or the next morning, has told of it by then, seconds after its time.
 pub(crate) const TOLD_WITHIN_S: i64 = 86_400;
 
-static PLANT_OFFLINE: LazyLock<Message> =
-    LazyLock::new(|| msg!("disturbance-plant-offline", "the plant was cut off before it could hear of this"));
+static PLANT_OFFLINE: LazyLock<Message> = LazyLock::new(|| DisturbanceCause::PlantOffline.message());
 
 /// What happened, to be put on record with every booking that it touches.
 #[derive(Clone)]

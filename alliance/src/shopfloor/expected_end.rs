@@ -5,12 +5,13 @@ use crate::base::id::BookingId;
 use crate::base::window::{ceil_tick, floor_tick};
 use crate::command::{Event, Happening};
 use crate::orders::booking::{DisturbanceKind, Progress};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::OPERATION_MAX_S;
 use crate::orders::price;
 use crate::schedule::line::{Occupation, Phase, Station};
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
-use millpool_messages::{Message, msg};
+use millpool_messages::Message;
 
 /// A count that changes an end by less than this leaves the plan as it is, seconds.
 const DRIFT_S: i64 = 600;
@@ -104,7 +105,7 @@ impl State {
         let leaves_at = today.map_or(i64::MAX, |open| open.end.max(ceil_tick(self.now) + 2 * OVERDUE_S));
         let end = self.end_after(station, work, self.now, left_s).min(leaves_at).min(self.next_slot(station));
 
-        let reason = msg!("disturbance-overrun", "the operation takes longer than planned");
+        let reason = DisturbanceCause::Overrun.message();
         let cause = Cause { kind: DisturbanceKind::Overrun, machine: station.id().clone(), reason, before };
         self.ends_at(&id, operation, place, end, &cause);
         Some(())

@@ -6,11 +6,11 @@
 use crate::base::id::BookingId;
 use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
 use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::{Occupation, Phase, Station};
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::progress::OVERRUN_GRACE_S;
 use crate::state::State;
-use millpool_messages::msg;
 
 /// Work that is in hand is told of every quarter of an hour. What was last told of longer ago than this, seconds, may be over,
 /// and only its end not be told yet: a person catches up on the day, say.
@@ -40,7 +40,7 @@ impl State {
             let cause = Cause {
                 kind: DisturbanceKind::Overrun,
                 machine: place.machine.clone(),
-                reason: msg!("disturbance-overrun", "the operation takes longer than planned"),
+                reason: DisturbanceCause::Overrun.message(),
                 before: &self.clone(),
             };
             self.ends_at(id, operation, place, until, &cause);

@@ -7,6 +7,7 @@ use crate::base::stored_text;
 use crate::base::window::{TICK_S, ceil_tick, floor_tick};
 use crate::command::{Event, Happening, Reply};
 use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::price::{self, Reckoned};
 use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::schedule::rescheduling::Cause;
@@ -175,17 +176,11 @@ impl State {
                 self.operated(plant, session, *nonce, outcome, *taken_back)
             }
             Happening::Started { booking, operation } => {
-                let cause = cause(
-                    DisturbanceKind::LatePart,
-                    msg!("disturbance-late-start", "work began later than planned, or elsewhere"),
-                );
+                let cause = cause(DisturbanceKind::LatePart, DisturbanceCause::LateStart.message());
                 self.started(booking, *operation, at, &cause)
             }
             Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
-                let cause = cause(
-                    DisturbanceKind::Overrun,
-                    msg!("disturbance-overrun", "the operation takes longer than planned"),
-                );
+                let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message());
                 let station = self.station(machine)?;
                 let goes_on = left.map_or(0, |left| {
                     let work_s = left.work_s.clamp(0, crate::orders::order::OPERATION_MAX_S);
@@ -219,10 +214,7 @@ impl State {
                     energy_wh: (*energy_wh).min(ENERGY_MAX_WH),
                     energy_measured: *energy_measured,
                 };
-                let cause = cause(
-                    DisturbanceKind::Overrun,
-                    msg!("disturbance-late-finish", "the operation ended later than planned"),
-                );
+                let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::LateFinish.message());
                 self.finished(booking, *operation, *pieces_scrapped, done, at, &cause)
             }
             Happening::Scrapped { booking, operation, pieces_scrapped, reason } => {
@@ -237,10 +229,7 @@ impl State {
             Happening::Up => {
                 self.comes_up(
                     at,
-                    &cause(
-                        DisturbanceKind::Breakdown,
-                        msg!("disturbance-machine-back", "the machine came back"),
-                    ),
+                    &cause(DisturbanceKind::Breakdown, DisturbanceCause::MachineBack.message()),
                 );
                 Ok(())
             }

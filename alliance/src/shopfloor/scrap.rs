@@ -9,6 +9,7 @@ use crate::base::refusal::{Reason, Refusal};
 use crate::base::window::ceil_tick;
 use crate::command::{Event, Happening};
 use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Status, Step};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::{Phase, Use};
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
@@ -57,13 +58,9 @@ impl Booking {
     }
 }
 
-fn no_good_piece() -> Message {
-    msg!("disturbance-no-good-piece", "no piece was good")
-}
-
 /// The reason of a scrap report: a person's words, unless the report was derived from a finish without good pieces.
 pub(super) fn reason(reported: &str) -> Message {
-    Some(no_good_piece())
+    Some(DisturbanceCause::NoGoodPiece.message())
         .filter(|derived| derived.english() == reported)
         .unwrap_or_else(|| Message::verbatim(reported))
 }
@@ -181,7 +178,7 @@ impl State {
         if let Happening::Finished { pieces_good, pieces_scrapped, .. } = &mut ended.what {
             (*pieces_good, *pieces_scrapped) = (pieces, 0);
         }
-        let reason = no_good_piece().to_string();
+        let reason = DisturbanceCause::NoGoodPiece.message().to_string();
         lost.what = Happening::Scrapped { booking, operation, pieces_scrapped, reason };
         Some([ended, lost])
     }

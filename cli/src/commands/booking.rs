@@ -5,7 +5,7 @@ use super::order_options::OrderFlags;
 use super::pages::{LimitArgs, Part, gather, notice_rest};
 use super::quote::{SAVED_DRAWINGS, assignments, in_words, notes};
 use super::repeat::RepeatArgs;
-use super::{Context, consequences, json_of};
+use super::{Context, consequences, json_of, references};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::json;
@@ -16,7 +16,7 @@ use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     BookRequest, Booking, BookingStatus, CancelBookingRequest, ConfirmBookingRequest, Delivery,
     GetBookingRequest, ListBookingsRequest, ListBookingsResponse, Objective, Option as Choice, Order, Page,
-    Price, QuoteResponse, Terms,
+    Price, PriceLine, QuoteResponse, Terms,
 };
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -30,7 +30,7 @@ late. A saved option is booked as quoted while its time is still free; otherwise
 or at a higher price than quoted.
 
 Examples:
-  millpool book --order bracket.toml --cheapest --by 'fri 17:00' --at-most 5000
+  millpool book --order bracket.toml --cheapest --by +35d --at-most 5000
   millpool book --order bracket.toml --drawing bracket.pdf --contact Purchasing --phone 023-5550100
   millpool quote --order bracket.toml --save quote.json
   millpool book --quote quote.json --option 2 --hold 2h
@@ -63,6 +63,9 @@ pub struct BookArgs {
     /// Hold the capacity for this long (at most 1d) instead of confirming; work starts after the hold period
     #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s), help_heading = "Terms")]
     hold: Option<u32>,
+    /// Refuse the order if you already have a booking with its reference
+    #[arg(long, help_heading = "Terms")]
+    unique_reference: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
     #[command(flatten)]
@@ -91,6 +94,9 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
     let given = &args.order_details.drawings;
     let files = DrawingFiles::check(if given.is_empty() { &saved_drawings } else { given })?;
     let client = context.client()?;
+    if args.unique_reference {
+        references::check_supported(&client).await?;
+    }
     files.upload(&mut order, &client).await?;
     let request = BookRequest {
         request_id,
@@ -98,7 +104,7 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
         terms: Some(terms),
         option,
         hold_s: args.hold.unwrap_or(0),
-        ..BookRequest::default()
+        unique_reference: args.unique_reference,
     };
     let booked = client.book(request).await?;
     details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
@@ -199,15 +205,24 @@ pub async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<()
 #[derive(Args, Debug)]
 pub struct ShowArgs {
     /// The booking, e.g. b000042
-    booking: String,
+    #[arg(required_unless_present = "reference")]
+    booking: Option<String>,
+    /// Find it by your reference, e.g. a purchase order number
+    #[arg(long, value_name = "TEXT", conflicts_with = "booking", value_parser = references::read)]
+    reference: Option<String>,
 }
 
 /// Shows one booking.
 pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let request = GetBookingRequest { booking_id: args.booking.clone(), consistency: None };
+    let id = match &args.reference {
+        Some(reference) => references::booking_id(reference, context).await?,
+        None => args.booking.clone().unwrap_or_default(),
+    };
+
+    let request = GetBookingRequest { booking_id: id.clone(), consistency: None };
     let answer = context.client()?.get_booking(request).await?;
     context.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))?;
-    super::insights::print_forecast(&args.booking, context).await?;
+    super::insights::print_forecast(&id, context).await?;
     super::billing::statement::print_charged(answer.booking.as_ref(), context).await
 }
 
@@ -264,6 +279,9 @@ pub struct ListArgs {
     /// Only bookings whose promise is at risk
     #[arg(long)]
     at_risk: bool,
+    /// Only bookings with this reference
+    #[arg(long, value_name = "TEXT", value_parser = references::read)]
+    reference: Option<String>,
     #[command(flatten)]
     limit: LimitArgs,
 }
@@ -271,6 +289,9 @@ pub struct ListArgs {
 /// Lists bookings.
 pub async fn list(args: &ListArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let (client, output) = (context.client()?, &mut context.output);
+    if args.reference.is_some() {
+        references::check_supported(&client).await?;
+    }
     if output.json {
         return list_json(args, &client, output).await;
     }
@@ -316,6 +337,7 @@ async fn fetch(args: &ListArgs, client: &Client, page: Page) -> Result<Part<Book
     let request = ListBookingsRequest {
         status: status.into(),
         at_risk_only: args.at_risk,
+        reference: args.reference.clone().unwrap_or_default(),
         page: Some(page),
         with_charges: true,
         ..ListBookingsRequest::default()
@@ -444,7 +466,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     let held = booking.status() == BookingStatus::Held;
     let promise = booking.promise.as_ref().map_or_else(String::new, |promise| {
         let price = promise.price.unwrap_or_default();
-        format!("done by {}, for at most {}", at(promise.by_s), price_in_words(&price))
+        format!("done by {}, for at most {}", at(promise.by_s), price_in_words(&price, &booking.price_lines))
     });
     let carbon = booking.promise.as_ref().and_then(|promise| promise.carbon.as_ref());
     let carbon = carbon.map_or_else(String::new, |carbon| {
@@ -508,7 +530,7 @@ fn print_slot(
         ("machine", slot.machine_id.clone()),
         ("by the hour", period(booked)),
         ("changed to", placed.filter(|placed| *placed != booked).map(period).unwrap_or_default()),
-        ("price", price_in_words(&price)),
+        ("price", price_in_words(&price, &booking.price_lines)),
     ];
     output.particulars(&rows)?;
     output.particulars(&super::billing::terms::rows(booking.commercial_terms))?;
@@ -527,7 +549,11 @@ fn print_slot(
     Ok(())
 }
 
-fn price_in_words(price: &Price) -> String {
+fn price_in_words(price: &Price, lines: &[PriceLine]) -> String {
+    if !lines.is_empty() {
+        return format!("{} ({})", display::money(price.total_fen), display::price_lines(lines).join(", "));
+    }
+
     format!(
         "{} ({}, {} setup, {} transport)",
         display::money(price.total_fen),
@@ -554,7 +580,7 @@ fn disturbances(booking: &Booking, output: &Output) -> Sheet {
     for disturbance in &booking.disturbances {
         sheet.row([
             display::time(disturbance.at_s, &output.clock),
-            display::disturbance(disturbance.kind()).to_owned(),
+            display::disturbance_cause(disturbance.cause(), disturbance.kind()),
             disturbance.machine_id.clone(),
             disturbance.operation.to_string(),
             disturbance.reason.clone(),

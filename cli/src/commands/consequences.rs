@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::route;
 use millpool_proto::v1::{AccountKind, Consequence, Fulfilment, GetChargesRequest, GetFulfilmentRequest};
-use millpool_tables::billing::labels;
+use millpool_tables::billing::kinds;
 use millpool_tables::write::Language;
 
 const NOTHING_CHANGED: &str = "Nothing has changed. Repeat the command without --dry-run to apply it.";
@@ -42,8 +42,8 @@ fn print_one(consequence: &Consequence, output: &mut Output) -> Result<(), Failu
     }
     let mut sheet = Sheet::new(&["POSTED NOW", ">CNY", "CAUSE"]);
     for line in &consequence.lines {
-        let kind = Language::English.choose(labels::kind(line.kind()));
-        sheet.row([kind.to_owned(), amount(line.fen), line.note.clone()]);
+        let kind = kinds::name(line.kind(), line.detail.as_ref(), Language::English);
+        sheet.row([kind, amount(line.fen), kinds::note(&line.note, line.detail.as_ref()).to_owned()]);
     }
     sheet.drop_if_empty(&["CAUSE"]);
     output.line("")?;

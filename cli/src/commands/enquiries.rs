@@ -16,7 +16,8 @@ use millpool_proto::v1::{self, AnswerEnquiryRequest, AskedPlant, Enquiry, Enquir
 #[derive(Subcommand, Debug)]
 #[command(after_help = "\
 Examples:
-  millpool enquiry ask --quantity 20 --material 45钢 --size Φ50x200 --mass 3kg --due +14d --drawing shaft.pdf
+  millpool enquiry ask --quantity 20 --material 45钢 --size Φ50x200 --mass 3kg --due +30d \\
+      --drawing shaft.pdf
   millpool drawings get q3f09a1c2
   millpool enquiry answer q3f09a1c2 --op 'lathe setup=40m run=9m' --one-off 180 --reason 软爪
   millpool enquiry show q3f09a1c2
@@ -92,6 +93,12 @@ pub(crate) struct AnswerArgs {
     /// A one-off cost such as a fixture, in CNY
     #[arg(long, value_name = "MONEY", requires = "reason", value_parser = flag(parse::money_fen))]
     one_off: Option<i64>,
+    /// A fixed price for each good piece, in CNY with VAT; supplies come on top
+    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+    per_piece: Option<i64>,
+    /// Insist on a price that was questioned as a likely typing error
+    #[arg(long)]
+    confirm: bool,
     /// A remark for the buyer
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
@@ -214,6 +221,8 @@ fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
         wait_before_s: work.wait_before_s,
         outside_step_before: work.outside_step_before,
         one_off_fen: args.one_off.unwrap_or(0),
+        fen_per_piece: args.per_piece.unwrap_or(0),
+        confirmed: args.confirm,
         text: args.reason.clone().unwrap_or_default(),
         preview: args.dry_run,
         ..Default::default()
@@ -259,7 +268,7 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
         .await?;
     context.output.answer("BookResponse", &booked, |output| {
         booking::print(booked.booking.as_ref(), output)?;
-        if one_off_fen > 0 {
+        if one_off_fen > 0 && booked.booking.as_ref().is_some_and(|it| it.price_lines.is_empty()) {
             output.line(format!("\nThe one-off cost of {} comes on top.", display::money(one_off_fen)))?;
         }
         quote::notes(&booked.notes, output)
@@ -277,7 +286,8 @@ async fn show(id: &str, client: &Client, context: &mut Context<'_>) -> Result<()
         match client.quote(v1::QuoteRequest { order: plant.order, consistency: None }).await {
             Ok(quoted) => {
                 for option in quoted.options {
-                    let total_fen = option.price.map_or(0, |price| price.total_fen) + plant.one_off_fen;
+                    let total_fen = option.price.map_or(0, |price| price.total_fen - price.one_off_fen)
+                        + plant.one_off_fen;
                     sheet.row([
                         plant.plant_id.clone(),
                         display::money(total_fen),
@@ -369,7 +379,7 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
     output.particulars(&rows)?;
     details::print(order, output)?;
     let money = |fen: i64| if fen > 0 { display::money(fen) } else { String::new() };
-    let mut sheet = Sheet::new(&["PLANT", "RESPONSE", "ROUTE", ">ONE-OFF", ">ABOUT", "REMARK"]);
+    let mut sheet = Sheet::new(&["PLANT", "RESPONSE", "ROUTE", ">PER PIECE", ">ONE-OFF", ">ABOUT", "REMARK"]);
     for plant in &enquiry.plants {
         let stage = match plant.stage() {
             EnquiryStage::Unspecified | EnquiryStage::Asked => "asked",
@@ -383,12 +393,13 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
             plant.plant_id.clone(),
             stage.to_owned(),
             steps,
+            money(plant.fen_per_piece),
             money(plant.one_off_fen),
             money(plant.estimate_fen),
             plant.text.clone(),
         ]);
     }
-    sheet.drop_if_empty(&["ROUTE", "ONE-OFF", "ABOUT", "REMARK"]);
+    sheet.drop_if_empty(&["ROUTE", "PER PIECE", "ONE-OFF", "ABOUT", "REMARK"]);
     output.line("")?;
     Ok(output.sheet(&sheet)?)
 }

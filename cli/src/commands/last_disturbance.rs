@@ -31,8 +31,8 @@ pub(super) fn print(last: &LastDisturbance, machines: &[Machine], output: &mut O
 
 fn heading(last: &LastDisturbance, clock: &Clock) -> String {
     let kind = match last.kind() {
-        DisturbanceKind::Unspecified => "work had to wait",
-        kind => display::disturbance(kind),
+        DisturbanceKind::Unspecified => "work had to wait".to_owned(),
+        kind => display::disturbance_cause(last.cause(), kind),
     };
     let counts = [
         (last.steps.len() as u32, "operation", "moved"),

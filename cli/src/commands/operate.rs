@@ -3,7 +3,7 @@
 use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::policy_setting::Setting;
-use super::put::{PutArgs, from_file};
+use super::put::PutArgs;
 use super::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
@@ -275,6 +275,8 @@ pub enum PolicyCommand {
     Get,
     /// Replace the policy with the contents of a file
     #[command(after_help = "\
+A saved policy, which has a revision, is restored whole: settings that it leaves out are turned off.
+
 Example:
   millpool policy get --json | jq .policy > policy.json
   $EDITOR policy.json
@@ -365,7 +367,7 @@ pub async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Resul
                 return Err(Failure::Usage("give the new policy with --file FILE".to_owned()));
             };
             let (request_id, clock) = context.request(&args.repeat);
-            let policy: Policy = from_file("Policy", path, &clock)?;
+            let policy = super::policy_setting::read_file(path, &clock)?;
             let request = PutPolicyRequest {
                 request_id,
                 expected_revision: args.expected(policy.revision),

@@ -1,9 +1,12 @@
-//! Changing one fulfilment rule, and leaving the rest of the policy as it is.
+//! Changing one fulfilment rule, or restoring a whole policy.
 
 use super::Context;
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
+use crate::json;
+use crate::parse::Clock;
 use millpool_proto::v1::{FulfilmentRules, GetPolicyRequest, Policy, PutPolicyRequest, PutPolicyResponse};
+use std::path::Path;
 
 /// A rule with its new value.
 #[derive(Clone, Copy)]
@@ -69,4 +72,29 @@ impl Setting {
             Self::OvertimeLimitFen(fen) => rules.overtime_limit_fen = Some(fen),
         }
     }
+}
+
+/// Reads a policy. A file with a revision was saved, and any other was written by hand.
+pub(super) fn read_file(path: &Path, clock: &Clock) -> Result<Policy, Failure> {
+    let content = json::file(path)?;
+    let is_saved = content.get("revision").is_some();
+    let mut policy =
+        json::read("Policy", content, clock).map_err(|why| format!("--file {}: {why}", path.display()))?;
+
+    if is_saved {
+        state_what_is_off(&mut policy);
+    }
+    Ok(policy)
+}
+
+/// A saved policy leaves out the settings that were off, and the server keeps what a request leaves out. So restoring one must
+/// name them.
+fn state_what_is_off(saved: &mut Policy) {
+    saved.commercial.get_or_insert_default();
+    saved.operators_need_totp.get_or_insert(false);
+
+    let rules = saved.fulfilment.get_or_insert_default();
+    rules.fair_outcomes.get_or_insert(false);
+    rules.adaptive_reserves.get_or_insert(false);
+    rules.overtime_limit_fen.get_or_insert(0);
 }

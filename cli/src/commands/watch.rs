@@ -181,7 +181,11 @@ fn difference(before: &Booking, after: &Booking, output: &Output) -> String {
         before.disturbances.last().and_then(|last| after.disturbances.iter().rposition(|d| d == last));
     for disturbance in after.disturbances.iter().skip(known.map_or(0, |known| known + 1)) {
         let at = format!("operation {} on {}", disturbance.operation, disturbance.machine_id);
-        changes.push(format!("{}: {at}: {}", display::disturbance(disturbance.kind()), disturbance.reason));
+        changes.push(format!(
+            "{}: {at}: {}",
+            display::disturbance_cause(disturbance.cause(), disturbance.kind()),
+            disturbance.reason
+        ));
     }
     for place in &after.assignments {
         // A booking that is one lot numbers it 0, and 1 once it has more.

@@ -74,7 +74,17 @@ fn advise_repeating(request_id: &str, output: &mut Output) -> io::Result<()> {
 
 fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
     let id = error.details.request_id.as_deref();
+    if (error.reason() == REQUEST_ID_REUSED || error.details.code == Code::AlreadyExists)
+        && error.details.rpc == "Book"
+        && let Some(booking) = error.metadata("booking_id")
+    {
+        return writeln!(output.notices, "It is already booked; see 'millpool show {}'.", printable(booking));
+    }
+
     match (error.kind, id) {
+        (ErrorKind::OutcomeUnknown, None) if error.details.rpc.ends_with("Quotation") => {
+            writeln!(output.notices, "Repeat the command; it applies nothing twice.")
+        }
         (ErrorKind::OutcomeUnknown, Some(id)) => advise_repeating(id, output),
         (ErrorKind::OutcomeUnknown, None) => {
             writeln!(output.notices, "See 'millpool status' before you repeat it.")
@@ -89,8 +99,9 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
             "Set the coordinators with --endpoints, MILLPOOL_ENDPOINTS or the configuration file. If they \
              use TLS, set their certificate authority (CA) with --ca or MILLPOOL_CA."
         ),
+        // A questioned report has its own advice.
         (ErrorKind::Refused, _)
-            if error.metadata("accepted").is_some_and(|text| text.ends_with("if you confirm it")) =>
+            if error.metadata("confirmable").is_some() && error.metadata("field") != Some("confirmed") =>
         {
             writeln!(
                 output.notices,

@@ -283,6 +283,11 @@ async fn policy_is_shown_and_replaced() {
         (&put["policy"]["freeze_s"], &put["policy"]["revision"]),
         (&Value::from(14_400), &Value::from(13))
     );
+
+    // The server would keep settings that the request leaves out.
+    let sent = &put["policy"];
+    assert_eq!([&sent["operators_need_totp"], &sent["fulfilment"]["fair_outcomes"]], [false, false]);
+    assert_eq!(sent["commercial"]["credit_limit_fen"], 0);
 }
 
 #[tokio::test]

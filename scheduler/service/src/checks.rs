@@ -33,6 +33,8 @@ pub enum Subject {
     Optimiser,
     /// Work without a place.
     Plan,
+    /// Commercial terms and recommended rules.
+    Policy,
 }
 
 /// How serious a finding is.

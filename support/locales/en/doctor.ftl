@@ -20,6 +20,8 @@ term-finding-certificates = Certificates
 term-finding-mail = Mail
 term-finding-agents = Agents
 term-finding-optimiser = Optimiser
+term-finding-plan = Plan
+term-finding-policy = Policy
 
 ## Nodes
 
@@ -94,3 +96,18 @@ doctor-optimiser-idle-remedy = Move other programs off this server, add cores, o
 doctor-optimiser-remedy = Move other programs off this server, or add cores
 doctor-lots-unplaced = lots without a place in the plan: { $count } ({ $lots })
 doctor-lots-unplaced-remedy = see the cause with `millpool explain { $first }`; ask a plant to lend more time, or cover a stand-in from the to-do list
+doctor-policy-vat = VAT
+doctor-policy-fee = alliance fee
+doctor-policy-cancellation = cancellation fee
+doctor-policy-late-credit = late credit
+doctor-policy-credit-limit = credit limit
+doctor-terms-missing = Commercial terms that are not set: { $names }
+doctor-terms-missing-remedy = A booking keeps its terms, so set them first: see `millpool terms`
+doctor-policy-fulfilment = fulfilment rules
+doctor-policy-fair = fair outcomes
+doctor-policy-reserves = adaptive reserves
+doctor-policy-overtime = repairs with overtime
+doctor-policy-service-level = service level
+doctor-policy-learning = learned times
+doctor-rules-off = Recommended rules that are off: { $names }
+doctor-rules-off-remedy = Turn them on in the settings, or reset all rules with `millpool policy preset recommended`

@@ -17,6 +17,8 @@ term-finding-certificates = 证书
 term-finding-mail = 邮件
 term-finding-agents = 采集代理
 term-finding-optimiser = 优化器
+term-finding-plan = 计划
+term-finding-policy = 联盟规则
 
 ## Nodes
 
@@ -91,3 +93,18 @@ doctor-optimiser-idle-remedy = 请将其他程序移出该服务器、增加 CPU
 doctor-optimiser-remedy = 请将其他程序移出该服务器，或增加 CPU 核心
 doctor-lots-unplaced = 有 { $count } 个批次尚未排入计划（{ $lots }）
 doctor-lots-unplaced-remedy = 用 `millpool explain { $first }` 查看原因；请工厂多共享一些机时，或在待办中同意由联盟承担换厂差价
+doctor-policy-vat = 增值税率
+doctor-policy-fee = 联盟服务费
+doctor-policy-cancellation = 取消费
+doctor-policy-late-credit = 延期赔付
+doctor-policy-credit-limit = 信用额度
+doctor-terms-missing = 尚未设置的商务条款：{ $names }
+doctor-terms-missing-remedy = 订单沿用下单时的条款，请先设置；建议值见 `millpool terms`
+doctor-policy-fulfilment = 履约规则
+doctor-policy-fair = 公平处理规则
+doctor-policy-reserves = 自动调整交期余量
+doctor-policy-overtime = 加班保交期
+doctor-policy-service-level = 目标按期率
+doctor-policy-learning = 工时学习
+doctor-rules-off = 尚未启用的推荐规则：{ $names }
+doctor-rules-off-remedy = 请在设置中启用，或用 `millpool policy preset recommended` 将全部规则恢复为推荐值

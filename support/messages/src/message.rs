@@ -49,6 +49,19 @@ impl Message {
         self
     }
 
+    /// Marks a refusal as a question: the same request passes once it is confirmed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn confirmable(self) -> Self {
+        self.with("confirmable", Arg::Number(1))
+    }
+
+    /// Whether it has that mark.
+    #[doc(hidden)]
+    pub fn is_confirmable(&self) -> bool {
+        self.args.contains_key("confirmable")
+    }
+
     /// Replaces the English text.
     #[must_use]
     pub fn worded(self, english: impl Into<String>) -> Self {

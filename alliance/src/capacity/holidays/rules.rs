@@ -11,6 +11,7 @@ use crate::capacity::planning::Planned;
 use crate::capacity::registry::Role;
 use crate::capacity::zone::ZoneOffsets;
 use crate::command::{Caller, Disturbed, Reply};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::shopfloor::totals::DAY_S;
 use crate::state::State;
 use millpool_messages::msg;
@@ -95,7 +96,7 @@ impl State {
             if days != own.days {
                 let zone = zones.iter().find(|zone| zone.name == plant.time_zone).unwrap_or(&unresolved);
                 zone.check(&plant.time_zone)?;
-                let reason = msg!("disturbance-alliance-holidays", "the alliance changed its holidays");
+                let reason = DisturbanceCause::AllianceHolidays.message();
                 let calendar = Calendar { days, ..Calendar::clone(&own) };
                 disturbed.extend(self.store_calendar(calendar, zone, reason)?.disturbed);
             }

@@ -11,6 +11,7 @@ use crate::capacity::registry::Machine;
 use crate::capacity::shift;
 use crate::capacity::zone::ZoneOffsets;
 use crate::command::Caller;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::state::State;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
@@ -73,11 +74,7 @@ impl State {
                 Err(refusal) => refused(at, refusal)?,
             }
         }
-        let disturbed = self.reopen(
-            relent,
-            msg!("disturbance-shifts-changed", "the plant changed the machine's shifts"),
-            &before,
-        );
+        let disturbed = self.reopen(relent, DisturbanceCause::ShiftsChanged.message(), &before);
         Ok(Planned { calendar: None, imported, disturbed })
     }
 

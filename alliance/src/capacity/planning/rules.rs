@@ -11,6 +11,7 @@ use crate::capacity::offer::{self, Offer, STANDING_REACH_S};
 use crate::capacity::zone::ZoneOffsets;
 use crate::command::{Caller, Disturbed, Reply};
 use crate::orders::booking::DisturbanceKind;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::overtime::OvertimeTerms;
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::totals::DAY_S;
@@ -126,7 +127,7 @@ impl State {
         if old.revision != expected {
             return Err(lending::mismatch("calendar", old.revision, expected));
         }
-        let reason = msg!("disturbance-calendar-changed", "the plant changed its calendar");
+        let reason = DisturbanceCause::CalendarChanged.message();
         self.store_calendar(calendar, zone, reason)
     }
 
@@ -220,8 +221,7 @@ impl State {
             }
         }
         // Buyers read this text, so it leaves out the plant's own reason.
-        let disturbed =
-            self.reopen(changed, msg!("disturbance-time-blocked", "the plant blocked this time"), &before);
+        let disturbed = self.reopen(changed, DisturbanceCause::TimeBlocked.message(), &before);
         Ok(Planned { disturbed, ..Planned::default() })
     }
 

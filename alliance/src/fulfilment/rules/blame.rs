@@ -2,7 +2,8 @@
 
 use crate::base::id::MachineId;
 use crate::ledger::Account;
-use crate::orders::booking::{Booking, DisturbanceKind, is_blameless};
+use crate::orders::booking::{Booking, DisturbanceKind};
+use crate::orders::disturbance::{DisturbanceCause, is_blameless};
 use crate::overtime::Payer;
 use crate::state::State;
 
@@ -27,10 +28,10 @@ impl State {
                     .any(|it| (it.at, it.kind) == (last.at, DisturbanceKind::Breakdown));
             // A plant's word that material is missing does not count against the buyer's record of sending it.
             let is_sent = || traveller.is_some_and(|t| t.route(lot.id).any(|leg| leg.sent_at != 0));
-            match last.typed_reason.as_ref().map_or("", |reason| reason.id()) {
-                "disturbance-new-times" => Some(buyer),
-                "disturbance-material-missing" if !is_sent() => Some(buyer),
-                "disturbance-job-declined" => liable.or(if_seller),
+            match DisturbanceCause::of(last) {
+                Some(DisturbanceCause::NewTimes) => Some(buyer),
+                Some(DisturbanceCause::MaterialMissing) if !is_sent() => Some(buyer),
+                Some(DisturbanceCause::JobDeclined) => liable.or(if_seller),
                 _ if is_blameless(last) => liable,
                 _ if is_breakdown => if_seller,
                 // A plant that starts late because the pieces came late passes that delay on.

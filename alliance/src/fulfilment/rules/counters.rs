@@ -3,6 +3,7 @@
 use super::placement::check_agreed;
 use super::*;
 use crate::base::window::STAYS_S;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::{OPERATION_MAX_S, Operation};
 use crate::orders::price::div_up;
 use crate::schedule::line::Occupation;
@@ -212,7 +213,7 @@ impl State {
         }
         (job.stage, job.review_by) = (job.stage.max(JobStage::Accepted), 0);
         job.one_off_fen += one_off_fen;
-        let (id, reason) = (job.lot, msg!("disturbance-new-times", "the buyer approved other times"));
+        let (id, reason) = (job.lot, DisturbanceCause::NewTimes.message());
         // Work whose start has passed while the buyer decided is planned again too.
         let steps = &was.steps;
         let has_passed =

@@ -1,7 +1,8 @@
 //! Jobs: following the plan, offers, and giving work up.
 
 use super::*;
-use crate::orders::booking::{Disturbance, is_blameless};
+use crate::orders::booking::Disturbance;
+use crate::orders::disturbance::{DisturbanceCause, is_blameless};
 use std::collections::BTreeSet;
 
 /// The cancellation of a booking follows this many timeouts of its material.
@@ -231,8 +232,8 @@ impl State {
             t.lot_mut(job.lot).repromise_by = LATEST;
         }
         let reason = match cause {
-            EndCause::TakenBack => msg!("disturbance-job-taken-back", "the plant gave back an accepted job"),
-            _ => msg!("disturbance-job-declined", "the job was not agreed with its plant"),
+            EndCause::TakenBack => DisturbanceCause::JobTakenBack.message(),
+            _ => DisturbanceCause::JobDeclined.message(),
         };
         self.unschedule(job.lot, &job.operations, DisturbanceKind::OfferWithdrawn, &reason);
     }
@@ -250,7 +251,7 @@ impl State {
     /// Takes operations that have not started from a plant whose member is suspended or leaving. It is liable as if it had
     /// declined them now.
     pub(crate) fn take_from_plant(&mut self, id: BookingId, operations: &[u32]) {
-        let reason = msg!("disturbance-member-inactive", "the plant no longer takes work from the alliance");
+        let reason = DisturbanceCause::MemberInactive.message();
         self.edit_traveller(id, |state, t| {
             for &k in operations {
                 let Some(j) = t.job_index(id, k).filter(|j| t.jobs[*j].first() == k) else { continue };
@@ -295,7 +296,7 @@ impl State {
     /// Takes a lot off its machines until its material can have come. Returns that time.
     pub(super) fn postpone(&mut self, id: BookingId) -> Result<i64, Refusal> {
         let operations: Vec<u32> = (0..self.booking(&id)?.steps.len() as u32).collect();
-        let reason = msg!("disturbance-material-missing", "the material did not arrive in time");
+        let reason = DisturbanceCause::MaterialMissing.message();
         self.unschedule(id, &operations, DisturbanceKind::LatePart, &reason);
         let (mut lot, release) = (Booking::clone(self.booking(&id)?), self.answer_by(None));
         Arc::make_mut(&mut lot.order).release = release;

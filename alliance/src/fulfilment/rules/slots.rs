@@ -123,9 +123,7 @@ impl State {
     pub(super) fn follow_slot(&self, t: &mut Traveller, lot: &Booking, slot: &HourlySlot) {
         let is_lost = lot.is_open() && lot.steps[0].place.is_none();
         let occupied = self.occupation_news(lot, slot);
-        // The notice of an unused slot says that it is charged.
-        let news =
-            self.slot_news(lot, slot).filter(|news| occupied.is_none() || news.id() != "event-slot-unused");
+        let news = self.slot_news(lot, slot, occupied.is_some());
         for summary in news.into_iter().chain(occupied) {
             t.log(self.now, 0, summary);
         }
@@ -139,7 +137,7 @@ impl State {
         }
     }
 
-    fn slot_news(&self, lot: &Booking, slot: &HourlySlot) -> Option<Message> {
+    fn slot_news(&self, lot: &Booking, slot: &HourlySlot, was_occupied: bool) -> Option<Message> {
         let step = &lot.steps[0];
         let (start, end) =
             step.place.as_ref().map_or((slot.start, slot.end), |place| (handover(place), place.end));
@@ -166,6 +164,8 @@ impl State {
                     end
                 )
             }
+            // The notice of an unused slot says that it is charged.
+            (Status::Completed, _) if was.steps[0].is_planned() && was_occupied => return None,
             (Status::Completed, _) if was.steps[0].is_planned() => msg!(
                 "event-slot-unused",
                 "The slot has ended with no start reported, and is charged; dispute the charge if the machine was not available"

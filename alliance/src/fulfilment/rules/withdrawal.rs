@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::base::window::ceil_tick;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::{Occupation, Phase};
 
 impl State {
@@ -45,7 +46,7 @@ impl State {
         let (arrived, step) = (lot.pieces_for(k) as u32, &mut lot.steps[k as usize]);
         let Some((place, started_at)) = step.place.clone().zip(step.started_at()) else { return Ok(()) };
         let (machine, plant) = (place.machine.clone(), self.plant_name(&t.jobs[j].plant));
-        let reason = msg!("disturbance-report-withdrawn", "the plant withdrew a mistaken report");
+        let reason = DisturbanceCause::ReportWithdrawn.message();
         let cause =
             Cause { kind: DisturbanceKind::LatePart, machine: machine.clone(), reason, before: &before };
         let summary = if let Progress::Finished { pieces_good, finished_at, .. } = step.progress {

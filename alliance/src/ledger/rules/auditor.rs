@@ -134,7 +134,7 @@ impl Auditor {
             Body::Entry(entry) => self.read_entry(entry)?,
             _ => {}
         }
-        self.has_detail = EntryDetail::of(record).is_some();
+        self.has_detail = matches!(EntryDetail::of(record), Some(EntryDetail::Line(_)));
         Ok(())
     }
 

@@ -105,6 +105,9 @@ impl State {
             {
                 Arc::make_mut(bill).cancellation_fen += slot.left.gross_fen;
             }
+            if let Some(detail) = self.material_detail(&slot.item) {
+                self.log_detail(detail, &slot.item);
+            }
             self.charge_slot(slot);
         }
     }
@@ -171,7 +174,13 @@ impl State {
             );
             return Err(Refusal::of_field(Reason::PriceAboveTerms, "fee_max_fen", fee_max_fen, accepted));
         }
-        slots.into_iter().for_each(|slot| self.charge_slot(slot));
+
+        for slot in slots {
+            if let Some(detail) = before.material_detail(&slot.item) {
+                self.log_detail(detail, &slot.item);
+            }
+            self.charge_slot(slot);
+        }
         Ok(())
     }
 

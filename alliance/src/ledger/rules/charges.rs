@@ -6,6 +6,7 @@ use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::MachineClass;
+use crate::ledger::detail::EntryDetail;
 use crate::ledger::*;
 use crate::orders::agreement::{AgreedRate, Agreement};
 use crate::orders::booking::{Booking, Progress, Status};
@@ -379,8 +380,8 @@ impl State {
             } else if fixed_fen.is_some() {
                 item.note = "按件计价 Fixed price per good piece".into();
             }
-            if supplies.total_fen() > 0 {
-                // The reversal must not list the new line's supplies.
+            if supplies.total_fen() > 0 || fixed_fen.is_some() {
+                // The reversal must not take the new line's supplies or detail.
                 let replaced = work.machining.posted.map_or(0, |old| old.entry);
                 self.repost(&mut work.machining.posted, item.clone(), None);
                 item.refers_to = replaced;
@@ -389,6 +390,9 @@ impl State {
             let Charge { allowance_fen, quoted_fen, .. } = work.machining;
             let supplies = supplies.scaled(allowance_fen.min(quoted_fen), quoted_fen);
             super::frozen::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
+            if fixed_fen.is_some() && due.is_some() {
+                self.log_detail(EntryDetail::FixedPrice, &item);
+            }
             self.repost(
                 &mut work.machining.posted,
                 item,

@@ -2,6 +2,7 @@
 
 use super::items::item_of;
 use crate::base::id::BookingId;
+use crate::ledger::detail::{ChargeKind, EntryDetail};
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Status};
 use crate::state::State;
@@ -23,7 +24,7 @@ impl State {
 
         for lot in self.lots(id).into_iter().filter(|lot| lot.status == Status::Confirmed && !lot.is_remake) {
             let window_s = i64::from(lot.terms.as_ref().map_or(0, |terms| terms.cancellation_window_s));
-            let are_bought = self.has_lines(lot.id) && self.ask_has_bought_material(&lot);
+            let are_bought = self.pays_for_blanks(&lot);
             let place = lot.steps[0].place.as_ref().filter(|_| lot.steps[0].is_planned());
             let counts =
                 place.is_some_and(|place| are_bought || window_s == 0 || place.start < self.now + window_s);
@@ -52,6 +53,19 @@ impl State {
         unused.retain(|it| if it.are_bought { !amended.is_empty() } else { !self.ask_waives_fee(*id) });
 
         unused.iter().filter_map(|blanks| self.material_fee(blanks)).collect()
+    }
+
+    fn pays_for_blanks(&self, lot: &Booking) -> bool {
+        self.has_lines(lot.id) && self.ask_has_bought_material(lot)
+    }
+
+    /// The detail of a slot's item, if it is such a fee. Ask the state in which the fee was calculated.
+    pub(super) fn material_detail(&self, item: &Item) -> Option<EntryDetail> {
+        let lots = self.lots(&item.booking.filter(|_| item.kind == Kind::OneOffCost)?);
+        let are_bought = lots.get(item.lot as usize).is_some_and(|lot| self.pays_for_blanks(lot));
+        let kind = if are_bought { ChargeKind::BoughtBlanks } else { ChargeKind::MaterialFee };
+
+        Some(EntryDetail::Cause(kind))
     }
 
     fn material_fee(&self, UnusedBlanks { lot, pieces, are_bought }: &UnusedBlanks) -> Option<Slot> {

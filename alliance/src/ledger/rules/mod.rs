@@ -1,6 +1,7 @@
 //! The ledger's rules.
 
 mod actor;
+mod annotations;
 mod auditor;
 mod cancellation;
 mod charges;

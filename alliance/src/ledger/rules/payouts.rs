@@ -3,6 +3,7 @@
 use super::items::item_of;
 use super::scrap::pieces_after;
 use crate::base::id::BookingId;
+use crate::ledger::detail::{Annotation, ChargeKind, EntryDetail, Fact};
 use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
@@ -71,22 +72,38 @@ impl State {
 
     /// Posts an amount, which takes back an earlier one if it is negative. The item names neither side to the other.
     pub(crate) fn pay_out(&mut self, lot: &Booking, payout: Payout) {
-        self.pay_out_for(lot, payout, String::new());
+        self.pay_out_for(lot, payout, None, String::new());
     }
 
     /// The same with a cause.
-    pub(crate) fn pay_out_for(&mut self, lot: &Booking, payout: Payout, note: String) {
+    pub(crate) fn pay_out_for(
+        &mut self,
+        lot: &Booking,
+        payout: Payout,
+        cause: Option<ChargeKind>,
+        note: String,
+    ) {
         let Payout { kind, operation, payer, payee, fen } = payout;
         if fen == 0 || payer == payee {
             return;
         }
         let item = Item { note, ..item_of(kind, lot, operation as usize, None) };
         // A record has a view for one member only, so money between two passes through the alliance.
-        if matches!((&payer, &payee), (Account::Member(_), Account::Member(_))) {
-            self.post(item.clone(), payer, vec![(Account::Fee, fen)]);
-            self.post(item, Account::Fee, vec![(payee, fen)]);
-        } else {
-            self.post(item, payer, vec![(payee, fen)]);
+        let legs = match (&payer, &payee) {
+            (Account::Member(_), Account::Member(_)) => vec![[payer, Account::Fee], [Account::Fee, payee]],
+            _ => vec![[payer, payee]],
+        };
+
+        for [from, to] in legs {
+            if let Some(cause) = cause {
+                let readers = vec![from.clone(), to.clone()];
+                self.annotate(Annotation {
+                    lot: lot.id.whole(),
+                    readers,
+                    fact: Fact::Entry(EntryDetail::Cause(cause)),
+                });
+            }
+            self.post(item.clone(), from, vec![(to, fen)]);
         }
     }
 
@@ -114,7 +131,13 @@ impl State {
             }
         };
         let (payee, fen) = (Account::Member(owner.member), lot.net_pay_fen(call.fen - call.buyers_fen));
-        self.pay_out_for(lot, Payout { kind: Kind::Compensation, operation, payer, payee, fen }, note);
+        let cause = if call.is_rescue { ChargeKind::RescueOvertime } else { ChargeKind::MissedOvertime };
+        self.pay_out_for(
+            lot,
+            Payout { kind: Kind::Compensation, operation, payer, payee, fen },
+            Some(cause),
+            note,
+        );
     }
 
     /// Changes an operation's price by an agreed amount. If it is finished, it is charged again.

@@ -1,5 +1,5 @@
 //! Likely typing errors, which need confirmation under the fulfilment rules. The leader asks before it logs a command, so these
-//! limits are not part of a storage format. Clients recognise the refusals by the prefix `accepted-if-confirmed` of their ids.
+//! limits are not part of a storage format. The refusals are marked as confirmable.
 
 use super::credit_code::{self, Fault};
 use super::profiles::number;
@@ -33,7 +33,7 @@ fn is_far(a: i64, b: i64, factor: i64) -> bool {
 }
 
 fn question(field: &str, value: impl ToString, accepted: Message) -> Result<(), Refusal> {
-    Err(Refusal::of_field(Reason::InvalidField, field, value, accepted))
+    Err(Refusal::of_field(Reason::InvalidField, field, value, accepted.confirmable()))
 }
 
 /// Questions a new hourly rate. A return from an unusual rate to a usual one is a correction, and passes.

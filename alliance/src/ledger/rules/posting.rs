@@ -63,6 +63,7 @@ impl State {
         credits: Vec<(Account, i64)>,
     ) -> u64 {
         let id = self.ledger.head.size + 1;
+        let part = self.part_annotation(&item);
         let debit = (payer, credits.iter().map(|(_, fen)| fen).sum());
         let mut postings = Vec::with_capacity(credits.len() + 1);
         for (account, amount_fen) in
@@ -94,6 +95,9 @@ impl State {
         let entry = LedgerEntry { id, month, at: self.now, item, postings };
         self.note_vat_adjustment(&entry);
         self.log(Body::Entry(Arc::new(entry)));
+        if let Some(part) = part {
+            self.annotate(part);
+        }
         id
     }
 

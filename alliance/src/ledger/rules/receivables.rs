@@ -13,6 +13,17 @@ const PAYMENT_DAYS: i64 = 30;
 /// How far back a value date can lie, days.
 const VALUE_DATE_DAYS_MAX: i64 = 3660;
 
+/// What is unpaid of one closed month.
+#[derive(Clone, Copy, Debug)]
+pub struct UnpaidMonth {
+    /// The month.
+    pub month: Month,
+    /// Days since it was due; negative before that.
+    pub overdue_days: i64,
+    /// The amount, with the sign of a statement.
+    pub fen: i64,
+}
+
 impl State {
     fn billing_day(&self, at: i64) -> i64 {
         (at + i64::from(self.policy.commercial.offset_s())).div_euclid(DAY_S)
@@ -84,19 +95,31 @@ impl State {
         self.ledger.accounting.closings.put(month, Closing { month, due_day, set_offs });
     }
 
-    /// The overdue parts of an account's balance as days and fen, oldest month first, with the sign of a statement.
-    pub fn overdue_amounts(&self, account: &Account) -> Vec<(i64, i64)> {
-        let (mut parts, mut older_fen) = (Vec::new(), 0_i64);
+    /// An account's balance by closed month, oldest first.
+    #[doc(hidden)]
+    pub fn unpaid_months(&self, account: &Account) -> Vec<UnpaidMonth> {
+        let mut months = Vec::new();
+        let mut older_fen = 0_i64;
+
         for month in self.ledger.periods.values().map(|period| period.month) {
             let Some(due_day) = self.due_day(month) else { break };
             // A balance includes what is unpaid of earlier months.
             let fen = self.unpaid_fen(account, month);
             if fen.abs() > older_fen.abs() {
-                parts.push((self.billing_day(self.now) - due_day, fen - older_fen));
+                months.push(UnpaidMonth {
+                    month,
+                    overdue_days: self.billing_day(self.now) - due_day,
+                    fen: fen - older_fen,
+                });
                 older_fen = fen;
             }
         }
-        parts.retain(|(days, _)| *days > 0);
-        parts
+        months
+    }
+
+    /// The overdue parts of an account's balance as days and fen, oldest month first, with the sign of a statement.
+    pub fn overdue_amounts(&self, account: &Account) -> Vec<(i64, i64)> {
+        let overdue = self.unpaid_months(account).into_iter().filter(|it| it.overdue_days > 0);
+        overdue.map(|it| (it.overdue_days, it.fen)).collect()
     }
 }

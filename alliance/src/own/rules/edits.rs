@@ -9,6 +9,7 @@ use crate::capacity::registry::Role;
 use crate::capacity::zone::ZoneOffsets;
 use crate::command::{Caller, Move, PlanFigures, PlanKind, Reply};
 use crate::orders::booking::DisturbanceKind;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::own::book::Book;
 use crate::own::edit::{Edit, OwnChange, PoolMove, TakenBack};
 use crate::own::plan::{Plan, Stage};
@@ -267,7 +268,7 @@ impl State {
         let station = place.and_then(|place| before.stations().get(&place.machine));
         let machine =
             station.filter(|it| before.owner_of_station(it) == Some(member)).ok_or_else(Edit::outdated)?.id();
-        let reason = msg!("disturbance-time-blocked", "the plant blocked this time");
+        let reason = DisturbanceCause::TimeBlocked.message();
         let cause = Cause {
             kind: DisturbanceKind::OfferWithdrawn,
             machine: machine.clone(),

@@ -8,6 +8,7 @@ use crate::base::window::{Window, ceil_tick, floor_tick};
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Event, Happening};
 use crate::orders::booking::DisturbanceKind;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::own::book::{Book, Positions};
 use crate::own::hours::Hours;
 use crate::own::plan::{HORIZON_S, Plan, Stage, Task};
@@ -215,7 +216,7 @@ impl State {
             next.filter(|o| o.phase == Phase::Planned && rest.end > self.now).and_then(|o| o.operation());
         let Some((id, operation)) = next.filter(|(id, _)| !self.is_slot(id)) else { return };
         let before = self.clone();
-        let reason = msg!("disturbance-overrun", "the operation takes longer than planned");
+        let reason = DisturbanceCause::Overrun.message();
         let cause =
             Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
         self.put_off(&id, operation, rest.end, &cause);

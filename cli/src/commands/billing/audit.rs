@@ -51,6 +51,9 @@ pub(crate) enum AuditCommand {
         month: MonthArgs,
         #[command(flatten)]
         limit: LimitArgs,
+        /// Also list the precise kinds, part numbers and delivery notes that statements show
+        #[arg(long)]
+        annotations: bool,
     },
 }
 
@@ -79,7 +82,9 @@ pub(crate) async fn run(command: &AuditCommand, context: &mut Context<'_>) -> Re
                 )?)
             })
         }
-        AuditCommand::Records { month, limit } => records(month, *limit, context).await,
+        AuditCommand::Records { month, limit, annotations } => {
+            records(month, *limit, *annotations, context).await
+        }
     }
 }
 
@@ -204,7 +209,12 @@ async fn export(
         consistency: None,
     };
     let export = client.export_statement(request).await.map_err(|error| account.explain(error))?;
-    save(&files.statement, format!("{:#}\n", json_of("ExportStatementResponse", &export)?), output)?;
+    let mut saved = json_of("ExportStatementResponse", &export)?;
+    // Released verifiers refuse a field that they do not know, even an empty one.
+    if let Some(statement) = saved["statement"].as_object_mut().filter(|it| it["parts"] == json!([])) {
+        statement.retain(|name, _| name != "parts");
+    }
+    save(&files.statement, format!("{saved:#}\n"), output)?;
     check(&export, &kept, output)
 }
 
@@ -235,7 +245,12 @@ fn check(export: &ExportStatementResponse, kept: &History, output: &mut Output) 
     statement::print_totals(statement, output)
 }
 
-async fn records(month: &MonthArgs, limit: LimitArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+async fn records(
+    month: &MonthArgs,
+    limit: LimitArgs,
+    with_annotations: bool,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
     let (client, output) = (context.client()?, &mut context.output);
     let all = gather(limit, async |page| {
         let page = client
@@ -243,7 +258,7 @@ async fn records(month: &MonthArgs, limit: LimitArgs, context: &mut Context<'_>)
                 month: month.get(),
                 page: Some(page),
                 consistency: None,
-                with_annotations: false,
+                with_annotations,
             })
             .await?;
         let head =

@@ -92,8 +92,26 @@ fn print(settlement: &Settlement, output: &mut Output) -> Result<(), Failure> {
                 settlement.open_disputes
             ))?;
         }
-        Ok(())
+        print_incomplete_members(settlement, output)
     })
+}
+
+fn print_incomplete_members(settlement: &Settlement, output: &mut Output) -> Result<(), Failure> {
+    let mut sheet = Sheet::new(&["MEMBER", "COMPANY", "MISSING"]);
+    for member in &settlement.incomplete_members {
+        let missing = match (member.lacks_bank_account, member.lacks_vat_rate) {
+            (true, true) => "bank account, VAT rate",
+            (true, false) => "bank account",
+            (false, _) => "VAT rate",
+        };
+        sheet.row([member.member_id.as_str(), member.name.as_str(), missing]);
+    }
+
+    if !sheet.is_empty() {
+        output.line("\nComplete these with 'millpool billing details --member ID' before you close:")?;
+        output.sheet(&sheet)?;
+    }
+    Ok(())
 }
 
 /// Close a month; this cannot be undone.

@@ -7,10 +7,11 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use clap::Args;
 use millpool_proto::v1::{
-    Booking, BookingStatus, GetChargesRequest, GetStatementRequest, LedgerItem, Statement, StatementLine,
-    UsageSource,
+    Booking, BookingStatus, EntryDetail, GetChargesRequest, GetStatementRequest, LedgerItem, Statement,
+    StatementLine, StatementPart, UsageSource,
 };
-use millpool_tables::billing::{self, labels};
+use millpool_tables::billing::{self, kinds, labels};
+use millpool_tables::write::Language;
 use std::path::PathBuf;
 
 /// Show or save a buyer's or member's monthly statement.
@@ -29,6 +30,9 @@ pub struct StatementArgs {
     /// Save it as .html (printable, in Chinese and English), .xlsx or .csv
     #[arg(long, short, value_name = "FILE")]
     output: Option<PathBuf>,
+    /// Only one line per part, without the entries; also for .xlsx and .csv
+    #[arg(long)]
+    parts: bool,
     /// Language of a spreadsheet
     #[arg(long, value_enum, default_value_t = Lang::En)]
     lang: Lang,
@@ -49,6 +53,7 @@ pub async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), 
         .unwrap_or_default();
     if let Some(file) = &args.output {
         let bytes = match format {
+            Some(format) if args.parts => billing::statement_parts(&statement, args.lang.into(), format)?,
             Some(format) => billing::statement(&statement, args.lang.into(), format)?,
             None => billing::page(&statement).into_bytes(),
         };
@@ -65,7 +70,10 @@ pub async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), 
     context.output.answer("Statement", &statement, |output| {
         output.line(output.paint(Tone::Strong, &title(&statement)))?;
         if args.output.is_none() {
-            print_lines(&statement.lines, output)?;
+            print_parts(&statement.parts, output)?;
+            if !args.parts {
+                print_lines(&statement.lines, output)?;
+            }
         }
         print_totals(&statement, output)
     })
@@ -89,7 +97,7 @@ pub(super) fn print_totals(statement: &Statement, output: &mut Output) -> Result
             format!("{:>14} kg/kWh ({} {})", f64::from(factor.mg_per_kwh) / 1e6, factor.region, factor.year),
         )
     }));
-    let details = billing::payment_details(statement, millpool_tables::write::Language::English);
+    let details = billing::payment_details(statement, Language::English);
     rows.extend(details.iter().map(|(name, value)| (name.as_str(), value.clone())));
     output.particulars(&rows)?;
     Ok(output.line(english(labels::NOTICE))?)
@@ -97,6 +105,41 @@ pub(super) fn print_totals(statement: &Statement, output: &mut Output) -> Result
 
 fn thousandths(value: i64) -> String {
     format!("{:.3}", value as f64 / 1000.0)
+}
+
+fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failure> {
+    if parts.is_empty() {
+        return Ok(());
+    }
+
+    let mut sheet = Sheet::new(&[
+        "PURCHASE",
+        "PART",
+        "BOOKING",
+        ">QUANTITY",
+        ">UNIT PRICE",
+        ">EARLIER",
+        ">CNY",
+        "DELIVERY NOTES",
+    ]);
+    for part in parts {
+        let mut notes: Vec<_> = part.deliveries.iter().map(|note| note.number.clone()).collect();
+        notes.extend((part.pieces_unsent > 0).then(|| format!("{} not sent yet", part.pieces_unsent)));
+        sheet.row([
+            part.reference.clone(),
+            part.part.clone(),
+            part.booking_id.clone(),
+            part.quantity.to_string(),
+            part.unit_price_fen.map(amount).unwrap_or_default(),
+            if part.earlier_fen == 0 { String::new() } else { amount(part.earlier_fen) },
+            amount(part.amount_fen),
+            notes.join("\n"),
+        ]);
+    }
+
+    sheet.drop_if_empty(&["PURCHASE", "PART", "EARLIER", "DELIVERY NOTES"]);
+    output.sheet(&sheet)?;
+    Ok(output.line("")?)
 }
 
 fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failure> {
@@ -111,12 +154,12 @@ fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failu
         let cells = [
             line.entry_id.to_string(),
             display::time(line.posted_at_s / 60 * 60, &output.clock),
-            english(labels::kind(item.kind())).to_owned(),
+            kinds::name(item.kind(), line.detail.as_ref(), Language::English),
             labels::job(&item),
             item.machine_id.clone(),
             if line.paid_fen == 0 { amount(line.amount_fen) } else { String::new() },
             if line.paid_fen == 0 { String::new() } else { amount(line.paid_fen) },
-            basis(&item),
+            basis(&item, line.detail.as_ref()),
         ];
         sheet.toned(cells.map(|cell| (if is_planned { Tone::Warn } else { Tone::Plain }, cell)).into());
     }
@@ -126,11 +169,13 @@ fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failu
 }
 
 /// The evidence and references of a line, one fact per row. Without evidence, its note is the basis and comes first.
-fn basis(item: &LedgerItem) -> String {
-    let (cause, note) =
-        if item.evidence.is_none() { (item.note.as_str(), "") } else { ("", item.note.as_str()) };
+fn basis(item: &LedgerItem, detail: Option<&EntryDetail>) -> String {
+    let note = kinds::note(&item.note, detail);
+    let (cause, note) = if item.evidence.is_none() { (note, "") } else { ("", note) };
     let mut facts = Vec::from_iter((!cause.is_empty()).then(|| cause.replace('\n', " ")));
-    if let Some(evidence) = &item.evidence {
+    if let Some(evidence) = item.evidence.as_ref().filter(|_| detail.is_some_and(|it| it.fixed_price)) {
+        facts.push(format!("{} of {} pieces", evidence.pieces_charged, evidence.pieces_ordered));
+    } else if let Some(evidence) = &item.evidence {
         facts.extend([
             english(labels::source(evidence.source())).to_owned(),
             format!("setup {} at {}/h", duration(evidence.setup_s), amount(evidence.setup_rate_fen_per_hour)),
@@ -211,8 +256,8 @@ mod tests {
     #[test]
     fn a_note_is_the_basis_of_a_line_without_evidence() {
         let item = LedgerItem { note: "The stand-in costs more".into(), refers_to: 7, ..Default::default() };
-        assert_eq!(basis(&item), "The stand-in costs more\nrefers to entry 7");
-        let metered = basis(&LedgerItem { evidence: Some(Default::default()), ..item });
+        assert_eq!(basis(&item, None), "The stand-in costs more\nrefers to entry 7");
+        let metered = basis(&LedgerItem { evidence: Some(Default::default()), ..item }, None);
         assert!(metered.ends_with("refers to entry 7\nnote: The stand-in costs more"), "{metered}");
     }
 }

@@ -3,6 +3,7 @@
 use crate::commands::{Context, put::set, repeat::RepeatArgs};
 use crate::display::{duration, money, percent};
 use crate::failure::Failure;
+use crate::output::Output;
 use crate::parse::{self, flag};
 use clap::Args;
 use millpool_proto::v1::{CommercialRules, CommercialTerms, CreditLimit, GetPolicyRequest, PutPolicyRequest};
@@ -13,9 +14,13 @@ use millpool_proto::v1::{CommercialRules, CommercialTerms, CreditLimit, GetPolic
 Rules that you do not name stay as they are, and 0 turns one off. Existing bookings keep their terms.
 
 Examples:
+  millpool terms --suggested --fee 2%
   millpool terms --fee 3% --vat 13% --cancellation-fee 20% --cancellation-window 2d
   millpool terms --credit-limit 50,000 --buyer-limit tern=200,000")]
 pub struct TermsArgs {
+    /// Give each rule that is off its suggested value; other flags take precedence
+    #[arg(long)]
+    suggested: bool,
     /// The alliance's share of a member's income before VAT
     #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
     fee: Option<u32>,
@@ -73,10 +78,20 @@ impl TermsArgs {
 /// Runs `terms`.
 pub async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
-    let mut policy = client.get_policy(GetPolicyRequest::default()).await?.policy.unwrap_or_default();
+    let read = client.get_policy(GetPolicyRequest::default()).await?;
+    let mut policy = read.policy.unwrap_or_default();
     let mut current = policy.commercial.take().unwrap_or_default();
     current.terms.get_or_insert_default();
-    let rules = args.applied_to(current.clone());
+
+    let rules = args.applied_to(match &read.suggested_commercial {
+        _ if !args.suggested => current.clone(),
+        Some(suggested) => completed(&current, suggested),
+        None => {
+            return Err(Failure::Usage(
+                "--suggested needs an operator's token and coordinators of 0.3.0".to_owned(),
+            ));
+        }
+    });
     if rules != current {
         policy.commercial = Some(rules.clone());
         let request_id = context.request(&args.repeat).0;
@@ -88,10 +103,55 @@ pub async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Fail
             })
             .await?;
     }
-    context.output.answer("CommercialRules", &rules, |output| match rule_rows(&rules).as_slice() {
-        [] => Ok(output.line("All commercial rules are off.")?),
-        rows => Ok(output.particulars(rows)?),
-    })
+    context
+        .output
+        .answer("CommercialRules", &rules, |output| print(&rules, read.suggested_commercial.as_ref(), output))
+}
+
+/// The rules, with the suggestion for each that is off.
+fn completed(rules: &CommercialRules, suggested: &CommercialRules) -> CommercialRules {
+    let mut rules = rules.clone();
+    let terms = rules.terms.get_or_insert_default();
+    let usual = suggested.terms.unwrap_or_default();
+
+    if terms.vat_bp == 0 {
+        terms.vat_bp = usual.vat_bp;
+    }
+    if terms.fee_bp == 0 {
+        terms.fee_bp = usual.fee_bp;
+    }
+    if terms.cancellation_fee_bp == 0 {
+        terms.cancellation_fee_bp = usual.cancellation_fee_bp;
+        terms.cancellation_window_s = usual.cancellation_window_s;
+    }
+    if terms.late_credit_bp_per_day == 0 {
+        terms.late_credit_bp_per_day = usual.late_credit_bp_per_day;
+        terms.late_credit_max_bp = usual.late_credit_max_bp;
+    }
+    if rules.credit_limit_fen == 0 {
+        rules.credit_limit_fen = suggested.credit_limit_fen;
+    }
+    rules
+}
+
+fn print(
+    rules: &CommercialRules,
+    suggested: Option<&CommercialRules>,
+    output: &mut Output,
+) -> Result<(), Failure> {
+    let rows = rule_rows(rules);
+    match rows.as_slice() {
+        [] => output.line("All commercial rules are off.")?,
+        rows => output.particulars(rows)?,
+    }
+
+    let mut added = suggested.map(|suggested| rule_rows(&completed(rules, suggested))).unwrap_or_default();
+    added.retain(|row| !rows.contains(row));
+    if !added.is_empty() {
+        output.line("\n'millpool terms --suggested' would add:")?;
+        output.particulars(&added)?;
+    }
+    Ok(())
 }
 
 /// The terms that are on, as names and texts.

@@ -11,8 +11,8 @@ use crate::output::{Output, Sheet, Tone};
 use clap::{Args, ValueEnum};
 use millpool_locales::{Locale, Translator};
 use millpool_proto::v1::{
-    AccountKind, Action, AgentFault, FailingChannel, IncompletePlant, JobStage, ListJobsRequest,
-    ListJobsResponse, ListTodosRequest, ListTodosResponse, PlantJob, Todo, TodoKind,
+    AccountKind, Action, AgentFault, BillingTodo, BillingTodoKind, FailingChannel, IncompletePlant, JobStage,
+    ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse, PlantJob, Todo, TodoKind,
 };
 
 /// List what your company has to do or is waiting for.
@@ -68,6 +68,7 @@ pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<
         }
         let sections = [
             ("Count the pieces before you report a finish", count_sheet(&requests, &translator)),
+            ("Month end", billing_sheet(&list.billing)),
             ("Unread messages", inbox::sheet(&list.unread, output)),
             ("Failing notification channels", channel_sheet(&list.failing_channels)),
             ("Incomplete plants", incomplete_sheet(&list.incomplete_plants)),
@@ -115,6 +116,26 @@ fn count_sheet(requests: &[AgentFault], translator: &Translator) -> Sheet {
         let details = findings::text(&fault.message, fault.typed_message.as_ref(), translator);
         sheet.row([&fault.machine_id, &details]);
     }
+    sheet
+}
+
+fn billing_sheet(todos: &[BillingTodo]) -> Sheet {
+    let mut sheet = Sheet::new(&["TO DO", ">CNY", "DUE", "COMMAND"]);
+    for todo in todos {
+        let (verb, command) = match todo.kind() {
+            BillingTodoKind::CloseMonth => ("close", "billing preview"),
+            BillingTodoKind::Pay => ("pay", "statement"),
+            BillingTodoKind::Unspecified => ("check", "statement"),
+        };
+        sheet.row([
+            format!("{verb} {}", todo.month),
+            display::amount(todo.amount_fen),
+            format!("{}{}", todo.due_date, if todo.is_overdue { " (overdue)" } else { "" }),
+            format!("millpool {command} --month {}", todo.month),
+        ]);
+    }
+
+    sheet.drop_if_empty(&["DUE"]);
     sheet
 }
 
@@ -203,7 +224,7 @@ fn details(todo: &Todo, output: &Output) -> Option<String> {
                 job.map(|it| (it.id, &it.disagreement)),
             ];
             let (_, disagreement) = subjects.into_iter().flatten().find(|(id, _)| *id == todo.subject_id)?;
-            words::disagreement(disagreement.as_ref()?)
+            words::disagreement(disagreement.as_ref()?, output)
         }
         TodoKind::DecideStop if todo.due_s != 0 => "stopped by the buyer; the plant gives its count".into(),
         TodoKind::DecideStop => format!("the job at {} is held up", job?.plant_name),
@@ -349,7 +370,13 @@ fn pay(job: &PlantJob) -> String {
     if job.pay_fen == 0 || job.stage() == JobStage::Ended {
         return String::new();
     }
-    let mut lines = vec![display::money(job.pay_fen), format!("{} net", display::amount(job.net_pay_fen))];
+    let mut lines = vec![display::money(job.pay_fen)];
+    lines.extend(words::fixed_price(job.fen_per_piece));
+    if job.pay_lines.len() > 1 {
+        lines.extend(display::price_lines(&job.pay_lines));
+    }
+
+    lines.push(format!("{} net", display::amount(job.net_pay_fen)));
     if job.own_cost_fen != 0 {
         lines.push(format!("{} at own cost", display::amount(job.own_cost_fen)));
         lines.push(format!("{} real pay", display::amount(job.net_pay_fen - job.own_cost_fen)));

@@ -9,7 +9,7 @@ use millpool_proto::v1::{
 };
 
 /// An enum value without its prefix: `JOB_STAGE_RUNNING` becomes "running", and the unspecified value is empty.
-pub(super) fn name(value: &str, prefix: &str) -> String {
+pub(crate) fn name(value: &str, prefix: &str) -> String {
     value.trim_start_matches(prefix).replace("UNSPECIFIED", "").replace('_', " ").to_lowercase()
 }
 
@@ -40,7 +40,7 @@ pub(super) fn minute(at_s: i64, output: &Output) -> String {
 }
 
 /// What a disagreement is about, and each party's count.
-pub(super) fn disagreement(it: &Disagreement) -> String {
+pub(super) fn disagreement(it: &Disagreement, output: &Output) -> String {
     let subject = match it.kind() {
         DisagreementKind::Unspecified => "pieces",
         DisagreementKind::Count => "pieces that arrived",
@@ -48,6 +48,17 @@ pub(super) fn disagreement(it: &Disagreement) -> String {
         DisagreementKind::Quality => "rejected pieces that are good",
         DisagreementKind::Finished => "finished pieces",
         DisagreementKind::FirstArticle => "good first articles",
+        DisagreementKind::Damages => {
+            let amount = crate::display::money(it.claimed_fen);
+            return format!("{} claims {amount}\nfrom {}", it.supplier_name, it.objector_name);
+        }
+        DisagreementKind::SentEarlier => {
+            return format!(
+                "{} says that it left\non {}",
+                it.supplier_name,
+                minute(it.claimed_sent_at_s, output)
+            );
+        }
     };
     lines([
         subject.to_owned(),
@@ -81,9 +92,14 @@ pub(super) fn counter(counter: &Counter) -> String {
         (counter.one_off_fen > 0).then(|| format!("one-off cost {}", display::money(counter.one_off_fen)));
     lines(
         times
+            .chain(fixed_price(counter.fen_per_piece))
             .chain(one_off)
             .chain([format!("{} more in all", display::money(counter.extra_fen)), counter.reason.clone()]),
     )
+}
+
+pub(super) fn fixed_price(fen_per_piece: i64) -> Option<String> {
+    (fen_per_piece > 0).then(|| format!("{} per good piece", display::amount(fen_per_piece)))
 }
 
 /// A translator that writes times in the output's zone.

@@ -52,7 +52,7 @@ pub(super) async fn machines(
         })
         .collect();
     if !problems.is_empty() {
-        if problems.iter().any(|finding| finding.message.id().starts_with("accepted-if-confirmed")) {
+        if problems.iter().any(|finding| finding.message.is_confirmable()) {
             output.notice("If the questioned rates are right, repeat the command with --confirm.")?;
         }
         return Err(reading.invalid(&problems, output));

@@ -18,7 +18,7 @@ use tonic::Status;
 const TEXT: &str = "text/plain; charset=utf-8";
 const PAGE_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 const FILES: &str = "statement.html, statement.xlsx, statement.csv, statement.json, settlement.xlsx, settlement.csv, \
-                     ledger.journal or checkpoint.txt";
+                     statement-parts.xlsx, statement-parts.csv, ledger.journal or checkpoint.txt";
 
 /// The query. Without a month or a party, it means the open month and the caller.
 #[derive(Default, Deserialize)]
@@ -73,6 +73,12 @@ pub(crate) async fn download(
             let statement = statement(&api, &options).await?;
             let name = file_name(&statement, ending);
             let bytes = in_turn(move || billing::statement(&statement, language, format)).await?;
+            Ok(attachment(&name, media_type(format), bytes.map_err(Status::internal)?))
+        }
+        ("statement-parts", "xlsx" | "csv") => {
+            let statement = statement(&api, &options).await?;
+            let name = file_name(&statement, &format!("parts.{ending}"));
+            let bytes = in_turn(move || billing::statement_parts(&statement, language, format)).await?;
             Ok(attachment(&name, media_type(format), bytes.map_err(Status::internal)?))
         }
         ("statement", "json") => export(&api, options, headers).await,

@@ -10,6 +10,7 @@ use crate::notes::wording::duration;
 use crate::pool::Pool;
 use crate::search::{self, Candidate};
 use crate::view::View;
+use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::totals::MEMBERS_MIN;
 use millpool_alliance::{Booking, Objective, Obstacle, Order, PlantId, Refusal, State, Terms, eligibility};
@@ -115,8 +116,16 @@ fn measures(option: &Candidate) -> (i64, i64) {
 fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Option<(i64, i64)> {
     for d in booking.disturbances.iter().rev().take(3) {
         // The released kinds have no word for a job that was declined, stopped or given new times.
-        let is_about_job = |id: &str| id.starts_with("disturbance-job-") || id == "disturbance-new-times";
-        if let Some(typed) = d.typed_reason.clone().filter(|typed| is_about_job(typed.id())) {
+        let is_about_job = matches!(
+            DisturbanceCause::of(d),
+            Some(
+                DisturbanceCause::JobDeclined
+                    | DisturbanceCause::JobTakenBack
+                    | DisturbanceCause::JobStopped
+                    | DisturbanceCause::NewTimes
+            )
+        );
+        if let Some(typed) = d.typed_reason.clone().filter(|_| is_about_job) {
             let (operation, reason) = (d.operation, typed.worded(&d.reason));
             reasons.push(msg!(
                 "explain-replanned",

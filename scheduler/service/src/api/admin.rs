@@ -297,7 +297,7 @@ pub(super) async fn get_policy(
     Ok(v1::GetPolicyResponse {
         header: Some(core.header(view.revision)),
         policy: Some(policy),
-        suggested_commercial: None,
+        suggested_commercial: (caller.role == Role::Operator).then(super::policy::suggested_commercial),
     })
 }
 

@@ -1,6 +1,7 @@
 //! What a step would do to each company's money, for previews.
 
 use crate::api::Core;
+use crate::api::billing::details::Details;
 use crate::api::status::{failure, refused};
 use crate::planner::Work;
 use crate::wire::Mapped;
@@ -24,6 +25,8 @@ fn between(before: &State, after: &State, caller: &Caller, id: BookingId) -> Vec
     let all = || t.jobs.iter().map(|job| job.account()).chain([t.account()]).collect();
     let accounts: BTreeSet<Account> = Account::of(caller).map_or_else(all, |own| [own].into());
     let entries = new_entries(before, after);
+    let details =
+        Details::of(after.ledger().tail().from(before.ledger().head().size).map(|(_, record)| record));
     let shown = |account: Account| {
         let total_fen = |state: &State| state.ledger().totals(&account, state.open_month()).closing_fen();
         let expected_fen = |state: &State| state.traveller(id).map_or(0, |t| state.expected_fen(t, &account));
@@ -32,7 +35,7 @@ fn between(before: &State, after: &State, caller: &Caller, id: BookingId) -> Vec
             (fen != 0).then(|| v1::ConsequenceLine {
                 kind: entry.item.kind.wire(),
                 note: entry.item.note.clone(),
-                detail: None,
+                detail: details.get(entry.id),
                 fen,
             })
         };

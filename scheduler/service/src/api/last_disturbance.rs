@@ -2,6 +2,7 @@
 
 use super::capacity::sees_plant;
 use crate::wire::Mapped as _;
+use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::registry::Role;
 use millpool_alliance::reports::{MovedStep, PlannedStart};
@@ -22,10 +23,15 @@ pub(super) fn of(state: &State, caller: &Caller) -> Option<v1::LastDisturbance> 
     let own_saved =
         record.own_orders_saved.iter().filter(|id| company == Some(Account::Member((*id).clone())));
 
+    let lots = steps.iter().filter_map(|step| state.bookings().get(&step.lot));
+    let disturbance = lots
+        .flat_map(|lot| lot.disturbances.iter().rev())
+        .find(|it| it.at == record.at && Some(it.kind) == record.kind);
+
     Some(v1::LastDisturbance {
         at_s: record.at,
         kind: record.kind.map_or(0, |kind| kind.wire()),
-        cause: 0,
+        cause: disturbance.and_then(DisturbanceCause::shown).map_or(0, |cause| cause.wire()),
         steps: steps.wire(),
         promises_saved: endangered.difference(&at_risk).count() as u32,
         promises_at_risk: at_risk.len() as u32,

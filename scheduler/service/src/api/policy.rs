@@ -53,3 +53,16 @@ pub fn preset_command(state: &State, policy: Policy) -> Command {
     let revision = policy.revision;
     command(state, policy, recommended(state), revision)
 }
+
+/// The commercial rules that are proposed to a new alliance. The VAT is China's rate for processing services.
+pub(super) fn suggested_commercial() -> v1::CommercialRules {
+    let terms = v1::CommercialTerms {
+        vat_bp: 1300,
+        fee_bp: 300,
+        cancellation_fee_bp: 2000,
+        cancellation_window_s: 2 * 86_400,
+        late_credit_bp_per_day: 200,
+        late_credit_max_bp: 1000,
+    };
+    v1::CommercialRules { terms: Some(terms), credit_limit_fen: 5_000_000, ..Default::default() }
+}

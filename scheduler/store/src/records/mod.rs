@@ -12,7 +12,7 @@ use millpool_alliance::BookingId;
 use millpool_alliance::ledger::{Account, Body, Ledger, LedgerEntry, Record, SEGMENT_RECORDS};
 use millpool_proto::state::v1::SegmentRow;
 use segment::{EVERYONE, SUMMARY_BYTES, Summary};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -24,7 +24,7 @@ pub enum Filter<'a> {
     All,
     /// Those that a buyer or member has a view of; all for any other account.
     Account(&'a Account),
-    /// A booking's entries.
+    /// A booking's entries and their annotations.
     Booking(BookingId),
 }
 
@@ -90,6 +90,27 @@ impl Records {
         let tail =
             ledger.tail().from(start).map(|(_, record)| record).take_while(move |record| record.index < end);
         sealed.chain(tail.filter(move |record| filter.admits(&segment::keys(record))).cloned().map(Ok))
+    }
+
+    /// The entries and annotations of several bookings, in order.
+    #[doc(hidden)]
+    pub fn of_bookings(&self, ledger: &Ledger, ids: &BTreeSet<BookingId>) -> io::Result<Vec<Record>> {
+        let numbers: BTreeSet<u64> = ids.iter().map(|id| id.number()).filter(|number| *number != 0).collect();
+        let mut found = Vec::new();
+
+        for number in 0..ledger.head().segments {
+            if numbers.range(self.summary(number)?.bookings).next().is_none() {
+                continue;
+            }
+            let rows = segment::rows(&self.archive.content(number)?)?;
+            for row in rows.into_iter().filter(|row| numbers.contains(&row.booking)) {
+                found.push(segment::record(row)?);
+            }
+        }
+
+        let tail = ledger.tail().values();
+        found.extend(tail.filter(|record| numbers.contains(&segment::keys(record).booking)).cloned());
+        Ok(found)
     }
 
     /// The ledger entries among those records.

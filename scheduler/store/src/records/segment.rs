@@ -7,6 +7,7 @@ use super::leaf::{self, Side};
 use crate::wire::Mapped;
 use bytes::{Buf as _, Bytes};
 use millpool_alliance::encoding::checksum;
+use millpool_alliance::ledger::detail::Annotation;
 use millpool_alliance::ledger::{Body, Record, Segment};
 use millpool_audit::{Hash, MemoryTree, leaf_hash};
 use millpool_proto::state::v1 as pb;
@@ -35,7 +36,7 @@ pub(super) fn keys(record: &Record) -> pb::SegmentRow {
     let booking = if let Body::Entry(entry) = &record.body {
         entry.item.booking.map_or(0, |id| id.number())
     } else {
-        0
+        Annotation::of(record).map_or(0, |it| it.lot.whole().number())
     };
     pb::SegmentRow { buyer_id: id(Side::Buyer), member_id: id(Side::Member), booking, ..Default::default() }
 }

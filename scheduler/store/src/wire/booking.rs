@@ -4,6 +4,7 @@ use super::convert::{optional, or_default, present, span, tolerant};
 use super::order::booked;
 use super::{Mapped, narrow, unknown_enum};
 use millpool_alliance::agreement::{Line, by_kind};
+use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
 use millpool_alliance::overtime::Payer;
@@ -54,6 +55,14 @@ variants! {
 variants! {
     DisturbanceKind => v1::DisturbanceKind { Breakdown, Overrun, Scrap, OfferWithdrawn, LatePart },
     |other| Err(unknown_enum("disturbance.kind", other, "a known kind"))
+}
+variants! {
+    DisturbanceCause => v1::DisturbanceCause {
+        OfferWithdrawn, ShiftsChanged, CalendarChanged, TimeBlocked, AllianceHolidays, MemberInactive,
+        PlantOffline, JobDeclined, JobTakenBack, JobStopped, EarlierJobStopped, NewTimes, MaterialMissing,
+        ReportWithdrawn, OvertimeDropped, Overrun, LateStart, LateFinish, MachineBack, NoGoodPiece,
+        PiecesLost,
+    }
 }
 
 map!(mod unchecked, MachineId => String, |own| own.wire(), |text| Ok(MachineId::trusted(&text)));
@@ -320,10 +329,11 @@ fn disturbances(state: &State, lot: &Booking) -> Vec<v1::Disturbance> {
         None => state.policy_extension().fair_outcomes,
     };
 
-    let is_agreed = |reason: &millpool_messages::Message| reason.id() == "disturbance-new-times" && is_fair;
-    lot.disturbances
-        .iter()
-        .filter(|it| !it.typed_reason.as_ref().is_some_and(is_agreed))
-        .map(Mapped::wire)
-        .collect()
+    let is_agreed =
+        |it: &Disturbance| is_fair && DisturbanceCause::of(it) == Some(DisturbanceCause::NewTimes);
+    let shown = |it: &Disturbance| v1::Disturbance {
+        cause: DisturbanceCause::shown(it).map_or(0, |cause| cause.wire()),
+        ..it.wire()
+    };
+    lot.disturbances.iter().filter(|it| !is_agreed(it)).map(shown).collect()
 }

@@ -2,6 +2,7 @@
 
 use super::convert::bytes_32;
 use super::{Mapped, registry, remote, unknown_enum};
+use millpool_alliance::ledger::detail::ChargeKind;
 use millpool_alliance::ledger::ownership::Assumptions;
 use millpool_alliance::ledger::vat::{PutVatProfile, VatAdjustment, VatImage, VatRate};
 use millpool_alliance::ledger::*;
@@ -116,6 +117,13 @@ map! {
 }
 
 variants! { Source => v1::UsageSource { Measured, Manual, Planned, Corrected, Interrupted } }
+variants! {
+    ChargeKind => v1::ChargeKind {
+        Machining, Setup, Trip, Material, OutsideStep, Delivery, Overtime, OneOff, MaterialFee,
+        BoughtBlanks, FinishedPieces, UnreturnedPieces, RescueOvertime, MissedOvertime, OwnRates, StandIn,
+        Remake, Detour, LostPieces, LateShare, Damages,
+    }
+}
 variants! {
     Kind => v1::EntryKind {
         Machining, Transport, Reversal, CancellationFee, CancellationRefund, LateCredit, DisputeCredit, Payment,

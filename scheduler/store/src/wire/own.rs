@@ -4,10 +4,10 @@ use super::Mapped;
 use super::convert::{or_default, present, unless_default, windows};
 use millpool_alliance::Refusal;
 use millpool_alliance::own::{
-    Arrival, Book, Choice, ChoiceKind, Edit, ExtraTime, Intent, Interruption, Link, MachineSettings, Need,
-    Outlook, Outside, OutsideReport, OutsideStage, OwnChange, OwnImage, OwnOrder, OwnStatus, OwnStep, Pin,
-    Plan, PlantSettings, PoolMove, Priority, Purchase, Record, Resource, Seat, Site, Split, Stage, StandIn,
-    Stated, StatedOutside, Stop, SubLot, TakenBack, Task, Tool, WorkingTime,
+    Arrival, Book, Choice, ChoiceKind, DelayKind, Edit, ExtraTime, Intent, Interruption, Link,
+    MachineSettings, Need, Outlook, Outside, OutsideReport, OutsideStage, OwnChange, OwnImage, OwnOrder,
+    OwnStatus, OwnStep, Pin, Plan, PlantSettings, PoolMove, Priority, Purchase, Record, Resource, Seat, Site,
+    Split, Stage, StandIn, Stated, StatedOutside, Stop, SubLot, TakenBack, Task, Tool, WorkingTime,
 };
 use millpool_proto::state::v1 as pb;
 use millpool_proto::v1;
@@ -17,6 +17,11 @@ variants! { ChoiceKind => v1::OwnChoiceKind { Unspecified, Machine, Group, Class
 variants! { Stage => v1::OwnStepStatus { Waiting, Running, Done, Bought } }
 variants! { OwnStatus => v1::OwnOrderStatus { Unplanned, Late, OnTime, Held, Done } }
 variants! { OutsideStage => v1::OwnOutsideStatus { Unspecified, Open, Sent, Returned } }
+variants! {
+    DelayKind => v1::OwnDelayKind {
+        Machine, Pool, Tool, Pin, Closed, Outside, Material, Booking, Order, Step, Work,
+    }
+}
 
 structs! {
     OwnOrder => v1::OwnOrder {

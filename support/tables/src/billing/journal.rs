@@ -1,6 +1,6 @@
 //! Ledger entries in hledger's journal format.
 
-use super::{decimal, labels, local_time};
+use super::{decimal, kinds, labels, local_time};
 use crate::write::Language;
 use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerEntry};
 use std::collections::BTreeSet;
@@ -39,8 +39,9 @@ pub fn journal(entries: &[LedgerEntry], utc_offset_s: i32) -> String {
     let (mut accounts, mut transactions) = (BTreeSet::new(), String::new());
     for entry in entries {
         let item = entry.item.clone().unwrap_or_default();
-        let kind = Language::English.choose(labels::kind(item.kind()));
-        let text = description(&format!("{kind} {} {} {}", labels::job(&item), item.reference, item.note));
+        let kind = kinds::name(item.kind(), entry.detail.as_ref(), Language::English);
+        let note = kinds::note(&item.note, entry.detail.as_ref());
+        let text = description(&format!("{kind} {} {} {note}", labels::job(&item), item.reference));
         let date = local_time(entry.posted_at_s, utc_offset_s).date();
         let refers = if item.refers_to == 0 { String::new() } else { format!(", refers:{}", item.refers_to) };
         let value_date =

@@ -2,6 +2,8 @@
 
 mod advice;
 mod journal;
+#[doc(hidden)]
+pub mod kinds;
 pub mod labels;
 mod page;
 mod sheets;
@@ -9,6 +11,8 @@ mod sheets;
 pub use advice::payment_details;
 pub use journal::{journal, journal_account};
 pub use page::page;
+#[doc(hidden)]
+pub use sheets::statement_parts;
 pub use sheets::{settlement, statement};
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};

@@ -1,9 +1,9 @@
 //! A statement as a self-contained A4 page in Chinese and English. It has no scripts; all data is escaped.
 
-use super::{advice, decimal, labels, local_time};
+use super::{advice, decimal, kinds, labels, local_time};
 use crate::write::{Language, bilingual};
 use millpool_messages::msg;
-use millpool_proto::v1::{EntryKind, LedgerItem, PaymentAdvice, Statement};
+use millpool_proto::v1::{EntryDetail, EntryKind, LedgerItem, PaymentAdvice, Statement, StatementPart};
 use quick_xml::escape::escape;
 
 /// Escaped text that cannot change the direction of its neighbours.
@@ -51,7 +51,7 @@ fn table(
     html + "</table>\n"
 }
 
-fn details(item: &LedgerItem, utc_offset_s: i32) -> String {
+fn details(item: &LedgerItem, detail: Option<&EntryDetail>, utc_offset_s: i32) -> String {
     let mut html = String::new();
     let mut add = |is_shown: bool, label: &str, value: &str| {
         if is_shown {
@@ -82,7 +82,11 @@ fn details(item: &LedgerItem, utc_offset_s: i32) -> String {
     add(!item.machine_id.is_empty(), bilingual(msg!("label-page-machine", "machine")), &item.machine_id);
     if let Some(evidence) = &item.evidence {
         let time = |at_s| local_time(at_s, utc_offset_s).strftime("%m-%d %H:%M").to_string();
-        let priced = |seconds, rate| format!("{} × {}/h", hours(seconds), decimal(rate, 2));
+        let is_fixed = detail.is_some_and(|detail| detail.fixed_price);
+        let priced = |seconds, rate| match is_fixed {
+            true => hours(seconds),
+            false => format!("{} × {}/h", hours(seconds), decimal(rate, 2)),
+        };
         add(
             true,
             labels::source(evidence.source()),
@@ -114,7 +118,7 @@ fn details(item: &LedgerItem, utc_offset_s: i32) -> String {
             &evidence.pieces_scrapped.to_string(),
         );
         add(
-            evidence.capped,
+            evidence.capped && !is_fixed,
             bilingual(msg!("label-page-before-the-promised-cap", "before the promised cap")),
             &decimal(evidence.metered_fen, 2),
         );
@@ -135,11 +139,13 @@ fn details(item: &LedgerItem, utc_offset_s: i32) -> String {
         bilingual(msg!("label-page-refers-to-entry", "refers to entry")),
         &item.refers_to.to_string(),
     );
-    add(!item.note.is_empty(), bilingual(msg!("label-page-note", "note")), &item.note);
+    let note = kinds::note(&item.note, detail);
+    add(!note.is_empty(), bilingual(msg!("label-page-note", "note")), note);
     html
 }
 
 fn lines(statement: &Statement) -> String {
+    let fee = bilingual(msg!("label-page-fee", "Fee"));
     let columns = [
         bilingual(msg!("label-page-entry", "Entry")),
         bilingual(msg!("label-page-date", "Date")),
@@ -147,29 +153,60 @@ fn lines(statement: &Statement) -> String {
         bilingual(msg!("label-page-booking", "Booking")),
         bilingual(msg!("label-page-amount", "Amount")),
         bilingual(msg!("label-page-vat", "VAT")),
-        bilingual(msg!("label-page-fee", "Fee")),
+        fee,
         bilingual(msg!("label-page-payment", "Payment")),
     ];
     let has_fees = statement.lines.iter().any(|line| line.fee_fen != 0);
-    let columns: Vec<_> =
-        columns.into_iter().filter(|column| has_fees || !column.starts_with("Fee")).collect();
+    let columns: Vec<_> = columns.into_iter().filter(|column| has_fees || *column != fee).collect();
     let rows = statement.lines.iter().map(|line| {
         let item = line.item.clone().unwrap_or_default();
         let date = local_time(line.posted_at_s, statement.utc_offset_s).date();
-        let mut cells = vec![
-            line.entry_id.to_string(),
-            date.to_string(),
-            both(labels::kind(item.kind())),
-            text(&item.booking_id),
-        ];
+        let kind = [Language::English, Language::Chinese]
+            .map(|language| kinds::name(item.kind(), line.detail.as_ref(), language));
+        let mut cells =
+            vec![line.entry_id.to_string(), date.to_string(), both(&kind.join("|")), text(&item.booking_id)];
         let amounts = [line.amount_fen, line.tax_fen]
             .into_iter()
             .chain(has_fees.then_some(line.fee_fen))
             .chain([line.paid_fen]);
         cells.extend(amounts.map(|fen| if fen == 0 { "–".to_owned() } else { decimal(fen, 2) }));
-        (cells, details(&item, statement.utc_offset_s))
+        (cells, details(&item, line.detail.as_ref(), statement.utc_offset_s))
     });
     table("lines", &columns, 4, rows)
+}
+
+fn part_cells(part: &StatementPart) -> Vec<String> {
+    let mut notes: Vec<_> = part.deliveries.iter().map(|note| escape(&note.number).into_owned()).collect();
+    if part.pieces_unsent > 0 {
+        let label = both(bilingual(msg!("label-billed-unsent", "Not sent yet")));
+        notes.push(format!("<b class=provisional>{label} {}</b>", part.pieces_unsent));
+    }
+    let money = |fen: Option<i64>| fen.map_or("–".to_owned(), |fen| decimal(fen, 2));
+
+    vec![
+        text(&part.reference),
+        text(&part.part),
+        escape(&part.booking_id).into_owned(),
+        notes.join("<br>"),
+        part.quantity.to_string(),
+        money(part.unit_price_fen),
+        money(Some(part.earlier_fen).filter(|fen| *fen != 0)),
+        money(Some(part.amount_fen)),
+    ]
+}
+
+fn parts(statement: &Statement) -> String {
+    let columns = [
+        bilingual(msg!("label-billed-purchase", "Purchase number")),
+        bilingual(msg!("label-billed-part", "Part")),
+        bilingual(msg!("label-page-booking", "Booking")),
+        bilingual(msg!("label-billed-notes", "Delivery notes")),
+        bilingual(msg!("label-billed-quantity", "Quantity")),
+        bilingual(msg!("label-billed-unit-price", "Unit price")),
+        bilingual(msg!("label-billed-earlier", "Billed earlier")),
+        bilingual(msg!("label-billed-amount", "This month")),
+    ];
+    table("parts", &columns, 4, statement.parts.iter().map(|part| (part_cells(part), String::new())))
 }
 
 fn bookings(statement: &Statement) -> String {
@@ -251,6 +288,13 @@ pub fn page(statement: &Statement) -> String {
     let (names, amounts): (Vec<_>, Vec<_>) =
         labels::totals(statement).into_iter().map(|(name, fen)| (name, decimal(fen, 2))).unzip();
     let mut body = table("totals", &names, 0, [(amounts, String::new())]);
+    if !statement.parts.is_empty() {
+        body += &format!(
+            "<h2>{}</h2>\n{}",
+            both(bilingual(msg!("label-billed-parts", "Parts"))),
+            parts(statement)
+        );
+    }
     body.extend(statement.advice.as_ref().map(|advice| payment(statement, advice)));
     for (title, is_empty, table) in [
         (

@@ -1,10 +1,12 @@
 //! Statements and settlements as spreadsheets. A CSV file has the first sheet only, so its rows repeat the month and status.
 
-use super::{advice, labels, local_time, percent};
+use super::{advice, kinds, labels, local_time, percent};
 use crate::export::{blank, ratio};
 use crate::write::{Format, Language, Table, Value, bilingual, workbook};
 use millpool_messages::msg;
-use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerItem, Settlement, Statement, StatementLine};
+use millpool_proto::v1::{
+    Account, AccountKind, EntryKind, LedgerItem, Settlement, Statement, StatementLine, StatementPart,
+};
 
 /// A row's cells, each with its column's name.
 type Row = Vec<(&'static str, Value)>;
@@ -139,6 +141,7 @@ fn line(line: &StatementLine, statement: &Statement, language: Language) -> Row 
             ]
         },
     ));
+    let precise_kind = kinds::name(item.kind(), line.detail.as_ref(), language);
     let number =
         if labels::job(&item) == item.booking_id { blank() } else { item.operation.saturating_add(1).into() };
     row.extend([
@@ -153,6 +156,7 @@ fn line(line: &StatementLine, statement: &Statement, language: Language) -> Row 
     row.extend([
         (bilingual(msg!("label-advice-operation-number", "operation number")), number),
         (bilingual(msg!("label-advice-value-date", "Value date")), item.value_date.into()),
+        (bilingual(msg!("label-billed-kind", "precise kind")), precise_kind.into()),
     ]);
     row
 }
@@ -170,7 +174,41 @@ fn previewed_vat(statement: &Statement) -> impl Iterator<Item = StatementLine> {
     })
 }
 
-/// A statement's lines with their evidence. A workbook also has sheets for the bookings and the totals.
+fn part(part: &StatementPart, statement: &Statement, language: Language) -> Row {
+    let notes: Vec<_> = part.deliveries.iter().map(|note| note.number.as_str()).collect();
+    let buyer = statement.buyer_names.get(&part.buyer_id).unwrap_or(&part.buyer_id);
+
+    let mut row = vec![
+        (bilingual(msg!("label-billed-purchase", "Purchase number")), part.reference.as_str().into()),
+        (bilingual(msg!("label-billed-part", "Part")), part.part.as_str().into()),
+        (bilingual(msg!("label-billed-quantity", "Quantity")), part.quantity.into()),
+        (
+            bilingual(msg!("label-billed-unit-price", "Unit price")),
+            part.unit_price_fen.map_or_else(blank, |fen| ratio(fen, 100)),
+        ),
+        (bilingual(msg!("label-billed-earlier", "Billed earlier")), ratio(part.earlier_fen, 100)),
+        (bilingual(msg!("label-billed-amount", "This month")), ratio(part.amount_fen, 100)),
+        (bilingual(msg!("label-billed-notes", "Delivery notes")), notes.join(", ").into()),
+        (bilingual(msg!("label-billed-unsent", "Not sent yet")), part.pieces_unsent.into()),
+        (bilingual(msg!("label-page-booking", "Booking")), part.booking_id.as_str().into()),
+        (bilingual(msg!("label-ledger-buyer", "Buyer")), buyer.as_str().into()),
+    ];
+    row.extend(heading(statement, language));
+    row
+}
+
+fn parts(statement: &Statement, language: Language) -> Table {
+    table(bilingual(msg!("label-billed-parts", "Parts")), &statement.parts, language, |one| {
+        part(one, statement, language)
+    })
+}
+
+/// A statement with one row per part.
+pub fn statement_parts(statement: &Statement, language: Language, format: Format) -> Result<Vec<u8>, String> {
+    write(&[parts(statement, language)], format)
+}
+
+/// A statement's lines with their evidence. A workbook also has sheets for the bookings, the totals and the parts.
 pub fn statement(statement: &Statement, language: Language, format: Format) -> Result<Vec<u8>, String> {
     let row = |one: &StatementLine| line(one, statement, language);
     let mut lines = table(bilingual(msg!("label-statement-lines", "Lines")), &statement.lines, language, row);
@@ -217,7 +255,7 @@ pub fn statement(statement: &Statement, language: Language, format: Format) -> R
     summary.rows.extend(rows.map(|(name, value)| vec![language.choose(name).into(), value]));
     let details = advice::payment_details(statement, language);
     summary.rows.extend(details.into_iter().map(|(name, value)| vec![name.into(), value.into()]));
-    write(&[lines, bookings, summary], format)
+    write(&[lines, bookings, summary, parts(statement, language)], format)
 }
 
 /// Who pays whom. A workbook also has a sheet of every account's balance.

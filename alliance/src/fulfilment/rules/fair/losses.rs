@@ -2,6 +2,7 @@
 //! party at fault.
 
 use super::*;
+use crate::orders::disturbance::DisturbanceCause;
 
 impl State {
     /// Sets how many pieces are written off after an operation for one subject.
@@ -11,11 +12,7 @@ impl State {
         let lot = self.booking(&id)?.clone();
         let is_last = k as usize + 1 == lot.steps.len();
         if more < 0 && self.is_remade(id) {
-            let message = msg!(
-                "count-already-remade",
-                "a remake replaces these pieces, so the count stands; dispute a charge instead"
-            );
-            return Err(Refusal::new(Reason::WrongStatus, message));
+            self.recall_remakes(t, id)?;
         }
         if more >= i64::from(pieces_to(&lot, k + 1)) && !is_last {
             return self.lose_lot(t, &lot, k, loss.payer);
@@ -24,11 +21,6 @@ impl State {
         losses.retain(|known| known.subject != loss.subject);
         losses.extend((loss.pieces > 0).then_some(loss));
         self.change_good(id, k, -more)
-    }
-
-    /// Whether a remake replaces what a lot has lost.
-    pub(super) fn is_remade(&self, id: BookingId) -> bool {
-        self.lots(&id).iter().any(|lot| lot.is_remake && lot.id > id && lot.status != Status::Cancelled)
     }
 
     /// Adds to the good pieces of a finished operation, and takes as many from its scrap.
@@ -66,7 +58,7 @@ impl State {
             return Ok(());
         }
         let spent_fen = self.spent_on_lot_fen(lot);
-        let reason = msg!("disturbance-pieces-lost", "the pieces were lost").to_string();
+        let reason = DisturbanceCause::PiecesLost.message().to_string();
         let what = Happening::Scrapped { booking: lot.id, operation: k, pieces_scrapped: pieces, reason };
         let plant = self.station(&machine)?.machine.plant.clone();
         self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;

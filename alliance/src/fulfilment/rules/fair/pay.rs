@@ -4,6 +4,7 @@
 use super::*;
 use crate::base::id::MemberId;
 use crate::ledger::Kind;
+use crate::ledger::detail::ChargeKind;
 use std::collections::BTreeMap;
 
 /// Amounts by operation, cause and account. Each has the figure that explains it: pieces, seconds or basis points.
@@ -51,6 +52,18 @@ fn note(lot: &Booking, paid: &CausedPayment, figure: i64) -> String {
     }
 }
 
+fn charge_kind(lot: &Booking, cause: PaymentCause) -> ChargeKind {
+    match cause {
+        PaymentCause::OwnRates => ChargeKind::OwnRates,
+        PaymentCause::ExtraCost if lot.is_remake => ChargeKind::Remake,
+        PaymentCause::ExtraCost => ChargeKind::StandIn,
+        PaymentCause::Trip => ChargeKind::Trip,
+        PaymentCause::Detour => ChargeKind::Detour,
+        PaymentCause::Loss => ChargeKind::LostPieces,
+        PaymentCause::Delay => ChargeKind::LateShare,
+    }
+}
+
 impl State {
     pub(super) fn post_caused(&mut self, lot: &Booking, paid: &CausedPayment, figure: i64) {
         let is_trip = matches!(paid.cause, PaymentCause::Trip | PaymentCause::Detour);
@@ -60,7 +73,7 @@ impl State {
         if !paid.account.is_buyer() {
             let payout =
                 Payout { kind, operation: paid.operation, payer, payee: paid.account.clone(), fen: paid.fen };
-            self.pay_out_for(lot, payout, note(lot, paid, figure));
+            self.pay_out_for(lot, payout, Some(charge_kind(lot, paid.cause)), note(lot, paid, figure));
         }
     }
 
@@ -72,8 +85,11 @@ impl State {
         let is_cancelled = |job: &&Job| job.covers(lot.id, 0) && job.end_cause == Some(EndCause::Cancelled);
         if let Some(job) =
             t.jobs.iter().find(is_cancelled).filter(|_| lot.steps[0].is_planned() && !lot.is_remake)
-            && t.route(lot.id)
-                .any(|leg| leg.position == 0 && leg.sent_at != 0 && leg.from.keeper == job.account())
+            && t.route(lot.id).any(|leg| {
+                leg.waypoint() == Waypoint::StepBefore(0)
+                    && leg.sent_at != 0
+                    && leg.from.keeper == job.account()
+            })
         {
             self.charge_step_before(lot, job.member.clone());
         }
@@ -122,9 +138,7 @@ impl State {
             let [short_fen, trip_short_fen] =
                 [short_fen, trip_short_fen].map(|fen| if all_fen > 0 { fen } else { 0 });
             let (member, mut own_fen) = (earned.map(|earned| earned.member), short_fen);
-            let leg = t
-                .route(lot.id)
-                .find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0 && leg.arriving() > 0);
+            let leg = t.route(lot.id).find(|leg| leg.leads_to(k) && leg.sent_at != 0 && leg.arriving() > 0);
             let arranger = leg.map_or(Account::Transport, Transfer::arranger);
             if arranger != Account::Transport {
                 due.add(k, PaymentCause::Trip, &arranger, trip_fen + trip_short_fen, 1);
@@ -150,7 +164,7 @@ impl State {
         let mut detours: Vec<&Transfer> =
             t.route(lot.id).filter(|leg| leg.payer.is_some() && leg.pieces_received > 0).collect();
         // Several boxes on one way are one trip.
-        detours.dedup_by_key(|leg| (leg.position, leg.from.clone(), leg.to.clone()));
+        detours.dedup_by_key(|leg| (leg.waypoint(), leg.from.clone(), leg.to.clone()));
         for leg in detours {
             let fen = lot.net_of_vat_fen(leg.price_fen);
             due.add(leg.operation(), PaymentCause::Detour, &leg.arranger(), fen, 1);

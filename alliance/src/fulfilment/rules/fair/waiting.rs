@@ -2,7 +2,7 @@
 //! counts the time that has passed against them, so no tick is needed.
 
 use super::*;
-use crate::orders::booking::is_blameless;
+use crate::orders::disturbance::is_blameless;
 use crate::schedule::line::Occupation;
 
 /// Most setbacks that a lot keeps; the oldest goes first.
@@ -215,7 +215,7 @@ impl State {
     /// Whether the buyer's own report shows that its material could not be there at `start`.
     fn is_material_late(&self, t: &Traveller, lot: &Booking, start: i64) -> bool {
         t.route(lot.id).any(|leg| {
-            leg.position == 1
+            leg.leads_to(0)
                 && leg.from.keeper.is_buyer()
                 && leg.sent_at != 0
                 && self.record_of(lot.id).disagreement(leg.id).is_none()
@@ -329,7 +329,7 @@ pub(super) fn awaits_later_plant(t: &Traveller, lot: &Booking) -> bool {
     lot.is_open() && (stage_of(lot) + 1..lot.steps.len() as u32).any(|k| t.job_of(lot.id, k).is_none())
 }
 
-fn finished_before(lot: &Booking, k: u32) -> Option<i64> {
+pub(super) fn finished_before(lot: &Booking, k: u32) -> Option<i64> {
     match lot.steps.get(k.checked_sub(1)? as usize)?.progress {
         Progress::Finished { finished_at, .. } => Some(finished_at),
         _ => None,

@@ -164,12 +164,12 @@ impl State {
         split: Option<Split>,
     ) {
         if let Some(old) = *posted {
-            self.log(EntryDetail { kind }.record(&item));
+            self.log_detail(EntryDetail::Line(kind.into()), &item);
             self.repost(posted, item.clone(), None);
             item.refers_to = old.entry;
         }
         if split.is_some() {
-            self.log(EntryDetail { kind }.record(&item));
+            self.log_detail(EntryDetail::Line(kind.into()), &item);
             self.repost(posted, item, split);
         }
     }

@@ -4,6 +4,7 @@ use super::*;
 use crate::records::{Prover, Side};
 use millpool_alliance::Format;
 use millpool_alliance::ledger::Key;
+use millpool_alliance::ledger::detail::Annotation;
 use millpool_messages::msg;
 
 impl Core {
@@ -99,6 +100,9 @@ pub(crate) async fn list_audit_records(
             .map_or((Filter::All, Side::Auditor), |own| (Filter::Account(own), Side::of(own)));
         let rest =
             books.records.scan(books.state.ledger(), books.rest_of(&request.month, &request.page)?, filter);
+        let rest = rest.filter(|record| {
+            request.with_annotations || record.as_ref().ok().and_then(Annotation::of).is_none()
+        });
         let (records, next_page_token) = page(rest, page_size(&request.page)?, |record| record.index)?;
         Ok(v1::ListAuditRecordsResponse {
             header: books.header(),

@@ -1,5 +1,6 @@
 //! Disputes. The disputed entry may be on disk, so the leader reads what the state machine needs of it.
 
+use super::details::Details;
 use super::*;
 use millpool_alliance::ledger::{Dispute, DisputeAnswer, Kind, Resolution, RulingReversal};
 
@@ -116,7 +117,14 @@ pub(crate) async fn list_disputes(
     let (disputes, next_page_token) = crate::api::paged(meant, &request.page, |dispute| {
         format!("{:020}{}", dispute.entry.id, u8::from(!dispute.account.is_buyer()))
     })?;
-    let disputes = disputes.into_iter().map(|dispute| shown(state, dispute)).collect();
+    let mut disputes: Vec<_> = disputes.into_iter().map(|dispute| shown(state, dispute)).collect();
+
+    let detailed = core.books(caller, request.consistency, move |books| {
+        let history = books.history(disputes.iter().flat_map(|it| &it.line).flat_map(|line| &line.item))?;
+        Details::of(&history).add_to(disputes.iter_mut().flat_map(|it| &mut it.line));
+        Ok(disputes)
+    });
+    let disputes = detailed.await?;
     Ok(v1::ListDisputesResponse { header: Some(core.header(view.revision)), disputes, next_page_token })
 }
 

@@ -1,11 +1,15 @@
 //! `BillingService`, `AccountingService` and `AuditService`. Reads may touch the disk, so they run off the network's threads.
 
 pub(super) mod audit;
+pub(super) mod details;
 pub(super) mod disputes;
 pub(super) mod months;
+mod old_notes;
+mod parts;
 pub(super) mod postings;
 pub(super) mod receivables;
 pub(super) mod statements;
+pub(super) mod todos;
 pub(super) mod worth;
 
 use super::path;

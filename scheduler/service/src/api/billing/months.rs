@@ -1,10 +1,11 @@
 //! Month end: the list of months, settlements, closing, and the journal.
 
+use super::details::Details;
 use super::*;
 use millpool_alliance::ledger::{Ledger, Totals};
 use std::collections::BTreeSet;
 
-fn buyers_fen(ledger: &Ledger, month: Month) -> i64 {
+pub(super) fn buyers_fen(ledger: &Ledger, month: Month) -> i64 {
     ledger
         .all_totals(month)
         .filter(|totals| totals.account.is_buyer())
@@ -69,6 +70,19 @@ fn transfer(state: &State, totals: Totals) -> Option<v1::Transfer> {
     })
 }
 
+fn incomplete_member(state: &State, totals: &Totals) -> Option<v1::IncompleteMember> {
+    let Account::Member(member) = &totals.account else { return None };
+    let lacks_bank_account = state.statement_profile(&totals.account).bank_account.is_empty();
+    let lacks_vat_rate = state.member_vat_rate(member, totals.month).is_none();
+
+    (lacks_bank_account || lacks_vat_rate).then(|| v1::IncompleteMember {
+        member_id: member.to_string(),
+        name: name(state, &totals.account),
+        lacks_bank_account,
+        lacks_vat_rate,
+    })
+}
+
 fn settlement(state: &State, month: Month) -> v1::Settlement {
     let state = &state.with_input_vat();
     let (ledger, closed_at) = (state.ledger(), state.ledger().closed_at(month));
@@ -84,7 +98,11 @@ fn settlement(state: &State, month: Month) -> v1::Settlement {
         transfers: ledger.all_totals(month).filter_map(|totals| transfer(state, totals)).collect(),
         total_fen: buyers_fen(ledger, month),
         open_disputes: open.count() as u32,
-        incomplete_members: Vec::new(),
+        incomplete_members: ledger
+            .all_totals(month)
+            .filter(|_| closed_at.is_none())
+            .filter_map(|totals| incomplete_member(state, &totals))
+            .collect(),
     }
 }
 
@@ -121,13 +139,13 @@ pub(crate) async fn list_journal(
             (books.month(&request.month)?, books.rest_of(&request.month, &request.page)?.start);
         let rest = books.entries_of(month, first, Filter::All).map(|found| found.map(|(_, entry)| entry));
         let (entries, next_page_token) = page(rest, page_size(&request.page)?, |entry| entry.id - 1)?;
+
+        let mut entries: Vec<v1::LedgerEntry> = entries.wire();
+        let details = Details::of(&books.history(entries.iter().flat_map(|entry| &entry.item))?);
+        entries.iter_mut().for_each(|entry| entry.detail = details.get(entry.id));
+
         let utc_offset_s = books.state.policy().commercial.offset_s();
-        Ok(v1::ListJournalResponse {
-            header: books.header(),
-            entries: entries.wire(),
-            next_page_token,
-            utc_offset_s,
-        })
+        Ok(v1::ListJournalResponse { header: books.header(), entries, next_page_token, utc_offset_s })
     })
     .await
 }

@@ -13,7 +13,7 @@ const AGE_BAND_DAYS: i64 = 30;
 const AGE_BANDS: usize = 4;
 
 /// An amount of a statement as what the company owes the alliance.
-fn owed_fen(account: &Account, fen: i64) -> i64 {
+pub(super) fn owed_fen(account: &Account, fen: i64) -> i64 {
     if account.is_buyer() { fen } else { fen.saturating_neg() }
 }
 
@@ -38,10 +38,9 @@ pub(super) fn advice(
     statement: &v1::Statement,
 ) -> v1::PaymentAdvice {
     let rate = |line: &v1::StatementLine| {
-        let item = line
-            .item
-            .as_ref()
-            .filter(|item| line.tax_fen != 0 || item.evidence.is_some() && line.amount_fen != 0)?;
+        let item = line.item.as_ref().filter(|item| {
+            line.tax_fen != 0 || item.kind() == v1::EntryKind::Machining && line.amount_fen != 0
+        })?;
         let gross_fen = line.amount_fen + if account.is_buyer() { 0 } else { line.tax_fen + line.fee_fen };
         Some(state.vat_bp(BookingId::parse(&item.booking_id).ok(), gross_fen, line.tax_fen))
     };

@@ -1,5 +1,6 @@
 //! Statements, and the charges of one booking.
 
+use super::details::Details;
 use super::*;
 use millpool_alliance::refusal::within;
 use millpool_alliance::{BookingId, MemberId, PrincipalId};
@@ -16,7 +17,11 @@ pub(crate) async fn get_statement(
     core.books(caller, request.consistency, move |books| {
         let (account, month) = (books.account(request.account)?, books.month(&request.month)?);
         let mut statement = books.statement(&account, month)?;
+        let history = books.history(statement.lines.iter().flat_map(|line| &line.item))?;
+        Details::of(&history).add_to(&mut statement.lines);
+
         if !account.id().is_empty() {
+            statement.parts = parts::of(&books.state, &account, month, &statement.bookings, &history);
             let gross = books.state.with_input_vat();
             statement.advice = Some(receivables::advice(&gross, &account, month, &statement));
             statement.invoice = invoice(&gross, &account, month, &statement);
@@ -136,11 +141,14 @@ pub(crate) async fn get_charges(
         let (id, state, ledger) =
             (BookingId::parse(&request.booking_id)?.whole(), &books.state, books.state.ledger());
         let mut lines = Vec::new();
-        for entry in books.records.entries(ledger, 0..ledger.head().size, Filter::Booking(id)) {
-            let entry = entry?;
+        let history = books.records.of_bookings(ledger, &[id].into())?;
+        for record in &history {
+            let Body::Entry(entry) = &record.body else { continue };
             let account = books.own.clone().or_else(|| entry.item.buyer.clone().map(Account::Buyer));
-            lines.extend(account.and_then(|account| wire::line(&entry, &account)));
+            lines.extend(account.and_then(|account| wire::line(entry, &account)));
         }
+        Details::of(&history).add_to(&mut lines);
+
         if lines.is_empty() && !takes_part(books, &id) {
             return Err(Refusal::unknown_booking(&id).into());
         }

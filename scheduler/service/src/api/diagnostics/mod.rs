@@ -5,6 +5,7 @@ pub(super) mod agents;
 mod cluster;
 mod node;
 mod plan;
+mod policy;
 
 use super::Core;
 use super::status::{reason, reasons, refused};
@@ -48,6 +49,7 @@ pub(super) async fn diagnose(
     };
     let ((mut findings, nodes), mailed) = join(survey(&core, Depth::Probe), mail).await;
     mailed.iter().for_each(|finding| merge(&mut findings, wire(finding), core.consensus.node_id()));
+    findings.extend(policy::findings(&core.applied()).iter().map(wire));
     findings.sort_by_key(|finding| (finding.subject, Reverse(finding.level)));
     Ok(v1::DiagnoseResponse { header: Some(core.header(core.consensus.revision())), findings, nodes })
 }
@@ -140,6 +142,7 @@ fn wire(finding: &Finding) -> v1::Finding {
         Subject::Agents => v1::FindingSubject::Agents,
         Subject::Optimiser => v1::FindingSubject::Optimiser,
         Subject::Plan => v1::FindingSubject::Plan,
+        Subject::Policy => v1::FindingSubject::Policy,
     };
     let level = match finding.level {
         Level::Ok => v1::FindingLevel::Ok,

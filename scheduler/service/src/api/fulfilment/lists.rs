@@ -79,6 +79,12 @@ pub(crate) async fn todos(
         skipped == 0 && is_own && is_wanted(it.id.as_str()) && state.viewer().cover(Some(&it.id))
     });
 
+    let billing = if has_books && plant.is_none() {
+        crate::api::billing::todos::of(&state, &account)
+    } else {
+        Vec::new()
+    };
+
     let edits_channels =
         plant.is_none() && state.viewer().plant.is_none() && core.require(Duties::PLANNER).is_ok();
     let channels = if edits_channels { failing_channels(&state, &account) } else { Vec::new() };
@@ -94,12 +100,13 @@ pub(crate) async fn todos(
             .collect(),
         next_page_token,
         unread,
-        billing: Vec::new(),
+
         incomplete_plants: plants
             .filter_map(|it| crate::api::plant_profile::incomplete(&state, it))
             .collect(),
-        due_count: (due_count + enquiries_due + due_messages + channels.len()) as u32,
+        due_count: (due_count + enquiries_due + due_messages + channels.len() + billing.len()) as u32,
         waiting_count: (lines.len() - due_count + enquiries.len() - enquiries_due) as u32,
+        billing: if skipped == 0 { billing } else { Vec::new() },
         failing_channels: if skipped == 0 { channels } else { Vec::new() },
         enquiries: if skipped == 0 { enquiries } else { Vec::new() },
     })

@@ -145,7 +145,7 @@ fn delays(scope: &Scope, own: &OwnPlan<'_>, of: OrderView<'_>) -> Vec<v1::OwnDel
             reference,
             step,
             until_s: delay.until,
-            kind: 0,
+            kind: delay.kind.wire(),
             text,
             typed_text,
         })
