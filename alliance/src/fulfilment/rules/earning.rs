@@ -108,6 +108,7 @@ impl State {
         for blanks in unused.iter().filter(|it| it.are_bought && it.pieces > 0) {
             let Some(plant) = before.stop_of_step(&blanks.lot.steps[0]) else { continue };
             self.edit_traveller(id, |state, t| {
+                state.enter_unused_blanks(t, plant.clone(), blanks.pieces);
                 let leg = Transfer::new(0, id, Cargo::Return, plant, transfers::buyer_stop(t));
                 state.add_loose_transfer(
                     t,

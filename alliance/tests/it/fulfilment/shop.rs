@@ -13,6 +13,7 @@ pub use std::sync::Arc;
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::ledger::{Auditor, Body, LedgerEntry};
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy, Role};
+use millpool_alliance::{Format, State};
 
 /// Each has a plant and a mill of the same name: its hourly rate in yuan, and kilometres east.
 pub const MEMBERS: [(&str, i64, i64); 4] = [("a", 90, 0), ("b", 120, 28), ("c", 120, 0), ("d", 400, 0)];
@@ -85,7 +86,16 @@ impl Shop {
     }
 
     pub fn with_terms(terms: CommercialTerms) -> Shop {
+        Shop::in_format(Format::NEWEST, terms)
+    }
+
+    pub fn in_format(to: Format, terms: CommercialTerms) -> Shop {
         let mut alliance = Alliance::empty();
+        alliance.state = State::default();
+        alliance.revision = 0;
+        alliance.ok(operator(), Command::RaiseFormat { to });
+        alliance.ok(operator(), Command::PutPolicy { policy: policy(), expected_revision: 0 });
+
         let mut policy =
             Policy { fulfilment: Some(Rules::recommended().into()), ..alliance.state.policy().clone() };
         policy.commercial.terms = terms;

@@ -46,6 +46,8 @@ impl State {
             && let Some(job) = t.job_of(lot.id, 0)
         {
             add(MovementKind::Received, &self.first_stop(t, lot), lot.order.quantity, job.id, 0);
+        } else if lot.steps[0].is_planned() && self.buyer_owns_blanks(lot.id) {
+            add(MovementKind::Received, &self.first_stop(t, lot), lot.order.quantity, t.lots[0].id, 0);
         }
         let is_final = |id| dossier.movements.iter().any(|line| line.is_final && line.subject == id);
         for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id))
@@ -98,6 +100,21 @@ impl State {
                 movements.drain(..movements.len().saturating_sub(4 * MOVEMENTS_MAX));
             }
         }
+    }
+
+    /// Enters blanks that a plant has bought, and that no lot uses.
+    pub(in crate::fulfilment) fn enter_unused_blanks(&mut self, t: &Traveller, stop: Stop, pieces: i64) {
+        let line = Movement {
+            lot: t.booking,
+            at: self.now,
+            kind: MovementKind::Received,
+            stop,
+            pieces,
+            subject: t.lots[0].id,
+            operation: 0,
+            is_final: true,
+        };
+        self.record_mut(t.booking).movements.push(line);
     }
 
     /// Ends the lines of a lot whose pieces are all lost: what a plant still holds is scrap, but for `spare` blanks.

@@ -1,8 +1,13 @@
 //! The rules for fair outcomes.
 
+mod claims;
+mod fixed_prices;
+mod frozen;
+mod lines;
 mod money;
 mod pieces;
 mod play;
+mod premiums;
 mod profiles;
 pub mod properties;
 mod quality;

@@ -153,8 +153,8 @@ fn a_trip_that_was_made_is_paid_after_a_cancellation() {
 }
 
 #[test]
-fn a_time_too_short_to_be_a_measurement_is_paid_as_planned() {
-    for (took_s, pays) in [(55, 12_000), (65, 12_000), (30 * 60, 6000)] {
+fn pay_by_use_has_no_jump_at_a_fifth_of_the_run_time() {
+    for (took_s, pays) in [(55, 12_000), (11 * 60, 2400), (12 * 60, 2400), (13 * 60, 2600), (30 * 60, 6000)] {
         let mut shop = booked(identity, &["c"]);
         shop.until(MONDAY + 6 * HOUR);
         shop.report("c", started(&shop.id, 0)).unwrap();

@@ -33,6 +33,12 @@ pub enum Mishap {
     Amended(i64),
     Cancelled,
     Holiday,
+    /// The plant of an operation asks for other pay, and the buyer approves.
+    Counter {
+        operation: u32,
+        one_off_fen: i64,
+        fen_per_piece: i64,
+    },
 }
 
 /// A step that the record contradicts, or a slip of the finger.
@@ -56,6 +62,9 @@ pub struct Story {
     pub lots: i64,
     pub terms: CommercialTerms,
     pub mishaps: BTreeSet<Mishap>,
+    pub has_overtime: bool,
+    /// What steel costs more than usual, per kilogram.
+    pub surcharge_fen: i64,
 }
 
 pub struct Play {
@@ -98,7 +107,7 @@ impl Play {
         let mut shop = fair(story.terms);
         if story.order.supplies().any() {
             for (plant, fen_per_kg) in [("a", 1000), ("annex", 1100), ("b", 900), ("c", 1200), ("d", 1000)] {
-                must(shop.list(plant, fen_per_kg, |_| ()))?;
+                must(shop.list(plant, fen_per_kg + story.surcharge_fen, |_| ()))?;
             }
         }
         let seats = |n: i64| {
@@ -117,7 +126,14 @@ impl Play {
             terms: Terms::default(),
             hold_s: 0,
         };
-        must(shop.run("bo", Command::Arrange { change, layout: Layout { lots, ..Layout::default() } }))?;
+        let claims = Vec::from_iter(story.has_overtime.then(|| shop.offer_overtime(story.plants[0])));
+        let command = Command::Arrange { change, layout: Layout { lots, ..Layout::default() } };
+        must(shop.run("bo", command.with_overtime(claims)))?;
+        if story.order.supplies().material {
+            // The review time passes, and the plant buys the material.
+            shop.wait(5 * HOUR);
+        }
+
         let (story, mishaps) = (story.clone(), story.mishaps.clone());
         let (at_fault, held, truth, not_before) = Default::default();
         let mut play = Play {
@@ -335,6 +351,7 @@ impl Play {
 
     /// Takes the next step, or lets time pass. False once nothing is left.
     fn step(&mut self) -> Verdict<bool> {
+        self.bargain()?;
         self.meddle()?;
         self.plan()?;
         let (t, now) = (self.shop.t(), self.shop.alliance.now);
@@ -381,7 +398,7 @@ impl Play {
             && self.happens(Mishap::Cancelled)
         {
             self.shop.until(MONDAY + 2 * DAY + 12 * HOUR);
-            return must(self.shop.cancel("bo"));
+            return must(self.shop.cancel_as_previewed());
         }
         if t.transfers.iter().all(|leg| leg.sent_at == 0) && self.tries(name, Trick::StartWithoutMaterial) {
             self.at_fault.insert(name);
@@ -400,9 +417,11 @@ impl Play {
                 self.shop.t().transfers.iter().find(|leg| leg.lot == lot.id && leg.position == 1).unwrap().id;
             return must(self.shop.step("op", FairAction::Rule, leg, Some(0)));
         }
-        if has_material && self.shop.alliance.now < MONDAY + DAY - 3 * HOUR {
+        let has_bought = lot.order.supplies().material && t.jobs.iter().all(Job::is_current);
+        if (has_material || has_bought) && self.shop.alliance.now < MONDAY + DAY - 3 * HOUR {
             if self.happens(Mishap::Cancelled) {
-                return must(self.shop.cancel("bo"));
+                self.leave_blanks(&lot, self.story.order.quantity);
+                return must(self.shop.cancel_as_previewed());
             }
             if let Some(quantity) =
                 self.takes(|it| if let Mishap::Amended(quantity) = it { Some(quantity) } else { None })
@@ -413,6 +432,7 @@ impl Play {
                     .zip(0..)
                     .map(|(job, k)| (job.plant.as_str(), MONDAY + DAY + 8 * k * HOUR))
                     .collect();
+                self.leave_blanks(&lot, self.story.order.quantity - quantity);
                 self.story.order.quantity = quantity;
                 return must(self.shop.amend(self.story.order.clone(), one_lot(quantity, &seats)));
             }
@@ -429,6 +449,28 @@ impl Play {
             return self.unconfirmed(name, |shop| shop.act(name, Action::ReportMaterialMissing, job, |_| ()));
         }
         Ok(())
+    }
+
+    fn bargain(&mut self) -> Verdict {
+        for mishap in self.mishaps.clone() {
+            if let Mishap::Counter { operation, one_off_fen, fen_per_piece } = mishap
+                && let Some(job) = self.shop.t().job_of(self.shop.id, operation)
+                && job.stage == JobStage::Accepted
+                && job.counter.is_none()
+                && self.happens(mishap)
+            {
+                must(self.shop.agree_on(name_of(&job.account()), job.id, one_off_fen, fen_per_piece))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes the blanks that a plant has bought, and that the order no longer needs, the buyer's.
+    fn leave_blanks(&mut self, lot: &Booking, pieces: i64) {
+        let is_bought = lot.order.supplies().material;
+        if let Some(place) = lot.steps[0].place.as_ref().filter(|_| is_bought) {
+            *self.held.entry(format!("{}/", place.machine)).or_default() += pieces.max(0);
+        }
     }
 
     fn work_off(&mut self, todo: &Todo) -> Verdict {

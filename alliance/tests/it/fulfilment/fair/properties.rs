@@ -84,7 +84,18 @@ fn story(seed: u64) -> (Story, Trick) {
         _ => {}
     }
     let terms = dice.pick(&[TERMS, CommercialTerms { fee_bp: 300, vat_bp: 1300, ..TERMS }]);
-    (Story { order, plants, lots: dice.pick(&[1, 1, 2]), terms, mishaps }, trick)
+    (
+        Story {
+            order,
+            plants,
+            lots: dice.pick(&[1, 1, 2]),
+            terms,
+            mishaps,
+            has_overtime: false,
+            surcharge_fen: 0,
+        },
+        trick,
+    )
 }
 
 /// Every piece is at the buyer or written off, and the buyer pays for no more than its good parts' share of the promise.
@@ -165,14 +176,20 @@ fn check_story(seed: u64, (story, trick): (Story, Trick)) -> Verdict<bool> {
     Ok(true)
 }
 
+fn cases() -> u64 {
+    std::env::var("MILLPOOL_PROPTEST_CASES").map_or(110, |cases| cases.parse().unwrap())
+}
+
+fn caught<T>(seed: u64, check: fn(u64) -> Verdict<T>) -> Verdict<T> {
+    std::panic::catch_unwind(|| check(seed))
+        .unwrap_or_else(|_| Err(format!("seed {seed} breaks an invariant")))
+}
+
 #[test]
 fn outcomes_are_fair() {
-    let cases = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(110, |cases| cases.parse().unwrap());
     let (mut played, mut faults) = (BTreeSet::new(), Vec::new());
-    for seed in 0..cases {
-        match std::panic::catch_unwind(|| check(seed))
-            .unwrap_or_else(|_| Err(format!("seed {seed} breaks an invariant")))
-        {
+    for seed in 0..cases() {
+        match caught(seed, check) {
             Ok(has_tricked) => played.extend(has_tricked.then(|| story(seed).1)),
             Err(fault) => faults.push(fault),
         }
@@ -181,13 +198,61 @@ fn outcomes_are_fair() {
     assert_eq!(played.len(), TRICKS.len(), "only {played:?} were played");
 }
 
+/// A story with supplies and delivery, and perhaps with overtime, a one-off cost and a fixed price.
+fn priced_story(seed: u64) -> (Story, Trick) {
+    let (mut story, trick) = story(seed);
+    let mut dice = Dice(!seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    story.order = supplies::finished_part(story.order);
+    story.has_overtime = dice.below(2) == 0;
+
+    let operation = dice.below(story.plants.len()) as u32;
+    let one_off_fen = dice.pick(&[0, 5000]);
+    let fen_per_piece = dice.pick(&[0, 401, 1500]);
+    if one_off_fen + fen_per_piece > 0 {
+        story.mishaps.insert(Mishap::Counter { operation, one_off_fen, fen_per_piece });
+    }
+
+    // A plant that supplies the material has none to wait for.
+    let needs_buyers_material = matches!(trick, Trick::StartWithoutMaterial | Trick::NeverSends);
+    (story, if needs_buyers_material { Trick::FalseRejection } else { trick })
+}
+
+fn for_all_seeds(check: fn(u64) -> Verdict) {
+    let faults: Vec<_> = (0..cases()).filter_map(|seed| caught(seed, check).err()).collect();
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
 #[test]
-fn outcomes_are_fair_with_supplies() {
-    let faults = (0..110).filter_map(|seed| {
-        let (story, trick) = story(seed);
-        // A plant that supplies the material has none to wait for.
-        let trick = if trick == Trick::StartWithoutMaterial { Trick::FalseRejection } else { trick };
-        check_story(seed, (Story { order: supplies::finished_part(story.order), ..story }, trick)).err()
+fn outcomes_are_fair_with_every_kind_of_line() {
+    for_all_seeds(|seed| check_story(seed, priced_story(seed)).map(drop));
+}
+
+/// A plant that loses pieces refunds their material, so these stories have no loss.
+#[test]
+fn one_plants_supplies_never_change_anothers_pay() {
+    for_all_seeds(|seed| {
+        let (mut story, _) = priced_story(seed);
+        story.mishaps.retain(|it| {
+            !matches!(it, Mishap::Scrap(_) | Mishap::LostOnTheRoad(_) | Mishap::BadParts { .. })
+        });
+        let cheap = Play::run(&story, None)?;
+        let costly = Play::run(&Story { surcharge_fen: 50_000, ..story.clone() }, None)?;
+
+        for name in ["a", "b", "c", "d"] {
+            let supplies = cheap
+                .shop
+                .t()
+                .jobs
+                .iter()
+                .any(|job| job.member.as_str() == name && job.operations.contains(&0));
+            let pay = [&cheap, &costly].map(|play| wealth(&play.shop, name));
+            if !supplies && pay[0] != pay[1] {
+                return Err(format!(
+                    "seed {seed}, {:?} {:?}: {name} earns {pay:?}",
+                    story.mishaps, story.plants
+                ));
+            }
+        }
+        Ok(())
     });
-    assert_eq!(faults.collect::<Vec<_>>(), [""; 0]);
 }

@@ -1,0 +1,68 @@
+//! The premium for overtime as a price line. Half an hour of it costs 30.00 at `c`.
+
+use super::*;
+use millpool_alliance::Window;
+use millpool_alliance::agreement::LineKind;
+use millpool_alliance::offer::Offer;
+use millpool_alliance::overtime::{Claim, OvertimeTerms};
+use millpool_alliance::zone::ZoneOffsets;
+
+const TUESDAY: i64 = MONDAY + DAY;
+
+impl Shop {
+    /// Makes Tuesday's first half hour overtime, which is firm as soon as it is booked.
+    pub(super) fn offer_overtime(&mut self, name: &str) -> Claim {
+        let window = Window::new(TUESDAY, TUESDAY + HOUR / 2);
+        let shifts = offer("shifts", name, &[(MONDAY, window.start), (window.end, MONDAY + 300 * DAY)]);
+        self.withdraw_offer(name);
+        self.run("op", Command::CreateOffer(shifts)).unwrap();
+
+        let early = Offer { notice_s: DAY, ..offer("early", name, &[(window.start, window.end)]) };
+        let zone = ZoneOffsets::resolve("Asia/Shanghai", None).unwrap();
+        let terms = OvertimeTerms { premium_bp: 5000, for_own_orders: false };
+        self.run("op", Command::lend_overtime(early, zone, terms)).unwrap();
+        Claim { machine: machine_id(name), window }
+    }
+}
+
+fn with_overtime(terms: CommercialTerms) -> Shop {
+    let mut shop = fair(terms);
+    let claim = shop.offer_overtime("c");
+    let command = book(Order { due: TUESDAY, ..shaft(1) }, Terms::default(), &[("c", TUESDAY)], 0);
+    shop.run("bo", command.with_overtime(vec![claim])).unwrap();
+    shop
+}
+
+#[test]
+fn the_premium_is_in_the_signed_maximum_and_is_paid_after_a_cancellation() {
+    let mut shop = with_overtime(TERMS);
+    assert_eq!(shop.lines(), [(LineKind::Machining, 12_000), (LineKind::Overtime, 3000)]);
+    assert_eq!([shop.signed_fen(), shop.job("c").pay_fen], [15_000; 2]);
+
+    shop.wait(HOUR);
+    shop.cancel_as_previewed().unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [2400 + 3000; 2]);
+}
+
+#[test]
+fn a_delay_returns_the_premium_in_proportion() {
+    for (late_s, refund_fen) in [(0, 0), (HOUR, 125), (2 * DAY, 3000)] {
+        let mut shop = with_overtime(CommercialTerms::default());
+        shop.until(TUESDAY);
+        shop.report("c", started(&shop.id, 0)).unwrap();
+        shop.until(shop.alliance.booking(&shop.id).promise.by + late_s);
+        shop.report("c", made(shop.id, 0, 20, 0)).unwrap();
+
+        assert_eq!(shop.fen(["bo", "c"]), [15_000 - refund_fen; 2], "{late_s} s");
+    }
+}
+
+#[test]
+fn rejected_parts_return_their_share_of_the_premium() {
+    let mut shop = with_overtime(TERMS);
+    shop.make(0);
+    shop.act("bo", Action::RejectParts, shop.lot(), |act| act.pieces = 20).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+
+    assert_eq!(shop.fen(["bo", "c", "op"]), [0; 3]);
+}
