@@ -2,6 +2,7 @@
 //!
 //! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has a dossier.
 
+use super::job::Remedy;
 use super::transfer::Stop;
 use crate::base::id::{BookingId, MemberId};
 use crate::ledger::{Account, Slot};
@@ -14,6 +15,8 @@ pub enum DisagreementKind {
     Quality,
     FirstArticle,
     Finished,
+    Damages,
+    SentEarlier,
 }
 
 /// Two parties' records of one subject contradict each other. Pieces are those that arrived, or that are good.
@@ -44,6 +47,37 @@ pub struct Disagreement {
     /// The settled count.
     pub settled_pieces: u32,
     /// Who bears the missing pieces and the delay.
+    pub liable: Option<Account>,
+}
+
+/// A demand that takes effect once the other party concedes or an operator rules.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartyClaim {
+    /// The transfer, rejection or job.
+    pub subject: u32,
+    /// The lot.
+    pub lot: BookingId,
+    /// Damages, or an earlier sending.
+    pub kind: DisagreementKind,
+    /// Who claims.
+    pub claimant: Account,
+    /// Who is asked to concede.
+    pub respondent: Account,
+    /// The claimed damages.
+    pub fen: i64,
+    /// The claimed time of a sending.
+    pub sent_at: i64,
+    /// When it was made.
+    pub opened_at: i64,
+    /// When it becomes the operator's turn.
+    pub answer_by: i64,
+    /// It is the operator's turn.
+    pub is_escalated: bool,
+    /// When it was settled; 0 while it is open.
+    pub settled_at: i64,
+    /// The damages that were paid.
+    pub awarded_fen: i64,
+    /// Who bears it, if it was granted.
     pub liable: Option<Account>,
 }
 
@@ -256,6 +290,10 @@ pub enum MarkKind {
     Discounted,
     /// Rejection: the next remake is for its `other` pieces alone. The buyer decides about other missing ones.
     RemakeAlone,
+    /// Rejection: the buyer needs the pieces.
+    WantsRemake,
+    /// Rejection: the buyer does not need them.
+    WantsCredit,
 }
 
 /// A fact about a subject.
@@ -314,6 +352,8 @@ pub struct Dossier {
     pub marks: Vec<Mark>,
     /// Named outside steps.
     pub processors: Vec<NamedStop>,
+    /// Oldest first.
+    pub claims: Vec<PartyClaim>,
 }
 
 impl Disagreement {
@@ -325,6 +365,13 @@ impl Disagreement {
     /// Whether the two counts differ and nothing has settled that.
     pub fn is_about_pieces(&self) -> bool {
         self.is_open() && self.supplier_pieces != self.objector_pieces
+    }
+}
+
+impl PartyClaim {
+    /// Whether it waits for a concession or a ruling.
+    pub fn is_open(&self) -> bool {
+        self.settled_at == 0
     }
 }
 
@@ -382,6 +429,7 @@ impl Dossier {
             fees: Vec::new(),
             marks: Vec::new(),
             processors: Vec::new(),
+            claims: Vec::new(),
         }
     }
 
@@ -408,6 +456,18 @@ impl Dossier {
 
     pub(super) fn disagreement_mut(&mut self, subject: u32) -> Option<&mut Disagreement> {
         self.disagreements.iter_mut().find(|found| found.subject == subject)
+    }
+
+    /// A subject's open claim. An open disagreement about the subject is settled first, and hides it.
+    pub fn open_claim(&self, subject: u32) -> Option<&PartyClaim> {
+        let open = self.claims.iter().find(|claim| claim.subject == subject && claim.is_open());
+        open.filter(|_| self.open_disagreement(subject).is_none())
+    }
+
+    /// What the buyer has asked for with a rejection.
+    pub fn wanted_remedy(&self, rejection: u32) -> Option<Remedy> {
+        let remake = self.mark(rejection, MarkKind::WantsRemake).map(|_| Remedy::Remake);
+        remake.or(self.mark(rejection, MarkKind::WantsCredit).map(|_| Remedy::Credit))
     }
 
     /// The pieces that are written off for a subject.

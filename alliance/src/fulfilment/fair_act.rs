@@ -1,6 +1,8 @@
 //! The commands of the rules for fair outcomes. They are carried by an [`Extension`](crate::documents::Extension).
 
+use super::action::Action;
 use super::dossier::Processor;
+use super::job::Remedy;
 use super::transfer::Arranger;
 use crate::base::id::BookingId;
 use crate::capacity::registry::Policy;
@@ -19,10 +21,15 @@ pub enum FairAction {
     DropRemake,
     RequestReturn,
     NameProcessor,
+    ClaimDamages,
+    BackdateSending,
+    FinishRest,
+    /// The released step, with the remedy that the buyer wants.
+    RejectParts,
 }
 
 impl FairAction {
-    /// Every action.
+    /// Every action that is not offered as a released one.
     pub const ALL: &[FairAction] = &[
         Self::ReportNotReceived,
         Self::CorrectCount,
@@ -33,15 +40,21 @@ impl FairAction {
         Self::DropRemake,
         Self::RequestReturn,
         Self::NameProcessor,
+        Self::ClaimDamages,
+        Self::BackdateSending,
+        Self::FinishRest,
     ];
 
     /// Who in a company may take it. What costs the company money is not the shop floor's.
     pub fn duties(self) -> Duties {
         match self {
-            Self::ReportNotReceived | Self::CorrectCount | Self::NameProcessor => {
-                Duties::PLANNER.or(Duties::FLOOR)
-            }
-            Self::Concede | Self::Rule => Duties::PLANNER.or(Duties::FINANCE),
+            Self::ReportNotReceived
+            | Self::CorrectCount
+            | Self::NameProcessor
+            | Self::BackdateSending
+            | Self::FinishRest => Duties::PLANNER.or(Duties::FLOOR),
+            Self::RejectParts => Action::RejectParts.duties(),
+            Self::Concede | Self::Rule | Self::ClaimDamages => Duties::PLANNER.or(Duties::FINANCE),
             _ => Duties::PLANNER,
         }
     }
@@ -68,13 +81,32 @@ pub struct FairAct {
     pub liable: Option<Arranger>,
     /// The company that does an outside step.
     pub processor: Option<Processor>,
+    /// Claimed or awarded damages.
+    pub fen: Option<i64>,
+    /// When a transfer really left.
+    pub sent_at: i64,
+    /// For a rejection: what the buyer asks for.
+    pub wanted: Option<Remedy>,
 }
 
 impl FairAct {
     /// A step without arguments.
     pub fn new(booking: BookingId, action: FairAction, subject: u32) -> FairAct {
         let (text, files) = Default::default();
-        FairAct { booking, action, subject, text, files, count: None, job: 0, liable: None, processor: None }
+        FairAct {
+            booking,
+            action,
+            subject,
+            text,
+            files,
+            count: None,
+            job: 0,
+            liable: None,
+            processor: None,
+            fen: None,
+            sent_at: 0,
+            wanted: None,
+        }
     }
 }
 

@@ -119,11 +119,6 @@ impl Transfer {
         }
     }
 
-    /// The operation that follows it; the route's length after the last.
-    pub fn operation(&self) -> u32 {
-        self.position / 2
-    }
-
     /// The account that is paid for it.
     pub(super) fn arranger(&self) -> Account {
         match self.arranged_by {

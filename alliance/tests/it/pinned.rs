@@ -308,6 +308,18 @@ fn the_constants_of_format_18_never_change() {
 }
 
 #[test]
+fn the_limits_of_own_work_in_format_19_never_change() {
+    defined! {
+        "own/delays.rs" { DELAYS_MAX = 20 }
+        "own/order.rs" { RUNS_MAX = 16, NEEDS_MAX = 8 }
+        "own/outside.rs" { OVERDUE_WAIT_S = 86_400, AHEAD_MAX_S = 366 * 86_400 }
+        "own/rules/machines.rs" { EXTRA_PERIODS_MAX = 400 }
+        "own/rules/statement.rs" { OVERRUN_PERCENT = 25 }
+        "own/rules/tools.rs" { TOOLS_MAX = 5000, WITH_SHIFTS_MAX = 200, UNITS_MAX = 1000 }
+    }
+}
+
+#[test]
 fn the_defaults_of_format_18_never_change() {
     let extension = State::default().policy_extension();
     assert_eq!(extension, PolicyExtension::default());

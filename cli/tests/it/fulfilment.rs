@@ -180,6 +180,13 @@ async fn each_step_sends_its_own_fields() {
         ("receive", "--pieces 3", ActRequest { pieces: 3, ..step(Action::Receive) }),
         ("receive", "--pieces 0", step(Action::ReportNotReceived)),
         ("report-not-received", "", step(Action::ReportNotReceived)),
+        ("finish-rest", "--pieces 8", ActRequest { count: Some(8), ..step(Action::FinishRest) }),
+        (
+            "claim-damages",
+            "--amount 80 --reason why",
+            ActRequest { amount_fen: 8000, ..reasoned(Action::ClaimDamages) },
+        ),
+        ("rule", "--award 0 --reason why", ActRequest { award_fen: Some(0), ..reasoned(Action::Rule) }),
         ("send", "--pieces 4", ActRequest { pieces: 4, ..step(Action::Send) }),
         ("correct-count", "--pieces 0", ActRequest { count: Some(0), ..step(Action::CorrectCount) }),
         (

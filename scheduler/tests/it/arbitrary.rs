@@ -472,7 +472,17 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
     use millpool_alliance::{
         calendar::CalendarDay, documents::Extension, fulfilment::slot::ExtendSlot, zone::ZoneOffsets,
     };
-    match r.within(0, 4) {
+    match r.within(0, 5) {
+        5 => {
+            use millpool_alliance::fulfilment::{Act, Action, Fulfil};
+
+            let act = Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r));
+            let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into());
+            Extension::Priced(
+                millpool_alliance::agreement::Priced { command, fen_per_piece: i64::from(any_u32(r)) + 1 }
+                    .into(),
+            )
+        }
         4 => {
             let (policy, expected_revision) = (Default::default(), r.next());
             let mut extension = PolicyExtension::default();
@@ -497,6 +507,9 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
                     .chance(50)
                     .then(|| *r.one(&[Arranger::Sender, Arranger::Receiver, Arranger::Alliance])),
                 processor,
+                fen: r.chance(50).then(|| any_u32(r).into()),
+                sent_at: any_u32(r).into(),
+                wanted: r.chance(50).then_some(millpool_alliance::fulfilment::Remedy::Remake),
                 ..FairAct::new(BookingId::numbered(r.next()), *r.one(FairAction::ALL), any_u32(r))
             };
             Extension::FairAct(act.into())

@@ -52,7 +52,13 @@ impl State {
     ) -> Result<(), Refusal> {
         let Rejection { id, pieces, .. } = t.rejections[r];
         t.log(self.now, id, msg!("event-remade", "{pieces} rejected pieces will be made again", pieces));
-        if layout.lots.is_empty() {
+        if layout.lots.is_empty() && self.has_lines(t.booking) {
+            t.log(
+                self.now,
+                id,
+                msg!("event-remake-owed", "The remake is booked as soon as it can be planned"),
+            );
+        } else if layout.lots.is_empty() {
             t.log(self.now, id, msg!("event-remake-pending", "The remake cannot be planned yet; the pieces are credited, and the buyer orders it from the to-do list"));
         } else {
             let buyer = Caller { role: Role::Buyer, id: t.buyer.clone() };

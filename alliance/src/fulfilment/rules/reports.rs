@@ -96,7 +96,7 @@ impl State {
             return Some(Doubt::Previous);
         }
         let received_at =
-            t.route(id).find(|leg| leg.position == 1).map(|leg| leg.received_at).filter(|at| *at != 0);
+            t.route(id).find(|leg| leg.leads_to(0)).map(|leg| leg.received_at).filter(|at| *at != 0);
         // People start a few minutes early.
         if at + STAYS_S < ready_at && received_at.is_none() && last_started(lot).is_none() {
             return Some(Doubt::Material { ready_at });
@@ -415,7 +415,7 @@ impl State {
     }
 }
 
-fn check_time(field: &str, at: i64, earliest: i64, latest: i64) -> Result<(), Refusal> {
+pub(super) fn check_time(field: &str, at: i64, earliest: i64, latest: i64) -> Result<(), Refusal> {
     if (earliest..=latest).contains(&at) {
         return Ok(());
     }

@@ -86,9 +86,10 @@ impl State {
             return;
         }
 
+        let waypoint = onward.waypoint();
         let on_the_road = t.transfers.iter_mut().filter(|leg| leg.sent_at != 0 && leg.received_at == 0);
         for leg in on_the_road
-            .filter(|leg| (leg.lot, leg.position, &leg.to) == (onward.lot, onward.position, &onward.from))
+            .filter(|leg| (leg.lot, leg.waypoint(), &leg.to) == (onward.lot, waypoint, &onward.from))
         {
             leg.due = self.arrival(leg);
 

@@ -23,6 +23,16 @@ fn check_open(dispute: &Dispute) -> Result<(), Refusal> {
 }
 
 impl State {
+    /// When the answer to a dispute is due. From format 19, it follows the holidays of the plant that did the work.
+    fn hearing_ends(&self, dispute: &Dispute) -> i64 {
+        let item = &dispute.entry.item;
+        let station = item.machine.as_ref().and_then(|machine| self.stations().get(machine));
+        let any_plant = || self.plants().values().find(|plant| Some(&plant.member) == item.member.as_ref());
+        let plant = station.map(|station| &station.machine.plant).or_else(|| Some(&any_plant()?.id));
+
+        self.answer_by(plant.filter(|_| self.format >= Format::V19 && dispute.account.is_buyer()))
+    }
+
     pub(crate) fn open_dispute(
         &mut self,
         account: Account,
@@ -48,7 +58,7 @@ impl State {
         let (opened_at, resolution) = (self.now, String::new());
         let dispute =
             Dispute { account, entry, reason, opened_at, resolved_at: None, credit_fen: 0, resolution };
-        let hearing = Hearing { answer_by: self.answer_by(None), ..self.ledger.hearing(&dispute) };
+        let hearing = Hearing { answer_by: self.hearing_ends(&dispute), ..self.ledger.hearing(&dispute) };
         let summary = msg!("event-dispute-opened", "Entry {entry} is disputed", entry = dispute.entry.id);
         self.update_dispute(&dispute, hearing, &summary, &dispute.reason);
         Ok(())
@@ -177,7 +187,7 @@ impl State {
         );
         self.update_dispute(
             &dispute,
-            Hearing { credit_entry: 0, answer_by: self.answer_by(None), ..hearing },
+            Hearing { credit_entry: 0, answer_by: self.hearing_ends(&dispute), ..hearing },
             &summary,
             &reason,
         );

@@ -6,6 +6,8 @@ use super::payouts::net_fen;
 use super::scrap::pieces_after;
 use crate::base::id::{BookingId, MemberId};
 use crate::base::refusal::Refusal;
+use crate::ledger::detail::{ChargeKind, EntryDetail};
+use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
 use crate::orders::price::{self, div_up};
@@ -89,8 +91,38 @@ impl State {
         if refund.gross_fen > 0 {
             let note = format!("{pieces} 件工件未退回 {pieces} pieces were not returned");
             let item = Item { member, note, ..item_of(Kind::LostLotCredit, lot, 0, None) };
+            self.log_detail(EntryDetail::Cause(ChargeKind::UnreturnedPieces), &item);
             self.charge(item.clone(), item.payee(), -refund);
         }
+    }
+
+    /// Pays damages, without a fee. A buyer's include VAT, like its other credits.
+    pub(crate) fn post_damages(&mut self, lot: &Booking, payer: &Account, payee: &Account, fen: i64) {
+        if !payee.is_buyer() {
+            let payout = Payout {
+                kind: Kind::Compensation,
+                operation: 0,
+                payer: payer.clone(),
+                payee: payee.clone(),
+                fen,
+            };
+            return self.pay_out_for(
+                lot,
+                payout,
+                Some(ChargeKind::Damages),
+                "数量有误的赔偿 Damages for a wrong count".to_owned(),
+            );
+        }
+
+        let member = match payer {
+            Account::Member(member) => Some(member.clone()),
+            _ => None,
+        };
+        let note = "来料损失赔偿 Damages for the buyer's material".to_owned();
+        let item = Item { member, note, ..item_of(Kind::LostLotCredit, lot, 0, None) };
+        let split = Split { fee_fen: 0, ..lot.split(fen.abs()) };
+        self.log_detail(EntryDetail::Cause(ChargeKind::Damages), &item);
+        self.charge(item, payer.clone(), if fen > 0 { -split } else { split });
     }
 
     /// Charges a cancelled lot's buyer for pieces that an operation had finished.
@@ -106,6 +138,7 @@ impl State {
                 format!("取消前已完成 {pieces} 件 {pieces} pieces were finished before the cancellation");
             let item =
                 Item { member: Some(member), note, ..item_of(Kind::OneOffCost, lot, k as usize, None) };
+            self.log_detail(EntryDetail::Cause(ChargeKind::FinishedPieces), &item);
             self.charge(item.clone(), item.payee(), lot.split(fen));
         }
     }

@@ -120,7 +120,17 @@ encode! {
 
 // Dossiers.
 encode! { struct PolicyExtension {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
-encode! { enum DisagreementKind { Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4, Finished = 5 } }
+encode! {
+    enum DisagreementKind {
+        Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4, Finished = 5, Damages = 6, SentEarlier = 7,
+    }
+}
+encode! {
+    struct PartyClaim {
+        subject, lot, kind, claimant, respondent, fen, sent_at, opened_at, answer_by,
+        is_escalated, settled_at, awarded_fen, liable,
+    }
+}
 encode! {
     struct Disagreement {
         subject, lot, kind, supplier, supplier_pieces, objector, objector_pieces, opened_at, answer_by, is_escalated, settled_at,
@@ -151,7 +161,7 @@ encode! { struct DeferredFee { subject, slot } }
 encode! {
     enum MarkKind {
         EarlyCounter = 1, Stalled = 2, FirstArticleRejected = 3, CreditAssumed = 4, Returned = 5, Redelivered = 6,
-        Interrupted = 7, Discounted = 8, RemakeAlone = 9,
+        Interrupted = 7, Discounted = 8, RemakeAlone = 9, WantsRemake = 10, WantsCredit = 11,
     }
 }
 encode! { struct Mark { subject, kind, other } }
@@ -159,4 +169,5 @@ encode! { struct Processor { name, address, contact_name, contact_phone } }
 encode! { struct NamedStop { stop, processor } }
 encode! {
     struct Dossier { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
+    later { 1: claims }
 }

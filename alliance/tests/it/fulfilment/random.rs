@@ -131,6 +131,12 @@ impl Story {
             count: self.pick(&[None, Some(0), Some(1), Some(2), Some(9), Some(20)]),
             liable: self.pick(&[None, None, Some(Arranger::Receiver), Some(Arranger::Alliance)]),
             processor: Some(Processor { name: "works".into(), ..Default::default() }),
+            fen: matches!(action, FairAction::ClaimDamages | FairAction::Rule).then_some(500),
+            sent_at: if action == FairAction::BackdateSending {
+                self.shop.t().transfers.iter().find(|leg| leg.id == subject).map_or(0, |leg| leg.ready_at)
+            } else {
+                0
+            },
             ..FairAct::new(lot.id, action, subject)
         };
         self.shop.run(name, Command::of_fair_act(act))?;
@@ -255,8 +261,8 @@ fn assert_moves_have_causes(before: &Traveller, state: &State) {
     }
 }
 
-/// Tells a story in which fair outcomes are turned on before step `fair_from`.
-fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
+/// Tells a story in which fair outcomes are turned on before step `fair_from`, or else before the booking.
+fn tell(seed: u64, fair_from: Option<u64>) -> BTreeSet<String> {
     let terms = CommercialTerms {
         fee_bp: 300,
         vat_bp: 1300,
@@ -265,13 +271,16 @@ fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
         ..Default::default()
     };
     let mut story = Story { shop: Shop::with_terms(terms), dice: seed, taken: BTreeSet::new() };
+    if fair_from.is_none() {
+        story.shop.turn_on();
+    }
     story.shop.review("c", ReviewRule::All);
     let (order, layout) = story.order();
     let change =
         Change::Book { buyer: who("bo").id, order: order.into(), terms: Terms::default(), hold_s: 0 };
     if story.shop.run("bo", Command::Arrange { change, layout }).is_ok() {
         for step in 0..70 {
-            if step == fair_from {
+            if Some(step) == fair_from {
                 story.shop.turn_on();
             }
             let before = story.shop.t();
@@ -291,7 +300,7 @@ fn tell(seed: u64, fair_from: u64) -> BTreeSet<String> {
     story.taken
 }
 
-fn tell_all(fair_from: fn(u64) -> u64, actions: &[String]) {
+fn tell_all(fair_from: fn(u64) -> Option<u64>, actions: &[String]) {
     let cases = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(60, |cases| cases.parse().unwrap());
     let (mut taken, mut failed) = (BTreeSet::new(), Vec::new());
     for seed in 0..cases + 300 {
@@ -314,12 +323,20 @@ fn names(actions: &[impl std::fmt::Debug]) -> Vec<String> {
 
 #[test]
 fn invariants_hold_through_every_action() {
-    tell_all(|_| u64::MAX, &names(Action::ALL));
+    tell_all(|_| Some(u64::MAX), &names(Action::ALL));
 }
 
 #[test]
 fn invariants_hold_through_every_fair_action_and_the_switch() {
-    // Random steps rarely get as far as a remake. The stories of the fair rules play those.
-    let common: Vec<_> = FairAction::ALL.iter().filter(|action| **action != FairAction::DropRemake).collect();
-    tell_all(|seed| if seed % 4 == 0 { seed % 60 } else { 0 }, &names(&common));
+    // Random steps rarely get as far as a remake or late pieces. The tests of the fair rules play those.
+    let rare = [FairAction::DropRemake, FairAction::FinishRest];
+    let common: Vec<_> = FairAction::ALL.iter().filter(|action| !rare.contains(action)).collect();
+    tell_all(
+        |seed| match seed % 4 {
+            0 => Some(seed % 60),
+            1 => Some(0),
+            _ => None,
+        },
+        &names(&common),
+    );
 }

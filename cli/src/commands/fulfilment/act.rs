@@ -10,7 +10,9 @@ use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_locales::Locale;
-use millpool_proto::v1::{ActRequest, Action, Arranger, GetFulfilmentRequest, OperationTimes, Processor};
+use millpool_proto::v1::{
+    ActRequest, Action, Arranger, GetFulfilmentRequest, OperationTimes, Processor, Remedy,
+};
 use std::path::PathBuf;
 
 const FILES_MAX: usize = 6;
@@ -52,16 +54,22 @@ pub(crate) enum ActCommand {
     /// Plant: decline a job. After the review time, you pay what a stand-in costs more
     #[command(mut_arg("text", |arg| arg.required(true)))]
     DeclineJob(Step),
-    /// Plant: propose other times or a one-off cost for a job
+    /// Plant: propose other times, a fixed price or a one-off cost for a job
     Counter {
         #[command(flatten)]
         step: Step,
         /// An operation (from 0), its setup and its run time per piece, e.g. 1,30m,8m; repeatable
-        #[arg(long, value_name = "OP,SETUP,RUN", value_parser = flag(times), required_unless_present = "one_off")]
+        #[arg(long, value_name = "OP,SETUP,RUN", value_parser = flag(times), required_unless_present_any = ["one_off", "per_piece"])]
         times: Vec<OperationTimes>,
         /// A one-off cost such as a fixture, in CNY
         #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
         one_off: Option<i64>,
+        /// A fixed price for each good piece, in CNY with VAT; supplies come on top
+        #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+        per_piece: Option<i64>,
+        /// Insist on a price that was questioned as a likely typing error
+        #[arg(long)]
+        confirm: bool,
     },
     /// Buyer: approve a job's counter; --dry-run shows the new date and price
     ApproveCounter {
@@ -144,6 +152,9 @@ pub(crate) enum ActCommand {
         /// The job at fault [default: the lot's last]
         #[arg(long, value_name = "ID")]
         job: Option<u32>,
+        /// Whether you need the pieces. The plant can only grant this or object [default: the plant chooses]
+        #[arg(long, value_enum)]
+        want: Option<Wanted>,
     },
     /// Plant: answer a rejection by making the pieces again
     Remake(Step),
@@ -182,9 +193,12 @@ pub(crate) enum ActCommand {
     Rule {
         #[command(flatten)]
         step: Step,
-        /// The pieces that arrived, or for a rejection those that are good; it may be 0
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
-        pieces: u32,
+        /// The pieces that arrived, or for a rejection those that are good; it may be 0. For a backdated sending, 1 accepts it
+        #[arg(long, value_name = "N", value_parser = flag(parse::count), required_unless_present = "award")]
+        pieces: Option<u32>,
+        /// For claimed damages: the amount to pay, in CNY; it may be 0
+        #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen), conflicts_with = "pieces")]
+        award: Option<i64>,
         /// Who bears a transfer's missing pieces and delay [default: the sender if pieces are missing, else the receiver]
         #[arg(long, value_enum)]
         liable: Option<Party>,
@@ -197,6 +211,31 @@ pub(crate) enum ActCommand {
         /// For the plant: the finished pieces [default: as in its last progress report]
         #[arg(long, value_name = "N", value_parser = flag(parse::count))]
         pieces: Option<u32>,
+    },
+    /// Buyer: claim the value of your lost material. Liable party: claim back what a wrong count has cost you
+    #[command(mut_arg("text", |arg| arg.required(true)))]
+    ClaimDamages {
+        #[command(flatten)]
+        step: Step,
+        /// The amount, in CNY
+        #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+        amount: i64,
+    },
+    /// Sender: ask the receiver to confirm that a transfer left earlier than is recorded
+    BackdateSending {
+        #[command(flatten)]
+        step: Step,
+        /// When the pieces left
+        #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
+        at: When,
+    },
+    /// Plant: add pieces to a finished job that you signed for after its finish
+    FinishRest {
+        #[command(flatten)]
+        step: Step,
+        /// The further good pieces
+        #[arg(long, value_name = "N", value_parser = flag(pieces))]
+        pieces: u32,
     },
     /// Buyer: cancel a remake's lot; the pieces stay credited
     DropRemake(Step),
@@ -219,6 +258,13 @@ pub(crate) enum ActCommand {
         #[arg(long, value_name = "NUMBER")]
         phone: Option<String>,
     },
+}
+
+/// What a buyer asks for with a rejection.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Wanted {
+    Remake = Remedy::Remake as isize,
+    Credit = Remedy::Credit as isize,
 }
 
 /// A party to a transfer.
@@ -283,6 +329,9 @@ impl ActCommand {
             Self::Concede(step) => (Action::Concede, step),
             Self::Rule { step, .. } => (Action::Rule, step),
             Self::StopJob { step, .. } => (Action::StopJob, step),
+            Self::ClaimDamages { step, .. } => (Action::ClaimDamages, step),
+            Self::BackdateSending { step, .. } => (Action::BackdateSending, step),
+            Self::FinishRest { step, .. } => (Action::FinishRest, step),
             Self::DropRemake(step) => (Action::DropRemake, step),
             Self::RequestReturn(step) => (Action::RequestReturn, step),
             Self::NameProcessor { step, .. } => (Action::NameProcessor, step),
@@ -301,9 +350,13 @@ impl ActCommand {
             ..Default::default()
         };
         Ok(match self {
-            Self::Counter { times, one_off, .. } => {
-                ActRequest { times: times.clone(), amount_fen: one_off.unwrap_or(0), ..base }
-            }
+            Self::Counter { times, one_off, per_piece, confirm, .. } => ActRequest {
+                times: times.clone(),
+                amount_fen: one_off.unwrap_or(0),
+                fen_per_piece: per_piece.unwrap_or(0),
+                confirmed: *confirm,
+                ..base
+            },
             Self::ApproveCounter { consent, by } => {
                 let by = by.as_ref().map_or(Ok(0), |by| by.resolve_s(clock));
                 ActRequest {
@@ -324,15 +377,26 @@ impl ActCommand {
                 ..base
             },
             Self::Receive { pieces, .. } => ActRequest { pieces: pieces.unwrap_or(0), ..base },
-            Self::RejectParts { pieces, job, .. } => {
-                ActRequest { pieces: *pieces, job_id: job.unwrap_or(0), ..base }
-            }
-            Self::CorrectCount { pieces, .. } | Self::ReportLost { pieces, .. } => {
-                ActRequest { count: Some(*pieces), ..base }
-            }
-            Self::Rule { pieces, liable, .. } => {
-                ActRequest { count: Some(*pieces), liable: liable.map_or(0, |party| party as i32), ..base }
-            }
+            Self::RejectParts { pieces, job, want, .. } => ActRequest {
+                pieces: *pieces,
+                job_id: job.unwrap_or(0),
+                wanted_remedy: want.map_or(0, |remedy| remedy as i32),
+                ..base
+            },
+            Self::CorrectCount { pieces, .. }
+            | Self::ReportLost { pieces, .. }
+            | Self::FinishRest { pieces, .. } => ActRequest { count: Some(*pieces), ..base },
+            Self::Rule { pieces, award, liable, .. } => ActRequest {
+                count: *pieces,
+                award_fen: *award,
+                liable: liable.map_or(0, |party| party as i32),
+                ..base
+            },
+            Self::ClaimDamages { amount, .. } => ActRequest { amount_fen: *amount, ..base },
+            Self::BackdateSending { at, .. } => ActRequest {
+                sent_at_s: at.resolve_s(clock).map_err(|error| format!("--at: {error}"))?,
+                ..base
+            },
             Self::StopJob { pieces, .. } => ActRequest { count: *pieces, ..base },
             Self::NameProcessor { name, address, contact, phone, .. } => {
                 let processor = Processor {
@@ -420,6 +484,9 @@ mod tests {
                 Action::RejectParts | Action::CorrectCount | Action::ReportLost | Action::Rule => {
                     "--pieces 2"
                 }
+                Action::FinishRest => "--pieces 8",
+                Action::ClaimDamages => "--amount 80",
+                Action::BackdateSending => "--at 2027-01-04",
                 Action::NameProcessor => "--name 热处理厂",
                 _ => "",
             };

@@ -3,7 +3,7 @@
 use super::words;
 use crate::display;
 use crate::output::{Output, Sheet};
-use millpool_proto::v1::{Account, AccountKind, Disagreement, Fulfilment, WaitReason};
+use millpool_proto::v1::{Account, AccountKind, Disagreement, DisagreementKind, Fulfilment, WaitReason};
 
 fn reason(reason: WaitReason) -> &'static str {
     match reason {
@@ -79,11 +79,12 @@ fn subjects(booking: &Fulfilment) -> impl Iterator<Item = (u32, &Disagreement)> 
 
 pub(super) fn disagreements(booking: &Fulfilment, output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&[">ID", "OPENED", "ABOUT", "STATE"]);
-    for (id, disagreement) in subjects(booking) {
+    let settled_claims = booking.claims.iter().filter(|claim| claim.settled_at_s != 0);
+    for (id, disagreement) in subjects(booking).chain(settled_claims.map(|claim| (claim.subject_id, claim))) {
         sheet.row([
             id.to_string(),
             words::minute(disagreement.opened_at_s, output),
-            words::disagreement(disagreement),
+            words::disagreement(disagreement, output),
             state(disagreement, output),
         ]);
     }
@@ -97,7 +98,13 @@ fn state(disagreement: &Disagreement, output: &Output) -> String {
         lines.push(format!("open; the operator rules from {}", words::minute(*answer_by_s, output)));
         lines.extend(disagreement.withholds_charges.then(|| "charges wait until it is settled".to_owned()));
     } else {
-        lines.push(format!("settled at {settled_pieces} on {}", words::minute(*settled_at_s, output)));
+        let outcome = match disagreement.kind() {
+            DisagreementKind::Damages => format!("settled at {}", display::money(disagreement.awarded_fen)),
+            DisagreementKind::SentEarlier if disagreement.is_granted => "confirmed".to_owned(),
+            DisagreementKind::SentEarlier => "not confirmed".to_owned(),
+            _ => format!("settled at {settled_pieces}"),
+        };
+        lines.push(format!("{outcome} on {}", words::minute(*settled_at_s, output)));
         lines.extend((!liable_name.is_empty()).then(|| format!("{liable_name} is liable")));
     }
     words::lines(lines)

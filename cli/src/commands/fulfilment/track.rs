@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_locales::Locale;
-use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer};
+use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer, Rejection, Remedy};
 
 /// Show a booking's jobs, transfers and pieces, and the actions that are open to you.
 #[derive(Args, Debug)]
@@ -156,6 +156,18 @@ fn lots(booking: &Fulfilment, output: &Output) -> Sheet {
     sheet
 }
 
+fn remedy(rejection: &Rejection) -> String {
+    let name = |remedy: Remedy| words::name(remedy.as_str_name(), "REMEDY_");
+
+    match (rejection.remedy(), rejection.wanted_remedy()) {
+        _ if rejection.is_remake_owed => "remake, not planned yet".to_owned(),
+        (Remedy::Unspecified, wanted @ (Remedy::Remake | Remedy::Credit)) => {
+            format!("the buyer wants a {}", name(wanted))
+        }
+        (given, _) => name(given),
+    }
+}
+
 fn rejections(booking: &Fulfilment) -> Sheet {
     let mut sheet = Sheet::new(&[">ID", ">JOB", ">PIECES", "REASON", "REMEDY", "ACTIONS"]);
     for rejection in &booking.rejections {
@@ -167,7 +179,7 @@ fn rejections(booking: &Fulfilment) -> Sheet {
                 good => format!("{}\n{good} good after all", rejection.pieces),
             },
             rejection.reason.clone(),
-            words::name(rejection.remedy().as_str_name(), "REMEDY_"),
+            remedy(rejection),
             words::actions(rejection.actions()),
         ]);
     }

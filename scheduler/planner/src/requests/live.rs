@@ -138,6 +138,10 @@ impl Live {
             self.needs_repair |= outcome.changes.bookings.values().any(|b| repair::is_needed(&self.state, b));
             self.time_freed = true;
         }
+        // A remake may be owed for it now.
+        let is_short =
+            |lot: &Arc<Booking>| !lot.is_open() && lot.steps.iter().any(|step| step.pieces_scrapped > 0);
+        self.time_freed |= outcome.changes.bookings.values().any(is_short);
         if self.state.follows_floor() && changes_floor(&entry.command) {
             self.changed.extend(outcome.changes.machines.iter().cloned());
         }
@@ -352,7 +356,12 @@ impl Live {
     /// The bookings that a repair may help, most urgent promise first. Later changes trigger the next repair.
     pub(crate) fn begin_repair(&mut self, at: i64) -> Vec<BookingId> {
         (self.needs_repair, self.time_freed, self.repaired_at) = (false, false, at);
-        repair::backlog(&self.state)
+        self.backlog()
+    }
+
+    /// Displaced and late lots, and then the bookings that are owed a remake.
+    fn backlog(&self) -> Vec<BookingId> {
+        [repair::backlog(&self.state), self.state.owed_remakes()].concat()
     }
 
     /// The entry that reschedules a disturbed booking; None if there is no placement, or no better one. Plants that are
@@ -364,6 +373,12 @@ impl Live {
         disconnected: &BTreeSet<PlantId>,
     ) -> Option<Entry> {
         let booking = self.state.bookings().get(id)?.clone();
+        if !booking.is_open() && self.state.owed_remakes().contains(id) {
+            let state = self.state.as_of(at).without_word_of(disconnected);
+            let command = orders::remake(&state, &crate::operator(), *id).ok()?.command;
+            return Some(Entry { at, caller: crate::operator(), request: None, command });
+        }
+
         self.repair(&booking, at, disconnected)
     }
 
@@ -391,7 +406,7 @@ impl Live {
     /// has passed.
     pub(crate) fn wants_repair_again(&mut self, now: i64) -> bool {
         let due = self.time_freed || now - self.repaired_at >= REPAIR_AGAIN_S;
-        let helps = self.needs_repair || (due && !repair::backlog(&self.state).is_empty());
+        let helps = self.needs_repair || (due && !self.backlog().is_empty());
         if due && !helps {
             (self.time_freed, self.repaired_at) = (false, now);
         }

@@ -11,6 +11,10 @@ structs! {
         subject, lot, kind, supplier, supplier_pieces, objector, objector_pieces, opened_at, answer_by, is_escalated,
         settled_at, settled_pieces, liable,
     }
+    PartyClaim => pb::PartyClaim {
+        subject, lot, kind, claimant, respondent, fen, sent_at, opened_at, answer_by,
+        is_escalated, settled_at, awarded_fen, liable,
+    }
     Loss => pb::Loss { subject, lot, operation, pieces, payer, is_unworked }
     Movement => pb::Movement { lot, at, kind, stop, pieces, subject, operation, is_final }
     Turn => pb::Turn { from, party, reason, operation, disputed, is_overdue }
@@ -26,14 +30,17 @@ structs! {
     Mark => pb::Mark { subject, kind, other }
     NamedStop => pb::NamedStop { stop, processor }
     Dossier => pb::Dossier {
-        booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors,
+        booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors, claims,
     }
-    FairAct => pb::FairAct { booking, action, subject, text, files, count as count, job, liable, processor }
+    FairAct => pb::FairAct {
+        booking, action, subject, text, files, count as count, job, liable, processor, fen as fen, sent_at, wanted,
+    }
     PolicyChange => pb::PolicyChange { policy, extension, expected_revision }
     Processor => v1::Processor { name, address, contact_name, contact_phone }
     DossierImage => pb::DossierImage { dossiers, policy }
 }
 
+map!(mod fen, Option<i64> => Option<i64>, |own| *own, |wire| Ok(wire));
 map!(mod count, Option<u32> => Option<u32>, |own| *own, |wire| Ok(wire));
 
 map! {
@@ -52,7 +59,9 @@ map! {
     }
 }
 
-variants! { DisagreementKind => v1::DisagreementKind { Count, Unsent, Quality, FirstArticle, Finished } }
+variants! {
+    DisagreementKind => v1::DisagreementKind { Count, Unsent, Quality, FirstArticle, Finished, Damages, SentEarlier }
+}
 variants! { MovementKind => v1::MovementKind { Sent, Received, Made, Scrapped, Lost, Rejected, Returned } }
 variants! {
     WaitReason => v1::WaitReason { Material, Answer, NewPlace, Start, Finish, Trip, OutsideStep, Delivery, Disagreement }
@@ -61,12 +70,13 @@ variants! { PaymentCause => pb::PaymentCause { OwnRates, ExtraCost, Trip, Detour
 variants! {
     MarkKind => pb::MarkKind {
         EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered, Interrupted, Discounted,
-        RemakeAlone,
+        RemakeAlone, WantsRemake, WantsCredit,
     }
 }
 variants! {
     FairAction => v1::Action {
         ReportNotReceived, CorrectCount, ReportLost, Concede, Rule, StopJob, DropRemake, RequestReturn, NameProcessor,
+        ClaimDamages, BackdateSending, FinishRest, RejectParts,
     }
 }
 variants! {

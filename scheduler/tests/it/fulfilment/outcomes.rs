@@ -122,3 +122,29 @@ async fn the_switch_carries_open_bookings_over_and_an_old_client_leaves_it_alone
     missing().await.ok();
     assert_eq!(todo(&acme, "ANSWER_DISAGREEMENT").await["subjectId"], transfer);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_planner_books_an_owed_remake_and_the_material_is_paid_as_previewed() {
+    let cluster = Cluster::start(1).await;
+    let [operator, buyer, acme, ..] = found(&cluster, 0, 120).await;
+    book(&buyer, &shaft(&["lathe"])).await;
+    make(&acme).await;
+    answer(&buyer, "RECEIVE", "RECEIVE", json!({})).await.ok();
+
+    let needed = json!({ "pieces": 2, "text": "undersize", "wantedRemedy": "REMEDY_REMAKE" });
+    answer(&buyer, "INSPECT_PARTS", "REJECT_PARTS", needed).await.ok();
+    let id = read(&acme).await["rejections"][0]["id"].take();
+    assert!(act(&acme, "CREDIT", &id, json!({})).await.refusal().contains("WRONG_STATUS"));
+    act(&acme, "OBJECT", &id, json!({ "text": "in tolerance" })).await.ok();
+    act(&operator, "RULE", &id, json!({ "count": 0, "text": "measured" })).await.ok();
+    assert_eq!(todo(&acme, "START").await["job"]["isRemake"], true);
+
+    act(&buyer, "CLAIM_DAMAGES", &id, json!({ "amountFen": 8000, "text": "two blanks" })).await.ok();
+    let asked = todo(&acme, "ANSWER_DISAGREEMENT").await;
+    assert_eq!(number(&asked["rejection"]["disagreement"]["claimedFen"]), 8000);
+    let preview = act(&acme, "CONCEDE", &id, json!({ "preview": true })).await.ok();
+    assert_eq!(posted(&preview), [("acme", -8000)]);
+
+    act(&acme, "CONCEDE", &id, json!({})).await.ok();
+    assert_eq!(number(&read(&buyer).await["claims"][0]["awardedFen"]), 8000);
+}

@@ -203,7 +203,7 @@ impl State {
         (settled.pieces_received, settled.is_receipt_implied) = (arrived, false);
         let (pieces, payer) = (leg.pieces.saturating_sub(arrived), liable.unwrap_or(Account::Fee));
         let lot = self.booking(&leg.lot)?.clone();
-        let Some(operation) = leg.operation().checked_sub(1).filter(|_| leg.position != OFF_ACCOUNT) else {
+        let Some(operation) = leg.operation().checked_sub(1).filter(|_| !leg.is_off_account()) else {
             return Ok(());
         };
         if leg.cargo != Cargo::Return {
@@ -273,8 +273,27 @@ impl State {
         }
     }
 
+    /// Whether a subject has a count that an operator can decide or correct.
+    pub(super) fn is_rulable(&self, t: &Traveller, subject: Subject, id: u32) -> bool {
+        let dossier = self.record_of(t.booking);
+        let is_decided = match subject {
+            Subject::Transfer(x) => {
+                t.transfers[x].is_on_route
+                    && dossier.disagreement(id).is_some_and(|it| it.kind == DisagreementKind::Count)
+            }
+            Subject::Rejection(r) => t.rejections[r].remedy.is_some(),
+            _ => false,
+        };
+
+        dossier.open_disagreement(id).is_some() || is_decided && self.ledger.bills().get(&t.booking).is_some()
+    }
+
     /// Ends a disagreement by an operator's count, or corrects an earlier outcome.
     pub(super) fn rule(&mut self, t: &mut Traveller, subject: Subject, act: &FairAct) -> Result<(), Refusal> {
+        if !self.is_rulable(t, subject, act.subject) {
+            return Err(party_claims::missing_award());
+        }
+
         let pieces = counted(act)?;
         let summary = match subject {
             Subject::Transfer(_) => {

@@ -139,6 +139,8 @@ impl State {
             }
         }
         self.follow_disagreements(t);
+        self.drop_moot_claims(t);
+        self.release_remakes(t);
         let lots = self.lots(&t.booking);
         for lot in &lots {
             // An open lot gets its transfers after its jobs, which need the bill.
@@ -158,7 +160,7 @@ impl State {
         self.follow_journal(t, lot);
         let is_settled = |leg: &Transfer| self.record_of(lot.id).open_disagreement(leg.id).is_none();
         let is_history = |leg: &Transfer| {
-            leg.lot == lot.id && leg.position == OFF_ACCOUNT && leg.received_at != 0 && is_settled(leg)
+            leg.lot == lot.id && leg.is_off_account() && leg.received_at != 0 && is_settled(leg)
         };
         reconcile::trim_transfers(t, is_history);
     }
@@ -176,13 +178,15 @@ fn carry_transfers_over(t: &mut Traveller, lot: &Booking, now: i64) {
         if leg.received_at == 0 && leg.pieces_received > 0 {
             (leg.pieces, leg.received_at) = (leg.pieces_received, now);
         }
-        let is_treated = u32::from(leg.from.outside_step.is_empty());
-        (leg.is_on_route, leg.position) = match (leg.is_on_route, leg.cargo) {
-            (true, Cargo::Return) => (false, 2 * stage_of(lot) + is_treated),
+        let is_treated = leg.from.outside_step.is_empty();
+        let (is_on_route, waypoint) = match (leg.is_on_route, leg.cargo) {
+            (true, Cargo::Return) => (false, Waypoint::in_stage(stage_of(lot), is_treated)),
             (true, _) => continue,
-            (false, _) if is_restarted => (false, OFF_ACCOUNT),
-            (false, Cargo::Return) => (false, is_treated),
-            (false, _) => (true, u32::from(leg.to.outside_step.is_empty())),
+            (false, _) if is_restarted => (false, Waypoint::OffAccount),
+            (false, Cargo::Return) => (false, Waypoint::in_stage(0, is_treated)),
+            (false, _) => (true, Waypoint::in_stage(0, leg.to.outside_step.is_empty())),
         };
+        leg.is_on_route = is_on_route;
+        leg.position = waypoint.position();
     }
 }

@@ -162,11 +162,17 @@ impl State {
             );
             t.timeline.truncate(events);
         }
+        let bad_before = self.record_of(lot).lost(id);
+        let wants_remake = self.record_of(lot).wanted_remedy(id) == Some(Remedy::Remake)
+            || self.has_lines(lot) && t.rejections[r].remedy == Some(Remedy::Remake);
         self.crediting(t, |state, t| state.write_off_rejected(t, r, good))?;
         self.close_disagreement(t, id, good, Some(if good == pieces { buyer } else { member }));
         self.record_mut(lot).clear_mark(id, MarkKind::CreditAssumed);
         t.rejections[r].remedy = Some(if good == pieces { Remedy::Dispute } else { Remedy::Credit });
         self.deliver_again(t, r, good);
+        if wants_remake {
+            self.owe_remake(t, r, bad_before)?;
+        }
         Ok(())
     }
 
@@ -196,12 +202,24 @@ impl State {
         remedy: Remedy,
         layout: &Layout,
     ) -> Result<(), Refusal> {
-        let Rejection { id, pieces, .. } = t.rejections[r];
+        let Rejection { id, lot, pieces, .. } = t.rejections[r];
+        let dossier = self.record_of(lot);
+        let was_booked = dossier.wanted_remedy(id).is_some() && dossier.lost(id) > 0 && self.is_remade(lot);
+
         self.settle_rejection(t, r, 0, "")?;
         t.rejections[r].remedy = Some(remedy);
         if remedy == Remedy::Remake {
+            // Silence has granted the remake before, and the plant now drops its objection.
+            if was_booked {
+                t.log(
+                    self.now,
+                    id,
+                    msg!("event-remade", "{pieces} rejected pieces will be made again", pieces),
+                );
+                return Ok(());
+            }
             self.record_mut(t.booking).set_mark(id, MarkKind::RemakeAlone, pieces);
-            self.put_booking(Booking { accepted_short: false, ..Booking::clone(self.booking(&t.booking)?) });
+            self.reopen_shortfall(t.booking)?;
             return self.book_remake(t, r, layout);
         }
         t.log(self.now, id, msg!("event-credited", "{pieces} rejected pieces were credited", pieces));
@@ -280,6 +298,9 @@ impl State {
             let was_credited = state.record_of(lot).lost(id) > 0;
             state.record_mut(lot).clear_mark(id, MarkKind::Discounted);
             state.write_off_rejected(t, r, pieces)?;
+            if state.has_lines(lot) {
+                state.record_mut(lot).clear_mark(id, MarkKind::RemakeAlone);
+            }
             t.rejections[r].remedy = Some(Remedy::Dispute);
             let member = t.job(job).map_or(Account::Fee, Job::account);
             state.disagree(t, (id, lot, DisagreementKind::Quality), (member, pieces), (t.account(), 0));
@@ -387,5 +408,6 @@ impl State {
         self.lots(&id).iter().zip(&t.lots).any(is_unaccepted)
             || t.rejections.iter().any(|rejection| rejection.remedy.is_none())
             || dossier.disagreements.iter().any(Disagreement::is_open)
+            || dossier.claims.iter().any(PartyClaim::is_open)
     }
 }

@@ -2,18 +2,20 @@
 //!
 //! | Principle | File |
 //! |---|---|
-//! | Pieces are an account | `stock`, `shipments`, `progress`, `journal` |
-//! | One party's word cannot take another's money | `disagreements`, `losses` |
-//! | Waiting has an owner | `waiting` |
+//! | Pieces are an account | `stock`, `shipments`, `progress`, `rejoining`, `journal` |
+//! | One party's word cannot take another's money | `disagreements`, `losses`, `party_claims`, `damages` |
+//! | Waiting has an owner | `waiting`, `backdating` |
 //! | Nobody gains by backing out | `pay` |
 //! | Every state has a way out | `stopping`, `splitting`, `claims`, `steps` |
-//! | A remake is a debt | `inspection` |
+//! | A remake is a debt | `inspection`, `remakes` |
 //! | People see the consequence first | `pay`, `views` |
 //!
 //! A step changes only the record. [`follow`] then derives whom each lot waits for, billing posts the charges, and `pay` posts the
 //! differences between what each member should have and what it has. So correcting a count corrects the money.
 
+mod backdating;
 mod claims;
+mod damages;
 mod disagreements;
 pub(crate) mod faults;
 mod follow;
@@ -21,8 +23,11 @@ mod inspection;
 mod invariants;
 mod journal;
 mod losses;
+mod party_claims;
 mod pay;
 mod progress;
+mod rejoining;
+mod remakes;
 mod shipments;
 mod splitting;
 mod steps;
@@ -40,10 +45,8 @@ use super::amendments::is_same_stock;
 use super::transfers::buyer_stop;
 use super::*;
 use crate::base::window::{STAYS_S, TICK_S};
+use crate::fulfilment::waypoint::Waypoint;
 use faults::{Fault, fault};
-
-/// The position of a transfer whose pieces are no longer the lot's, such as stock that an amendment has replaced.
-const OFF_ACCOUNT: u32 = u32::MAX;
 
 impl State {
     /// The dossier of a lot's booking.

@@ -24,8 +24,8 @@ impl State {
         let is_rest = |other: &&Transfer| {
             other.sent_at == 0
                 && other.id != leg.id
-                && other.position != OFF_ACCOUNT
-                && (other.lot, other.position, &other.from) == (leg.lot, leg.position, &leg.from)
+                && !other.is_off_account()
+                && (other.lot, other.waypoint(), &other.from) == (leg.lot, leg.waypoint(), &leg.from)
         };
         match leg.cargo {
             Cargo::Material if leg.from.is_buyer() => QUANTITY_MAX as u32,
@@ -47,7 +47,7 @@ impl State {
             return Err(Refusal::of_field(Reason::InvalidField, "pieces", pieces, accepted));
         }
         t.transfers[x].pieces = pieces;
-        if leg.position == OFF_ACCOUNT && pieces < leg.pieces {
+        if leg.is_off_account() && pieces < leg.pieces {
             self.add_loose_transfer(t, Transfer { pieces: leg.pieces - pieces, ..leg });
         }
         Ok(())
@@ -60,7 +60,7 @@ impl State {
             other.is_on_route
                 && other.is_in_stage(leg.lot, leg.operation())
                 && other.to == leg.from
-                && (other.position % 2 == 1) == leg.leaves_treated()
+                && other.is_after_outside_step() == leg.leaves_treated()
                 && (other.sent_at != 0 || !leg.from.outside_step.is_empty())
         };
         let arrivals: Vec<usize> = (0..t.transfers.len()).filter(|y| is_arrival(&t.transfers[*y])).collect();
@@ -177,7 +177,9 @@ impl State {
         if leg.sent_at == 0 && pieces > 0 && self.doubt_material(t, x) {
             return Ok(());
         }
-        self.compare_counts(t, x)
+        self.compare_counts(t, x)?;
+        self.invite_rest(t, &leg);
+        Ok(())
     }
 
     /// The pieces that the sender of a transfer has reported as scrap, or left out of its finish, and that can still turn up.
@@ -220,7 +222,7 @@ impl State {
             other.is_in_stage(leg.lot, k)
                 && other.from == leg.to
                 && other.sent_at != 0
-                && other.leaves_treated() == (leg.position % 2 == 1)
+                && other.leaves_treated() == leg.is_after_outside_step()
         };
         match leg.cargo {
             _ if leg.received_at == 0 => false,

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::orders::arrange::ALL_LOTS_MAX;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::price::{Carbon, Price};
 
 impl State {
@@ -20,7 +21,7 @@ impl State {
         let held =
             self.stop_of_step(&was.steps[k as usize]).map_or(0, |plant| self.held_at(t, was, k, &plant));
         let later: Vec<u32> = (k + 1..was.steps.len() as u32).collect();
-        let reason = msg!("disturbance-earlier-job-stopped", "an earlier operation was stopped");
+        let reason = DisturbanceCause::EarlierJobStopped.message();
         self.unschedule(was.id, &later, DisturbanceKind::LatePart, &reason);
         for lot in lots.iter().filter(|lot| !lot.is_split) {
             self.put_booking(Booking { is_split: true, ..Booking::clone(self.booking(&lot.id)?) });
@@ -54,21 +55,12 @@ impl State {
                 part_of(t, j, id, done);
             }
         }
-        split_transfers(t, was.id, id, moved.min(held.saturating_sub(pieces)));
+        self.split_account(t, was.id, id, k, moved.min(held.saturating_sub(pieces)));
         let dossier = self.record_mut(id);
         *dossier.lot_mut(id) = dossier.lot_mut(was.id).clone();
 
-        let (booking, operation, machine) = (was.id, k, cause.machine.clone());
-        let what = Happening::Finished {
-            booking,
-            operation,
-            pieces_good: pieces,
-            pieces_scrapped: 0,
-            measured_s: 0,
-            energy_wh: 0,
-            energy_measured: false,
-            by_hand: true,
-        };
+        let machine = cause.machine.clone();
+        let what = finished_by_hand(was.id, k, pieces);
         let plant = self.station(&machine)?.machine.plant.clone();
         self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;
         self.derive_state(&machine)?;
@@ -79,13 +71,54 @@ impl State {
         );
         Ok(id)
     }
+
+    /// The transfers of machined pieces whose count is in disagreement.
+    pub(super) fn disputed_legs(&self, t: &Traveller, lot: BookingId) -> Vec<Transfer> {
+        let is_disputed = |leg: &&Transfer| {
+            leg.cargo != Cargo::Material
+                && self.record_of(lot).open_disagreement(leg.id).is_some_and(Disagreement::is_about_pieces)
+        };
+        t.route(lot).filter(is_disputed).cloned().collect()
+    }
+
+    /// Moves the `unfinished` pieces at operation `k` to the account of the `rest`. Pieces whose arrival there is disputed go
+    /// with them, so the finished ones are paid at once.
+    fn split_account(&mut self, t: &mut Traveller, lot: BookingId, rest: BookingId, k: u32, unfinished: u32) {
+        let disputed = self.disputed_legs(t, lot);
+        let short = || disputed.iter().filter(|leg| leg.operation() == k);
+        let missing: u32 = short().map(Transfer::missing).sum();
+        let first_copy = t.subjects_given + 1;
+        split_transfers(t, lot, rest, |leg| if leg.leads_to(k) { unfinished } else { unfinished + missing });
+        short().for_each(|leg| hand_over(t, leg.id, rest, first_copy));
+
+        for leg in t.transfers.iter().filter(|leg| disputed.iter().any(|was| was.id == leg.id)) {
+            if let Some(found) = self.record_mut(lot).disagreement_mut(leg.id) {
+                found.lot = leg.lot;
+                found.supplier_pieces = leg.pieces;
+                found.objector_pieces = leg.arriving();
+            }
+        }
+    }
+}
+
+pub(super) fn finished_by_hand(booking: BookingId, operation: u32, pieces: u32) -> Happening {
+    Happening::Finished {
+        booking,
+        operation,
+        pieces_good: pieces,
+        pieces_scrapped: 0,
+        measured_s: 0,
+        energy_wh: 0,
+        energy_measured: false,
+        by_hand: true,
+    }
 }
 
 pub(super) fn stop_cause<'a>(before: &'a State, lot: &Booking, k: u32, end: EndCause) -> Cause<'a> {
     let machine = lot.steps[k as usize].place.as_ref().map(|place| place.machine.clone());
     let kind =
         if end == EndCause::Disturbed { DisturbanceKind::Breakdown } else { DisturbanceKind::OfferWithdrawn };
-    let reason = msg!("disturbance-job-stopped", "the job was stopped");
+    let reason = DisturbanceCause::JobStopped.message();
     Cause { kind, machine: machine.expect("a running operation has a place"), reason, before }
 }
 
@@ -158,16 +191,21 @@ pub(super) fn split_debts(t: &mut Traveller, was: &Booking, rest: BookingId, mov
 }
 
 /// Moves `pieces` of each way that a lot has come to the account of a new lot.
-pub(super) fn split_transfers(t: &mut Traveller, lot: BookingId, rest: BookingId, pieces: u32) {
-    let mut left = Vec::<((u32, Stop), u32)>::new();
+pub(super) fn split_transfers(
+    t: &mut Traveller,
+    lot: BookingId,
+    rest: BookingId,
+    pieces: impl Fn(&Transfer) -> u32,
+) {
+    let mut left = Vec::<((Waypoint, Stop), u32)>::new();
     for x in 0..t.transfers.len() {
         let leg = &mut t.transfers[x];
         if leg.lot != lot || !leg.is_on_route || leg.sent_at == 0 {
             continue;
         }
-        let way = (leg.position, leg.to.clone());
+        let way = (leg.waypoint(), leg.to.clone());
         let at = left.iter().position(|(known, _)| *known == way).unwrap_or_else(|| {
-            left.push((way, pieces));
+            left.push((way, pieces(leg)));
             left.len() - 1
         });
         let moved = left[at].1.min(leg.arriving()).min(leg.pieces);
@@ -180,5 +218,29 @@ pub(super) fn split_transfers(t: &mut Traveller, lot: BookingId, rest: BookingId
             let id = t.next_subject();
             t.transfers.push(Transfer { id, ..copy });
         }
+    }
+}
+
+/// Gives a short transfer, which has been divided, to the `rest`. A new one keeps the pieces that stay in the old lot.
+fn hand_over(t: &mut Traveller, id: u32, rest: BookingId, first_copy: u32) {
+    let Some(Subject::Transfer(x)) = t.subject(id) else { return };
+    let was = t.transfers[x].clone();
+    let is_its_copy = |leg: &Transfer| {
+        leg.id >= first_copy
+            && (leg.lot, leg.waypoint(), &leg.from, &leg.to) == (rest, was.waypoint(), &was.from, &was.to)
+            && leg.sent_at == was.sent_at
+    };
+    let moved = t.transfers.iter().position(is_its_copy).map_or(0, |copy| t.transfers.remove(copy).pieces);
+
+    t.transfers[x] = Transfer {
+        lot: rest,
+        pieces: was.missing() + moved,
+        pieces_received: moved,
+        price_fen: 0,
+        ..was.clone()
+    };
+    if was.pieces_received > 0 {
+        let id = t.next_subject();
+        t.transfers.insert(x, Transfer { id, pieces: was.pieces_received, ..was });
     }
 }

@@ -10,10 +10,23 @@ use crate::capacity::registry::Role;
 use crate::orders::arrange::Layout;
 
 impl FairAct {
+    /// The first storage format that has the step and its arguments.
+    fn format(&self) -> Format {
+        use FairAction::*;
+
+        let is_later = matches!(self.action, ClaimDamages | BackdateSending | FinishRest | RejectParts)
+            || self.fen.is_some()
+            || self.sent_at != 0
+            || self.wanted.is_some();
+        if is_later { Format::V19 } else { Format::V18 }
+    }
+
     /// Refuses text and files that are missing or break a limit.
     pub fn check(&self) -> Result<(), Refusal> {
-        let needs_text =
-            matches!(self.action, FairAction::ReportLost | FairAction::Rule | FairAction::StopJob);
+        let needs_text = matches!(
+            self.action,
+            FairAction::ReportLost | FairAction::Rule | FairAction::StopJob | FairAction::ClaimDamages
+        );
         check_words(Format::V18, &self.text, needs_text, &self.files, false)
     }
 }
@@ -44,6 +57,11 @@ impl State {
         let is_open = match (subject, action) {
             (Subject::Transfer(_), CorrectCount | Concede | Rule) if fault(Fault::CountIsFinal) => false,
             (Subject::Lot(_) | Subject::HeldReport(_), Concede | Rule) => return Err(Denial::OtherSubject),
+            (_, Concede) if dossier.open_claim(id).is_some() => {
+                let is_side =
+                    |claim: &PartyClaim| [&claim.claimant, &claim.respondent].contains(&&party.account);
+                return require(dossier.open_claim(id).is_some_and(is_side), Denial::OtherParty);
+            }
             (_, Concede) => match (dossier.open_disagreement(id), subject) {
                 (Some(found), _) => {
                     require(
@@ -60,20 +78,11 @@ impl State {
             },
             (_, Rule) => {
                 require(party.role == Role::Operator, Denial::OtherParty)?;
-                let has_bill = self.ledger.bills().get(&t.booking).is_some();
-                dossier.open_disagreement(id).is_some()
-                    || has_bill
-                        && match subject {
-                            Subject::Transfer(x) => {
-                                t.transfers[x].is_on_route
-                                    && dossier
-                                        .disagreement(id)
-                                        .is_some_and(|it| it.kind == DisagreementKind::Count)
-                            }
-                            Subject::Rejection(r) => t.rejections[r].remedy.is_some(),
-                            _ => false,
-                        }
+                self.is_rulable(t, subject, id)
+                    || dossier.open_claim(id).is_some()
+                    || self.correctable_claim(t.booking, id).is_some()
             }
+            (_, ClaimDamages) => self.damages_sides(t, &party.account, id).is_some(),
             (Subject::Transfer(x), _) => return self.permit_on_transfer(t, party, action, &t.transfers[x]),
             (Subject::Job(j), StopJob) => {
                 let (job, lot) = (&t.jobs[j], lot(t.jobs[j].lot)?);
@@ -87,6 +96,10 @@ impl State {
             (Subject::Job(j), CorrectCount) => {
                 party.acts_for(&t.jobs[j].account())?;
                 self.may_claim(t, &t.jobs[j])
+            }
+            (Subject::Job(j), FinishRest) => {
+                party.acts_for(&t.jobs[j].account())?;
+                self.pieces_late(t, &t.jobs[j]) > 0
             }
             (Subject::Lot(id), DropRemake) => {
                 party.acts_for(&t.account())?;
@@ -138,6 +151,11 @@ impl State {
                 party.acts_for(&leg.from.keeper)?;
                 require(leg.ready_at != 0, Denial::TooEarly)?;
                 leg.sent_at == 0 && !leg.from.is_buyer()
+            }
+            FairAction::BackdateSending => {
+                party.acts_for(&leg.from.keeper)?;
+                require(leg.sent_at != 0, Denial::TooEarly)?;
+                self.backdating_sides(leg).is_some()
             }
             FairAction::NameProcessor => {
                 let outside = [&leg.to, &leg.from].into_iter().find(|stop| !stop.outside_step.is_empty());
@@ -195,6 +213,15 @@ impl State {
             {
                 (t.account(), self.inspectable(t, lot(id)?) > 0)
             }
+            // The buyer has asked for the other remedy.
+            (Subject::Rejection(r), _)
+                if matches!(
+                    (action, dossier.wanted_remedy(t.rejections[r].id)),
+                    (Action::Remake, Some(Remedy::Credit)) | (Action::Credit, Some(Remedy::Remake))
+                ) =>
+            {
+                (t.job(t.rejections[r].job)?.account(), false)
+            }
             (Subject::Rejection(r), Action::Remake | Action::Credit | Action::Object)
                 if t.rejections[r].remedy.is_some() =>
             {
@@ -202,6 +229,7 @@ impl State {
                 let is_open = match action {
                     Action::Object => {
                         dossier.mark(id, MarkKind::CreditAssumed).is_some()
+                            && !(self.has_lines(t.booking) && self.has_begun_remake(t.rejections[r].lot))
                             && self.ledger.bills().get(&t.booking).is_some()
                     }
                     _ => dossier.open_disagreement(id).is_some(),
@@ -309,14 +337,25 @@ impl State {
     }
 
     pub(crate) fn act_fairly(&mut self, caller: &Caller, act: &FairAct) -> Result<(), Refusal> {
-        self.require_format(Format::V18, "this step")?;
+        self.require_format(act.format(), "this step")?;
+        if act.action == FairAction::RejectParts {
+            return self.reject_for_remedy(caller, act);
+        }
+
         let words = Words { action: None, text: &act.text, files: &act.files };
         let permit = |state: &State, t: &Traveller, party: &Party, subject| {
             state.permit_new(t, party, act.action, (subject, act.subject))
         };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, party, subject| {
             act.check()?;
+            if let Some(index) = state.answered_claim(act) {
+                return state.answer_claim(t, index, &party.account, act);
+            }
+
             match (subject, act.action) {
+                (_, FairAction::ClaimDamages) => state.claim_damages(t, &party.account, act),
+                (Subject::Transfer(x), FairAction::BackdateSending) => state.claim_sending(t, x, act),
+                (Subject::Job(j), FairAction::FinishRest) => state.finish_rest(t, j, counted(act)?),
                 (_, FairAction::Concede) => state.concede(t, &party.account, subject, act.subject),
                 (_, FairAction::Rule) => state.rule(t, subject, act),
                 (Subject::Transfer(x), FairAction::ReportNotReceived) => {
@@ -349,16 +388,6 @@ impl State {
     pub(in crate::fulfilment) fn fair_todos(&self, t: &Traveller, all: &mut Vec<Todo>) {
         let Some(dossier) = self.dossier(t.booking) else { return };
         for found in dossier.disagreements.iter().filter(|found| found.is_open()) {
-            let subject = t.subject(found.subject);
-            let plant = |account: &Account| match subject? {
-                Subject::Transfer(x) => [&t.transfers[x].from, &t.transfers[x].to]
-                    .into_iter()
-                    .find(|stop| stop.keeper == *account)?
-                    .plant
-                    .as_ref(),
-                Subject::Rejection(r) => Some(&t.job(t.rejections[r].job)?.plant),
-                _ => Some(&t.job(found.subject)?.plant),
-            };
             all.retain(|todo| (todo.kind, todo.subject) != (TodoKind::ResolveDispute, found.subject));
             let is_unsent = found.kind == DisagreementKind::Unsent && !found.is_escalated;
             let asked = if found.kind == DisagreementKind::Count { &found.supplier } else { &found.objector };
@@ -367,7 +396,7 @@ impl State {
                 lines.add(&Account::Fee, TodoKind::ResolveDispute, found.answer_by, !found.is_escalated);
             }
             for account in [&found.supplier, &found.objector] {
-                lines.plant = plant(account);
+                lines.plant = party_claims::plant_in(t, found.subject, account);
                 let kind = if found.kind == DisagreementKind::Unsent && account == asked {
                     TodoKind::Send
                 } else {
@@ -404,6 +433,8 @@ impl State {
                 );
             }
         }
+        self.claim_todos(t, all);
+        self.remake_todos(t, all);
         for todo in all.iter_mut().filter(|todo| !todo.is_waiting) {
             self.adjust_todo(t, todo);
         }

@@ -17,7 +17,7 @@ pub(super) struct Holding {
 
 /// A transfer that is needed.
 struct Need {
-    position: u32,
+    waypoint: Waypoint,
     from: Stop,
     to: Stop,
     pieces: i64,
@@ -39,17 +39,22 @@ fn outside_step(lot: &Booking, k: u32) -> &str {
 impl Transfer {
     /// Whether it moves a lot's pieces in a stage.
     pub(super) fn is_in_stage(&self, lot: BookingId, k: u32) -> bool {
-        self.lot == lot && self.position != OFF_ACCOUNT && self.operation() == k
+        self.lot == lot && !self.is_off_account() && self.operation() == k
     }
 
     /// Whether it ends a stage, at a plant or at the buyer.
     pub(super) fn ends_stage(&self, lot: BookingId, k: u32) -> bool {
-        self.is_on_route && (self.lot, self.position) == (lot, 2 * k + 1)
+        self.is_on_route && self.lot == lot && self.leads_to(k)
     }
 
     /// Whether its pieces leave a stop at which the stage's outside step is behind them.
     pub(super) fn leaves_treated(&self) -> bool {
-        self.position % 2 == 1 && self.from.outside_step.is_empty()
+        self.is_after_outside_step() && self.from.outside_step.is_empty()
+    }
+
+    /// The pieces that were sent and have not come, by the receiver's count.
+    pub(super) fn missing(&self) -> u32 {
+        self.pieces.saturating_sub(self.arriving())
     }
 
     /// The cautious count: the receiver's if there is one, and else the sender's.
@@ -92,7 +97,7 @@ impl State {
         for leg in
             t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, k) && leg.sent_at != 0).filter(counts)
         {
-            let is_treated = leg.position % 2 == 1;
+            let is_treated = leg.is_after_outside_step();
             if !leg.from.is_buyer() {
                 let left = -i64::from(self.leaving(leg));
                 add(&mut stock, &leg.from, leg.leaves_treated(), left);
@@ -175,17 +180,16 @@ impl State {
 
     /// Replaces a lot's unsent transfers by those that the stages from `first` on need. One that is still needed keeps its id.
     pub(super) fn plan_transfers(&self, t: &mut Traveller, lot: &Booking, first: u32) {
-        let is_derived =
-            |leg: &mut Transfer| leg.lot == lot.id && leg.sent_at == 0 && leg.position != OFF_ACCOUNT;
+        let is_derived = |leg: &mut Transfer| leg.lot == lot.id && leg.sent_at == 0 && !leg.is_off_account();
         let mut planned: Vec<Transfer> = t.transfers.extract_if(.., is_derived).collect();
-        for Need { position, from, to, pieces, is_return } in self.needs(t, lot, first) {
-            let key = (position, &from, &to, !is_return);
+        for Need { waypoint, from, to, pieces, is_return } in self.needs(t, lot, first) {
+            let key = (waypoint, &from, &to, !is_return);
             let known =
-                planned.iter().position(|leg| (leg.position, &leg.from, &leg.to, leg.is_on_route) == key);
+                planned.iter().position(|leg| (leg.waypoint(), &leg.from, &leg.to, leg.is_on_route) == key);
             let mut leg = known.map(|at| planned.remove(at)).unwrap_or_else(|| {
-                let payer = self.detour_payer(t, lot, position, (&from, &to));
+                let payer = self.detour_payer(t, lot, waypoint, (&from, &to));
                 let leg = Transfer::new(t.next_subject(), lot.id, Cargo::Material, from, to);
-                Transfer { position, payer, is_on_route: !is_return, ..leg }
+                Transfer { position: waypoint.position(), payer, is_on_route: !is_return, ..leg }
             });
             if is_return {
                 // Spare blanks stay until the plant knows that it does not need them.
@@ -221,13 +225,14 @@ impl State {
         &self,
         t: &Traveller,
         lot: &Booking,
-        position: u32,
+        waypoint: Waypoint,
         ends: (&Stop, &Stop),
     ) -> Option<Account> {
         let (from, to) = ends;
-        let was_brought = |leg: &Transfer| leg.sent_at != 0 && leg.position == position && leg.to == *from;
-        let is_detour =
-            from.plant.is_some() && to.plant.is_some() && (position == 1 || t.route(lot.id).any(was_brought));
+        let was_brought = |leg: &Transfer| leg.sent_at != 0 && leg.waypoint() == waypoint && leg.to == *from;
+        let is_detour = from.plant.is_some()
+            && to.plant.is_some()
+            && (waypoint == Waypoint::Operation(0) || t.route(lot.id).any(was_brought));
         let liable = t.lots.get(usize::from(lot.id.lot())).and_then(|tracked| tracked.liable.clone());
         is_detour.then(|| {
             if from.keeper == to.keeper { from.keeper.clone() } else { liable.unwrap_or(Account::Fee) }
@@ -236,9 +241,9 @@ impl State {
 
     /// Takes a lot's transfers off its account, because it starts again with other material. What is `left` goes back.
     pub(super) fn close_account(&mut self, t: &mut Traveller, lot: BookingId, left: Vec<Holding>) {
-        t.transfers.retain(|leg| leg.lot != lot || leg.sent_at != 0 || leg.position == OFF_ACCOUNT);
+        t.transfers.retain(|leg| leg.lot != lot || leg.sent_at != 0 || leg.is_off_account());
         for leg in t.transfers.iter_mut().filter(|leg| leg.lot == lot) {
-            (leg.is_on_route, leg.position) = (false, OFF_ACCOUNT);
+            leg.take_off_account();
         }
         for Holding { stop, pieces, .. } in left {
             let leg = Transfer::new(0, lot, Cargo::Return, stop, buyer_stop(t));
@@ -259,8 +264,10 @@ impl State {
     pub(in crate::fulfilment) fn add_loose_transfer(&self, t: &mut Traveller, mut leg: Transfer) -> u32 {
         let answer_s = self.fulfilment_rules().answer_s;
         leg.send_by = self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), self.now, answer_s);
-        (leg.id, leg.is_on_route, leg.position, leg.ready_at) =
-            (t.next_subject(), false, OFF_ACCOUNT, self.now);
+        leg.id = t.next_subject();
+        leg.ready_at = self.now;
+        leg.take_off_account();
+
         t.transfers.push(leg);
         t.subjects_given
     }
@@ -287,9 +294,10 @@ impl State {
         }
         dossier.pay_limits.retain(|limit| limit.lot != old.id);
         if home != old.id {
-            t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || leg.position == OFF_ACCOUNT);
+            t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || leg.is_off_account());
             let lots = t.transfers.iter_mut().map(|leg| &mut leg.lot);
             let lots = lots.chain(dossier.disagreements.iter_mut().map(|found| &mut found.lot));
+            let lots = lots.chain(dossier.claims.iter_mut().map(|claim| &mut claim.lot));
             let lots = lots.chain(dossier.movements.iter_mut().map(|line| &mut line.lot));
             lots.filter(|lot| **lot == old.id).for_each(|lot| *lot = home);
         }
@@ -297,8 +305,8 @@ impl State {
 }
 
 fn returning(t: &Traveller, k: u32, held: Holding) -> Need {
-    let position = 2 * k + u32::from(held.is_treated);
-    Need { position, from: held.stop, to: buyer_stop(t), pieces: held.pieces, is_return: true }
+    let waypoint = Waypoint::in_stage(k, held.is_treated);
+    Need { waypoint, from: held.stop, to: buyer_stop(t), pieces: held.pieces, is_return: true }
 }
 
 /// Adds the transfers that bring `wanted` pieces of a stage's stock to `to`, the furthest advanced first. Other blanks go back.
@@ -324,7 +332,13 @@ fn stage_needs(
                 let outside =
                     Stop { plant: None, outside_step: outside_step(lot, k).to_owned(), ..from.clone() };
                 let from = std::mem::replace(&mut from, outside.clone());
-                needs.push(Need { position: 2 * k, from, to: outside, pieces, is_return: false });
+                needs.push(Need {
+                    waypoint: Waypoint::StepBefore(k),
+                    from,
+                    to: outside,
+                    pieces,
+                    is_return: false,
+                });
             }
             add(&mut onward, &from, true, pieces);
         }
@@ -333,6 +347,12 @@ fn stage_needs(
         }
     }
     for (Holding { stop, pieces, .. }, to) in onward.into_iter().zip(to.into_iter().cycle()) {
-        needs.push(Need { position: 2 * k + 1, from: stop, to: to.clone(), pieces, is_return: false });
+        needs.push(Need {
+            waypoint: Waypoint::Operation(k),
+            from: stop,
+            to: to.clone(),
+            pieces,
+            is_return: false,
+        });
     }
 }

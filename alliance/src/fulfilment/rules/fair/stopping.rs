@@ -1,7 +1,7 @@
 //! Stopping a job. Its finished pieces are paid and go on as the lot, and the rest becomes a lot of its own that is placed again.
 
 use super::shipments::check_count;
-use super::splitting::{part_of, stop_cause};
+use super::splitting::{finished_by_hand, part_of, stop_cause};
 use super::*;
 
 /// A counter is about wrong times if it asks for this much more, basis points.
@@ -97,9 +97,18 @@ impl State {
 
     /// Whether a job has work that can be stopped at all.
     pub(super) fn can_stop(&self, lot: &Booking, job: &Job) -> bool {
-        // Reports out of order leave it open what is finished.
         let is_in_order = lot.steps[..stage_of(lot) as usize].iter().all(Step::is_finished);
-        lot.is_open() && job.stage < JobStage::Finished && is_in_order && !fault(Fault::RunningWorkHasNoExit)
+        // Otherwise only the job that has the pieces can be stopped, unless its finish is waiting to be confirmed.
+        let has_pieces = || {
+            self.has_lines(lot.id)
+                && running(lot, job).is_some()
+                && self.traveller(lot.id).is_some_and(|t| t.held.iter().all(|held| held.job != job.id))
+        };
+
+        lot.is_open()
+            && job.stage < JobStage::Finished
+            && (is_in_order || has_pieces())
+            && !fault(Fault::RunningWorkHasNoExit)
     }
 
     /// Whether the buyer may stop a job: its machine is down for long, or it is far behind.
@@ -197,7 +206,9 @@ impl State {
                     if let Some((k, ..)) = run.filter(|_| is_ahead) {
                         state.invite_claim(t, &job.plant, k);
                     }
-                } else if job.counter.is_some() && job.stage < JobStage::Finished {
+                } else if job.stage < JobStage::Finished
+                    && (job.counter.is_some() || state.has_let_down(&lot, &job))
+                {
                     t.jobs[j].one_off_fen = job.one_off_charged_fen;
                 }
             }
@@ -205,6 +216,41 @@ impl State {
             Ok(())
         };
         if self.is_fair(id) { self.edit_traveller(id, stop).unwrap_or(Ok(())) } else { Ok(()) }
+    }
+
+    /// Whether a job's member has put the promise at risk, by taking back its time or by a breakdown.
+    fn has_let_down(&self, lot: &Booking, job: &Job) -> bool {
+        self.has_lines(lot.id) && lot.at_risk() && self.has_given_up(lot, &job.member)
+    }
+
+    /// Finishes the unreported operations before a running job, whose start shows that they were done.
+    fn finish_earlier(&mut self, t: &mut Traveller, j: usize) -> Result<(), Refusal> {
+        let lot = self.booking(&t.jobs[j].lot)?.clone();
+        let Some((k, started_at, _)) = running(&lot, &t.jobs[j]).filter(|_| self.has_lines(lot.id)) else {
+            return Ok(());
+        };
+
+        for (step, operation) in lot.steps.iter().zip(0..k).filter(|(step, _)| !step.is_finished()) {
+            let placed = step.place.as_ref().map(|place| &place.machine);
+            let machine = placed.or(self.billed_machine(lot.id, operation)).cloned();
+            let machine = machine.ok_or_else(|| Refusal::unknown("operation", operation))?;
+            let what = finished_by_hand(lot.id, operation, pieces_to(&lot, operation));
+            let at = started_at.max(step.started_at().unwrap_or(0));
+
+            let subject = t.job_of(lot.id, operation).map_or(0, |job| job.id);
+            let summary = msg!(
+                "event-finish-assumed",
+                "The work counts as finished, because a later operation has had the pieces"
+            );
+            t.log(self.now, subject, summary);
+
+            let plant = self.station(&machine)?.machine.plant.clone();
+            self.happen(&plant, &Event { seq: 0, at, machine: machine.clone(), what }, &[])?;
+            self.derive_state(&machine)?;
+            self.follow_jobs(t, self.booking(&lot.id)?);
+            self.settle_now(t.booking);
+        }
+        Ok(())
     }
 
     /// Stops a job after `finished` pieces, or after those of its last progress report.
@@ -226,7 +272,8 @@ impl State {
         };
         let pieces = run.map_or(0, |(_, _, reported)| finished.unwrap_or(reported));
         if let Some((k, ..)) = run {
-            check_stop(t, self.record_of(lot.id), &lot, k, pieces)?;
+            check_rest(&lot, k, pieces)?;
+            self.check_undisputed(t, &lot, k, pieces)?;
         }
         let plant = self.plant_name(&job.plant);
         t.log(
@@ -239,6 +286,9 @@ impl State {
                 pieces
             ),
         );
+
+        self.finish_earlier(t, j)?;
+        let lot = self.booking(&job.lot)?.clone();
         self.set_back(&lot, party, 0);
         let rest = match run {
             Some((k, started_at, _)) if pieces == 0 => {
@@ -276,10 +326,29 @@ impl State {
         [lot.id, rest].into_iter().for_each(|id| dossier.lot_mut(id).stop_by = 0);
         Ok(())
     }
+
+    /// Refuses finished pieces that the plant says it never got. Without price lines, any disputed count blocks them.
+    fn check_undisputed(&self, t: &Traveller, lot: &Booking, k: u32, pieces: u32) -> Result<(), Refusal> {
+        let disputed = self.disputed_legs(t, lot.id);
+        if self.has_lines(lot.id) {
+            let missing: u32 =
+                disputed.iter().filter(|leg| leg.operation() == k).map(Transfer::missing).sum();
+            return check_count("count", pieces, 0, pieces_to(lot, k).saturating_sub(missing));
+        }
+
+        if pieces > 0 && !disputed.is_empty() {
+            let message = msg!(
+                "stop-count-disputed",
+                "the lot's count is disputed; concede, or ask the operator to rule first"
+            );
+            return Err(Refusal::new(Reason::WrongStatus, message));
+        }
+        Ok(())
+    }
 }
 
-/// Refuses a count that leaves no rest, and a stop while it is unknown how many pieces the plant has.
-fn check_stop(t: &Traveller, dossier: &Dossier, lot: &Booking, k: u32, pieces: u32) -> Result<(), Refusal> {
+/// Refuses a count that leaves no rest.
+fn check_rest(lot: &Booking, k: u32, pieces: u32) -> Result<(), Refusal> {
     let arrived = pieces_to(lot, k);
     if pieces == arrived {
         let message = msg!(
@@ -289,17 +358,5 @@ fn check_stop(t: &Traveller, dossier: &Dossier, lot: &Booking, k: u32, pieces: u
         );
         return Err(Refusal::new(Reason::WrongStatus, message));
     }
-    check_count("count", pieces, 0, arrived - 1)?;
-    let is_disputed = |leg: &Transfer| {
-        leg.cargo != Cargo::Material
-            && dossier.open_disagreement(leg.id).is_some_and(Disagreement::is_about_pieces)
-    };
-    if pieces > 0 && t.route(lot.id).any(is_disputed) {
-        let message = msg!(
-            "stop-count-disputed",
-            "the lot's count is disputed; concede, or ask the operator to rule first"
-        );
-        return Err(Refusal::new(Reason::WrongStatus, message));
-    }
-    Ok(())
+    check_count("count", pieces, 0, arrived - 1)
 }

@@ -78,7 +78,7 @@ impl State {
         tracked.repromise_by = old.repromise_by;
         tracked.covered_fen = part(old.covered_fen);
         split_debts(t, &was, new, moved);
-        split_transfers(t, id, new, spare as u32);
+        split_transfers(t, id, new, |_| spare as u32);
 
         let dossier = self.record_mut(new);
         *dossier.lot_mut(new) = dossier.lot_mut(id).clone();

@@ -10,6 +10,7 @@ pub(in crate::fulfilment) enum FairTimeout {
     Acceptance(BookingId),
     Rejection(usize),
     Disagreement(u32),
+    Claim(usize),
     Stall(u32),
     Stop(usize),
 }
@@ -54,6 +55,11 @@ impl State {
                 all.push((found.answer_by, FairTimeout::Disagreement(found.subject)));
             }
         }
+        for (index, claim) in
+            dossier.claims.iter().enumerate().filter(|(_, claim)| claim.is_open() && !claim.is_escalated)
+        {
+            all.push((claim.answer_by, FairTimeout::Claim(index)));
+        }
         for (j, job) in t.jobs.iter().enumerate().filter(|(_, job)| job.stage == JobStage::Running) {
             let lot = lots.iter().find(|lot| lot.id == job.lot);
             all.extend(lot.map(|lot| (self.stop_by(lot, job), FairTimeout::Stop(j))));
@@ -94,10 +100,12 @@ impl State {
             }
             FairTimeout::Acceptance(id) => self.accept_pieces(t, id, true)?,
             FairTimeout::Rejection(r) => {
-                self.make_amends(t, r, Remedy::Credit, &Layout::default())?;
+                let wanted = self.record_of(t.booking).wanted_remedy(t.rejections[r].id);
+                self.make_amends(t, r, wanted.unwrap_or(Remedy::Credit), &Layout::default())?;
                 self.record_mut(t.booking).set_mark(t.rejections[r].id, MarkKind::CreditAssumed, 0);
             }
             FairTimeout::Disagreement(subject) => self.escalate(t, subject),
+            FairTimeout::Claim(index) => self.escalate_claim(t, index),
             FairTimeout::Stop(j) => self.stop_unanswered(t, j)?,
             FairTimeout::Stall(id) => {
                 self.record_mut(t.booking).set_mark(id, MarkKind::Stalled, 0);

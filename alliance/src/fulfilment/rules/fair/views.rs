@@ -24,7 +24,9 @@ impl State {
             () if is_open(false) => OrderStage::InProduction,
             () if asks(&[TodoKind::InspectParts]) => OrderStage::ToInspect,
             () if asks(&[TodoKind::AnswerRejection, TodoKind::ResolveDispute]) => OrderStage::ToResolve,
-            () if is_open(true) => OrderStage::Remaking,
+            () if is_open(true) || t.rejections.iter().any(|it| self.is_remake_owed(it)) => {
+                OrderStage::Remaking
+            }
             () if t.transfers.iter().any(|leg| leg.cargo == Cargo::Parts && leg.received_at == 0) => {
                 OrderStage::InDelivery
             }
@@ -129,7 +131,7 @@ impl State {
             }
             for k in 0..lot.steps.len() as u32 {
                 // Several boxes on one way are one trip.
-                let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.arriving() > 0);
+                let leg = t.route(lot.id).find(|leg| leg.leads_to(k) && leg.arriving() > 0);
                 let carries = leg.is_some_and(|leg| leg.payer.is_none() && leg.arranger() == *account);
                 let trip = self
                     .work(lot.id, k)

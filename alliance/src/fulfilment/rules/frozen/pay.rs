@@ -31,7 +31,7 @@ impl State {
         };
         for k in 0..lot.steps.len() as u32 {
             let Some(earned) = self.earnings(lot, k) else { continue };
-            let leg = t.route(lot.id).find(|leg| leg.position == 2 * k + 1 && leg.sent_at != 0);
+            let leg = t.route(lot.id).find(|leg| leg.leads_to(k) && leg.sent_at != 0);
             let arranger = leg.map_or(Account::Transport, Transfer::arranger);
             add(Kind::Carriage, k, &Account::Transport, &arranger, earned.trip_fen);
             for (payee, mut left_fen) in

@@ -1,6 +1,7 @@
 //! A lot travels whole. Transfers that have left are history; the others are planned again from where the pieces are.
 
 use super::*;
+use crate::fulfilment::waypoint::Waypoint;
 
 impl State {
     /// When silence counts each open transfer as received, with its index.
@@ -66,7 +67,9 @@ impl State {
             let known =
                 planned.iter().position(|leg| (leg.position, &leg.from, &leg.to) == (position, &from, &to));
             let mut leg = known.map(|at| planned.remove(at)).unwrap_or_else(|| {
-                let is_detour = from.plant.is_some() && to.plant.is_some() && position == reached.max(1);
+                let is_detour = from.plant.is_some()
+                    && to.plant.is_some()
+                    && position == reached.max(Waypoint::Operation(0).position());
                 let payer = is_detour.then(|| t.lot_mut(lot.id).liable.clone().unwrap_or(Account::Fee));
                 Transfer {
                     position,
@@ -102,7 +105,7 @@ impl State {
             t.transfers.push(Transfer {
                 id,
                 is_on_route: false,
-                position: 2,
+                position: Waypoint::StepBefore(1).position(),
                 pieces,
                 ready_at: now,
                 send_by: now,
@@ -244,7 +247,7 @@ impl State {
             job.stage == JobStage::Accepted && job.counter.is_none() && last_started(lot).is_none()
         })?;
         t.route(lot.id)
-            .rfind(|leg| leg.position == 1)
+            .rfind(|leg| leg.leads_to(0))
             .filter(|leg| leg.from.keeper.is_buyer() && leg.received_at == 0)?;
         Some(lot.steps[0].place.as_ref()?.start)
     }
@@ -252,10 +255,12 @@ impl State {
 
 /// A lot's stops from a position on, up to the first operation that has no plant.
 fn remaining_stops(t: &Traveller, lot: &Booking, from: u32, mut keeper: Account) -> Vec<(u32, Stop)> {
-    let (last, mut stops) = (2 * lot.steps.len() as u32 + 1, Vec::new());
+    let last = Waypoint::Operation(lot.steps.len() as u32).position();
+    let mut stops = Vec::new();
     for position in (from..last).filter(|_| lot.status != Status::Cancelled) {
-        let k = position / 2;
-        if position % 2 == 0 {
+        let waypoint = Waypoint::at(position);
+        let (Waypoint::StepBefore(k) | Waypoint::Operation(k)) = waypoint else { break };
+        if waypoint == Waypoint::StepBefore(k) {
             let name = k
                 .checked_sub(1)
                 .map_or(&lot.order.outside_step_before, |k| &lot.order.route[k as usize].outside_step);

@@ -327,3 +327,35 @@ fn a_short_receipt_from_before_the_switch_can_be_corrected() {
     shop.step("bo", CorrectCount, shop.leg(Cargo::Parts), Some(20)).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
 }
+
+#[test]
+fn pieces_that_were_left_behind_rejoin_their_lot() {
+    let book = || booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+    let mut whole = book();
+    (0..2).for_each(|k| whole.make(k));
+
+    for is_written_off in [false, true] {
+        let mut shop = book();
+        shop.make(0);
+        shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+        shop.until(MONDAY + 12 * HOUR);
+        shop.report("c", started(&shop.id, 1)).unwrap();
+        shop.wait(36 * 60);
+        shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), true).unwrap();
+        shop.answer("c", TodoKind::Send, Action::Send);
+        let rest = shop.leg(Cargo::Workpieces);
+        let job = shop.job("c").id;
+        if is_written_off {
+            shop.step("a", Concede, rest, None).unwrap();
+        }
+
+        shop.wait(HOUR);
+        assert!(shop.step("c", FinishRest, job, Some(8)).is_err(), "they have not come");
+        shop.count("c", Action::Receive, rest, 8).unwrap();
+        assert_eq!(shop.step("c", FinishRest, job, Some(9)).unwrap_err().field, "count");
+        shop.step("c", FinishRest, job, Some(8)).unwrap();
+
+        assert_eq!(shop.to_send(), ["c bo 8"]);
+        assert_eq!(shop.fen(["bo", "a", "c"]), whole.fen(["bo", "a", "c"]), "written off: {is_written_off}");
+    }
+}

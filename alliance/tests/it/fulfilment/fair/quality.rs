@@ -284,3 +284,85 @@ fn a_ruling_by_pieces_does_not_add_to_a_reduced_price() {
     assert!(shop.step("op", Rule, rejection, Some(0)).unwrap_err().message.contains("take that ruling back"));
     assert_eq!(shop.fen(ALL), before);
 }
+
+/// Two pieces are rejected, and the buyer says what it wants.
+fn rejected_for(wanted: Remedy) -> (Shop, u32) {
+    let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a"]);
+    shop.make(0);
+
+    let act = FairAct {
+        text: "why".into(),
+        count: Some(2),
+        wanted: Some(wanted),
+        ..FairAct::new(shop.id, RejectParts, shop.lot())
+    };
+    shop.run("bo", Command::of_fair_act(act)).unwrap();
+    let rejection = shop.t().rejections[0].id;
+    (shop, rejection)
+}
+
+#[test]
+fn the_buyers_need_binds_the_plant() {
+    for (wanted, granting) in [(Remedy::Remake, Action::Remake), (Remedy::Credit, Action::Credit)] {
+        let (shop, rejection) = rejected_for(wanted);
+        let state = &shop.alliance.state;
+        let plant = state.party(&who("a"), &shop.t()).unwrap();
+
+        assert_eq!(state.actions(&shop.t(), &plant, rejection), [granting, Action::Object]);
+    }
+}
+
+#[test]
+fn a_wanted_remake_is_owed_until_it_is_booked_or_times_out() {
+    let answers: [fn(&mut Shop, u32); 3] = [
+        |shop, rejection| shop.act("a", Action::Remake, rejection, |_| ()).unwrap(),
+        |shop, _| shop.wait(3 * DAY),
+        |shop, rejection| {
+            object(shop, rejection);
+            shop.step("op", Rule, rejection, Some(0)).unwrap();
+        },
+    ];
+    for (answer, finds_time) in answers.into_iter().flat_map(|answer| [(answer, true), (answer, false)]) {
+        let (mut shop, rejection) = rejected_for(Remedy::Remake);
+        answer(&mut shop, rejection);
+        assert_eq!((shop.alliance.state.owed_remakes(), shop.todo("bo")), (vec![shop.id], vec![]));
+
+        if finds_time {
+            let layout = one_lot(2, &[("a", MONDAY + 7 * DAY)]);
+            shop.run("op", Command::Arrange { change: Change::Remake { booking: shop.id }, layout }).unwrap();
+            assert_eq!(shop.job("a").stage, JobStage::Accepted);
+        } else {
+            shop.wait(14 * DAY);
+            assert_eq!((shop.t().rejections[0].remedy, shop.fen(["bo"])), (Some(Remedy::Credit), [8100]));
+        }
+        assert_eq!(shop.alliance.state.owed_remakes(), []);
+    }
+}
+
+#[test]
+fn a_corrected_count_cancels_a_remake_that_has_not_started() {
+    let (mut shop, rejection) = rejected(2);
+    let before = shop.fen(ALL);
+    let lot = remake(&mut shop, rejection);
+
+    shop.step("op", Rule, rejection, Some(1)).unwrap();
+    assert_eq!(shop.alliance.booking(&lot).status, Status::Cancelled);
+    assert_eq!(shop.alliance.state.owed_remakes(), [shop.id], "one piece is still bad");
+
+    shop.step("op", Rule, rejection, Some(2)).unwrap();
+    assert_eq!((shop.fen(ALL), shop.alliance.state.owed_remakes()), (before, vec![]));
+}
+
+#[test]
+fn damages_correct_a_count_whose_remake_has_started() {
+    let (mut shop, rejection) = rejected(2);
+    let lot = remake(&mut shop, rejection);
+    shop.until(MONDAY + DAY);
+    shop.report("a", started(&lot, 0)).unwrap();
+    let [bo, a, c, op] = shop.fen(ALL);
+
+    assert!(shop.step("op", Rule, rejection, Some(2)).unwrap_err().message.contains("claim damages"));
+    shop.for_amount("a", ClaimDamages, rejection, 2100).unwrap();
+    shop.for_amount("op", Rule, rejection, 2100).unwrap();
+    assert_eq!(shop.fen(ALL), [bo, a + 2100, c, op - 2100]);
+}

@@ -199,3 +199,58 @@ fn pieces_can_be_claimed_although_the_cancelled_order_has_no_charge() {
     shop.step("bo", FairAction::Concede, job, None).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [10_800; 2]);
 }
+
+#[test]
+fn a_stop_finishes_the_unreported_operations_before_it() {
+    for pieces in [0, 5] {
+        let mut reported = running(&["a", "c"]);
+        reported.step("c", FairAction::StopJob, reported.job("c").id, Some(pieces)).unwrap();
+
+        let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+        shop.until(MONDAY + 12 * HOUR);
+        shop.report_dated("c", started(&shop.id, 1), (0, 0), true).unwrap();
+        shop.wait(15 * 60);
+        shop.step("c", FairAction::StopJob, shop.job("c").id, Some(pieces)).unwrap();
+
+        assert_eq!(shop.fen(["bo", "a", "c"]), reported.fen(["bo", "a", "c"]));
+        assert_eq!(shop.to_send(), reported.to_send());
+    }
+}
+
+#[test]
+fn a_disputed_count_goes_with_the_rest_of_a_stopped_job() {
+    for (have_turned_up, onward) in [(true, "c annex 15"), (false, "c annex 13")] {
+        let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+        shop.make(0);
+        let leg = shop.leg(Cargo::Workpieces);
+        shop.count("a", Action::Send, leg, 20).unwrap();
+        shop.count("c", Action::Receive, leg, 18).unwrap();
+        shop.until(MONDAY + 12 * HOUR);
+        shop.report("c", started(&shop.id, 1)).unwrap();
+        shop.wait(15 * 60);
+
+        let job = shop.job("c").id;
+        assert_eq!(shop.step("c", FairAction::StopJob, job, Some(19)).unwrap_err().field, "count");
+        shop.step("c", FairAction::StopJob, job, Some(5)).unwrap();
+        let rest = shop.id.with_lot(1);
+        let found = shop.dossier().open_disagreement(leg).unwrap().clone();
+        assert_eq!((found.lot, found.supplier_pieces, found.objector_pieces), (rest, 15, 13));
+        assert_eq!(shop.fen(["c"]), [3000]);
+
+        shop.step(if have_turned_up { "c" } else { "a" }, FairAction::Concede, leg, None).unwrap();
+        shop.repair(rest, 1, &["annex"]);
+        assert_eq!(shop.to_send(), ["c bo 5", onward]);
+        assert_eq!(shop.fen(["a"]), [750 + if have_turned_up { 9000 } else { 8100 }]);
+    }
+}
+
+#[test]
+fn a_plant_that_takes_its_time_back_gets_no_one_off_cost() {
+    let mut shop = booked(identity, &["c"]);
+    shop.act("c", Action::Counter, shop.job("c").id, |act| act.amount_fen = 50_000).unwrap();
+    shop.act("bo", Action::ApproveCounter, shop.job("c").id, |act| act.amount_fen = 50_000).unwrap();
+
+    shop.withdraw_offer("c");
+    shop.cancel("bo").unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [0; 2]);
+}

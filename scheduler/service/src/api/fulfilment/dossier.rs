@@ -2,7 +2,9 @@
 
 use crate::wire::Mapped;
 use millpool_alliance::State;
-use millpool_alliance::fulfilment::{Dossier, LotRecord, Party, Subject, Todo, TodoKind, Traveller};
+use millpool_alliance::fulfilment::{
+    Dossier, LotRecord, Party, PartyClaim, Subject, Todo, TodoKind, Traveller,
+};
 use millpool_alliance::ledger::Account;
 use millpool_proto::v1;
 
@@ -19,7 +21,39 @@ impl DossierView<'_> {
         self.party.sees_all() || self.party.account == *account
     }
 
+    /// None if it is between other companies.
+    fn claim(&self, claim: &PartyClaim) -> Option<v1::Disagreement> {
+        let is_party = self.knows(&claim.claimant) || self.knows(&claim.respondent);
+        let name = |account| self.state.company_name(account);
+        let shown = |fen| if self.state.viewer().sees_money() { fen } else { 0 };
+
+        (is_party && self.party.covers(self.t, claim.subject)).then(|| v1::Disagreement {
+            kind: claim.kind.wire(),
+            supplier_name: name(&claim.claimant),
+            objector_name: name(&claim.respondent),
+            opened_at_s: claim.opened_at,
+            answer_by_s: claim.answer_by,
+            settled_at_s: claim.settled_at,
+            liable_name: claim.liable.as_ref().map(name).unwrap_or_default(),
+            subject_id: claim.subject,
+            claimed_fen: shown(claim.fen),
+            awarded_fen: shown(claim.awarded_fen),
+            claimed_sent_at_s: claim.sent_at,
+            is_granted: claim.liable.is_some(),
+            is_own_claim: claim.claimant == self.party.account,
+            ..Default::default()
+        })
+    }
+
+    pub(super) fn claims(&self) -> Vec<v1::Disagreement> {
+        self.dossier.claims.iter().filter_map(|claim| self.claim(claim)).collect()
+    }
+
     pub(super) fn disagreement(&self, subject: u32) -> Option<v1::Disagreement> {
+        if let Some(claim) = self.dossier.open_claim(subject).and_then(|claim| self.claim(claim)) {
+            return Some(claim);
+        }
+
         let (found, name) = (self.dossier.disagreement(subject)?, |account| self.state.company_name(account));
         Some(v1::Disagreement {
             kind: found.kind.wire(),
@@ -37,6 +71,8 @@ impl DossierView<'_> {
             settled_pieces: found.settled_pieces,
             liable_name: found.liable.as_ref().map(name).unwrap_or_default(),
             withholds_charges: self.state.is_withholding(found),
+            subject_id: subject,
+            ..Default::default()
         })
     }
 

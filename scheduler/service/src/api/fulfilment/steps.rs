@@ -76,6 +76,9 @@ fn read_fair_act(request: v1::ActRequest, action: FairAction) -> Result<FairAct,
         job: request.job_id,
         liable: Mapped::read(request.liable)?,
         processor: Mapped::read(request.processor)?,
+        fen: if action == FairAction::ClaimDamages { Some(request.amount_fen) } else { request.award_fen },
+        sent_at: request.sent_at_s,
+        wanted: Mapped::read(request.wanted_remedy)?,
     };
     act.check().map(|()| act)
 }
@@ -94,7 +97,9 @@ enum Step {
 }
 
 async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Result<Step, Status> {
-    if let Ok(action) = FairAction::read(request.action) {
+    if let Ok(action) = FairAction::read(request.action)
+        && (action != FairAction::RejectParts || request.wanted_remedy != 0)
+    {
         let act = read_fair_act(request, action).map_err(|r| refused(&r))?;
         admit(core, caller, action.duties(), &act.files).await?;
         return Ok(Step::Plain(Command::of_fair_act(act)));

@@ -1,0 +1,85 @@
+//! Pieces that reach a plant after its finish. It makes them too, and they rejoin their lot.
+
+use super::shipments::check_count;
+use super::*;
+
+impl State {
+    /// The pieces that a finished job can still add. They must catch up before the next plant finishes, and before the buyer
+    /// has settled the shortfall.
+    #[doc(hidden)]
+    pub fn pieces_late(&self, t: &Traveller, job: &Job) -> u32 {
+        let is_finished = job.stage == JobStage::Finished && self.has_lines(job.lot);
+        let Some(lot) = self.bookings().get(&job.lot).filter(|_| is_finished) else { return 0 };
+        let k = job.first();
+        let Progress::Finished { finished_at, .. } = lot.steps[k as usize].progress else { return 0 };
+
+        let dossier = self.record_of(lot.id);
+        let arrivals = || t.route(lot.id).filter(|leg| k > 0 && leg.ends_stage(lot.id, k));
+        let late =
+            arrivals().filter(|leg| leg.received_at > finished_at && dossier.disagreement(leg.id).is_some());
+        let late: u32 = late.map(|leg| leg.pieces_received).sum();
+        let can_catch_up = late > 0
+            && lot.status != Status::Cancelled
+            && job.operations.iter().copied().eq(k..stage_of(lot))
+            && self.work(lot.id, k).is_some()
+            && !self.is_remade(lot.id)
+            && self.bookings().get(&t.booking).is_some_and(|first| !first.accepted_short);
+        if !can_catch_up {
+            return 0;
+        }
+
+        let held = self.held_at(t, lot, k, &plant_stop(&job.plant, &job.member)).min(pieces_to(lot, k));
+        let losses = dossier.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k));
+        let made = pieces_to(lot, k + 1) + losses.map(|loss| loss.pieces).sum::<u32>();
+        held.saturating_sub(made).min(late)
+    }
+
+    /// Adds late pieces to a job's finish. The next receipt checks the count.
+    pub(super) fn finish_rest(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
+        let job = t.jobs[j].clone();
+        check_count("count", pieces, 1, self.pieces_late(t, &job))?;
+
+        let plant = self.plant_name(&job.plant);
+        let summary = msg!(
+            "event-rest-finished",
+            "{plant} finished {pieces} more pieces, which rejoin their lot",
+            plant,
+            pieces
+        );
+        t.log(self.now, job.id, summary);
+
+        for &k in &job.operations {
+            self.change_good(job.lot, k, pieces.into())?;
+            self.add_run_time(job.lot, k, pieces)?;
+        }
+        Ok(())
+    }
+
+    /// Charges an operation again, with the planned time of further pieces. Its agreed price stays the limit.
+    fn add_run_time(&mut self, id: BookingId, k: u32, pieces: u32) -> Result<(), Refusal> {
+        let Some(machine) = self.billed_machine(id, k) else { return Ok(()) };
+        let operation = &self.booking(&id)?.order.route[k as usize];
+        let run_s = price::reckon(operation, pieces.into(), &self.station(machine)?.machine).run_s;
+
+        self.edit_work(id, k, |work| {
+            work.usage.iter_mut().for_each(|usage| usage.run_s += run_s);
+            work.machining.full_fen = None;
+        });
+        Ok(())
+    }
+
+    /// Tells a plant what to do with pieces that it has just signed for after its finish.
+    pub(super) fn invite_rest(&self, t: &mut Traveller, leg: &Transfer) {
+        let Some(job) = t.job_after(leg) else { return };
+        let id = job.id;
+
+        if let pieces @ 1.. = self.pieces_late(t, job) {
+            let summary = msg!(
+                "event-rest-invited",
+                "{pieces} pieces came after the finish. They count as scrap until the plant reports the rest as finished",
+                pieces
+            );
+            t.log(self.now, id, summary);
+        }
+    }
+}
