@@ -105,7 +105,8 @@ fn state(disagreement: &Disagreement, output: &Output) -> String {
             _ => format!("settled at {settled_pieces}"),
         };
         lines.push(format!("{outcome} on {}", words::minute(*settled_at_s, output)));
-        lines.extend((!liable_name.is_empty()).then(|| format!("{liable_name} is liable")));
+        let has_bearer = !liable_name.is_empty() && disagreement.kind() != DisagreementKind::SentEarlier;
+        lines.extend(has_bearer.then(|| format!("{liable_name} is liable")));
     }
     words::lines(lines)
 }

@@ -137,7 +137,7 @@ async fn the_planner_books_an_owed_remake_and_the_material_is_paid_as_previewed(
     assert!(act(&acme, "CREDIT", &id, json!({})).await.refusal().contains("WRONG_STATUS"));
     act(&acme, "OBJECT", &id, json!({ "text": "in tolerance" })).await.ok();
     act(&operator, "RULE", &id, json!({ "count": 0, "text": "measured" })).await.ok();
-    assert_eq!(todo(&acme, "START").await["job"]["isRemake"], true);
+    assert_eq!(todo(&buyer, "SEND").await["transfer"]["pieces"], 2, "material for the remake");
 
     act(&buyer, "CLAIM_DAMAGES", &id, json!({ "amountFen": 8000, "text": "two blanks" })).await.ok();
     let asked = todo(&acme, "ANSWER_DISAGREEMENT").await;

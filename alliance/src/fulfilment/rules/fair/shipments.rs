@@ -187,8 +187,9 @@ impl State {
         let (Some(lot), Some(k)) = (self.bookings().get(&leg.lot), leg.operation().checked_sub(1)) else {
             return 0;
         };
-        let is_direct =
-            leg.is_on_route && self.stop_of_step(&lot.steps[k as usize]).as_ref() == Some(&leg.from);
+        // An amendment may have shortened the route.
+        let maker = lot.steps.get(k as usize).and_then(|step| self.stop_of_step(step));
+        let is_direct = leg.is_on_route && maker.as_ref() == Some(&leg.from);
         if !is_direct || stage_of(lot) != k + 1 || self.work(lot.id, k).is_none() || self.is_remade(lot.id) {
             return 0;
         }

@@ -276,6 +276,13 @@ impl State {
     pub(in crate::fulfilment) fn follow_amended_stock(&mut self, t: &mut Traveller, old: &Booking) {
         let (new, first) = (self.bookings().get(&old.id), self.bookings().get(&t.booking));
         let home = new.map_or(t.booking, |new| new.id);
+        // Withdrawn reports can leave transfers to operations that the new route lacks.
+        if let Some(first) = first.filter(|_| self.format >= Format::V19) {
+            let sent = t.transfers.iter_mut().filter(|leg| leg.lot == old.id && leg.sent_at != 0);
+            sent.filter(|leg| leg.operation() as usize >= first.steps.len())
+                .for_each(Transfer::take_off_account);
+        }
+
         let is_same = first.is_some_and(|first| {
             is_same_stock(&old.order, &first.order)
                 && old.order.outside_step_before == first.order.outside_step_before
