@@ -35,7 +35,9 @@ pub(crate) async fn run(stage: &Stage, seed: u64, count: usize, results: &mut Re
         buyers.push(Buyer { client: stage.client(&token(number), number)?, orders, feeds: Vec::new() });
     }
     // The first bookings load code and fill caches, which is not the feeds' memory.
-    round(&mut buyers).await?;
+    for _ in 0..ROUNDS {
+        round(&mut buyers).await?;
+    }
     let bytes_before: u64 = stage.resident_bytes().iter().sum();
 
     for number in 0..count {

@@ -130,6 +130,9 @@ impl Schemas {
                 let one = self.kind(&field.kind());
                 let mut schema = if field.is_list() { json!({ "type": "array", "items": one }) } else { one };
                 schema["description"] = comment(&file, field.path()).into();
+                if let Some(required) = examples::required(field.full_name()) {
+                    schema["required"] = json!(required);
+                }
                 properties.insert(field.json_name().to_owned(), schema);
             }
             self.0[name] = json!({ "type": "object", "description": comment(&file, message.path()), "properties": properties });

@@ -46,8 +46,8 @@ impl State {
             ),
             _ if !answer.reply.lots().is_empty() => msg!(
                 "accepted-request-id-has-booking",
-                "the same body as the first time: this id was used for booking {booking_id}, so read that booking \
-                 before you send the request under a new id",
+                "the first request unchanged: this id was used with another body for booking {booking_id}, so \
+                 read that booking before you try a new id",
                 booking_id = answer.reply.lots()[0].id.whole()
             ),
             _ => msg!(

@@ -6,10 +6,13 @@ use serde_json::{Value, json};
 /// 2027-03-01, 17:00 in China.
 const DUE_S: i64 = 1_803_891_600;
 
-/// The fields without which a message is always refused. Responses always have them too.
+/// The fields without which a message, or the message in a field, is always refused.
 pub(super) fn required(message: &str) -> Option<&'static [&'static str]> {
     Some(match message {
         "QuoteRequest" => &["order"],
+        "millpool.v1.QuoteRequest.order" | "millpool.v1.BookRequest.order" => {
+            &["quantity", "material", "size", "massG", "route", "dueS"]
+        }
         "BookRequest" => &["requestId", "order"],
         "ConfirmBookingRequest" | "CancelBookingRequest" => &["requestId", "bookingId"],
         "GetBookingRequest" | "GetFulfilmentRequest" | "GetChargesRequest" => &["bookingId"],

@@ -88,7 +88,6 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         (path::PlanOwnWork, "change.finish") => return None,
         // A row is refused on its own, in a successful response.
         (path::PlanOrderList, "orders.order")
-        | (path::SyncOwnOrders, "orders.steps" | "orders.links")
         | (path::ImportMachines, "machines.machine" | "machines.shifts") => {
             return None;
         }

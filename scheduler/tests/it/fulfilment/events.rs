@@ -62,7 +62,8 @@ async fn read_until(feed: &mut Events, last: EventKind) -> Vec<v1::FeedEvent> {
 async fn an_erp_acts_on_its_feed_from_counter_to_statement_across_a_restart() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
-    let [_, company, _, beta, _] = found(&cluster, (leader + 1) % 3, 120).await;
+    let [operator, company, _, beta, _] = found(&cluster, (leader + 1) % 3, 120).await;
+    write(&operator, "PeopleService/PutBuyer", json!({ "buyer": { "id": "bo", "name": "Bo" } })).await.ok();
     let token = issue(&company, &["DUTY_PLANNER", "DUTY_FINANCE"], "").await;
     let erp = company.token(&token);
     let mut feed = cluster.client(leader, &token).library().watch_events(Default::default());

@@ -59,3 +59,23 @@ async fn an_error_is_in_the_callers_language_and_its_id_in_the_log() {
         eventually(id, async || (cluster.log(0).matches(id).count() == 1).then_some(())).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_openapi_example_books_and_needs_its_required_fields() {
+    let cluster = Cluster::start(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    let buyer = Http::of(&cluster, 0).token("buyer:bo");
+    let document = buyer.get("/openapi.json").await.ok();
+    let body = &document["paths"]["/millpool.v1.BookingService/Book"]["post"]["requestBody"];
+    let mut example = body["content"]["application/json"]["example"].clone();
+    example["order"]["dueS"] = minutes(7 * 24 * 60).into();
+    example["order"]["material"] = "steel".into();
+
+    let order = &document["components"]["schemas"]["BookRequest"]["properties"]["order"];
+    for field in order["required"].as_array().unwrap() {
+        let mut request = example.clone();
+        request["order"].as_object_mut().unwrap().remove(field.as_str().unwrap());
+        assert_eq!(buyer.rpc("BookingService/Book", request).await.status, 400, "{field}");
+    }
+    buyer.rpc("BookingService/Book", example).await.ok();
+}

@@ -10,6 +10,7 @@ use crate::api::{Core, key, path};
 use crate::planner::list::Control;
 use crate::planner::own::{OwnRequest, Preview, search_time};
 use crate::planner::{Failure, Work};
+use futures::future::BoxFuture;
 use millpool_alliance::command::Request;
 use millpool_alliance::own::OwnChange;
 use millpool_alliance::refusal::within;
@@ -108,21 +109,35 @@ impl Import {
         self.off_runtime(move |it| it.response(&rows, planned.as_deref())).await.map_err(|_| Failure::Unknown)
     }
 
+    /// Its steps are boxed, because each holds several states.
     async fn commit(self: &Arc<Self>, change: OwnChange) -> Result<Arc<Preview>, Failure> {
+        let found = self.search(change).await?.ok_or(Failure::Stopped)?;
+        let planned = self.off_runtime(move |it| it.scope.confine(&found).map(Arc::new)).await??;
+
+        if !planned.draft.changes_nothing {
+            self.store(planned.clone()).await?;
+        }
+        Ok(planned)
+    }
+
+    fn search(&self, change: OwnChange) -> BoxFuture<'_, Result<Option<Arc<Preview>>, Failure>> {
         let wanted = OwnRequest { member: self.scope.member.clone(), change, take_back: false };
         let is_small = search_time(&wanted, 0).as_secs() < u64::from(SEARCH_MAX_S);
         let seconds = if is_small { 0 } else { SEARCH_MAX_S };
 
+        Box::pin(async move {
+            let found =
+                self.core.planner.plan_own_work(&self.caller, wanted, seconds, &Control::default()).await;
+            found.map(|preview| preview.map(Arc::new))
+        })
+    }
+
+    fn store(&self, planned: Arc<Preview>) -> BoxFuture<'_, Result<(), Failure>> {
         // A refusal must not use up the request id, because the next attempt needs it.
         let planner = self.core.planner.with_doubt(false);
-        let found = planner.plan_own_work(&self.caller, wanted, seconds, &Control::default()).await?;
-        let found = found.ok_or(Failure::Stopped)?;
-        let planned = Arc::new(self.off_runtime(move |it| it.scope.confine(&found)).await??);
-
-        if !planned.draft.changes_nothing {
-            planner.apply_own_work(self.caller.clone(), self.key.clone(), planned.clone()).await?;
-        }
-        Ok(planned)
+        Box::pin(async move {
+            planner.apply_own_work(self.caller.clone(), self.key.clone(), planned).await.map(drop)
+        })
     }
 
     fn response(&self, rows: &Rows, planned: Option<&Preview>) -> v1::SyncOwnOrdersResponse {
