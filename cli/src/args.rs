@@ -16,16 +16,22 @@ use clap::{Parser, Subcommand, ValueEnum};
     propagate_version = true,
     max_term_width = 110,
     after_help = "\
-Getting started:
-  export MILLPOOL_ENDPOINTS=node1:7400,node2:7400,node3:7400
-  export MILLPOOL_CA=~/.millpool/ca.pem MILLPOOL_TOKEN_FILE=~/.millpool/token
+Getting started (in the demo, use its endpoints, no CA, and the token buyer:visitor):
+  millpool login --endpoints node1:7400,node2:7400,node3:7400 --ca ca.pem
+
+Examples:
+  millpool whoami
   millpool quote --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \\
-      --op \"five-axis family=F1 setup=20m run=6m tol=20\" --op \"cmm family=F2 run=90s\" --due +5d
-  millpool book  <same options> --cheapest
-  millpool watch
+      --op 'mill setup=20m run=6m' --due +30d --reference PO-1001 --save quote.json
+  millpool book --quote quote.json --cheapest --unique-reference
+  millpool show --reference PO-1001
+  millpool todo
+
+'millpool COMMAND --help' explains a command. 中文命令列表：millpool --error-lang zh --help
 
 Value formats:
-  time      +5d, 'fri 17:00', 2026-11-28T17:00:00+08:00
+  time      +5d, 'fri 17:00', 2026-11-28T17:00:00+08:00; a date alone means 00:00
+  machine   its id or its name
   duration  90s, 20m, 1h30m, 5d
   money     1,234.56 (CNY)
   size      200x120x60 (mm)
@@ -62,7 +68,7 @@ pub(crate) struct DisplayArgs {
     /// When to use colour; auto means on a terminal, unless NO_COLOR is set
     #[arg(long, global = true, value_enum, default_value_t = Colour::Auto)]
     pub(crate) color: Colour,
-    /// Language of the coordinator's errors and findings
+    /// Language of the command list, errors, findings and events
     #[arg(long, global = true, env = "MILLPOOL_LANG", value_enum, default_value_t = Lang::En)]
     pub(crate) error_lang: Lang,
 }
@@ -77,6 +83,23 @@ pub(crate) enum Colour {
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum Command {
+    /// Check a token, and save it with the endpoints and the CA for later commands
+    #[command(after_help = "\
+It asks for the token, unless --token-file, MILLPOOL_TOKEN or MILLPOOL_TOKEN_FILE gives one. It rewrites the \
+configuration file, and keeps copies of the token and the CA beside it that only you can read.
+
+Example:
+  millpool login --endpoints node1:7400,node2:7400,node3:7400 --ca ca.pem")]
+    Login,
+    /// Show your role, company and duties, and when your token expires
+    Whoami,
+    /// Remove the saved token from this computer
+    Logout,
+    Schema(crate::commands::schema::SchemaArgs),
+    Events(crate::commands::events::EventsArgs),
+    /// Price a basket of parts: price, save, list, show, reprice, book, delete
+    #[command(subcommand)]
+    Quotations(crate::commands::quotations::QuotationsCommand),
     Quote(quote::QuoteArgs),
     Book(booking::BookArgs),
     Confirm(booking::ConfirmArgs),

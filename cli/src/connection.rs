@@ -1,15 +1,19 @@
 //! Connection settings (endpoints, TLS, token) from flags, the environment and the configuration file, in that order.
 
+pub(crate) mod saved;
+
 use crate::client::{Client, ClientOptions, TlsOptions};
 use crate::failure::Failure;
 use crate::parse::{self, flag};
 use clap::Args;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Where a coordinator listens if nothing else is said.
 pub const ENDPOINT_DEFAULT: &str = "127.0.0.1:7400";
+/// The configuration file, in the user's configuration folder.
+const CONFIG_FILE: &str = "millpool/config.toml";
 
 /// Flags of the connection, the same for every command.
 #[derive(Args, Clone, Debug, Default)]
@@ -49,7 +53,7 @@ pub struct ConnectionArgs {
 }
 
 /// The configuration file. Everything in it can be left out.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 struct ConfigFile {
     /// Coordinators, in order of preference.
@@ -91,7 +95,10 @@ impl Environment {
 impl ConnectionArgs {
     /// What a client is made of.
     pub fn options(&self, environment: &Environment) -> Result<ClientOptions, Failure> {
-        let file = self.config_file(environment)?;
+        self.options_with(self.config_file(environment)?, environment)
+    }
+
+    fn options_with(&self, file: ConfigFile, environment: &Environment) -> Result<ClientOptions, Failure> {
         let mut options = ClientOptions { endpoints: self.endpoints.clone(), ..ClientOptions::default() };
         if options.endpoints.is_empty() {
             options.endpoints = file.endpoints;
@@ -125,7 +132,7 @@ impl ConnectionArgs {
     }
 
     fn config_file(&self, environment: &Environment) -> Result<ConfigFile, Failure> {
-        let usual = environment.config_home.as_ref().map(|home| home.join("millpool/config.toml"));
+        let usual = environment.config_home.as_ref().map(|home| home.join(CONFIG_FILE));
         let path = match (&self.config, usual) {
             (Some(named), _) => named.clone(),
             (None, Some(usual)) if usual.exists() => usual,

@@ -23,6 +23,7 @@ pub mod connection;
 pub mod display;
 pub mod failure;
 pub mod gantt;
+mod help;
 pub mod json;
 pub mod order;
 pub mod output;
@@ -36,7 +37,7 @@ pub mod verify;
 pub use self::{display as shown, parse as written, svg as drawing};
 
 use args::{Cli, Command};
-use clap::{CommandFactory as _, Parser as _};
+use clap::{CommandFactory as _, FromArgMatches as _};
 use commands::Context;
 use connection::Environment;
 use failure::{EXIT_OK, EXIT_USAGE, Failure};
@@ -69,8 +70,8 @@ pub struct Surroundings<'a> {
 /// Runs the command with these words, the first being its name, and answers with its exit code.
 pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u8> {
     Box::pin(async move {
-        let cli = match Cli::try_parse_from(&words) {
-            Ok(cli) => cli,
+        let (cli, matches) = match parse_words(&words) {
+            Ok(parsed) => parsed,
             Err(told) => return print_usage(&told, &words, around),
         };
         let (display, mut clock) = (cli.display, around.clock);
@@ -114,6 +115,10 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
             ended = dispatch(&cli.command, locale, &mut context) => ended,
             failure = broken_off => Err(failure),
         };
+        // Only now is the zone known, because some commands read times in their plant's.
+        for notice in commands::bare_dates::notices(&matches, &context.output.clock) {
+            let _unwritten = context.output.notice(notice);
+        }
         let ended = ended.and_then(|()| context.output.answers.flush().map_err(Failure::Output));
         let ended = ended.map_err(|failure| match writes.get() {
             Some(request_id) => failure.of_write(request_id, context.is_repeated()),
@@ -133,12 +138,21 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
     })
 }
 
+fn parse_words(words: &[String]) -> Result<(Cli, clap::ArgMatches), clap::Error> {
+    let matches = help::grammar(words).try_get_matches_from(words)?;
+    Ok((Cli::from_arg_matches(&matches)?, matches))
+}
+
 /// Help, the version, or what was wrong with the command line.
 fn print_usage(told: &clap::Error, words: &[String], around: Surroundings<'_>) -> u8 {
     // The message quotes the command line between its own colour codes, so it is made again from escaped words.
     let escaped: Vec<String> = words.iter().map(|word| output::printable(word)).collect();
-    let again = (escaped != words).then(|| Cli::try_parse_from(&escaped).err()).flatten();
-    let text = again.as_ref().unwrap_or(told).render();
+    let again = (escaped != words).then(|| parse_words(&escaped).err()).flatten();
+    let text = match words {
+        // With a MILLPOOL_ variable set, clap would print its ungrouped list.
+        [_] if told.kind() == clap::error::ErrorKind::MissingSubcommand => help::grammar(words).render_help(),
+        _ => again.as_ref().unwrap_or(told).render(),
+    };
     let styled = around.terminal.is_some();
     let shown = if styled { text.ansi().to_string() } else { text.to_string() };
     let shown = output::printable_with_colours(&shown);
@@ -151,6 +165,12 @@ fn print_usage(told: &clap::Error, words: &[String], around: Surroundings<'_>) -
 async fn dispatch(command: &Command, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     commands::repeat::still_known(context).await?;
     match command {
+        Command::Login => commands::login::login(context).await,
+        Command::Whoami => commands::login::whoami(context).await,
+        Command::Logout => commands::login::logout(context),
+        Command::Schema(args) => commands::schema::run(args, context).await,
+        Command::Events(args) => commands::events::run(args, locale, context).await,
+        Command::Quotations(command) => commands::quotations::run(command, context).await,
         Command::Quote(args) => commands::quote::run(args, context).await,
         Command::Book(args) => commands::booking::book(args, context).await,
         Command::Confirm(args) => commands::booking::confirm(args, context).await,

@@ -117,7 +117,7 @@ impl OrderArgs {
         Err(Failure::Usage(format!(
             "the order is missing {}; add these flags, or give a file with --order\n\
              For example: --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \
-             --op \"five-axis family=F1 setup=20m run=6m tol=20\" --due +5d",
+             --op 'mill setup=20m run=6m' --due +30d",
             missing.join(", ")
         )))
     }

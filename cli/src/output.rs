@@ -6,8 +6,10 @@ use crate::failure::Failure;
 use crate::json;
 use crate::parse::Clock;
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, LineStyle, Table, TableStyle};
+use millpool_proto::v1::Machine;
 use prost::Message;
 use serde_json::Value;
+use std::collections::HashMap;
 use std::io::{self, Write};
 
 /// Answers on one stream, notices on the other.
@@ -186,6 +188,21 @@ impl Sheet {
                 }
             }
         }
+    }
+
+    /// Adds a NAME column after the ids in MACHINE, unless the names only repeat them.
+    pub(crate) fn name_machines(&mut self, machines: &[Machine]) {
+        let Some(at) = self.head.iter().position(|name| *name == "MACHINE") else { return };
+        let named = machines.iter().filter(|machine| !machine.name.eq_ignore_ascii_case(&machine.id));
+        let names: HashMap<_, _> = named.map(|machine| (&machine.id, machine.name.as_str())).collect();
+
+        self.head.insert(at + 1, "NAME");
+        self.numbers.insert(at + 1, false);
+        for row in &mut self.rows {
+            let name = names.get(&row[at].1).copied().unwrap_or_default();
+            row.insert(at + 1, (Tone::Plain, name.to_owned()));
+        }
+        self.drop_if_empty(&["NAME"]);
     }
 
     /// Whether it has no rows.

@@ -81,6 +81,7 @@ write!(
     ApplyPresetRequest,
     BuyOwnOrderRequest,
     SyncOwnOrdersRequest,
+    SaveQuotationRequest,
     BookSlotRequest,
     PutHourlyMachineRequest,
     ExtendSlotRequest,
@@ -160,6 +161,21 @@ methods! {
     write amend_booking AmendBooking(AmendBookingRequest) -> AmendBookingResponse;
     /// Accepts or remakes a short delivery, or previews that. An empty request id is filled in.
     write resolve_short_delivery ResolveShortDelivery(ResolveShortDeliveryRequest) -> ResolveShortDeliveryResponse;
+
+    /// Prices several parts together.
+    read price_basket PriceBasket(PriceBasketRequest) -> PriceBasketResponse;
+    /// Saves a priced basket. An empty request id is filled in.
+    write save_quotation SaveQuotation(SaveQuotationRequest) -> SaveQuotationResponse;
+    /// A page of your company's quotations.
+    read list_quotations ListQuotations(ListQuotationsRequest) -> ListQuotationsResponse;
+    /// One quotation.
+    read get_quotation GetQuotation(GetQuotationRequest) -> GetQuotationResponse;
+    /// A quotation's current prices.
+    read reprice_quotation RepriceQuotation(RepriceQuotationRequest) -> RepriceQuotationResponse;
+    /// Books lines of a quotation, each at most once.
+    repeatable book_quotation BookQuotation(BookQuotationRequest) -> BookQuotationResponse;
+    /// Deletes a quotation.
+    repeatable delete_quotation DeleteQuotation(DeleteQuotationRequest) -> DeleteQuotationResponse;
 
     /// Your company's events after a cursor.
     read list_events ListEvents(ListEventsRequest) -> ListEventsResponse;

@@ -29,7 +29,7 @@ Examples:
   millpool amend b000042 --quantity 600 --dry-run
   millpool amend b000042 --with-material --with-delivery=false
   millpool amend b000042 --drawing bracket-v2.pdf --deliver-to 'Gate 3, Acme Pumps'
-  millpool amend b000042 --quantity 600 --machines-max auto --by 2027-01-20 --at-most 40000
+  millpool amend b000042 --quantity 600 --machines-max auto --by +40d --at-most 40000
   millpool amend b000042 --op 'lathe run=6m' --op 'heat-treatment wait=2d' --op 'grinder run=3m'"
 )]
 pub struct AmendArgs {

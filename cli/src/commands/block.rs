@@ -17,10 +17,10 @@ WHEN is a day, FIRST..LAST days, or START..END with times of day, in the plant's
 of a machine, present and future. 'millpool calendar show' lists the blocks.
 
 Examples:
-  millpool block dmu50-1 2027-01-15 --reason 'spindle service'
-  millpool block dmu50-1 dmu50-2 'sat 08:00..+6h' --dry-run
-  millpool block --plant yubei-2 2027-03-01..2027-03-03 --accept-disturbance
-  millpool block dmu50-1 2027-01-15 --undo"
+  millpool block maple-mill-1 sun --reason 'spindle service'
+  millpool block maple-mill-1 '三坐标测量机 1 号' 'sat 08:00..+6h' --dry-run
+  millpool block --plant maple mon..wed --accept-disturbance
+  millpool block maple-mill-1 sun --undo"
 )]
 pub struct BlockArgs {
     /// The machines' names or ids, followed by the periods to block

@@ -105,6 +105,7 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
         option,
         hold_s: args.hold.unwrap_or(0),
         unique_reference: args.unique_reference,
+        ..BookRequest::default()
     };
     let booked = client.book(request).await?;
     details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;

@@ -34,7 +34,7 @@ pub enum CalendarCommand {
     /// Replace the plant's weekly shifts, which apply to standing offers that have no shifts of their own
     #[command(after_help = "\
 Example:
-  millpool calendar set --plant yubei-2 --shift 'mon-fri 08:00-12:00' --shift 'mon-fri 13:00-17:00'")]
+  millpool calendar set --plant maple --shift 'mon-fri 08:00-12:00' --shift 'mon-fri 13:00-17:00'")]
     Set {
         /// A weekly shift in the plant's time zone, e.g. 'mon-fri 08:00-17:00'
         #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(parse::shift))]
@@ -51,13 +51,13 @@ Plants and buyers inherit the alliance's days, and can add, change or undo any o
 
 Example:
   millpool calendar holiday --alliance 2027-02-05..2027-02-12 --name 春节
-  millpool calendar holiday --plant yubei-2 2027-02-12 --undo")]
+  millpool calendar holiday --plant maple 2027-02-12 --undo")]
     #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Holiday(DaysArgs),
     /// Add make-up workdays, which use the shifts of another weekday
     #[command(after_help = "\
 Example:
-  millpool calendar workday --plant yubei-2 2027-02-20 --as fri")]
+  millpool calendar workday --plant maple 2027-02-20 --as fri")]
     #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Workday {
         /// The weekday whose shifts apply

@@ -20,7 +20,7 @@ const ALL: LimitArgs = LimitArgs { limit: 0 };
 /// Export a list as CSV or xlsx.
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  millpool export bookings bookings.xlsx --lang zh\n  \
-                        millpool export plan dispatch.csv --plant hall")]
+                        millpool export plan dispatch.csv --plant maple")]
 pub struct ExportArgs {
     /// The list to export
     what: List,

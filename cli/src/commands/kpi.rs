@@ -9,7 +9,7 @@ use crate::spent;
 use clap::{Args, ValueEnum};
 use jiff::ToSpan as _;
 use millpool_proto::v1::{
-    GetIndicatorsRequest, IndicatorGrain, IndicatorGroup, Indicators, MachineState, StateTime,
+    GetIndicatorsRequest, IndicatorGrain, IndicatorGroup, Indicators, Machine, MachineState, StateTime,
 };
 use std::path::PathBuf;
 
@@ -36,9 +36,9 @@ days on which at least three members worked. Use --member for the total of your 
 Examples:
   millpool kpi
   millpool kpi --by plant --last 30d
-  millpool kpi --machine dmu50-1 --each shift --last 2d
+  millpool kpi --machine maple-mill-1 --each shift --last 2d
   millpool kpi --by machine --last 30d --svg month.svg
-  millpool kpi --by machine --each day --from 2026-11-01T00:00 --until 2026-12-01T00:00 --csv > november.csv")]
+  millpool kpi --by machine --each day --last 30d --csv > month.csv")]
 pub struct KpiArgs {
     /// Only this member's machines
     #[arg(long, value_name = "MEMBER", default_value = "")]
@@ -91,6 +91,10 @@ enum Each {
 pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = request(args, context).await?;
     let answer = context.client()?.get_indicators(request).await?;
+    let machines = match args.by {
+        Some(By::Machine) => super::machine_names::for_table(context).await,
+        _ => Vec::new(),
+    };
     let output = &mut context.output;
     if args.csv {
         return csv(&answer.indicators, output);
@@ -108,7 +112,7 @@ pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failur
         match (answer.indicators.as_slice(), args.by, args.each) {
             ([], ..) => Ok(output.line("No data for this period.")?),
             ([whole], None, None) => particulars(whole, output),
-            (rows, ..) => table(rows, args, output),
+            (rows, ..) => table(rows, args, &machines, output),
         }
     })
 }
@@ -213,7 +217,12 @@ fn energy(i: &Indicators) -> String {
     )
 }
 
-fn table(rows: &[Indicators], args: &KpiArgs, output: &mut Output) -> Result<(), Failure> {
+fn table(
+    rows: &[Indicators],
+    args: &KpiArgs,
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     let group = args.by.map(|by| match by {
         By::Member => "MEMBER",
         By::Plant => "PLANT",
@@ -253,6 +262,7 @@ fn table(rows: &[Indicators], args: &KpiArgs, output: &mut Output) -> Result<(),
         let figures = figures.map(|figure| (Tone::Plain, figure));
         sheet.toned(named.into_iter().chain(begun).chain(figures).collect());
     }
+    sheet.name_machines(machines);
     Ok(output.sheet(&sheet)?)
 }
 

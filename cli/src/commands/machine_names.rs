@@ -1,6 +1,6 @@
 //! Machines by id or by name, for every command that takes one.
 
-use super::export;
+use super::{Context, export};
 use crate::client::Client;
 use crate::failure::Failure;
 use millpool_proto::v1::Machine;
@@ -38,6 +38,22 @@ pub(super) async fn id(client: &Client, text: &str, plant: &str) -> Result<Strin
 
     let machines = export::or_none(export::machines(client, plant).await)?;
     Ok(id_among(&machines, text)?)
+}
+
+/// An offer's id. In the form MACHINE/ID, the machine may be a name.
+pub(super) async fn offer_id(client: &Client, text: &str) -> Result<String, Failure> {
+    match text.rsplit_once('/') {
+        Some((machine, offer)) => Ok(format!("{}/{offer}", id(client, machine, "").await?)),
+        None => Ok(text.to_owned()),
+    }
+}
+
+/// The machines whose names a table shows. If they cannot be read, the table has only ids.
+pub(super) async fn for_table(context: &Context<'_>) -> Vec<Machine> {
+    match context.client() {
+        Ok(client) if !context.output.json => export::machines(&client, "").await.unwrap_or_default(),
+        _ => Vec::new(),
+    }
 }
 
 #[cfg(test)]

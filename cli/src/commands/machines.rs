@@ -28,12 +28,11 @@ Flags update an existing machine. To create one, give its plant, class, capabili
 Rates can change at any time; new rates apply to later bookings, and to jobs that are not accepted yet.
 
 Examples:
-  millpool machines put dmu50-1 --plant yubei-2 --name 'DMU 50 no. 1' --class five-axis --axes 5 \\
+  millpool machines put dmu50-1 --plant maple --name 'DMU 50 no. 1' --class five-axis --axes 5 \\
       --envelope 500x450x400 --mass-max 300kg --tolerance 8 --materials aluminium,steel \\
       --families F1,F2 --changeover 'F1>F2=45m' --changeover-default 30m \\
       --rate 320 --setup-rate 180 --power 900/1500/9000
-  millpool machines put dmu50-1 --rate 290
-  millpool machines put --file dmu50-1.json")]
+  millpool machines put dmu50-1 --rate 290")]
     Put(Box<PutMachineArgs>),
 }
 
@@ -331,8 +330,8 @@ fn show(machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
         let rate =
             if machine.redacted { WITHHELD.to_owned() } else { display::amount(machine.rate_fen_per_hour) };
         if millpool_tables::export::has_only_a_name(machine) {
-            let what = format!("{} (own work only)", machine.name);
-            let cells = [machine.id.as_str(), &machine.plant_id, &what, "", "", "", "", "", "", ""];
+            let cells =
+                [machine.id.as_str(), &machine.plant_id, "(own work only)", "", "", "", "", "", "", ""];
             sheet.toned(
                 cells
                     .into_iter()
@@ -356,6 +355,7 @@ fn show(machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
             state(machine, output),
         ]);
     }
+    sheet.name_machines(machines);
     Ok(output.sheet(&sheet)?)
 }
 

@@ -12,7 +12,7 @@ use crate::output::{Output, Sheet, Tone};
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    CreateOfferRequest, ListOffersRequest, ListOffersResponse, Offer, OvertimeTerms, Shift, Window,
+    CreateOfferRequest, ListOffersRequest, ListOffersResponse, Machine, Offer, OvertimeTerms, Shift, Window,
     WithdrawOfferRequest, WithdrawOfferResponse,
 };
 use millpool_tables::text::narrow;
@@ -34,13 +34,13 @@ after 28 days unless you give --until or --standing. To keep some time for yours
 To change an offer, create its replacement first and then withdraw it, so that planned work stays where both overlap.
 
 Examples:
-  millpool offers create days-1 --machine dmu50-1 --standing
-  millpool offers create nights-1 --machine dmu50-1 --shift 'mon-fri 18:00-06:00' \\
+  millpool offers create days-1 --machine maple-mill-1 --standing
+  millpool offers create nights-1 --machine maple-mill-1 --shift 'mon-fri 18:00-06:00' \\
       --shift 'sat,sun 00:00-24:00' --from now --until +28d --notice 2h \\
       --except 'sat 08:00..+6h'
-  millpool offers create evenings-1 --machine dmu50-1 --shift 'mon-fri 17:00-19:00' \\
+  millpool offers create mornings-1 --machine maple-mill-1 --shift 'mon-fri 06:00-08:00' \\
       --standing --premium 50% --notice 4h
-  millpool offers create once-1 --machine dmu50-1 --window 'tomorrow 08:00..+10h'")]
+  millpool offers create once-1 --machine maple-mill-1 --window 'tomorrow 08:00..+10h'")]
     Create(CreateOfferArgs),
     /// Take time out of an offer by replacing it with one that covers the rest
     #[command(after_help = "\
@@ -48,7 +48,7 @@ Only work planned in that time is displaced. If confirmed work is affected, the 
 --accept-disturbance. It changes one offer; 'millpool block' takes time out of all offers of a machine.
 
 Example:
-  millpool offers except nights-1 'sat 08:00..+6h' --as nights-2")]
+  millpool offers except nights-1 'sun 08:00..+6h' --as nights-2")]
     Except(ExceptOfferArgs),
     /// Withdraw an offer, or preview what that would displace
     #[command(after_help = "\
@@ -178,12 +178,16 @@ async fn list(args: &ListOffersArgs, context: &mut Context<'_>) -> Result<(), Fa
     let machine = machine_names::id(&client, &args.machine, "").await?;
     let all = list_offers(&client, &machine, args.withdrawn, args.limit).await?;
     let mut clocks = Vec::new();
+    let mut machines = Vec::new();
     if !context.output.json && !all.offers.is_empty() {
         let plants = Plants::fetch(&client, context).await?;
         let clock = |offer: &Offer| plants.machine_clock(&offer.machine_id, &context.output.clock);
         clocks = all.offers.iter().map(clock).collect::<Result<_, _>>()?;
+        machines = plants.machines;
     }
-    context.output.answer("ListOffersResponse", &all, |output| show(&all.offers, &clocks, output))?;
+    context
+        .output
+        .answer("ListOffersResponse", &all, |output| show(&all.offers, &clocks, &machines, output))?;
     notice_rest(all.offers.len(), &all.next_page_token, &mut context.output)
 }
 
@@ -237,7 +241,7 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
         return withdraw_unpriced(&stored.id, &client, &mut context.output).await;
     }
     context.output.answer("CreateOfferResponse", &answer, |output| {
-        show(answer.offer.as_slice(), std::slice::from_ref(&clock), output)?;
+        show(answer.offer.as_slice(), std::slice::from_ref(&clock), &plants.machines, output)?;
         for offer in answer.offer.iter().filter(|offer| !offer.except.is_empty()) {
             output.line(format!("Not lent: {}", stretches(&offer.except, &output.clock)))?;
         }
@@ -408,7 +412,7 @@ async fn except(args: &ExceptOfferArgs, context: &mut Context<'_>) -> Result<(),
     let client = context.client()?;
     // An earlier try may have withdrawn it.
     let known = list_offers(&client, "", args.repeat.is_repeated(), LimitArgs { limit: 0 }).await?.offers;
-    let old = find(&args.id, &known)?;
+    let old = find(&machine_names::offer_id(&client, &args.id).await?, &known)?;
     let machine = old.machine_id.clone();
     context.output.clock =
         Plants::fetch(&client, context).await?.machine_clock(&machine, &context.output.clock)?;
@@ -495,7 +499,7 @@ async fn withdraw(args: &WithdrawOfferArgs, context: &mut Context<'_>) -> Result
     };
     let request = WithdrawOfferRequest {
         request_id,
-        offer_id: args.id.clone(),
+        offer_id: machine_names::offer_id(&context.client()?, &args.id).await?,
         preview: args.preview,
         accept_disturbance: args.accept_disturbance,
     };
@@ -534,7 +538,12 @@ fn show_withdrawal(
 }
 
 /// A table of offers, each in the zone of its clock.
-fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), Failure> {
+fn show(
+    offers: &[Offer],
+    clocks: &[Clock],
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     let columns =
         ["OFFER", "MACHINE", "SHIFTS", "FROM", "UNTIL", ">WINDOWS", ">NOTICE", ">OPEN", ">PREMIUM", "STATE"];
     let mut sheet = Sheet::new(&columns);
@@ -570,6 +579,7 @@ fn show(offers: &[Offer], clocks: &[Clock], output: &mut Output) -> Result<(), F
             (state.0, state.1.to_owned()),
         ]);
     }
+    sheet.name_machines(machines);
     sheet.drop_if_empty(&["PREMIUM"]);
     output.sheet(&sheet)?;
     if !clocks.is_empty() {

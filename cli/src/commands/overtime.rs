@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::Clock;
 use clap::Args;
-use millpool_proto::v1::{ListOvertimeRequest, Overtime, OvertimePayer};
+use millpool_proto::v1::{ListOvertimeRequest, Machine, Overtime, OvertimePayer};
 
 /// The most rows that the API returns.
 const ROWS_MAX: usize = 2000;
@@ -36,12 +36,16 @@ pub(crate) async fn run(args: &OvertimeArgs, context: &mut Context<'_>) -> Resul
     };
     let found = client.list_overtime(request).await?;
     let mut clocks = Vec::new();
+    let mut machines = Vec::new();
     if !context.output.json && !found.overtime.is_empty() {
         let plants = Plants::fetch(&client, context).await?;
         let clock = |row: &Overtime| plants.machine_clock(&row.machine_id, &context.output.clock);
         clocks = found.overtime.iter().map(clock).collect::<Result<_, _>>()?;
+        machines = plants.machines;
     }
-    context.output.answer("ListOvertimeResponse", &found, |output| show(&found.overtime, &clocks, output))?;
+    context
+        .output
+        .answer("ListOvertimeResponse", &found, |output| show(&found.overtime, &clocks, &machines, output))?;
     if found.overtime.len() >= ROWS_MAX {
         context.output.notice(format!("Only the first {ROWS_MAX} are listed; use --plant or --booking."))?;
     }
@@ -49,7 +53,12 @@ pub(crate) async fn run(args: &OvertimeArgs, context: &mut Context<'_>) -> Resul
 }
 
 /// A table of overtime, each row in the zone of its clock.
-fn show(rows: &[Overtime], clocks: &[Clock], output: &mut Output) -> Result<(), Failure> {
+fn show(
+    rows: &[Overtime],
+    clocks: &[Clock],
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     if rows.is_empty() {
         return Ok(output.line("No overtime is planned.")?);
     }
@@ -78,6 +87,7 @@ fn show(rows: &[Overtime], clocks: &[Clock], output: &mut Output) -> Result<(), 
             (Tone::Plain, note.to_owned()),
         ]);
     }
+    sheet.name_machines(machines);
     sheet.drop_if_empty(&["PREMIUM", "PAID BY", "NOTE"]);
     output.sheet(&sheet)?;
     Ok(output.notice(zone_note(clocks))?)

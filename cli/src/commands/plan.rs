@@ -8,7 +8,7 @@ use crate::gantt::{self, Grouping};
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::{When, flag};
 use clap::{Args, ValueEnum};
-use millpool_proto::v1::{GetPlanRequest, GetPlanResponse, OperationState, PlanEntry};
+use millpool_proto::v1::{GetPlanRequest, GetPlanResponse, Machine, OperationState, PlanEntry};
 use std::path::{Path, PathBuf};
 
 /// Show the production plan.
@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Examples:
-  millpool plan --machine dmu50-1
+  millpool plan --machine maple-mill-1
   millpool plan --until +3d --bars
   millpool plan --until +5d --svg plan.svg --group class
   millpool plan --instance live.json --hint plan.json
@@ -81,24 +81,19 @@ pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failu
         consistency: None,
     };
     let plan = client.get_plan(request).await?;
+    let machines = super::machine_names::for_table(context).await;
     let output = &mut context.output;
     if let Some(path) = &args.svg {
         let group = if args.group == Group::Class { Grouping::Class } else { Grouping::Plant };
         return draw(&plan, (from_s, until_s), group, path, output);
     }
 
-    let machines = if plan.last_disturbance.is_some() && !output.json {
-        // Ids stand in for names that cannot be read.
-        super::export::machines(&client, "").await.unwrap_or_default()
-    } else {
-        Vec::new()
-    };
     output.answer("GetPlanResponse", &plan, |output| {
         figures(&plan, output)?;
         if let Some(last) = &plan.last_disturbance {
             last_disturbance::print(last, &machines, output)?;
         }
-        if args.bars { bars(&plan, (from_s, until_s), output) } else { table(&plan, output) }
+        if args.bars { bars(&plan, (from_s, until_s), output) } else { table(&plan, &machines, output) }
     })
 }
 
@@ -173,7 +168,7 @@ fn figures(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
     Ok(output.line("")?)
 }
 
-fn table(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
+fn table(plan: &GetPlanResponse, machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&["MACHINE", "START", "END", ">TIME", "BOOKING", ">OP", "FAMILY", "STATE"]);
     let mut rows = Vec::new();
     for entry in &plan.entries {
@@ -211,6 +206,7 @@ fn table(plan: &GetPlanResponse, output: &mut Output) -> Result<(), Failure> {
     if sheet.is_empty() {
         return Ok(output.line("No assignments.")?);
     }
+    sheet.name_machines(machines);
     Ok(output.sheet(&sheet)?)
 }
 

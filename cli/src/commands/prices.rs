@@ -26,9 +26,9 @@ A lot costs --per-kg times the mass of its blanks plus --per-piece times its pie
 include VAT.
 
 Examples:
-  millpool prices set hall material 40Cr --per-kg 6.40 --lead-days 2
-  millpool prices set hall outside-step heat-treatment --per-kg 3.50 --minimum 150 --lead-days 2
-  millpool prices set hall delivery 'Central Chongqing' --per-kg 0.50 --minimum 60")]
+  millpool prices set maple material 40Cr --per-kg 6.40 --lead-days 2
+  millpool prices set maple outside-step heat-treatment --per-kg 3.50 --minimum 150 --lead-days 2
+  millpool prices set maple delivery 'Central Chongqing' --per-kg 0.50 --minimum 60")]
     Set {
         #[command(flatten)]
         target: TargetArgs,

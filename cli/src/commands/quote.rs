@@ -21,10 +21,9 @@ use std::path::{Path, PathBuf};
 #[command(after_help = "\
 Examples:
   millpool quote --quantity 20 --material aluminium --size 200x120x60 --mass 3kg \\
-      --op \"five-axis family=F1 setup=20m run=6m tol=20\" \\
-      --op \"cmm family=F2 run=90s\" --due +5d
+      --op 'mill setup=20m run=6m' --op 'cmm run=90s' --due +30d
   millpool quote --order bracket.toml --due 'fri 17:00' --details
-  millpool quote --order bracket.json --save quote.json
+  millpool quote --order bracket.toml --save quote.json
   millpool book --quote quote.json --option 2")]
 pub struct QuoteArgs {
     #[command(flatten)]

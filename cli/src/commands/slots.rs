@@ -9,7 +9,7 @@ use crate::output::{Output, Sheet};
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    BookSlotRequest, ExtendSlotRequest, HourlyMachine, ListSlotsRequest, ListSlotsResponse, Order,
+    BookSlotRequest, ExtendSlotRequest, HourlyMachine, ListSlotsRequest, ListSlotsResponse, Machine, Order,
     PutHourlyMachineRequest, SlotRequest,
 };
 
@@ -25,7 +25,7 @@ pub(crate) enum SlotsCommand {
     List(ListArgs),
     /// Book a machine at a fixed time. All of it is charged, used or not
     #[command(
-        after_help = "Example:\n  millpool slots book dmu50-1 --start 'thu 13:30' --length 4h --at-most 1500"
+        after_help = "Example:\n  millpool slots book simulated-5x --start 'thu 13:30' --length 4h --at-most 1500"
     )]
     Book(Box<BookArgs>),
     /// Add time to a slot, before or during it, without a second changeover
@@ -130,8 +130,9 @@ pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Re
         SlotsCommand::Extend(args) => return extend(args, context).await,
         SlotsCommand::Machines => {
             let answer = context.client()?.list_hourly_machines(Default::default()).await?;
+            let names = super::machine_names::for_table(context).await;
             return context.output.answer("ListHourlyMachinesResponse", &answer, |output| {
-                print_machines(&answer.machines, output)
+                print_machines(&answer.machines, &names, output)
             });
         }
         SlotsCommand::Enable { machine, remote, note, repeat } => {
@@ -150,8 +151,9 @@ pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Re
         ..settings
     };
     let answer = context.client()?.put_hourly_machine(request).await?;
+    let names = super::machine_names::for_table(context).await;
     context.output.answer("PutHourlyMachineResponse", &answer, |output| {
-        print_machines(answer.machine.as_slice(), output)
+        print_machines(answer.machine.as_slice(), &names, output)
     })
 }
 
@@ -163,11 +165,12 @@ fn yes_no(yes: bool) -> &'static str {
     if yes { "yes" } else { "no" }
 }
 
-fn print_machines(machines: &[HourlyMachine], output: &mut Output) -> Result<(), Failure> {
+fn print_machines(machines: &[HourlyMachine], names: &[Machine], output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&["MACHINE", "BY THE HOUR", "REMOTE", "NOTE"]);
     for it in machines {
         sheet.row([it.machine_id.as_str(), yes_no(it.enabled), yes_no(it.allows_remote), it.note.as_str()]);
     }
+    sheet.name_machines(names);
     Ok(output.sheet(&sheet)?)
 }
 

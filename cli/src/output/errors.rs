@@ -78,7 +78,11 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
         && error.details.rpc == "Book"
         && let Some(booking) = error.metadata("booking_id")
     {
-        return writeln!(output.notices, "It is already booked; see 'millpool show {}'.", printable(booking));
+        return writeln!(
+            output.notices,
+            "Before you book again, see 'millpool show {}'.",
+            printable(booking)
+        );
     }
 
     match (error.kind, id) {

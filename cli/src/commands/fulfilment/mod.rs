@@ -7,4 +7,4 @@ pub(crate) mod lists;
 mod outcome;
 pub(crate) mod report;
 pub(crate) mod track;
-mod words;
+pub(super) mod words;

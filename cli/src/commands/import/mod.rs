@@ -25,13 +25,13 @@ use std::path::{Path, PathBuf};
 pub enum ImportCommand {
     /// Create or update a plant's machines and offer them during their shifts
     #[command(after_help = "Example:\n  millpool template machines machines.xlsx --lang zh\n  \
-                            millpool import machines machines.xlsx --plant hall --dry-run")]
+                            millpool import machines machines.xlsx --plant maple --dry-run")]
     #[command(args = mapping_flags())]
     #[command(arg = clap::arg!(--confirm "Accept rates that are questioned as likely typing errors"))]
     Machines(PlantArgs),
     /// Set a plant's shifts, holidays and make-up workdays, or the alliance's or a buyer's days
     #[command(after_help = "Example:\n  millpool template calendar calendar.xlsx\n  \
-                            millpool import calendar calendar.xlsx --plant hall")]
+                            millpool import calendar calendar.xlsx --plant maple")]
     #[command(args = mapping_flags())]
     #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Calendar(PlantArgs),

@@ -21,6 +21,7 @@ mod resource;
 mod show;
 pub(super) mod step;
 mod step_names;
+mod sync;
 
 use super::Context;
 use crate::failure::Failure;
@@ -36,7 +37,10 @@ pub(crate) enum OwnCommand {
     /// Add an order to your plan
     #[command(after_help = "\
 Example:
-  millpool own add WO-17 --quantity 600 --due 'fri 17:00' --after WO-12 \\
+  millpool own machine saw
+  millpool own machine lathe-1
+  millpool own machine lathe-2
+  millpool own add WO-17 --part FL-2207 --quantity 600 --due +30d \\
       --step 'saw run=20s batch=60' --step 'lathe-1,lathe-2@90s name=turn setup=30m run=2m'")]
     Add(Box<order::OrderArgs>),
     /// Change an order; what you leave out stays as it is
@@ -59,7 +63,7 @@ Example:
     /// Stop a running step; its rest is planned with a new setup
     Interrupt(remedies::InterruptArgs),
     /// Move a step, or the rest of a running one, to another machine
-    #[command(after_help = "Example:\n  millpool own move WO-17 op20 --to lathe-2 --done 40 --dry-run")]
+    #[command(after_help = "Example:\n  millpool own move WO-17 turn --to lathe-2 --done 40 --dry-run")]
     Move(remedies::MoveArgs),
     /// Let one machine do every step that names another, or list such machines
     #[command(after_help = "Example:\n  millpool own stand-in lathe-2 --for lathe-1 --both-ways")]
@@ -87,6 +91,8 @@ Example:
     CatchUp(Box<catch_up::CatchUpArgs>),
     /// Apply several changes at once, from a file
     Apply(changes::FileArgs),
+    /// Add, update and finish orders from a file, without a preview
+    Sync(sync::SyncArgs),
     /// Add a machine by its name, or set a machine's groups and shifts
     Machine(plant::MachineArgs),
     /// List, set or remove fixtures, dies and setters
@@ -138,6 +144,7 @@ pub(crate) async fn run(
             draft::run(OwnChange::default(), &args.thorough(), context).await
         }
         OwnCommand::Apply(args) => changes::from_file(args, context).await,
+        OwnCommand::Sync(args) => sync::run(args, context).await,
         OwnCommand::Machine(args) => plant::machine(args, context).await,
         OwnCommand::CatchUp(args) => catch_up::run(args, context).await,
         OwnCommand::Resource(args) => resource::run(args, context).await,
