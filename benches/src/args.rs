@@ -1,40 +1,20 @@
-//! Command-line definition.
+//! The options of the workloads. [`crate::subcommands`] presents them.
 
+use crate::destination::Destination;
 use clap::builder::RangedU64ValueParser;
 use clap::{Parser, ValueEnum};
 use serde::Serialize;
 use std::ops::RangeBounds;
 use std::path::PathBuf;
 
-/// Over the runs that exclude each other.
-const RUNS: &str = "Other workloads (choose one)";
 /// The longest flat reserve that a policy accepts.
 pub(crate) const RESERVE_MAX_MINUTES: u32 = 31 * 24 * 60;
 
 /// Benchmark a three-coordinator cluster started on this machine, or an existing cluster.
 #[derive(Parser, Clone, Debug)]
-#[command(
-    name = "millpool-load",
-    version,
-    max_term_width = 110,
-    after_help = "\
-Examples:
-  millpool-load                                  bookings, quotes and reads at 1, 16 and 64 clients
-  millpool-load --clients 1024 --rate 500        the same plus watches, at 500 requests per second
-  millpool-load --beside solver --machines 300   bookings with the solver always running, and without it
-  millpool-load --overload 10 --solver off       ten times the peak throughput
-  millpool-load --agents 300 --scale 10000       300 plant agents, with a day compressed to nine seconds
-  millpool-load --live 1 --seconds 100           the live plan at one order per second, against an offline search
-  millpool-load --replay 8 --chart replay.svg    eight simulated weeks over a range of demand
-
-Latency is measured at the client and includes retries. Without --rate, each client sends its next request as soon \
-as it gets a response. With --rate, latency counts from when a request was due, so a stall affects every request \
-that arrives during it.
-
-Exit codes: 0 all targets reached; 1 a target was missed; 2 the run failed."
-)]
+#[command(name = "millpool-load", version)]
 pub(crate) struct Args {
-    /// Benchmark these coordinators with their existing data [default: start three]
+    /// Benchmark these --insecure-dev coordinators with their existing data [default: start three]
     #[arg(long, value_name = "HOST:PORT,...", value_delimiter = ',', conflicts_with = "run")]
     pub(crate) endpoints: Vec<String>,
     /// Numbers of concurrent clients; each is one measurement
@@ -64,7 +44,7 @@ pub(crate) struct Args {
     /// Spread clients over all nodes instead of preferring the leader
     #[arg(long)]
     pub(crate) spread: bool,
-    /// With --overload: run the clients at the lowest priority, to approximate clients on separate machines
+    /// Run the clients at the lowest priority, to approximate clients on separate machines
     #[arg(long, requires = "overload")]
     pub(crate) yielding: bool,
     /// Random seed
@@ -73,96 +53,95 @@ pub(crate) struct Args {
     /// Log filter for the coordinators
     #[arg(long, value_name = "FILTER", default_value = "warn")]
     pub(crate) log: String,
-    /// Also write the results to this file as JSON
-    #[arg(long, value_name = "FILE")]
-    pub(crate) json: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) destination: Destination,
     /// Folder for storage and logs, on a real disk [default: a new folder beside this program]
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
 
     /// Compare bookings with puts into a three-node etcd cluster, or with and without the solver
-    #[arg(long, value_name = "WHAT", group = "run", help_heading = RUNS)]
+    #[arg(long, value_name = "WHAT", group = "run")]
     pub(crate) beside: Option<Beside>,
     /// Offer this multiple of the peak throughput, without retries, and measure goodput
-    #[arg(long, value_name = "FACTOR", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "FACTOR", group = "run", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) overload: Option<u32>,
     /// Run at 70 % of the peak throughput for this long, sampling memory every minute
-    #[arg(long, value_name = "MINUTES", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "MINUTES", group = "run", value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) soak: Option<u64>,
     /// Load this many bookings, mostly closed, then measure snapshots and restarts
-    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "BOOKINGS", group = "run", value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) year: Option<u64>,
     /// Load a year with this many charged bookings, then measure statements, closing a month and memory
-    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1000..=250_000))]
+    #[arg(long, value_name = "BOOKINGS", group = "run", value_parser = clap::value_parser!(i64).range(1000..=250_000))]
     pub(crate) ledger: Option<i64>,
     /// Open this many bookings under the recommended policy, then measure to-do lists
-    #[arg(long, value_name = "BOOKINGS", group = "run", help_heading = RUNS, value_parser = count(1..=100_000))]
+    #[arg(long, value_name = "BOOKINGS", group = "run", value_parser = count(1..=100_000))]
     pub(crate) todo: Option<usize>,
     /// Open this many event feeds, then measure their latency and memory
-    #[arg(long, value_name = "FEEDS", group = "run", help_heading = RUNS, value_parser = count(1..=10_000))]
+    #[arg(long, value_name = "FEEDS", group = "run", value_parser = count(1..=10_000))]
     pub(crate) feeds: Option<usize>,
     /// Kill the leader this many times under load, and measure failover time
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "N", group = "run", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) kills: Option<u32>,
     /// Fail this many machines in turn, and measure how soon plants and buyers are notified
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(1..))]
     pub(crate) failures: Option<usize>,
     /// Book this many rush orders, each of which must move other work, when the first week is full
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(1..))]
     pub(crate) rush: Option<usize>,
     /// In a busy week, ask for this many late orders with other due dates and in a basket
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..=10_000))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(1..=10_000))]
     pub(crate) late_quotes: Option<usize>,
     /// Price this many baskets of ten parts at four quantities
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(1..))]
     pub(crate) baskets: Option<usize>,
     /// Plan and book a list of this many orders in three row orders, and a list of a tenth of them
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(10..=5000))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(10..=5000))]
     pub(crate) list: Option<usize>,
     /// Plan this many linked own orders on 50 machines, also a tenth and five times as many, and quote among ten times as many operations
-    #[arg(long, value_name = "N", group = "run", help_heading = RUNS, value_parser = count(20..=2000))]
+    #[arg(long, value_name = "N", group = "run", value_parser = count(20..=2000))]
     pub(crate) own_orders: Option<usize>,
     /// Send requests with lists of this many items under booking load, and measure how soon they are refused
-    #[arg(long, value_name = "ITEMS", groups = ["run", "compared"], help_heading = RUNS, value_parser = count(10_001..=100_000))]
+    #[arg(long, value_name = "ITEMS", groups = ["run", "compared"], value_parser = count(10_001..=100_000))]
     pub(crate) long_lists: Option<usize>,
     /// Upload drawings of this size, and measure their time, the nodes' memory and booking latency
-    #[arg(long, value_name = "MB", groups = ["run", "compared"], help_heading = RUNS, value_parser = count(1..=100))]
+    #[arg(long, value_name = "MB", groups = ["run", "compared"], value_parser = count(1..=100))]
     pub(crate) drawing: Option<usize>,
-    /// With --long-lists or --drawing: first run the same against this millpool-scheduler, such as the previous release's
-    #[arg(long, value_name = "FILE", requires = "compared", help_heading = RUNS)]
+    /// First run the same against this millpool-scheduler, such as the previous release's
+    #[arg(long, value_name = "FILE", requires = "compared")]
     pub(crate) baseline: Option<PathBuf>,
     /// The coordinator to start in place of the one beside this program.
     #[arg(skip)]
     pub(crate) coordinator: Option<PathBuf>,
     /// Run agents for this many plants, each with ten machines that change state once a second
-    #[arg(long, value_name = "PLANTS", group = "run", help_heading = RUNS, value_parser = count(1..))]
+    #[arg(long, value_name = "PLANTS", group = "run", value_parser = count(1..))]
     pub(crate) agents: Option<usize>,
-    /// With --agents: run the alliance's clock this many times faster than real time
-    #[arg(long, value_name = "FACTOR", default_value_t = 1, requires = "agents", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=100_000))]
+    /// Run the alliance's clock this many times faster than real time
+    #[arg(long, value_name = "FACTOR", default_value_t = 1, requires = "agents", value_parser = clap::value_parser!(i64).range(1..=100_000))]
     pub(crate) scale: i64,
     /// Book this many orders per second, then compare the live plan with an offline search that starts from it
-    #[arg(long, value_name = "RATE", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=1000))]
+    #[arg(long, value_name = "RATE", group = "run", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) live: Option<u32>,
-    /// With --live: orders to book before the steady arrivals
-    #[arg(long, value_name = "N", default_value_t = 400, requires = "live", help_heading = RUNS, value_parser = count(0..=100_000))]
+    /// Orders to book before the steady arrivals
+    #[arg(long, value_name = "N", default_value_t = 400, requires = "live", value_parser = count(0..=100_000))]
     pub(crate) backlog: usize,
-    /// With --live: time limit of the offline search
-    #[arg(long, value_name = "SECONDS", default_value_t = 60, requires = "live", help_heading = RUNS, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    /// Time limit of the offline search
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, requires = "live", value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub(crate) offline_seconds: u64,
     /// Simulate this many weeks of orders and breakdowns, first come, first served and with Millpool
-    #[arg(long, value_name = "WEEKS", group = "run", help_heading = RUNS, value_parser = clap::value_parser!(i64).range(1..=10))]
+    #[arg(long, value_name = "WEEKS", group = "run", value_parser = clap::value_parser!(i64).range(1..=10))]
     pub(crate) replay: Option<i64>,
-    /// With --replay: ordered work as percentages of the staffed hours; each is one simulation
-    #[arg(long, value_name = "PERCENT,...", value_delimiter = ',', default_value = "20,30,40,50", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(1..=200))]
+    /// Ordered work as percentages of the staffed hours; each is one simulation
+    #[arg(long, value_name = "PERCENT,...", value_delimiter = ',', default_value = "20,30,40,50", requires = "replay", value_parser = clap::value_parser!(u32).range(1..=200))]
     pub(crate) demand: Vec<u32>,
-    /// With --replay: search iterations per round; there is a round every four simulated hours
-    #[arg(long, value_name = "ITERATIONS", default_value_t = 1000, requires = "replay", help_heading = RUNS)]
+    /// Search iterations per round; there is a round every four simulated hours
+    #[arg(long, value_name = "ITERATIONS", default_value_t = 1000, requires = "replay")]
     pub(crate) effort: u64,
-    /// With --replay: mean time between a machine's breakdowns of 2 to 12 hours; 0 for none [default: 21, or 0 with --conditions]
-    #[arg(long, value_name = "DAYS", requires = "replay", help_heading = RUNS, value_parser = clap::value_parser!(u32).range(..=3650))]
+    /// Mean time between a machine's breakdowns of 2 to 12 hours; 0 for none [default: 21, or 0 for promises]
+    #[arg(long, value_name = "DAYS", requires = "replay", value_parser = clap::value_parser!(u32).range(..=3650))]
     pub(crate) breakdown_days: Option<u32>,
-    /// With --replay: write a chart to this file as SVG
-    #[arg(long, value_name = "FILE", requires = "replay", help_heading = RUNS)]
+    /// Write a chart to this file as SVG
+    #[arg(long, value_name = "FILE", requires = "replay")]
     pub(crate) chart: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) promises: Promises,
@@ -178,9 +157,9 @@ impl Args {
 
 /// The replay with wrong times.
 #[derive(clap::Args, Clone, Debug)]
-#[command(about = None, long_about = None, next_help_heading = "Replay with wrong times")]
+#[command(about = None, long_about = None)]
 pub(crate) struct Promises {
-    /// With --replay: measure promises under these conditions and the recommended policy
+    /// Measure promises under these conditions and the recommended policy
     #[arg(
         long,
         value_name = "NAME,...",
@@ -335,7 +314,7 @@ pub(crate) enum Contender {
     NonAdaptive,
 }
 
-fn count(within: impl RangeBounds<u64>) -> RangedU64ValueParser<usize> {
+pub(crate) fn count(within: impl RangeBounds<u64>) -> RangedU64ValueParser<usize> {
     RangedU64ValueParser::new().range(within)
 }
 

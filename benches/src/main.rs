@@ -1,6 +1,7 @@
 //! `millpool-load`: throughput, latency and failover benchmarks of a three-coordinator cluster with durable writes.
 //!
-//! - [`args`]: the command line. [`stage`]: the cluster, the alliance, the clients. [`buyer`]: one of them.
+//! - [`subcommands`] and [`args`]: the command line. [`offline`]: the solver alone.
+//! - [`stage`]: the cluster, the alliance, the clients. [`buyer`]: one of them.
 //! - [`pace`]: how requests come: again as soon as they are answered, or at a rate, whoever still waits.
 //! - [`calls`]: bookings, quotes and reads; [`watches`] of the bookings. [`mod@todo`]: to-do lists.
 //! - [`beside`]: bookings and puts into [`etcd`] in turn, or with the solver and without.
@@ -22,6 +23,7 @@ mod basket;
 mod beside;
 mod buyer;
 mod calls;
+mod destination;
 mod direct;
 mod disturbed;
 mod drawings;
@@ -35,6 +37,7 @@ mod ledger;
 mod list;
 mod live;
 mod long_lists;
+mod offline;
 mod overload;
 mod overtime;
 mod own_orders;
@@ -45,6 +48,7 @@ mod rush;
 mod sample;
 mod soak;
 mod stage;
+mod subcommands;
 mod targets;
 mod todo;
 mod watches;
@@ -52,11 +56,11 @@ mod year;
 
 use anyhow::Context as _;
 use args::{Args, Beside, Solver};
-use clap::Parser as _;
 use millpool_demo::interrupt::interrupted;
 use report::Results;
 use stage::Stage;
 use std::process::ExitCode;
+use subcommands::Invocation;
 
 /// A target was missed.
 const EXIT_MISSED: u8 = 1;
@@ -64,12 +68,12 @@ const EXIT_MISSED: u8 = 1;
 const EXIT_FAILED: u8 = 2;
 
 fn main() -> ExitCode {
-    let args = Args::parse();
+    let invocation = subcommands::parse(std::env::args_os().collect()).unwrap_or_else(|error| error.exit());
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     // Broken off, it takes the coordinators that it started with it.
     let measured = async {
         tokio::select! {
-            done = run(args) => done,
+            done = run(invocation) => done,
             () = interrupted() => anyhow::bail!("interrupted"),
         }
     };
@@ -85,10 +89,17 @@ fn main() -> ExitCode {
 }
 
 /// Runs what is asked for, and answers whether every target was reached.
-async fn run(args: Args) -> anyhow::Result<bool> {
+async fn run(invocation: Invocation) -> anyhow::Result<bool> {
+    match invocation {
+        Invocation::Offline(command) => detached(move || offline::run(&command)).await?.map(|()| true),
+        Invocation::Workload(args) => run_workload(*args).await,
+    }
+}
+
+async fn run_workload(args: Args) -> anyhow::Result<bool> {
     anyhow::ensure!(
         args.overload.is_none() || args.solver != Solver::Usual,
-        "--overload needs --solver off or --solver always: an intermittent solver would skew the peak or \
+        "overload needs --solver off or --solver always: an intermittent solver would skew the peak or \
          the overload measurement at random"
     );
     if let Some(weeks) = args.replay {
@@ -130,11 +141,11 @@ async fn run(args: Args) -> anyhow::Result<bool> {
 /// Runs a replay, and returns whether every target was reached.
 fn simulate(args: &Args, weeks: i64) -> anyhow::Result<bool> {
     if args.promises.conditions.is_empty() {
-        write_json(args, &replay::run(args, weeks)?)?;
+        args.destination.write_json(&replay::run(args, weeks)?)?;
         return Ok(true);
     }
     let rows = replay::promises::run(args, weeks)?;
-    write_json(args, &rows)?;
+    args.destination.write_json(&rows)?;
     Ok(rows.iter().flat_map(|row| &row.targets).all(|outcome| outcome.is_reached))
 }
 
@@ -183,12 +194,6 @@ async fn detached<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) 
 }
 
 fn tell(args: &Args, results: &Results) -> anyhow::Result<()> {
-    println!("{}", report::table(results));
-    write_json(args, results)
-}
-
-fn write_json(args: &Args, results: &impl serde::Serialize) -> anyhow::Result<()> {
-    let Some(file) = &args.json else { return Ok(()) };
-    let text = serde_json::to_string_pretty(results).context("writing JSON")?;
-    std::fs::write(file, text).with_context(|| format!("writing {}", file.display()))
+    args.destination.print(report::table(results));
+    args.destination.write_json(results)
 }

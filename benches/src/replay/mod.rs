@@ -88,7 +88,7 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
         "Simulation: {weeks}-week replay of 23 members with {} machines and {:.0} % own work",
         args.machines, levels[0].own_work
     );
-    println!("{title}\n{}", summary::table(&levels));
+    args.destination.print(format!("{title}\n{}", summary::table(&levels)));
     if let Some(file) = &args.chart {
         std::fs::write(file, chart::svg(&title, &levels))
             .with_context(|| format!("--chart {}", file.display()))?;

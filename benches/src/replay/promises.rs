@@ -26,7 +26,7 @@ const WEEKS_MAX: i64 = 10;
 /// Simulates every case on every seed, prints each row when it is finished, and checks the targets.
 pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
     let (options, mut rows) = (&args.promises, Vec::new());
-    ensure!(weeks + options.warm_up <= WEEKS_MAX, "--replay and --warm-up come to at most {WEEKS_MAX} weeks");
+    ensure!(weeks + options.warm_up <= WEEKS_MAX, "WEEKS and --warm-up come to at most {WEEKS_MAX} weeks");
     let (policies, breakdown_days) = (policies(args)?, args.breakdown_days.unwrap_or(0));
     let conditions = options.conditions.iter().map(|it| anyhow::Ok((*it, TimeErrors::of(*it, options)?)));
     let conditions = conditions.collect::<anyhow::Result<Vec<_>>>()?;
@@ -34,12 +34,12 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
         0 => "no breakdowns".to_owned(),
         days => format!("a breakdown of each machine every {days} days"),
     };
-    println!(
+    args.destination.print(format!(
         "Simulation: {weeks}-week replay of {} machines on {} seeds, with {breakdowns}\n{}",
         args.machines,
         options.seeds,
         Row::header()
-    );
+    ));
     for (&demand, (condition, errors)) in pairs(&args.demand, &conditions) {
         for (&overtime_hours, &paid_overtime) in pairs(&options.overtime, &options.paid_overtime) {
             let mut settings = Vec::new();
@@ -64,12 +64,12 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
                     (Contender::Matched, None) => measure_matched(args, case, scenarios, &rows)?,
                     _ => measure(args, case, scenarios)?,
                 };
-                println!("{}", row.line());
+                args.destination.print(row.line());
                 rows.push(row);
             }
         }
     }
-    println!("{}", row::NOTES);
+    args.destination.print(row::NOTES);
     check_targets(args, &mut rows);
     Ok(rows)
 }
@@ -97,7 +97,7 @@ fn check_targets(args: &Args, rows: &mut [Row]) {
     let outcomes: Vec<_> = rows.iter().map(|row| checks::outcomes(args, row, rows)).collect();
     for (index, (row, outcomes)) in rows.iter_mut().zip(outcomes).enumerate() {
         for outcome in &outcomes {
-            println!("{outcome}, row {}", index + 1);
+            args.destination.print(format!("{outcome}, row {}", index + 1));
         }
         row.targets = outcomes;
     }

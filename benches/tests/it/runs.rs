@@ -18,6 +18,36 @@ fn tells(flags: &str, expected: &str) {
     assert!(table.contains(expected), "{table}");
 }
 
+/// The JSON that a subcommand prints in place of its table.
+fn json_of(line: &str) -> serde_json::Value {
+    let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
+    let ended = load.args(line.split(' ')).args(["--json", "-"]).output().unwrap();
+
+    assert!(matches!(ended.status.code(), Some(0 | 1)), "{}", String::from_utf8_lossy(&ended.stderr));
+    serde_json::from_slice(&ended.stdout).unwrap()
+}
+
+#[test]
+fn the_solver_is_measured_on_the_alliance_that_generate_writes() {
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("alliance.json");
+    let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
+    assert!(load.args(["generate", "--machines", "12"]).arg(&file).output().unwrap().status.success());
+    let instance = millpool_solver::read_json(&std::fs::read_to_string(file).unwrap()).unwrap();
+
+    let rows = json_of("solver --machines 5,12 --seconds 1");
+
+    assert_eq!(rows[0]["machines"], 5);
+    assert_eq!(rows[1]["orders"], instance.jobs.len());
+    assert!(rows[1]["bound_fen"].as_i64().unwrap() <= rows[1]["cost_fen"].as_i64().unwrap(), "{rows}");
+}
+
+#[test]
+fn a_cluster_is_measured_as_json() {
+    let results = json_of("cluster --clients 2 --seconds 1 --machines 23 --solver off");
+
+    assert_eq!(results["measurements"][0]["clients"], 2);
+}
+
 #[test]
 fn bookings_are_watched_quoted_and_read() {
     tells("--clients 2 --rate 50", "booking response to watch event");
