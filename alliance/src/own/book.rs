@@ -195,6 +195,11 @@ impl Record {
         self.purchase.filter(|bought| bought.step_count == 0)
     }
 
+    /// Its purchase, if the plant makes later steps. Since format 19.
+    pub(super) fn mid_route_purchase(&self) -> Option<Purchase> {
+        self.purchase.filter(|bought| bought.step_count > 0)
+    }
+
     /// The order as the last export had it; None if no export has listed it.
     pub(super) fn last_export(&self) -> Option<&Arc<OwnOrder>> {
         (self.imported_at != 0).then(|| self.exported.as_ref().unwrap_or(&self.order))

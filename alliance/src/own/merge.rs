@@ -3,13 +3,35 @@
 
 use super::order::{OwnOrder, OwnStep, Priority, STEPS_MAX};
 
-/// For each of `steps`, the one of `old` with its name. A renamed step is matched by position, if the route is as long as before.
+/// What identifies a step, the most certain first. Format 18 has no numbers, so only its names count.
+const IDENTITIES: [fn(&OwnStep, &OwnStep) -> bool; 4] = [
+    has_same_label,
+    |new, old| new.name == old.name,
+    |new, old| !bare_name(new).is_empty() && bare_name(new) == bare_name(old),
+    |new, old| !new.number.is_empty() && new.number == old.number,
+];
+
+/// A step's name without the number that an import puts before it.
+fn bare_name(step: &OwnStep) -> &str {
+    let (first, rest) = step.name.split_once(' ').unwrap_or((&step.name, ""));
+    if !first.is_empty() && first == step.number { rest } else { &step.name }
+}
+
+fn has_same_label(new: &OwnStep, old: &OwnStep) -> bool {
+    new.number == old.number && bare_name(new) == bare_name(old)
+}
+
+/// For each of `steps`, the one of `old` with its name or number. Others are matched by position, if the route is as long as before.
 pub fn matching(steps: &[OwnStep], old: &[OwnStep]) -> Vec<Option<usize>> {
     let mut unmatched: Vec<Option<usize>> = (0..old.len()).map(Some).collect();
-    let by_name =
-        |step: &OwnStep| unmatched.iter_mut().find_map(|k| k.take_if(|k| old[*k].name == step.name));
+    let mut matched: Vec<Option<usize>> = vec![None; steps.len()];
 
-    let mut matched: Vec<_> = steps.iter().map(by_name).collect();
+    for is_same in IDENTITIES {
+        for (step, origin) in steps.iter().zip(&mut matched).filter(|(_, origin)| origin.is_none()) {
+            *origin = unmatched.iter_mut().find_map(|k| k.take_if(|k| is_same(step, &old[*k])));
+        }
+    }
+
     if matched.len() == unmatched.len() {
         matched.iter_mut().zip(unmatched).for_each(|(new, old)| *new = new.or(old));
     }
@@ -25,8 +47,12 @@ pub(super) fn complete(order: &mut OwnOrder, old: Option<&OwnOrder>) {
 
     let Some(old) = old else { return };
     for (k, step) in matching(&order.steps, &old.steps).into_iter().zip(&mut order.steps) {
-        if let Some(k) = k.filter(|_| step.number.is_empty()) {
-            step.number.clone_from(&old.steps[k].number);
+        let Some(known) = k.map(|k| &old.steps[k]) else { continue };
+        if step.number.is_empty() {
+            step.number.clone_from(&known.number);
+        }
+        if has_same_label(step, known) {
+            step.name.clone_from(&known.name);
         }
     }
 }

@@ -181,6 +181,26 @@ impl OwnPlan<'_> {
         found
     }
 
+    /// A warning for each bought order of this plan that has not taken the higher quantity of the import that led to it.
+    pub fn quantities_kept(&self, change: &OwnChange) -> Vec<Message> {
+        let warning = |of: OrderView<'_>| {
+            let booking = of.record.purchase.filter(|_| change.is_import)?.booking;
+            let exported = change.orders.iter().find(|it| it.reference == of.order.reference)?.quantity;
+
+            (exported > of.record.last_export()?.quantity).then(|| {
+                msg!(
+                    "own-quantity-kept",
+                    "{reference} stays at {kept} pieces instead of the export's {exported}, because it is bought with {booking}. To plan them all now, cancel that booking and import again",
+                    reference = of.order.reference,
+                    kept = of.order.quantity,
+                    exported,
+                    booking
+                )
+            })
+        };
+        self.orders().filter_map(warning).collect()
+    }
+
     /// A warning if an import has more orders behind the last export than ahead of it.
     pub fn looks_older(&self, change: &OwnChange) -> Option<Message> {
         let known: BTreeMap<&str, OrderView<'_>> =

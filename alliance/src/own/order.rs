@@ -168,6 +168,11 @@ impl Stated {
         self.is_counted.unwrap_or(self.pieces_done > 0).then_some(self.pieces_done)
     }
 
+    /// The good pieces of a closed step. A count of 0 only says that nobody has entered one.
+    pub(super) fn final_count(&self) -> Option<u32> {
+        self.count().filter(|count| self.is_done && *count > 0)
+    }
+
     /// Whether nothing is left to do of the pieces that reach the step.
     pub(super) fn closes(&self, arriving: u32) -> bool {
         self.is_done || self.pieces_done + self.pieces_scrapped >= arriving

@@ -8,7 +8,7 @@ use crate::base::window::{ceil_tick, floor_tick};
 use millpool_messages::msg;
 
 /// How much later the plan counts on overdue parts.
-const OVERDUE_WAIT_S: i64 = 86_400;
+pub(super) const OVERDUE_WAIT_S: i64 = 86_400;
 /// How far ahead a stated date may be.
 const AHEAD_MAX_S: i64 = 366 * 86_400;
 

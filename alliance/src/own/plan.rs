@@ -195,7 +195,7 @@ impl Task {
     /// When its pieces are ready for the next step, if it is planned.
     pub fn ready_at(&self, step: &OwnStep) -> i64 {
         match self.outside.back_at {
-            _ if self.stage != Stage::Done => self.end + step.wait_after_s(),
+            _ if self.stage != Stage::Done => (self.end + step.wait_after_s()).max(self.outside.expected_at),
             0 => self.outside.due(self.end, step.wait_after_s()).max(self.end),
             back_at => back_at,
         }
@@ -271,6 +271,47 @@ impl Task {
         self.interrupt();
     }
 
+    /// Finishes it because its pieces were seen further along the route. Those that nobody has counted are assumed.
+    pub(super) fn imply_finish(&mut self, at: i64) {
+        if self.is_open() {
+            self.finish(at);
+        } else if self.is_assumed {
+            self.left_s = 0;
+        } else {
+            return;
+        }
+
+        let uncounted = self.pieces.saturating_sub(self.pieces_made);
+        self.pieces_made += uncounted;
+        self.pieces_assumed += uncounted;
+        self.is_assumed = false;
+        self.is_reported = true;
+    }
+
+    /// Whether its finish is implied, and no export or report has confirmed it.
+    pub(super) fn has_implied_finish(&self) -> bool {
+        self.stage == Stage::Done && !self.is_assumed && self.pieces_assumed > 0
+    }
+
+    /// Returns it to the stage that it had before an implied finish.
+    pub(super) fn undo_implied_finish(&mut self, step: &OwnStep, assumes_progress: bool, at: i64) {
+        let uncounted = self.pieces_assumed.min(self.pieces_made);
+        self.pieces_made -= uncounted;
+        self.pieces_assumed -= uncounted;
+        self.is_reported = self.pieces_counted() > step.progress.as_ref().map_or(0, |it| it.pieces_done);
+
+        if self.start == 0 {
+            self.interrupt();
+        } else if self.left_s == 0 && assumes_progress {
+            self.is_assumed = true;
+        } else {
+            self.stage = Stage::Running;
+            self.left_at = at;
+            self.end = self.end.max(at + TICK_S);
+            self.is_assumed = assumes_progress && self.pieces_counted() == 0;
+        }
+    }
+
     fn assume(&mut self, now: i64) {
         if self.stage == Stage::Waiting {
             self.begin(self.start);
@@ -341,11 +382,17 @@ impl Plan {
     /// Starts and finishes the steps whose time has come, at the plants that do not report, and puts off overdue parts.
     pub(super) fn assume_progress(&mut self, book: &Book, now: i64) {
         let mut tasks = self.tasks.iter_mut();
+        let mut steps_without_parts = BTreeSet::new();
 
         for record in &book.orders {
-            let mut lacks_parts = false;
-            for (step, task) in record.order.steps.iter().zip(tasks.by_ref()) {
+            let mut lacks_parts =
+                record.sub_lot.is_some_and(|of| steps_without_parts.contains(&(of.number, of.step)));
+            for (k, (step, task)) in record.order.steps.iter().zip(tasks.by_ref()).enumerate() {
                 lacks_parts &= task.stage == Stage::Waiting;
+                if lacks_parts {
+                    steps_without_parts.insert((record.number, k as u32));
+                }
+
                 let is_due = task.is_open() && (1..now).contains(&task.start);
                 if is_due && !lacks_parts && book.assumes_progress(&record.order.plant) {
                     task.assume(now);
@@ -355,6 +402,7 @@ impl Plan {
                     task.outside.put_off(now);
                     lacks_parts = true;
                 }
+                lacks_parts |= task.stage == Stage::Bought && record.mid_route_purchase().is_some();
             }
         }
     }

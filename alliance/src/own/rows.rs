@@ -63,10 +63,20 @@ impl Row {
     /// Ends a purchase in mid-route whose parts have come back, so that the order is like any other again.
     pub(super) fn receive_purchase(&mut self, at: i64) {
         Arc::make_mut(&mut self.record).purchase = None;
-        for task in self.route.iter_mut().filter(|task| task.stage == Stage::Bought) {
+        let Some(last) = self.route.iter().rposition(|task| task.stage == Stage::Bought) else { return };
+
+        for (task, step) in self.route[..=last].iter_mut().zip(&self.record.order.steps) {
+            if task.stage != Stage::Bought {
+                task.imply_finish(at);
+                continue;
+            }
+
             task.pieces_made = task.pieces;
+            task.pieces_assumed = 0;
+            task.is_reported = true;
             task.finish(at);
             task.outside.come_back(at);
+            task.outside.is_reported = !step.outside_step.is_empty();
         }
     }
 
@@ -155,7 +165,8 @@ impl Rows {
                         has_changed = true;
                     }
                     is_fed = task.stage == Stage::Running && step.batch_of(task.pieces).is_some();
-                    is_blocked = task.is_open() && !is_fed || is_at_vendor(task, step, now);
+                    let is_in_pool = task.stage == Stage::Bought && record.mid_route_purchase().is_some();
+                    is_blocked = task.is_open() && !is_fed || is_in_pool || is_at_vendor(task, step, now);
                 }
             }
         }

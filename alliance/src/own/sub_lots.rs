@@ -256,7 +256,8 @@ fn follow_whole(row: &mut Row, whole: &mut Row, k: usize, now: i64) {
     row.record = record_of(&whole.record, k, row.record.number, quantity);
 
     let task = &mut row.route[0];
-    if task.is_assumed && whole.route[..k].last().is_some_and(|it| it.is_open() || it.is_awaited()) {
+    if task.is_assumed && whole.route[..k].last().is_some_and(|it| it.stage != Stage::Done || it.is_awaited())
+    {
         task.interrupt();
     }
     if task.is_open() && whole.record.closed_at != 0 {

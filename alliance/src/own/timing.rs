@@ -142,6 +142,9 @@ impl Timing<'_> {
         let wait_s = self.step(from).wait_after_s();
         let (source, target) = (self.hours_of(&earlier)?, self.hours_of(task)?);
         let (end, mut start) = (source.offset(earlier.end), 0);
+        if earlier.outside.expected_at != 0 {
+            start = target.offset(earlier.outside.expected_at);
+        }
         for (after_s, before_s) in handovers(earlier, *task, batch) {
             let made_at = if after_s == 0 { earlier.end } else { source.end_at(end - after_s)? };
             start = start.max(target.offset(made_at + wait_s) - before_s);

@@ -41,6 +41,8 @@ impl OwnPlan<'_> {
         let is_made = task.stage == Stage::Done;
         let next = of.route.get(k + 1).filter(|next| matches!(next.stage, Stage::Running | Stage::Done));
         let is_closed = of.record.closed_at != 0;
+        let has_only_a_date =
+            outside.expected_at != 0 && step.progress.as_ref().is_none_or(|it| it.outside.is_none());
 
         let stage = match outside.stage {
             _ if is_closed => OutsideStage::Returned,
@@ -48,6 +50,7 @@ impl OwnPlan<'_> {
             OutsideStage::Unspecified if back_at > now => OutsideStage::Sent,
             OutsideStage::Unspecified => OutsideStage::Returned,
             _ if is_made && back_at <= now && next.is_some() => OutsideStage::Returned,
+            OutsideStage::Open if is_made && has_only_a_date => OutsideStage::Sent,
             stated => stated,
         };
 

@@ -106,6 +106,7 @@ own-fact-needs = resources
 own-fact-pin = pinned machine
 own-fact-expected = expected return
 own-overruled = { $subject }, { $label }: the export's { $exported } replaces your { $planned }
+own-quantity-kept = { $reference } stays at { $kept } pieces instead of the export's { $exported }, because it is bought with { $booking }. To plan them all now, cancel that booking and import again
 own-export-older = This export looks older than the last one. Orders with less progress than before ({ $count }): { $examples }. Check that it is today's file
 own-delivery-components = { $reference } waits for other orders. These dates assume that its components are there
 own-delivery-material = { $reference } has a material date. These dates assume that the material is there

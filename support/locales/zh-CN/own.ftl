@@ -106,6 +106,7 @@ own-fact-needs = 工装与人员
 own-fact-pin = 锁定的设备
 own-fact-expected = 预计回厂日期
 own-overruled = { $subject } 的{ $label }：您设置的“{ $planned }”将改为表格中的“{ $exported }”
+own-quantity-kept = { $reference } 已向联盟下单（{ $booking }），数量仍为 { $kept } 件，未改为表格中的 { $exported } 件。如需立即按新数量排产，请取消该联盟订单后重新导入
 own-export-older = 这份表格似乎比上次导入的更旧：有 { $count } 个订单的进度倒退，如 { $examples }。请确认是今天导出的文件
 own-delivery-components = { $reference } 有前置订单，以上日期假定所需部件已齐套
 own-delivery-material = { $reference } 设有到料日期，以上日期假定材料已到厂

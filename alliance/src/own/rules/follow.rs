@@ -246,9 +246,16 @@ impl State {
         if let Some(rows) = self.without_false_starts(&book, &plan) {
             rows.store(Arc::make_mut(&mut book), &mut plan);
         }
+
+        let is_purchase_due = self.is_purchase_due(&book, &plan);
+        let impact = if is_purchase_due { Impact::Everything } else { impact };
         if impact == Impact::Everything {
             self.review_own_orders(Arc::make_mut(&mut book), &mut plan);
             self.own.books.put(member.clone(), book.clone());
+        }
+        if is_purchase_due {
+            // The steps after a purchase that was just received.
+            plan.assume_progress(&book, self.now);
         }
         if impact >= Impact::WorkingTime {
             self.roll_working_time(&book, &mut plan);
@@ -336,7 +343,7 @@ impl State {
         let mut rows = Rows::of(book, plan);
         for row in rows.rows.iter_mut().filter(|row| row.record.closed_at == 0) {
             let Some(bought) = row.record.purchase else { continue };
-            let is_made = || !self.lots(&bought.booking).iter().any(|lot| lot.is_open());
+            let is_made = || self.is_purchase_made(bought);
 
             match plan.arrival(bought.booking).map(|at| at + i64::from(bought.delivery_s)) {
                 None => row.cancel_purchase(),
@@ -388,7 +395,13 @@ impl State {
 
     pub(super) fn own_arrivals(&self, book: &Book, plan: &Plan) -> Vec<Arrival> {
         let bookings: BTreeSet<BookingId> = book.orders.iter().flat_map(|record| record.bookings()).collect();
-        bookings.into_iter().map(|booking| Arrival { booking, at: self.arrival_of(booking, plan) }).collect()
+        let mut arrivals: Vec<Arrival> = bookings
+            .into_iter()
+            .map(|booking| Arrival { booking, at: self.arrival_of(booking, plan) })
+            .collect();
+
+        self.put_off_purchases(book, plan, &mut arrivals);
+        arrivals
     }
 
     /// An open booking counts at its promise, so that moving it within that promise never delays own work.

@@ -12,6 +12,7 @@ mod progress;
 mod progress_18;
 mod purchases;
 mod remedies;
+mod reopening;
 mod replacing;
 mod reports;
 mod statement;

@@ -71,16 +71,20 @@ impl<'a> Editor<'a> {
         }
         self.remove()?;
 
+        let mut stopped = Vec::new();
         for (i, it) in change.interruptions.iter().enumerate() {
-            self.interrupt(it)
-                .map_err(|why| of_order(&it.reference, &format!("change.interruptions[{i}]"), why))?;
+            let runs = self.interrupt(it);
+            stopped.extend(
+                runs.map_err(|why| of_order(&it.reference, &format!("change.interruptions[{i}]"), why))?,
+            );
         }
         for (i, it) in change.outside_reports.iter().enumerate() {
             self.report_outside(it)
                 .map_err(|why| of_order(&it.reference, &format!("change.outside_reports[{i}]"), why))?;
         }
         for (i, pin) in change.pins.iter().enumerate() {
-            self.pin(pin).map_err(|why| of_order(&pin.reference, &format!("change.pins[{i}]"), why))?;
+            self.pin(pin, &stopped)
+                .map_err(|why| of_order(&pin.reference, &format!("change.pins[{i}]"), why))?;
         }
         if change.orders.is_empty() {
             return Ok(());

@@ -57,13 +57,21 @@ pub(super) fn has_other_progress(order: &OwnOrder, old: &OwnOrder) -> bool {
     steps.any(|(step, k)| k.is_some_and(|k| step.progress != old.steps[k].progress))
 }
 
+/// The most pieces that one of these steps has counted.
+fn pieces_seen(steps: &[OwnStep]) -> u32 {
+    let stated = steps.iter().filter_map(|step| step.progress.as_ref());
+    stated.filter_map(|it| Some(it.count()? + it.pieces_scrapped)).max().unwrap_or(0)
+}
+
 /// A person says where the outside step after a task stands.
 pub(super) fn report_outside(task: &mut Task, mut stated: StatedOutside, at: i64) {
+    let is_only_a_date = stated.stage <= OutsideStage::Open && stated.back_at != 0;
+    if is_only_a_date {
+        stated.stage = task.outside.stage.clamp(OutsideStage::Open, OutsideStage::Sent);
+    }
+
     if stated.stage >= OutsideStage::Sent {
-        if task.is_open() {
-            task.finish(at);
-        }
-        task.is_assumed = false;
+        task.imply_finish(at);
         task.is_reported = true;
     }
     if stated.stage == OutsideStage::Sent && stated.sent_at == 0 && task.outside.stage != OutsideStage::Sent {
@@ -98,6 +106,7 @@ impl Carrier<'_> {
                     step: &order.steps[k],
                     machine: self.stated_machine(order, k, stated)?,
                     arriving: order.quantity.saturating_sub(lost),
+                    passed_on: pieces_seen(&order.steps[k + 1..]),
                     others: self.other_runs(old, &known),
                     at: self.at,
                     is_assumed: self.is_assumed,

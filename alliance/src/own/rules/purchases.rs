@@ -6,12 +6,53 @@ use crate::base::id::{BookingId, MemberId};
 use crate::ledger::Account;
 use crate::orders::booking::{Booking, Status};
 use crate::own::book::{Book, Purchase};
+use crate::own::outside::OVERDUE_WAIT_S;
+use crate::own::plan::{Arrival, Plan, Task};
 use crate::own::rows::Rows;
 use crate::own::view::OwnStatus;
 use crate::state::State;
 use std::sync::Arc;
 
+/// The purchases in mid-route whose earlier steps are finished.
+fn awaited(book: &Book, plan: &Plan) -> Vec<Purchase> {
+    let mut found = Vec::new();
+    let mut first = 0;
+
+    for record in &book.orders {
+        let is_fed =
+            |it: &Purchase| !plan.tasks[first..first + it.from_step as usize].iter().any(Task::is_open);
+        found.extend(record.mid_route_purchase().filter(|it| record.closed_at == 0 && is_fed(it)));
+        first += record.order.steps.len();
+    }
+    found
+}
+
 impl State {
+    pub(super) fn is_purchase_made(&self, bought: Purchase) -> bool {
+        !self.lots(&bought.booking).iter().any(|lot| lot.is_open())
+    }
+
+    /// Whether the time has come at which the plan counts on the parts of a purchase in mid-route.
+    pub(super) fn is_purchase_due(&self, book: &Book, plan: &Plan) -> bool {
+        let is_due = |it: &Purchase| {
+            plan.arrival(it.booking).is_some_and(|at| at + i64::from(it.delivery_s) <= self.now)
+        };
+        awaited(book, plan).iter().any(is_due)
+    }
+
+    /// Counts on overdue purchases in mid-route a day later, each day, as on parts at a vendor.
+    pub(super) fn put_off_purchases(&self, book: &Book, plan: &Plan, arrivals: &mut [Arrival]) {
+        for bought in awaited(book, plan).into_iter().filter(|it| !self.is_purchase_made(*it)) {
+            let arrival = arrivals.iter_mut().find(|it| it.booking == bought.booking);
+            let Some(at) = arrival.and_then(|it| it.at.as_mut()) else { continue };
+
+            let overdue_s = self.now - *at - i64::from(bought.delivery_s);
+            if overdue_s >= 0 {
+                *at += (overdue_s / OVERDUE_WAIT_S + 1) * OVERDUE_WAIT_S;
+            }
+        }
+    }
+
     /// Marks the steps that this entry's bookings make as bought, and returns their members.
     pub(super) fn link_purchases(&mut self) -> Vec<MemberId> {
         let booked = self

@@ -3,10 +3,11 @@
 use super::orders::Editor;
 use super::progress::report_outside;
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::base::window::ceil_tick;
+use crate::base::window::{Window, ceil_tick};
 use crate::own::book::Record;
 use crate::own::edit::{Interruption, OutsideReport, Pin, Stop};
 use crate::own::order::{CHOICES_MAX, Choice, ChoiceKind};
+use crate::own::outside::OutsideStage;
 use crate::own::plan::{HORIZON_S, Stage, Task};
 use crate::own::rows::Row;
 use millpool_messages::msg;
@@ -20,21 +21,35 @@ struct Run {
 }
 
 impl Editor<'_> {
-    pub(super) fn pin(&mut self, pin: &Pin) -> Result<(), Refusal> {
-        let (at, k, now) = (self.find("reference", &pin.reference)?, pin.step as usize, self.state.now);
-        let Row { record, route, .. } = &mut self.rows.rows[at];
-        within("step", pin.step.into(), 0, route.len() as i64 - 1)?;
-        (route[k].pinned_machine, route[k].pinned_start) = (None, 0);
+    /// Pins a step. If the change has `stopped` only some of its runs, the others stay as they are.
+    pub(super) fn pin(&mut self, pin: &Pin, stopped: &[Stop]) -> Result<(), Refusal> {
+        let now = self.state.now;
+        let runs = self.runs(&pin.reference, pin.step)?;
+        let first = runs[0];
+        let mut pinned: Vec<Run> =
+            runs.iter().copied().filter(|run| stopped.contains(&self.stop_of(*run))).collect();
+        let is_whole_step = pinned.is_empty() || pinned.len() == runs.len() || pin.start != 0;
+        if is_whole_step {
+            pinned = vec![first];
+            for run in runs {
+                let task = self.task(run);
+                task.pinned_machine = None;
+                task.pinned_start = 0;
+            }
+        }
         if pin.machine.is_empty() {
             return Ok(());
         }
 
         // Nobody has seen an assumed start, so the planner can still overrule it.
-        if route[k].stage == Stage::Running && route[k].is_assumed {
-            route[k].interrupt();
+        let task = self.task(pinned[0]);
+        if task.stage == Stage::Running && task.is_assumed {
+            task.interrupt();
         }
-        check_waiting("step", &route[k], k)?;
+        check_waiting("step", task, first.k)?;
 
+        let k = first.k;
+        let Row { record, route, .. } = &mut self.rows.rows[first.row];
         let m = self.names.machine("machine", &record.order.plant, &pin.machine)?;
         if self.fleet.choice(&record.order, k, m).is_none() && pin.adds_machine {
             let present = route[k].machine.and_then(|m| self.fleet.choice(&record.order, k, m)).cloned();
@@ -58,9 +73,16 @@ impl Editor<'_> {
                 msg!("accepted-own-pin-start", "a time in the next {days} days", days = HORIZON_S / 86_400);
             return Err(Refusal::of_field(Reason::InvalidField, "start_s", pin.start, accepted));
         }
-        (route[k].pinned_machine, route[k].pinned_start, route[k].pauses) =
-            (Some(m), ceil_tick(pin.start), false);
-        self.rows.rejoin(at, k);
+
+        for run in pinned {
+            let task = self.task(run);
+            task.pinned_machine = Some(m);
+            task.pinned_start = ceil_tick(pin.start);
+            task.pauses = false;
+        }
+        if is_whole_step {
+            self.rows.rejoin(first.row, k);
+        }
         Ok(())
     }
 
@@ -69,9 +91,27 @@ impl Editor<'_> {
         let row = self.find("reference", reference)?;
         within("step", step.into(), 0, self.rows.rows[row].route.len() as i64 - 1)?;
 
-        let of = self.rows.sub_lot_of(row, step as usize);
+        Ok(self.runs_at(row, step as usize))
+    }
+
+    fn runs_at(&self, row: usize, k: usize) -> Vec<Run> {
+        let of = self.rows.sub_lot_of(row, k);
         let sub_lots = (row..self.rows.rows.len()).filter(|at| self.rows.rows[*at].record.sub_lot == of);
-        Ok([Run { row, k: step as usize }].into_iter().chain(sub_lots.map(|row| Run { row, k: 0 })).collect())
+        [Run { row, k }].into_iter().chain(sub_lots.map(|row| Run { row, k: 0 })).collect()
+    }
+
+    fn stop_of(&self, run: Run) -> Stop {
+        Stop { number: self.rows.rows[run.row].record.number, step: run.k as u32 }
+    }
+
+    /// Whether an open run's machine is down, or is blocked before the run ends.
+    fn is_stranded(&self, run: Run) -> bool {
+        let task = &self.rows.rows[run.row].route[run.k];
+        let station = task.machine.filter(|_| task.is_open()).and_then(|m| self.fleet.stations[m as usize]);
+        let rest = Window::new(self.state.now, task.end.max(self.state.now));
+
+        station
+            .is_some_and(|it| it.down.is_some() || it.blocks.iter().any(|block| block.window.overlaps(&rest)))
     }
 
     fn task(&mut self, run: Run) -> &mut Task {
@@ -85,7 +125,8 @@ impl Editor<'_> {
         }
     }
 
-    pub(super) fn interrupt(&mut self, asked: &Interruption) -> Result<(), Refusal> {
+    /// Returns the runs that it has stopped. A move of a split step stops only the stranded ones, if it has any.
+    pub(super) fn interrupt(&mut self, asked: &Interruption) -> Result<Vec<Stop>, Refusal> {
         let mut runs = self.runs(&asked.reference, asked.step)?;
         if !asked.machine.is_empty() {
             let m = self.names.machine(
@@ -95,7 +136,17 @@ impl Editor<'_> {
             )?;
             runs.retain(|run| self.task(*run).machine == Some(m));
         }
-        runs.retain(|run| self.task(*run).stage == Stage::Running);
+
+        let is_move = self
+            .change
+            .pins
+            .iter()
+            .any(|pin| pin.reference == asked.reference && pin.step == asked.step && pin.start == 0);
+        if is_move && runs.len() > 1 && runs.iter().any(|run| self.is_stranded(*run)) {
+            runs.retain(|run| self.is_stranded(*run));
+        } else {
+            runs.retain(|run| self.task(*run).stage == Stage::Running);
+        }
         if runs.is_empty() || runs.len() > 1 && asked.pieces_done.is_some() {
             let accepted = msg!(
                 "accepted-own-running",
@@ -104,16 +155,17 @@ impl Editor<'_> {
             return Err(Refusal::of_field(Reason::WrongStatus, "step", asked.step, accepted));
         }
 
+        let stopped = runs.iter().map(|run| self.stop_of(*run)).collect();
         let Some(done) = asked.pieces_done else {
             runs.into_iter().for_each(|run| self.set_aside(run));
-            return Ok(());
+            return Ok(stopped);
         };
 
         let task = self.task(runs[0]);
         within("pieces_done", done.into(), 0, i64::from(task.pieces_before + task.pieces) - 1)?;
         task.interrupt();
         *task = Task { pieces_before: done, pieces_assumed: 0, is_reported: true, ..*task };
-        Ok(())
+        Ok(stopped)
     }
 
     /// A step that has ended since the search needs no interruption.
@@ -156,6 +208,7 @@ impl Editor<'_> {
         }
 
         let at = self.stated_at;
+        let first = runs[0];
         for run in runs {
             let task = self.task(run);
             report_outside(task, report.progress, at);
@@ -163,7 +216,55 @@ impl Editor<'_> {
                 task.outside.put_off(at);
             }
         }
+
+        if self.task(first).outside.stage >= OutsideStage::Sent {
+            self.finish_earlier_steps(first);
+        } else {
+            self.undo_implied_finishes(first);
+        }
         Ok(())
+    }
+
+    /// Parts at a vendor have passed all earlier steps, and all earlier vendors.
+    fn finish_earlier_steps(&mut self, sent: Run) {
+        let order = self.rows.rows[sent.row].record.order.clone();
+        let at = self.stated_at;
+
+        for (k, step) in order.steps[..sent.k].iter().enumerate() {
+            for run in self.runs_at(sent.row, k) {
+                let task = self.task(run);
+                task.imply_finish(at);
+                if task.stage == Stage::Done && (step.wait_s > 0 || task.outside.is_away()) {
+                    task.outside.come_back(task.ready_at(step).min(at));
+                }
+            }
+        }
+    }
+
+    /// Undoes the finishes up to `last` that nothing else implies.
+    fn undo_implied_finishes(&mut self, last: Run) {
+        let Row { record, route, .. } = &self.rows.rows[last.row];
+        let order = record.order.clone();
+        let assumes_progress = self.book.assumes_progress(&order.plant);
+        let at = self.stated_at;
+
+        let is_certain = |task: &Task| {
+            task.outside.is_reported && task.outside.stage >= OutsideStage::Sent
+                || task.stage == Stage::Done && !task.is_assumed && !task.has_implied_finish()
+        };
+        let first = route.iter().rposition(is_certain).map_or(0, |k| k + 1);
+
+        for k in first..=last.k {
+            for run in self.runs_at(last.row, k) {
+                let task = self.task(run);
+                if task.has_implied_finish() {
+                    task.undo_implied_finish(&order.steps[k], assumes_progress, at);
+                }
+                if !task.outside.is_reported && task.outside.stage == OutsideStage::Returned {
+                    task.outside = Default::default();
+                }
+            }
+        }
     }
 }
 

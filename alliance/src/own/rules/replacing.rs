@@ -3,6 +3,7 @@
 use super::of_order;
 use super::orders::{Editor, already_bought, unknown_order};
 use super::progress::{Carried, Carrier, has_other_progress};
+use super::reopening;
 use crate::base::encoding::bytes_of;
 use crate::base::format::Format;
 use crate::base::id::BookingId;
@@ -47,6 +48,10 @@ impl Editor<'_> {
             .collect()
     }
 
+    fn is_merging(&self) -> bool {
+        self.change.is_import && self.state.format >= Format::V19
+    }
+
     /// News of one order may be a correction in the same file.
     fn is_new_export(&self) -> bool {
         let known = |reference: &str| {
@@ -78,7 +83,8 @@ impl Editor<'_> {
         let number = self.numbers[order.reference.as_str()];
         let position = self.rows.position(number);
         let known = position.map(|at| &self.rows.rows[at]);
-        let old = known.filter(|row| row.record.closed_at == 0);
+        let reopened = known.filter(|_| self.is_merging()).and_then(|row| reopening::reopened(row, order));
+        let old = known.filter(|row| row.record.closed_at == 0).or(reopened.as_ref());
         let mut order = self.checked(order, old)?;
 
         // An order that was marked as complete starts afresh, unless an export merely has not caught up with a person.
@@ -89,10 +95,13 @@ impl Editor<'_> {
             return Ok(());
         }
 
-        let exported = self.merge(&mut order, old.map(|old| &*old.record));
+        let mut exported = self.merge(&mut order, old.map(|old| &*old.record));
         let waits_for = self.resolve_links(&mut order, old)?;
         let purchase = old.and_then(|old| old.record.purchase);
         if let Some((old, bought)) = old.zip(purchase) {
+            if let Some(exported) = exported.as_mut().filter(|_| self.is_merging()) {
+                keep_bought_quantity(&mut order, exported, &old.record);
+            }
             self.keep_bought_route(&mut order, &old.record.order, bought)?;
         }
 
@@ -111,18 +120,20 @@ impl Editor<'_> {
             bytes: bytes as u32,
             sub_lot: None,
             intent: None,
-            is_merged: self.change.is_import && self.state.format >= Format::V19
-                || old.is_some_and(|old| old.record.is_merged),
+            is_merged: self.is_merging() || old.is_some_and(|old| old.record.is_merged),
         });
         let mut row = Row { record, route, outlook: Outlook::default() };
         if let Some(old) = old.filter(|_| self.change.is_import) {
             self.follow_new_machines(&mut row, old, &origins);
         }
 
+        if reopened.is_some() {
+            self.rows.rows.retain(|row| row.record.sub_lot.is_none_or(|of| of.number != number));
+        }
         match position {
             Some(at) => {
                 let old = std::mem::replace(&mut self.rows.rows[at], row);
-                self.rows.carry_sub_lots(at, &old, &origins, self.stated_at);
+                self.rows.carry_sub_lots(at, reopened.as_ref().unwrap_or(&old), &origins, self.stated_at);
                 all_origins.insert(number, origins);
             }
             None => self.rows.rows.push(row),
@@ -160,7 +171,7 @@ impl Editor<'_> {
             return merging?.last_export().cloned();
         };
 
-        let last = old.last_export().unwrap_or(&old.order);
+        let last = old.exported.as_ref().unwrap_or(&old.order);
         let base = if old.is_merged { last.clone() } else { Arc::new(merge::required_part(last)) };
         merge::complete(order, Some(&base));
 
@@ -177,9 +188,8 @@ impl Editor<'_> {
     ) -> Result<(), Refusal> {
         let is_rerouted =
             order.steps.iter().map(|step| &step.name).ne(was.steps.iter().map(|step| &step.name));
-        if order.quantity > was.quantity
-            || is_rerouted && !(self.change.is_import && order.quantity == was.quantity)
-        {
+        let keeps_route = self.is_merging() || self.change.is_import && order.quantity == was.quantity;
+        if order.quantity > was.quantity || is_rerouted && !keeps_route {
             return Err(already_bought(bought));
         }
         if !is_rerouted {
@@ -247,5 +257,19 @@ impl Editor<'_> {
             numbers.push(number.or_else(|refusal| if is_known() { Ok(0) } else { Err(refusal) })?);
         }
         Ok(numbers)
+    }
+}
+
+/// A bought order's quantity cannot rise. The export's stays news, so an import after the purchase applies it.
+fn keep_bought_quantity(order: &mut OwnOrder, exported: &mut Arc<OwnOrder>, was: &Record) {
+    if order.quantity <= was.order.quantity {
+        return;
+    }
+
+    order.quantity = was.order.quantity;
+    Arc::make_mut(exported).quantity = order.quantity;
+    for stated in order.steps.iter_mut().filter_map(|step| step.progress.as_mut()) {
+        stated.pieces_done = stated.pieces_done.min(order.quantity);
+        stated.pieces_scrapped = stated.pieces_scrapped.min(order.quantity - stated.pieces_done);
     }
 }

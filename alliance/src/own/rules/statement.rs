@@ -22,6 +22,8 @@ pub(super) struct Statement<'a> {
     pub(super) machine: Option<u32>,
     /// The pieces that reach the step.
     pub(super) arriving: u32,
+    /// The pieces that later steps have counted.
+    pub(super) passed_on: u32,
     /// The sub-lots of a split step.
     pub(super) others: Vec<Task>,
     pub(super) at: i64,
@@ -47,7 +49,9 @@ impl Statement<'_> {
             .last
             .is_none_or(|last| *self.stated != Stated { outside: self.stated.outside, ..last.clone() });
         if self.closes(task) {
-            if is_news {
+            // Its shortfall also depends on the counts of other steps.
+            let is_as_exported = task.stage == Stage::Done && !task.is_assumed && !task.is_reported;
+            if is_news || is_as_exported && !self.is_split() && self.stated.final_count().is_some() {
                 self.close(task);
             }
             return is_news;
@@ -212,8 +216,12 @@ impl Statement<'_> {
             task.finish(self.at);
         }
 
-        let lost = self.lost(task).min(self.arriving);
-        set_counts(task, self.arriving - lost, lost);
+        let most = self.arriving.saturating_sub(self.lost(task));
+        let reports = self.runs(task).filter(|run| run.is_reported && self.last.is_some());
+        let least = reports.map(Task::pieces_counted).sum::<u32>().max(self.passed_on);
+        let good = self.stated.final_count().map_or(most, |count| count.max(least).min(most));
+
+        set_counts(task, good, self.arriving - good);
     }
 
     /// The stated scrap, or else what the floor has reported and the statement does not correct.
@@ -221,6 +229,14 @@ impl Statement<'_> {
         let stated = self.stated.pieces_scrapped;
         let known = task.pieces_lost();
         match self.last {
+            // The last export's own shortfall is no report from the floor.
+            Some(last)
+                if last
+                    .final_count()
+                    .is_some_and(|count| !task.is_reported || count == task.pieces_counted()) =>
+            {
+                stated
+            }
             Some(last) if known > last.pieces_scrapped => known.max(stated),
             None if stated == 0 && self.stated.pieces_done + known == self.arriving => known,
             _ => stated,

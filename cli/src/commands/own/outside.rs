@@ -18,7 +18,7 @@ const WEEK_S: i64 = 7 * 86_400;
 #[command(
     group(ArgGroup::new("news").required(true).multiple(true)),
     after_help = "\
-STEP is the step that the outside step follows, or the outside step's name.
+STEP is the step that the outside step follows, or the outside step's name or number.
 
 Examples:
   millpool own outside WO-17 op20 --sent --expected 'fri 12:00'
@@ -44,15 +44,13 @@ pub(crate) struct OutsideArgs {
 }
 
 impl OutsideArgs {
-    /// The status to report. An expected date alone does not confirm that the parts were sent.
-    fn status(&self, known: &OwnOutsideView) -> OwnOutsideStatus {
-        let was_sent = known.status() != OwnOutsideStatus::Open && !known.is_assumed;
-
+    /// The status to report. With an expected date alone, the coordinator keeps the status that it has.
+    fn status(&self) -> OwnOutsideStatus {
         if self.undo {
             OwnOutsideStatus::Unspecified
         } else if self.returned.is_some() {
             OwnOutsideStatus::Returned
-        } else if self.sent.is_some() || was_sent {
+        } else if self.sent.is_some() {
             OwnOutsideStatus::Sent
         } else {
             OwnOutsideStatus::Open
@@ -61,19 +59,19 @@ impl OutsideArgs {
 }
 
 pub(super) async fn report(args: &OutsideArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let step = args.of.find(context).await?;
+    let step = args.of.find_before_outside(context).await?;
     let reference = step.order.reference.clone();
-    let Some(known) = &step.view.outside else {
+    if step.view.outside.is_none() {
         let label = label_in(&step.order, step.index);
         return Err(
             format!("no outside step follows step '{label}'; see 'millpool own show {reference}'").into()
         );
-    };
+    }
 
     let clock = &context.output.clock;
     let expected_s = plant::time("--expected", args.expected.as_ref(), context)?;
     let progress = OwnOutsideProgress {
-        status: args.status(known).into(),
+        status: args.status().into(),
         sent_at_s: past_s("--sent", args.sent.as_ref(), clock)?,
         back_at_s: expected_s.unwrap_or(past_s("--returned", args.returned.as_ref(), clock)?),
     };

@@ -34,7 +34,10 @@ pub(super) fn print(draft: &OwnDraft, machines: &[Machine], output: &mut Output)
         ),
     ])?;
 
-    notes("Your values that the export replaces", &draft.overruled, output)?;
+    let (kept, replaced): (Vec<_>, Vec<_>) =
+        draft.overruled.iter().cloned().partition(|note| note.code == "QUANTITY_KEPT");
+    notes("Quantities that are not imported", &kept, output)?;
+    notes("Your values that the export replaces", &replaced, output)?;
     let interrupted = moves(&draft.interrupted, machines, output);
     section("Running steps that are interrupted", draft.interrupted.len(), &interrupted, output)?;
     section("Orders", draft.orders.len(), &effects(&draft.orders, output), output)?;

@@ -44,7 +44,7 @@ pub(crate) struct MoveArgs {
     /// The machine's name or id; the routing need not name it
     #[arg(long, value_name = "MACHINE", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     to: String,
-    /// Pieces that a running step has done [default: the reported or assumed number]
+    /// Pieces that the moved run has done [default: the reported or assumed number]
     #[arg(long, value_name = "N", value_parser = flag(parse::count))]
     done: Option<u32>,
     #[command(flatten)]

@@ -227,6 +227,14 @@ mod tests {
     }
 
     #[test]
+    fn quotes_around_a_value_are_not_part_of_it() {
+        for (typed, name) in [("\"10 车\"", "10 车"), ("“10 车”", "10 车"), ("bore 2\"", "bore 2\"")]
+        {
+            assert_eq!(read(&format!("lathe name={typed} run=1m")).unwrap().name, name);
+        }
+    }
+
+    #[test]
     fn a_step_has_constraints() {
         let step = read("mill run=2m share=yes family=D 40 machines=3 fixture=J1、J2 setter=Li Wei pause=no")
             .unwrap();

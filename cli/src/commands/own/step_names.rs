@@ -34,6 +34,16 @@ impl StepArgs {
 
         Ok(NamedStep { order, index, view })
     }
+
+    /// Like `find`, but an outside step's number also names the step before it.
+    pub(super) async fn find_before_outside(&self, context: &mut Context<'_>) -> Result<NamedStep, Failure> {
+        let (order, views) = show::open_order(&self.order, context).await?;
+        let index = resolve(&self.step, &order, context)
+            .or_else(|why| before_outside(&self.step, &order).ok_or(why))?;
+        let view = views.into_iter().nth(index as usize).unwrap_or_default();
+
+        Ok(NamedStep { order, index, view })
+    }
 }
 
 impl NamedStep {
@@ -88,14 +98,36 @@ fn index_of(text: &str, order: &OwnOrder) -> Result<u32, String> {
         _ => "fits several steps",
     };
 
-    let steps: Vec<_> = (0..count).map(|index| format!("'{}'", label_in(order, index))).collect();
+    let steps: Vec<_> = (0..count).map(|index| listed(order, index)).collect();
     Err(format!("step '{text}' {problem}; {} has steps 1 to {count}: {}", order.reference, steps.join(", ")))
+}
+
+fn listed(order: &OwnOrder, index: u32) -> String {
+    let label = label_in(order, index);
+    match order.steps[index as usize].outside_step.as_str() {
+        "" => format!("'{label}'"),
+        outside => format!("'{label}' (then outside: '{outside}')"),
+    }
+}
+
+fn bare_number(folded: &str) -> &str {
+    folded.trim_start_matches("op").trim_start_matches("工序").trim()
+}
+
+/// An outside step has no stored number, so any between those of its neighbours names it.
+fn before_outside(text: &str, order: &OwnOrder) -> Option<u32> {
+    let wanted: u32 = bare_number(&fold(text)).parse().ok()?;
+    let is_earlier =
+        |step: &OwnStep| bare_number(&fold(&step.number)).parse::<u32>().is_ok_and(|it| it <= wanted);
+
+    let index = order.steps.iter().rposition(is_earlier)?;
+    (!order.steps[index].outside_step.is_empty()).then_some(index as u32)
 }
 
 fn is_named(order: &OwnOrder, index: u32, wanted: &str) -> bool {
     let step = &order.steps[index as usize];
     let own_number = fold(&number(step, index));
-    let wanted_number = wanted.trim_start_matches("op").trim_start_matches("工序").trim();
+    let wanted_number = bare_number(wanted);
     let names = [step.number.as_str(), step_name(step), &step.outside_step, &label_in(order, index)];
     let mut names = names.into_iter().chain(step.outside_step.split([' ', ',']));
 
@@ -134,6 +166,8 @@ mod tests {
 
         assert_eq!(index_of("电镀", &order), Ok(1));
         assert_eq!(index_of("电镀厂", &order), Ok(1));
+        assert_eq!(["op10", "op30"].map(|text| before_outside(text, &order)), [Some(1), None]);
+        assert!(index_of("paint", &order).unwrap_err().contains("'1 turn' (then outside: '电镀 电镀厂')"));
     }
 
     #[test]

@@ -3,13 +3,15 @@
 //! Its steps are put into the present plan one by one, each where it ends soonest. A step may push the work behind it to that
 //! work's latest place, plus a tolerance. Each tolerance gives one plan, and the state machine says whom that plan delays.
 
-use super::catch_up;
 use super::search::{Candidate, Effort, Search};
 use super::turns::{self, Turn};
+use super::{catch_up, splits};
 use crate::list::Control;
 use crate::view::View;
 use millpool_alliance::own::{Edit, HORIZON_S, OrderView, OwnChange, OwnOrder, OwnPlan, Stage, Task};
 use millpool_alliance::{MemberId, Refusal, State, Window};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 const HOUR_S: i64 = 3600;
 /// How far beyond their latest places other steps are pushed. The first moves none of them, and the last goes ahead of all.
@@ -113,18 +115,29 @@ struct Fitter<'a> {
 }
 
 fn new_order<'a>(own: &OwnPlan<'a>) -> OrderView<'a> {
-    own.order(own.book.orders.len() - 1)
+    own.whole_step(own.order(own.book.orders.len() - 1), 0).0
+}
+
+/// The indexes of the tasks of an order's runs, from step `first` on.
+fn runs_from(own: &OwnPlan<'_>, of: OrderView<'_>, first: usize) -> Vec<usize> {
+    (first..of.route.len()).flat_map(|k| own.runs(of, k)).map(|(run, k)| own.task_index(run, k)).collect()
 }
 
 impl Fitter<'_> {
     /// Soonest first. Each delays fewer orders than the one before.
     fn all(&self, appended: &Candidate) -> Vec<Delivery> {
-        let number = new_order(&appended.own()).record.number;
-        let fitted = TOLERANCES_S
-            .into_iter()
-            .filter_map(|tolerance_s| fit(self.search, appended.clone(), number, 0, tolerance_s));
-        let mut all: Vec<Delivery> =
-            fitted.chain([appended.clone()]).filter_map(|plan| self.delivery(plan)).collect();
+        let own = appended.own();
+        let of = new_order(&own);
+        let ways = splits::of_order(&own, of).into_iter();
+        let split =
+            ways.filter_map(|splits| self.search.judge(Edit { splits, ..appended.edit.clone() }).ok());
+
+        let mut all: Vec<Delivery> = Vec::new();
+        for start in [appended.clone()].into_iter().chain(split) {
+            let fitted = TOLERANCES_S
+                .map(|tolerance_s| fit(self.search, start.clone(), of.record.number, 0, tolerance_s));
+            all.extend(fitted.into_iter().flatten().chain([start]).filter_map(|plan| self.delivery(plan)));
+        }
 
         all.sort_by_key(|it| (it.completes_at, it.delayed));
         all.dedup_by(|later, sooner| later.delayed >= sooner.delayed);
@@ -156,20 +169,47 @@ impl Fitter<'_> {
         let mut best =
             self.delivery(self.search.judge(edit).ok()?).filter(|it| it.completes_at < plain.completes_at)?;
 
-        // Drops what comes after the steps' new ends, and then each machine's that does not matter.
-        let ends: Vec<_> =
-            new_order(&best.own()).route.iter().filter_map(|task| Some((task.machine?, task.end))).collect();
-        for (machine, end) in ends {
-            for from in [end, 0] {
-                let mut edit = best.plan.edit.clone();
-                let id = own.book.machines[machine as usize].id.as_str();
-                edit.change.overtime.retain(|it| it.machine != id || it.window.start < from);
+        let mut ends = BTreeMap::new();
+        let hurried = best.own();
+        for task in runs_from(&hurried, new_order(&hurried), 0).into_iter().map(|t| hurried.plan.tasks[t]) {
+            let end = ends.entry(task.machine?).or_insert(task.end);
+            *end = task.end.max(*end);
+        }
 
-                let fewer = self.search.judge(edit).ok().and_then(|plan| self.delivery(plan));
-                best = fewer.filter(|it| it.completes_at <= best.completes_at).unwrap_or(best);
-            }
+        for (machine, end) in ends {
+            best = self.trimmed(best, own.book.machines[machine as usize].id.as_str(), end);
         }
         Some(best)
+    }
+
+    /// Drops a machine's evenings after the order's `end` there, and as many of the first ones as do not matter.
+    fn trimmed(&self, mut best: Delivery, machine: &str, end: i64) -> Delivery {
+        best = self.without_evenings(&best, machine, end..i64::MAX).unwrap_or(best);
+        let evenings = best.edit().change.overtime.iter().filter(|it| it.machine == machine);
+        let mut starts: Vec<i64> = evenings.map(|it| it.window.start).collect();
+        starts.sort_unstable();
+
+        let mut undecided = &starts[..];
+        while !undecided.is_empty() {
+            let middle = undecided.len() / 2;
+            match self.without_evenings(&best, machine, 0..undecided[middle] + 1) {
+                Some(fewer) => {
+                    best = fewer;
+                    undecided = &undecided[middle + 1..];
+                }
+                None => undecided = &undecided[..middle],
+            }
+        }
+        best
+    }
+
+    /// `best` without a machine's evenings that start in a period, if that is no worse.
+    fn without_evenings(&self, best: &Delivery, machine: &str, period: Range<i64>) -> Option<Delivery> {
+        let mut edit = best.plan.edit.clone();
+        edit.change.overtime.retain(|it| it.machine != machine || !period.contains(&it.window.start));
+
+        let fewer = self.delivery(self.search.judge(edit).ok()?)?;
+        (fewer.completes_at <= best.completes_at && fewer.delayed <= best.delayed).then_some(fewer)
     }
 }
 
@@ -181,29 +221,25 @@ fn fit(
     first: usize,
     tolerance_s: i64,
 ) -> Option<Candidate> {
-    let route = plan.own().numbered(number)?.route.to_vec();
-    let mut waiting = (first..route.len()).filter(|k| route[*k].stage == Stage::Waiting);
+    let own = plan.own();
+    let mut waiting = runs_from(&own, own.numbered(number)?, first);
+    waiting.retain(|t| own.plan.tasks[*t].stage == Stage::Waiting);
 
-    waiting.try_fold(plan, |plan, k| fit_step(search, &plan, number, k, tolerance_s))
+    (0..waiting.len()).try_fold(plan, |plan, next| fit_run(search, &plan, &waiting[next..], tolerance_s))
 }
 
-fn fit_step(
-    search: &Search<'_>,
-    plan: &Candidate,
-    number: u32,
-    k: usize,
-    tolerance_s: i64,
-) -> Option<Candidate> {
+/// Fits in the first of an order's `unfitted` tasks.
+fn fit_run(search: &Search<'_>, plan: &Candidate, unfitted: &[usize], tolerance_s: i64) -> Option<Candidate> {
     let own = plan.own();
-    let of = own.numbered(number)?;
+    let (of, k) = own.step_of(unfitted[0] as u32);
     let places = own.alternatives(of, k).filter_map(|(machine, task)| {
         let ready = own.earliest_start(of, k, &task)?.max(plan.edit.from);
-        Some((first_gap(&own, of, k, &task, ready, tolerance_s)?, machine))
+        Some((first_gap(&own, own.whole_step(of, k).0, unfitted, &task, ready, tolerance_s)?, machine))
     });
     let (place, machine) = places.min_by_key(|(place, _)| place.end)?;
 
     let mut turns = turns::of(&own);
-    turns.retain(|turn| turn.of.index != of.index || turn.k < k);
+    turns.retain(|turn| !unfitted.contains(&own.task_index(turn.of, turn.k)));
     let is_ahead = |turn: &Turn<'_>| {
         let task = turn.task();
         (1..=place.start).contains(&if turn.machine == machine { task.end } else { task.start })
@@ -214,17 +250,16 @@ fn fit_step(
     search.in_turns(plan, &turns)
 }
 
-/// The first place for step `k` on its `task`'s machine.
+/// The first place for a run of the order `of` on its `task`'s machine.
 fn first_gap(
     own: &OwnPlan<'_>,
     of: OrderView<'_>,
-    k: usize,
+    unfitted: &[usize],
     task: &Task,
     mut from: i64,
     tolerance_s: i64,
 ) -> Option<Window> {
-    let first = own.task_index(of, 0);
-    let unfitted = first + k..first + of.route.len();
+    let own_runs = runs_from(own, of, 0);
     let mut line: Vec<(usize, &Task)> = own.plan.tasks.iter().enumerate().collect();
     line.retain(|(t, it)| {
         !unfitted.contains(t) && it.is_open() && it.machine == task.machine && it.end > from
@@ -233,7 +268,7 @@ fn first_gap(
 
     for (t, next) in line {
         let place = own.place_beside_pool(task, from)?;
-        let stays = (first..first + k).contains(&t) || next.stage == Stage::Running || next.pinned_start != 0;
+        let stays = own_runs.contains(&t) || next.stage == Stage::Running || next.pinned_start != 0;
         if place.end <= next.start || !stays && place.end <= next.latest_start + tolerance_s {
             return Some(place);
         }

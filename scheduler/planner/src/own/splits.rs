@@ -41,9 +41,27 @@ pub(super) fn choose(search: &Search<'_>, start: Candidate) -> Candidate {
 fn joins(own: &OwnPlan<'_>) -> Vec<Split> {
     let waiting =
         own.lots().filter(|lot| lot.route[0].stage == Stage::Waiting).filter_map(|lot| lot.record.sub_lot);
-    let steps: BTreeSet<(u32, u32)> = waiting.map(|of| (of.number, of.step)).collect();
+    let steps: BTreeSet<(u32, u32)> = waiting
+        .filter(|of| own.numbered(of.number).is_some_and(|whole| !is_pinned(own, whole, of.step as usize)))
+        .map(|of| (of.number, of.step))
+        .collect();
 
     steps.into_iter().map(|(number, step)| Split { number, step, pieces: Vec::new() }).collect()
+}
+
+/// Whether a planner has chosen the machine of one of a step's runs.
+fn is_pinned(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> bool {
+    own.runs(of, k).any(|(run, at)| run.route[at].pinned_machine.is_some())
+}
+
+/// The different ways to split one order's steps, with the fewest runs first.
+pub(super) fn of_order<'a>(own: &OwnPlan<'a>, of: OrderView<'a>) -> Vec<Vec<Split>> {
+    let way = |runs| (0..of.route.len()).filter_map(|k| split_of(own, of, k, runs)).collect();
+    let mut ways: Vec<Vec<Split>> = RUNS.into_iter().map(way).collect();
+
+    ways.retain(|splits| !splits.is_empty());
+    ways.dedup();
+    ways
 }
 
 /// Splits the steps of late orders further while that helps.
@@ -94,7 +112,7 @@ fn wanted(own: &OwnPlan<'_>, runs: u32) -> Vec<Split> {
 /// Divides what a step's first run and its waiting sub-lots have left; None if that gives no more runs than it has.
 fn split_of<'a>(own: &OwnPlan<'a>, of: OrderView<'a>, k: usize, runs: u32) -> Option<Split> {
     let step = Some(&of.order.steps[k]).filter(|step| step.machines_max > 1)?;
-    let first = Some(&of.route[k]).filter(|task| task.is_open() && task.pinned_machine.is_none())?;
+    let first = Some(&of.route[k]).filter(|task| task.is_open() && !is_pinned(own, of, k))?;
     let sub_lots =
         |stage| own.runs(of, k).skip(1).map(|(run, _)| &run.route[0]).filter(move |it| it.stage == stage);
 

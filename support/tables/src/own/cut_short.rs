@@ -7,6 +7,7 @@ use super::steps::listed_names;
 use crate::Workbook;
 use crate::cell::Record;
 use crate::decision::{Basis, Options, REFUSE, TAKE};
+use crate::export::step_name;
 use crate::findings::{Findings, Suggestion};
 use crate::mapping::Topic;
 use crate::problem::{Finding, Problem};
@@ -102,6 +103,12 @@ fn is_broken_off(book: &Workbook, last: &Record, others: &[Record]) -> bool {
         || last.findings.problems.borrow().iter().any(is_here)
 }
 
+/// Whether a planner has added a step to a numbered route. An import begins each name with the step's number.
+fn is_planners(step: &OwnStep, route: &[OwnStep]) -> bool {
+    let is_imported = |it: &OwnStep| step_name(it) != it.name;
+    !is_imported(step) && route.iter().any(is_imported)
+}
+
 /// The name of an unfinished step that an imported order has lost without getting another.
 fn lost_step<'a>(line: &Line<'a>) -> Option<&'a str> {
     let view = line.view.filter(|view| view.is_imported && line.standing != Standing::Skipped)?;
@@ -121,6 +128,7 @@ fn lost_step<'a>(line: &Line<'a>) -> Option<&'a str> {
         !(listed.contains(&old.name)
             || as_read(old).is_some()
             || is_carrier(old)
+            || is_planners(old, known)
             || was_finished
             || may_be_dropped)
     };

@@ -11,7 +11,7 @@ use crate::problem::Problem;
 use crate::review::Faulty;
 use crate::text::{digest, excerpt};
 use millpool_messages::msg;
-use millpool_proto::v1::OwnOrderView;
+use millpool_proto::v1::{OwnOrderStatus, OwnOrderView, OwnOutsideStatus};
 use std::collections::HashSet;
 
 const RULE: &str = "missing-orders";
@@ -19,6 +19,8 @@ const FINISHED: &str = "finished";
 const KEEP: &str = "keep";
 /// An order that is planned to be complete within this time may well be finished.
 const SOON_S: i64 = 4 * 3600;
+/// An order that needs longer than this is unlikely to be finished. It spans a weekend.
+const FAR_S: i64 = 3 * 86_400;
 
 fn reference(view: &OwnOrderView) -> &str {
     view.order.as_ref().map_or("", |order| &order.reference)
@@ -59,6 +61,19 @@ fn are_many(early: usize, all: usize) -> bool {
     (early >= 3 && early * 4 >= all) || (early >= 6 && early * 10 >= all)
 }
 
+/// Whether an order is held, unplanned, at a vendor or days from completion. Overdue parts may well be back from a last step.
+fn is_far_from_done(view: &OwnOrderView, now_s: i64) -> bool {
+    let mut outside = view.steps.iter().filter_map(|step| step.outside.as_ref());
+    let is_at_vendor = outside.any(|it| {
+        let is_last = it.step as usize + 1 == view.steps.len();
+        it.status() == OwnOutsideStatus::Sent && !(is_last && it.is_overdue)
+    });
+
+    is_at_vendor
+        || matches!(view.status(), OwnOrderStatus::Held | OwnOrderStatus::Unplanned)
+        || view.completes_at_s > now_s + FAR_S
+}
+
 /// Whether the missing orders are finished; None if nobody is asked.
 fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings) -> Option<bool> {
     let is_expected =
@@ -78,7 +93,9 @@ fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings
     }
 
     let references: Vec<_> = missing.iter().map(|view| reference(view)).collect();
-    let samples = || references.iter().take(3).map(|reference| excerpt(reference)).collect();
+    let (doubtful, likely): (Vec<&OwnOrderView>, Vec<&OwnOrderView>) =
+        missing.iter().copied().partition(|view| !is_expected(view) && is_far_from_done(view, now_s));
+    let samples = || doubtful.iter().chain(&likely).take(3).map(|view| excerpt(reference(view))).collect();
     let question = msg!(
         "table-ask-missing",
         "when an imported order is no longer in your export, is it finished, or does it stay in the plan?"
@@ -91,7 +108,7 @@ fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings
         place: Problem::default(),
         samples: samples(),
     });
-    if rule == KEEP || !(is_other_list || looks_cut) {
+    if rule == KEEP || !is_other_list && !looks_cut && doubtful.is_empty() {
         return asks.then_some(rule == FINISHED);
     }
 
@@ -101,7 +118,7 @@ fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings
         count,
         all
     );
-    let answers = if looks_cut { &[REFUSE, FINISHED, KEEP] } else { &[KEEP, FINISHED, REFUSE] };
+    let answers = if is_other_list { &[KEEP, FINISHED, REFUSE] } else { &[REFUSE, FINISHED, KEEP] };
     let subject = format!("many-missing: {}", digest(&references.join("\n"), 6));
     Some(cut_short::ask(findings, &subject, answers, question, samples()) == FINISHED)
 }

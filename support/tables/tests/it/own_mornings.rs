@@ -3,7 +3,10 @@
 use crate::book;
 use crate::mapping::mapping;
 use crate::own::{at, change, imported, review, review_at, summaries};
-use millpool_proto::v1::{OwnChange, OwnLink, OwnOutsideProgress, OwnOutsideStatus, OwnProgress, OwnStep};
+use millpool_proto::v1::{
+    OwnChange, OwnLink, OwnOrderStatus, OwnOrderView, OwnOutsideProgress, OwnOutsideStatus, OwnOutsideView,
+    OwnProgress, OwnStep, OwnStepView,
+};
 use millpool_tables::{Mapping, Workbook};
 
 /// `@` stands for a quantity of 100 and a due date.
@@ -193,4 +196,41 @@ fn orders_that_the_plan_has_complete_vanish_without_a_question() {
         assert_eq!(summaries(&next), "A x100 L:200=100 MA:2500");
         assert_eq!(next.finish.concat(), "BCDEFGH");
     }
+}
+
+#[test]
+fn one_missing_order_is_questioned_if_it_is_far_from_done() {
+    let (first, _) = imported(&cut_before("Z"));
+    let saved = mapping("rules.missing-orders = 'finished'");
+    let file = cut_before("H@10");
+    let doubts: [fn(&mut OwnOrderView); 3] = [
+        |view| view.set_status(OwnOrderStatus::Held),
+        |view| view.completes_at_s = at("2027-01-09"),
+        |view| {
+            let outside =
+                Some(OwnOutsideView { status: OwnOutsideStatus::Sent.into(), ..Default::default() });
+            view.steps = vec![OwnStepView { outside, ..Default::default() }];
+        },
+    ];
+
+    for doubt in doubts {
+        let asked = review_at(&file, &first, &saved, 19, doubt);
+        assert!(
+            asked.problems.iter().any(|it| it.question && it.problem.message.contains("lacks 1 of the 8"))
+        );
+    }
+
+    let nearly_done = review_at(&file, &first, &saved, 19, |view| view.completes_at_s = at("2027-01-05"));
+    assert_eq!(change(nearly_done).finish, ["H"]);
+}
+
+#[test]
+fn a_step_that_a_planner_has_added_is_not_lost_from_the_export() {
+    let file = export("单件工时(分)", "A@10,L,2");
+    let (first, saved) = imported(&file);
+
+    let mut edited = first.clone();
+    edited.orders[0].steps.push(OwnStep { name: "返修".into(), lot_s: 3600, ..Default::default() });
+
+    assert_eq!(change(review(&file, &edited, &saved)).orders, first.orders);
 }

@@ -153,7 +153,11 @@ export function DraftPreview({ drafting, showsLoad }: { drafting: Drafting; show
           <Verdict draft={draft} />
           <Warnings
             title={t('The export replaces values that a planner set', '以下手工调整将被本次导入覆盖')}
-            notes={draft.overruled}
+            notes={draft.overruled.filter(({ code }) => code !== 'QUANTITY_KEPT')}
+          />
+          <Warnings
+            title={t('Quantities that are not imported', '以下数量变更未导入')}
+            notes={draft.overruled.filter(({ code }) => code === 'QUANTITY_KEPT')}
           />
           <TakeBack drafting={drafting} />
           <Counts draft={draft} />

@@ -76,9 +76,11 @@ pub(in crate::own) fn evenings_before(plan: &Candidate, of: OrderView<'_>) -> Ve
         machines: Vec::new(),
         buyable: Vec::new(),
     };
+    let own = plan.own();
+    let runs: Vec<_> =
+        (0..of.route.len()).flat_map(|k| own.runs(of, k)).map(|(run, k)| run.route[k]).collect();
     let helps = |shift: &Shift| {
-        of.route
-            .iter()
+        runs.iter()
             .any(|task| task.machine == Some(shift.machine as u32) && shift.time.window.start < task.end)
     };
 

@@ -82,6 +82,7 @@ impl<'a> Builder<'a> {
                 Some(job) => {
                     let last = self.model.problem.instance.jobs[job].ops.len() - 1;
                     waits.push(((job, last), (lag_s + other.order.final_wait_s()) / TICK_S));
+                    release = release.max(other.route.last()?.outside.expected_at + lag_s);
                 }
                 None => release = release.max(other.outlook.completes_at? + lag_s),
             }
@@ -148,8 +149,13 @@ impl<'a> Builder<'a> {
             Some(place) => place.start.min(self.from),
             None => self.from,
         };
-        let ready =
-            floor.max(self.own.after_started_step(of, k, there).unwrap_or(0)).max(self.tools_free_at(of, k));
+        let (whole, step) = self.own.whole_step(of, k);
+        let previous = whole.route[..step].last().filter(|it| it.is_open());
+        let expected_at = previous.map_or(0, |it| it.outside.expected_at);
+        let ready = floor
+            .max(expected_at)
+            .max(self.own.after_started_step(of, k, there).unwrap_or(0))
+            .max(self.tools_free_at(of, k));
 
         let run = (there.run_s / TICK_S).min(HORIZON);
         let cycle = there.cycle_s / TICK_S;

@@ -1,6 +1,7 @@
 //! An import as a merge of the last export, the new one and the plan.
 
 use super::*;
+use millpool_alliance::people::{AccessChange, Buyer};
 
 fn exporting(orders: impl IntoIterator<Item = OwnOrder>) -> OwnChange {
     OwnChange { is_import: true, ..adding(orders) }
@@ -198,4 +199,172 @@ fn a_preview_outlasts_a_change_at_another_plant_but_not_at_its_own() {
 
     assert_eq!([minutes(&alliance, "quick", 0), minutes(&alliance, "X", 0)], [(0, 60); 2]);
     assert_eq!(preview.edit_for(&alliance.state).unwrap_err().reason, Reason::RevisionMismatch);
+}
+
+fn stages(alliance: &Alliance) -> Vec<Stage> {
+    view(alliance, "A").route.iter().map(|task| task.stage).collect()
+}
+
+fn unstarted() -> [Stated; 3] {
+    Default::default()
+}
+
+/// An imported order whose second step the pool makes from hour 4 to 6, with an hour for delivery.
+fn bought_in_mid_route() -> (Alliance, OwnOrder, BookingId) {
+    let mut alliance = shop(false);
+    let order = job("A", 99, &[("锯床", 1), ("m2", 9), ("bench", 2)]);
+    import(&mut alliance, &order, &unstarted());
+
+    let id = PrincipalId::trusted("bo");
+    alliance.ok(operator(), Command::PutBuyer(Buyer { id: id.clone(), name: "Bo".into() }));
+    alliance.ok(operator(), Command::Access(Box::new(AccessChange::Link { member: ya(), buyer: Some(id) })));
+    let booking = alliance.book(Order { release: hour(2), ..milling(2) }, &[("m1", hour(4))]);
+
+    let purchase = Some(Purchase { number: 1, booking, from_step: 1, delivery_s: 3600, step_count: 1 });
+    let edit = Edit { purchase, ..alliance.state.own_edit(&ya(), OwnChange::default()).unwrap() };
+    commit(&mut alliance, edit).unwrap();
+    (alliance, order, booking)
+}
+
+#[test]
+fn a_purchase_that_is_back_is_not_planned_again() {
+    let (mut alliance, order, booking) = bought_in_mid_route();
+    at(&mut alliance, hour(4), "m1", started(&booking, 0));
+    at(&mut alliance, hour(6), "m1", finished(&booking, 0));
+    alliance.tick(hour(8));
+    assert_eq!(stages(&alliance), [Stage::Done, Stage::Done, Stage::Running]);
+    assert_eq!(minutes(&alliance, "A", 2), (7 * 60, 9 * 60));
+
+    alliance.tick(hour(24));
+    import(&mut alliance, &order, &unstarted());
+    assert_eq!(stages(&alliance), [Stage::Done, Stage::Done, Stage::Waiting]);
+}
+
+#[test]
+fn the_steps_after_an_overdue_purchase_wait_for_it() {
+    let (mut alliance, ..) = bought_in_mid_route();
+
+    for (now_h, start_h) in [(8, 31), (40, 55)] {
+        alliance.tick(hour(now_h));
+        assert_eq!(stages(&alliance), [Stage::Done, Stage::Bought, Stage::Waiting]);
+        assert_eq!(minutes(&alliance, "A", 2).0, start_h * 60);
+    }
+}
+
+#[test]
+fn a_higher_quantity_waits_until_the_purchase_is_over() {
+    let (mut alliance, order, booking) = bought_in_mid_route();
+    let raised = OwnOrder { quantity: 70, ..order };
+    let draft = import(&mut alliance, &raised, &unstarted());
+    let warnings = own(&alliance).quantities_kept(&draft.edit.change);
+    assert!(warnings[0].english().starts_with("A stays at 60 pieces instead of the export's 70"));
+
+    alliance.ok(buyer("bo"), Command::Cancel { booking, reason: String::new() });
+    import(&mut alliance, &raised, &unstarted());
+    assert_eq!(view(&alliance, "A").order.quantity, 70);
+}
+
+#[test]
+fn an_order_that_returns_to_the_export_keeps_its_planners_values_and_counts() {
+    let mut alliance = shop(false);
+    let order = job("A", 99, &[("m1", 6), ("m2", 6)]);
+    import(&mut alliance, &order, &unstarted());
+    let edited = OwnOrder { hold: Some(true), priority: Priority::High, note: "急".into(), ..order.clone() };
+    add(&mut alliance, [with(&edited, &[running(20)])]);
+    let before = view(&alliance, "A").order.clone();
+
+    apply(&mut alliance, OwnChange { finish: vec!["A".into()], ..exporting([]) }).unwrap();
+    alliance.tick(hour(24));
+    import(&mut alliance, &order, &unstarted());
+
+    let of = view(&alliance, "A");
+    assert_eq!(*of.order, before);
+    assert_eq!((of.status, of.route[0].pieces, of.route[1].pieces), (OwnStatus::Held, 40, 60));
+}
+
+#[test]
+fn a_step_that_keeps_its_number_or_its_name_follows_the_export() {
+    for (number, name) in [("10", "车"), ("10", "粗车"), ("", "车")] {
+        let mut alliance = shop(false);
+        let mut order = job("A", 99, &[("m1", 6)]);
+        order.steps[0].number = "10".into();
+        order.steps[0].name = "10 车".into();
+        import(&mut alliance, &order, &unstarted());
+
+        let mut edited = job("A", 99, &[("m1", 6), ("bench", 1)]);
+        edited.steps[0].number = number.into();
+        edited.steps[0].name = name.into();
+        add(&mut alliance, [edited]);
+        import(&mut alliance, &order, &[running(20)]);
+
+        let counts: Vec<_> = view(&alliance, "A").route.iter().map(Task::pieces_counted).collect();
+        assert_eq!(counts, [20, 0], "{number} {name}");
+    }
+}
+
+#[test]
+fn a_step_that_closes_short_hands_on_its_count_until_the_export_corrects_it() {
+    let mut alliance = shop(false);
+    let order = job("A", 99, &[("m1", 6), ("m2", 6)]);
+
+    for (pieces_done, next, good) in [(40, 0, 40), (40, 45, 45), (60, 45, 60), (0, 45, 60)] {
+        let closed = Stated { pieces_done, is_done: true, ..Stated::default() };
+        import(&mut alliance, &order, &[closed, running(next)]);
+
+        let first = view(&alliance, "A").route[0];
+        assert_eq!((first.pieces_counted(), first.pieces_lost()), (good, 60 - good));
+    }
+}
+
+fn report(alliance: &mut Alliance, step: u32, stage: OutsideStage, back_at: i64) {
+    let progress = StatedOutside { stage, sent_at: 0, back_at };
+    let outside_reports = vec![OutsideReport { reference: "A".into(), step, progress }];
+    apply(alliance, OwnChange { outside_reports, ..Default::default() }).unwrap();
+}
+
+#[test]
+fn sent_parts_finish_all_earlier_steps_until_that_is_withdrawn() {
+    for now_h in [0, 1, 3, 5] {
+        let mut alliance = shop(false);
+        let mut order = plated(&[("m1", 2), ("锯床", 2), ("m2", 2)]);
+        order.steps.swap(0, 1);
+        import(&mut alliance, &order, &unstarted());
+        alliance.tick(hour(now_h));
+        let before = stages(&alliance);
+
+        report(&mut alliance, 1, OutsideStage::Sent, 0);
+        assert_eq!(stages(&alliance), [Stage::Done, Stage::Done, Stage::Waiting]);
+
+        report(&mut alliance, 1, OutsideStage::Unspecified, 0);
+        assert_eq!((stages(&alliance), minutes(&alliance, "A", 2).0), (before, 24 * 60), "{now_h}");
+
+        alliance.tick(hour(20));
+        import(&mut alliance, &order, &unstarted());
+        assert_eq!(stages(&alliance), [Stage::Waiting; 3]);
+    }
+}
+
+#[test]
+fn a_date_alone_leaves_the_parts_sent() {
+    let mut alliance = shop(false);
+    import(&mut alliance, &plated(&[("m1", 1), ("m2", 1)]), &[sent(OutsideStage::Sent, 0)]);
+    alliance.tick(hour(30));
+    report(&mut alliance, 0, OutsideStage::Open, hour(50));
+
+    let outside = own(&alliance).outside(view(&alliance, "A"), 0).unwrap();
+    assert_eq!((outside.stage, outside.is_assumed), (OutsideStage::Sent, false));
+    assert_eq!(minutes(&alliance, "A", 1).0, 50 * 60);
+}
+
+#[test]
+fn a_vendors_date_counts_before_the_parts_are_made() {
+    for (transfer_batch, expected_h, start_h) in [(0, 50, 50), (10, 50, 50), (0, 5, 21)] {
+        let mut alliance = shop(false);
+        let mut order = plated(&[("m1", 1), ("m2", 1)]);
+        order.steps[0].transfer_batch = transfer_batch;
+        add(&mut alliance, [order, OwnOrder { release: hour(30), ..job("B", 40, &[("m2", 2)]) }]);
+        report(&mut alliance, 0, OutsideStage::Open, hour(expected_h));
+
+        assert_eq!([minutes(&alliance, "A", 1).0, minutes(&alliance, "B", 0).0], [start_h * 60, 30 * 60]);
+    }
 }

@@ -86,3 +86,53 @@ fn a_delivery_date_uses_slack_and_can_be_kept() {
     add(&mut alliance, [job("new", 13, &[("锯床", 1), ("m1", 3)])]);
     assert!(own(&alliance).orders().all(|of| of.status == OwnStatus::OnTime));
 }
+
+/// Sixty hours of milling that both mills may share.
+fn divisible(due_h: i64) -> OwnOrder {
+    let mut order = job("A", due_h, &[("mill", 60)]);
+    order.steps[0].machines_max = 2;
+    order
+}
+
+#[test]
+fn a_move_takes_only_the_run_on_the_broken_machine() {
+    for (broken, healthy) in [("m1", 1), ("m2", 0)] {
+        let mut alliance = shop(false);
+        add(&mut alliance, [divisible(35)]);
+        alliance.tick(hour(10));
+        alliance.happens(broken, down(hour(200)));
+
+        let mut change = pinning("A", 0, "bench", 0);
+        change.pins[0].adds_machine = true;
+        change.interruptions.push(Interruption { reference: "A".into(), ..Default::default() });
+        apply(&mut alliance, change).unwrap();
+
+        let mut runs: Vec<_> =
+            own(&alliance).plan.tasks.iter().map(|it| (it.machine, it.start, it.end)).collect();
+        runs.sort_unstable();
+        assert_eq!(runs, [(Some(healthy), hour(0), hour(30)), (Some(3), hour(10), hour(30))]);
+    }
+}
+
+#[test]
+fn a_delivery_date_uses_several_machines_and_can_be_kept() {
+    let mut alliance = shop(true);
+    let found = delivery::estimate(&alliance.state, &ya(), divisible(4000)).unwrap();
+    assert_eq!(found.harmless.unwrap().completes_at, hour(30));
+
+    add(&mut alliance, [divisible(30)]);
+    assert_eq!(view(&alliance, "A").status, OwnStatus::OnTime);
+}
+
+#[test]
+fn a_sooner_date_names_only_the_evenings_that_it_needs() {
+    let mut alliance = shop(true);
+    let drill = MachineSettings { shifts: daily(0, 8), ..always("drill") };
+    apply(&mut alliance, OwnChange { machines: vec![drill], ..Default::default() }).unwrap();
+
+    let found =
+        delivery::estimate(&alliance.state, &ya(), job("A", 4000, &[("m1", 71), ("drill", 2)])).unwrap();
+    let sooner = &found.sooner[0];
+    let evenings: Vec<_> = sooner.edit().change.overtime.iter().map(|it| it.window.start).collect();
+    assert_eq!((sooner.completes_at, evenings), (hour(73), vec![hour(72)]));
+}

@@ -29,14 +29,15 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
     let pairs: Vec<Pair<'_>> = orders.iter().map(|of| (earlier(of), *of)).collect();
     let count =
         |is_counted: fn(&Pair<'_>) -> bool| pairs.iter().filter(|pair| is_counted(pair)).count() as u32;
-    let moved = moved_steps(&pairs);
+    let moved = old.as_ref().map(|old| moved_steps(old, &new, &pairs)).unwrap_or_default();
     let interrupted = moved.iter().filter(|it| {
         it.old.stage == Stage::Running
-            && (!it.old.is_assumed || !draft.edit.change.is_import || it.of.route[it.k].pieces_assumed > 0)
+            && (!it.old.is_assumed || !draft.edit.change.is_import || it.new.pieces_assumed > 0)
     });
     let imported = old.as_ref().filter(|_| draft.edit.change.is_import);
     let overruled =
         pairs.iter().filter_map(|(was, now)| Some(new.overruled(imported.and(*was)?, *now))).flatten();
+    let kept = new.quantities_kept(&draft.edit.change).into_iter().map(|text| note("QUANTITY_KEPT", text));
 
     v1::OwnDraft {
         before: Some(totals(old.as_ref(), &scope.orders(old.as_ref()))),
@@ -49,7 +50,7 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
         steps_moved: moved.len() as u32,
         moves: moved.iter().take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
         interrupted: interrupted.take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
-        overruled: overruled.take(MOVES_MAX).map(|text| note("OVERRULED", text)).collect(),
+        overruled: kept.chain(overruled.map(|text| note("OVERRULED", text))).take(MOVES_MAX).collect(),
         doubts: imported
             .and_then(|old| old.looks_older(&draft.edit.change))
             .map(|text| note("OLDER_EXPORT", text))
@@ -135,17 +136,18 @@ fn effect(own: &OwnPlan<'_>, (was, now): &Pair<'_>) -> v1::OwnOrderEffect {
     }
 }
 
-/// A planned step that gets another machine or start.
+/// A planned run of a step that gets another machine or start.
 struct Moved<'a> {
     of: OrderView<'a>,
     k: usize,
     old: &'a Task,
+    new: &'a Task,
 }
 
 impl Moved<'_> {
     /// A machine keeps its index, so `own` names the old one too.
     fn shown(&self, own: &OwnPlan<'_>) -> v1::OwnMove {
-        let new = &self.of.route[self.k];
+        let new = self.new;
         v1::OwnMove {
             reference: self.of.order.reference.clone(),
             step: self.k as u32,
@@ -159,24 +161,27 @@ impl Moved<'_> {
 }
 
 /// Soonest first.
-fn moved_steps<'a>(pairs: &[Pair<'a>]) -> Vec<Moved<'a>> {
+fn moved_steps<'a>(before: &OwnPlan<'a>, after: &OwnPlan<'a>, pairs: &[Pair<'a>]) -> Vec<Moved<'a>> {
     let mut moved = Vec::new();
     for (was, of) in pairs.iter().filter_map(|(was, of)| Some(((*was)?, *of))) {
         for (k, origin) in matching(&of.order.steps, &was.order.steps).into_iter().enumerate() {
-            let new = &of.route[k];
-            let old =
-                origin.map(|at| &was.route[at]).filter(|old| old.start != 0 && new.stage == Stage::Waiting);
-            moved.extend(
-                old.filter(|old| (old.machine, old.start) != (new.machine, new.start)).map(|old| Moved {
-                    of,
-                    k,
-                    old,
-                }),
-            );
+            for (run, at) in origin.into_iter().flat_map(|origin| before.runs(was, origin)) {
+                // A sub-lot that is gone has joined the first run.
+                let sub_lot = run.record.sub_lot.and_then(|_| after.numbered(run.record.number));
+                let new = sub_lot.map_or(&of.route[k], |it| &it.route[0]);
+                let old = &run.route[at];
+
+                if old.start != 0
+                    && new.stage == Stage::Waiting
+                    && (old.machine, old.start) != (new.machine, new.start)
+                {
+                    moved.push(Moved { of, k, old, new });
+                }
+            }
         }
     }
 
-    moved.sort_by_key(|it| it.of.route[it.k].window().map_or(it.old.start, |to| to.start.min(it.old.start)));
+    moved.sort_by_key(|it| it.new.window().map_or(it.old.start, |to| to.start.min(it.old.start)));
     moved
 }
 
