@@ -47,6 +47,10 @@ demo: setup ## An alliance of 23 members in an ordinary week, with the web app; 
 	@$(TEST_BIN)/millpool-demo $(if $(SECONDS),--seconds $(SECONDS)) $(if $(ORDERS),--orders $(ORDERS)) \
 		$(if $(SEED),--seed $(SEED)) $(DEMO)
 
+wheel: ## The Python client as a wheel in target/dist
+	@deploy/python-env $(TARGET_DIR)/python-wheel pip
+	@$(TARGET_DIR)/python-wheel/bin/pip wheel --disable-pip-version-check --no-deps --wheel-dir $(TARGET_DIR)/dist ./clients/python
+
 # ---- Single checks; testing/tiers.mk combines them ----
 
 test-setup: setup
@@ -105,6 +109,15 @@ web-lint: web-client ## ESLint, Prettier and tsc on the web app
 web-unit: web-client
 	$(say) "Web app: unit tests"
 	@$(NPM) run --silent test
+
+quick-starts-setup: test-setup
+	@clients/python/tests/setup.sh $(TARGET_DIR)/tmp/python-client
+
+# The page runs its Rust example with the dev profile.
+quick-starts: quick-starts-setup bins-$(TEST_PROFILE) ## The quick starts as written, and the Python client's tests [ONLY=test_restarts]
+	$(say) "Quick starts and the Python client"
+	@$(CARGO) build --locked --quiet --example book
+	@clients/python/tests/run.sh $(TARGET_DIR)/tmp/python-client $(TEST_BIN) $(ONLY)
 
 clippy: lint-setup
 	$(say) "Lints"

@@ -1,6 +1,6 @@
 # The test tiers. `test`, `lint` and the slow groups do not overlap, and together they are `test-all`.
 
-test: test-setup web-setup unit web-unit sim-short e2e-main ## Unit and three-node tests, a short simulation and the main browser journeys
+test: test-setup web-setup quick-starts-setup unit web-unit quick-starts sim-short e2e-main ## Unit and three-node tests, the quick starts, a short simulation and the main browser journeys
 	$(say) "The tests passed"
 
 lint: fmt shellcheck python-lint features breaking api-lint web-lint clippy doctest ## Linters, type checkers, compatibility checks and documentation examples
