@@ -23,7 +23,7 @@ import { pdf } from './support/files';
 import { BUYER, region } from './support/jobs';
 import { expect, row, test } from './support/screens';
 import { addPerson, addPlant, openAs, tokenOf } from './support/seed';
-import { button, confirm } from './support/shop';
+import { button, confirm, showEntries } from './support/shop';
 
 const MARKUP = '<img src=x onerror=alert(1)>支架';
 
@@ -131,8 +131,13 @@ test('three parts with supplied material go from a quotation to the statement', 
     await expect(region(page, 'Charges')).toContainText('Material¥810.00Outside steps¥80.00Delivery¥60.00');
     await expect(page.getByRole('link', { name: '支架.pdf' })).toBeVisible();
     await go(page, 'Billing');
-    for (const text of ['¥810.00, outside steps ¥80.00, delivery ¥60.00', '¥405.00, delivery ¥60.00', '¥400.00'])
-      await expect(region(page, 'Lines')).toContainText(`Includes material ${text}`);
+    await showEntries(page);
+    for (const [kind, amounts] of Object.entries({
+      Material: ['¥810.00', '¥405.00', '¥400.00'],
+      'Outside steps': ['¥80.00'],
+      Delivery: ['¥60.00', '¥60.00'],
+    }))
+      await expect(region(page, 'Lines').getByRole('row', { name: kind })).toContainText(amounts);
   });
 });
 

@@ -11,7 +11,7 @@ import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { choose, describePart } from './support/buyer';
 import { BIN, Cluster, midMonthClock } from './support/cluster';
 import { addPerson, book, id, inDays, openAs, order, seedAlliance, tokenOf } from './support/seed';
-import { button, chooseCsv, confirm } from './support/shop';
+import { button, chooseCsv, confirm, showEntries } from './support/shop';
 import { expect, switchLanguage, test } from './support/test';
 
 const [OPERATOR, AUDITOR] = ['operator@alliance.example', 'auditor@alliance.example'];
@@ -97,6 +97,7 @@ test('a member corrects its times and sees its income', async ({ page }) => {
   }
 
   await openAs(page, cluster, MEMBER, '/billing');
+  await showEntries(page);
   await button(row(page, /Planned time.*Operation 2 · 渝北机器人/), 'Details').click();
   await button(page, 'Correct the times').click();
   await page.getByLabel('Setup time').fill('15');
@@ -159,6 +160,8 @@ test('the operator closes the month, records a payment once and resolves the dis
   await button(page, 'Close month').click();
   await expect(dialog.getByRole('note').getByRole('listitem')).toHaveText([
     /registered name, tax number, bank, account number/,
+    /北碚机械: bank account, VAT rate/,
+    /嘉陵精密: bank account, VAT rate/,
   ]);
   await button(dialog, 'Close month').click();
   await expect(dialog).toContainText('Tick this to close it early');
@@ -193,6 +196,7 @@ test('the operator closes the month, records a payment once and resolves the dis
 
   await page.goto(`${cluster.url}/billing/buyer:yubei`);
   await expect(figure(page, 'Closing balance')).toHaveText('-¥20.00');
+  await showEntries(page);
   await button(row(page, 'CQ-0001'), 'Details').click();
   await button(page, 'Reverse payment').click();
   await page.getByLabel('Reason').fill('银行退票');
@@ -202,6 +206,7 @@ test('the operator closes the month, records a payment once and resolves the dis
 
 test('a buyer prints, downloads and verifies the closed statement', async ({ page }) => {
   await openAs(page, cluster, BUYER, `/billing?month=${month}`);
+  await showEntries(page);
   await expect(row(page, 'Corrected')).toContainText('Credited ¥20.00');
   await expect(row(page, 'Dispute credit')).toHaveCount(0);
   expect(readFileSync(await download(page, 'CSV'), 'utf8')).toContain(REFERENCE);

@@ -126,15 +126,16 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     await picture('inspect', region(buyer, 'Your turn').filter({ has: await todo(buyer, 'Inspect the parts') }));
     await act(buyer, 'Inspect the parts', 'Reject pieces', async (dialog) => {
       await dialog.getByLabel('Rejected pieces').fill('2');
+      await dialog.getByLabel('No, credit them').check();
       await button(dialog, 'Out of tolerance').click();
     });
     await act(plant, 'Answer a rejection', 'Credit');
     for (const page of [buyer, plant]) await visit(page, '/billing');
-    await expect(region(buyer, 'Lines')).toContainText(`-${charged}`);
+    await expect(region(buyer, 'Parts')).toContainText(`18¥43.33${payable}`);
     expect(fenOf(credit)).toBe(fenOf(charged) - fenOf(payable));
     for (const text of [payable, vat]) await expect(region(buyer, 'Statement for')).toContainText(text);
     for (const text of [fee, income]) await expect(region(plant, 'Statement for')).toContainText(text);
-    await picture('statement', region(buyer, 'Statement for'));
+    await picture('statement', region(buyer, 'Parts'), WIDTH.sheet);
   });
 
   await test.step('the month end', async () => {

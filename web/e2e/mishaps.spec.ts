@@ -44,7 +44,8 @@ test('material goes in two parts, a wrong count is corrected, and a lost shipmen
   await openAs(page, cluster, TURNER);
   await button(await todo(page, 'Finish operation 1'), 'Finish').click();
   await insist(dialog);
-  await expect(dialog).not.toContainText('would have taken');
+  await expect(dialog).toContainText('would have taken');
+  await expect(dialog).not.toContainText('Time since the start');
   await expect(amount(page)).toContainText('Your net pay: ¥');
   const previewed = await amount(page).innerText();
   await confirm(page, 'Finish now');

@@ -1,4 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
 import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { type Booking, BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { CatalogueService } from '../src/gen/millpool/v1/catalogue_pb';
@@ -261,6 +262,10 @@ test('a token is shown once, works, and is revoked', async ({ page }) => {
   await button(dialog, 'Create token').click();
   const agent = cluster.client(AdminService, await dialog.getByLabel('Token', { exact: true }).inputValue());
   expect((await agent.getStatus({})).leaderId).toBe(1n);
+  await expect(dialog).toContainText(cluster.nodes[0].address);
+  const download = page.waitForEvent('download');
+  await dialog.getByRole('link', { name: 'Download the connection files' }).click();
+  expect(readFileSync(await (await download).path(), 'latin1')).toContain('proto/millpool/v1/booking.proto');
   await button(dialog, 'Done').click();
   await button(rowOf(page, '北碚机械'), 'Revoke').click();
   await button(dialog, 'Revoke').click();

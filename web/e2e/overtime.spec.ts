@@ -55,7 +55,7 @@ test('overtime is offered, booked and staffed, and is owed once firm', async ({ 
   await confirm(page, 'Cancel order');
   await expect(region(page, 'Charges')).toContainText(`Overtime premium${owed}`);
   await page.getByText('Itemised bill').click();
-  await expect(page.getByRole('row', { name: 'Overtime premium' })).toContainText('Overtime premium, 120 min');
+  await expect(page.getByRole('row', { name: 'Overtime premium' })).toContainText(owed);
 });
 
 test('an implausible premium is questioned, and overtime is not lent time', async ({ page }) => {

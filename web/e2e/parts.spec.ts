@@ -38,7 +38,10 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await dialog.getByLabel('Time per piece').fill('9');
   await dialog.getByLabel('One-off cost').fill('180');
   await dialog.getByLabel('Remark').fill('需要软爪');
-  const price = /¥[\d,.]+/.exec(await dialog.getByText('at your rates').innerText())![0];
+  await expect(dialog).toContainText('at your rates');
+  await dialog.getByLabel('Fixed price').fill('20.05');
+  const price = '¥581.00';
+  await expect(dialog).toContainText(`${price} in all`);
   await confirm(page, 'Send the answer');
 
   await openAs(page, cluster, BUYER, '/todo');
@@ -47,6 +50,8 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await button(page, 'Choose').click();
   await confirm(page, `Book for ${price}`);
   await expect(page).toHaveURL(/orders\/b000001/);
+  await expect(region(page, 'Summary')).toContainText(`Price at most${price}`);
+  await expect(region(page, 'Progress')).toContainText('¥20.05 per good piece');
 
   await page.getByRole('navigation').getByRole('link', { name: 'Parts' }).click();
   await expect(region(page, 'ZX-105')).toContainText('9 min');

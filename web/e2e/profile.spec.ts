@@ -181,7 +181,7 @@ test('a plant’s day on a phone, with its own material', async ({ page, start }
   expect((await stored()).unread).toMatchObject([{ text: '好的' }]);
   await act(page, 'Review a new job', 'Accept', async () => {
     await expect(dialog).toContainText(blanks);
-    await expect(dialog).toContainText('Includes material ¥520.00, delivery ¥80.00');
+    await expect(dialog).toContainText(/Includes machining .*, material ¥520.00, delivery ¥80.00/);
   });
   const task = await todo(page, 'Start operation 1');
   await expect(task).toContainText(blanks);

@@ -161,6 +161,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     const buffer = await buyer.screenshot({ clip: { x: 0, y: 0, width: 160, height: 56 } });
     await act(buyer, 'Inspect the parts', 'Reject pieces', async (dialog) => {
       await dialog.getByLabel('Rejected pieces').fill('2');
+      await dialog.getByLabel('No, credit them').check();
       await dialog.getByLabel('Reason').fill('键槽宽度超差');
       await dialog.getByLabel('Add photos').setInputFiles({ name: '键槽.png', mimeType: 'image/png', buffer });
     });

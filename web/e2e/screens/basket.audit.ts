@@ -84,12 +84,12 @@ test('supplies, a basket and its quotation', async ({ page, start }) => {
   await makeAndDeliver(cluster, (await link.getAttribute('href'))!.split('/')[2], 20);
   await link.click();
   await page.getByText('Itemised bill').click();
-  await audit(page, 'supplies-order', 'buyer /orders/:id', 'Includes material');
+  await audit(page, 'supplies-order', 'buyer /orders/:id', row(page, 'Material'));
   await page.getByRole('link', { name: '嘉陵精密' }).first().click();
   await audit(page, 'plant-page', 'buyer /plants/:plantId', title(page, '嘉陵精密'));
   await visit(page, '/billing');
-  await button(row(page, 'Includes material'), 'Details').click();
-  await audit(page, 'supplies-line', 'buyer /billing', 'machine time only');
+  await button(page, 'Entries').click();
+  await audit(page, 'supplies-line', 'buyer /billing', row(page, 'Material'));
 });
 
 test('a basket that does not open', async ({ page, start }) => {

@@ -8,7 +8,7 @@ import { type Cluster, midMonthClock } from '../support/cluster';
 import { BUYER, OPERATOR, PLANNER } from '../support/jobs';
 import { audit, expect, openTab, row, test, visit } from '../support/screens';
 import { addPerson, book, id, inDays, openAs, report, seedAlliance, step, tokenOf } from '../support/seed';
-import { button, confirm } from '../support/shop';
+import { button, confirm, showEntries } from '../support/shop';
 
 const BUYERS_ACCOUNT = { kind: AccountKind.BUYER, id: 'yubei' };
 
@@ -72,6 +72,7 @@ test('the bills of a buyer and a member', async ({ page, start }) => {
   await audit(page, 'member-vat', 'plant /billing', page.getByRole('dialog'));
   await confirm(page, 'Save');
   await openTab(page, 'Statement');
+  await showEntries(page);
   await expect(row(page, 'Corrected')).toContainText('按车间记录更正');
   await audit(page, 'statement', 'plant /billing', page.getByRole('region', { name: 'To invoice' }).getByText('13%'));
   await disputeAndAnswer();
@@ -95,6 +96,7 @@ test('the settlement', async ({ page, start }) => {
   const payment = { account, amountFen: totalFen, reference: 'CQ-0001', direction: PaymentDirection.RECEIVED };
   await billing.recordPayment({ requestId: id(), ...payment });
   await visit(page, `/billing/buyer:yubei?month=${month}`);
+  await showEntries(page);
   await audit(page, 'account-statement', 'operator /billing/:account', row(page, 'Corrected'));
   await visit(page, `/billing?month=${month}`);
   await audit(page, 'month-end', 'operator /billing', row(page, 'Settled'));

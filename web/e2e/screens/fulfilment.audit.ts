@@ -146,6 +146,7 @@ test('a rejection and the finished order', async ({ page, start }) => {
   await openAs(page, cluster, BUYER, '/todo');
   await button(line(page, 'Inspect the parts'), 'Reject pieces').click();
   await dialog.getByLabel('Rejected pieces').fill('2');
+  await dialog.getByLabel('No, credit them').check();
   await dialog.getByLabel('Reason').fill('键槽宽度超差');
   await dialog.getByLabel('Add photos').setInputFiles({ name: '键槽.png', mimeType: 'image/png', buffer });
   await audit(page, 'reject', 'buyer /todo', '键槽.png');

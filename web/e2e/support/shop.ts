@@ -83,6 +83,11 @@ export async function confirm(page: Page, name: string) {
   await expect(page.getByRole('dialog')).toHaveCount(0);
 }
 
+/** Unfolds a statement's entries. */
+export function showEntries(page: Page) {
+  return page.getByText('All entries and payments').click();
+}
+
 export function chooseCsv(page: Page, lines: string[]) {
   const file = { name: '台账.csv', mimeType: 'text/csv', buffer: Buffer.from(lines.join('\r\n')) };
   return page.getByRole('dialog').getByLabel('Choose files').setInputFiles(file);

@@ -24,6 +24,7 @@ import { Loaded } from '../ui/Loaded';
 import { Pill } from '../ui/Pill';
 import { Section } from '../ui/Section';
 import { accessService } from './api';
+import { ConnectionFacts } from './ConnectionFacts';
 import { RightsFields, type RightsValues } from './fields';
 
 const joinService = clientOf(JoinService);
@@ -54,7 +55,9 @@ function NewToken({ onClose }: Props): ReactNode {
         advice={t('Copy it now. It is not shown again.', '请立即复制，关闭后不再显示。')}
         remedy={t('Revoke the token and create another.', '请吊销该令牌后重新创建。')}
         onClose={onClose}
-      />
+      >
+        <ConnectionFacts />
+      </SecretDialog>
     );
   return (
     <FormDialog<RightsValues & { name: string; validDays: number }, CreateTokenResponse>

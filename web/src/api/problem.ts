@@ -13,6 +13,8 @@ export interface Problem {
   field: string;
   value: string;
   typed?: Message;
+  /** The value is only questioned, and the same request passes with `confirmed`. */
+  isConfirmable?: boolean;
 }
 
 interface ErrorInfo {
@@ -27,10 +29,12 @@ export class RowRefusal extends Error implements Problem {
   readonly field: string;
   readonly value = '';
   readonly typed?: Message;
+  readonly isConfirmable: boolean;
 
   constructor(row: { reason?: string; field: string; message: string; typedMessage?: TypedMessage }) {
     super(row.message);
     [this.reason, this.field, this.typed] = [row.reason ?? '', row.field, messageOf(row.typedMessage)];
+    this.isConfirmable = Boolean(this.typed?.args?.confirmable);
   }
 }
 
@@ -49,6 +53,7 @@ export function problemOf(thrown: unknown): Problem {
     field: metadata.field ?? '',
     value: metadata.value ?? '',
     typed: messageIn(metadata),
+    isConfirmable: metadata.confirmable === 'true',
   };
 }
 

@@ -23,11 +23,15 @@ function Position({ kind, overview }: { kind: AccountKind; overview: ListMonthsR
   );
 }
 
-/** A buyer's or member's own billing. */
+/** A buyer's or member's own billing. It opens on the newest month with charges. */
 export default function BillingPage(): ReactNode {
   const [t, account, overview] = [useT(), useOwnAccount()!, useMonths().data];
   return (
-    <MonthPage title={t('Billing', '对账结算')} hint={overview && <Position kind={account.kind} overview={overview} />}>
+    <MonthPage
+      preferred={(months) => months.find(({ totalFen }) => totalFen !== 0n)}
+      title={t('Billing', '对账结算')}
+      hint={overview && <Position kind={account.kind} overview={overview} />}
+    >
       {({ month }) => (
         <PageTabs
           tabs={[

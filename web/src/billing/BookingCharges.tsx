@@ -60,12 +60,7 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
       title={title}
       hint={
         !booking.order?.options?.slot &&
-        (booking.order?.supplies
-          ? t(
-              `Machining includes setup, and is charged by the time used. The total is at most the promised ${promised}.`,
-              `加工费含调机，按实际工时计，合计不超过承诺价 ${promised}。`,
-            )
-          : t(`By the time used, and at most the promised ${promised}.`, `按实际工时计费，不超过承诺价 ${promised}。`))
+        t(`At most the promised ${promised}. Machining includes setup.`, `不超过承诺价 ${promised}，加工费含调机。`)
       }
     >
       <Loaded query={query}>

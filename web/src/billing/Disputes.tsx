@@ -67,7 +67,7 @@ function DisputeItem({ dispute, onResolve }: Props & { dispute: Dispute }): Reac
             t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`),
           )}
         </Link>
-        <ItemSummary item={line.item!}>
+        <ItemSummary item={line.item!} detail={line.detail}>
           <Amount fen={line.amountFen || line.paidFen} />
         </ItemSummary>
       </div>

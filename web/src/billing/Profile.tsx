@@ -37,11 +37,12 @@ const vatText = ({ vatBp }: BillingProfile): string => (vatBp === undefined ? ''
 function VatFields({ profile }: { profile: BillingProfile }): ReactNode {
   const [t, typed] = [useT(), Form.useWatch<string | undefined>('vat')];
   const open = useMonths().data?.months.filter(({ closedAtS }) => !closedAtS) ?? [];
-  const isOptional = profile.vatBp === undefined && !typed?.trim();
+  const isOptional = profile.vatBp === undefined;
   return (
     <>
       <NumberField
         name="vat"
+        isOptional={isOptional}
         field={{
           label: vatLabel(t),
           help: t(
@@ -50,7 +51,6 @@ function VatFields({ profile }: { profile: BillingProfile }): ReactNode {
           ),
           unit: PERCENT,
           max: 10_000,
-          rule: isOptional ? { holds: () => true, message: '' } : undefined,
         }}
       />
       {open.length > 1 && typed !== vatText(profile) && (

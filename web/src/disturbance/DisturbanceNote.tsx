@@ -40,7 +40,7 @@ export function DisturbanceNote({ last, zone, nowhere, machineName, pathOf }: Pr
     { title: t('Promise', '交期'), cell: (step) => outcomeOf(step, t) },
   ];
 
-  const kind = last.kind ? disturbanceName(last.kind, t) : t('Work had to wait', '工序顺延');
+  const kind = last.kind || last.cause ? disturbanceName(last, t) : t('Work had to wait', '工序顺延');
   const title = joined(
     t(`Last disturbance: ${kind}`, `最近一次异常：${kind}`),
     format.dateTime(last.atS, zone),

@@ -1,8 +1,17 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
+import { DisturbanceCause, DisturbanceKind } from '../gen/millpool/v1/booking_pb';
 import { LastDisturbanceSchema } from '../gen/millpool/v1/plan_pb';
 import { translators } from '../i18n';
-import { effectOf, outcomeOf } from './words';
+import { disturbanceName, effectOf, outcomeOf } from './words';
+
+test('a declined job is not called a withdrawn offer', () => {
+  const name = (cause: DisturbanceCause) =>
+    disturbanceName({ kind: DisturbanceKind.OFFER_WITHDRAWN, cause }, translators.en);
+
+  expect(name(DisturbanceCause.JOB_DECLINED)).toBe('Job not accepted');
+  expect(name(DisturbanceCause.UNSPECIFIED)).toBe('Machine time withdrawn');
+});
 
 test('a disturbance says what moved and what was saved, without zeros', () => {
   const steps = [{}, { wasAtRisk: true }, { wasAtRisk: true, isAtRisk: true }];

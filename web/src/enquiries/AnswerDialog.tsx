@@ -4,17 +4,19 @@ import { type ReactNode, useState } from 'react';
 import { useCatalogue } from '../api/catalogue';
 import { useFulfilmentRules } from '../api/policy';
 import { problemOf } from '../api/problem';
+import { FixedPriceField } from '../fulfilment/FixedPriceField';
 import { OneOffField } from '../fulfilment/OneOffField';
 import type { AskedPlant, Enquiry } from '../gen/millpool/v1/parts_pb';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
-import { MONEY } from '../lib/units';
+import { MONEY, typedFen } from '../lib/units';
 import { type Draft, draftOf, machineStep } from '../orders/form/draft';
 import { DraftContext } from '../orders/form/Field';
 import { fieldOf, readDraft } from '../orders/form/read';
 import { RouteFields } from '../orders/form/RouteFields';
 import { FormDialog } from '../ui/FormDialog';
+import { useConfirmation } from '../ui/useConfirmation';
 import { enquiryService } from './api';
 
 interface Props {
@@ -25,6 +27,7 @@ interface Props {
 
 interface Values {
   amount?: string;
+  piecePrice?: string;
   text: string;
 }
 
@@ -63,11 +66,13 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
   });
   const { order, missing, errors } = readDraft(draft, materials, t);
   const { route, waitBeforeS, outsideStepBefore } = order ?? {};
+  const [confirmable, question] = useConfirmation();
+  const fenPerPiece = typedFen(Form.useWatch('piecePrice', form));
   const answer = { enquiryId: enquiry.id, plantId: plant.plantId, route, waitBeforeS, outsideStepBefore };
   const oneOffFen = MONEY.read(Form.useWatch('amount', form) ?? '') || 0;
   const preview = useQuery({
-    queryKey: ['answer', answer],
-    queryFn: ({ signal }) => enquiryService.answerEnquiry({ ...answer, preview: true }, { signal }),
+    queryKey: ['answer', answer, `${fenPerPiece}`],
+    queryFn: ({ signal }) => enquiryService.answerEnquiry({ ...answer, fenPerPiece, preview: true }, { signal }),
     enabled: !!order,
     placeholderData: keepPreviousData,
   });
@@ -83,10 +88,23 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
       title={t('State route and times', '回复工艺和工时')}
       action={t('Send the answer', '发送报价')}
       disabled={!order}
-      initialValues={{ amount: MONEY.show(Number(plant.oneOffFen)), text: plant.text }}
-      send={({ amount = '0', text }, requestId) =>
-        enquiryService.answerEnquiry({ ...answer, requestId, oneOffFen: BigInt(MONEY.read(amount)), text })
+      initialValues={{
+        amount: MONEY.show(Number(plant.oneOffFen)),
+        piecePrice: plant.fenPerPiece ? MONEY.show(Number(plant.fenPerPiece)) : '',
+        text: plant.text,
+      }}
+      send={({ amount, piecePrice, text }, requestId) =>
+        confirmable(requestId, (attempt) =>
+          enquiryService.answerEnquiry({
+            ...answer,
+            ...attempt,
+            oneOffFen: typedFen(amount),
+            fenPerPiece: typedFen(piecePrice),
+            text,
+          }),
+        )
       }
+      fieldOf={(refusal) => (refusal.field === 'fen_per_piece' ? 'piecePrice' : undefined)}
       onClose={onClose}
     >
       <Form.Item>
@@ -94,6 +112,7 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
           <RouteFields isForPlant />
         </DraftContext>
       </Form.Item>
+      {rules?.fairOutcomes && <FixedPriceField />}
       {rules && <OneOffField />}
       <Remark label={t('Remark for the buyer', '给需求方的说明')} required={oneOffFen > 0} />
       <Form.Item>
@@ -101,10 +120,15 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
           type="info"
           title={
             price &&
-            t(
-              `About ${price} at your rates, for ${time} at your machines’ speed`,
-              `按本厂费率约 ${price}，按设备速度系数折合 ${time}`,
-            )
+            (fenPerPiece > 0
+              ? t(
+                  `About ${price} in all at your fixed price, for ${time}`,
+                  `按固定单价合计约 ${price}，预计用时 ${time}`,
+                )
+              : t(
+                  `About ${price} at your rates, for ${time} at your machines’ speed`,
+                  `按本厂费率约 ${price}，按设备速度系数折合 ${time}`,
+                ))
           }
           description={t(
             'If the buyer books, your plant has accepted the job. Time beyond what you state is not paid, unless the buyer agrees.',
@@ -112,6 +136,7 @@ export function AnswerDialog({ enquiry, plant, onClose }: Props): ReactNode {
           )}
         />
       </Form.Item>
+      {question}
     </FormDialog>
   );
 }

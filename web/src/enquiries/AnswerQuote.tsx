@@ -9,6 +9,7 @@ import { useFormat } from '../lib/format';
 import { bookingService } from '../orders/api';
 import type { JustBooked } from '../orders/OrderPage';
 import { PriceFacts } from '../orders/PriceFacts';
+import { fixedPriceText } from '../orders/priceLines';
 import { Scope } from '../orders/Scope';
 import { Terms } from '../orders/Terms';
 import { OvertimeNote } from '../overtime/OvertimeNote';
@@ -24,7 +25,11 @@ interface Offer {
 }
 
 const oneOffOf = (order: Order): number => Number(order.options?.answer?.oneOffFen ?? 0);
-const totalOf = ({ order, option }: Offer): number => Number(option.price?.totalFen) + oneOffOf(order);
+
+/** A price without lines leaves the one-off cost out. */
+function totalOf({ order, option: { price } }: Offer): number {
+  return Number(price?.totalFen) + (price?.oneOffFen ? 0 : oneOffOf(order));
+}
 
 function OfferFacts(offer: Offer): ReactNode {
   const [t, format, { order, option }] = [useT(), useFormat(), offer];
@@ -52,12 +57,12 @@ function OfferFacts(offer: Offer): ReactNode {
 }
 
 /** A plant's answer as a quote on the live schedule. */
-export function AnswerQuote({ answer }: { answer: Order }): ReactNode {
+export function AnswerQuote({ answer, fenPerPiece }: { answer: Order; fenPerPiece: bigint }): ReactNode {
   // The buyer chooses by price and date, so the limits that it set before asking must not hide an answer.
   const order = { ...answer, budgetFen: 0n, deadlineS: 0n };
   const [t, format, navigate, [chosen, setChosen]] = [useT(), useFormat(), useNavigate(), useState<Offer>()];
   const quote = useQuery({
-    queryKey: ['answer-quote', toJsonString(OrderSchema, order)],
+    queryKey: ['answer-quote', toJsonString(OrderSchema, order), `${fenPerPiece}`],
     queryFn: ({ signal }) => bookingService.quote({ order }, { signal }),
     refetchInterval: ({ state }) => (state.data?.options.length && !state.error ? REFRESH_MS : false),
     enabled: !chosen,
@@ -110,7 +115,8 @@ export function AnswerQuote({ answer }: { answer: Order }): ReactNode {
                 )}
               </div>
             )}
-            {chosen.order.supplies && <PriceFacts price={chosen.option.price} />}
+            {fenPerPiece > 0 && <div>{fixedPriceText(fenPerPiece, t, format)}</div>}
+            <PriceFacts price={chosen.option.price} />
             <Scope order={chosen.order} />
             <Terms terms={chosen.option.commercialTerms} />
             <p>

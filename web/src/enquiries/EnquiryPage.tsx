@@ -99,13 +99,17 @@ function PlantSection({ enquiry, isPlant, plant }: Props & { plant: AskedPlant }
   return (
     <Section title={plant.plantName} hint={<PlantStatus stage={plant.stage} />} actions={actions}>
       <div className="draft-fields">
-        {!isPlant && isBookable && <AnswerQuote answer={plant.order!} />}
+        {!isPlant && isBookable && <AnswerQuote answer={plant.order!} fenPerPiece={plant.fenPerPiece} />}
         {plant.order && <RouteTable order={plant.order} />}
         <Facts
           items={[
+            [
+              t('Fixed price per good piece', '合格品固定单价'),
+              plant.fenPerPiece > 0 && format.money(plant.fenPerPiece),
+            ],
             [t('One-off cost', '一次性费用'), plant.oneOffFen > 0 && format.money(plant.oneOffFen)],
             [
-              t('Total at your rates, about', '按本厂费率合计约'),
+              t('Total, about', '合计约'),
               isPlant && isBookable && plant.estimateFen > 0 && format.money(plant.estimateFen),
             ],
             [t('Remark', '说明'), plant.text],

@@ -5,6 +5,7 @@ import { isTransient, type Problem } from '../api/problem';
 import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
 import { Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
+import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
 import { useT } from '../i18n';
 import { Store, useStore } from '../lib/store';
 import { joined } from '../lib/text';
@@ -15,13 +16,14 @@ import { usePermissions } from '../orders/permissions';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
 import { notify } from '../ui/Notice';
+import { useConfirmation } from '../ui/useConfirmation';
 import { ActFields } from './ActFields';
 import { ActOutcome, PROMISING, useActPreview } from './ActOutcome';
 import { fulfilmentService, useFulfilment } from './api';
 import { Events } from './Events';
 import { fairChanges } from './fairSteps';
 import { initialValues, previewOf, requestOf, type Values } from './request';
-import { type Step, stepOf, type Subject } from './steps';
+import { disagreementOf, type Step, stepOf, type Subject, targetOf } from './steps';
 import { Summary } from './Summary';
 import { lotTitle, operationsName } from './words';
 
@@ -33,6 +35,9 @@ const FIELDS: Record<string, keyof Values> = {
   count: 'count',
   amount_fen: 'amount',
   job_id: 'jobId',
+  fen_per_piece: 'piecePrice',
+  award_fen: 'award',
+  sent_at_s: 'sentAtS',
 };
 
 /** Actions on a job that do not depend on its terms, so their dialogs only name it. */
@@ -43,6 +48,7 @@ const PLAIN_ACTIONS = [
   Action.APPROVE_FIRST_ARTICLE,
   Action.REJECT_FIRST_ARTICLE,
   Action.WITHDRAW_REPORT,
+  Action.FINISH_REST,
 ];
 
 interface Props {
@@ -102,6 +108,7 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   const [attached] = useState(() => new Store({ drawings: [] as DraftDrawing[] }));
   const [{ drawings }, uploads] = [useStore(attached), useUploads(attached, FILES_MAX)];
   const [form] = Form.useForm<Values>();
+  const [confirmable, question] = useConfirmation();
   const typed = Form.useWatch([], form) as Values | undefined;
   const request = previewOf(action, subject, fulfilment, typed);
   const preview = useActPreview(request, fulfilment);
@@ -115,12 +122,14 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   function send(values: Values, requestId: string): Promise<ActResponse> {
     const files = drawings.map((file) => create(DrawingSchema, { ...file, bytes: BigInt(file.bytes) }));
     const promisedByS = PROMISING.includes(action) ? preview.result?.fulfilment?.promisedByS : 0n;
-    return fulfilmentService.act({
-      ...requestOf(action, subject, fulfilment, values),
-      requestId,
-      files,
-      promisedByS: promisedByS ?? 0n,
-    });
+    return confirmable(requestId, (attempt) =>
+      fulfilmentService.act({
+        ...requestOf(action, subject, fulfilment, values),
+        ...attempt,
+        files,
+        promisedByS: promisedByS ?? 0n,
+      }),
+    );
   }
 
   function onRefusal(problem: Problem, values: Values): string | undefined {
@@ -187,14 +196,26 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
           />
         )}
       </div>
+      {question}
     </FormDialog>
   );
+}
+
+/** A ruling on a subject without a disagreement corrects its last damages. */
+function withRuledClaim({ action, subject }: Props, { claims }: Fulfilment): Subject {
+  if (action !== Action.RULE || disagreementOf(subject)) return subject;
+
+  const { id } = targetOf(subject);
+  return {
+    ...subject,
+    claim: claims.findLast(({ subjectId, kind }) => subjectId === id && kind === DisagreementKind.DAMAGES),
+  };
 }
 
 /** Takes one action, after showing its subject and its consequence. */
 export default function ActDialog(props: Props): ReactNode {
   const [t, query] = [useT(), useFulfilment(props.subject.bookingId)];
-  if (query.data) return <ActForm {...props} loaded={query.data} />;
+  if (query.data) return <ActForm {...props} subject={withRuledClaim(props, query.data)} loaded={query.data} />;
   return (
     <Modal open title={stepOf(props.action, t, props.subject)?.label} footer={null} onCancel={props.onClose}>
       <Loaded query={query}>{() => null}</Loaded>

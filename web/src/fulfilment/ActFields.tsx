@@ -10,6 +10,7 @@ import {
   type Fulfilment,
   JobStage,
   type PartTransfer,
+  Remedy,
 } from '../gen/millpool/v1/fulfilment_pb';
 import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
 import { useT } from '../i18n';
@@ -19,11 +20,13 @@ import { joined } from '../lib/text';
 import { scaled } from '../lib/units';
 import { usePermissions } from '../orders/permissions';
 import { NumberField } from '../ui/NumberField';
+import { ClaimAnswerFields, DamagesField, Grounds, SentAtField } from './ClaimFields';
 import { claimText } from './DisagreementNote';
 import { Files } from './Files';
+import { FixedPriceField } from './FixedPriceField';
 import { OneOffField } from './OneOffField';
 import { makersOf, openTimes, rangeOf, RUN_MINUTES, SETUP_MINUTES } from './request';
-import { disagreementOf, type Subject } from './steps';
+import { disagreementOf, isClaim, type Subject } from './steps';
 import { Events } from './Events';
 import { arrangerName, operationsName } from './words';
 
@@ -52,6 +55,11 @@ function CounterFields({ subject, fulfilment }: Props): ReactNode {
           </fieldset>
         );
       })}
+      {fulfilment.allowsFixedPrice && !subject.job?.isRemake && (
+        <FixedPriceField
+          ifEmpty={subject.job?.fenPerPiece ? t('Keep the agreed price', '不填则维持原单价') : undefined}
+        />
+      )}
       <OneOffField />
     </>
   );
@@ -149,6 +157,17 @@ function RejectFields(props: Props): ReactNode {
   return (
     <>
       <PiecesField {...props} label={t('Rejected pieces', '拒收数量')} />
+      {props.subject.lot?.allowsWantedRemedy && (
+        <Form.Item name="wantedRemedy" label={t('Do you still need them?', '是否仍需要这些零件')}>
+          <Radio.Group
+            options={[
+              { value: Remedy.REMAKE, label: t('Yes, remake them', '需要，请补做') },
+              { value: Remedy.CREDIT, label: t('No, credit them', '不需要，请退款') },
+              { value: Remedy.UNSPECIFIED, label: t('The plant may choose', '由工厂决定') },
+            ]}
+          />
+        </Form.Item>
+      )}
       {options.length > 1 && (
         <Form.Item name="jobId" label={t('Whose work is at fault', '责任工序')}>
           <Radio.Group options={options} />
@@ -226,6 +245,12 @@ export function ActFields(props: Props): ReactNode {
   const { timeline, drawingRevisions } = props.fulfilment;
   const eventsOf = (taken: Action, ids: (number | undefined)[]): typeof timeline =>
     timeline.filter(({ action, subjectId }) => action === taken && ids.includes(subjectId));
+
+  const disagreement = disagreementOf(props.subject);
+  if (disagreement && isClaim(disagreement) && [Action.CONCEDE, Action.RULE].includes(props.action))
+    return <ClaimAnswerFields {...props} claim={disagreement} />;
+  if (props.action === Action.CLAIM_DAMAGES) return <DamagesField />;
+
   if (rejection)
     return (
       <>
@@ -253,6 +278,10 @@ export function ActFields(props: Props): ReactNode {
           label={transfer ? t('The right count', '正确数量') : t('Finished but not reported', '已完成但未报工的数量')}
         />
       );
+    case Action.BACKDATE_SENDING:
+      return <SentAtField transfer={transfer!} />;
+    case Action.FINISH_REST:
+      return <PiecesField {...props} name="count" label={t('Further good pieces', '补报合格数')} />;
     case Action.REPORT_LOST:
       return <PiecesField {...props} name="count" label={t('Lost pieces', '丢失数量')} />;
     case Action.STOP_JOB:
@@ -260,14 +289,18 @@ export function ActFields(props: Props): ReactNode {
     case Action.NAME_PROCESSOR:
       return <ProcessorFields />;
     case Action.RULE: {
-      const evidence =
-        job?.disagreement?.kind === DisagreementKind.FINISHED
-          ? [Action.CORRECT_COUNT]
-          : [Action.SUBMIT_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE, Action.OBJECT];
+      const evidence = [Action.SUBMIT_FIRST_ARTICLE, Action.REJECT_FIRST_ARTICLE, Action.OBJECT];
       return (
         <>
-          {!transfer && (
-            <Events bookingId={bookingId} events={evidence.flatMap((taken) => eventsOf(taken, [job?.id]).slice(-1))} />
+          {disagreement?.kind === DisagreementKind.FINISHED ? (
+            <Grounds of={disagreement} fulfilment={props.fulfilment} />
+          ) : (
+            !transfer && (
+              <Events
+                bookingId={bookingId}
+                events={evidence.flatMap((taken) => eventsOf(taken, [job?.id]).slice(-1))}
+              />
+            )
           )}
           <RuleFields {...props} />
         </>

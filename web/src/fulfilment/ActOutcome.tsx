@@ -4,6 +4,7 @@ import { Alert } from 'antd';
 import type { ReactNode } from 'react';
 import { useSeesMoney } from '../auth/rights';
 import { useOwnAccount } from '../billing/api';
+import type { LineKind } from '../gen/millpool/v1/booking_pb';
 import {
   Action,
   type ActRequest,
@@ -11,8 +12,9 @@ import {
   type Fulfilment,
   type PlantJob,
 } from '../gen/millpool/v1/fulfilment_pb';
-import { useT } from '../i18n';
-import { useFormat } from '../lib/format';
+import { type Translate, useT } from '../i18n';
+import { type Format, useFormat } from '../lib/format';
+import { lineName } from '../orders/priceLines';
 import { type Compared, Comparison } from '../ui/Comparison';
 import { fulfilmentService } from './api';
 import { Alternatives, Consequences, Previewed } from './Consequences';
@@ -50,6 +52,16 @@ function LateWarning({ after, isCounter }: { after: Fulfilment; isCounter: boole
   return <Alert type="warning" showIcon title={title} description={isCounter ? credit : undefined} />;
 }
 
+function changedLines(before: Fulfilment, after: Fulfilment, t: Translate, format: Format): Compared[] {
+  const kinds = new Set([...before.priceLines, ...after.priceLines].map(({ kind }) => kind));
+  const amount = ({ priceLines }: Fulfilment, kind: LineKind): string =>
+    format.money(priceLines.find((line) => line.kind === kind)?.fen ?? 0);
+
+  return [...kinds]
+    .filter((kind) => amount(before, kind) !== amount(after, kind))
+    .map((kind) => [lineName(kind, t), amount(before, kind), amount(after, kind)]);
+}
+
 function NewPromise({ before, after, job }: { before: Fulfilment; after: Fulfilment; job?: PlantJob }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const minutes = (ms: number): string => `${format.number(ms / 60_000, 3)} ${t('min', '分钟')}`;
@@ -67,6 +79,7 @@ function NewPromise({ before, after, job }: { before: Fulfilment; after: Fulfilm
         rows={[
           ...times,
           [t('Promised by', '承诺完工时间'), format.dateTime(before.promisedByS), format.dateTime(after.promisedByS)],
+          ...changedLines(before, after, t, format),
           [t('Price', '总价'), format.money(before.priceFen), format.money(after.priceFen)],
         ]}
       />

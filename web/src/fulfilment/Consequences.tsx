@@ -4,14 +4,12 @@ import type { ReactNode } from 'react';
 import { useSeesMoney } from '../auth/rights';
 import { accountKey, accountKindName } from '../billing/accounts';
 import { useOwnAccount } from '../billing/api';
-import { causeOf } from '../billing/lines/cause';
-import { kindName } from '../billing/lines/describe';
+import { entryName } from '../billing/lines/describe';
 import { sum } from '../billing/money';
 import { AccountKind } from '../gen/millpool/v1/billing_pb';
 import type { Consequence } from '../gen/millpool/v1/outcome_pb';
 import { type Translate, useT } from '../i18n';
 import { type Format, useFormat } from '../lib/format';
-import { joined } from '../lib/text';
 import { Facts } from '../ui/Facts';
 import { Fold } from '../ui/Fold';
 import { ProblemAlert } from '../ui/ProblemAlert';
@@ -42,8 +40,8 @@ export function changeText(
 function Breakdown({ consequence, withExpected }: { consequence: Consequence; withExpected: boolean }): ReactNode {
   const [t, format, { lines, expectedFen }] = [useT(), useFormat(), consequence];
   const totals = new Map<string, bigint>();
-  for (const { kind, note, fen } of lines) {
-    const label = joined(kindName(kind, t), causeOf(note, t));
+  for (const { kind, detail, fen } of lines) {
+    const label = entryName(kind, detail, t);
     totals.set(label, (totals.get(label) ?? 0n) + fen);
   }
   if (withExpected && expectedFen) totals.set(t('Work that is not charged yet', '尚未计费的部分'), expectedFen);

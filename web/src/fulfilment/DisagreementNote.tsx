@@ -4,6 +4,8 @@ import { type Translate, useT } from '../i18n';
 import { nowS } from '../lib/clock';
 import { useFormat } from '../lib/format';
 import { type Fact, Facts } from '../ui/Facts';
+import { ClaimNote } from './ClaimNote';
+import { isClaim } from './steps';
 
 /** What a count means in a disagreement of this kind. */
 export function claimText(kind: DisagreementKind, pieces: number, t: Translate): string {
@@ -18,6 +20,8 @@ export function claimText(kind: DisagreementKind, pieces: number, t: Translate):
 export function DisagreementNote({ disagreement }: { disagreement: Disagreement | undefined }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   if (!disagreement) return null;
+  if (isClaim(disagreement)) return <ClaimNote claim={disagreement} />;
+
   const { kind, supplierPieces, objectorPieces, answerByS, liableName } = disagreement;
   if (disagreement.settledAtS > 0) {
     const settled = claimText(kind, disagreement.settledPieces, t);

@@ -18,6 +18,7 @@ import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
 import { joined, withCompany } from '../lib/text';
 import { usePermissions } from '../orders/permissions';
+import { fixedPriceText } from '../orders/priceLines';
 import { Pill } from '../ui/Pill';
 import { DisagreementNote } from './DisagreementNote';
 import { Place } from './Place';
@@ -48,6 +49,7 @@ export function CounterSummary({ counter }: { counter: Counter }): ReactNode {
           `, including ${format.money(counter.oneOffFen)} one-off`,
           `，含一次性费用 ${format.money(counter.oneOffFen)}`,
         )}
+      {counter.fenPerPiece > 0 && <div>{fixedPriceText(counter.fenPerPiece, t, format)}</div>}
       <div>{counter.reason || t('The first pieces took longer than planned.', '前几件的实际工时超出定额。')}</div>
     </div>
   );
@@ -75,7 +77,7 @@ export function FirstArticleMark({ job }: { job: PlantJob }): ReactNode {
   return job.stage !== JobStage.ENDED && firstArticle;
 }
 
-export function Pay({ job: { payFen, netPayFen, ownCostFen, stage, supplies } }: { job: PlantJob }): ReactNode {
+function PlannedPay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: PlantJob }): ReactNode {
   const [t, { money }] = [useT(), useFormat()];
   if (payFen <= 0 || stage === JobStage.ENDED) return null;
   const [net, own] = [money(netPayFen), money(ownCostFen)];
@@ -84,10 +86,24 @@ export function Pay({ job: { payFen, netPayFen, ownCostFen, stage, supplies } }:
     : netPayFen !== payFen && t(` (${net} after VAT and fee)`, `（扣除税费后 ${net}）`);
   return (
     <div>
-      {ownCostFen ? t('Real pay', '实际所得') : t('Planned pay', supplies ? '预计收入' : '预计加工费')}{' '}
+      {ownCostFen ? t('Real pay', '实际所得') : t('Planned pay', '预计收入')}{' '}
       <b className="figure">{money(ownCostFen ? netPayFen - ownCostFen : payFen)}</b>
       {note && <span className="muted">{note}</span>}
     </div>
+  );
+}
+
+/** The plant's pay, and a fixed price, which the buyer sees too. */
+export function Pay({ job }: { job: PlantJob }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const isFixed = job.fenPerPiece > 0 && job.stage !== JobStage.ENDED;
+
+  return (
+    <>
+      {isFixed && <div>{fixedPriceText(job.fenPerPiece, t, format)}</div>}
+      <PlannedPay job={job} />
+    </>
   );
 }
 
@@ -219,7 +235,7 @@ function LotSummary({ lot }: { lot: LotStatus }): ReactNode {
 }
 
 export function RejectionHead({
-  rejection: { pieces, piecesOverruled, remedy },
+  rejection: { pieces, piecesOverruled, remedy, wantedRemedy, isRemakeOwed },
   plant,
 }: {
   rejection: Rejection;
@@ -238,7 +254,13 @@ export function RejectionHead({
       <Pill tone={remedy || isVoid ? 'neutral' : 'warning'}>
         {isVoid ? t('Accepted after all', '已改为合格') : answer}
       </Pill>
-      {joined(t(`${pieces} pcs rejected`, `拒收 ${pieces} 件`), plant)}
+      {joined(
+        t(`${pieces} pcs rejected`, `拒收 ${pieces} 件`),
+        plant,
+        wantedRemedy === Remedy.REMAKE && t('the buyer needs the pieces', '需求方要求补做'),
+        wantedRemedy === Remedy.CREDIT && t('the buyer wants a credit', '需求方要求退款'),
+        isRemakeOwed && t('booked as soon as a machine has time', '有空闲设备后自动排产'),
+      )}
     </div>
   );
 }
@@ -250,8 +272,9 @@ interface Props {
 }
 
 export function Summary({ subject, withDisagreement = false }: Props): ReactNode {
-  const { rejection, heldReport, lot, transfer, job } = subject;
+  const { claim, rejection, heldReport, lot, transfer, job } = subject;
   const [t, format, server] = [useT(), useFormat(), useServerText()];
+  if (claim) return <DisagreementNote disagreement={claim} />;
   if (rejection) {
     return (
       <>

@@ -10,6 +10,7 @@ import { JobStage, type PlantJob } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
+import { linesText } from '../orders/priceLines';
 import { stockText } from '../orders/stock';
 import { fulfilmentService } from './api';
 
@@ -71,9 +72,16 @@ export function Duties({ job, order: given }: Props): ReactNode {
 
 /** One line of what the job includes, with the amounts that the reader may see. */
 export function Included({ job }: Props): ReactNode {
-  const [t, { money }, { supplies, supplyAmounts: amounts }] = [useT(), useFormat(), job];
+  const t = useT();
+  const format = useFormat();
+  const { supplies, supplyAmounts: amounts, payLines } = job;
+  if (payLines.length > 1) {
+    const lines = linesText(payLines, t, format);
+    return <div className="muted">{t(`Includes ${lines}`, `含${lines}`)}</div>;
+  }
+
   if (!hasSupplies(job)) return null;
-  const item = (name: string, fen = 0n): string => (fen > 0 ? `${name} ${money(fen)}` : name);
+  const item = (name: string, fen = 0n): string => (fen > 0 ? `${name} ${format.money(fen)}` : name);
   const list = [
     supplies?.material && item(t('material', '材料'), amounts?.materialFen),
     supplies?.outsideSteps && item(t('outside steps', '外协'), amounts?.outsideStepsFen),

@@ -1,5 +1,6 @@
 import { type ComponentType, createContext, lazy, type ReactNode, Suspense, use } from 'react';
 import { Link } from 'react-router';
+import type { BillingTodo } from '../gen/millpool/v1/billing_pb';
 import { type EnquiryTodo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
 import { slotText } from '../hourly/words';
@@ -18,6 +19,7 @@ import { Summary } from './Summary';
 import { choicesOn, deadlineOf, headingOf, isDisagreement, isNotice, isWork, subjectOf } from './todos';
 import { lotTitle } from './words';
 
+const BillingLine = lazy(() => import('./BillingLine'));
 const UnreadLine = lazy(() => import('./UnreadLine'));
 
 /** The buttons that report a start or a finish. The plant's pages provide them. */
@@ -112,13 +114,14 @@ interface Props {
   todos: Todo[];
   enquiries?: EnquiryTodo[];
   unread?: UnreadMessages[];
+  billing?: BillingTodo[];
   /** The lot that the page is about, whose lines need not name it. */
   within?: string;
 }
 
-export function TodoList({ title, todos, enquiries = [], unread = [], within }: Props): ReactNode {
+export function TodoList({ title, todos, enquiries = [], unread = [], billing = [], within }: Props): ReactNode {
   const now = useNow(30_000);
-  if (todos.length + enquiries.length + unread.length === 0) return null;
+  if (todos.length + enquiries.length + unread.length + billing.length === 0) return null;
   return (
     <section className="panel no-print" aria-label={title}>
       <h2>{title}</h2>
@@ -139,6 +142,9 @@ export function TodoList({ title, todos, enquiries = [], unread = [], within }: 
             />
           ))}
         <Suspense>
+          {billing.map((todo) => (
+            <BillingLine key={todo.month} todo={todo} />
+          ))}
           {unread.map((messages) => (
             <UnreadLine key={`${messages.bookingId} ${messages.jobId}`} unread={messages} />
           ))}

@@ -42,7 +42,7 @@ export function TodoPage({ actions, notice, hasNotices, empty, children }: Props
       }
     >
       <Loaded query={query}>
-        {({ todos, enquiries, unread, failingChannels, dueCount, waitingCount, nextPageToken }) => (
+        {({ todos, enquiries, unread, billing, failingChannels, dueCount, waitingCount, nextPageToken }) => (
           <div className="stack">
             {notice}
             <FailingChannels channels={failingChannels} />
@@ -51,6 +51,7 @@ export function TodoPage({ actions, notice, hasNotices, empty, children }: Props
               title={t(`Your turn (${dueCount})`, `待我处理（${dueCount}）`)}
               todos={todos.filter(({ isWaiting }) => !isWaiting)}
               unread={unread}
+              billing={billing}
               enquiries={enquiries.filter(({ isWaiting }) => !isWaiting)}
             />
             <TodoList

@@ -17,6 +17,8 @@ export const FREE_ACTIONS: Action[] = [
   Action.APPROVE_FIRST_ARTICLE,
   Action.REJECT_FIRST_ARTICLE,
   Action.NAME_PROCESSOR,
+  Action.CLAIM_DAMAGES,
+  Action.BACKDATE_SENDING,
 ];
 
 /** Steps of an ordinary job. Their dialogs mention money only if some moves. */
@@ -25,7 +27,7 @@ export const ROUTINE_ACTIONS: Action[] = [Action.SEND, Action.RECEIVE, Action.AC
 /** What replaces parts of the action's step. */
 export function fairChanges(
   action: Action,
-  { job }: Subject,
+  { job, lot }: Subject,
   isBuyer: boolean,
   t: Translate,
 ): Partial<Step> | undefined {
@@ -58,6 +60,14 @@ export function fairChanges(
         '选择补做即为接单，费用由本厂承担；如无法补做，将改为退款。',
       ),
     },
+    [Action.REJECT_PARTS]: lot?.allowsWantedRemedy
+      ? {
+          hint: t(
+            'The other pieces are accepted. The plant grants what you ask for, or objects.',
+            '其余零件视为验收合格。工厂须按您的要求处理，或提出异议。',
+          ),
+        }
+      : undefined,
     [Action.OBJECT]: {
       hint: t(
         'The buyer can concede; otherwise the operator rules. Losing costs at least as much as agreeing now.',

@@ -12,10 +12,11 @@ import {
   JobStage,
   type OperationTimes,
   type PlantJob,
+  Remedy,
 } from '../gen/millpool/v1/fulfilment_pb';
-import type { Processor } from '../gen/millpool/v1/outcome_pb';
+import { DisagreementKind, type Processor } from '../gen/millpool/v1/outcome_pb';
 import { parseNumber, SYMBOLS } from '../lib/number';
-import { MONEY, scaled } from '../lib/units';
+import { MONEY, scaled, typedFen } from '../lib/units';
 import { disagreementOf, type Subject, targetOf } from './steps';
 import { outsideStop } from './words';
 
@@ -30,6 +31,11 @@ export interface Values {
   pieces?: string;
   count?: string;
   amount?: string;
+  piecePrice?: string;
+  award?: string;
+  /** Seconds since the Unix epoch; NaN while it is incomplete. */
+  sentAtS?: number;
+  wantedRemedy?: Remedy;
   /** In the order of `openTimes`. */
   times?: { setup: string; run: string }[];
   jobId?: number;
@@ -68,7 +74,11 @@ export function rangeOf(action: Action, subject: Subject, { hasFairOutcomes }: F
       return [1, listed];
     case Action.STOP_JOB:
       return [0, listed];
+    case Action.FINISH_REST:
+      return [1, job?.piecesLate ?? 0];
     case Action.RULE: {
+      if (disagreementOf(subject)?.kind === DisagreementKind.SENT_EARLIER) return [0, 1];
+
       const { supplierPieces = listed, objectorPieces = 0 } = disagreementOf(subject) ?? {};
       return [0, Math.max(supplierPieces, objectorPieces)];
     }
@@ -77,7 +87,7 @@ export function rangeOf(action: Action, subject: Subject, { hasFairOutcomes }: F
   }
 }
 
-export function initialValues(subject: Subject, fulfilment: Fulfilment, action?: Action): Values {
+export function initialValues(subject: Subject, fulfilment: Fulfilment, action = Action.UNSPECIFIED): Values {
   const running = subject.job?.assignments.find(({ state }) => state === OperationState.RUNNING);
   const outside = subject.transfer && outsideStop(subject.transfer);
   const { pieces = 1, carrier, trackingNumber, arrangedBy } = subject.transfer ?? {};
@@ -85,10 +95,16 @@ export function initialValues(subject: Subject, fulfilment: Fulfilment, action?:
     setup: SETUP_MINUTES.show(setupS),
     run: RUN_MINUTES.show(runMsPerPiece),
   }));
+  const counts: Partial<Record<Action, number>> = {
+    [Action.STOP_JOB]: running?.piecesGood ?? 0,
+    [Action.FINISH_REST]: subject.job?.piecesLate,
+  };
   return {
     pieces: `${pieces}`,
-    count: action === Action.STOP_JOB ? `${running?.piecesGood ?? 0}` : '',
-    amount: '0',
+    count: `${counts[action] ?? ''}`,
+    amount: action === Action.CLAIM_DAMAGES ? '' : '0',
+    award: '',
+    wantedRemedy: Remedy.REMAKE,
     times,
     jobId: makersOf(subject, fulfilment).at(-1)?.id,
     carrier,
@@ -104,7 +120,8 @@ export function initialValues(subject: Subject, fulfilment: Fulfilment, action?:
 export function requestOf(action: Action, subject: Subject, fulfilment: Fulfilment, values: Values): ActRequest {
   const { bookingId, job, lot } = subject;
   const amounts: Partial<Record<Action, bigint>> = {
-    [Action.COUNTER]: BigInt(MONEY.read(values.amount ?? '0')),
+    [Action.COUNTER]: typedFen(values.amount),
+    [Action.CLAIM_DAMAGES]: typedFen(values.amount),
     [Action.APPROVE_COUNTER]: job?.counter?.extraFen,
     [Action.PAY_MORE]: lot?.standInExtraFen,
     [Action.COVER]: lot?.standInExtraFen,
@@ -126,6 +143,10 @@ export function requestOf(action: Action, subject: Subject, fulfilment: Fulfilme
     pieces,
     count: values.count === undefined ? undefined : parseNumber(values.count, SYMBOLS.pieces),
     amountFen: amounts[action],
+    fenPerPiece: typedFen(values.piecePrice),
+    awardFen: values.award === undefined ? undefined : typedFen(values.award),
+    sentAtS: BigInt(values.sentAtS || 0),
+    wantedRemedy: values.wantedRemedy,
     times,
     drawingRevision: action === Action.ACKNOWLEDGE ? fulfilment.drawingRevisions.at(-1)?.number : 0,
     jobId: values.jobId,
@@ -150,10 +171,20 @@ export function previewOf(
   values: Values | undefined,
 ): ActRequest | undefined {
   if (!values) return undefined;
-  const { pieces, count, jobId, arrangedBy, liable } = values;
+  const { pieces, count, jobId, arrangedBy, liable, award, wantedRemedy } = values;
   const [min, max] = rangeOf(action, subject, fulfilment);
   const counts = [pieces, count].flatMap((text) => (text === undefined ? [] : parseNumber(text, SYMBOLS.pieces)));
   if (!counts.every((value) => Number.isInteger(value) && value >= min && value <= max)) return undefined;
+  if (award !== undefined && !(MONEY.read(award) <= (disagreementOf(subject)?.claimedFen ?? 0))) return undefined;
   // Some steps are refused without a reason, which is typed last.
-  return requestOf(action, subject, fulfilment, { pieces, count, jobId, arrangedBy, liable, text: '…' });
+  return requestOf(action, subject, fulfilment, {
+    pieces,
+    count,
+    jobId,
+    arrangedBy,
+    liable,
+    award,
+    wantedRemedy,
+    text: '…',
+  });
 }

@@ -8,7 +8,7 @@ import {
   type PlantJob,
   type Rejection,
 } from '../gen/millpool/v1/fulfilment_pb';
-import type { Disagreement } from '../gen/millpool/v1/outcome_pb';
+import { type Disagreement, DisagreementKind } from '../gen/millpool/v1/outcome_pb';
 import type { Translate } from '../i18n';
 
 /** What an action is about. A rejection or a held report comes with its job. */
@@ -19,6 +19,8 @@ export interface Subject {
   lot?: LotStatus;
   rejection?: Rejection;
   heldReport?: HeldReport;
+  /** A settled claim about it, which is ruled on again. */
+  claim?: Disagreement;
 }
 
 export function targetOf({ rejection, heldReport, lot, transfer, job }: Subject): { id: number; actions: Action[] } {
@@ -26,8 +28,20 @@ export function targetOf({ rejection, heldReport, lot, transfer, job }: Subject)
 }
 
 /** The latest disagreement about the subject itself, open or settled. */
-export function disagreementOf({ rejection, heldReport, lot, transfer, job }: Subject): Disagreement | undefined {
+export function disagreementOf({
+  claim,
+  rejection,
+  heldReport,
+  lot,
+  transfer,
+  job,
+}: Subject): Disagreement | undefined {
+  if (claim) return claim;
   return heldReport || lot ? undefined : (rejection ?? transfer ?? job)?.disagreement;
+}
+
+export function isClaim({ kind }: Disagreement): boolean {
+  return kind === DisagreementKind.DAMAGES || kind === DisagreementKind.SENT_EARLIER;
 }
 
 export function isContested(subject: Subject): boolean {
@@ -71,8 +85,8 @@ function agreementSteps(t: Translate): Steps {
     [Action.COUNTER]: {
       label: t('Counter', '议价'),
       hint: t(
-        'Propose other times or a one-off cost. If the buyer refuses before you start, the job goes elsewhere.',
-        '可提出新的工时或一次性费用。开工前如需求方不同意，任务将改排到其他工厂。',
+        'Propose other times or another price. If the buyer refuses before you start, the job goes elsewhere.',
+        '可提出新的工时或价格。开工前如需求方不同意，任务将改排到其他工厂。',
       ),
       text: 'reason',
     },
@@ -295,9 +309,58 @@ function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
   };
 }
 
+function claimSteps(t: Translate, subject: Subject | undefined): Steps {
+  const steps: Steps = {
+    [Action.CLAIM_DAMAGES]: {
+      label: t('Claim damages', '索赔'),
+      hint: t(
+        'No money moves until the other side agrees or the operator rules.',
+        '经对方认可或运营方裁定后才会入账。',
+      ),
+      text: 'reason',
+      files: 'optional',
+    },
+    [Action.BACKDATE_SENDING]: {
+      label: t('It left earlier', '补报发货时间'),
+      hint: t(
+        'Once the receiver or the operator confirms it, the time since then is no longer your delay.',
+        '经收货方或运营方确认后，此后的时间不再计为本方延误。',
+      ),
+      text: 'note',
+      files: 'optional',
+    },
+    [Action.FINISH_REST]: {
+      label: t('Finish the late pieces', '补报完工'),
+      hint: t(
+        'For pieces that arrived after your finish. They rejoin their lot and are paid. Until then they count as your scrap.',
+        '适用于完工后才到的工件。补报后并入原批次并计费；补报前暂按本厂报废计。',
+      ),
+    },
+  };
+
+  const claim = subject && disagreementOf(subject);
+  if (!claim || !isClaim(claim)) return steps;
+
+  steps[Action.CONCEDE] = {
+    label: claim.isOwnClaim ? t('Withdraw the claim', '撤回申请') : t('Grant the claim', '同意申请'),
+    text: 'note',
+  };
+  if (claim.kind === DisagreementKind.SENT_EARLIER)
+    steps[Action.RULE] = {
+      label: t('Rule', '裁定'),
+      hint: t('Both sides see your reason. This ruling is final.', '双方均可看到裁定理由，裁定后不能更改。'),
+      text: 'reason',
+    };
+  return steps;
+}
+
 /** Undefined for an action without a button, and for one from a later release. */
 export function stepOf(action: Action, t: Translate, subject?: Subject): Step | undefined {
   return (
-    agreementSteps(t)[action] ?? workSteps(t)[action] ?? qualitySteps(t)[action] ?? mishapSteps(t, subject)[action]
+    agreementSteps(t)[action] ??
+    workSteps(t)[action] ??
+    qualitySteps(t)[action] ??
+    claimSteps(t, subject)[action] ??
+    mishapSteps(t, subject)[action]
   );
 }

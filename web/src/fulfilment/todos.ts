@@ -1,6 +1,14 @@
 /** What a line of a to-do list says and offers. */
 
-import { Action, Cargo, type Fulfilment, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import {
+  Action,
+  Cargo,
+  type Fulfilment,
+  JobStage,
+  Remedy,
+  type Todo,
+  TodoKind,
+} from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
 import { isContested, type Subject, targetOf } from './steps';
 import { cargoName } from './words';
@@ -37,6 +45,8 @@ const RARE = [
   Action.RULE,
   Action.STOP_JOB,
   Action.DROP_REMAKE,
+  Action.CLAIM_DAMAGES,
+  Action.BACKDATE_SENDING,
 ];
 
 /** Actions as they are offered: as buttons, and in the menu. */
@@ -146,7 +156,10 @@ export function headingOf(todo: Todo, t: Translate): string {
       t('Answer a rejection', '拒收待处理'),
       t('The plant has the rejection', '等待工厂处理拒收'),
     ],
-    [TodoKind.RESOLVE_SHORT]: [t('Decide on a short delivery', '数量不足待处理')],
+    [TodoKind.RESOLVE_SHORT]: [
+      t('Decide on a short delivery', '数量不足待处理'),
+      t('The remake waits for a machine', '补做等待排产'),
+    ],
     [TodoKind.CONFIRM_REPORT]: [t('Check a held report', '报工存疑待核实'), t('A report is held', '报工暂未生效')],
     [TodoKind.ANSWER_DISPUTE]: [
       t('Answer a dispute', '异议待答复'),
@@ -188,7 +201,8 @@ export function deadlineOf(todo: Todo, time: string, t: Translate): string {
     [TodoKind.APPROVE_FIRST_ARTICLE]: t('approved', '首件合格'),
     [TodoKind.RESOLVE_SHORT]: t('accepted', '接受短交'),
     [TodoKind.INSPECT_PARTS]: t('accepted', '验收合格'),
-    [TodoKind.ANSWER_REJECTION]: t('credited', '同意退款'),
+    [TodoKind.ANSWER_REJECTION]:
+      todo.rejection?.wantedRemedy === Remedy.REMAKE ? t('an agreed remake', '同意补做') : t('credited', '同意退款'),
   };
   const outcome = outcomes[todo.kind];
   return outcome

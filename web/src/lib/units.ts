@@ -70,6 +70,12 @@ export const MONEY: Unit = {
   },
 };
 
+/** The fen of an optional field; 0 while it holds no amount. */
+export function typedFen(text = ''): bigint {
+  const fen = MONEY.read(text);
+  return fen <= AMOUNT_MAX_FEN ? BigInt(fen) : 0n;
+}
+
 export function yuan(t: Translate, per = ''): Unit {
   return { ...MONEY, name: t('yuan', '元') + per, advice: t(' Use at most two decimals.', '最多两位小数。') };
 }

@@ -74,11 +74,11 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
       </section>
       <section className="panel">
         <h2>{t('Promised price and terms', '承诺价与条款')}</h2>
-        <PriceFacts price={booking.promise?.price} carbon={booking.promise?.carbon} />
+        <PriceFacts price={booking.promise?.price} lines={booking.priceLines} carbon={booking.promise?.carbon} />
         <div className="order-scope">
           <Scope order={order} />
         </div>
-        <Terms terms={booking.commercialTerms} />
+        <Terms terms={booking.commercialTerms} hasLines={booking.priceLines.length > 0} />
       </section>
       {fulfilment?.drawingRevisions.some(({ drawings }) => drawings.length > 0) ? (
         <Revisions fulfilment={fulfilment} />

@@ -61,8 +61,9 @@ function Notices({ booking, isFair }: { booking: Booking; isFair?: boolean }): R
   );
 }
 
-function oneOffOf({ priceFen }: Fulfilment, { promise }: Booking): bigint {
-  return priceFen - (promise?.price?.totalFen ?? 0n);
+/** Only a booking without price lines has one-off costs on top of its promise. */
+function oneOffOf({ priceFen }: Fulfilment, { promise, priceLines }: Booking): bigint {
+  return priceLines.length > 0 ? 0n : priceFen - (promise?.price?.totalFen ?? 0n);
 }
 
 function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
@@ -91,10 +92,7 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           [t('Completed on', '完工时间'), isCompleted && planned],
           [t('Due date', '期望交期'), format.date(booking.order!.dueS)],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
-          [
-            t('Price at most', '价格上限'),
-            format.money((isCompleted && delivery ? delivery.amountDueFen : promise?.price?.totalFen) ?? 0),
-          ],
+          [t('Price at most', '价格上限'), format.money(promise?.price?.totalFen ?? 0)],
           [t('Plus one-off costs', '另加一次性费用'), oneOffFen > 0 && format.money(oneOffFen)],
           [
             isOpen(booking) || isClosing(booking) ? t('Charged so far', '已计费') : t('Charged', '结算金额'),

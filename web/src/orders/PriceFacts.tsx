@@ -4,20 +4,25 @@ import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { type Fact, Facts } from '../ui/Facts';
 import { isKnown } from './carbon';
-import { suppliesFen, supplyCharges } from './supplies';
+import { type Line, lineName, linesOf } from './priceLines';
+
+interface Props {
+  price?: Price;
+  /** A booking's own lines, if it has any. */
+  lines?: Line[];
+  carbon?: Carbon;
+}
 
 /** What a price consists of, and the carbon that goes with it. */
-export function PriceFacts({ price, carbon }: { price?: Price; carbon?: Carbon }): ReactNode {
+export function PriceFacts({ price, lines, carbon }: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
   if (!price) return null;
+
+  const shown = lines?.length ? lines : linesOf(price);
   return (
     <Facts
       items={[
-        [t('Machining', '加工费'), format.money(price.processingFen - price.overtimeFen - suppliesFen(price.supplies))],
-        [t('Overtime premium', '加班费'), price.overtimeFen > 0 && format.money(price.overtimeFen)],
-        [t('Setup', '调机费'), format.money(price.setupFen)],
-        ...supplyCharges(price.supplies, t).map(([name, fen]): Fact => [name, format.money(fen)]),
-        [t('Transport', '厂间运费'), format.money(price.transportFen)],
+        ...shown.map(({ kind, fen }): Fact => [lineName(kind, t), format.money(fen)]),
         [t('Carbon', '碳排放'), isKnown(carbon) && format.carbon(carbon.totalG)],
       ]}
     />

@@ -11,7 +11,7 @@ function chargeOf(booking: Booking): bigint | undefined {
 }
 
 function amountOf(booking: Booking): number {
-  return Number(chargeOf(booking) ?? booking.delivery?.amountDueFen ?? booking.promise?.price?.totalFen ?? 0);
+  return Number(chargeOf(booking) ?? booking.promise?.price?.totalFen ?? 0);
 }
 
 /** The charge of a closed booking, or else its price cap. The list must be requested with its charges. */

@@ -1,25 +1,7 @@
 /** What plants provide besides machining, in words. */
 
 import type { Order } from '../gen/millpool/v1/booking_pb';
-import type { SupplyAmounts } from '../gen/millpool/v1/supplies_pb';
 import type { Translate } from '../i18n';
-
-export type Amounts = Pick<SupplyAmounts, 'materialFen' | 'outsideStepsFen' | 'deliveryFen'>;
-
-/** The amounts that are not zero, by name. */
-export function supplyCharges(amounts: Amounts | undefined, t: Translate): [name: string, fen: bigint][] {
-  if (!amounts) return [];
-  const all: [string, bigint][] = [
-    [t('Material', '材料费'), amounts.materialFen],
-    [t('Outside steps', '外协费'), amounts.outsideStepsFen],
-    [t('Delivery', '送货费'), amounts.deliveryFen],
-  ];
-  return all.filter(([, fen]) => fen !== 0n);
-}
-
-export function suppliesFen(amounts: Amounts | undefined): bigint {
-  return amounts ? amounts.materialFen + amounts.outsideStepsFen + amounts.deliveryFen : 0n;
-}
 
 /** What an order's price includes besides machining, and what it leaves to the buyer. */
 export function scopeOf(order: Order, t: Translate): { included: string[]; excluded: string[] } {

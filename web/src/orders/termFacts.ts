@@ -2,6 +2,17 @@ import type { CommercialTerms } from '../gen/millpool/v1/terms_pb';
 import type { Translate } from '../i18n';
 import type { Format } from '../lib/format';
 
+/** How the terms differ for a booking with price lines. */
+export function lineTerms(t: Translate): [label: string, text: string] {
+  return [
+    t('Other costs', '其他费用'),
+    t(
+      'Material that a plant has bought is paid if you cancel, and is yours. A late credit covers only machining, setup and transport.',
+      '取消订单时，工厂已购的材料照常计费并归需求方所有。延期赔偿仅按加工费、调机费和厂间运费计算。',
+    ),
+  ];
+}
+
 /** Each commercial term that is on, in words. */
 export function termFacts(
   terms: CommercialTerms | undefined,

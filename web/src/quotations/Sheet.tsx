@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { useFulfilmentRules } from '../api/policy';
 import { inCapitals } from '../billing/money';
 import type { PricedBasket, PricedLine, Quotation } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
@@ -7,7 +8,7 @@ import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { dayOf } from '../orders/form/units';
 import { Refusal } from '../orders/Refusal';
-import { termFacts } from '../orders/termFacts';
+import { lineTerms, termFacts } from '../orders/termFacts';
 import { PlainTable } from '../ui/PlainTable';
 import { sheetFact as fact } from '../ui/SheetFact';
 import { chosenOf } from './api';
@@ -104,6 +105,10 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
   const [t, format, basket] = [useT(), useFormat(), quotation.basket!];
   const { number, createdAtS, issuerName, issuerTaxId, buyerName, title, note } = quotation;
   const [parts, until, blank] = [t('Parts', '报价明细'), day(quotation.keptUntilS), <div className="job-box" />];
+  const rules = useFulfilmentRules();
+  const terms = termFacts(basket.commercialTerms, t, format);
+  if (rules?.fairOutcomes) terms.push(lineTerms(t));
+
   const conditions = [
     t(
       'Amounts are in CNY, and are upper limits: machining is charged by the time used. Unit prices are rounded.',
@@ -117,7 +122,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
       'A promised date is when the parts are ready to leave the plant.',
       '承诺完工日期指成品可发货的日期，不含在途时间。',
     ),
-    ...termFacts(basket.commercialTerms, t, format).map((term) => term.join(t(': ', '：'))),
+    ...terms.map((term) => term.join(t(': ', '：'))),
   ];
   return (
     <article className="job-sheet quotation-sheet" aria-label={t('Quotation', '报价单')}>

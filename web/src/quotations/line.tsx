@@ -8,8 +8,9 @@ import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { Notes, PLANT_NOTES } from '../orders/Notes';
+import { lineName, linesOf } from '../orders/priceLines';
 import { stockText } from '../orders/stock';
-import { scopeOf, suppliesFen, supplyCharges } from '../orders/supplies';
+import { scopeOf } from '../orders/supplies';
 import { partName } from '../parts/name';
 import { PlantLink } from '../profile/PlantLink';
 
@@ -30,19 +31,11 @@ export function useLineWords(): Record<'name' | 'specification', (order: Order) 
 /** What a price consists of, and what it leaves out. */
 export function Included({ order, price }: { order: Order; price: Price }): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const parts: [string, bigint][] = [
-    [
-      t('Machining and setup', '加工及调机费'),
-      price.processingFen + price.setupFen - price.overtimeFen - suppliesFen(price.supplies),
-    ],
-    [t('Overtime premium', '加班费'), price.overtimeFen],
-    ...supplyCharges(price.supplies, t),
-    [t('Transport', '厂间运费'), price.transportFen],
-  ];
+  const parts = linesOf(price).map(({ kind, fen }) => `${lineName(kind, t)}\u00a0${format.money(fen)}`);
   const left = scopeOf(order, t).excluded.join(t(', ', '、'));
   return (
     <>
-      <div>{joined(...parts.map(([name, fen]) => fen > 0 && `${name}\u00a0${format.money(fen)}`))}</div>
+      <div>{joined(...parts)}</div>
       <div>
         {order.supplies?.material &&
           t('The plant supplies the material, so you send nothing. ', '包工包料，无需发料。')}

@@ -4,12 +4,6 @@ import { type Problem, problemOf } from '../api/problem';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 
-/** Whether a refusal only questions a value as a likely typing error. */
-export function isQuestion(problem: Problem): boolean {
-  const id = problem.typed?.id ?? '';
-  return id.startsWith('accepted-if-confirmed') || id === 'accepted-confirmed-progress';
-}
-
 export interface Attempt {
   requestId: string;
   confirmed: boolean;
@@ -26,7 +20,8 @@ export function useConfirmation(): [Confirmable, ReactNode] {
       return await send({ requestId, confirmed: false });
     } catch (error) {
       const problem = problemOf(error);
-      const confirmed = isQuestion(problem) && (await new Promise<boolean>((answer) => setAsked({ problem, answer })));
+      const confirmed =
+        problem.isConfirmable && (await new Promise<boolean>((answer) => setAsked({ problem, answer })));
       setAsked(undefined);
       if (!confirmed) throw error;
       return send({ requestId: `${requestId}-confirmed`, confirmed });

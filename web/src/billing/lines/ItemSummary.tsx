@@ -1,34 +1,36 @@
 import type { ReactNode } from 'react';
-import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
+import { type EntryDetail, EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
-import { causeOf } from './cause';
-import { itemName, operationName, sourceName, suppliesText } from './describe';
-import { suppliesIn } from './supplies';
+import { entryName, operationName, sourceName, suppliesText } from './describe';
 
-/** Entries whose note is a person's own words. */
-const WRITTEN = [EntryKind.PAYMENT, EntryKind.PAYMENT_REVERSAL, EntryKind.DISPUTE_CREDIT, EntryKind.CREDIT_REVERSAL];
+/** Entries whose note is a person's own words, which no precise kind replaces. */
+const WRITTEN = [EntryKind.MACHINING, EntryKind.DISPUTE_CREDIT, EntryKind.CREDIT_REVERSAL];
 
 /** What an entry is for, with flags for anything that deserves a second look. `children` are further flags. */
 export function ItemSummary({
   item,
+  detail,
   company,
   children,
 }: {
   item: LedgerItem;
+  detail: EntryDetail | undefined;
   company?: string;
   children?: ReactNode;
 }): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const { amounts, rest: note } = suppliesIn(item);
-  const evidence = item.kind === EntryKind.MACHINING ? item.evidence : undefined;
+  const note = (!detail?.kind || WRITTEN.includes(item.kind)) && (detail ?? item).note;
+  const supplies = suppliesText(detail, t, format);
+  const evidence = item.kind === EntryKind.MACHINING && !detail?.fixedPrice ? item.evidence : undefined;
   const refersTo = item.refersTo > 0 && t(`see entry ${item.refersTo}`, `原凭证 ${item.refersTo}`);
   return (
     <div className="billing-text">
       <div className="row" style={{ rowGap: 2 }}>
-        <span>{itemName(item, t)}</span>
+        <span>{entryName(item.kind, detail, t)}</span>
+        {detail?.fixedPrice && <Pill tone="neutral">{t('Fixed price', '按件计价')}</Pill>}
         {evidence && (
           <Pill tone={evidence.source === UsageSource.PLANNED ? 'warning' : 'neutral'}>
             {sourceName(evidence.source, t)}
@@ -37,8 +39,8 @@ export function ItemSummary({
         {evidence?.capped && <Pill tone="info">{t('Capped', '按承诺价封顶')}</Pill>}
         {children}
       </div>
-      {amounts && <div className="muted">{suppliesText(item, t, format)}</div>}
-      {note && <div className="muted">{WRITTEN.includes(item.kind) ? note : causeOf(note, t)}</div>}
+      {supplies && <div className="muted">{supplies}</div>}
+      {note && <div className="muted">{note}</div>}
       <div className="small-print">
         {joined(item.reference, item.valueDate, item.bookingId, operationName(item, t), company, refersTo)}
       </div>

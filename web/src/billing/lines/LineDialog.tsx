@@ -12,10 +12,9 @@ import { isCompany, useAccountName } from '../accounts';
 import { useCharges } from '../api';
 import { monthName, useStamp } from '../dates';
 import { accountWords } from '../statement/words';
-import { itemName, operationName, suppliesText } from './describe';
+import { entryName, operationName, suppliesText } from './describe';
 import { EvidenceFacts } from './EvidenceFacts';
 import { CorrectionForm, DisputeForm, type LineProps, PaymentReversalForm } from './LineForms';
-import { suppliesIn } from './supplies';
 import { reversedEntries } from './totals';
 
 const FORMS = { dispute: DisputeForm, correct: CorrectionForm, reverse: PaymentReversalForm };
@@ -43,7 +42,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
   const money = (fen: bigint): string => (fen ? format.money(fen) : '');
   const actions = stands && (
     <div className="row row-end">
-      {isMachining && charges?.correctable && (isOperator || role === Role.MEMBER) && (
+      {isMachining && item.evidence && charges?.correctable && (isOperator || role === Role.MEMBER) && (
         <Button onClick={() => setForm('correct')}>{t('Correct the times', '更正工时')}</Button>
       )}
       {isOperator && item.kind === EntryKind.PAYMENT && account.kind !== AccountKind.BANK && (
@@ -63,7 +62,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
       open
       centered
       styles={{ title: { paddingRight: 24 } }}
-      title={joined(itemName(item, t), t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`))}
+      title={joined(entryName(item.kind, line.detail, t), t(`entry ${line.entryId}`, `凭证号 ${line.entryId}`))}
       footer={actions || null}
       onCancel={onClose}
     >
@@ -92,7 +91,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
             [t('VAT', '税额'), money(line.taxFen)],
             [t('Alliance fee', '联盟服务费'), money(line.feeFen)],
             [line.paidFen ? words.paid : words.amount, <strong>{format.money(line.paidFen || line.amountFen)}</strong>],
-            [t('Note', '备注'), joined(suppliesText(item, t, format), suppliesIn(item).rest)],
+            [t('Note', '备注'), joined(suppliesText(line.detail, t, format), (line.detail ?? item).note)],
             [t('Dispute', '异议原因'), dispute?.reason],
             [t('Decision', '处理意见'), dispute?.resolution],
           ]}
@@ -105,7 +104,7 @@ export function LineDialog({ account, line, dispute, isReversed, onClose }: Prop
             )}
           </p>
         )}
-        {isMachining && item.evidence && <EvidenceFacts item={item} evidence={item.evidence} />}
+        {isMachining && item.evidence && <EvidenceFacts item={item} detail={line.detail} evidence={item.evidence} />}
       </div>
     </Modal>
   );

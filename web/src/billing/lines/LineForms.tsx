@@ -23,7 +23,7 @@ const USAGE_MAX_S = 366 * 86_400;
 export function LineBox({ line }: { line: StatementLine }): ReactNode {
   return (
     <div className="billing-box">
-      <ItemSummary item={line.item!}>
+      <ItemSummary item={line.item!} detail={line.detail}>
         <strong>
           <Amount fen={line.amountFen || line.paidFen} />
         </strong>

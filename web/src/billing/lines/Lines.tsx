@@ -11,7 +11,7 @@ import { useDisputes } from '../api';
 import { useStamp } from '../dates';
 import { DisputeStatus } from '../Disputes';
 import { accountWords } from '../statement/words';
-import { itemName } from './describe';
+import { entryName } from './describe';
 import { ItemSummary } from './ItemSummary';
 import { LineDialog } from './LineDialog';
 import { reversedEntries } from './totals';
@@ -46,7 +46,15 @@ export function Lines({ label, account, lines, search, isNarrow }: Props): React
   function isFound(line: StatementLine): boolean {
     const { reference, bookingId } = line.item!;
     return (
-      !search || matches(search, reference, bookingId, itemName(line.item!, t), otherParty(line), `${line.entryId}`)
+      !search ||
+      matches(
+        search,
+        reference,
+        bookingId,
+        entryName(line.item!.kind, line.detail, t),
+        otherParty(line),
+        `${line.entryId}`,
+      )
     );
   }
 
@@ -63,7 +71,7 @@ export function Lines({ label, account, lines, search, isNarrow }: Props): React
     {
       title: t('Description', '摘要'),
       cell: (line) => (
-        <ItemSummary item={line.item!} company={otherParty(line)}>
+        <ItemSummary item={line.item!} detail={line.detail} company={otherParty(line)}>
           {line.paidFen !== 0n && (
             <span className="phone-only">
               <Amount fen={line.paidFen} />

@@ -1,11 +1,18 @@
 /** Ledger items in words. */
 
 import type { GridFactor } from '../../gen/millpool/v1/admin_pb';
-import { EntryKind, type LedgerItem, UsageSource } from '../../gen/millpool/v1/billing_pb';
+import {
+  ChargeKind,
+  type EntryDetail,
+  EntryKind,
+  type LedgerItem,
+  UsageSource,
+} from '../../gen/millpool/v1/billing_pb';
+import { LineKind } from '../../gen/millpool/v1/booking_pb';
 import type { Translate } from '../../i18n';
 import type { Format } from '../../lib/format';
-import { supplyCharges } from '../../orders/supplies';
-import { suppliesIn } from './supplies';
+import { joined } from '../../lib/text';
+import { lineName, linesText } from '../../orders/priceLines';
 
 export function kindName(kind: EntryKind, t: Translate): string {
   return {
@@ -31,21 +38,52 @@ export function kindName(kind: EntryKind, t: Translate): string {
   }[kind];
 }
 
-/** The ledger has no kind for an overtime premium or for supplies, and marks them in its note. */
-export function itemName(item: LedgerItem, t: Translate): string {
-  const { kind, note } = item;
-  const supplies = kind === EntryKind.MACHINING ? supplyCharges(suppliesIn(item).amounts, t) : [];
-  const isPremium = [EntryKind.ONE_OFF_COST, EntryKind.COMPENSATION].includes(kind) && note.startsWith('加班费');
-  return isPremium
-    ? t('Overtime premium', '加班费')
-    : [kindName(kind, t), ...supplies.map(([name]) => name.toLowerCase())].join(t(', ', '、'));
+function chargeName(kind: ChargeKind, t: Translate): string | undefined {
+  return {
+    [ChargeKind.UNSPECIFIED]: undefined,
+    [ChargeKind.MACHINING]: lineName(LineKind.MACHINING, t),
+    [ChargeKind.SETUP]: lineName(LineKind.SETUP, t),
+    [ChargeKind.TRIP]: lineName(LineKind.TRIP, t),
+    [ChargeKind.MATERIAL]: lineName(LineKind.MATERIAL, t),
+    [ChargeKind.OUTSIDE_STEP]: lineName(LineKind.OUTSIDE_STEP, t),
+    [ChargeKind.DELIVERY]: lineName(LineKind.DELIVERY, t),
+    [ChargeKind.OVERTIME]: lineName(LineKind.OVERTIME, t),
+    [ChargeKind.ONE_OFF]: lineName(LineKind.ONE_OFF, t),
+    [ChargeKind.MATERIAL_FEE]: t('Cancellation fee for material', '备料取消费'),
+    [ChargeKind.BOUGHT_BLANKS]: t('Bought blanks', '已购毛坯'),
+    [ChargeKind.FINISHED_PIECES]: t('Pieces finished before cancelling', '取消前已完成工件'),
+    [ChargeKind.UNRETURNED_PIECES]: t('Pieces not returned', '未退回工件'),
+    [ChargeKind.RESCUE_OVERTIME]: t('Overtime to keep the promise', '保交期加班费'),
+    [ChargeKind.MISSED_OVERTIME]: t('Overtime lost to a delay', '因延误落空的加班费'),
+    [ChargeKind.OWN_RATES]: t('Top-up to own rates', '补足至本厂费率'),
+    [ChargeKind.STAND_IN]: t('Extra cost of a stand-in', '替代方差价'),
+    [ChargeKind.REMAKE]: t('Extra cost of a remake', '补做差价'),
+    [ChargeKind.DETOUR]: t('Extra trip', '改厂转运费'),
+    [ChargeKind.LOST_PIECES]: t('Lost or rejected pieces', '丢失或不合格工件'),
+    [ChargeKind.LATE_SHARE]: t('Share of the late credit', '分摊延期赔付'),
+    [ChargeKind.DAMAGES]: t('Damages', '损失赔偿'),
+  }[kind];
+}
+
+/** The kinds that a precise kind replaces. With any other, it says what is reversed or credited. */
+const BROAD_KINDS = [
+  EntryKind.MACHINING,
+  EntryKind.TRANSPORT,
+  EntryKind.ONE_OFF_COST,
+  EntryKind.COMPENSATION,
+  EntryKind.CARRIAGE,
+];
+
+export function entryName(kind: EntryKind, detail: EntryDetail | undefined, t: Translate): string {
+  const precise = detail && chargeName(detail.kind, t);
+  // Damages are stored as a credit for a lost lot, although no lot need be lost.
+  const isReplaced = BROAD_KINDS.includes(kind) || detail?.kind === ChargeKind.DAMAGES;
+  return precise && isReplaced ? precise : joined(kindName(kind, t), precise);
 }
 
 /** The supplies within a charge, with their amounts; empty if it has none. */
-export function suppliesText(item: LedgerItem, t: Translate, format: Format): string {
-  const parts = supplyCharges(suppliesIn(item).amounts, t)
-    .map(([name, fen]) => `${name.toLowerCase()} ${format.money(fen)}`)
-    .join(t(', ', '、'));
+export function suppliesText(detail: EntryDetail | undefined, t: Translate, format: Format): string {
+  const parts = linesText(detail?.included ?? [], t, format);
   return parts && t(`Includes ${parts} (with VAT)`, `其中${parts}（含税）`);
 }
 

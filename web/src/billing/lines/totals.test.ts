@@ -1,7 +1,9 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { EntryKind, StatementLineSchema } from '../../gen/millpool/v1/billing_pb';
-import { netAmounts, reversedEntries, splitOf, standingLines } from './totals';
+import { ChargeKind, EntryKind, StatementLineSchema } from '../../gen/millpool/v1/billing_pb';
+import { LineKind } from '../../gen/millpool/v1/booking_pb';
+import { translators } from '../../i18n';
+import { netAmounts, netBill, reversedEntries, splitOf, standingLines } from './totals';
 
 const line = (entryId: bigint, kind: EntryKind, memberId: string, amountFen: bigint, refersTo = 0n) =>
   create(StatementLineSchema, { entryId, amountFen, item: { kind, memberId, refersTo } });
@@ -36,8 +38,28 @@ test('only an exact reversal is left out with its entry', () => {
   expect(standingLines([...lines, partial]).map(({ entryId }) => entryId)).toEqual([2n, 3n, 5n, 6n, 7n, 8n]);
 });
 
+test('a bill names precise kinds, and counts the supplies of a corrected charge once', () => {
+  const detail = { kind: ChargeKind.MACHINING, included: [{ kind: LineKind.MATERIAL, fen: 512n }] };
+  const entries = [
+    { entryId: 1n, amountFen: 1000n, item: { kind: EntryKind.MACHINING }, detail },
+    { entryId: 2n, amountFen: -1000n, item: { kind: EntryKind.REVERSAL, refersTo: 1n }, detail },
+    { entryId: 3n, amountFen: 900n, item: { kind: EntryKind.MACHINING }, detail },
+    { entryId: 4n, amountFen: 120n, item: { kind: EntryKind.ONE_OFF_COST }, detail: { kind: ChargeKind.OVERTIME } },
+    { entryId: 5n, amountFen: 70n, item: { kind: EntryKind.ONE_OFF_COST, note: '加班费另议' } },
+    { entryId: 6n, amountFen: -50n, item: { kind: EntryKind.SCRAP_CREDIT }, detail: { kind: ChargeKind.MATERIAL } },
+  ].map((entry) => create(StatementLineSchema, entry));
+
+  expect(netBill(entries, translators.en)).toEqual([
+    ['Machining', 388n],
+    ['Material', 512n],
+    ['Overtime premium', 120n],
+    ['One-off cost', 70n],
+    ['Credit for scrap · Material', -50n],
+  ]);
+});
+
 test('a net bill has no line for a reversal', () => {
-  expect(netAmounts(lines, ({ kind }) => EntryKind[kind])).toEqual([
+  expect(netAmounts(lines, ({ item }) => EntryKind[item!.kind])).toEqual([
     ['MACHINING', 2800n],
     ['TRANSPORT', 300n],
     ['DISPUTE_CREDIT', -100n],

@@ -1,8 +1,7 @@
-import { EntryKind, type LedgerItem, type StatementLine } from '../../gen/millpool/v1/billing_pb';
+import { ChargeKind, EntryKind, type StatementLine } from '../../gen/millpool/v1/billing_pb';
 import type { Translate } from '../../i18n';
-import { supplyCharges } from '../../orders/supplies';
-import { itemName, kindName } from './describe';
-import { suppliesIn } from './supplies';
+import { lineName } from '../../orders/priceLines';
+import { entryName, kindName } from './describe';
 
 const REVERSALS = [EntryKind.REVERSAL, EntryKind.PAYMENT_REVERSAL, EntryKind.CREDIT_REVERSAL];
 
@@ -21,11 +20,12 @@ export function standingLines(lines: StatementLine[]): StatementLine[] {
 }
 
 /** The net amount under each name. A reversal counts under the name of the entry that it takes back. */
-export function netAmounts(lines: StatementLine[], nameOf: (item: LedgerItem) => string): [string, bigint][] {
-  const items = new Map(lines.map(({ entryId, item }) => [entryId, item]));
+export function netAmounts(lines: StatementLine[], nameOf: (line: StatementLine) => string): [string, bigint][] {
+  const entries = new Map(lines.map((line) => [line.entryId, line]));
   const amounts = new Map<string, bigint>();
-  for (const { item, amountFen } of lines) {
-    const name = nameOf((REVERSALS.includes(item!.kind) && items.get(item!.refersTo)) || item!);
+  for (const line of lines) {
+    const { item, amountFen } = line;
+    const name = nameOf((REVERSALS.includes(item!.kind) && entries.get(item!.refersTo)) || line);
     amounts.set(name, (amounts.get(name) ?? 0n) + amountFen);
   }
   return [...amounts].filter(([, fen]) => fen !== 0n);
@@ -36,13 +36,13 @@ export function netBill(lines: StatementLine[], t: Translate): [string, bigint][
   const machining = kindName(EntryKind.MACHINING, t);
   const bill = new Map([[machining, 0n]]);
   const add = (name: string, fen: bigint): void => void bill.set(name, (bill.get(name) ?? 0n) + fen);
-  for (const { item } of standingLines(lines).filter(({ item }) => item!.kind === EntryKind.MACHINING)) {
-    for (const [name, fen] of supplyCharges(suppliesIn(item!).amounts, t)) {
-      add(name, fen);
+  for (const { detail } of standingLines(lines).filter(({ item }) => item!.kind === EntryKind.MACHINING)) {
+    for (const { kind, fen } of detail?.included ?? []) {
+      add(lineName(kind, t), fen);
       add(machining, -fen);
     }
   }
-  const nameOf = (item: LedgerItem): string => (item.kind === EntryKind.MACHINING ? machining : itemName(item, t));
+  const nameOf = ({ item, detail }: StatementLine): string => entryName(item!.kind, detail, t);
   for (const [name, fen] of netAmounts(lines, nameOf)) add(name, fen);
   return [...bill].filter(([, fen]) => fen !== 0n);
 }
@@ -58,9 +58,10 @@ export interface Split {
 export function splitOf(lines: StatementLine[]): Split {
   const split: Split = { members: new Map(), transportFen: 0n, otherFen: 0n };
   const trips = new Set<bigint>();
-  for (const { entryId, amountFen, item } of lines) {
+  for (const { entryId, amountFen, item, detail } of lines) {
     const { kind, refersTo, memberId } = item!;
-    if (kind === EntryKind.TRANSPORT || trips.has(refersTo)) {
+    const isTrip = kind === EntryKind.TRANSPORT && detail?.kind !== ChargeKind.DELIVERY;
+    if (isTrip || trips.has(refersTo)) {
       trips.add(entryId);
       split.transportFen += amountFen;
     } else if (memberId) split.members.set(memberId, (split.members.get(memberId) ?? 0n) + amountFen);

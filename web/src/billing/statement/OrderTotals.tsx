@@ -21,6 +21,8 @@ export function OrderTotals({ statement }: { statement: Statement }): ReactNode 
     return { title, isFigure: true, cell: (row) => show(valueOf(row)), total: (rows) => show(sum(rows, valueOf)) };
   };
   const hasEnergy = statement.bookings.some((row) => row.energyWh !== 0n);
+  if (!hasEnergy) return null;
+
   const columns: Column<BookingTotals>[] = [
     {
       title: t('Order', '订单'),
@@ -35,25 +37,23 @@ export function OrderTotals({ statement }: { statement: Statement }): ReactNode 
       total: () => t('Total', '合计'),
     },
     { ...quantity(t('Hours', '工时（小时）'), (row) => row.machineS, 3600), isExtra: true },
-    ...(hasEnergy
-      ? [quantity('kWh', (row) => row.energyWh, 1000), quantity('kg CO₂e', (row) => row.carbonG, 1000)]
-      : []),
+    quantity('kWh', (row) => row.energyWh, 1000),
+    quantity('kg CO₂e', (row) => row.carbonG, 1000),
     amountColumn(accountWords(statement.account!.kind, t).amount, (row) => row.amountFen),
   ];
-  const title = hasEnergy ? t('Energy and carbon by order', '各订单的用电量与碳排放') : t('By order', '按订单汇总');
+  const title = t('Energy and carbon by order', '各订单的用电量与碳排放');
   const factors = statement.gridFactors.map((factor) => gridFactorText(factor, t)).join(t('; ', '；'));
   return (
     <Section title={title}>
       <PlainTable label={title} columns={columns} rows={statement.bookings} />
-      {hasEnergy && (
-        <p className="billing-note billing-text">
-          {factors && t(`Grid factors used: ${factors}. `, `采用的电网排放因子：${factors}。`)}
-          {t(
-            'Electricity in a region without a grid factor counts as zero carbon.',
-            '未设置排放因子的区域，其用电碳排放按零计。',
-          )}
-        </p>
-      )}
+
+      <p className="billing-note billing-text">
+        {factors && t(`Grid factors used: ${factors}. `, `采用的电网排放因子：${factors}。`)}
+        {t(
+          'Electricity in a region without a grid factor counts as zero carbon.',
+          '未设置排放因子的区域，其用电碳排放按零计。',
+        )}
+      </p>
     </Section>
   );
 }

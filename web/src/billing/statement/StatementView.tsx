@@ -7,6 +7,7 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { Figures } from '../../ui/Figures';
+import { Fold } from '../../ui/Fold';
 import { Loaded } from '../../ui/Loaded';
 import { Pill } from '../../ui/Pill';
 import { SearchBox } from '../../ui/SearchBox';
@@ -21,6 +22,7 @@ import { inCapitals } from '../money';
 import { Advice } from './Advice';
 import { Invoice } from './Invoice';
 import { OrderTotals } from './OrderTotals';
+import { Parts } from './Parts';
 import { accountWords, balanceMeaning } from './words';
 
 interface Props {
@@ -109,15 +111,32 @@ function Balances({ statement }: { statement: Statement }): ReactNode {
   );
 }
 
+/** Every entry of the month, folded if the parts sum them up. */
+function Entries({ statement: { account, lines, parts } }: { statement: Statement }): ReactNode {
+  const t = useT();
+  const [search, setSearch] = useState('');
+  const title = t('Lines', '往来明细');
+
+  return (
+    <Section title={title}>
+      <Fold
+        title={t(`All entries and payments (${lines.length})`, `全部账目及收付款（${lines.length}）`)}
+        isOpen={parts.length === 0}
+      >
+        <SearchBox label={t('Order, company or entry', '订单、企业或凭证号')} value={search} onChange={setSearch} />
+        <Lines label={title} account={account!} lines={lines} search={search} />
+      </Fold>
+    </Section>
+  );
+}
+
 /** One account's month. */
 export function StatementView({ account, month }: Props): ReactNode {
   const t = useT();
-  const [search, setSearch] = useState('');
   const query = useQuery({
     queryKey: ['billing', 'statement', accountKey(account), month],
     queryFn: async () => (await billingService.getStatement({ account, month })).statement!,
   });
-  const title = t('Lines', '往来明细');
   return (
     <Loaded query={query}>
       {(statement) => (
@@ -126,21 +145,11 @@ export function StatementView({ account, month }: Props): ReactNode {
             <Balances statement={statement} />
             {statement.invoice && <Invoice invoice={statement.invoice} />}
             {statement.advice && <Advice advice={statement.advice} />}
+            {statement.parts.length > 0 && <Parts statement={statement} />}
             {statement.lines.length === 0 ? (
               <div className="panel empty-note">{t('Nothing was posted in this month.', '本期没有发生额。')}</div>
             ) : (
-              <Section
-                title={title}
-                actions={
-                  <SearchBox
-                    label={t('Order, company or entry', '订单、企业或凭证号')}
-                    value={search}
-                    onChange={setSearch}
-                  />
-                }
-              >
-                <Lines label={title} account={account} lines={statement.lines} search={search} />
-              </Section>
+              <Entries key={month} statement={statement} />
             )}
             {isCompany(account) && statement.bookings.length > 0 && <OrderTotals statement={statement} />}
           </div>

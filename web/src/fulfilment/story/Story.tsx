@@ -1,10 +1,12 @@
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
-import { type Fulfilment, JobStage, type PartTransfer, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
+import { Action, type Fulfilment, JobStage, type PartTransfer, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
+import { DisagreementKind } from '../../gen/millpool/v1/outcome_pb';
 import { useT } from '../../i18n';
 import { Section } from '../../ui/Section';
 import { Actions, MoreActions } from '../Actions';
+import { ClaimNote } from '../ClaimNote';
 import { DisagreementNote } from '../DisagreementNote';
 import { notePath, useLotPath } from '../paths';
 import { Delays, Movements, Waits } from '../Record';
@@ -63,6 +65,30 @@ function progressOf({ rejection, heldReport, transfer, job }: Subject): 'done' |
   return transfer?.sentAtS || job?.stage === JobStage.RUNNING ? 'current' : undefined;
 }
 
+function SettledClaims({ subject, fulfilment }: Props): ReactNode {
+  const t = useT();
+  const { id, actions } = targetOf(subject);
+  const claims = fulfilment.claims.filter(({ subjectId, settledAtS }) => subjectId === id && settledAtS > 0);
+  const damages = claims.findLast(({ kind }) => kind === DisagreementKind.DAMAGES);
+
+  return (
+    <>
+      {claims.map((claim, index) => (
+        <ClaimNote key={index} claim={claim} />
+      ))}
+      {damages && actions.includes(Action.RULE) && !isContested(subject) && (
+        <div>
+          <Actions
+            subject={{ ...subject, claim: damages }}
+            actions={[Action.RULE]}
+            label={t('Correct the damages', '更正赔偿金额')}
+          />
+        </div>
+      )}
+    </>
+  );
+}
+
 function Step(props: Props): ReactNode {
   const [{ subject, fulfilment }, lines] = [props, linesOf(props)];
   const { rejection, heldReport, transfer, job } = subject;
@@ -79,6 +105,7 @@ function Step(props: Props): ReactNode {
       <Row {...props}>
         {facts()}
         {!lines.some(isDisagreement) && <DisagreementNote disagreement={disagreementOf(subject)} />}
+        <SettledClaims {...props} />
       </Row>
     </li>
   );

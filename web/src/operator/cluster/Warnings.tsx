@@ -20,6 +20,7 @@ function subjectName(subject: FindingSubject, t: Translate): string {
     [FindingSubject.AGENTS]: t('Agents', '采集代理'),
     [FindingSubject.OPTIMISER]: t('Optimiser', '排产优化'),
     [FindingSubject.PLAN]: t('Plan', '排产计划'),
+    [FindingSubject.POLICY]: t('Policy', '规则'),
   };
   return names[subject] ?? t('Other', '其他');
 }

@@ -24,9 +24,14 @@ function Causes({ booking }: { booking: Booking }): ReactNode {
           {symptom}
         </li>
       ))}
-      {booking.disturbances.slice(-2).map(({ kind, machineId, atS, reason, typedReason }, index) => (
+      {booking.disturbances.slice(-2).map(({ kind, cause, machineId, atS, reason, typedReason }, index) => (
         <li key={index} className="small-print">
-          {[disturbanceName(kind, t), machineName(machineId), format.dateTime(atS), server.text(reason, typedReason)]
+          {[
+            disturbanceName({ kind, cause }, t),
+            machineName(machineId),
+            format.dateTime(atS),
+            server.text(reason, typedReason),
+          ]
             .filter(Boolean)
             .join(' · ')}
         </li>

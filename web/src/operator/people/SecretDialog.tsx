@@ -12,10 +12,12 @@ interface Props {
   /** How to get another. */
   remedy: string;
   onClose: () => void;
+  /** Shown below the secret. */
+  children?: ReactNode;
 }
 
 /** Shows a link or a token, which the server reveals only once. */
-export function SecretDialog({ title, label, secret, advice, remedy, onClose }: Props): ReactNode {
+export function SecretDialog({ title, label, secret, advice, remedy, onClose, children }: Props): ReactNode {
   const [t, id, input] = [useT(), useId(), useRef<InputRef>(null)];
   const [isCopied, setCopied] = useState<boolean>();
   async function copy(): Promise<void> {
@@ -47,6 +49,7 @@ export function SecretDialog({ title, label, secret, advice, remedy, onClose }: 
               </Button>
             </Space.Compact>
           </Form.Item>
+          {children}
         </Form>
       ) : (
         <Alert

@@ -1,5 +1,6 @@
 import { Alert, Form, Input, Radio } from 'antd';
 import { type ReactNode, useState } from 'react';
+import { ConnectionFacts } from '../../access/ConnectionFacts';
 import { type Principal, type PutPrincipalResponse, Role } from '../../gen/millpool/v1/admin_pb';
 import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
@@ -35,7 +36,9 @@ export function TokenDialog({ principals, onClose }: { principals: Principal[]; 
         advice={t('It is not shown again. Keep it as secret as a password.', '关闭后不再显示，请像密码一样妥善保管。')}
         remedy={t('Create the token again.', '请重新创建令牌。')}
         onClose={onClose}
-      />
+      >
+        <ConnectionFacts />
+      </SecretDialog>
     );
   }
   const [choices, validFor] = [owners[role], t('Valid for', '有效期')];

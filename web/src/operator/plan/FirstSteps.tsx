@@ -1,14 +1,19 @@
 import { CheckOutlined } from '@ant-design/icons';
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import { Link } from 'react-router';
+import { usePolicy } from '../../api/policy';
 import { ISSUER, useProfile } from '../../billing/api';
 import { missingFields } from '../../billing/profileFields';
 import { Role } from '../../gen/millpool/v1/admin_pb';
 import { PersonStatus } from '../../gen/millpool/v1/people_pb';
 import { useHolidays } from '../../holidays/api';
 import { useT } from '../../i18n';
+import { useParam } from '../../lib/useParam';
 import { Section } from '../../ui/Section';
 import { useCanWrite, useMembers, usePeople } from '../data';
+import { hasTerms } from '../settings/commercialFields';
+
+const TermsDialog = lazy(() => import('../settings/TermsDialog'));
 
 /** Takes the place of the chart while the pool has no machines. */
 export function FirstSteps(): ReactNode {
@@ -17,6 +22,8 @@ export function FirstSteps(): ReactNode {
     people?.some((person) => person.role === role && person.status !== PersonStatus.APPLIED) ?? false;
   const holidays = useHolidays('').data?.holidays;
   const issuer = useProfile(ISSUER).data;
+  const policy = usePolicy().data;
+  const [dialog, setDialog] = useParam('dialog');
   const steps = [
     {
       title: t('Enter the holidays', '设置节假日'),
@@ -35,6 +42,15 @@ export function FirstSteps(): ReactNode {
       ),
       to: '/billing?tab=bank',
       isDone: issuer && missingFields(issuer, t).length === 0,
+    },
+    {
+      title: t('Set the commercial terms', '设置商务条款'),
+      text: t(
+        'VAT, the fee, late credits and cancellation fees. An order keeps the terms that it was booked with.',
+        '确认税率、服务费、延期赔偿和取消费。订单始终按下单时的条款执行。',
+      ),
+      to: '?dialog=terms',
+      isDone: policy && hasTerms(policy),
     },
     {
       title: t('Add a member', '添加成员企业'),
@@ -75,6 +91,7 @@ export function FirstSteps(): ReactNode {
           </li>
         ))}
       </ol>
+      <Suspense>{canWrite && dialog === 'terms' && <TermsDialog onClose={() => setDialog()} />}</Suspense>
     </Section>
   );
 }

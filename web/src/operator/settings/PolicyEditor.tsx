@@ -17,6 +17,7 @@ import { fulfilmentFields } from './fulfilmentFields';
 import { FulfilmentRules } from './FulfilmentRules';
 import { GridFactors } from './GridFactors';
 import { type PolicyGroup, policyGroups } from './policyFields';
+import { PolicyFile } from './PolicyFile';
 import { policyOf, type PolicyTexts, rebased, textsOf } from './policyForm';
 
 async function fetchPolicy(): Promise<Policy> {
@@ -109,6 +110,7 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
         <Group key={index} group={group} />
       ))}
       <GridFactors />
+      <PolicyFile policy={base} fields={fields} onRestored={(policy) => show(policy, 'saved')} />
       {canWrite && (
         <div className={state === 'unchanged' ? 'panel' : 'panel op-save'}>
           <ProblemAlert problem={problem} />

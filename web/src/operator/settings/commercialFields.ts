@@ -1,6 +1,12 @@
+import type { Policy } from '../../gen/millpool/v1/admin_pb';
 import type { Translate } from '../../i18n';
 import { AMOUNT_MAX_FEN, CHINA_OFFSET_S, PERCENT, scaled, signed, yuan } from '../../lib/units';
 import type { PolicyGroup } from './policyFields';
+
+export function hasTerms({ commercial }: Policy): boolean {
+  const { vatBp, feeBp, cancellationFeeBp, lateCreditBpPerDay } = commercial?.terms ?? {};
+  return [vatBp, feeBp, cancellationFeeBp, lateCreditBpPerDay].some(Boolean);
+}
 
 /** The policy's commercial rules. */
 export function commercialGroup(t: Translate): PolicyGroup {
@@ -49,8 +55,8 @@ export function commercialGroup(t: Translate): PolicyGroup {
         path: 'commercial.terms.late_credit_bp_per_day',
         label: t('Credit per day late', '每日延期赔偿比例'),
         help: t(
-          'Of the booking’s charges; the member that caused the delay pays it.',
-          '按订单费用计算，由造成延期的成员企业承担。',
+          'Of the charges for machining and transport; the member that caused the delay pays it.',
+          '按加工费和厂间运费计算，由造成延期的成员企业承担。',
         ),
       },
       {

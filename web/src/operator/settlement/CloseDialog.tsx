@@ -2,11 +2,12 @@ import { Alert, Checkbox, Form } from 'antd';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { usePolicy } from '../../api/policy';
+import { accountKey } from '../../billing/accounts';
 import { billingService, ISSUER, useProfile } from '../../billing/api';
 import { monthName } from '../../billing/dates';
 import { missingFields } from '../../billing/profileFields';
-import type { Settlement } from '../../gen/millpool/v1/billing_pb';
-import { useT } from '../../i18n';
+import { AccountKind, type IncompleteMember, type Settlement } from '../../gen/millpool/v1/billing_pb';
+import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Facts } from '../../ui/Facts';
 import { FormDialog } from '../../ui/FormDialog';
@@ -17,8 +18,16 @@ interface Props {
   onClose: () => void;
 }
 
+function lacksText({ name, lacksBankAccount, lacksVatRate }: IncompleteMember, t: Translate): string {
+  const lacks = [
+    lacksBankAccount && t('bank account', '银行账号'),
+    lacksVatRate && t('VAT rate (it would be paid no VAT)', '开票税率（未填则不付税额）'),
+  ];
+  return name + t(': ', '：') + lacks.filter(Boolean).join(t(', ', '、'));
+}
+
 /** What the month's statements would lack. */
-function Missing({ onLeave }: { onLeave: () => void }): ReactNode {
+function Missing({ members, onLeave }: { members: IncompleteMember[]; onLeave: () => void }): ReactNode {
   const [t, issuer, policy] = [useT(), useProfile(ISSUER).data, usePolicy().data];
   if (!issuer || !policy) return null;
   const [fields, terms] = [missingFields(issuer, t).join(t(', ', '、')), policy.commercial?.terms];
@@ -33,6 +42,9 @@ function Missing({ onLeave }: { onLeave: () => void }): ReactNode {
     fields && item('/billing?tab=bank', t(`The alliance’s ${fields.toLowerCase()}`, `联盟的${fields}`)),
     !terms?.vatBp && item('/settings?tab=policy', t('VAT, which is 0%', '增值税税率（目前为 0%）')),
     !terms?.feeBp && item('/settings?tab=policy', t('The alliance’s fee, which is 0%', '联盟服务费（目前为 0%）')),
+    ...members.map((member) =>
+      item(`/billing/${accountKey({ kind: AccountKind.MEMBER, id: member.memberId })}?tab=bank`, lacksText(member, t)),
+    ),
   ].filter(Boolean);
   if (items.length === 0) return null;
   return (
@@ -47,7 +59,11 @@ function Missing({ onLeave }: { onLeave: () => void }): ReactNode {
   );
 }
 
-export function CloseDialog({ settlement: { month, totalFen, openDisputes }, hasEnded, onClose }: Props): ReactNode {
+export function CloseDialog({
+  settlement: { month, totalFen, openDisputes, incompleteMembers },
+  hasEnded,
+  onClose,
+}: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const message = t('The month has not ended. Tick this to close it early.', '本月尚未结束，如需提前结账请勾选。');
   return (
@@ -72,7 +88,7 @@ export function CloseDialog({ settlement: { month, totalFen, openDisputes }, has
           '结账后对账单即为定稿，不能反结账。此后的更正和异议调整计入未结账的当期。',
         )}
       </p>
-      <Missing onLeave={onClose} />
+      <Missing members={incompleteMembers} onLeave={onClose} />
       {!hasEnded && (
         <Form.Item
           name="early"

@@ -11,15 +11,14 @@ import { useT } from '../../i18n';
 import { joined } from '../../lib/text';
 import { Section } from '../../ui/Section';
 
-function Entry({ entry: { id, postedAtS, item, postings } }: { entry: LedgerEntry }): ReactNode {
+function Entry({ entry: { id, postedAtS, item, detail, postings } }: { entry: LedgerEntry }): ReactNode {
   const [t, stamp, accountName] = [useT(), useStamp(), useAccountName()];
   const debitsFirst = postings.slice().sort((a, b) => Number(a.amountFen < 0) - Number(b.amountFen < 0));
   return (
     <li>
       <div className="billing-text">
         <strong>{t(`Entry ${id}`, `凭证号 ${id}`)}</strong> <span className="muted">{stamp(postedAtS)}</span>
-        <ItemSummary item={item!} />
-        {item!.note}
+        <ItemSummary item={item!} detail={detail} />
       </div>
       <div>
         {debitsFirst.map(({ account, amountFen }, index) => (

@@ -48,7 +48,7 @@ export function ResolveDialog({ dispute, onClose }: { dispute: Dispute; onClose:
       {line.item?.evidence && (
         <details>
           <summary>{t('Show the evidence', '查看计费依据')}</summary>
-          <EvidenceFacts item={line.item} evidence={line.item.evidence} />
+          <EvidenceFacts detail={dispute.line!.detail} item={line.item} evidence={line.item.evidence} />
         </details>
       )}
       <p className="billing-text">

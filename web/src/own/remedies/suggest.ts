@@ -1,10 +1,9 @@
 /** Chooses the remedies for a late order by what it waits for. */
 
-import { messageOf } from '../../api/message';
 import { OwnOutsideStatus, OwnPriority } from '../../gen/millpool/v1/own_order_pb';
 import {
   type BoardMachine,
-  type OwnDelay,
+  OwnDelayKind,
   type OwnOrderView,
   type OwnOutsideView,
   OwnStepStatus,
@@ -18,20 +17,14 @@ export type Remedy =
   | { kind: 'interruptOther' | 'moveRest'; lot: RunningLot }
   | { kind: 'outside'; step: OwnOutsideView };
 
-/** The id of the message that says what a step waits for; undefined if it only takes long. */
-function waitOf({ typedText }: OwnDelay): string | undefined {
-  const what = messageOf(typedText)?.args?.what;
-  return typeof what === 'object' && 'id' in what ? what.id : undefined;
-}
-
-function forStep(view: OwnOrderView, step: number, wait: string | undefined, machines: BoardMachine[]): Remedy[] {
+function forStep(view: OwnOrderView, step: number, wait: OwnDelayKind, machines: BoardMachine[]): Remedy[] {
   const { status, machineId = '' } = view.steps[step] ?? {};
   if (status !== OwnStepStatus.WAITING && status !== OwnStepStatus.RUNNING) return [];
 
   const row = machines.find(({ machine }) => machine!.id === machineId);
   const move: Remedy =
     status === OwnStepStatus.RUNNING ? { kind: 'moveRest', lot: lotOfStep(view, step) } : { kind: 'machine', step };
-  if (row?.down || wait === 'own-wait-closed') return [{ kind: 'standIn', machineId }, move, { kind: 'buy' }];
+  if (row?.down || wait === OwnDelayKind.CLOSED) return [{ kind: 'standIn', machineId }, move, { kind: 'buy' }];
 
   const lot = row && runningOn(row);
   const interrupt: Remedy[] = lot && lot.reference !== view.order!.reference ? [{ kind: 'interruptOther', lot }] : [];
@@ -39,15 +32,15 @@ function forStep(view: OwnOrderView, step: number, wait: string | undefined, mac
   const moreTime: Remedy[] = [{ kind: 'overtime', machineId }, { kind: 'buy' }];
 
   switch (wait) {
-    case 'own-wait-machine':
+    case OwnDelayKind.MACHINE:
       return [...priority, move, ...interrupt, ...moreTime];
-    case 'own-wait-pool':
+    case OwnDelayKind.POOL:
       return [move, ...moreTime];
-    case 'own-wait-tool':
+    case OwnDelayKind.TOOL:
       return [...priority, { kind: 'buy' }];
-    case 'own-wait-pin':
+    case OwnDelayKind.PIN:
       return [{ kind: 'unpin', step }];
-    case 'own-wait-outside':
+    case OwnDelayKind.OUTSIDE:
       return [];
     default:
       return moreTime;
@@ -57,7 +50,7 @@ function forStep(view: OwnOrderView, step: number, wait: string | undefined, mac
 /** At most one of each kind, for the earliest step that it can help. */
 export function suggest(view: OwnOrderView, machines: BoardMachine[]): Remedy[] {
   const delays = view.delays.filter(({ reference }) => reference === view.order!.reference).reverse();
-  const remedies = delays.flatMap((delay) => forStep(view, delay.step, waitOf(delay), machines));
+  const remedies = delays.flatMap((delay) => forStep(view, delay.step, delay.kind, machines));
   if (view.cause) remedies.push({ kind: 'buy' });
 
   const away = view.steps.find(

@@ -10,7 +10,6 @@ import { useServerText } from '../../i18n/server';
 import { useFormat } from '../../lib/format';
 import { Pill, type Tone } from '../../ui/Pill';
 import { PlainTable } from '../../ui/PlainTable';
-import { isQuestion } from '../../ui/useConfirmation';
 import { shiftsText } from '../calendar/shifts';
 import { plantService, useCalendar } from '../common/data';
 import { usePreview } from '../common/Impact';
@@ -40,7 +39,7 @@ function UnusualRates({ rows }: { rows: MachineRow[] }): ReactNode {
   const questions = (data?.results ?? []).flatMap((result, index) => {
     const [problem, { row }] = [new RowRefusal(result), rows[index]!];
     const place = t(`Row ${row}, ${result.machineId}: `, `第 ${row} 行 ${result.machineId}：`);
-    return isQuestion(problem) ? [<div key={index}>{place + server.problem(problem)}</div>] : [];
+    return problem.isConfirmable ? [<div key={index}>{place + server.problem(problem)}</div>] : [];
   });
   if (questions.length === 0) return null;
   return (

@@ -35,7 +35,9 @@ export async function savePlant(change: Change): Promise<string> {
   try {
     return (await profileService.savePlant({ requestId, plant, site, expectedRevision: plant.revision })).plant!.id;
   } catch (error) {
-    if (problemOf(error).typed?.id !== 'format-too-old') throw error;
+    // An older storage format refuses it like this. The separate writes repeat any other such refusal.
+    const { reason, field } = problemOf(error);
+    if (reason !== 'WRONG_STATUS' || field) throw error;
     return saveSeparately(change);
   }
 }

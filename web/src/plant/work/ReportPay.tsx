@@ -1,12 +1,15 @@
 /** The pay that a finish or a scrap report leads to, under the rules for fair outcomes. */
 
 import type { ReactNode } from 'react';
+import { useFulfilmentRules } from '../../api/policy';
 import { useSeesMoney } from '../../auth/rights';
 import { useFulfilment } from '../../fulfilment/api';
 import { Consequences, Previewed } from '../../fulfilment/Consequences';
 import { type Preview, useStepPreview } from '../../fulfilment/preview';
-import type { ReportWorkResponse } from '../../gen/millpool/v1/shopfloor_pb';
+import type { Fulfilment } from '../../gen/millpool/v1/fulfilment_pb';
+import type { Consequence } from '../../gen/millpool/v1/outcome_pb';
 import { useT } from '../../i18n';
+import { nowS } from '../../lib/clock';
 import { shopFloorService } from '../common/data';
 
 export type ReportRequest = Exclude<Parameters<typeof shopFloorService.reportWork>[0], { $typeName: string }>;
@@ -14,28 +17,50 @@ export type ReportRequest = Exclude<Parameters<typeof shopFloorService.reportWor
 /** Pay follows the clock while the dialog is open. */
 const REFRESH_MS = 5000;
 
-interface Pay extends Preview<ReportWorkResponse> {
-  isFair: boolean;
+/** A preview is some seconds old when it is confirmed, so the policy must allow that much backdating. */
+const BACKDATE_MIN_S = 600;
+
+interface PreviewedPay {
+  consequences: Consequence[];
+  /** The report's time in the preview. A report with this time posts exactly these amounts. */
+  atS: bigint | undefined;
 }
 
-/** `request` is undefined while there is nothing to preview. */
-export function usePayPreview(request: ReportRequest | undefined): Preview<ReportWorkResponse> {
-  return useStepPreview(
-    useSeesMoney() ? request : undefined,
-    (asked) => shopFloorService.reportWork({ ...asked, confirmed: true, preview: true }),
-    REFRESH_MS,
-  );
+export interface Pay extends Preview<PreviewedPay> {
+  isFair: boolean;
+  fulfilment: Fulfilment | undefined;
+}
+
+/** The present. This device's clock can lag, and a finish cannot come before what is already recorded. */
+function presentS({ timeline, jobs }: Fulfilment): bigint {
+  const starts = jobs.flatMap(({ assignments }) => assignments.map(({ startedAtS }) => Number(startedAtS)));
+  return BigInt(Math.max(nowS(), Number(timeline.at(-1)?.atS ?? 0), ...starts));
+}
+
+/** `request` is undefined while there is nothing to preview. `clock` dates a report that has no time. */
+export function usePayPreview(request: ReportRequest | undefined, clock?: () => bigint): Preview<PreviewedPay> {
+  async function ask(asked: ReportRequest): Promise<PreviewedPay> {
+    const atS = asked.atS || clock?.();
+    const { consequences } = await shopFloorService.reportWork({ ...asked, atS, confirmed: true, preview: true });
+    return { consequences, atS };
+  }
+
+  return useStepPreview(useSeesMoney() ? request : undefined, ask, REFRESH_MS);
 }
 
 /** `bookingId` is undefined for own work, and `request` while the form is incomplete. */
 export function usePay(bookingId: string | undefined, request: ReportRequest | undefined): Pay {
-  const [fulfilment, seesMoney] = [useFulfilment(bookingId ?? '', Boolean(bookingId)), useSeesMoney()];
-  const isFair = fulfilment.data?.hasFairOutcomes ?? false;
-  const preview = usePayPreview(isFair ? request : undefined);
-  return { ...preview, isFair, blocks: preview.blocks || (seesMoney && fulfilment.isLoading) };
+  const { data: fulfilment, isLoading } = useFulfilment(bookingId ?? '', Boolean(bookingId));
+  const seesMoney = useSeesMoney();
+  const backdateS = useFulfilmentRules()?.backdateS ?? BACKDATE_MIN_S;
+  const isFair = fulfilment?.hasFairOutcomes ?? false;
+
+  const isDated = fulfilment && request?.report?.case === 'finished' && backdateS >= BACKDATE_MIN_S;
+  const preview = usePayPreview(isFair ? request : undefined, isDated ? () => presentS(fulfilment) : undefined);
+  return { ...preview, isFair, fulfilment, blocks: preview.blocks || (seesMoney && isLoading) };
 }
 
-export function ReportPay({ pay, isFinish }: { pay: Preview<ReportWorkResponse>; isFinish?: boolean }): ReactNode {
+export function ReportPay({ pay, isFinish }: { pay: Preview<PreviewedPay>; isFinish?: boolean }): ReactNode {
   const t = useT();
   const posted = isFinish ? t('Your net pay:', '本次净收入') : undefined;
   return (

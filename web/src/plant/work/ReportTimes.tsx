@@ -30,11 +30,6 @@ export function useDoubt(): [Problem | undefined, (refusal: Problem) => boolean]
   ];
 }
 
-function isAboutDuration(doubt: Problem | undefined): boolean {
-  const why = doubt?.typed?.args?.why;
-  return typeof why === 'object' && !Array.isArray(why) && why.id === 'doubt-duration';
-}
-
 export function ReportTimes({
   isFinish,
   isOpen,
@@ -62,16 +57,9 @@ export function ReportTimes({
       <Input type="datetime-local" max="2199-12-31T23:59" />
     </Form.Item>
   );
-  const tooQuick =
-    isFair &&
-    isAboutDuration(doubt) &&
-    t(
-      'That is much quicker than planned. Enter the real times, or confirm it.',
-      '用时远短于计划，请补录实际时间，或确认报工无误。',
-    );
   return (
     <>
-      {doubt && <Alert type="warning" showIcon title={tooQuick || server.problem(doubt, { zone })} />}
+      {doubt && <Alert type="warning" showIcon title={server.problem(doubt, { zone })} />}
       {doubt && (
         <Form.Item
           name="confirmed"

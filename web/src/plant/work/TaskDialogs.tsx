@@ -1,8 +1,7 @@
 /** Reports on one operation. They move the plan and money, so each is confirmed in a dialog that names the work. */
 
 import { Alert, Form } from 'antd';
-import type { ComponentType, ReactNode } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
+import { type ComponentType, type ReactNode, useRef } from 'react';
 import { Place } from '../../fulfilment/Place';
 import { useT } from '../../i18n';
 import { nowS, useNow } from '../../lib/clock';
@@ -16,7 +15,8 @@ import { parseNumber } from '../../lib/number';
 import { useValues, WriteForm } from '../common/WriteForm';
 import { useZone } from '../plants/chosen';
 import { CountField, ReasonField, UntilField, untilS } from './inputs';
-import { ReportPay, type ReportRequest, usePay } from './ReportPay';
+import { PayRule } from './PayRule';
+import { type Pay, ReportPay, type ReportRequest, usePay } from './ReportPay';
 import { ReportTimes, TIME_FIELDS, type Times, useDoubt } from './ReportTimes';
 import {
   assignmentOf,
@@ -40,9 +40,6 @@ export interface TaskProps {
 }
 
 type Report = ReportRequest['report'];
-
-/** The preset's share of the planned time, below which a reported time is no measurement. */
-const DURATION_MIN_BP = 2000;
 
 function requestOf({ item }: Task, report: Report, times: Times = {}, zone = ''): ReportRequest {
   return { machineId: item.machineId, report, atS: untilS(times.at, zone), startedAtS: untilS(times.startedAt, zone) };
@@ -173,10 +170,16 @@ export function ProgressDialog(props: TaskProps): ReactNode {
   );
 }
 
-/** The time from the start to the finish, which sets the pay, beside the planned time. */
-function TimeTaken({ task, queue, times, isFair }: TaskProps & { times: Times; isFair: boolean }): ReactNode {
+interface TimeProps extends TaskProps {
+  times: Times;
+  pay: Pay;
+  /** The doubt may state a time of its own, which can count from before the start. */
+  isDoubted: boolean;
+}
+
+/** The time from the start to the finish, beside the planned time. */
+function TimeTaken({ task, queue, times, pay, isDoubted }: TimeProps): ReactNode {
   const [t, format, zone, now] = [useT(), useFormat(), useZone(), useNow(1000)];
-  const share = format.percent((useFulfilmentRules()?.durationMinBp ?? DURATION_MIN_BP) / 10_000);
   const start = secondsOf(times.startedAt, zone) || Number(assignmentOf(task)?.startedAtS);
   const listed = listedItem(task, queue);
   return (
@@ -185,21 +188,16 @@ function TimeTaken({ task, queue, times, isFair }: TaskProps & { times: Times; i
         items={[
           [
             t('Time since the start', '开工至完工'),
-            start > 0 && format.duration(Math.max(0, (secondsOf(times.at, zone) || now) - start)),
+            start > 0 &&
+              (!isDoubted || times.startedAt) &&
+              format.duration(Math.max(0, (secondsOf(times.at, zone) || Number(pay.result?.atS ?? now)) - start)),
           ],
-          isFair
+          pay.isFair
             ? [t('Planned run time', '计划加工时间'), listed && format.duration(listed.runS)]
             : [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
         ]}
       />
-      {isFair && (
-        <p className="small-print">
-          {t(
-            `Pay follows the time taken, up to the agreed price. Below ${share} of the planned run time, the planned setup and run are paid instead.`,
-            `按实际工时计费，不超过约定价；不足计划加工时间的 ${share} 时，改按计划的调机和加工时间计费。`,
-          )}
-        </p>
-      )}
+      {pay.fulfilment?.hasFairOutcomes && <PayRule task={task} fulfilment={pay.fulfilment} />}
     </>
   );
 }
@@ -225,6 +223,16 @@ export function FinishDialog(props: TaskProps): ReactNode {
     task.item.own ? undefined : task.item.bookingId,
     isComplete ? requestOf(task, finished(values), values, zone) : undefined,
   );
+  const lastSent = useRef<ReportRequest>(undefined);
+
+  function send(sent: typeof initial, requestId: string): Promise<unknown> {
+    // A repeated attempt must be the same request, although the preview has moved on.
+    if (lastSent.current?.requestId !== requestId) {
+      const request = requestOf(task, finished(sent), sent, zone);
+      lastSent.current = { ...request, atS: request.atS || pay.result?.atS, requestId, confirmed: sent.confirmed };
+    }
+    return shopFloorService.reportWork(lastSent.current);
+  }
 
   function lowerGood(changed: Partial<typeof initial>): void {
     const rest = pieces - parseNumber(changed.scrapped);
@@ -244,7 +252,7 @@ export function FinishDialog(props: TaskProps): ReactNode {
         isDangerous={missing > 0}
         done={t('Finish reported', '已报完工')}
         disabled={pay.blocks}
-        send={(sent, id) => report(task, id, finished(sent), sent, zone)}
+        send={send}
         onChange={lowerGood}
         onRefusal={onRefusal}
         onClose={onClose}
@@ -280,7 +288,7 @@ export function FinishDialog(props: TaskProps): ReactNode {
             <Place label={t('Then', '送往')} stop={task.todo.transfer.to} />
           </div>
         )}
-        <TimeTaken {...props} times={values} isFair={pay.isFair} />
+        <TimeTaken {...props} times={values} pay={pay} isDoubted={Boolean(doubt)} />
         <ReportPay pay={pay} isFinish />
         <ReportTimes isFinish isFair={pay.isFair} isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
       </WriteForm>

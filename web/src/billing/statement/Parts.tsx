@@ -1,0 +1,130 @@
+import { Button, Modal } from 'antd';
+import { type ReactNode, useState } from 'react';
+import { AccountKind, type Statement, type StatementPart } from '../../gen/millpool/v1/billing_pb';
+import { useT } from '../../i18n';
+import { useFormat } from '../../lib/format';
+import { matches } from '../../lib/search';
+import { joined } from '../../lib/text';
+import { Pill } from '../../ui/Pill';
+import { type Column, PlainTable } from '../../ui/PlainTable';
+import { SearchBox } from '../../ui/SearchBox';
+import { Section } from '../../ui/Section';
+import { amountColumn } from '../Amount';
+import { Lines } from '../lines/Lines';
+import { accountWords } from './words';
+
+function titleOf({ reference, part, bookingId }: StatementPart): string {
+  return joined(reference, part) || bookingId;
+}
+
+function Deliveries({ part: { deliveries, piecesUnsent } }: { part: StatementPart }): ReactNode {
+  const t = useT();
+  return (
+    <>
+      {deliveries.map(({ number, pieces }) => (
+        <div key={number}>{t(`${number} (${pieces} pcs)`, `${number}（${pieces} 件）`)}</div>
+      ))}
+      {piecesUnsent > 0 && (
+        <Pill tone="warning">{t(`${piecesUnsent} not sent yet`, `${piecesUnsent} 件尚未发货`)}</Pill>
+      )}
+    </>
+  );
+}
+
+/** On a phone, this cell also holds the columns that do not fit. */
+function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): ReactNode {
+  const t = useT();
+  const { money } = useFormat();
+  const { quantity, unitPriceFen, earlierFen } = part;
+
+  return (
+    <div className="billing-text">
+      {titleOf(part)}
+      <div className="small-print">{joined(titleOf(part) !== part.bookingId && part.bookingId, buyer)}</div>
+      <div className="phone-only muted">
+        {unitPriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(unitPriceFen)}`}</div>}
+        {earlierFen !== 0n && <div>{`${t('Billed earlier', '往月已计')} ${money(earlierFen)}`}</div>}
+        <Deliveries part={part} />
+      </div>
+    </div>
+  );
+}
+
+/** One line per part, to match against purchase orders and delivery notes. Each opens its entries. */
+export function Parts({ statement }: { statement: Statement }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const [search, setSearch] = useState('');
+  const [opened, setOpened] = useState<StatementPart>();
+  const { parts, lines, buyerNames } = statement;
+  const account = statement.account!;
+
+  function buyerOf({ buyerId }: StatementPart): string {
+    return account.kind === AccountKind.BUYER ? '' : (buyerNames[buyerId] ?? buyerId);
+  }
+
+  function isFound(part: StatementPart): boolean {
+    return (
+      !search ||
+      matches(search, titleOf(part), part.bookingId, buyerOf(part), ...part.deliveries.map(({ number }) => number))
+    );
+  }
+
+  const earlier = amountColumn<StatementPart>(t('Billed earlier', '往月已计'), (part) => part.earlierFen, true);
+  const columns: Column<StatementPart>[] = [
+    {
+      title: t('Purchase and part', '采购单号与图号'),
+      cell: (part) => <PartCell part={part} buyer={buyerOf(part)} />,
+      total: () => (search ? t('Total of the matches', '筛选结果合计') : t('Total', '合计')),
+    },
+    { title: t('Delivery notes', '送货单号'), isExtra: true, cell: (part) => <Deliveries part={part} /> },
+    { title: t('Quantity', '数量'), isExtra: true, isFigure: true, cell: (part) => part.quantity || '–' },
+    {
+      title: t('Unit price', '单价'),
+      isExtra: true,
+      isFigure: true,
+      cell: ({ unitPriceFen }) => (unitPriceFen === undefined ? '–' : format.money(unitPriceFen)),
+    },
+    ...(parts.some(({ earlierFen }) => earlierFen) ? [earlier] : []),
+    amountColumn(accountWords(account.kind, t).amount, (part) => part.amountFen),
+    {
+      title: t('Action', '操作'),
+      isFigure: true,
+      cell: (part) => (
+        <Button size="small" onClick={() => setOpened(part)}>
+          {t('Entries', '明细')}
+        </Button>
+      ),
+    },
+  ];
+
+  const title = t('Parts', '零件汇总');
+  const otherFen = parts.reduce((rest, { amountFen }) => rest - amountFen, statement.totalFen);
+  const other = format.money(otherFen);
+  return (
+    <Section
+      title={title}
+      actions={
+        <SearchBox
+          label={t('Purchase, part or delivery note', '采购单号、图号或送货单号')}
+          value={search}
+          onChange={setSearch}
+        />
+      }
+    >
+      <PlainTable label={title} columns={columns} rows={parts.filter(isFound)} />
+      {otherFen !== 0n && (
+        <p className="billing-note">{t(`Entries without an order add ${other}.`, `另有不属于订单的账目 ${other}。`)}</p>
+      )}
+      {opened && (
+        <Modal open width={860} title={titleOf(opened)} footer={null} onCancel={() => setOpened(undefined)}>
+          <Lines
+            label={titleOf(opened)}
+            account={account}
+            lines={lines.filter(({ item }) => item!.bookingId === opened.bookingId)}
+          />
+        </Modal>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,19 @@
+import { create } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import { PolicySchema } from '../../gen/millpool/v1/admin_pb';
+import { readPolicy, writePolicy } from './savedPolicy';
+
+test('settings that were off are restored as off, and the others as saved', () => {
+  const text = writePolicy(create(PolicySchema, { fulfilment: { enabled: true, fairOutcomes: true } }));
+
+  for (const file of [text, `{"header": {}, "policy": ${text}}`])
+    expect(readPolicy(file)).toMatchObject({
+      commercial: { creditLimitFen: 0n },
+      operatorsNeedTotp: false,
+      fulfilment: { enabled: true, fairOutcomes: true, adaptiveReserves: false, overtimeLimitFen: 0 },
+    });
+});
+
+test.each(['', '{}', '[]', 'null', '7', '{"revision": 1, "machines": []}'])('"%s" is no saved policy', (text) => {
+  expect(readPolicy(text)).toBeUndefined();
+});
