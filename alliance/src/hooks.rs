@@ -70,6 +70,7 @@ impl State {
         if caller.role == Role::Buyer {
             self.hand_over_blanks(before, *id);
         }
+        self.carry_blanks_over(before, *id);
         self.charge_amendment(before, caller, id, fee_max_fen)
     }
 
@@ -459,9 +460,9 @@ impl State {
         self.has_sent(lot, line)
     }
 
-    /// Whether a lot's plant has bought its material, at the buyer's risk.
-    pub(crate) fn ask_has_bought_material(&self, lot: &Booking) -> bool {
-        self.has_bought_material(lot)
+    /// How many of a lot's blanks its plant has bought.
+    pub(crate) fn ask_bought_blanks(&self, lot: &Booking) -> i64 {
+        self.bought_blanks(lot)
     }
 
     /// Whether a job's counter is open.

@@ -294,6 +294,8 @@ pub enum MarkKind {
     WantsRemake,
     /// Rejection: the buyer does not need them.
     WantsCredit,
+    /// Job: its plant had bought `other` blanks when an amendment asked it again.
+    BoughtBlanks,
 }
 
 /// A fact about a subject.

@@ -22,8 +22,7 @@ impl State {
     #[doc(hidden)]
     pub fn continuing(&self, booking: BookingId, order: &Order, is_remake: bool) -> State {
         let mut state = self.clone();
-        state.supplies.earlier =
-            self.earlier(booking, order, is_remake).or_else(|| self.taken_over(booking, order));
+        state.supplies.earlier = self.continued(booking, order, is_remake);
         state
     }
 
@@ -35,20 +34,59 @@ impl State {
         is_remake: bool,
         place: impl FnOnce(&mut State) -> R,
     ) -> R {
-        self.supplies.earlier =
-            self.earlier(booking, order, is_remake).or_else(|| self.taken_over(booking, order));
+        self.supplies.earlier = self.continued(booking, order, is_remake);
         let placed = place(self);
         self.supplies.earlier = None;
         placed
+    }
+
+    /// A copy for planning further pieces beside a booking's lots. They take over only its fixed prices.
+    #[doc(hidden)]
+    pub fn adding_to(&self, booking: BookingId, order: &Order) -> State {
+        let mut state = self.clone();
+        state.supplies.earlier = self.with_carried_prices(booking, order, None);
+        state
+    }
+
+    /// Runs `place`, which places them in the same way.
+    pub(crate) fn while_adding_to<R>(
+        &mut self,
+        booking: BookingId,
+        order: &Order,
+        place: impl FnOnce(&mut State) -> R,
+    ) -> R {
+        self.supplies.earlier = self.with_carried_prices(booking, order, None);
+        let placed = place(self);
+        self.supplies.earlier = None;
+        placed
+    }
+
+    fn continued(&self, booking: BookingId, order: &Order, is_remake: bool) -> Option<Arc<Earlier>> {
+        let supplies = self.earlier(booking, order, is_remake).or_else(|| self.taken_over(booking, order));
+        self.with_carried_prices(booking, order, supplies)
+    }
+
+    fn with_carried_prices(
+        &self,
+        booking: BookingId,
+        order: &Order,
+        supplies: Option<Arc<Earlier>>,
+    ) -> Option<Arc<Earlier>> {
+        let fixed = self.carried_prices(booking, order);
+        if fixed.is_empty() {
+            return supplies;
+        }
+
+        let agreed = supplies.as_ref().map(|it| it.agreed.clone()).unwrap_or_default();
+        let blanks = supplies.map(|it| it.blanks.clone()).unwrap_or_default();
+        Some(Arc::new(Earlier { order: order.clone(), fixed, agreed, blanks }))
     }
 
     /// None for more pieces or other blanks, which are a new purchase.
     fn earlier(&self, booking: BookingId, order: &Order, is_remake: bool) -> Option<Arc<Earlier>> {
         let lots = self.lots(&booking.whole());
         let whole = Whole::of(&lots).filter(|whole| order.quantity <= whole.quantity())?;
-        let same_work = lots.iter().rev().filter(|lot| order.is_within(&lot.order.lot_of(order.quantity)));
-        let fixed: Vec<FixedPrice> = same_work.flat_map(|lot| self.fixed_prices(lot.id)).cloned().collect();
-        if fixed.is_empty() && !order.supplies().any() {
+        if !order.supplies().any() {
             return None;
         }
 
@@ -61,7 +99,7 @@ impl State {
         order.has_blanks_of(old).then(|| {
             Arc::new(Earlier {
                 order: order.clone(),
-                fixed,
+                fixed: Vec::new(),
                 agreed: rows().flat_map(|(_, row)| row.operations.clone()).collect(),
                 blanks: rows()
                     .filter(|_| is_ordered)

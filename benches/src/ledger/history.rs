@@ -1,12 +1,22 @@
 //! A past year of charged bookings, made by the state machine and written as backups.
+//!
+//! Every booking has material and delivery. One in five also has a one-off cost and a fixed price, and one in fifty overtime.
 
+use anyhow::Context as _;
 use millpool_alliance::command::{Event, Happening};
+use millpool_alliance::documents::Extension;
+use millpool_alliance::fulfilment::{
+    Act, Action, Fulfil, Handover, OrderOptions, PolicyChange, PolicyExtension, Rules, Traveller,
+};
 use millpool_alliance::ledger::{Billing, Key, Month};
+use millpool_alliance::overtime::{Claim, OvertimeTerms};
 use millpool_alliance::registry::MachineClass::Mill;
 use millpool_alliance::sample::{self, DAY, HOUR};
 use millpool_alliance::state::Image;
+use millpool_alliance::supplies::{PlantPrices, PriceList, Supplies, SupplyRate};
+use millpool_alliance::zone::ZoneOffsets;
 use millpool_alliance::{
-    BookingId, Command, Entry, Format, Order, PlantId, PrincipalId, Reply, State, Terms,
+    BookingId, Command, Entry, Format, Order, PlantId, PrincipalId, Reply, State, Terms, Window,
 };
 use millpool_scheduler_consensus::{Taken, archive, backup_file};
 use millpool_scheduler_store::records::segment;
@@ -33,6 +43,34 @@ pub(super) fn name(number: i64) -> String {
     format!("past-{number}")
 }
 
+fn price_list(plant: &str) -> Command {
+    let rate = |name: &str| SupplyRate { name: name.into(), fen_per_kg: 3000, ..Default::default() };
+    let list = PriceList { materials: vec![rate("steel")], delivery: Some(rate("")), ..Default::default() };
+
+    Command::carrying(Extension::PutPrices(PlantPrices { plant: PlantId::trusted(plant), list }.into()))
+}
+
+fn finished_part(due: i64) -> Order {
+    let options = OrderOptions { handover: Some(Handover::Deliver), ..Default::default() };
+    let plain = sample::order(vec![sample::operation(Mill, "a", 30); 2]);
+    let order = Order { due, material_ids: vec!["steel".into()], options: Some(options.into()), ..plain };
+
+    order.with_supplies(Supplies { material: true, outside_steps: false, delivery: true })
+}
+
+fn machine_of(number: i64, operation: i64) -> i64 {
+    number % AT_ONCE * 2 + operation
+}
+
+fn booking_id(number: i64) -> BookingId {
+    BookingId::numbered(number as u64 + 1)
+}
+
+fn step(number: i64, action: Action, subject: u32, amount_fen: i64) -> Command {
+    let act = Act { amount_fen, text: "as agreed".into(), ..Act::new(booking_id(number), action, subject) };
+    Command::Fulfil(Fulfil::Act(act, Default::default()).into())
+}
+
 impl History {
     /// The year before `end`, with all months closed but the last whole one, which is returned.
     pub(super) fn of(bookings: i64, end: i64) -> anyhow::Result<(History, Month)> {
@@ -45,11 +83,7 @@ impl History {
             history.now = start + round * 365 * DAY / rounds / 60 * 60;
             if history.now + 2 * HOUR > lent_until {
                 lent_until = end.min(history.now + 60 * DAY);
-                for machine in (0..2 * AT_ONCE).map(name) {
-                    let offer =
-                        sample::offer(&format!("{machine}-{round}"), &machine, &[(history.now, lent_until)]);
-                    history.apply(Command::CreateOffer(offer))?;
-                }
+                history.lend(lent_until)?;
             }
             history.work(round * AT_ONCE..bookings.min((round + 1) * AT_ONCE))?;
             while open < last.min(history.state.current_month()) {
@@ -74,10 +108,14 @@ impl History {
         self.apply(Command::Billing(Box::new(Billing::SetKey(Key([1; 32])))))?;
         let mut policy = sample::policy();
         (policy.commercial.terms.fee_bp, policy.commercial.terms.vat_bp) = (500, 1300);
-        self.apply(Command::PutPolicy { policy, expected_revision: 0 })?;
+        policy.fulfilment = Some(Rules { learn_times: false, ..Rules::recommended() }.into());
+        let change = PolicyChange { policy, extension: PolicyExtension::recommended(), expected_revision: 0 };
+        self.apply(Command::of_policy_change(change))?;
+
         for id in (0..MEMBERS).map(name) {
             self.apply(Command::PutMember { member: sample::member(&id), expected_revision: 0 })?;
             self.apply(Command::PutPlant { plant: sample::plant(&id, &id), expected_revision: 0 })?;
+            self.apply(price_list(&id))?;
             self.apply(Command::AttachAgent { plant: PlantId::trusted(&id), agent: id.clone(), outbox: id })?;
         }
         for number in 0..2 * AT_ONCE {
@@ -87,29 +125,63 @@ impl History {
         Ok(())
     }
 
-    /// Books these bookings, and reports their operations as they end.
-    fn work(&mut self, numbers: std::ops::Range<i64>) -> anyhow::Result<()> {
-        let (start, machine) = (self.now, |number: i64, k: i64| number % AT_ONCE * 2 + k);
-        for number in numbers.clone() {
-            self.apply(Command::Book {
-                buyer: PrincipalId::trusted(&name(if number % 10 == 0 { 0 } else { number % BUYERS })),
-                order: Order { due: start + DAY, ..sample::order(vec![sample::operation(Mill, "a", 30); 2]) }
-                    .into(),
-                terms: Terms::default(),
-                placement: (0..2)
-                    .map(|k| (sample::machine_id(&name(machine(number, k))), start + k * HOUR))
-                    .collect(),
-                hold_s: 0,
+    /// Lends every machine, and the first one only as overtime.
+    fn lend(&mut self, until: i64) -> anyhow::Result<()> {
+        for number in 0..2 * AT_ONCE {
+            let machine = name(number);
+            let offer = sample::offer(&format!("{machine}-{}", self.now), &machine, &[(self.now, until)]);
+            let terms = OvertimeTerms { premium_bp: 5000, for_own_orders: false };
+
+            self.apply(match number {
+                0 => Command::lend_overtime(offer, ZoneOffsets::resolve("Asia/Shanghai", None)?, terms),
+                _ => Command::CreateOffer(offer),
             })?;
         }
+        Ok(())
+    }
+
+    /// Books these bookings, reports their operations as they end, and accepts their parts.
+    fn work(&mut self, numbers: std::ops::Range<i64>) -> anyhow::Result<()> {
+        let start = self.now;
+        numbers.clone().try_for_each(|number| self.book(number))?;
+        numbers.clone().step_by(5).try_for_each(|number| self.fix_price(number))?;
+
         for k in 0..2 {
             self.now = start + k * HOUR + HOUR / 2;
             for number in numbers.clone() {
-                let what = sample::finished(&BookingId::numbered(number as u64 + 1), k as u32);
-                self.report(machine(number, k), what)?;
+                self.report(machine_of(number, k), sample::finished(&booking_id(number), k as u32))?;
             }
         }
+
+        for number in numbers {
+            self.apply(step(number, Action::AcceptParts, self.traveller(number)?.lots[0].id, 0))?;
+        }
         Ok(())
+    }
+
+    fn book(&mut self, number: i64) -> anyhow::Result<()> {
+        let machine = |k| sample::machine_id(&name(machine_of(number, k)));
+        let command = Command::Book {
+            buyer: PrincipalId::trusted(&name(if number % 10 == 0 { 0 } else { number % BUYERS })),
+            order: finished_part(self.now + DAY).into(),
+            terms: Terms::default(),
+            placement: (0..2).map(|k| (machine(k), self.now + k * HOUR)).collect(),
+            hold_s: 0,
+        };
+
+        let claim = Claim { machine: machine(0), window: Window::new(self.now, self.now + HOUR / 2) };
+        let claims = Vec::from_iter((machine_of(number, 0) == 0).then_some(claim));
+        self.apply(command.with_overtime(claims)).map(drop)
+    }
+
+    fn fix_price(&mut self, number: i64) -> anyhow::Result<()> {
+        let job = self.traveller(number)?.jobs[0].id;
+        self.apply(step(number, Action::Counter, job, 5000).at_price(20_000))?;
+        self.apply(step(number, Action::ApproveCounter, job, 25_000)).map(drop)
+    }
+
+    fn traveller(&self, number: i64) -> anyhow::Result<&Traveller> {
+        Ok(self.state.traveller(booking_id(number)).context("a booking has no jobs")?)
     }
 
     fn report(&mut self, machine: i64, what: Happening) -> anyhow::Result<()> {

@@ -122,7 +122,8 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
 async fn stable_evidence(operator: &Client, alliance: &Alliance) -> anyhow::Result<Evidence> {
     let began = Instant::now();
     loop {
-        let evidence = evidence::gather(operator, alliance.blueprint.start_s).await?;
+        // In real time, work can begin in the hour before the start.
+        let evidence = evidence::gather(operator, alliance.blueprint.start_s - 3600).await?;
         if evidence.at_one_revision || began.elapsed() > PATIENCE {
             return Ok(evidence);
         }

@@ -73,7 +73,8 @@ pub(crate) async fn close(
             .filter(|entry| entry.item.as_ref().is_some_and(is_extra))
             .flat_map(|entry| &entry.postings);
         let extra_fen: i64 = postings.map(|posting| posting.amount_fen.max(0)).sum();
-        booking.promise.get_or_insert_default().price.get_or_insert_default().total_fen += extra_fen;
+        let price = booking.promise.get_or_insert_default().price.get_or_insert_default();
+        price.total_fen += (extra_fen - price.one_off_fen).max(0);
     }
     faults.extend(billing::judge(&entries, &settlement, &bookings));
     Ok(settlement)

@@ -268,11 +268,31 @@ impl Buyer {
                 ..Default::default()
             });
         }
+        if self.world.borrow().has_preset && self.random.random_bool(0.4) {
+            add_supplies(&mut self.random, &mut plain);
+        }
         match self.world.borrow().has_format_18() && self.random.random_bool(0.25) {
             true => urgent(&mut self.random, plain, scale),
             false => plain,
         }
     }
+}
+
+fn add_supplies(random: &mut StdRng, order: &mut v1::Order) {
+    let options = order.options.get_or_insert_default();
+    let supplies = v1::Supplies {
+        material: options.material_supply == 0,
+        outside_steps: random.random_bool(0.3),
+        delivery: random.random_bool(0.7),
+    };
+
+    if supplies.delivery {
+        options.set_handover(v1::Handover::Deliver);
+    }
+    if supplies.outside_steps {
+        order.route[0].outside_step = "oven".into();
+    }
+    order.supplies = Some(supplies);
 }
 
 /// The order with more pieces, pauses and a wait, and due within hours: it is split, or moves other work, or is late.

@@ -9,7 +9,7 @@ use crate::history::{Answer, Call, Operation};
 use crate::own::{privacy, rules};
 use crate::plant::PLANTS;
 use crate::run::Summary;
-use crate::shown::{all_shown, is_as_it_was, without_read_facts};
+use crate::shown::{all_shown, is_as_it_was, is_same_change, without_read_facts};
 use crate::world::{Plant, World, clock};
 use millpool_alliance::arrange::Change;
 use millpool_alliance::command::{Event, Happening, Request};
@@ -282,6 +282,7 @@ impl Replayed {
         }
 
         broken.extend(self.auditor.follow(&self.state, &outcome.changes).err());
+        broken.extend(crate::prices::faults(&before, entry, &outcome, &self.state));
         if outcome.result.is_ok() && outcome.revision == revision {
             broken.extend(self.own.follow(&before, &entry.command, &self.state));
         }
@@ -455,7 +456,10 @@ fn replay(world: &World, ending: &Ending, wrong: &mut Vec<String>) -> Replayed {
             }
         }
         for watched in world.history.watched.iter().filter(|watched| watched.after == revision) {
-            if watched.listed != all_shown(&replayed.state, replayed.state.bookings().values()) {
+            if !is_same_change(
+                &watched.listed,
+                &all_shown(&replayed.state, replayed.state.bookings().values()),
+            ) {
                 wrong.push(format!("{}: at {revision} not all is shown as it was", watched.who));
             }
         }
@@ -498,7 +502,11 @@ fn is_true(
             (Ok([applied, ..]), _) if !is_asked(operation, &applied.order.reference) => {
                 Err(format!("order {} was booked", applied.order.reference))
             }
-            (Ok(lots @ [_, ..]), Some(answered)) => is_as_it_was(answered, lots, state),
+            (Ok(lots @ [_, ..]), Some(answered))
+                if !is_same_change(std::slice::from_ref(&**answered), &all_shown(state, lots.iter())) =>
+            {
+                is_as_it_was(answered, lots, state)
+            }
             _ => Ok(()),
         };
     }
@@ -684,8 +692,12 @@ fn watched(world: &World, replayed: &Replayed, wrong: &mut Vec<String>) {
         let due = replayed.changes.range(watched.after + 1..watched.until.max(watched.after) + 1);
         let due: Vec<_> = due.collect();
         let seen: Vec<_> = watched.told.iter().map(|told| (&told.revision, &told.bookings)).collect();
-        if due != seen {
-            let at = due.iter().zip(&seen).take_while(|(due, seen)| due == seen).count();
+        let at = due
+            .iter()
+            .zip(&seen)
+            .take_while(|(due, seen)| due.0 == seen.0 && is_same_change(seen.1, due.1))
+            .count();
+        if at < due.len().max(seen.len()) {
             wrong.push(format!(
                 "{}: after {} to {} it should have received {:?}, but received {:?}",
                 watched.who,

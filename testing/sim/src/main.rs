@@ -22,6 +22,7 @@ mod node;
 mod operator;
 mod own;
 mod plant;
+mod prices;
 mod quotes;
 mod run;
 mod shown;

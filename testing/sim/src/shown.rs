@@ -22,7 +22,7 @@ pub fn is_as_it_was(shown: &v1::Booking, lots: &[Arc<Booking>], state: &State) -
     }
 }
 
-/// Checks the lateness and the sources of counts, which only a read has, and returns the booking without them.
+/// Checks the lateness, the price lines and the sources of counts, which only a read has, and returns the booking without them.
 pub fn without_read_facts(
     read: &v1::Booking,
     lots: &[Arc<Booking>],
@@ -39,7 +39,37 @@ pub fn without_read_facts(
         return Err(format!("its steps were {:?}, not {:?}", planned.assignments, read.assignments));
     }
 
-    let mut rest = v1::Booking { late_s: 0, ..read.clone() };
+    if read.price_lines != planned.price_lines {
+        return Err(format!("its price was {:?}, not {:?}", planned.price_lines, read.price_lines));
+    }
+
+    let mut rest = v1::Booking { late_s: 0, price_lines: Vec::new(), ..read.clone() };
     rest.assignments.iter_mut().for_each(|step| step.count_source = 0);
     Ok(rest)
+}
+
+/// Whether a watch or a write has shown a change as it was. These have the current overtime, one-off costs and supplies,
+/// which only a read has as of its revision.
+pub fn is_same_change(shown: &[v1::Booking], was: &[v1::Booking]) -> bool {
+    let is_same = |(a, b): (&v1::Booking, &v1::Booking)| {
+        a == b || (has_extras(a) || has_extras(b)) && without_extras(a) == without_extras(b)
+    };
+    shown.len() == was.len() && shown.iter().zip(was).all(is_same)
+}
+
+fn has_extras(booking: &v1::Booking) -> bool {
+    without_extras(booking).promise != booking.promise
+}
+
+fn without_extras(booking: &v1::Booking) -> v1::Booking {
+    let mut rest = booking.clone();
+    if let Some(price) = rest.promise.as_mut().and_then(|promise| promise.price.as_mut()) {
+        let fen = std::mem::take(&mut price.overtime_fen) + std::mem::take(&mut price.one_off_fen);
+        price.processing_fen -= fen;
+        price.total_fen -= fen;
+        price.supplies = None;
+    }
+
+    rest.delivery.iter_mut().for_each(|delivery| delivery.amount_due_fen = 0);
+    rest
 }

@@ -3,8 +3,9 @@
 
 use crate::buyer::{client, options};
 use crate::history::{Answer, Call};
+use crate::operator::machines_of;
 use crate::plant::PLANTS;
-use crate::world::Shared;
+use crate::world::{Shared, clock};
 use millpool_cli::client::{Client, ClientError};
 use millpool_proto::v1::report_work_request::Report;
 use millpool_proto::v1::{self, Action, OperationState};
@@ -71,7 +72,61 @@ impl Staff {
                 Ok(self.member.put_company(v1::PutCompanyRequest { request_id, company }).await?.header)
             })
             .await;
+
+            for plant in 0..PLANTS.len() {
+                self.list_supplies(plant).await;
+                self.offer_overtime(plant).await;
+            }
         }
+    }
+
+    async fn list_supplies(&mut self, plant: usize) {
+        let fen_per_kg = self.random.random_range(500..5000);
+        let rate = |name: &str| v1::SupplyRate {
+            name: name.into(),
+            fen_per_kg,
+            minimum_fen: 3000,
+            ..Default::default()
+        };
+        let price_list = Some(v1::PriceList {
+            materials: vec![rate("steel")],
+            outside_steps: vec![rate("oven")],
+            delivery: Some(rate("")),
+            revision: 0,
+        });
+
+        self.write(async |request_id| {
+            let request = v1::PutPriceListRequest {
+                request_id,
+                plant_id: PLANTS[plant].into(),
+                price_list,
+                confirmed: true,
+            };
+            Ok(self.operator.put_price_list(request).await?.header)
+        })
+        .await;
+    }
+
+    /// Offers all closed hours of the plant's first machine.
+    async fn offer_overtime(&mut self, plant: usize) {
+        let start_s = clock::now_s(self.world.borrow().scale) / 3600 * 3600;
+        let offer = machines_of(plant).next().map(|machine_id| v1::Offer {
+            id: format!("late-{machine_id}"),
+            machine_id,
+            windows: vec![v1::Window { start_s, end_s: start_s + 3 * 86_400 }],
+            notice_s: self.random.random_range(1..10) * 3600,
+            overtime: Some(v1::OvertimeTerms { premium_bp: 5000, for_own_orders: false }),
+            ..Default::default()
+        });
+
+        self.write(async |request_id| {
+            Ok(self
+                .operator
+                .create_offer(v1::CreateOfferRequest { request_id, offer, confirmed: true })
+                .await?
+                .header)
+        })
+        .await;
     }
 
     /// Takes steps on a booking from a member's to-do list.
@@ -152,6 +207,8 @@ impl Staff {
                     run_ms_per_piece,
                 }];
                 request.amount_fen = self.random.random_range(0..2) * 5000;
+                request.fen_per_piece = self.random.random_range(0..3) * 20_001;
+                request.confirmed = self.random.random_bool(0.7);
             }
             Action::ApproveCounter => request.amount_fen = job?.counter.as_ref()?.extra_fen,
             Action::PayMore | Action::Cover => {

@@ -83,17 +83,60 @@ impl State {
         is_made && t.route(lot.id).any(|leg| leg.sent_at != 0 && is_meant(leg))
     }
 
-    /// A plant buys a lot's material once it is bound to the job. It keeps it if it gives the buyer cause to cancel.
-    pub(crate) fn has_bought_material(&self, lot: &Booking) -> bool {
-        let Some(job) = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0)) else { return false };
+    /// A plant buys a lot's blanks once it is bound to the job. It keeps them if it gives the buyer cause to cancel, and those
+    /// that replace a lost lot.
+    pub(crate) fn bought_blanks(&self, lot: &Booking) -> i64 {
+        let Some(job) = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0)) else { return 0 };
+        let was = self.bookings().was(&lot.id).map_or(lot, |was| was);
+        let gives_cause = job.counter.is_some()
+            || was.at_risk() && self.has_given_up(lot, &job.member)
+            || was.steps[0].is_unbegun(self.now);
+        let is_repeated = lot.is_remake
+            || was.steps[0].is_planned() && was.steps.iter().any(|step| step.pieces_scrapped > 0);
+        if gives_cause || is_repeated || !self.has_lines(lot.id) {
+            return 0;
+        }
+
         let is_bound =
             job.stage > JobStage::Accepted || job.stage == JobStage::Accepted && self.now >= job.review_by;
-        let was = self.bookings().was(&lot.id).map_or(lot, |was| was);
+        if is_bound { lot.order.quantity } else { self.carried_blanks(job).unwrap_or(0) }
+    }
 
-        is_bound
-            && job.counter.is_none()
-            && !(was.at_risk() && self.has_given_up(lot, &job.member))
-            && !was.steps[0].is_unbegun(self.now)
+    fn carried_blanks(&self, job: &Job) -> Option<i64> {
+        Some(self.dossier(job.lot)?.mark(job.id, MarkKind::BoughtBlanks)?.other.into())
+    }
+
+    /// The blanks that a lot begins with. A cancelled one lacks those that an amendment had added, and that were not bought yet.
+    pub(super) fn first_blanks(&self, t: &Traveller, lot: &Booking) -> i64 {
+        let is_partly_paid = lot.steps[0].is_planned()
+            && self
+                .lines_of(lot.id)
+                .any(|line| line.kind == LineKind::Material && line.is_kept && line.waived_fen > 0);
+        let job = t.jobs.iter().rfind(|job| is_partly_paid && job.covers(lot.id, 0));
+
+        job.and_then(|job| self.carried_blanks(job))
+            .filter(|pieces| *pieces > 0)
+            .unwrap_or(lot.order.quantity)
+    }
+
+    /// Notes the bought blanks that the amended lots use, because their plant gets a new review time.
+    pub(crate) fn carry_blanks_over(&mut self, before: &State, id: BookingId) {
+        let Some(t) = self.traveller(id).filter(|_| self.has_lines(id)).cloned() else { return };
+        let old = before.lots(&id);
+        let mut left: Vec<i64> = old.iter().map(|lot| before.bought_blanks(lot)).collect();
+
+        for lot in self.lots(&id).iter().filter(|lot| lot.order.supplies().material) {
+            let Some(job) = t.job_of(lot.id, 0) else { continue };
+            let mut pieces = 0;
+            for (was, left) in old.iter().zip(&mut left) {
+                if lot.order.has_blanks_of(&was.order) && before.material_supplier(was) == Some(&job.plant) {
+                    let used = (*left).min(lot.order.quantity - pieces);
+                    *left -= used;
+                    pieces += used;
+                }
+            }
+            self.record_mut(id).set_mark(job.id, MarkKind::BoughtBlanks, pieces as u32);
+        }
     }
 
     /// Whether a cancelled lot's blanks are paid, and so belong to the buyer.

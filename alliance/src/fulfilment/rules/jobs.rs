@@ -163,6 +163,7 @@ impl State {
             && !has_answered
             && !is_owed
             && self.reviews(&job.plant, || job.pay_fen, is_new);
+        let is_reviewed = is_reviewed || job.was_offered && self.has_cut_fixed_price(job.lot, &job.plant);
         if !job.was_offered {
             job.drawing_revision = revision;
         }

@@ -203,7 +203,9 @@ impl State {
 
         Some(match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
             (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
-                share(fen, (*pieces_good).into(), pieces_after(lot, k)).min(fen)
+                // The last count can be hours old.
+                let by_use_fen = work.rates.as_ref()?.metered_fen(&work.usage?);
+                share(fen, (*pieces_good).into(), pieces_after(lot, k)).max(by_use_fen).min(fen)
             }
             _ => fen,
         })

@@ -30,7 +30,7 @@ impl State {
                 place.is_some_and(|place| are_bought || window_s == 0 || place.start < self.now + window_s);
             let Some(supplier) = self.material_supplier(&lot).filter(|_| counts) else { continue };
 
-            let mut pieces = lot.order.quantity;
+            let mut pieces = if are_bought { self.ask_bought_blanks(&lot) } else { lot.order.quantity };
             for (new, needed) in amended.iter().zip(&mut needed) {
                 let station =
                     new.steps[0].place.as_ref().and_then(|place| self.stations().get(&place.machine));
@@ -56,7 +56,7 @@ impl State {
     }
 
     fn pays_for_blanks(&self, lot: &Booking) -> bool {
-        self.has_lines(lot.id) && self.ask_has_bought_material(lot)
+        self.ask_bought_blanks(lot) > 0
     }
 
     /// The detail of a slot's item, if it is such a fee. Ask the state in which the fee was calculated.

@@ -149,7 +149,7 @@ pub struct Line {
     pub minimum_fen: i64,
     /// It is paid although its work was cancelled or amended away.
     pub is_kept: bool,
-    /// Credits for disputes.
+    /// Credits for disputes, and cancelled blanks that were not bought.
     pub waived_fen: i64,
     /// Its current entry. For work, the bill has that, and this is only the setup of blanks that never came.
     pub posted: Option<Posted>,

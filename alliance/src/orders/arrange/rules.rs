@@ -71,7 +71,9 @@ impl State {
                 if self.ask_is_readdressable(*booking) {
                     self.readdress(whole, order)?;
                 } else if *keeps_lots {
-                    self.extend(before, whole, order, terms, layout)?;
+                    self.while_adding_to(*booking, order, |state| {
+                        state.extend(before, whole, order, terms, layout)
+                    })?;
                 } else {
                     self.while_continuing(*booking, order, false, |state| {
                         state.replace(before, whole, order, terms, layout)
@@ -383,7 +385,9 @@ impl State {
             let rated = inherited.rated.as_ref().unwrap_or(self);
             let (mut price, carbon) = rated.price(&order, &chain)?;
             let old = inherited.lots.get(index);
-            if let Some(old) = old.filter(|_| inherited.rated.is_some()) {
+            if let Some(old) =
+                old.filter(|old| inherited.rated.is_some() && self.keeps_fixed_prices(old, &order, &chain))
+            {
                 price = rated.price_in_place(old, &chain, price)?;
             }
             self.promise_supplies(id, &order, &lot.placement)?;

@@ -161,7 +161,7 @@ encode! { struct DeferredFee { subject, slot } }
 encode! {
     enum MarkKind {
         EarlyCounter = 1, Stalled = 2, FirstArticleRejected = 3, CreditAssumed = 4, Returned = 5, Redelivered = 6,
-        Interrupted = 7, Discounted = 8, RemakeAlone = 9, WantsRemake = 10, WantsCredit = 11,
+        Interrupted = 7, Discounted = 8, RemakeAlone = 9, WantsRemake = 10, WantsCredit = 11, BoughtBlanks = 12,
     }
 }
 encode! { struct Mark { subject, kind, other } }

@@ -42,7 +42,7 @@ pub(crate) struct Step {
 pub(crate) struct Consent {
     #[command(flatten)]
     step: Step,
-    /// The most that you agree to pay in addition, in CNY
+    /// The most that you agree to pay in addition, in CNY; 0 for a lower price
     #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
     extra: i64,
 }

@@ -49,7 +49,7 @@ pub(super) fn disagreement(it: &Disagreement, output: &Output) -> String {
         DisagreementKind::Finished => "finished pieces",
         DisagreementKind::FirstArticle => "good first articles",
         DisagreementKind::Damages => {
-            let amount = crate::display::money(it.claimed_fen);
+            let amount = display::money(it.claimed_fen);
             return format!("{} claims {amount}\nfrom {}", it.supplier_name, it.objector_name);
         }
         DisagreementKind::SentEarlier => {
@@ -88,14 +88,13 @@ pub(super) fn counter(counter: &Counter) -> String {
         let (setup_s, run_s) = (times.setup_s, f64::from(times.run_ms_per_piece) / 1000.0);
         format!("op {}: setup {setup_s} s, run {run_s} s a piece", times.operation)
     });
+    let direction = if counter.extra_fen < 0 { "less" } else { "more" };
     let one_off =
         (counter.one_off_fen > 0).then(|| format!("one-off cost {}", display::money(counter.one_off_fen)));
-    lines(
-        times
-            .chain(fixed_price(counter.fen_per_piece))
-            .chain(one_off)
-            .chain([format!("{} more in all", display::money(counter.extra_fen)), counter.reason.clone()]),
-    )
+    lines(times.chain(fixed_price(counter.fen_per_piece)).chain(one_off).chain([
+        format!("{} {direction} in all", display::money(counter.extra_fen.abs())),
+        counter.reason.clone(),
+    ]))
 }
 
 pub(super) fn fixed_price(fen_per_piece: i64) -> Option<String> {

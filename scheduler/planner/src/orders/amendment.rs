@@ -32,7 +32,8 @@ pub fn amendment(
         (Ok(()), _) => amendment.best(added == Some(0)),
         (Err(_), Some(0)) => Ok(amendment.kept()?.proposal),
         (Err(_), Some(added @ 1..)) => {
-            Ok(amendment.searched(state, &amendment.order.lot_of(added), true)?.proposal)
+            let priced = state.adding_to(booking, &amendment.order);
+            Ok(amendment.searched(&priced, &amendment.order.lot_of(added), true)?.proposal)
         }
         (Err(has_begun), _) => Err(has_begun),
     }

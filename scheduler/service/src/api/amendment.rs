@@ -65,7 +65,10 @@ pub(super) async fn amend(
             state.amend_learned_times(id, Arc::make_mut(&mut order));
         }
         order::check_contact(&order)?;
-        Ok(proposal::amendment(state, caller, id, order, &agreed(state, wanted))?
+
+        // The maximum price includes one-off costs, which the planner does not price.
+        let price_max_fen = wanted.price_max_fen.map(|fen| (fen - state.promised_one_offs_fen(id)).max(1));
+        Ok(proposal::amendment(state, caller, id, order, &agreed(state, Terms { price_max_fen, ..wanted }))?
             .with_fee_limit(fee_max_fen)
             .based_on(state))
     };

@@ -70,7 +70,7 @@ variants! { PaymentCause => pb::PaymentCause { OwnRates, ExtraCost, Trip, Detour
 variants! {
     MarkKind => pb::MarkKind {
         EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered, Interrupted, Discounted,
-        RemakeAlone, WantsRemake, WantsCredit,
+        RemakeAlone, WantsRemake, WantsCredit, BoughtBlanks,
     }
 }
 variants! {

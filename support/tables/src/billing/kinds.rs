@@ -62,11 +62,10 @@ pub fn name(kind: EntryKind, detail: Option<&EntryDetail>, language: Language) -
     let Some(precise) = precise.map(|label| language.choose(label)) else { return released.to_owned() };
 
     match kind {
-        EntryKind::Machining
-        | EntryKind::Transport
-        | EntryKind::OneOffCost
-        | EntryKind::Compensation
-        | EntryKind::Carriage => precise.to_owned(),
+        EntryKind::Machining | EntryKind::Transport | EntryKind::OneOffCost | EntryKind::Carriage => {
+            precise.to_owned()
+        }
+        _ if detail.is_some_and(|detail| detail.kind() == ChargeKind::Damages) => precise.to_owned(),
         _ if language == Language::Chinese => format!("{released}（{precise}）"),
         _ => format!("{released} ({precise})"),
     }

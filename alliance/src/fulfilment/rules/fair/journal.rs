@@ -47,7 +47,7 @@ impl State {
         {
             add(MovementKind::Received, &self.first_stop(t, lot), lot.order.quantity, job.id, 0);
         } else if lot.steps[0].is_planned() && self.buyer_owns_blanks(lot.id) {
-            add(MovementKind::Received, &self.first_stop(t, lot), lot.order.quantity, t.lots[0].id, 0);
+            add(MovementKind::Received, &self.first_stop(t, lot), self.first_blanks(t, lot), t.lots[0].id, 0);
         }
         let is_final = |id| dossier.movements.iter().any(|line| line.is_final && line.subject == id);
         for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id))

@@ -65,7 +65,7 @@ impl State {
     }
 
     /// Unlike a traveller, a dossier is edited in place.
-    fn record_mut(&mut self, lot: BookingId) -> &mut Dossier {
+    pub(super) fn record_mut(&mut self, lot: BookingId) -> &mut Dossier {
         let dossier = self.dossiers.dossiers.get_mut(&lot.whole());
         Arc::make_mut(dossier.expect("only bookings with a dossier get here"))
     }

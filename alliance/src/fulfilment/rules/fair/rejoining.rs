@@ -2,6 +2,7 @@
 
 use super::shipments::check_count;
 use super::*;
+use crate::ledger::Source;
 
 impl State {
     /// The pieces that a finished job can still add. They must catch up before the next plant finishes, and before the buyer
@@ -58,11 +59,17 @@ impl State {
     /// Charges an operation again, with the planned time of further pieces. Its agreed price stays the limit.
     fn add_run_time(&mut self, id: BookingId, k: u32, pieces: u32) -> Result<(), Refusal> {
         let Some(machine) = self.billed_machine(id, k) else { return Ok(()) };
-        let operation = &self.booking(&id)?.order.route[k as usize];
-        let run_s = price::reckon(operation, pieces.into(), &self.station(machine)?.machine).run_s;
+        let lot = self.booking(&id)?;
+        let operation = &lot.order.route[k as usize];
+        let machine = &self.station(machine)?.machine;
+        let added_s = price::reckon(operation, pieces.into(), machine).run_s;
+        let planned_s = price::reckon(operation, lot.pieces_for(k), machine).run_s;
 
         self.edit_work(id, k, |work| {
-            work.usage.iter_mut().for_each(|usage| usage.run_s += run_s);
+            if let Some(usage) = &mut work.usage {
+                // A planned time can include these pieces already.
+                usage.run_s = if usage.source == Source::Planned { planned_s } else { usage.run_s + added_s };
+            }
             work.machining.full_fen = None;
         });
         Ok(())

@@ -75,7 +75,11 @@ impl State {
         let is_treated = outside_step(lot, k).is_empty();
         let Some(before) = k.checked_sub(1) else {
             let stop = self.first_stop(t, lot);
-            return stop.plant.is_some().then_some(Holding { stop, is_treated, pieces: lot.order.quantity });
+            return stop.plant.is_some().then_some(Holding {
+                stop,
+                is_treated,
+                pieces: self.first_blanks(t, lot),
+            });
         };
         let job = || t.job_of(lot.id, before).map(|job| plant_stop(&job.plant, &job.member));
         let stop = self.stop_of_step(&lot.steps[before as usize]).or_else(job)?;

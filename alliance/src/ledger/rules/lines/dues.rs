@@ -49,7 +49,7 @@ impl State {
     pub(super) fn survives_cancellation(&self, lot: &Booking, line: &Line) -> bool {
         match line.kind.rule().cancelled {
             Cancelled::Free | Cancelled::Fee | Cancelled::PaidIfSent => false,
-            Cancelled::PaidIfBought => !lot.is_remake && self.ask_has_bought_material(lot),
+            Cancelled::PaidIfBought => self.ask_bought_blanks(lot) > 0,
             // Overtime that was not firm has lost its line.
             Cancelled::PaidIfFirm | Cancelled::Paid => true,
         }

@@ -84,7 +84,14 @@ impl State {
             }
 
             let lot = &whole.lots[usize::from(line.lot.lot())];
-            line.is_kept |= lot.status == Status::Cancelled && self.survives_cancellation(lot, line);
+            if !line.is_kept && lot.status == Status::Cancelled && self.survives_cancellation(lot, line) {
+                line.is_kept = true;
+                if line.kind == LineKind::Material {
+                    let unbought = lot.order.quantity - self.ask_bought_blanks(lot);
+                    line.waived_fen +=
+                        share(line.most_fen.min(line.pay_fen), unbought.max(0), lot.order.quantity);
+                }
+            }
         }
 
         for mut gone in std::mem::replace(&mut sheet.lines, lines) {

@@ -61,6 +61,14 @@ fn allot(lines: &mut [Line], mut budget_fen: i64) {
     }
 }
 
+/// A remake's share of the same supply in the `earlier` lines.
+fn remade_fen(whole: Whole<'_>, lot: &Booking, line: &Line, earlier: &[Line]) -> i64 {
+    let ordered = earlier.iter().filter(|it| !whole.lots[usize::from(it.lot.lot())].is_remake);
+    let same = ordered.filter(|it| it.kind == line.kind && it.subject == line.subject);
+
+    share(same.map(|it| it.most_fen).sum(), lot.order.quantity, whole.quantity()).min(line.pay_fen)
+}
+
 impl State {
     /// A booking's lines as it stands, without their entries.
     pub(super) fn price_lines(&self, whole: Whole<'_>, bill: &Bill) -> Vec<Line> {
@@ -76,7 +84,9 @@ impl State {
                 true => self.remake_budget(whole, bill, lot, ordered, &lines),
                 false => self.ordered_budget(lot, billed, &supplies),
             };
-            if !lot.is_remake {
+            if lot.is_remake {
+                supplies.iter_mut().for_each(|line| line.most_fen = remade_fen(whole, lot, line, &lines));
+            } else {
                 ordered.work_fen += budget.work_fen;
                 ordered.supplies_fen += budget.supplies_fen;
             }

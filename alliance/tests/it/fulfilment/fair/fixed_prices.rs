@@ -76,3 +76,51 @@ fn a_price_out_of_range_is_refused() {
         assert_eq!(shop.propose("c", shop.job("c").id, 0, fen).unwrap_err().field, "fen_per_piece");
     }
 }
+
+#[test]
+fn an_amendment_keeps_the_price_of_the_same_work_and_asks_the_plant_about_less() {
+    let mut slower = shaft(1);
+    slower.route[0].setup_s = 1800;
+
+    for (order, stage, is_fixed) in [
+        (shaft(1).lot_of(22), JobStage::Accepted, true),
+        (shaft(1).lot_of(2), JobStage::Offered, true),
+        (slower, JobStage::Offered, false),
+    ] {
+        let mut shop = booked(identity, &["c"]);
+        let quantity = order.quantity;
+        shop.agree_on("c", shop.job("c").id, 0, 2000).unwrap();
+        shop.amend(order, one_lot(quantity, &[("c", MONDAY + DAY)])).unwrap();
+
+        assert_eq!((shop.job("c").stage, shop.job("c").pay_fen), (stage, shop.signed_fen()));
+        assert_eq!(shop.signed_fen() == 2000 * quantity, is_fixed);
+    }
+}
+
+#[test]
+fn amended_sub_lots_get_their_mean_price() {
+    let two_lots = |quantity| {
+        let lots = [6, 8].into_iter().flat_map(|hour| one_lot(quantity, &[("c", MONDAY + hour * HOUR)]).lots);
+        Layout { lots: lots.collect(), ..Layout::default() }
+    };
+    let order = Order { machines_max: 2, ..shaft(1) };
+    let mut shop = booked(identity, &["c"]);
+    shop.amend(order.clone(), two_lots(10)).unwrap();
+    shop.agree_on("c", shop.t().jobs[0].id, 0, 2000).unwrap();
+
+    shop.amend(Order { quantity: 18, ..order }, two_lots(9)).unwrap();
+    let pay_fen: i64 = shop.t().jobs.iter().map(|job| job.pay_fen).sum();
+    assert_eq!([shop.signed_fen(), pay_fen], [18 * 1300; 2]);
+}
+
+#[test]
+fn interrupted_work_without_a_count_is_paid_by_use() {
+    let mut shop = booked(identity, &["c"]);
+    shop.agree_on("c", shop.job("c").id, 0, 700).unwrap();
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.wait(HOUR / 2);
+    shop.cancel("op").unwrap();
+
+    assert_eq!(shop.fen(["bo", "c"]), [6000; 2]);
+}

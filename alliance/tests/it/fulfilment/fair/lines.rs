@@ -1,6 +1,6 @@
 //! The rules of each kind of price line. At `a`, the shaft costs 90.00, its steel 200.00 and its delivery 30.00.
 
-use super::supplies::{finished_part, listed, price, supplied};
+use super::supplies::{finished_part, listed, price, supplied, with_lists};
 use super::*;
 use millpool_alliance::agreement::{Cancelled, Earned, Late, LineKind, Lost, by_kind};
 
@@ -198,4 +198,31 @@ fn a_cancelled_order_pays_for_an_outside_step_only_if_the_pieces_have_left() {
         shop.cancel("op").unwrap();
         assert_eq!(shop.fen(["bo", "a"]), [fen; 2]);
     }
+}
+
+#[test]
+fn an_amendment_leaves_bought_blanks_bought() {
+    for (quantity, legs) in [(18, vec!["a bo 2", "a bo 18"]), (30, vec!["a bo 20"])] {
+        let mut shop = with_lists(fair(CommercialTerms::default()));
+        let seats = [("a", MONDAY + 3 * DAY)];
+        shop.book(finished_part(shaft(1)), &seats);
+        shop.wait(DAY);
+        shop.amend(finished_part(shaft(1)).lot_of(quantity), one_lot(quantity, &seats)).unwrap();
+        shop.cancel_as_previewed().unwrap();
+
+        assert_eq!(shop.fen(["bo", "a"]), [20_000; 2]);
+        assert_eq!(shop.to_send(), legs);
+    }
+}
+
+#[test]
+fn a_buyer_pays_for_no_material_of_a_lot_that_was_scrapped() {
+    let mut shop = supplied(&["a"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("a", started(&shop.id, 0)).unwrap();
+    shop.wait(HOUR);
+    shop.report("a", made(shop.id, 0, 0, 20)).unwrap();
+    shop.cancel_as_previewed().unwrap();
+
+    assert_eq!(shop.fen(["bo", "a"]), [0; 2]);
 }
