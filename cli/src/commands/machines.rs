@@ -24,7 +24,7 @@ pub enum MachinesCommand {
     List(ListMachinesArgs),
     /// Create or update a machine
     #[command(after_help = "\
-Flags update an existing machine. To create one, give its plant, class, capabilities, changeover time and rates. \
+Flags update an existing machine. To create one, give its plant, class, capabilities, changeover time, rates and power. \
 Rates can change at any time; new rates apply to later bookings, and to jobs that are not accepted yet.
 
 Examples:
@@ -203,6 +203,7 @@ async fn machine(
             let needed = [
                 ("rate_fen_per_hour", args.rate.is_none()),
                 ("setup_rate_fen_per_hour", args.setup_rate.is_none()),
+                ("--power", args.power.is_none()),
                 ("changeover_default_s", args.changeover_default.is_none()),
             ];
             let needed = needed.into_iter().filter(|(_, is_needed)| *is_needed).map(|(field, _)| field);
@@ -247,7 +248,7 @@ async fn machine(
 }
 
 /// What a machine cannot do without. Setups of which nothing is said would take no time, and cost nothing.
-fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 11] {
+fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 12] {
     [
         ("--plant", args.plant.is_none()),
         ("--name", args.name.is_none()),
@@ -260,6 +261,7 @@ fn needed(args: &PutMachineArgs) -> [(&'static str, bool); 11] {
         ("--changeover-default", args.changeover_default.is_none()),
         ("--rate", args.rate.is_none()),
         ("--setup-rate", args.setup_rate.is_none()),
+        ("--power", args.power.is_none()),
     ]
 }
 

@@ -198,7 +198,8 @@ async fn a_changeover_without_a_lot_is_in_every_view_of_the_plan() {
 #[tokio::test]
 async fn a_machine_takes_any_class_chinese_lists_and_no_families() {
     let put = "machines put e1 --json --plant yubei-2 --name 火花机 --class 电火花 --axes ３ --envelope 400x300x250 \
-               --mass-max 200kg --tolerance 5 --materials 铝合金，钢、45# --changeover-default 30m --rate 60 --setup-rate 100";
+               --mass-max 200kg --tolerance 5 --materials 铝合金，钢、45# --changeover-default 30m --rate 60 --setup-rate 100 \
+               --power 900/1500/9000";
     let machine = Pool::new().run(&words(put)).await.json()["machine"].take();
     assert_eq!((&machine["class_name"], &machine["axes"]), (&json!("电火花"), &json!(3)));
     assert_eq!(

@@ -31,7 +31,11 @@ async fn machines_are_listed_created_and_changed() {
     let lacking = pool.run(&["machines", "put", "new-1", "--plant", "yubei-2"]).await;
     assert_eq!(lacking.exit_code, 2);
     assert!(lacking.notices.contains("there is no machine 'new-1' yet; to create it, give --name, --class"));
-    assert!(lacking.notices.contains("--changeover-default, --rate, --setup-rate"), "{}", lacking.notices);
+    assert!(
+        lacking.notices.contains("--changeover-default, --rate, --setup-rate, --power"),
+        "{}",
+        lacking.notices
+    );
     let words = [
         "machines",
         "put",
