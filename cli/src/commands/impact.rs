@@ -2,7 +2,7 @@
 //!
 //! Only a preview has the impact, so a change is previewed before it is made. If that preview fails, the change reports why.
 
-use super::own::preview::{ROWS_MAX, section};
+use super::sections::{ROWS_MAX, section};
 use crate::client::{Client, ClientError};
 use crate::display;
 use crate::output::{Output, Sheet};

@@ -52,6 +52,7 @@ mod references;
 pub mod remote;
 pub mod repeat;
 pub(crate) mod schema;
+mod sections;
 pub(crate) mod slots;
 pub mod status;
 pub(crate) mod tokens;

@@ -38,6 +38,7 @@ mod review;
 mod selection;
 mod sheet;
 mod step_names;
+mod step_numbers;
 mod table;
 pub mod templates;
 pub mod text;

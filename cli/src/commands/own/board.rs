@@ -1,7 +1,7 @@
 //! `own board` and `own load`.
 
 use super::preview::{remarks, totals};
-use super::step_names::label;
+use super::step_labels::label;
 use super::{constraints, plant};
 use crate::commands::{Context, plant_time};
 use crate::display;

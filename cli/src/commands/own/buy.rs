@@ -1,6 +1,6 @@
 //! `own buy`: steps of an order from the pool.
 
-use super::{show, step_names};
+use super::{lookup, step_labels, step_names};
 use crate::client::ErrorKind;
 use crate::commands::details::{DetailsArgs, DrawingFiles};
 use crate::commands::repeat::RepeatArgs;
@@ -103,7 +103,7 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
     // After an earlier attempt, only the coordinator can say whether the order is bought.
     let (client, is_retry) = (context.client()?, args.book && args.repeat.is_repeated());
     let earlier_id = is_retry.then(|| context.request(&args.repeat).0);
-    let (own, _) = show::fetch(&args.order, context).await?;
+    let (own, _) = lookup::fetch(&args.order, context).await?;
     let from_step = args.from_step.as_ref().map_or(Ok(0), |step| step_names::resolve(step, &own, context))?;
 
     let quoted =
@@ -157,7 +157,7 @@ fn print(
         "{} pieces of {}, from step {}:",
         order.quantity,
         args.order,
-        step_names::label_in(own, quoted.from_step)
+        step_labels::label_in(own, quoted.from_step)
     ))?;
     route::in_words(&order).lines().try_for_each(|step| output.line(format!("  {step}")))?;
     output.line(match quoted.own_completes_at_s {

@@ -3,7 +3,7 @@
 use super::draft::{self, DraftArgs};
 use super::order::{self, Priority};
 use super::step_names::{NamedStep, StepArgs};
-use super::{plant, show};
+use super::{lookup, plant};
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::json;
@@ -24,7 +24,7 @@ pub(crate) struct PriorityArgs {
 }
 
 pub(super) async fn priority(args: &PriorityArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (order, _) = show::open_order(&args.order, context).await?;
+    let (order, _) = lookup::open_order(&args.order, context).await?;
     order::put(OwnOrder { priority: args.priority as i32, ..order }, &args.draft, context).await
 }
 
@@ -106,7 +106,7 @@ pub(super) async fn set_held(
 ) -> Result<(), Failure> {
     let mut change = OwnChange::default();
     for name in &args.orders {
-        let (order, _) = show::open_order(name, context).await?;
+        let (order, _) = lookup::open_order(name, context).await?;
         change.orders.push(OwnOrder { is_held: Some(is_held), ..order });
     }
     draft::run(change, &args.draft, context).await
@@ -120,7 +120,7 @@ pub(super) async fn close(
 ) -> Result<(), Failure> {
     let mut change = OwnChange::default();
     for name in &args.orders {
-        list(&mut change).push(show::fetch(name, context).await?.0.reference);
+        list(&mut change).push(lookup::fetch(name, context).await?.0.reference);
     }
     draft::run(change, &args.draft, context).await
 }

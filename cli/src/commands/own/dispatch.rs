@@ -2,7 +2,7 @@
 
 use super::plant;
 use super::preview::remarks;
-use super::step_names::label;
+use super::step_labels::label;
 use crate::commands::{Context, export};
 use crate::display;
 use crate::failure::Failure;

@@ -11,15 +11,17 @@ pub(crate) mod dispatch;
 mod draft;
 mod import;
 mod keyed;
+mod lookup;
 mod order;
 mod outside;
 mod overtime;
 mod plant;
-pub(super) mod preview;
+mod preview;
 mod remedies;
 mod resource;
 mod show;
 pub(super) mod step;
+mod step_labels;
 mod step_names;
 mod sync;
 

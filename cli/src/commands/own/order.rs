@@ -1,7 +1,7 @@
 //! `own add` and `own edit`: an order from flags, a file, or both.
 
 use super::draft::{self, DraftArgs};
-use super::{plant, show, step};
+use super::{lookup, plant, show, step};
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::json;
@@ -90,7 +90,7 @@ pub(super) async fn add(args: &OrderArgs, context: &mut Context<'_>) -> Result<(
 }
 
 pub(super) async fn edit(args: &OrderArgs, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (order, _) = show::open_order(&args.reference, context).await?;
+    let (order, _) = lookup::open_order(&args.reference, context).await?;
     let order = args.read(order, context).await?;
     put(order, &args.draft, context).await
 }

@@ -1,6 +1,7 @@
 //! `own outside` and `own vendors`: parts at a vendor.
 
-use super::step_names::{StepArgs, label_in};
+use super::step_labels::label_in;
+use super::step_names::StepArgs;
 use super::{draft, plant};
 use crate::commands::{Context, export, json_of_all};
 use crate::display;

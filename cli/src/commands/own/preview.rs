@@ -1,6 +1,7 @@
 //! A draft's preview as text.
 
-use super::step_names::label;
+use super::step_labels::label;
+use crate::commands::sections::{ROWS_MAX, section};
 use crate::commands::{impact, plant_time};
 use crate::display;
 use crate::failure::Failure;
@@ -9,9 +10,6 @@ use millpool_proto::v1::{
     Machine, Note, OwnDraft, OwnDraftStatus, OwnMove, OwnOrderEffect, OwnOrderStatus, OwnTotals, Window,
 };
 use millpool_tables::export::machine_label;
-
-/// Most orders and moves that are printed; JSON has more.
-pub(crate) const ROWS_MAX: usize = 20;
 
 pub(super) fn print(draft: &OwnDraft, machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
     output.line(match draft.status() {
@@ -100,15 +98,6 @@ pub(super) fn status(status: OwnOrderStatus, late_s: i64) -> (Tone, String) {
 /// The words whose condition holds.
 pub(super) fn remarks(words: &[(bool, &str)]) -> String {
     words.iter().filter(|(holds, _)| *holds).map(|(_, word)| *word).collect::<Vec<_>>().join(", ")
-}
-
-pub(crate) fn section(title: &str, rows: usize, sheet: &Sheet, output: &mut Output) -> std::io::Result<()> {
-    match rows {
-        0 => return Ok(()),
-        1..=ROWS_MAX => output.line(format!("\n{title}"))?,
-        _ => output.line(format!("\n{title} (the first {ROWS_MAX}; --json has more)"))?,
-    }
-    output.sheet(sheet)
 }
 
 pub(super) fn effects(orders: &[OwnOrderEffect], output: &Output) -> Sheet {

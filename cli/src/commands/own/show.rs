@@ -1,7 +1,8 @@
 //! `own list` and `own show`.
 
+use super::lookup::fetch;
 use super::preview::{count, remarks, status, totals};
-use super::step_names::{label, label_in};
+use super::step_labels::{label, label_in};
 use super::{constraints, outside, plant};
 use crate::commands::Context;
 use crate::commands::pages::LimitArgs;
@@ -10,8 +11,8 @@ use crate::output::{Output, Sheet, Tone};
 use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
-    GetOwnOrderRequest, GetOwnOrderResponse, ListOwnOrdersRequest, OwnLink, OwnOrder, OwnOrderStatus,
-    OwnOrderView, OwnPriority, OwnRun, OwnStep, OwnStepStatus, OwnStepView,
+    ListOwnOrdersRequest, OwnLink, OwnOrder, OwnOrderStatus, OwnOrderView, OwnPriority, OwnRun, OwnStep,
+    OwnStepStatus,
 };
 
 #[derive(Args, Debug)]
@@ -102,34 +103,6 @@ fn priority(order: &OwnOrder) -> String {
 /// The order or booking that a link names.
 pub(super) fn target(link: &OwnLink) -> &str {
     if link.reference.is_empty() { &link.booking_id } else { &link.reference }
-}
-
-/// An order by its reference or id. Times are then in its plant's zone.
-pub(super) async fn fetch(
-    name: &str,
-    context: &mut Context<'_>,
-) -> Result<(OwnOrder, GetOwnOrderResponse), Failure> {
-    let found = context
-        .client()?
-        .get_own_order(GetOwnOrderRequest { reference: name.to_owned(), consistency: None })
-        .await?;
-    let order = found.order.as_ref().and_then(|view| view.order.clone()).unwrap_or_default();
-    plant::use_zone(Some(&order.plant_id), context).await?;
-    Ok((order, found))
-}
-
-/// An order to change, with its steps. One that is known to be complete is refused, because sending it back would start it again.
-pub(super) async fn open_order(
-    name: &str,
-    context: &mut Context<'_>,
-) -> Result<(OwnOrder, Vec<OwnStepView>), Failure> {
-    let (order, found) = fetch(name, context).await?;
-    let view = found.order.unwrap_or_default();
-    let is_assumed = view.is_assumed_done || view.steps.last().is_some_and(|step| step.is_assumed);
-    if view.status() == OwnOrderStatus::Done && !is_assumed {
-        return Err(format!("{name} is complete; to make it again, remove it and add it").into());
-    }
-    Ok((order, view.steps))
 }
 
 pub(super) async fn one(name: &str, context: &mut Context<'_>) -> Result<(), Failure> {

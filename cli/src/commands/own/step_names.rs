@@ -1,7 +1,8 @@
 //! How people name a step: by its position, the shop's number, its label or its name.
 
 use super::draft::DraftArgs;
-use super::show;
+use super::lookup;
+use super::step_labels::{label_in, number};
 use crate::commands::Context;
 use crate::failure::Failure;
 use clap::Args;
@@ -28,7 +29,7 @@ pub(super) struct NamedStep {
 
 impl StepArgs {
     pub(super) async fn find(&self, context: &mut Context<'_>) -> Result<NamedStep, Failure> {
-        let (order, views) = show::open_order(&self.order, context).await?;
+        let (order, views) = lookup::open_order(&self.order, context).await?;
         let index = resolve(&self.step, &order, context)?;
         let view = views.into_iter().nth(index as usize).unwrap_or_default();
 
@@ -37,7 +38,7 @@ impl StepArgs {
 
     /// Like `find`, but an outside step's number also names the step before it.
     pub(super) async fn find_before_outside(&self, context: &mut Context<'_>) -> Result<NamedStep, Failure> {
-        let (order, views) = show::open_order(&self.order, context).await?;
+        let (order, views) = lookup::open_order(&self.order, context).await?;
         let index = resolve(&self.step, &order, context)
             .or_else(|why| before_outside(&self.step, &order).ok_or(why))?;
         let view = views.into_iter().nth(index as usize).unwrap_or_default();
@@ -51,21 +52,6 @@ impl NamedStep {
     pub(super) fn pin(&self, machine: String) -> OwnPin {
         OwnPin { reference: self.order.reference.clone(), step: self.index, machine, ..Default::default() }
     }
-}
-
-/// A step's label from a response. An older coordinator sends none, so the position and the name stand in.
-pub(super) fn label(sent: &str, index: u32, name: &str) -> String {
-    if sent.is_empty() { format!("{} {name}", index + 1).trim_end().to_owned() } else { sent.to_owned() }
-}
-
-/// The label of the step at an index.
-pub(super) fn label_in(order: &OwnOrder, index: u32) -> String {
-    let step = order.steps.get(index as usize).cloned().unwrap_or_default();
-    format!("{} {}", number(&step, index), step_name(&step)).trim_end().to_owned()
-}
-
-fn number(step: &OwnStep, index: u32) -> String {
-    if step.number.is_empty() { (index + 1).to_string() } else { step.number.clone() }
 }
 
 /// The index of the step that `text` names. Warns if a position is also another step's number.

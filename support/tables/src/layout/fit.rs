@@ -3,7 +3,7 @@
 use super::clues::{Form, RECORDS};
 use super::{Candidate, Draft, doubts};
 use crate::columns::{FALLBACK_RANK, Field, Field as F, Kind, Role};
-use crate::orders::grouping::number;
+use crate::step_numbers::number;
 use crate::text::excerpt;
 use crate::values::When;
 use crate::words::{consists_of, is_one_of, spaced, yes_or_no};

@@ -2,8 +2,8 @@
 
 use crate::cell::Record;
 use crate::columns::Field;
+use crate::step_numbers::number;
 use crate::text::fold;
-use crate::values::{self, Rounding};
 use millpool_messages::msg;
 use std::collections::HashMap;
 
@@ -33,15 +33,6 @@ pub(crate) const STEP: [Field; 11] = [
     Field::RunPerLot,
     Field::Wait,
 ];
-
-/// A step number, such as `10`, `0010`, `OP10` or `10.5`, in thousandths.
-pub(crate) fn number(text: &str) -> Option<u64> {
-    let text = fold(text);
-    let bare = ["op", "step", "工序", "第", "#"]
-        .iter()
-        .fold(text.as_str(), |text, word| text.trim_start_matches(word));
-    values::scaled(bare.trim_matches([' ', '-', '序', '道']), 1000, Rounding::Exact)
-}
 
 pub(crate) fn step_number(record: &Record) -> Option<u64> {
     number(&record.cell(Field::Step).or_else(|| record.cell(Field::Operation))?.text)

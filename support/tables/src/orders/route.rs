@@ -1,7 +1,7 @@
 //! An order's route from its rows.
 
 use super::TableStep;
-use super::grouping::{Rows, STEP, ask_alternative, number, step_number};
+use super::grouping::{Rows, STEP, ask_alternative, step_number};
 use super::lines::by_value;
 use super::times::{Times, seconds};
 use crate::cell::Record;
@@ -10,6 +10,7 @@ use crate::decision::{OUTSIDE, REFUSE, SKIP};
 use crate::header::Column;
 use crate::problem::Source;
 use crate::step_names::{Match, StepNames, is_auxiliary};
+use crate::step_numbers::number;
 use crate::text::excerpt;
 use crate::values::{self, Rounding};
 use crate::words::{mentions, names_vendor, says_outsourced, yes_or_no};

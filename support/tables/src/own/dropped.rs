@@ -5,8 +5,7 @@
 use super::fleet::Fleet;
 use super::lines::Line;
 use super::outside::{self, is_carrier};
-use super::reports::Report;
-use super::route::Read;
+use super::read_step::{Read, Report};
 use super::steps::listed_names;
 use crate::columns::Field as F;
 use millpool_proto::v1::{OwnStep, OwnStepStatus, OwnStepView};

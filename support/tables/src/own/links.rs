@@ -1,7 +1,7 @@
 //! Which orders wait for which: by columns, by order numbers such as `1042-1`, and by the parts that they consume.
 
 use super::lines::{Known, Line, Standing};
-use super::route::WAIT_MAX_D;
+use super::read_step::WAIT_MAX_D;
 use super::statuses::is_cancelled;
 use crate::cell::Record;
 use crate::columns::Field as F;

@@ -12,10 +12,12 @@ mod links;
 mod missing;
 mod outside;
 mod progress;
+mod read_step;
 mod reports;
 mod route;
 mod statuses;
 mod steps;
+mod survey;
 
 use crate::columns::{Kind, Role};
 use crate::findings::Findings;
@@ -71,7 +73,7 @@ pub fn review(book: &Workbook, shop: Shop, mapping: &Mapping) -> Review<OwnImpor
     let mut fleet = fleet::Fleet::new(shop.machines, shop.catalogue, &records);
     let heads = head::Reader::new(shop.clock, &records);
     let mut constraints = constraints::Reader::new(&lines, shop.orders);
-    let detail = if mapping.cluster_merges() { Detail::of(&lines) } else { Detail::default() };
+    let detail = if mapping.cluster_merges() { survey::detail(&lines) } else { Detail::default() };
     let views: HashMap<_, _> =
         shop.orders.iter().filter_map(|view| Some((&view.order.as_ref()?.reference, view))).collect();
 

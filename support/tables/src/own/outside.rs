@@ -3,8 +3,8 @@
 use super::dates::Dates;
 use super::fleet::Fleet;
 use super::lines::{Line, Standing};
+use super::read_step::{Read, WAIT_MAX_D, add_wait, is_timed, no_machining, pieces_done};
 use super::reports;
-use super::route::{Read, WAIT_MAX_D, add_wait, is_timed, no_machining, pieces_done};
 use super::statuses::{self, State};
 use crate::cell::clipped;
 use crate::columns::Field as F;

@@ -2,7 +2,7 @@
 
 use super::lines::{Line, Standing};
 use super::progress::{done_in, made};
-use super::route::{Read, pieces_done};
+use super::read_step::{Read, Report, pieces_done};
 use super::statuses;
 use super::steps::Way;
 use crate::cell::{Record, unusable};
@@ -12,19 +12,6 @@ use crate::problem::Finding;
 use crate::values;
 use crate::words::{mentions, share, spaced};
 use millpool_proto::v1::{OwnOutsideProgress, OwnOutsideStatus, OwnProgress};
-
-/// What a step's rows say about that step alone.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Report {
-    /// The export would show it if the step were finished.
-    pub is_tracked: bool,
-    pub has_status: bool,
-    /// The export would show it if the step had started.
-    pub shows_start: bool,
-    /// Its good pieces.
-    pub count: Option<u32>,
-    pub scrapped: u32,
-}
 
 impl Report {
     pub fn read(ways: &[Way], line: &Line) -> Self {

@@ -4,10 +4,10 @@ use super::dates::Dates;
 use super::fleet::{Fleet, Place, is_unassigned};
 use super::lines::{Line, Standing};
 use super::progress::{self, QUANTITY_MAX};
-use super::reports::{self, Report};
+use super::read_step::{Read, Report, WAIT_MAX_D, add_wait, is_timed, no_machining, pieces_done};
 use super::steps::{self, Way};
-use super::{constraints, dropped, outside, statuses};
-use crate::cell::{Record, clipped};
+use super::{constraints, dropped, outside, reports, statuses};
+use crate::cell::clipped;
 use crate::columns::Field as F;
 use crate::decision::{REFUSE, SKIP};
 use crate::orders::load;
@@ -22,34 +22,11 @@ const STEPS_MAX: usize = 64;
 const ROWS_MAX: usize = 2000;
 const NUMBER_CHARS_MAX: usize = 20;
 const CHOICES_MAX: usize = 100;
-pub(super) const WAIT_MAX_D: u64 = 90;
 const WORK: [F; 2] = [F::Run, F::RunPerLot];
-
-/// A step as it was read. One without choices is done outside, and only has a wait.
-pub(super) struct Read<'a> {
-    pub step: OwnStep,
-    pub record: &'a Record<'a>,
-    pub wait_before_s: u32,
-    pub report: Report,
-}
-
-impl Read<'_> {
-    pub fn is_outside(&self) -> bool {
-        self.step.choices.is_empty()
-    }
-}
-
-pub(super) fn pieces_done(step: &OwnStep) -> u32 {
-    step.progress.as_ref().map_or(0, |progress| progress.pieces_done)
-}
 
 pub(super) fn has_started(step: &OwnStep) -> bool {
     !outside::is_carrier(step)
         && step.progress.as_ref().is_some_and(|progress| progress.is_running || progress.pieces_done > 0)
-}
-
-pub(super) fn is_timed(step: &OwnStep) -> bool {
-    step.cycle_ms > 0 || step.lot_s > 0
 }
 
 /// The setup and run time that a step has left on its first machine.
@@ -165,10 +142,6 @@ pub(super) fn read(
         _ => too_long(),
     }
     lead_s
-}
-
-pub(super) fn no_machining(line: &Line) {
-    line.rows.first().problem(F::Reference, msg!("table-no-machining", "the order has no step on a machine"));
 }
 
 fn omit_unreported_progress(line: &mut Line) {
@@ -416,25 +389,6 @@ fn keeps(Read { step, record, .. }: &Read, has_times: bool) -> bool {
         record.require(fields);
     }
     true
-}
-
-/// Adds the wait that a step needs before it, and an outside step's own time and name, to the step before it.
-pub(super) fn add_wait(before: &mut OwnStep, next: &Read) {
-    before.wait_s = before.wait_s.saturating_add(next.wait_before_s);
-    if next.is_outside() {
-        let names = format!("{}, {}", before.outside_step, next.step.outside_step);
-        before.outside_step = clipped(names.trim_matches([',', ' ']), 100);
-        before.wait_s = before.wait_s.saturating_add(next.step.wait_s);
-    }
-
-    if u64::from(before.wait_s) > WAIT_MAX_D * 86_400 {
-        let message = msg!(
-            "table-wait-long",
-            "the waits between two steps add up to more than {days} days; check their unit",
-            days = WAIT_MAX_D
-        );
-        next.record.problem(F::VendorTime, message);
-    }
 }
 
 /// Moves the steps into the order, for a cluster whose outside steps have no state. Each of those becomes a wait

@@ -153,7 +153,7 @@ fn format_18_gets_none_of_the_new_fields() {
 /// Eight orders, up to the first occurrence of `end`.
 fn cut_before(end: &str) -> Workbook {
     let rows = ('A'..='H').map(|order| format!("{order}@10,L,2,done\n{order}@20,M{order},25,open\n"));
-    export("单件工时(分),工序状态", rows.collect::<String>().split(end).next().unwrap())
+    export("单件工时(分),工序状态", rows.collect::<String>().split(end).next().expect("a first part"))
 }
 
 #[test]

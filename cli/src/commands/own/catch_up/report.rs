@@ -2,7 +2,8 @@
 
 use crate::commands::billing;
 use crate::commands::own::overtime;
-use crate::commands::own::preview::{count, effects, section, totals};
+use crate::commands::own::preview::{count, effects, totals};
+use crate::commands::sections::section;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
