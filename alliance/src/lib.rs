@@ -75,7 +75,7 @@ pub use base::{
 pub use capacity::holidays;
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
 #[doc(hidden)]
-pub use orders::references;
+pub use orders::reference_rules as references;
 #[doc(hidden)]
 pub use orders::{agreement, disturbance};
 pub use orders::{arrange, booking, details, eligibility, lots, nc_program, order, pieces, price, retention};

@@ -1,6 +1,7 @@
 //! What a buyer and the pool have agreed for a booking. Since format 19; earlier bookings have no record, and keep their rules.
 
 mod fixed;
+mod fixed_rules;
 mod lines;
 mod rules;
 

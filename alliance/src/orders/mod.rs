@@ -16,7 +16,7 @@ pub(crate) mod options;
 pub mod order;
 pub mod pieces;
 pub mod price;
-pub mod references;
+pub mod reference_rules;
 mod register;
 pub mod retention;
 pub(crate) mod tables;

@@ -300,10 +300,12 @@ impl Edit {
     pub(super) fn needs_format_19(&self) -> bool {
         let change = &self.change;
 
-        !(self.splits.is_empty() && change.tools.is_empty() && change.overtime.is_empty())
-            || !(self.stops.is_empty()
-                && change.interruptions.is_empty()
-                && change.outside_reports.is_empty())
+        !self.splits.is_empty()
+            || !change.tools.is_empty()
+            || !change.overtime.is_empty()
+            || !self.stops.is_empty()
+            || !change.interruptions.is_empty()
+            || !change.outside_reports.is_empty()
             || !change.stand_ins.is_empty()
             || self.intent.is_some()
             || self.purchase.is_some_and(|it| it.step_count > 0)

@@ -19,6 +19,10 @@ fn fact(label: Message, value: Message) -> Fact {
     Fact { label, value }
 }
 
+fn seconds_of(ms: u32) -> Message {
+    text(format!("{}.{:03}", ms / 1000, ms % 1000).trim_end_matches('0').trim_end_matches('.'))
+}
+
 fn text(text: impl ToString) -> Message {
     match text.to_string() {
         text if text.is_empty() => msg!("own-value-none", "none"),
@@ -119,7 +123,7 @@ impl OwnPlan<'_> {
         vec![
             fact(msg!("own-fact-machine", "machine"), self.machine_names(&step.choices)),
             fact(msg!("own-fact-setup", "setup time"), duration(step.setup_s)),
-            fact(msg!("own-fact-cycle", "seconds per cycle"), text(f64::from(step.cycle_ms) / 1000.0)),
+            fact(msg!("own-fact-cycle", "seconds per cycle"), seconds_of(step.cycle_ms)),
             fact(msg!("own-fact-pieces", "pieces per cycle"), text(step.pieces_per_cycle.max(1))),
             fact(msg!("own-fact-lot", "time for the lot"), duration(step.lot_s)),
             fact(msg!("own-fact-batch", "transfer batch"), text(step.transfer_batch)),

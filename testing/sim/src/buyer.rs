@@ -268,7 +268,7 @@ impl Buyer {
                 ..Default::default()
             });
         }
-        if self.world.borrow().has_preset && self.random.random_bool(0.4) {
+        if self.world.borrow().has_supplies && self.random.random_bool(0.4) {
             add_supplies(&mut self.random, &mut plain);
         }
         match self.world.borrow().has_format_18() && self.random.random_bool(0.25) {
@@ -288,6 +288,12 @@ fn add_supplies(random: &mut StdRng, order: &mut v1::Order) {
 
     if supplies.delivery {
         options.set_handover(v1::Handover::Deliver);
+        order.details = Some(v1::OrderDetails {
+            contact_name: "Goods in".into(),
+            contact_phone: "023 0000 0000".into(),
+            delivery_address: "Gate 1".into(),
+            ..Default::default()
+        });
     }
     if supplies.outside_steps {
         order.route[0].outside_step = "oven".into();

@@ -73,14 +73,16 @@ impl Staff {
             })
             .await;
 
+            let mut has_supplies = true;
             for plant in 0..PLANTS.len() {
-                self.list_supplies(plant).await;
+                has_supplies &= self.list_supplies(plant).await;
                 self.offer_overtime(plant).await;
             }
+            self.world.borrow_mut().has_supplies = has_supplies;
         }
     }
 
-    async fn list_supplies(&mut self, plant: usize) {
+    async fn list_supplies(&mut self, plant: usize) -> bool {
         let fen_per_kg = self.random.random_range(500..5000);
         let rate = |name: &str| v1::SupplyRate {
             name: name.into(),
@@ -104,7 +106,7 @@ impl Staff {
             };
             Ok(self.operator.put_price_list(request).await?.header)
         })
-        .await;
+        .await
     }
 
     /// Offers all closed hours of the plant's first machine.

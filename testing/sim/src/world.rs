@@ -86,6 +86,8 @@ pub struct World {
     pub founded: bool,
     /// The fulfilment rules are on.
     pub has_preset: bool,
+    /// Every plant has a price list.
+    pub has_supplies: bool,
     /// The faults are over.
     pub healed: bool,
     /// After that, every client has been served again.
@@ -132,6 +134,7 @@ impl World {
             echoes: 0,
             founded: false,
             has_preset: false,
+            has_supplies: false,
             healed: false,
             served: false,
             wrong: Vec::new(),

@@ -391,7 +391,7 @@ impl State {
             // The promise cuts a stand-in's time and supplies alike.
             let Charge { allowance_fen, quoted_fen, .. } = work.machining;
             let supplies = supplies.scaled(allowance_fen.min(quoted_fen), quoted_fen);
-            super::frozen::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
+            super::items::itemise(&mut item, supplies.for_pieces(pieces_after(lot, k)), due.unwrap_or(0));
             if fixed_fen.is_some() && due.is_some() {
                 self.log_detail(EntryDetail::FixedPrice, &item);
             }

@@ -3,7 +3,7 @@
 //! code, so it must not change.
 
 use super::charges::{Pass, promised, room_fen};
-use super::items::item_of;
+use super::items::{item_of, within_fen};
 use crate::base::id::MemberId;
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Progress, Status};
@@ -81,30 +81,5 @@ impl State {
             let Charge { quoted_fen, full_fen, .. } = &mut work.machining;
             (*quoted_fen, *full_fen) = ((*quoted_fen - fen).max(0), full_fen.map(|full| (full - fen).max(0)));
         }
-    }
-}
-
-fn within_fen(supplies: PricedSupplies, most_fen: i64) -> PricedSupplies {
-    supplies.scaled(most_fen.min(supplies.total_fen()), supplies.total_fen())
-}
-
-/// Lists the supplies in a line of `line_fen` at the start of its note, in both languages.
-pub(super) fn itemise(item: &mut Item, supplies: PricedSupplies, line_fen: i64) {
-    let supplies = within_fen(supplies, line_fen);
-    let parts = [
-        (["材料", "material"], supplies.material_fen),
-        (["外协", "outside steps"], supplies.outside_steps_fen()),
-        (["送货", "delivery"], supplies.delivery_fen),
-    ];
-    let listed = |language: usize, comma| {
-        let shown = parts.iter().filter(|(_, fen)| *fen > 0);
-        shown
-            .map(|(name, fen)| format!("{} {}.{:02}", name[language], fen / 100, fen % 100))
-            .collect::<Vec<_>>()
-            .join(comma)
-    };
-    if supplies.total_fen() > 0 {
-        let separator = if item.note.is_empty() { "" } else { "; " };
-        item.note = format!("含{} Includes {}{separator}{}", listed(0, "、"), listed(1, ", "), item.note);
     }
 }

@@ -95,9 +95,9 @@ pub(super) fn as_estimated(search: &Search<'_>, appended: &Candidate) -> Option<
 
 /// An edit that buys steps in mid-route, with the later steps fitted in for when the parts come back.
 pub fn after_purchase(state: &State, edit: Edit) -> Edit {
+    let state = View::of(state);
     let Some(bought) = edit.purchase.filter(|it| it.step_count > 0) else { return edit };
-    let search =
-        Search { state: View::of(state), effort: Effort::Iterations(0), control: &Control::default() };
+    let search = Search { state, effort: Effort::Iterations(0), control: &Control::default() };
     let Ok(linked) = search.judge(edit.clone()) else { return edit };
 
     let first = (bought.from_step + bought.step_count) as usize;

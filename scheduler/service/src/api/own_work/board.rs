@@ -19,6 +19,8 @@ use tonic::Status;
 const PERIOD_MAX_S: i64 = 31 * 86_400;
 const BARS_MAX: usize = 5000;
 const OUTSIDE_MAX: usize = 1000;
+/// Later bars go without their orders' notes, so that long notes do not shorten the board.
+const NOTES_BYTES_MAX: usize = 512 << 10;
 const PINS_MAX: usize = 100;
 
 enum Work<'a> {
@@ -159,15 +161,21 @@ fn rows(
     work.retain(|(time, ..)| time.length() > 0 && time.overlaps(&period));
     work.sort_by_key(|(time, ..)| *time);
     let (mut bars, mut bytes) = (vec![Vec::new(); machines.len()], 0);
+    let mut notes_bytes = 0;
     for (count, (time, row, work)) in work.into_iter().enumerate() {
         if (count >= BARS_MAX || bytes > RESPONSE_BYTES_MAX) && time.start > period.start {
             period.end = time.start;
             break;
         }
-        let bar = match work {
+        let mut bar = match work {
             Work::Own(held) => own_bar(own, held),
             Work::Pool(occupation) => pool_bar(state, caller, occupation).unwrap_or_default(),
         };
+
+        notes_bytes += bar.note.len();
+        if notes_bytes > NOTES_BYTES_MAX {
+            bar.note.clear();
+        }
         bytes += bar.encoded_len();
         bars[row].push(v1::BoardBar { window: Some(window(&time)), ..bar });
     }

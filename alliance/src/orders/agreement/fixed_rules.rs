@@ -1,0 +1,156 @@
+//! Which fixed prices hold for a lot, an answer or an amendment.
+
+use super::fixed::{FixedPrice, LotPrices, OfferedPrice, ProposedPrice};
+use super::lines::LineKind;
+use crate::base::id::{BookingId, MachineId, PlantId};
+use crate::orders::booking::Booking;
+use crate::orders::order::Order;
+use crate::state::State;
+use std::sync::Arc;
+
+fn find<'a>(prices: &'a [FixedPrice], k: usize, plant: &PlantId) -> Option<&'a FixedPrice> {
+    prices.iter().find(|it| it.operation as usize == k && it.plant == *plant)
+}
+
+/// Whether an operation of `new` is that of `old` on the same workpiece, and takes no longer.
+fn is_same_operation(old: &Order, new: &Order, k: usize) -> bool {
+    let is_same_piece = old.material == new.material && old.size == new.size;
+
+    is_same_piece
+        && old.route.get(k).zip(new.route.get(k)).is_some_and(|(was, is)| {
+            was.class == is.class && is.lot_time_s(new.quantity) <= was.lot_time_s(new.quantity)
+        })
+}
+
+impl State {
+    /// The fixed prices that hold for an amendment or a remake: one for each operation and plant.
+    pub(crate) fn carried_prices(&self, booking: BookingId, order: &Order) -> Vec<FixedPrice> {
+        let lots = self.lots(&booking.whole());
+        let mut carried = Vec::new();
+
+        for lot in &lots {
+            for price in self.fixed_prices(lot.id) {
+                let k = price.operation as usize;
+                if is_same_operation(&lot.order, order, k) && find(&carried, k, &price.plant).is_none() {
+                    carried.push(FixedPrice { fen_per_piece: self.mean_fen(&lots, price), ..price.clone() });
+                }
+            }
+        }
+        carried
+    }
+
+    /// What a piece of this operation costs at this plant. Its sub-lots can have other prices, or be paid by use.
+    fn mean_fen(&self, lots: &[Arc<Booking>], price: &FixedPrice) -> i64 {
+        let k = price.operation as usize;
+        let mut fen = 0_i64;
+        let mut pieces = 0;
+
+        for lot in lots.iter().filter(|lot| !lot.is_remake) {
+            let station = lot.steps[k].place.as_ref().and_then(|place| self.stations().get(&place.machine));
+            if station.is_some_and(|it| it.machine.plant == price.plant) {
+                let lines = self.sheet(lot.id).into_iter().flat_map(|sheet| sheet.of(lot.id));
+                let work = lines.filter(|it| {
+                    it.operation == price.operation
+                        && matches!(it.kind, LineKind::Machining | LineKind::Setup)
+                });
+                fen +=
+                    self.fixed_fen(lot, k, &price.plant).unwrap_or_else(|| work.map(|it| it.pay_fen).sum());
+                pieces += lot.order.quantity;
+            }
+        }
+        fen.checked_div(pieces).unwrap_or(price.fen_per_piece)
+    }
+
+    /// Whether a lot that replaces `old` on these machines has its fixed prices.
+    pub(crate) fn keeps_fixed_prices(&self, old: &Booking, order: &Order, chain: &[MachineId]) -> bool {
+        chain.iter().enumerate().all(|(k, machine)| {
+            let Some(station) = self.stations().get(machine) else { return true };
+            let plant = &station.machine.plant;
+            find(self.fixed_prices(old.id), k, plant).map(|it| it.fen_per_piece)
+                == self.offered_fen_per_piece(order, k, plant)
+        })
+    }
+
+    /// Whether this entry has ended a plant's fixed price, or left it fewer pieces to cover its setup.
+    pub(crate) fn has_cut_fixed_price(&self, lot: BookingId, plant: &PlantId) -> bool {
+        let Some((old, new)) = self.bookings().was(&lot).zip(self.bookings().get(&lot)) else { return false };
+        let agreed = self.agreements.fixed.was(&lot).into_iter().flat_map(|row| &row.prices);
+
+        agreed.filter(|it| it.plant == *plant).any(|it| {
+            new.order.quantity < old.order.quantity
+                || self.fixed_fen(new, it.operation as usize, plant).is_none()
+        })
+    }
+
+    pub(crate) fn fixed_prices(&self, lot: BookingId) -> &[FixedPrice] {
+        self.agreements.fixed.get(&lot).map_or(&[], |row| &row.prices)
+    }
+
+    /// What a plant gets for all pieces of a booked operation; None if it is paid by use.
+    #[doc(hidden)]
+    pub fn fixed_fen(&self, lot: &Booking, k: usize, plant: &PlantId) -> Option<i64> {
+        Some(find(self.fixed_prices(lot.id), k, plant)?.fen_per_piece * lot.order.quantity)
+    }
+
+    /// The price of a piece for an order that books a plant's answer, or that amends or remakes work with a fixed price.
+    #[doc(hidden)]
+    pub fn offered_fen_per_piece(&self, order: &Order, k: usize, plant: &PlantId) -> Option<i64> {
+        let answered = || {
+            let offered = self.agreements.offered.get(&order.options.as_ref()?.answer.as_ref()?.enquiry)?;
+            find(&offered.prices, k, plant).filter(|_| self.ask_has_plant_times(order, plant))
+        };
+        Some(find(self.earlier_prices(order), k, plant).or_else(answered)?.fen_per_piece)
+    }
+
+    /// Records those prices for a lot that is about to be placed.
+    pub(crate) fn promise_fixed_prices(
+        &mut self,
+        lot: BookingId,
+        order: &Order,
+        placement: &[(MachineId, i64)],
+    ) {
+        let price = |(k, (machine, _)): (usize, &(MachineId, i64))| {
+            let plant = &self.stations().get(machine)?.machine.plant;
+            let fen_per_piece = self.offered_fen_per_piece(order, k, plant)?;
+            Some(FixedPrice { operation: k as u32, plant: plant.clone(), fen_per_piece })
+        };
+        self.set_fixed_prices(lot, placement.iter().enumerate().filter_map(price).collect());
+    }
+
+    pub(crate) fn set_fixed_prices(&mut self, lot: BookingId, prices: Vec<FixedPrice>) {
+        if prices.is_empty() {
+            self.agreements.fixed.take(&lot);
+        } else {
+            self.agreements.fixed.put(lot, Arc::new(LotPrices { lot, prices }));
+        }
+    }
+
+    /// Replaces the prices in a plant's answer.
+    pub(crate) fn offer_prices(&mut self, enquiry: &String, plant: &PlantId, mut prices: Vec<FixedPrice>) {
+        let old = self.agreements.offered.take(enquiry);
+        prices.extend(old.iter().flat_map(|row| &row.prices).filter(|it| it.plant != *plant).cloned());
+
+        if !prices.is_empty() {
+            self.agreements
+                .offered
+                .put(enquiry.clone(), Arc::new(OfferedPrice { enquiry: enquiry.clone(), prices }));
+        }
+    }
+
+    pub(crate) fn forget_offered_prices(&mut self, enquiry: &String) {
+        self.agreements.offered.take(enquiry);
+    }
+
+    /// The fixed price in a job's open counter.
+    #[doc(hidden)]
+    pub fn proposed_fen_per_piece(&self, booking: BookingId, job: u32) -> Option<i64> {
+        self.sheet(booking)?.proposed.iter().find(|it| it.job == job).map(|it| it.fen_per_piece)
+    }
+
+    pub(crate) fn propose_price(&mut self, booking: BookingId, job: u32, fen_per_piece: Option<i64>) {
+        if let Some(sheet) = self.sheet_mut(booking) {
+            sheet.proposed.retain(|it| it.job != job);
+            sheet.proposed.extend(fen_per_piece.map(|fen_per_piece| ProposedPrice { job, fen_per_piece }));
+        }
+    }
+}
