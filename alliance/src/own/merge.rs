@@ -7,7 +7,7 @@ use super::order::{OwnOrder, OwnStep, Priority, STEPS_MAX};
 const IDENTITIES: [fn(&OwnStep, &OwnStep) -> bool; 4] = [
     has_same_label,
     |new, old| new.name == old.name,
-    |new, old| !bare_name(new).is_empty() && bare_name(new) == bare_name(old),
+    has_same_bare_name,
     |new, old| !new.number.is_empty() && new.number == old.number,
 ];
 
@@ -15,6 +15,10 @@ const IDENTITIES: [fn(&OwnStep, &OwnStep) -> bool; 4] = [
 fn bare_name(step: &OwnStep) -> &str {
     let (first, rest) = step.name.split_once(' ').unwrap_or((&step.name, ""));
     if !first.is_empty() && first == step.number { rest } else { &step.name }
+}
+
+fn has_same_bare_name(new: &OwnStep, old: &OwnStep) -> bool {
+    !bare_name(new).is_empty() && bare_name(new) == bare_name(old)
 }
 
 fn has_same_label(new: &OwnStep, old: &OwnStep) -> bool {
@@ -160,8 +164,10 @@ fn route(base: &[OwnStep], ours: &[OwnStep], theirs: &[OwnStep]) -> Vec<OwnStep>
 
     let mut merged = Vec::new();
     for (their, origin) in theirs.iter().zip(&their_bases) {
-        let is_same =
-            |k: &usize| our_bases[*k] == *origin && (origin.is_some() || ours[*k].name == their.name);
+        let is_same = |k: &usize| {
+            our_bases[*k] == *origin
+                && (origin.is_some() || ours[*k].name == their.name || has_same_bare_name(&ours[*k], their))
+        };
         match (origin, (0..ours.len()).find(is_same)) {
             (Some(origin), Some(k)) => {
                 merged.push(Merged { ours: Some(k), step: step(&base[*origin], &ours[k], their) })

@@ -61,7 +61,8 @@ impl Row {
     }
 
     /// Ends a purchase in mid-route whose parts have come back, so that the order is like any other again.
-    pub(super) fn receive_purchase(&mut self, at: i64) {
+    /// What a `short` delivery lacks is scrap of the last bought step.
+    pub(super) fn receive_purchase(&mut self, at: i64, short: Option<u32>) {
         Arc::make_mut(&mut self.record).purchase = None;
         let Some(last) = self.route.iter().rposition(|task| task.stage == Stage::Bought) else { return };
 
@@ -77,6 +78,15 @@ impl Row {
             task.finish(at);
             task.outside.come_back(at);
             task.outside.is_reported = !step.outside_step.is_empty();
+        }
+
+        if let Some(delivered) = short {
+            let lost: u32 = self.route[..=last].iter().map(Task::pieces_lost).sum();
+            let task = &mut self.route[last];
+            let expected = self.record.order.quantity.saturating_sub(lost + task.pieces_before);
+
+            task.pieces_made = delivered.min(expected);
+            task.pieces_scrapped += expected - task.pieces_made;
         }
     }
 

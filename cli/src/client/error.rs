@@ -183,6 +183,9 @@ impl ErrorDetails {
                 .collect();
         }
         details.retry_after = told.retry_info().and_then(|info| info.retry_delay);
+        if let Some(id) = status.metadata().get("millpool-response-id").and_then(|id| id.to_str().ok()) {
+            details.metadata.insert("response_id".into(), id.into());
+        }
         details
     }
 }

@@ -263,6 +263,14 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
         price_max_fen: args.at_most.map_or(0, |fen| (fen - one_off_fen).max(1)),
         ..Default::default()
     };
+    if args.at_most.is_some() && one_off_fen > 0 {
+        let rest = display::money(terms.price_max_fen);
+        context.output.notice(format!(
+            "After the one-off cost of {}, --at-most leaves {rest}.",
+            display::money(one_off_fen)
+        ))?;
+    }
+
     let booked = client
         .book(v1::BookRequest { request_id, order: Some(order), terms: Some(terms), ..Default::default() })
         .await?;

@@ -368,9 +368,14 @@ pub async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Resul
             };
             let (request_id, clock) = context.request(&args.repeat);
             let policy = super::policy_setting::read_file(path, &clock)?;
+            let revision = match policy.revision {
+                0 => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
+                saved => saved,
+            };
+
             let request = PutPolicyRequest {
                 request_id,
-                expected_revision: args.expected(policy.revision),
+                expected_revision: args.expected(revision),
                 policy: Some(policy),
             };
             let answer = client.put_policy(request).await?;

@@ -77,6 +77,8 @@ impl Setting {
 /// Reads a policy. A file with a revision was saved, and any other was written by hand.
 pub(super) fn read_file(path: &Path, clock: &Clock) -> Result<Policy, Failure> {
     let content = json::file(path)?;
+    // `policy get --json` prints the whole response.
+    let content = content.get("policy").cloned().unwrap_or(content);
     let is_saved = content.get("revision").is_some();
     let mut policy =
         json::read("Policy", content, clock).map_err(|why| format!("--file {}: {why}", path.display()))?;

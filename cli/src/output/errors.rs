@@ -86,6 +86,9 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
     }
 
     match (error.kind, id) {
+        (ErrorKind::Refused, _) if error.details.code == Code::Unauthenticated => {
+            writeln!(output.notices, "Give a valid token with 'millpool login' or MILLPOOL_TOKEN.")
+        }
         (ErrorKind::OutcomeUnknown, None) if error.details.rpc.ends_with("Quotation") => {
             writeln!(output.notices, "Repeat the command; it applies nothing twice.")
         }

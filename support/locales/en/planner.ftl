@@ -58,6 +58,7 @@ remedy-pauses = allow pauses
 remedy-sub-lots = allow sub-lots
 remedy-later = try again later
 note-search-limit = The search reached its limit in this busy plan. This is the soonest date that it found.
+accepted-price-with-one-offs = with its one-off costs, the price is above your limit of { $value }; preview the change to see it
 accepted-lowest-price = the lowest price is { MONEY($lowest) }, above your limit of { $value }; raise the limit
 accepted-soonest-and-price = neither the date nor the price limit can be met: the soonest completion is { TIME($soonest) }, for { MONEY($price) } (your limit is { MONEY($most) }); relax both
 capacity-plants-offline = ; { COUNT($plants) } plants are offline, and get no new work until they are back

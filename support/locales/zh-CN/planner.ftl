@@ -58,6 +58,7 @@ remedy-pauses = 允许暂停
 remedy-sub-lots = 允许拆分子批次
 remedy-later = 稍后再试
 note-search-limit = 当前排产较满，搜索已达上限，以上是已找到的最早交期。
+accepted-price-with-one-offs = 加上一次性费用后，价格超出 { $value } 的上限，请先预览新价格
 accepted-lowest-price = 当前最低价为 { MONEY($lowest) }，超出 { $value } 的上限，请提高预算
 accepted-soonest-and-price = 交期和预算都无法满足：最早 { TIME($soonest) } 完工，价格为 { MONEY($price) }（您的上限为 { MONEY($most) }），请同时放宽交期和预算
 capacity-plants-offline = ；另有 { COUNT($plants) } 家工厂离线，恢复前不接新订单

@@ -18,6 +18,7 @@ const ANSWERS: Partial<Record<TodoKind, Action[]>> = {
   [TodoKind.REVIEW_JOB]: [Action.ACCEPT_JOB, Action.COUNTER, Action.DECLINE_JOB],
   [TodoKind.ANSWER_COUNTER]: [Action.APPROVE_COUNTER, Action.REFUSE_COUNTER],
   [TodoKind.START]: [Action.REPORT_MATERIAL_MISSING],
+  [TodoKind.FINISH]: [Action.FINISH_REST],
   [TodoKind.SEND]: [Action.SEND],
   [TodoKind.RECEIVE]: [Action.RECEIVE],
   [TodoKind.ACKNOWLEDGE_DRAWING]: [Action.ACKNOWLEDGE],
@@ -71,8 +72,9 @@ export function isDisagreement({ kind, rejection }: Todo): boolean {
   return kind === TodoKind.ANSWER_DISAGREEMENT || kind === TodoKind.RULE_DISAGREEMENT;
 }
 
-export function isWork({ kind }: Todo): boolean {
-  return kind === TodoKind.START || kind === TodoKind.FINISH;
+/** A line that a report answers. Late pieces are finished with an action instead. */
+export function isWork({ kind, job }: Todo): boolean {
+  return kind === TodoKind.START || (kind === TodoKind.FINISH && !job?.piecesLate);
 }
 
 /** A change that the plant must know of at once. Its time is when it happened. */

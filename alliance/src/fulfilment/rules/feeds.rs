@@ -114,9 +114,10 @@ impl State {
 
     /// The number of this entry's last event about a line's subject, or else about its booking.
     fn event_behind(&self, todo: &Todo) -> Option<u64> {
-        let recent = self.feed_backwards(&todo.account).take_while(|item| {
-            item.position.revision == self.revision && item.booking == Some(todo.lot.whole())
-        });
+        let recent = self
+            .feed_backwards(&todo.account)
+            .take_while(|item| item.position.revision == self.revision)
+            .filter(|item| item.booking == Some(todo.lot.whole()));
         recent.min_by_key(|item| item.subject != todo.subject).map(|item| item.position.number)
     }
 

@@ -347,7 +347,9 @@ impl State {
 
             match plan.arrival(bought.booking).map(|at| at + i64::from(bought.delivery_s)) {
                 None => row.cancel_purchase(),
-                Some(at) if bought.step_count > 0 && at <= self.now && is_made() => row.receive_purchase(at),
+                Some(at) if bought.step_count > 0 && at <= self.now && is_made() => {
+                    row.receive_purchase(at, self.short_purchase(bought))
+                }
                 Some(_) => {}
             }
         }

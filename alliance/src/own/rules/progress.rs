@@ -20,6 +20,8 @@ pub(super) struct Carrier<'a> {
     /// When the progress was stated.
     pub(super) at: i64,
     pub(super) is_import: bool,
+    /// The pieces that the planner has added to the export's quantity.
+    pub(super) added: u32,
     /// Other orders show that the export is not the last one again.
     pub(super) is_new_export: bool,
     /// The order's plant assumes progress.
@@ -106,6 +108,7 @@ impl Carrier<'_> {
                     step: &order.steps[k],
                     machine: self.stated_machine(order, k, stated)?,
                     arriving: order.quantity.saturating_sub(lost),
+                    added: self.added,
                     passed_on: pieces_seen(&order.steps[k + 1..]),
                     others: self.other_runs(old, &known),
                     at: self.at,

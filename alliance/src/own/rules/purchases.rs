@@ -5,6 +5,7 @@ use super::orders::mark_bought;
 use crate::base::id::{BookingId, MemberId};
 use crate::ledger::Account;
 use crate::orders::booking::{Booking, Status};
+use crate::orders::lots::Whole;
 use crate::own::book::{Book, Purchase};
 use crate::own::outside::OVERDUE_WAIT_S;
 use crate::own::plan::{Arrival, Plan, Task};
@@ -30,6 +31,15 @@ fn awaited(book: &Book, plan: &Plan) -> Vec<Purchase> {
 impl State {
     pub(super) fn is_purchase_made(&self, bought: Purchase) -> bool {
         !self.lots(&bought.booking).iter().any(|lot| lot.is_open())
+    }
+
+    /// The good pieces of a purchase that has delivered fewer than were booked.
+    pub(super) fn short_purchase(&self, bought: Purchase) -> Option<u32> {
+        let lots = self.lots(&bought.booking);
+        let whole = Whole::of(&lots)?;
+        let delivered = whole.delivery()?.pieces_good;
+
+        (delivered < whole.quantity()).then_some(delivered as u32)
     }
 
     /// Whether the time has come at which the plan counts on the parts of a purchase in mid-route.

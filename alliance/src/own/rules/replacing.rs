@@ -83,13 +83,15 @@ impl Editor<'_> {
         let number = self.numbers[order.reference.as_str()];
         let position = self.rows.position(number);
         let known = position.map(|at| &self.rows.rows[at]);
-        let reopened = known.filter(|_| self.is_merging()).and_then(|row| reopening::reopened(row, order));
+        let is_assumed = self.book.assumes_progress(&order.plant);
+        let reopened =
+            known.filter(|_| self.is_merging()).and_then(|row| reopening::reopened(row, order, is_assumed));
         let old = known.filter(|row| row.record.closed_at == 0).or(reopened.as_ref());
         let mut order = self.checked(order, old)?;
 
         // An order that was marked as complete starts afresh, unless an export merely has not caught up with a person.
         let is_stale = |old: &Record| {
-            old.closed_at != 0 && old.last_export().is_some_and(|it| it.quantity == order.quantity)
+            old.closed_at != 0 && old.last_export().is_some_and(|it| !self.is_new_lot(&order, it))
         };
         if self.change.is_import && known.is_some_and(|row| is_stale(&row.record)) {
             return Ok(());
@@ -105,7 +107,9 @@ impl Editor<'_> {
             self.keep_bought_route(&mut order, &old.record.order, bought)?;
         }
 
-        let Carried { route, origins, imported_at } = self.carry(&mut order, old, is_new_export)?;
+        let imported = exported.as_ref().filter(|_| self.is_merging());
+        let added = imported.map_or(0, |it| order.quantity.saturating_sub(it.quantity));
+        let Carried { route, origins, imported_at } = self.carry(&mut order, old, is_new_export, added)?;
         let bytes = bytes_of(&order);
         within("request (bytes)", bytes as i64, 0, PART_BYTES_MAX as i64)?;
 
@@ -139,6 +143,15 @@ impl Editor<'_> {
             None => self.rows.rows.push(row),
         }
         Ok(())
+    }
+
+    /// Whether an export uses a finished order's reference again.
+    fn is_new_lot(&self, listed: &OwnOrder, last: &OwnOrder) -> bool {
+        let mut stated = listed.steps.iter().filter_map(|step| step.progress.as_ref());
+        let has_progress =
+            stated.any(|it| it.is_running || it.is_done || it.pieces_done > 0 || it.pieces_scrapped > 0);
+
+        listed.quantity != last.quantity || self.is_merging() && listed.due != last.due && !has_progress
     }
 
     /// A valid copy, with the ids of its machines.
@@ -208,12 +221,14 @@ impl Editor<'_> {
         order: &mut OwnOrder,
         old: Option<&Row>,
         is_new_export: bool,
+        added: u32,
     ) -> Result<Carried, Refusal> {
         let carrier = Carrier {
             names: &self.names,
             rows: &self.rows,
             at: self.stated_at,
             is_import: self.change.is_import,
+            added,
             is_new_export,
             is_assumed: self.book.assumes_progress(&order.plant),
         };

@@ -8,6 +8,7 @@
 
 use crate::base::window::{TICK_S, ceil_tick};
 use crate::own::order::{OwnStep, Stated};
+use crate::own::outside::OutsideStage;
 use crate::own::plan::{Stage, Task};
 
 /// A step that runs past its planned end, without a count, is given this share of its run time again.
@@ -22,6 +23,8 @@ pub(super) struct Statement<'a> {
     pub(super) machine: Option<u32>,
     /// The pieces that reach the step.
     pub(super) arriving: u32,
+    /// Those of them that the planner has added to the export's quantity.
+    pub(super) added: u32,
     /// The pieces that later steps have counted.
     pub(super) passed_on: u32,
     /// The sub-lots of a split step.
@@ -65,6 +68,10 @@ impl Statement<'_> {
         }
 
         if self.is_reported(task) && (!is_news || self.knows_less(task)) {
+            if self.denies_progress_since_report(task) {
+                self.restate(task, self.stated.is_running || !task.is_assumed);
+                return true;
+            }
             if self.is_assumed_done(task) && !self.is_only_a_minimum() {
                 self.overrun(task);
             }
@@ -106,6 +113,15 @@ impl Statement<'_> {
         };
         self.runs(task).any(|run| run.is_reported)
             || !self.is_assumed && is_ahead(self.last.unwrap_or(&Stated::default()))
+    }
+
+    /// Whether it repeats the reported count, while the plan has assumed more since.
+    fn denies_progress_since_report(&self, task: &Task) -> bool {
+        self.is_fresh
+            && self.stated.count().is_some_and(|count| count > 0 && count == task.pieces_counted())
+            && (task.stage == Stage::Running || task.is_assumed)
+            && !self.is_split()
+            && !self.agrees(task)
     }
 
     fn knows_less(&self, task: &Task) -> bool {
@@ -212,16 +228,42 @@ impl Statement<'_> {
     }
 
     fn close(&self, task: &mut Task) {
-        if task.stage != Stage::Done {
-            task.finish(self.at);
-        }
-
         let most = self.arriving.saturating_sub(self.lost(task));
         let reports = self.runs(task).filter(|run| run.is_reported && self.last.is_some());
         let least = reports.map(Task::pieces_counted).sum::<u32>().max(self.passed_on);
         let good = self.stated.final_count().map_or(most, |count| count.max(least).min(most));
+        let uncounted = self.added.min(most - good);
+        let lost = self.arriving - good - uncounted;
 
-        set_counts(task, good, self.arriving - good);
+        if uncounted > 0 && !self.has_lot_left(task) {
+            self.leave_added_pieces(task, good, lost);
+            return;
+        }
+
+        if task.stage != Stage::Done {
+            task.finish(self.at);
+        }
+        set_counts(task, good + uncounted, lost);
+    }
+
+    /// Whether the whole lot is known to be past the step's machine.
+    fn has_lot_left(&self, task: &Task) -> bool {
+        task.stage == Stage::Bought
+            || task.stage == Stage::Done && !task.is_assumed
+            || self.stated.outside.is_some_and(|it| it.stage >= OutsideStage::Sent)
+    }
+
+    /// The export says nothing of the added pieces, so a run of only those goes on as planned.
+    fn leave_added_pieces(&self, task: &mut Task, good: u32, lost: u32) {
+        if !self.is_split() && task.pieces_done() == good && task.pieces_lost() == lost {
+            task.pieces_assumed = 0;
+            return;
+        }
+
+        if task.stage != Stage::Waiting {
+            task.interrupt();
+        }
+        set_counts(task, good, lost);
     }
 
     /// The stated scrap, or else what the floor has reported and the statement does not correct.

@@ -5,6 +5,7 @@ mod companies;
 mod counts;
 mod enquiries;
 pub mod fair;
+mod feeds;
 mod learning;
 mod library;
 mod membership;

@@ -464,6 +464,8 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
                 booking.booking_id,
                 words::translated(event.typed_summary.as_ref(), &event.summary, &translator)
             ))?;
+        } else {
+            output.line(format!("{}: Recorded.", booking.booking_id))?;
         }
         track::section("To do", todo_sheet(&booking.todos, output), output)
     })

@@ -242,6 +242,9 @@ fn commands(todo: &Todo) -> String {
     };
     let actions: Vec<Action> = match todo.kind() {
         TodoKind::Start => return "report start".to_owned(),
+        TodoKind::Finish if todo.job.as_ref().is_some_and(|job| job.pieces_late > 0) => {
+            vec![Action::FinishRest]
+        }
         TodoKind::Finish => return "report finish".to_owned(),
         TodoKind::DecideUnplaced if todo.slot.is_some() => return "slots list --replace\ncancel".to_owned(),
         TodoKind::ResolveShort => return "delivery accept\ndelivery remake".to_owned(),

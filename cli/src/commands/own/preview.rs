@@ -87,6 +87,7 @@ pub(super) fn totals(totals: OwnTotals) -> String {
 pub(super) fn status(status: OwnOrderStatus, late_s: i64) -> (Tone, String) {
     match status {
         OwnOrderStatus::OnTime => (Tone::Plain, "on time".to_owned()),
+        OwnOrderStatus::Late if late_s <= 0 => (Tone::Warn, "late".to_owned()),
         OwnOrderStatus::Late => (Tone::Warn, format!("late by {}", display::duration(late_s))),
         OwnOrderStatus::Unplanned => (Tone::Bad, "unplanned".to_owned()),
         OwnOrderStatus::Held => (Tone::Faint, "on hold".to_owned()),

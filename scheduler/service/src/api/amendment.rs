@@ -67,8 +67,11 @@ pub(super) async fn amend(
         order::check_contact(&order)?;
 
         // The maximum price includes one-off costs, which the planner does not price.
-        let price_max_fen = wanted.price_max_fen.map(|fen| (fen - state.promised_one_offs_fen(id)).max(1));
-        Ok(proposal::amendment(state, caller, id, order, &agreed(state, Terms { price_max_fen, ..wanted }))?
+        let one_off_fen = state.promised_one_offs_fen(id);
+        let limit_fen = wanted.price_max_fen;
+        let price_max_fen = limit_fen.map(|fen| (fen - one_off_fen).max(1));
+        Ok(proposal::amendment(state, caller, id, order, &agreed(state, Terms { price_max_fen, ..wanted }))
+            .map_err(|refusal| with_one_offs(refusal, limit_fen, one_off_fen))?
             .with_fee_limit(fee_max_fen)
             .based_on(state))
     };
@@ -83,6 +86,18 @@ pub(super) async fn amend(
         fee_fen,
         notes: order::shown(notes.into_iter().flatten().flatten()),
     })
+}
+
+/// Restates the refusal of a limit from which one-off costs were deducted.
+fn with_one_offs(refusal: Refusal, limit_fen: Option<i64>, one_off_fen: i64) -> Refusal {
+    let is_deducted = one_off_fen > 0 && refusal.field.ends_with("price_max_fen");
+    let Some(limit_fen) = limit_fen.filter(|_| is_deducted) else { return refusal };
+
+    let accepted = msg!(
+        "accepted-price-with-one-offs",
+        "a limit that also covers the one-off costs; a preview shows the new price"
+    );
+    Refusal::of_field(refusal.reason, &refusal.field, limit_fen, accepted)
 }
 
 /// Keeps the time for a first article as it was booked, and with `keeps_all` every option, which an older client drops.

@@ -77,6 +77,18 @@ impl State {
         Ok(())
     }
 
+    /// Takes back the buyer's damages for pieces that were `found`, or are good after all. `loss` has the remaining ones.
+    pub(super) fn reduce_damages(&mut self, loss: &Loss, found: i64) -> Result<(), Refusal> {
+        for (index, claim) in self.record_of(loss.lot).claims.clone().iter().enumerate() {
+            if claim.subject == loss.subject && claim.claimant.is_buyer() && claim.awarded_fen > 0 {
+                let fen = share(claim.awarded_fen, found, found + i64::from(loss.pieces));
+                self.pay_damages(claim, -fen)?;
+                self.record_mut(loss.lot).claims[index].awarded_fen -= fen;
+            }
+        }
+        Ok(())
+    }
+
     /// Posts a granted claim, or takes it back if `fen` is negative.
     pub(super) fn pay_damages(&mut self, claim: &PartyClaim, fen: i64) -> Result<(), Refusal> {
         if let Some(payer) = &claim.liable {

@@ -17,6 +17,10 @@ impl State {
         if more >= i64::from(pieces_to(&lot, k + 1)) && !is_last {
             return self.lose_lot(t, &lot, k, loss.payer);
         }
+        if more < 0 {
+            self.reduce_damages(&loss, -more)?;
+        }
+
         let losses = &mut self.record_mut(id).losses;
         losses.retain(|known| known.subject != loss.subject);
         losses.extend((loss.pieces > 0).then_some(loss));

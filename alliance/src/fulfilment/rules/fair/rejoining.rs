@@ -1,12 +1,13 @@
 //! Pieces that reach a plant after its finish. It makes them too, and they rejoin their lot.
 
+use super::super::todos::Lines;
 use super::shipments::check_count;
 use super::*;
 use crate::ledger::Source;
 
 impl State {
-    /// The pieces that a finished job can still add. They must catch up before the next plant finishes, and before the buyer
-    /// has settled the shortfall.
+    /// The pieces that a finished job can still add. They must catch up before the next plant finishes, and before a remake
+    /// has started.
     #[doc(hidden)]
     pub fn pieces_late(&self, t: &Traveller, job: &Job) -> u32 {
         let is_finished = job.stage == JobStage::Finished && self.has_lines(job.lot);
@@ -23,8 +24,7 @@ impl State {
             && lot.status != Status::Cancelled
             && job.operations.iter().copied().eq(k..stage_of(lot))
             && self.work(lot.id, k).is_some()
-            && !self.is_remade(lot.id)
-            && self.bookings().get(&t.booking).is_some_and(|first| !first.accepted_short);
+            && !self.has_begun_remake(lot.id);
         if !can_catch_up {
             return 0;
         }
@@ -39,6 +39,9 @@ impl State {
     pub(super) fn finish_rest(&mut self, t: &mut Traveller, j: usize, pieces: u32) -> Result<(), Refusal> {
         let job = t.jobs[j].clone();
         check_count("count", pieces, 1, self.pieces_late(t, &job))?;
+        if self.is_remade(job.lot) {
+            self.recall_remakes(t, job.lot)?;
+        }
 
         let plant = self.plant_name(&job.plant);
         let summary = msg!(
@@ -72,6 +75,39 @@ impl State {
             }
             work.machining.full_fen = None;
         });
+        Ok(())
+    }
+
+    /// Asks plants to finish their late pieces, until the buyer has accepted the lot.
+    pub(super) fn rest_todos(&self, t: &Traveller, all: &mut Vec<Todo>) {
+        for job in t.jobs.iter().filter(|job| self.pieces_late(t, job) > 0) {
+            if t.lots.get(usize::from(job.lot.lot())).is_some_and(|lot| lot.accepted_at == 0) {
+                let mut lines = Lines {
+                    all,
+                    lot: job.lot,
+                    subject: job.id,
+                    operation: job.first(),
+                    plant: Some(&job.plant),
+                };
+                lines.add(&job.account(), TodoKind::Finish, 0, false);
+            }
+        }
+    }
+
+    /// Refuses to sign for late pieces that a started remake replaces, since they could only become the receiver's scrap.
+    pub(super) fn check_still_wanted(
+        &self,
+        t: &Traveller,
+        leg: &Transfer,
+        pieces: u32,
+    ) -> Result<(), Refusal> {
+        let is_late = leg.received_at != 0
+            && pieces > leg.pieces_received
+            && t.job_after(leg).is_some_and(|job| job.stage == JobStage::Finished);
+
+        if is_late && self.has_lines(leg.lot) && self.has_begun_remake(leg.lot) {
+            return Err(remakes::remake_begun());
+        }
         Ok(())
     }
 

@@ -137,11 +137,7 @@ impl State {
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
         if self.has_begun_remake(id) {
-            let message = msg!(
-                "count-remake-begun",
-                "the remake of these pieces has started; the party that bore them can claim damages instead"
-            );
-            return Err(Refusal::new(Reason::WrongStatus, message));
+            return Err(remake_begun());
         }
 
         for lot in self.remakes_of(id) {
@@ -153,4 +149,12 @@ impl State {
         }
         self.reopen_shortfall(t.booking)
     }
+}
+
+pub(super) fn remake_begun() -> Refusal {
+    let message = msg!(
+        "count-remake-begun",
+        "the remake of these pieces has started; the party that bore them can claim damages instead"
+    );
+    Refusal::new(Reason::WrongStatus, message)
 }

@@ -146,6 +146,7 @@ impl State {
         let leg = t.transfers[x].clone();
         let (sendable, least) = (self.sendable(t, x), self.least_received(t, &leg));
         check_count(field, pieces, least, sendable + self.miscounted(&leg))?;
+        self.check_still_wanted(t, &leg, pieces)?;
         if leg.received_at != 0 && !leg.is_receipt_implied && pieces == leg.pieces_received {
             return Err(same_count(field, pieces));
         }

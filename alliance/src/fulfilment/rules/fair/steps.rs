@@ -434,6 +434,7 @@ impl State {
             }
         }
         self.claim_todos(t, all);
+        self.rest_todos(t, all);
         self.remake_todos(t, all);
         for todo in all.iter_mut().filter(|todo| !todo.is_waiting) {
             self.adjust_todo(t, todo);

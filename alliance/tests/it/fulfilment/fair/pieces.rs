@@ -347,11 +347,20 @@ fn pieces_that_were_left_behind_rejoin_their_lot() {
         let job = shop.job("c").id;
         if is_written_off {
             shop.step("a", Concede, rest, None).unwrap();
+            let claim = FairAct {
+                fen: Some(3200),
+                text: "blanks".into(),
+                ..FairAct::new(shop.id, ClaimDamages, rest)
+            };
+            shop.run("bo", Command::of_fair_act(claim)).unwrap();
+            shop.step("a", Concede, rest, None).unwrap();
         }
+        shop.run("bo", Command::AcceptShort { booking: shop.id }).unwrap();
 
         shop.wait(HOUR);
         assert!(shop.step("c", FinishRest, job, Some(8)).is_err(), "they have not come");
         shop.count("c", Action::Receive, rest, 8).unwrap();
+        assert!(shop.todo("c").contains(&TodoKind::Finish));
         assert_eq!(shop.step("c", FinishRest, job, Some(9)).unwrap_err().field, "count");
         shop.step("c", FinishRest, job, Some(8)).unwrap();
 

@@ -368,3 +368,77 @@ fn a_vendors_date_counts_before_the_parts_are_made() {
         assert_eq!([minutes(&alliance, "A", 1).0, minutes(&alliance, "B", 0).0], [start_h * 60, 30 * 60]);
     }
 }
+
+#[test]
+fn an_export_that_repeats_a_reported_count_limits_what_is_assumed() {
+    let mut alliance = shop(false);
+    let order = job("A", 999, &[("m1", 60)]);
+    import(&mut alliance, &order, &[running(20)]);
+    add(&mut alliance, [with(&order, &[running(20)])]);
+
+    for now_h in [24, 96] {
+        alliance.tick(hour(now_h));
+        import(&mut alliance, &order, &[running(20)]);
+        assert_eq!(minutes(&alliance, "A", 0).1, (now_h + 40) * 60);
+    }
+}
+
+#[test]
+fn pieces_that_the_planner_has_added_are_not_scrap() {
+    let mut alliance = shop(false);
+    let order = job("A", 99, &[("m1", 6), ("m2", 6)]);
+    import(&mut alliance, &order, &unstarted());
+    add(&mut alliance, [OwnOrder { quantity: 65, ..order.clone() }]);
+
+    import(&mut alliance, &order, &[Stated { pieces_done: 50, is_done: true, ..Stated::default() }]);
+
+    let first = view(&alliance, "A").route[0];
+    assert_eq!((first.stage, first.pieces_lost(), first.pieces), (Stage::Waiting, 10, 5));
+}
+
+#[test]
+fn a_step_that_both_have_added_is_planned_once() {
+    let mut alliance = shop(false);
+    import(&mut alliance, &job("A", 99, &[("m1", 6)]), &[]);
+    let mut order = job("A", 99, &[("m1", 6), ("bench", 1)]);
+    order.steps[1].name = "返修".into();
+    add(&mut alliance, [order.clone()]);
+
+    order.steps[1].number = "15".into();
+    order.steps[1].name = "15 返修".into();
+    import(&mut alliance, &order, &[]);
+
+    assert_eq!(view(&alliance, "A").route.len(), 2);
+}
+
+#[test]
+fn a_finished_order_with_a_new_due_date_and_no_progress_is_a_new_lot() {
+    for is_import in [false, true] {
+        let mut alliance = shop(false);
+        let order = job("A", 99, &[("m1", 6)]);
+        import(&mut alliance, &order, &[running(20)]);
+        add(&mut alliance, [OwnOrder { quantity: 50, ..order.clone() }]);
+        apply(&mut alliance, OwnChange { finish: vec!["A".into()], is_import, ..Default::default() })
+            .unwrap();
+
+        import(&mut alliance, &OwnOrder { due: hour(200), ..order }, &unstarted());
+
+        let of = view(&alliance, "A");
+        assert_eq!((of.status, of.order.due, of.route[0].pieces), (OwnStatus::OnTime, hour(200), 60));
+    }
+}
+
+#[test]
+fn an_assumed_finish_is_taken_back_when_its_order_returns() {
+    let mut alliance = shop(false);
+    let order = job("A", 99, &[("m1", 6), ("m2", 6)]);
+    import(&mut alliance, &order, &[running(20)]);
+    add(&mut alliance, [with(&order, &[Stated { pieces_scrapped: 5, ..running(45) }])]);
+    alliance.tick(hour(24));
+    apply(&mut alliance, OwnChange { finish: vec!["A".into()], ..exporting([]) }).unwrap();
+
+    import(&mut alliance, &order, &[running(20)]);
+
+    let first = view(&alliance, "A").route[0];
+    assert_eq!((first.stage, first.pieces), (Stage::Waiting, 10));
+}

@@ -10,7 +10,7 @@ const KINDS: &[(EventKind, &[&str])] = &[
     (EventKind::Booked, &["event-booked", "event-slot-booked"]),
     (EventKind::Amended, &["event-amended", "event-drawing-revised", "event-slot-extended"]),
     (EventKind::Repromised, &["event-repromised"]),
-    (EventKind::AtRisk, &["event-late", "event-slot-delayed", "event-slot-lost"]),
+    (EventKind::AtRisk, &["event-late", "event-job-stalled", "event-slot-delayed", "event-slot-lost"]),
     (EventKind::Completed, &["event-completed"]),
     (EventKind::Cancelled, &["event-cancelled"]),
     (EventKind::JobPlanned, &["event-job-planned"]),
@@ -41,7 +41,14 @@ const KINDS: &[(EventKind, &[&str])] = &[
     (EventKind::Started, &["event-started", "event-slot-started"]),
     (
         EventKind::Finished,
-        &["event-finished", "event-slot-ended", "event-slot-cut-short", "event-slot-unused"],
+        &[
+            "event-finished",
+            "event-finish-assumed",
+            "event-rest-finished",
+            "event-slot-ended",
+            "event-slot-cut-short",
+            "event-slot-unused",
+        ],
     ),
     (EventKind::Scrapped, &["event-scrapped", "event-lost", "event-lot-lost"]),
     (EventKind::FirstArticleSubmitted, &["event-first-article"]),
@@ -51,7 +58,13 @@ const KINDS: &[(EventKind, &[&str])] = &[
     (EventKind::PartsRejected, &["event-parts-rejected"]),
     (
         EventKind::RejectionAnswered,
-        &["event-remade", "event-credited", "event-objected", "event-remake-pending"],
+        &[
+            "event-remade",
+            "event-remake-credited",
+            "event-credited",
+            "event-objected",
+            "event-remake-pending",
+        ],
     ),
     (EventKind::Unplaced, &["event-unplaced", "event-stand-in-dear"]),
     (
@@ -67,6 +80,10 @@ const KINDS: &[(EventKind, &[&str])] = &[
             "event-conceded",
             "event-ruled-arrived",
             "event-ruled-good",
+            "event-damages-claimed",
+            "event-claim-granted",
+            "event-claim-withdrawn",
+            "event-claim-refused",
         ],
     ),
     (

@@ -498,7 +498,8 @@ impl<'a> View<'a> {
                 .flat_map(|job| &job.assignments)
                 .find(|assignment| assignment.operation == todo.operation);
             shown.machine_id = assignment.map(|assignment| assignment.machine_id.clone()).unwrap_or_default();
-            shown.pieces = self.state.pieces_to_work(t, lot, todo.operation);
+            let late = shown.job.as_ref().map(|job| job.pieces_late).filter(|pieces| *pieces > 0);
+            shown.pieces = late.unwrap_or_else(|| self.state.pieces_to_work(t, lot, todo.operation));
             let next = t.route(todo.lot).find(|leg| leg.operation() > todo.operation);
             shown.transfer = next.filter(|leg| self.sees(leg.id)).map(|leg| self.transfer(leg));
         }

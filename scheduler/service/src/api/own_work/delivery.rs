@@ -13,6 +13,7 @@ use millpool_alliance::refusal::{text, within};
 use millpool_alliance::{Caller, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
+use std::cmp::Reverse;
 use tonic::Status;
 
 const QUANTITY_MAX: i64 = 10_000_000;
@@ -70,11 +71,16 @@ fn answer(
     })
 }
 
-/// The part's order with the longest route, since exports may leave out finished steps, and of those the newest.
+fn exported_steps(of: &OrderView<'_>) -> usize {
+    of.record.exported.as_deref().unwrap_or(of.order).steps.len()
+}
+
+/// The part's order with the longest exported route, since exports may leave out finished steps. Of those, the newest
+/// with the fewest steps that a planner has added or removed.
 fn model_for<'a>(known: &[OrderView<'a>], part: &str) -> Result<OrderView<'a>, Refusal> {
     let of_part = known.iter().filter(|of| of.order.part.eq_ignore_ascii_case(part));
     let found = of_part
-        .max_by_key(|of| of.route.len())
+        .max_by_key(|of| (exported_steps(of), Reverse(of.route.len().abs_diff(exported_steps(of)))))
         .or_else(|| known.iter().find(|of| of.order.reference == part));
 
     found.copied().ok_or_else(|| {

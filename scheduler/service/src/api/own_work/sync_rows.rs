@@ -86,7 +86,22 @@ impl<'a> Known<'a> {
 
         order.plant_id = self.plant.to_string();
         order.reference = self.stored(&order.reference);
+        order.steps.iter_mut().for_each(|step| tidy(step, order.quantity));
         Ok(Wish::Put(Arc::new(OwnOrder::read(order)?)))
+    }
+}
+
+/// Accepts what a spreadsheet's import does: padded names, and a surplus of up to a tenth.
+fn tidy(step: &mut v1::OwnStep, quantity: u32) {
+    for choice in &mut step.choices {
+        choice.name = choice.name.trim().to_owned();
+    }
+
+    if let Some(progress) = &mut step.progress {
+        progress.machine = progress.machine.trim().to_owned();
+        if progress.pieces_done <= quantity.saturating_add(quantity / 10) {
+            progress.pieces_done = progress.pieces_done.min(quantity);
+        }
     }
 }
 
@@ -193,4 +208,20 @@ fn by_reference<'a>(state: &'a State, scope: &Scope) -> BTreeMap<&'a str, OrderV
 fn repeated(reference: &str) -> Refusal {
     let accepted = msg!("accepted-own-reference-once", "each reference once; add the line number to it");
     Refusal::of_field(Reason::InvalidField, "reference", reference, accepted)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_usual_surplus_counts_as_the_quantity() {
+        for (sent, kept) in [(30, 30), (66, 60), (67, 67)] {
+            let mut step = v1::OwnStep::default();
+            step.progress.get_or_insert_default().pieces_done = sent;
+
+            tidy(&mut step, 60);
+            assert_eq!(step.progress.unwrap().pieces_done, kept);
+        }
+    }
 }
