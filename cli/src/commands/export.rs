@@ -140,6 +140,11 @@ pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure>
 /// Runs `export`.
 pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     args.target.format(&context.output)?;
+    if matches!(args.what, List::OwnOrders) {
+        let named = Some(args.plant.as_str()).filter(|id| !id.is_empty());
+        super::plant_time::use_zone(named, context).await?;
+    }
+
     let (client, zone, language) =
         (context.client()?, context.output.clock.zone.clone(), args.target.lang.into());
     let table = match args.what {

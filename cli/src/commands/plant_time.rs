@@ -228,6 +228,35 @@ pub const WOULD_DISTURB: &str = "WOULD_DISTURB";
 /// What to do after such a refusal.
 pub const DISTURBANCE_HINT: &str = "Nothing was changed. --dry-run lists the work that would be displaced; add --accept-disturbance to proceed.";
 
+/// Reads and prints times in the zone of the named plant, or else of the caller's first. Returns that plant, or all of them.
+pub(super) async fn use_zone(named: Option<&str>, context: &mut Context<'_>) -> Result<Vec<String>, Failure> {
+    let client = context.client()?;
+    let plants = match named {
+        Some(plant) => vec![plant.to_owned()],
+        None => callers_plants(&client).await?,
+    };
+
+    if let Some(plant) = plants.first() {
+        context.output.clock = Plants::fetch(&client, context).await?.clock(plant, &context.output.clock)?;
+    }
+    Ok(plants)
+}
+
+/// The company's plants, or the one that the token is limited to. An older coordinator does not tell that limit.
+async fn callers_plants(client: &Client) -> Result<Vec<String>, Failure> {
+    let sites = client.get_company(Default::default()).await?.company.unwrap_or_default().sites;
+    let plants: Vec<String> =
+        sites.into_iter().map(|site| site.plant_id).filter(|id| !id.is_empty()).collect();
+
+    if plants.len() > 1
+        && let Ok(caller) = client.who_am_i(Default::default()).await
+        && let Some(rights) = caller.rights.filter(|rights| !rights.plant_id.is_empty())
+    {
+        return Ok(vec![rights.plant_id]);
+    }
+    Ok(plants)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

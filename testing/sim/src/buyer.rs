@@ -268,8 +268,13 @@ impl Buyer {
                 ..Default::default()
             });
         }
-        if self.world.borrow().has_supplies && self.random.random_bool(0.4) {
-            add_supplies(&mut self.random, &mut plain);
+        if self.world.borrow().has_supplies {
+            // An amendment that leaves these out would keep the old ones.
+            plain.supplies.get_or_insert_default();
+            plain.options.get_or_insert_default();
+            if self.random.random_bool(0.4) {
+                add_supplies(&mut self.random, &mut plain);
+            }
         }
         match self.world.borrow().has_format_18() && self.random.random_bool(0.25) {
             true => urgent(&mut self.random, plain, scale),

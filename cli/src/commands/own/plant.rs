@@ -2,7 +2,7 @@
 
 use super::draft::{self, DraftArgs};
 use crate::commands::Context;
-use crate::commands::plant_time::Plants;
+pub(super) use crate::commands::plant_time::use_zone;
 use crate::failure::Failure;
 use crate::output::Sheet;
 use crate::parse::{self, When, flag};
@@ -10,22 +10,6 @@ use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     GetPlanningBoardRequest, GetPlanningBoardResponse, OwnChange, OwnMachine, OwnPlant, Shift,
 };
-
-/// Reads and prints times in the zone of the named plant, or else of the company's first. Returns that plant, or all of them.
-pub(super) async fn use_zone(named: Option<&str>, context: &mut Context<'_>) -> Result<Vec<String>, Failure> {
-    let client = context.client()?;
-    let plants = match named {
-        Some(plant) => vec![plant.to_owned()],
-        None => {
-            let sites = client.get_company(Default::default()).await?.company.unwrap_or_default().sites;
-            sites.into_iter().map(|site| site.plant_id).filter(|id| !id.is_empty()).collect()
-        }
-    };
-    if let Some(plant) = plants.first() {
-        context.output.clock = Plants::fetch(&client, context).await?.clock(plant, &context.output.clock)?;
-    }
-    Ok(plants)
-}
 
 /// The named plant, or the company's only one. Times are then in its zone.
 pub(super) async fn choose(named: Option<&str>, context: &mut Context<'_>) -> Result<String, Failure> {

@@ -76,10 +76,15 @@ fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
         let state = &alliance.state;
         for id in state.bookings().values().map(|lot| lot.id) {
             let calls = state.overtime_of(id).iter();
-            let due_fen: i64 =
-                calls.clone().filter(|it| it.is_settled && it.payer == Payer::Buyer).map(|it| it.fen).sum();
-            let rescue_fen: i64 = calls.filter(|it| it.is_rescue).map(|it| it.fen).sum();
-            assert_eq!(premium_paid_by_buyer(&alliance, id), due_fen, "{seed} {id}");
+            let due_fen: i64 = calls.clone().filter(|it| it.is_settled).map(|it| it.charged_fen()).sum();
+            let rescue_fen: i64 = calls.filter(|it| it.is_rescue).map(|it| it.fen - it.buyers_fen).sum();
+
+            // These terms have no late credit, so this is what a delay has returned of the premium.
+            let credit = state.ledger().bills().get(&id).and_then(|bill| bill.late_credit);
+            let refund_fen = credit.map_or(0, |posted| -posted.split.gross_fen);
+            let late_s = alliance.booking(&id).lateness_s().unwrap_or(0).clamp(0, DAY);
+            assert!(refund_fen <= due_fen * late_s / DAY + 1, "{seed} {id}");
+            assert_eq!(premium_paid_by_buyer(&alliance, id), due_fen - refund_fen, "{seed} {id}");
             assert!(due_fen <= state.agreed_overtime_fen(id) && rescue_fen <= 50_000, "{seed} {id}");
             (bought, rescues) = (bought + i32::from(due_fen > 0), rescues + i32::from(rescue_fen > 0));
         }
