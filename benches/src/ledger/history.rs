@@ -1,6 +1,6 @@
 //! A past year of charged bookings, made by the state machine and written as backups.
 //!
-//! Every booking has material and delivery. One in five also has a one-off cost and a fixed price, and one in fifty overtime.
+//! Every booking has material and delivery. One in five also has a one-off cost and a fixed price, and one in a hundred overtime.
 
 use anyhow::Context as _;
 use millpool_alliance::command::{Event, Happening};
@@ -27,6 +27,8 @@ use std::path::Path;
 const MEMBERS: i64 = 23;
 /// Bookings that run at once, each on two machines of different members.
 const AT_ONCE: i64 = 50;
+/// A further machine, which is lent only as overtime.
+const OVERTIME_MACHINE: i64 = 2 * AT_ONCE;
 /// Buyers. The first has a tenth of the bookings.
 const BUYERS: i64 = 500;
 
@@ -59,7 +61,7 @@ fn finished_part(due: i64) -> Order {
 }
 
 fn machine_of(number: i64, operation: i64) -> i64 {
-    number % AT_ONCE * 2 + operation
+    if number % 100 == 0 && operation == 0 { OVERTIME_MACHINE } else { number % AT_ONCE * 2 + operation }
 }
 
 fn booking_id(number: i64) -> BookingId {
@@ -118,22 +120,23 @@ impl History {
             self.apply(price_list(&id))?;
             self.apply(Command::AttachAgent { plant: PlantId::trusted(&id), agent: id.clone(), outbox: id })?;
         }
-        for number in 0..2 * AT_ONCE {
+        for number in 0..=OVERTIME_MACHINE {
             let machine = sample::machine(&name(number), &name(number % MEMBERS), Mill);
             self.apply(Command::PutMachine { machine, expected_revision: 0 })?;
         }
         Ok(())
     }
 
-    /// Lends every machine, and the first one only as overtime.
     fn lend(&mut self, until: i64) -> anyhow::Result<()> {
-        for number in 0..2 * AT_ONCE {
+        for number in 0..=OVERTIME_MACHINE {
             let machine = name(number);
             let offer = sample::offer(&format!("{machine}-{}", self.now), &machine, &[(self.now, until)]);
             let terms = OvertimeTerms { premium_bp: 5000, for_own_orders: false };
 
             self.apply(match number {
-                0 => Command::lend_overtime(offer, ZoneOffsets::resolve("Asia/Shanghai", None)?, terms),
+                OVERTIME_MACHINE => {
+                    Command::lend_overtime(offer, ZoneOffsets::resolve("Asia/Shanghai", None)?, terms)
+                }
                 _ => Command::CreateOffer(offer),
             })?;
         }
@@ -170,7 +173,7 @@ impl History {
         };
 
         let claim = Claim { machine: machine(0), window: Window::new(self.now, self.now + HOUR / 2) };
-        let claims = Vec::from_iter((machine_of(number, 0) == 0).then_some(claim));
+        let claims = Vec::from_iter((machine_of(number, 0) == OVERTIME_MACHINE).then_some(claim));
         self.apply(command.with_overtime(claims)).map(drop)
     }
 

@@ -64,14 +64,15 @@ fn are_many(early: usize, all: usize) -> bool {
 /// Whether an order is held, unplanned, at a vendor or days from completion. Overdue parts may well be back from a last step.
 fn is_far_from_done(view: &OwnOrderView, now_s: i64) -> bool {
     let mut outside = view.steps.iter().filter_map(|step| step.outside.as_ref());
+    // Nobody has confirmed such a stay, so its end is only a guess.
+    let is_guessed = outside.clone().any(|it| it.is_assumed && it.status() == OwnOutsideStatus::Sent);
     let is_at_vendor = outside.any(|it| {
         let is_last = it.step as usize + 1 == view.steps.len();
         it.status() == OwnOutsideStatus::Sent && !(is_last && it.is_overdue)
     });
 
-    is_at_vendor
-        || matches!(view.status(), OwnOrderStatus::Held | OwnOrderStatus::Unplanned)
-        || view.completes_at_s > now_s + FAR_S
+    matches!(view.status(), OwnOrderStatus::Held | OwnOrderStatus::Unplanned)
+        || !is_guessed && (is_at_vendor || view.completes_at_s > now_s + FAR_S)
 }
 
 /// Whether the missing orders are finished; None if nobody is asked.
@@ -108,7 +109,11 @@ fn decide(missing: &[&OwnOrderView], all: usize, now_s: i64, findings: &Findings
         place: Problem::default(),
         samples: samples(),
     });
-    if rule == KEEP || !is_other_list && !looks_cut && doubtful.is_empty() {
+
+    // Among a day's finished orders, one may have jumped its queue.
+    let is_held = doubtful.iter().any(|view| view.status() == OwnOrderStatus::Held);
+    let is_doubted = is_held || doubtful.len() * 4 > count;
+    if rule == KEEP || !is_other_list && !looks_cut && !is_doubted {
         return asks.then_some(rule == FINISHED);
     }
 
