@@ -60,10 +60,6 @@ fn finished_part(due: i64) -> Order {
     order.with_supplies(Supplies { material: true, outside_steps: false, delivery: true })
 }
 
-fn machine_of(number: i64, operation: i64) -> i64 {
-    if number % 100 == 0 && operation == 0 { OVERTIME_MACHINE } else { number % AT_ONCE * 2 + operation }
-}
-
 fn booking_id(number: i64) -> BookingId {
     BookingId::numbered(number as u64 + 1)
 }
@@ -146,13 +142,13 @@ impl History {
     /// Books these bookings, reports their operations as they end, and accepts their parts.
     fn work(&mut self, numbers: std::ops::Range<i64>) -> anyhow::Result<()> {
         let start = self.now;
-        numbers.clone().try_for_each(|number| self.book(number))?;
+        let routes = numbers.clone().map(|number| self.book(number)).collect::<anyhow::Result<Vec<_>>>()?;
         numbers.clone().step_by(5).try_for_each(|number| self.fix_price(number))?;
 
         for k in 0..2 {
             self.now = start + k * HOUR + HOUR / 2;
-            for number in numbers.clone() {
-                self.report(machine_of(number, k), sample::finished(&booking_id(number), k as u32))?;
+            for (number, machines) in numbers.clone().zip(&routes) {
+                self.report(machines[k as usize], sample::finished(&booking_id(number), k as u32))?;
             }
         }
 
@@ -162,8 +158,13 @@ impl History {
         Ok(())
     }
 
-    fn book(&mut self, number: i64) -> anyhow::Result<()> {
-        let machine = |k| sample::machine_id(&name(machine_of(number, k)));
+    /// Returns the numbers of its two machines.
+    fn book(&mut self, number: i64) -> anyhow::Result<[i64; 2]> {
+        let claim = self.overtime_now().filter(|_| number % 100 == 0);
+        let usual = number % AT_ONCE * 2;
+        let machines = [if claim.is_some() { OVERTIME_MACHINE } else { usual }, usual + 1];
+
+        let machine = |k: i64| sample::machine_id(&name(machines[k as usize]));
         let command = Command::Book {
             buyer: PrincipalId::trusted(&name(if number % 10 == 0 { 0 } else { number % BUYERS })),
             order: finished_part(self.now + DAY).into(),
@@ -172,9 +173,16 @@ impl History {
             hold_s: 0,
         };
 
-        let claim = Claim { machine: machine(0), window: Window::new(self.now, self.now + HOUR / 2) };
-        let claims = Vec::from_iter((machine_of(number, 0) == OVERTIME_MACHINE).then_some(claim));
-        self.apply(command.with_overtime(claims)).map(drop)
+        self.apply(command.with_overtime(Vec::from_iter(claim)))?;
+        Ok(machines)
+    }
+
+    /// The next half hour of overtime. It is not for sale where one offer follows another.
+    fn overtime_now(&self) -> Option<Claim> {
+        let window = Window::new(self.now, self.now + HOUR / 2);
+        let claim = Claim { machine: sample::machine_id(&name(OVERTIME_MACHINE)), window };
+
+        (self.state.as_of(self.now).overtime_for(&claim)?.window == window).then_some(claim)
     }
 
     fn fix_price(&mut self, number: i64) -> anyhow::Result<()> {

@@ -78,7 +78,7 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
         <div className="order-scope">
           <Scope order={order} />
         </div>
-        <Terms terms={booking.commercialTerms} hasLines={booking.priceLines.length > 0} />
+        <Terms terms={booking.commercialTerms} hasLines={hasOtherCosts(booking)} />
       </section>
       {fulfilment?.drawingRevisions.some(({ drawings }) => drawings.length > 0) ? (
         <Revisions fulfilment={fulfilment} />
@@ -109,4 +109,10 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
       )}
     </>
   );
+}
+
+/** Whether its price has lines besides the work, whose terms differ. */
+function hasOtherCosts({ priceLines, promise }: Booking): boolean {
+  const price = promise?.price;
+  return priceLines.length > 0 && [price?.supplies, price?.overtimeFen, price?.oneOffFen].some(Boolean);
 }
