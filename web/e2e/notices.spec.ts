@@ -119,9 +119,7 @@ test('the operator is warned of missing backups until they are turned on', async
   await cluster.kill(0);
   cluster.nodes[0].args.push('--backups', 'nodes');
   cluster.startNode(0);
-  await expect(warning).toHaveCount(0, { timeout: 120_000 });
-  // This alliance still lacks its terms and the recommended rules.
-  await expect(region(page, 'System warnings')).toContainText(/terms/i);
+  await expect(region(page, 'System warnings')).toHaveCount(0, { timeout: 120_000 });
 });
 
 test('a delivery note’s code holds the configured address', async ({ page }) => {
