@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { type Booking, BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { CatalogueService } from '../src/gen/millpool/v1/catalogue_pb';
+import { ConnectionService } from '../src/gen/millpool/v1/connection_pb';
+import { Duty } from '../src/gen/millpool/v1/people_pb';
 import { PlanService } from '../src/gen/millpool/v1/plan_pb';
 import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { AXIS_HEIGHT, ROW_HEIGHT } from '../src/gantt/viewport';
@@ -271,6 +273,29 @@ test('a token is shown once, works, and is revoked', async ({ page }) => {
   await button(dialog, 'Revoke').click();
   await expect(rowOf(page, '北碚机械')).toContainText('Revoked');
   await expect(agent.getStatus({})).rejects.toThrow('unauthenticated');
+});
+
+test('an ERP token has only the duties that it needs', async ({ page }) => {
+  await openAs(page, cluster, OPERATOR, '/people?tab=tokens');
+  const dialog = page.getByRole('dialog');
+
+  for (const { role, duties } of [
+    { role: 'Buyer', duties: [Duty.PLANNER, Duty.FINANCE] },
+    { role: 'Member', duties: [Duty.PLANNER] },
+  ]) {
+    await button(page, 'New token').click();
+    await dialog.getByText(role, { exact: true }).click();
+    await dialog.getByRole('combobox').click();
+    await dialog.getByRole('combobox').press('Enter');
+    await expect(dialog.getByRole('radio', { name: 'ERP system' })).toBeChecked();
+    await dialog.getByLabel('Token name').fill(`${role} ERP`);
+    await button(dialog, 'Create token').click();
+
+    const erp = cluster.client(ConnectionService, await dialog.getByLabel('Token', { exact: true }).inputValue());
+    expect((await erp.whoAmI({})).rights?.duties).toEqual(duties);
+    await button(dialog, 'Done').click();
+    await expect(rowOf(page, `${role} ERP`)).toContainText('API token');
+  }
 });
 
 test('catalogue edits survive a refusal and a concurrent change', async ({ page }) => {
