@@ -67,6 +67,9 @@ function VatFields({ profile }: { profile: BillingProfile }): ReactNode {
 
 function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: () => void }): ReactNode {
   const [t, [confirmable, question]] = [useT(), useConfirmation()];
+  const addressHint =
+    profile.account?.kind === AccountKind.BANK &&
+    t('Enter both. Quotations show them to buyers.', '地址和电话都请填写，将打印在报价单上。');
   return (
     <FormDialog
       title={t('Bank and tax details', '开户及税务信息')}
@@ -84,7 +87,7 @@ function ProfileForm({ profile, onClose }: { profile: BillingProfile; onClose: (
       onClose={onClose}
     >
       {profileFields(t).map(([name, label]) => (
-        <Form.Item key={name} name={name} label={label}>
+        <Form.Item key={name} name={name} label={label} extra={name === 'address' && addressHint}>
           <Input autoComplete="off" />
         </Form.Item>
       ))}

@@ -13,9 +13,9 @@ export function profileFields(t: Translate): [TextField, string][] {
   ];
 }
 
-/** The labels of the empty fields without which a statement cannot be paid. */
+/** The labels of the issuer's empty fields. Statements and quotations need them all. */
 export function missingFields(profile: BillingProfile, t: Translate): string[] {
   return profileFields(t)
-    .filter(([name]) => name !== 'address' && !profile[name])
+    .filter(([name]) => !profile[name])
     .map(([, label]) => label);
 }

@@ -11,7 +11,7 @@ import { Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Article } from './Article';
 import { GUIDES, loadPage, PAGES, titleOf } from './pages';
-import { type Reader, topicOf } from './topics';
+import { MOVED, type Reader, topicOf } from './topics';
 import './help.css';
 
 const READERS: Partial<Record<Role, Reader>> = {
@@ -65,7 +65,15 @@ function LoadedArticle({ page }: { page: string }): ReactNode {
 /** The manual, which needs no session. */
 export default function HelpPage(): ReactNode {
   const [t, { page }] = [useT(), useParams()];
-  const [origin] = useState<string>(useLocation().state ?? '/');
+  const { hash, search, state } = useLocation();
+  const [origin] = useState<string>(state ?? '/');
+
+  const moved = page && (MOVED.get(page + hash) ?? MOVED.get(page));
+  if (moved) {
+    const [target, anchor] = moved.split('#');
+    return <Navigate to={{ pathname: `/help/${target}`, search, hash: anchor ?? hash }} replace />;
+  }
+
   const links = (
     <div className="manual-bar no-print">
       <Link to={origin}>{t('Close the manual', '关闭手册')}</Link>

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { compile } from '../../scripts/manual';
 import { type Content, type Element, findHeading } from './document';
 import { GUIDES, loadPage, PAGES, pictureUrl, titleOf } from './pages';
-import { TOPICS, topicOf } from './topics';
+import { MOVED, TOPICS, topicOf } from './topics';
 
 const elements = (content: Content[] = []): Element[] =>
   content.flatMap((item) => (typeof item === 'string' ? [] : [item, ...elements(item.children)]));
@@ -25,12 +25,46 @@ test.each(['buyer', 'plant', 'operator'] as const)('every screen of the %s has a
   expect(paths.filter((path) => !topicOf(reader, path))).toEqual([]);
 });
 
-test('every task exists, and those of buyers and plants in Chinese too', async () => {
+test('every task and every moved page exists in both languages', async () => {
   expect(await exists('buyer#gone')).toEqual([false, false]);
-  for (const topic of Object.values(TOPICS).flatMap(Object.values))
-    expect.soft(await exists(topic), topic).not.toContain(false);
-  for (const topic of [TOPICS.buyer, TOPICS.plant].flatMap(Object.values))
-    expect.soft(await exists(topic), topic).toHaveLength(2);
+  for (const topic of [...Object.values(TOPICS).flatMap(Object.values), ...MOVED.values()])
+    expect.soft(await exists(topic), topic).toEqual([true, true]);
+});
+
+test('a tab or a subpage can have its own task', () => {
+  expect(topicOf('plant', '/plants/hall/prices')).toBe('plant#price-material-and-delivery');
+  expect(topicOf('operator', '/billing/buyer:a?month=2027-01&tab=disputes')).toBe('money#disputes');
+  expect(topicOf('operator', '/billing?tab=journal')).toBe('operator-guide#close-the-month');
+});
+
+/** What buyers and plants must know: money and deadlines. */
+const ESSENTIAL = /^(billing|money|supplies|fulfilment#timeouts)/;
+
+test.each(GUIDES)('the Chinese %s links to Chinese pages, or marks English reference pages', async (page) => {
+  const { zh } = await loadPage(page);
+  for (const { props: { href = '' } = {}, children } of elements(zh!.content)) {
+    // The page on spreadsheets has Chinese sections.
+    if (!href.includes('?lang=en') || /#\p{Script=Han}/u.test(href)) continue;
+
+    const target = href.replace('/help/', '').replace('?lang=en', '');
+    expect.soft(children!.join(''), target).toMatch(/（英文）$/);
+    expect.soft(target).not.toMatch(ESSENTIAL);
+    expect.soft(GUIDES.filter((guide) => guide !== page)).not.toContain(target.split('#')[0]);
+  }
+});
+
+test.each(['money', 'operator-guide'])('%s has the same amounts in both languages', async (page) => {
+  const { en, zh } = await loadPage(page);
+  const amounts = (content: Content[]): Set<string> => new Set(JSON.stringify(content).match(/\d[\d,]*\.\d\d\b/g));
+  expect(amounts(en.content)).toContain('436.51');
+  expect(amounts(zh!.content)).toEqual(amounts(en.content));
+});
+
+const SERVER_PAGES = ['benchmarks', 'guarantees', 'install', 'operator'];
+
+test.each(PAGES.filter((page) => !SERVER_PAGES.includes(page)))('%s mentions no storage format', async (page) => {
+  const text = JSON.stringify(await loadPage(page)).replaceAll('\\n', ' ');
+  expect(text.match(/storage\s+format|format\s+\d\d\b|存储格式/gi)).toBeNull();
 });
 
 test('the guides are the pages with a translation', () => {

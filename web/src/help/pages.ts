@@ -11,7 +11,18 @@ export const PAGES = Object.keys(documents)
   .filter((page) => !page.endsWith(CHINESE));
 
 /** The pages in both languages, in reading order. */
-export const GUIDES = ['walkthrough', 'buyer', 'plant', 'own-work-guide', 'overtime', 'outcomes', 'quickstart-booking'];
+export const GUIDES = [
+  'walkthrough',
+  'buyer',
+  'purchases',
+  'plant',
+  'operator-guide',
+  'money',
+  'own-work-guide',
+  'overtime',
+  'outcomes',
+  'quickstart-booking',
+];
 
 const pathOf = (page: string, language: Language): string => `${DOCS}${page}${language === 'zh' ? CHINESE : ''}.md`;
 

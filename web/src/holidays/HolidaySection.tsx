@@ -13,6 +13,7 @@ import { Loaded } from '../ui/Loaded';
 import { Section } from '../ui/Section';
 import { useHolidays } from './api';
 import { HolidaysDialog } from './HolidaysDialog';
+import { PasteDialog } from './PasteDialog';
 
 interface Editing {
   holidays: Holidays;
@@ -77,6 +78,12 @@ export function HolidaySection({ buyerId = '', mayEdit }: { buyerId?: string; ma
         mayEdit &&
         holidays && (
           <>
+            <Button
+              type={buyerId ? 'default' : 'primary'}
+              onClick={() => open((close) => <PasteDialog holidays={holidays} onClose={close} />)}
+            >
+              {t('Paste the year', '粘贴全年安排')}
+            </Button>
             <Button onClick={() => add(holidays, false)}>{t('Add a holiday', '添加节假日')}</Button>
             <Button onClick={() => add(holidays, true)}>{t('Add a workday', '添加调休上班日')}</Button>
           </>

@@ -17,6 +17,7 @@ interface Props {
   title: string;
   action: string;
   initial?: DayRange;
+  disabled?: boolean;
   /** The new days; undefined while the form is incomplete. */
   change(values: Partial<DayRange>): Day[] | undefined;
   onClose(): void;
@@ -24,7 +25,8 @@ interface Props {
 }
 
 /** Changes the alliance's or a buyer's days, after showing the booked work that this displaces. */
-export function HolidaysDialog({ holidays, title, action, initial, change, onClose, children }: Props): ReactNode {
+export function HolidaysDialog(props: Props): ReactNode {
+  const { holidays, title, action, initial, disabled, change, onClose, children } = props;
   const [t, [form], { buyerId, revision: expectedRevision }] = [useT(), Form.useForm<DayRange>(), holidays];
   const typed = change({ ...initial, ...(Form.useWatch([], form) as Partial<DayRange> | undefined) });
   // Neither names nor a buyer's days displace anything.
@@ -41,7 +43,7 @@ export function HolidaysDialog({ holidays, title, action, initial, change, onClo
       title={title}
       action={displaces ? t(`${action} and reschedule`, `${action}并重排工序`) : action}
       danger={displaces}
-      disabled={preview.blocks}
+      disabled={disabled || preview.blocks}
       form={form}
       initialValues={initial}
       send={(values: DayRange, requestId) =>

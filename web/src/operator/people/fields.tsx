@@ -15,7 +15,15 @@ export function RoleField({ roles, role }: { roles: Role[]; role: Role }): React
   );
 }
 
-export function NewIdField({ name, taken }: { name: string; taken: string[] }): ReactNode {
+export function NewIdField({
+  name,
+  taken,
+  disabled,
+}: {
+  name: string;
+  taken: string[];
+  disabled?: boolean;
+}): ReactNode {
   const t = useT();
   return (
     <Form.Item
@@ -25,7 +33,7 @@ export function NewIdField({ name, taken }: { name: string; taken: string[] }): 
       rules={idRules(t, taken)}
       normalize={(typed: string) => typed.normalize('NFKC').toLowerCase()}
     >
-      <Input autoComplete="off" />
+      <Input autoComplete="off" disabled={disabled} />
     </Form.Item>
   );
 }

@@ -10,14 +10,16 @@ import { useHolidays } from '../../holidays/api';
 import { useT } from '../../i18n';
 import { useParam } from '../../lib/useParam';
 import { Section } from '../../ui/Section';
-import { useCanWrite, useMembers, usePeople } from '../data';
+import { useCanWrite, usePeople } from '../data';
 import { hasTerms } from '../settings/commercialFields';
 
 const TermsDialog = lazy(() => import('../settings/TermsDialog'));
 
 /** Takes the place of the chart while the pool has no machines. */
 export function FirstSteps(): ReactNode {
-  const [t, canWrite, members, people] = [useT(), useCanWrite(), useMembers().data, usePeople().data];
+  const t = useT();
+  const canWrite = useCanWrite();
+  const people = usePeople().data;
   const has = (role: Role): boolean =>
     people?.some((person) => person.role === role && person.status !== PersonStatus.APPLIED) ?? false;
   const holidays = useHolidays('').data?.holidays;
@@ -28,8 +30,8 @@ export function FirstSteps(): ReactNode {
     {
       title: t('Enter the holidays', '设置节假日'),
       text: t(
-        'Enter them once for the alliance. Every plant and buyer inherits them.',
-        '全联盟只需设置一次，各工厂和需求方自动沿用。',
+        'Paste the year’s notice once. Every plant and buyer inherits its days.',
+        '粘贴全年放假通知即可，各工厂和需求方自动沿用。',
       ),
       to: '/settings?tab=holidays',
       isDone: Boolean(holidays?.revision),
@@ -37,8 +39,8 @@ export function FirstSteps(): ReactNode {
     {
       title: t('Enter bank and tax details', '填写开户及税务信息'),
       text: t(
-        'The alliance issues the statements. Buyers need its name, tax number and account to pay them.',
-        '对账单由联盟出具，需求方凭联盟的名称、税号和账号付款。',
+        'Quotations and statements need the alliance’s name, tax number, address, phone and account.',
+        '报价单和对账单由联盟出具，需填写名称、税号、地址、电话和账号。',
       ),
       to: '/billing?tab=bank',
       isDone: issuer && missingFields(issuer, t).length === 0,
@@ -53,16 +55,10 @@ export function FirstSteps(): ReactNode {
       isDone: policy && hasTerms(policy),
     },
     {
-      title: t('Add a member', '添加成员企业'),
-      text: t('A member is a company that lends machine time to the pool.', '成员企业向联盟共享设备的空闲时段。'),
-      to: '/people?tab=companies&add=member',
-      isDone: Boolean(members?.length),
-    },
-    {
-      title: t('Invite a planner', '邀请计划员'),
+      title: t('Invite a member', '邀请成员企业'),
       text: t(
-        "The member's planner creates its plant and imports its machines from Excel.",
-        '由成员企业的计划员建立工厂，并从 Excel 导入设备。',
+        'A member lends machine time. Its planner creates the plant and imports the machines from Excel.',
+        '成员企业共享设备的空闲时段，由其计划员建立工厂、从 Excel 导入设备。',
       ),
       to: '/people?invite=member',
       isDone: has(Role.MEMBER),
@@ -81,6 +77,7 @@ export function FirstSteps(): ReactNode {
     <Section
       title={t('First steps', '开始使用')}
       hint={t('The plan appears here when the first plant has machines.', '第一家工厂导入设备后，这里将显示排产计划。')}
+      actions={<Link to="/help/operator-guide#first-steps">{t('Read the guide', '查看指南')}</Link>}
     >
       <ol className="first-steps">
         {steps.map(({ title, text, to, isDone }, index) => (

@@ -7,65 +7,47 @@ import { useOpenDialog } from '../../ui/DialogHost';
 import { FormDialog } from '../../ui/FormDialog';
 import { NumberField } from '../../ui/NumberField';
 import { Section } from '../../ui/Section';
-import { adminService, useCanWrite } from '../data';
+import { useCanWrite } from '../data';
 import { fairOutcomesText } from './FairOutcomes';
 import { fulfilmentFields } from './fulfilmentFields';
 
-type Switch = (requestId: string) => Promise<{ policy?: Policy }>;
-
-/** The policy form's fulfilment rules. The preset and turning them off take effect at once, without a save. */
-export function FulfilmentRules({
-  policy,
-  onSwitched,
-}: {
+interface Props {
   policy: Policy;
   onSwitched(policy: Policy): void;
-}): ReactNode {
-  const [t, canWrite, open] = [useT(), useCanWrite(), useOpenDialog()];
-  const isOn = Boolean(policy.fulfilment?.enabled);
-  const button = (label: string, text: string, send: Switch): ReactNode => {
-    const dialog = (close: () => void): ReactNode => (
-      <FormDialog
-        title={label}
-        action={label}
-        send={(_, requestId) => send(requestId)}
-        onDone={(response) => {
-          onSwitched(response.policy!);
-          close();
-        }}
-        onClose={close}
-      >
-        <p>{text}</p>
-      </FormDialog>
-    );
-    return <Button onClick={() => open(dialog)}>{label}</Button>;
-  };
-  const actions = (
-    <>
-      {button(
-        t('Use the recommended rules', '采用推荐规则'),
-        t(
-          'This sets the fulfilment rules to their recommended values, and changes nothing else. They include fair outcomes, to which open bookings are carried over. Ask plants to add their addresses.',
-          '将履约规则设为推荐值，其他规则不变。其中包含公平处理规则，进行中的订单将一并转入。请提醒各工厂填写收发货地址。',
-        ),
-        (requestId) => fulfilmentService.applyPreset({ requestId, name: 'recommended' }),
-      )}
-      {isOn &&
-        button(
-          t('Turn off', '停用'),
-          t(
-            'New bookings get no jobs, transfers or acceptance. Existing ones keep theirs.',
-            '新订单不再有接单、收发货和验收环节，已有订单不受影响。',
-          ),
-          (requestId) =>
-            adminService.putPolicy({
-              requestId,
-              policy: { ...policy, fulfilment: { ...policy.fulfilment!, enabled: false } },
-              expectedRevision: policy.revision,
-            }),
+}
+
+function PresetButton({ onSwitched }: Pick<Props, 'onSwitched'>): ReactNode {
+  const t = useT();
+  const open = useOpenDialog();
+  const label = t('Use the recommended rules', '采用推荐规则');
+  const dialog = (close: () => void): ReactNode => (
+    <FormDialog
+      title={label}
+      action={label}
+      send={(_, requestId) => fulfilmentService.applyPreset({ requestId, name: 'recommended' })}
+      onDone={(response) => {
+        onSwitched(response.policy!);
+        close();
+      }}
+      onClose={close}
+    >
+      <p>
+        {t(
+          'This sets the fulfilment rules and working hours to their recommended values, and changes nothing else. They include fair outcomes, to which open bookings are carried over. Ask plants to add their addresses.',
+          '将履约规则和工作时间设为推荐值，其他规则不变。其中包含公平处理规则，进行中的订单将一并转入。请提醒各工厂填写收发货地址。',
         )}
-    </>
+      </p>
+    </FormDialog>
   );
+
+  return <Button onClick={() => open(dialog)}>{label}</Button>;
+}
+
+/** The policy form's fulfilment rules. The preset takes effect at once, without a save. */
+export function FulfilmentRules({ policy, onSwitched }: Props): ReactNode {
+  const t = useT();
+  const canWrite = useCanWrite();
+  const isOn = Boolean(policy.fulfilment?.enabled);
   const hint = isOn
     ? t(
         'On: plants agree to jobs, parts travel with delivery notes, and buyers accept them.',
@@ -76,12 +58,18 @@ export function FulfilmentRules({
         '未启用：任务直接派给工厂，没有签收和验收环节。',
       );
   return (
-    <Section title={t('Fulfilment rules', '履约规则')} hint={hint} actions={canWrite && actions}>
+    <Section
+      title={t('Fulfilment rules', '履约规则')}
+      hint={hint}
+      actions={canWrite && <PresetButton onSwitched={onSwitched} />}
+    >
       {isOn && (
         <>
-          <Form.Item name="fairOutcomes" valuePropName="checked" extra={fairOutcomesText(t)}>
-            <Checkbox disabled={!canWrite}>{t('Fair outcomes', '公平处理规则')}</Checkbox>
-          </Form.Item>
+          {!policy.fulfilment?.fairOutcomes && (
+            <Form.Item name="fairOutcomes" valuePropName="checked" extra={fairOutcomesText(t)}>
+              <Checkbox disabled={!canWrite}>{t('Fair outcomes', '公平处理规则')}</Checkbox>
+            </Form.Item>
+          )}
           <div className="op-fields">
             {fulfilmentFields(t).map((field) => (
               <NumberField key={field.path} name={['numbers', field.path]} field={field} readOnly={!canWrite} />

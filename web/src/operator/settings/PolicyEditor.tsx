@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Alert, Button, Form } from 'antd';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import { type Problem, problemOf } from '../../api/problem';
 import { useWrite } from '../../api/useWrite';
 import type { Policy } from '../../gen/millpool/v1/admin_pb';
@@ -13,12 +13,14 @@ import { Section } from '../../ui/Section';
 import { adminService, useCanWrite } from '../data';
 import { commercialGroup } from './commercialFields';
 import { CreditLimits } from './CreditLimits';
-import { fulfilmentFields } from './fulfilmentFields';
+import { fulfilmentFields, workingHoursGroup } from './fulfilmentFields';
 import { FulfilmentRules } from './FulfilmentRules';
 import { GridFactors } from './GridFactors';
 import { type PolicyGroup, policyGroups } from './policyFields';
 import { PolicyFile } from './PolicyFile';
 import { policyOf, type PolicyTexts, rebased, textsOf } from './policyForm';
+
+const FORM_NAME = 'policy';
 
 async function fetchPolicy(): Promise<Policy> {
   return (await adminService.getPolicy({})).policy!;
@@ -44,8 +46,12 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
   const [state, setState] = useState<'unchanged' | 'edited' | 'saved' | 'conflict'>('unchanged');
   const [problem, setProblem] = useState<Problem>();
   const showAtField = useFieldProblems(form);
-  const [commercial, groups] = [commercialGroup(t), policyGroups(t)];
-  const fields = [commercial, ...groups].flatMap((group) => group.fields).concat(fulfilmentFields(t));
+  const advanced = useRef<HTMLDetailsElement>(null);
+
+  const commercial = commercialGroup(t);
+  const hours = workingHoursGroup(t);
+  const groups = policyGroups(t);
+  const fields = [commercial, hours, ...groups].flatMap((group) => group.fields).concat(fulfilmentFields(t));
 
   function show(policy: Policy, next: typeof state, texts = textsOf(policy, fields)): void {
     setBase(policy);
@@ -62,6 +68,12 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
     );
   }
 
+  /** Opens the advanced settings if they hold this field, so that its error can be seen and focused. */
+  function reveal(name: string | (string | number)[]): void {
+    const input = document.getElementById([FORM_NAME, name].flat().join('_'));
+    if (advanced.current?.contains(input)) advanced.current.open = true;
+  }
+
   function onRefusal(refusal: Problem): void {
     if (refusal.reason === 'REVISION_MISMATCH') {
       fetchPolicy().then(
@@ -72,6 +84,7 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
     }
     const field = fields.find(({ path }) => `policy.${path}` === refusal.field);
     const name = refusal.field.includes('webhook_origins') ? 'origins' : field && ['numbers', field.path];
+    if (name) reveal(name);
     if (!showAtField(refusal, name)) setProblem(refusal);
   }
 
@@ -87,13 +100,17 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
   }
 
   const isEdited = state === 'edited' || state === 'conflict';
+  const hasRules = base.fulfilment?.enabled;
+  const rules = (
+    <FulfilmentRules policy={base} onSwitched={(latest) => rebase(latest, isEdited ? 'edited' : 'saved')} />
+  );
   const conflict = t(
     'Someone else has changed the policy. Their changes are now in the form, together with yours. Check it and save again.',
     '其他人刚刚修改了规则。表单已合并对方的修改并保留了您的输入，请核对后再次保存。',
   );
   return (
     <Form<PolicyTexts>
-      name="policy"
+      name={FORM_NAME}
       form={form}
       layout="vertical"
       requiredMark={false}
@@ -101,16 +118,25 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
       initialValues={textsOf(base, fields)}
       onValuesChange={() => setState('edited')}
       onFinish={(texts) => canWrite && void save(texts)}
+      onFinishFailed={({ errorFields }) => errorFields.forEach(({ name }) => reveal(name))}
       scrollToFirstError={{ block: 'center', scrollMode: 'always', focus: true }}
     >
       <Group group={commercial} />
       <CreditLimits />
-      <FulfilmentRules policy={base} onSwitched={(latest) => rebase(latest, isEdited ? 'edited' : 'saved')} />
-      {groups.map((group, index) => (
-        <Group key={index} group={group} />
-      ))}
-      <GridFactors />
-      <PolicyFile policy={base} fields={fields} onRestored={(policy) => show(policy, 'saved')} />
+      {hasRules ? <Group group={hours} /> : rules}
+      <details ref={advanced} className="fold">
+        <summary>
+          {t('Advanced settings: deadlines, planning, transport and records', '高级设置：时限、排产、运输与记录')}
+        </summary>
+        <div className="stack">
+          {hasRules && rules}
+          {groups.map((group, index) => (
+            <Group key={index} group={group} />
+          ))}
+          <GridFactors />
+          <PolicyFile policy={base} fields={fields} onRestored={(policy) => show(policy, 'saved')} />
+        </div>
+      </details>
       {canWrite && (
         <div className={state === 'unchanged' ? 'panel' : 'panel op-save'}>
           <ProblemAlert problem={problem} />

@@ -1,12 +1,39 @@
 import type { Translate } from '../../i18n';
 import { PERCENT, scaled, signed, yuan } from '../../lib/units';
-import type { PolicyField } from './policyFields';
+import type { PolicyField, PolicyGroup } from './policyFields';
 
 const DAY_S = 86_400;
 
-/** The numbers of the policy's fulfilment rules. */
-export function fulfilmentFields(t: Translate): PolicyField[] {
+export function workingHoursGroup(t: Translate): PolicyGroup {
   const hour = { unit: scaled(t('o’clock', '点'), 3600), max: DAY_S };
+  return {
+    title: t('Working hours', '工作时间'),
+    hint: t(
+      'Deadlines to answer, send and inspect count these hours. Plants set their own shifts.',
+      '答复、发货和验收的时限按此计算；设备班次由各工厂自行设置。',
+    ),
+    fields: [
+      {
+        path: 'fulfilment.workdays',
+        label: t('Working days a week', '每周工作日'),
+        help: t('Counted from Monday.', '从周一算起。'),
+        unit: scaled(t('days', '天'), 1),
+        min: 1,
+        max: 7,
+      },
+      {
+        ...hour,
+        path: 'fulfilment.workday_start_s',
+        label: t('Working day starts', '上班时间'),
+        help: t('8.5 is 08:30.', '8.5 表示 08:30。'),
+      },
+      { ...hour, path: 'fulfilment.workday_end_s', label: t('Working day ends', '下班时间') },
+    ],
+  };
+}
+
+/** The other numbers of the policy's fulfilment rules. */
+export function fulfilmentFields(t: Translate): PolicyField[] {
   const working = { unit: scaled(t('working h', '工作小时'), 3600), max: 200 * 3600 };
   const days = { unit: scaled(t('days', '天'), DAY_S), max: 3660 * DAY_S };
   const share = { unit: PERCENT, max: 10_000 };
@@ -42,21 +69,6 @@ export function fulfilmentFields(t: Translate): PolicyField[] {
       unit: yuan(t),
       max: 10_000_000,
     },
-    {
-      path: 'workdays',
-      label: t('Working days a week', '每周工作日'),
-      help: t('Counted from Monday.', '从周一算起。'),
-      unit: scaled(t('days', '天'), 1),
-      min: 1,
-      max: 7,
-    },
-    {
-      ...hour,
-      path: 'workday_start_s',
-      label: t('Working day starts', '上班时间'),
-      help: t('8.5 is 08:30.', '8.5 表示 08:30。'),
-    },
-    { ...hour, path: 'workday_end_s', label: t('Working day ends', '下班时间') },
     {
       ...working,
       path: 'offer_ahead_s',
