@@ -7,39 +7,66 @@ import { type Translate, useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { LinkButton } from '../ui/LinkButton';
+import { byEnquiry, groupedBy } from './enquiryGroups';
 
-function headingOf({ isWaiting, answers }: EnquiryTodo, isPlant: boolean, t: Translate): string {
+const PARTS_SHOWN = 3;
+
+function headingOf(group: EnquiryTodo[], isPlant: boolean, t: Translate): string {
+  const isWaiting = group.every((todo) => todo.isWaiting);
   if (isPlant)
     return isWaiting ? t('The buyer has your answer', '已报价，等待需求方决定') : t('Answer an enquiry', '回复询价');
-  if (isWaiting) return t('Plants are working out the times', '等待工厂回复询价');
+  if (isWaiting) return t('Plants are working out the prices', '等待工厂回复询价');
+
+  const answers = Math.max(...group.map((todo) => todo.answers));
   return answers
     ? t(`Choose an answer (${answers})`, `已收到 ${answers} 份报价，请选择`)
-    : t('No plant has stated times; ask others', '询价未获报价，请改询其他工厂');
+    : t('A part got no answer; ask other plants', '有零件未获报价，请改询其他工厂');
 }
 
-/** An open enquiry on a to-do list. */
-export function EnquiryLine({ todo }: { todo: EnquiryTodo }): ReactNode {
-  const [t, format, names, { role }] = [useT(), useFormat(), useCatalogue(), usePerson()];
-  const [heading, due] = [headingOf(todo, role === Role.MEMBER, t), format.dateTime(todo.dueS)];
-  const part = joined(
-    todo.buyerName,
-    todo.title,
-    todo.part !== todo.title && todo.part,
-    names.materialName(todo.material),
-    `${format.number(todo.quantity)} ${t('pcs', '件')}`,
-  );
+function PartLine({ records }: { records: EnquiryTodo[] }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const names = useCatalogue();
+  const { part, material } = records[0]!;
+  const quantities = records.map(({ quantity }) => quantity).sort((a, b) => a - b);
+  const pieces = quantities.map((quantity) => format.number(quantity)).join(' / ');
+
+  return <div>{joined(part, names.materialName(material), `${pieces} ${t('pcs', '件')}`)}</div>;
+}
+
+function EnquiryLine({ group }: { group: EnquiryTodo[] }): ReactNode {
+  const t = useT();
+  const first = group.find(({ isWaiting }) => !isWaiting) ?? group[0]!;
+  const heading = headingOf(group, usePerson().role === Role.MEMBER, t);
+  const title = joined(first.buyerName, first.title);
+  const due = useFormat().dateTime(first.dueS);
+  const parts = groupedBy(group, ({ part, material }) => joined(part, material));
+
   return (
-    <li aria-label={`${heading}: ${part}`}>
+    <li aria-label={`${heading}: ${title}`}>
       <div className="subject">
         <h3>{heading}</h3>
-        <div>{part}</div>
-        <div className="muted">{t(`Until ${due}`, `${due} 截止`)}</div>
+        <b>{title}</b>
+        {parts.slice(0, PARTS_SHOWN).map((records) => (
+          <PartLine key={records[0]!.enquiryId} records={records} />
+        ))}
+        <div className="muted">
+          {joined(
+            parts.length > PARTS_SHOWN && t(`${parts.length} parts in all`, `共 ${parts.length} 种零件`),
+            t(`Until ${due}`, `${due} 截止`),
+          )}
+        </div>
       </div>
       <div className="subject-actions">
-        <LinkButton type={todo.isWaiting ? 'default' : 'primary'} to={`/enquiries/${todo.enquiryId}`}>
+        <LinkButton type={first.isWaiting ? 'default' : 'primary'} to={`/enquiries/${first.enquiryId}`}>
           {t('Open', '查看')}
         </LinkButton>
       </div>
     </li>
   );
+}
+
+/** Open enquiries on a to-do list, with one line for each purchase. */
+export function EnquiryLines({ todos }: { todos: EnquiryTodo[] }): ReactNode {
+  return byEnquiry(todos).map((group) => <EnquiryLine key={group[0]!.enquiryId} group={group} />);
 }

@@ -8,7 +8,6 @@ import {
 } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
 import { Navigate, Route, useParams, useSearchParams } from 'react-router';
-import { ENQUIRIES } from '../enquiries/nav';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useTodos } from '../fulfilment/api';
 import { DefaultZone } from '../lib/format';
@@ -24,6 +23,7 @@ import './plant.css';
 
 const BillingPage = lazy(() => import('../access/OwnBilling'));
 const CalendarPage = lazy(() => import('./calendar/CalendarPage'));
+const EnquiryPage = lazy(() => import('./enquiry/EnquiryPage'));
 const JobPage = lazy(() => import('./job/JobPage'));
 const MachinesPage = lazy(() => import('./machines/MachinesPage'));
 const OwnImportPage = lazy(async () => ({ default: (await import('../own/import/OwnImportPage')).OwnImportPage }));
@@ -39,7 +39,6 @@ const WorkPage = lazy(() => import('./work/WorkPage'));
 
 const WORK: NavItem = { to: '/work', label: (t) => t('Work', '任务'), icon: <ProfileOutlined /> };
 const NAV: NavItem[] = [
-  ENQUIRIES,
   { to: '/planning', label: (t) => t('Plan', '排产'), icon: <ScheduleOutlined />, duties: [Duty.PLANNER] },
   { to: '/calendar', label: (t) => t('Calendar', '日历'), icon: <CalendarOutlined />, duties: [Duty.PLANNER] },
   { to: '/machines', label: (t) => t('Machines', '设备'), icon: <ToolOutlined />, duties: [Duty.PLANNER] },
@@ -50,6 +49,7 @@ const NAV: NavItem[] = [
     icon: <AccountBookOutlined />,
     duties: [Duty.PLANNER, Duty.FINANCE],
   },
+  { to: '/enquiries', label: (t) => t('Enquiries', '询价'), icon: null, duties: [Duty.PLANNER], hidden: true },
   { to: '/plants', label: (t) => t('Plants', '工厂'), icon: null, duties: [Duty.PLANNER], hidden: true },
 ];
 
@@ -81,6 +81,7 @@ export default function Area(): ReactNode {
             <Route path="/work/sheets" element={<SheetsPage />} />
             <Route path="/orders/:id" element={<OrderAsJob />} />
             <Route path="/jobs/:id" element={<JobPage />} />
+            <Route path="/enquiries/:id" element={<EnquiryPage />} />
             <Route path="/planning" element={<PlanningPage />} />
             <Route path="/planning/import" element={<OwnImportPage />} />
             <Route path="/calendar" element={<CalendarPage />} />
@@ -91,6 +92,7 @@ export default function Area(): ReactNode {
             <Route path="/plants/:plantId/prices" element={<PriceListPage />} />
           </Route>
           <Route path="/todo" element={<Navigate to="/work" replace />} />
+          <Route path="/enquiries" element={<Navigate to="/work?stage=enquiries" replace />} />
           <Route path="/jobs" element={<JobSearch />} />
           <Route path="/billing" element={<BillingPage />} />
           <Route path="/sessions" element={<SessionsPage />} />

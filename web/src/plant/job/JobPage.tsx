@@ -80,7 +80,7 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
         <dl>
           {fact(t('Buyer', '需求方'), job.buyerName || job.buyerId)}
           {fact(
-            remake ? t('Remake promised by', '补做承诺完工时间') : t('Promised by', '承诺完工时间'),
+            remake ? t('Remake promised by', '补做承诺交期') : t('Promised by', '承诺交期'),
             format.dateTime(remake?.promisedByS || job.promisedByS, plant.timeZone),
           )}
           {fact(t('Material', '材料'), names.materialName(order.material))}
@@ -99,7 +99,7 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
           {supplying.length > 0 &&
             fact(
               t('Besides machining', '本厂另需负责'),
-              supplying.map((one) => <Duties key={one.id} job={one} order={order} />),
+              supplying.map((one) => <Duties key={one.id} job={one} order={order} withAddress={false} />),
               true,
             )}
           {incoming.length > 0 &&

@@ -4,18 +4,41 @@ import { useCatalogue } from '../../api/catalogue';
 import { problemOf } from '../../api/problem';
 import type { Machine } from '../../gen/millpool/v1/capacity_pb';
 import { useT } from '../../i18n';
-import { capacityService, hasOnlyAName, listMachines } from '../common/data';
+import { suggestId } from '../../operator/people/ids';
+import { capacityService, hasOnlyAName, listMachines, useMachines } from '../common/data';
 import { type Attempt, useConfirmation } from '../../ui/useConfirmation';
 import { Dialog } from '../common/Dialog';
 import { IdField, NameField, NumberField, numberRule, required } from '../common/fields';
 import { WriteForm } from '../common/WriteForm';
 import { usePlant } from '../plants/chosen';
-import { MACHINE_FIELDS, machineOf, type MachineValues, NEW_MACHINE, valuesOf } from './machineValues';
+import { isRound, MACHINE_FIELDS, machineOf, type MachineValues, NEW_MACHINE, valuesOf } from './machineValues';
 
 const AXES: Record<string, string> = { 'five-axis': '5', lathe: '2' };
 const ID_LENGTH_MAX = 40;
 const RATE_MAX = 1_000_000;
 const SEPARATORS = [',', '，', '、'];
+const EDGE = { min: 1, max: 100_000, isWhole: true };
+
+function TravelFields(): ReactNode {
+  const t = useT();
+  return (
+    <div className="plant-fields short">
+      <NumberField name="x" label={t('Travel X (mm)', 'X 行程（mm）')} {...EDGE} />
+      <NumberField name="y" label={t('Travel Y (mm)', 'Y 行程（mm）')} {...EDGE} />
+      <NumberField name="z" label={t('Travel Z (mm)', 'Z 行程（mm）')} {...EDGE} />
+    </div>
+  );
+}
+
+function TurningFields(): ReactNode {
+  const t = useT();
+  return (
+    <div className="plant-fields short">
+      <NumberField name="diameter" label={t('Turning diameter (mm)', '最大车削直径（mm）')} {...EDGE} />
+      <NumberField name="length" label={t('Turning length (mm)', '最大车削长度（mm）')} {...EDGE} />
+    </div>
+  );
+}
 
 function Advanced(): ReactNode {
   const t = useT();
@@ -78,6 +101,8 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
   const [t, plant, names] = [useT(), usePlant(), useCatalogue()];
   const [form] = Form.useForm<MachineValues>();
   const [confirmable, question] = useConfirmation();
+  const takenIds = useMachines().data?.map(({ id }) => id) ?? [];
+  const className = Form.useWatch('className', form);
   const isDescribed = machine && !hasOnlyAName(machine);
 
   async function send(values: MachineValues, requestId: string): Promise<void> {
@@ -91,11 +116,12 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
     await capacityService.createOffer({ requestId: `${requestId}-offer`, offer });
   }
 
-  function suggestAxes({ className }: Partial<MachineValues>): void {
-    if (className && !isDescribed) form.setFieldValue('axes', AXES[className] ?? '3');
+  function suggest(changed: Partial<MachineValues>): void {
+    if (changed.className && !isDescribed) form.setFieldValue('axes', AXES[changed.className] ?? '3');
+    if (changed.name !== undefined && !machine && !form.isFieldTouched('id'))
+      form.setFields([{ name: 'id', value: suggestId(changed.name, takenIds), touched: false, errors: [] }]);
   }
 
-  const edge = { min: 1, max: 100_000, isWhole: true };
   const setupRate = Form.useWatch('setupRate', form);
   return (
     <Dialog
@@ -114,7 +140,7 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
         action={t('Save', '保存')}
         done={t('Machine saved', '设备已保存')}
         send={send}
-        onChange={suggestAxes}
+        onChange={suggest}
         onClose={onClose}
       >
         <div className="plant-fields">
@@ -139,11 +165,7 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
             />
           </Form.Item>
         </div>
-        <div className="plant-fields short">
-          <NumberField name="x" label={t('Travel X (mm)', 'X 行程（mm）')} {...edge} />
-          <NumberField name="y" label={t('Travel Y (mm)', 'Y 行程（mm）')} {...edge} />
-          <NumberField name="z" label={t('Travel Z (mm)', 'Z 行程（mm）')} {...edge} />
-        </div>
+        {isRound(className, machine?.envelope) ? <TurningFields /> : <TravelFields />}
         <div className="plant-fields short">
           <NumberField name="axes" label={t('Axes', '联动轴数')} min={2} max={9} isWhole />
           <NumberField name="massKg" label={t('Max mass (kg)', '承重（kg）')} min={0.001} max={1_000_000} />

@@ -14,6 +14,7 @@ import { AgentPanel } from './AgentPanel';
 import { HourlyButton } from './HourlyButton';
 import { MachineDialog } from './MachineDialog';
 import { MachineImport } from './MachineImport';
+import { sizeText } from './machineValues';
 import { StatePill } from './StatePill';
 
 function MachineTable({ machines, onEdit }: { machines: Machine[]; onEdit(machine: Machine): void }): ReactNode {
@@ -54,7 +55,7 @@ function MachineTable({ machines, onEdit }: { machines: Machine[]; onEdit(machin
         },
         {
           title: t('Travel (mm)', '行程（mm）'),
-          cell: ifDescribed(({ envelope }) => `${envelope?.xMm} × ${envelope?.yMm} × ${envelope?.zMm}`),
+          cell: ifDescribed((machine) => sizeText(classId(machine), machine.envelope)),
           isFigure: true,
           isExtra: true,
         },

@@ -38,3 +38,12 @@ test('an empty setup rate is the rate', () => {
   const machine = machineOf({ ...NEW_MACHINE, x: '1', y: '1', z: '1', rate: '１２０．５' }, 'hall');
   expect([machine.rateFenPerHour, machine.setupRateFenPerHour]).toEqual([12_050n, 12_050n]);
 });
+
+test('a lathe has a diameter and a length, unless it was stored with three edges', () => {
+  const lathe = machineOf({ ...NEW_MACHINE, className: 'lathe', diameter: '320', length: '750', rate: '90' }, 'hall');
+  expect(lathe.envelope).toMatchObject({ xMm: 320, yMm: 320, zMm: 750 });
+  expect(machineOf(valuesOf(lathe), 'hall', lathe)).toEqual(lathe);
+
+  const withEdges = { ...stored, className: 'lathe' };
+  expect(machineOf(valuesOf(withEdges), 'hall', withEdges).envelope).toEqual(stored.envelope);
+});

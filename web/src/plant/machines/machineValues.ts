@@ -3,7 +3,7 @@
 import { create } from '@bufbuild/protobuf';
 import { classId } from '../../api/catalogue';
 import { type Machine, MachineSchema, PowerModelSchema } from '../../gen/millpool/v1/capacity_pb';
-import { SizeSchema } from '../../gen/millpool/v1/common_pb';
+import { type Size, SizeSchema } from '../../gen/millpool/v1/common_pb';
 import { idOf, scaled } from '../common/typed';
 
 /** The values of a new machine; those that are not empty are the defaults of an import too. */
@@ -15,6 +15,8 @@ export const NEW_MACHINE = {
   x: '',
   y: '',
   z: '',
+  diameter: '',
+  length: '',
   massKg: '100',
   toleranceMm: '0.05',
   materials: ['aluminium', 'steel'],
@@ -44,6 +46,23 @@ export const MACHINE_FIELDS: Record<string, keyof MachineValues> = {
   'machine.setup_rate_fen_per_hour': 'setupRate',
 };
 
+/** A lathe's size is a diameter and a length. One that was stored with three different edges keeps them. */
+export function isRound(className: string | undefined, stored?: Size): boolean {
+  return className === 'lathe' && stored?.xMm === stored?.yMm;
+}
+
+/** A machine's size in mm, as it is entered. */
+export function sizeText(className: string, size: Size | undefined): string {
+  if (!size) return '';
+  return isRound(className, size) ? `Φ${size.xMm} × ${size.zMm}` : `${size.xMm} × ${size.yMm} × ${size.zMm}`;
+}
+
+function envelopeOf({ className, x, y, z, diameter, length }: MachineValues, old: Machine): Size {
+  const edges = isRound(className, old.envelope) ? [diameter, diameter, length] : [x, y, z];
+  const [xMm, yMm, zMm] = edges.map((edge) => scaled(edge, 1));
+  return create(SizeSchema, { xMm, yMm, zMm });
+}
+
 export function valuesOf(machine: Machine): MachineValues {
   const text = (value: number | bigint | undefined, factor = 1): string => `${Number(value ?? 0) / factor}`;
   return {
@@ -54,6 +73,8 @@ export function valuesOf(machine: Machine): MachineValues {
     x: text(machine.envelope?.xMm),
     y: text(machine.envelope?.yMm),
     z: text(machine.envelope?.zMm),
+    diameter: text(machine.envelope?.xMm),
+    length: text(machine.envelope?.zMm),
     massKg: text(machine.massMaxG, 1000),
     toleranceMm: text(machine.toleranceUm, 1000),
     materials: machine.materials,
@@ -80,7 +101,7 @@ export function machineOf(values: MachineValues, plantId: string, old: Machine =
     name: values.name.trim(),
     className: values.className ?? '',
     axes: scaled(values.axes, 1),
-    envelope: create(SizeSchema, { xMm: scaled(values.x, 1), yMm: scaled(values.y, 1), zMm: scaled(values.z, 1) }),
+    envelope: envelopeOf(values, old),
     massMaxG: BigInt(scaled(values.massKg, 1000)),
     toleranceUm: scaled(values.toleranceMm, 1000),
     materials: values.materials,

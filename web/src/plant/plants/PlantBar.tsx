@@ -2,6 +2,7 @@ import { ShopOutlined } from '@ant-design/icons';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { ForPlanners } from '../../auth/Only';
+import { usePerson } from '../../auth/session';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
@@ -14,6 +15,7 @@ export function PlantBar(): ReactNode {
   const [t, format, now] = [useT(), useFormat(), useNow()];
   const [plants = [], plant] = [usePlants().data, useChosenPlant()];
   const isDraft = useIncomplete(plant?.id)?.isDraft;
+  const { companyName } = usePerson();
   if (!plant) return null;
   return (
     <div className="plant-bar no-print">
@@ -27,7 +29,7 @@ export function PlantBar(): ReactNode {
           ))}
         </select>
       ) : (
-        <b>{plant.name}</b>
+        plant.name !== companyName && <b>{plant.name}</b>
       )}
       {isDraft ? (
         <Pill tone="warning">{t('Draft', '草稿')}</Pill>

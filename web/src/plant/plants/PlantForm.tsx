@@ -98,7 +98,7 @@ function LoadedForm({ plant: before, company, onClose }: Props & { company: Comp
     name: before?.name ?? (company.sites.length === 0 ? person.companyName : ''),
     timeZone: before?.timeZone ?? DEFAULT_ZONE,
     gridRegion: before?.gridRegion ?? 'CN-CQ',
-    review: stored?.review ?? ReviewRule.UNSPECIFIED,
+    review: stored?.review ?? (before ? ReviewRule.UNSPECIFIED : ReviewRule.NEW_PARTS),
     reviewAbove: MONEY.show(Number(stored?.reviewAboveFen ?? 0)),
   };
   const typed = useValues(form, initial);

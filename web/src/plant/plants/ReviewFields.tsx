@@ -22,9 +22,13 @@ export function ReviewFields({ review }: { review: ReviewRule }): ReactNode {
   const effect = rules
     ? t(`${time} of working time without an answer count as declining.`, `工作时间内 ${time}未答复视为拒单。`)
     : t('Reviews begin when the operator turns on the fulfilment rules.', '运营方启用履约规则后，人工确认才会生效。');
+  const risk = t(
+    'You then accept the buyer’s minutes unseen, and they limit your pay.',
+    '自动接单即认可需求方填写的工时，加工费以该工时为上限。',
+  );
   return (
     <>
-      <Form.Item name="review" label={t('New jobs', '接单方式')} extra={!!review && effect}>
+      <Form.Item name="review" label={t('New jobs', '接单方式')} extra={review ? effect : risk}>
         <Radio.Group vertical options={reviewRules(t)} />
       </Form.Item>
       {review === ReviewRule.ABOVE_AMOUNT && (

@@ -1,25 +1,22 @@
-import { create } from '@bufbuild/protobuf';
 import { DeleteOutlined } from '@ant-design/icons';
-import { useIsFetching, useQuery } from '@tanstack/react-query';
+import { useIsFetching } from '@tanstack/react-query';
 import { Alert, Button } from 'antd';
 import type { ReactNode } from 'react';
 import { useParams } from 'react-router';
 import { usePolicy } from '../../api/policy';
-import { PriceListSchema, type SupplyRate } from '../../gen/millpool/v1/supplies_pb';
+import type { SupplyRate } from '../../gen/millpool/v1/supplies_pb';
 import { type Translate, useT } from '../../i18n';
-import { profileService } from '../../profile/api';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { LinkButton } from '../../ui/LinkButton';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { Section } from '../../ui/Section';
 import { usePlants } from '../plants/chosen';
+import { usePriceList } from './api';
 import { PasteDialog, type Prices, RateDialog, RemoveDialog } from './dialogs';
 import { RateLine } from './RateLine';
-import { type Kind, kindName, ratesOf } from './rates';
+import { type Kind, kindName, KINDS, ratesOf } from './rates';
 import './prices.css';
-
-const KINDS: Kind[] = ['materials', 'outsideSteps', 'delivery'];
 
 function hintOf(kind: Kind, t: Translate): string {
   return {
@@ -82,10 +79,7 @@ function Rates(prices: Prices): ReactNode {
 export default function PriceListPage(): ReactNode {
   const [t, policy, plantId = ''] = [useT(), usePolicy().data, useParams().plantId];
   const name = usePlants().data?.find(({ id }) => id === plantId)?.name ?? plantId;
-  const query = useQuery({
-    queryKey: ['price-list', plantId],
-    queryFn: async () => (await profileService.getPriceList({ plantId })).priceList ?? create(PriceListSchema),
-  });
+  const query = usePriceList(plantId);
   return (
     <Page
       title={t('Price list', '包料价目表')}

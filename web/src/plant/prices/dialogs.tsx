@@ -18,6 +18,7 @@ import {
   type Kind,
   kindName,
   NAME_MAX,
+  type NumberName,
   NUMBERS,
   paste,
   rateOf,
@@ -120,8 +121,7 @@ function RateName({ kind }: { kind: Kind }): ReactNode {
 /** Changes `rate`, or adds one. */
 export function RateDialog({ rate, ...editing }: Editing & { rate?: SupplyRate }): ReactNode {
   const [t, [form], { list, kind }] = [useT(), Form.useForm<Values>(), editing];
-  // A new rate must not become free, or in stock, by oversight.
-  const initial = rate ? valuesOf(rate) : { ...valuesOf(), fenPerKg: '', leadDays: kind === 'delivery' ? '0' : '' };
+  const initial = rate ? valuesOf(rate) : {};
   const [rates, fields, typed] = [
     ratesOf(list, kind),
     fieldsOf(kind, t),
@@ -129,16 +129,24 @@ export function RateDialog({ rate, ...editing }: Editing & { rate?: SupplyRate }
   ];
   const change = (values: Values): SupplyRate[] =>
     rate ? rates.map((other) => (other === rate ? rateOf(values) : other)) : [...rates, rateOf(values)];
+  // A rate must not become free, or in stock, by oversight.
+  const hasPrice = [typed.fenPerKg, typed.fenPerPiece, typed.minimumFen].some((text) => text?.trim());
+  const isOptional = (name: NumberName): boolean => name !== 'leadDays' && !fields[name].min;
   const title = kindName(kind, t) + t(' price, with VAT', '价格（含税）');
   return (
-    <PricesDialog {...editing} title={title} form={form} initial={initial} change={change}>
+    <PricesDialog {...editing} title={title} form={form} initial={initial} disabled={!hasPrice} change={change}>
       <RateName kind={kind} />
       <div className="field-pair">
         {NUMBERS.filter((name) => kind !== 'delivery' || name !== 'leadDays').map((name) => (
-          <NumberField key={name} name={name} field={fields[name]} />
+          <NumberField key={name} name={name} field={fields[name]} isOptional={isOptional(name)} />
         ))}
       </div>
-      {!faultIn(typed, kind, t) && <Example rate={rateOf(typed)} />}
+      {!hasPrice && (
+        <p className="muted">
+          {t('Enter at least one price, or 0 if it is free.', '请至少填写一项价格，免费请填 0。')}
+        </p>
+      )}
+      {hasPrice && !faultIn(typed, kind, t) && <Example rate={rateOf(typed)} />}
     </PricesDialog>
   );
 }

@@ -5,7 +5,8 @@ import { type PriceList, type SupplyRate, SupplyRateSchema } from '../../gen/mil
 import type { Translate } from '../../i18n';
 import { faultOf, MONEY, type Quantity, scaled, yuan } from '../../lib/units';
 
-export type Kind = 'materials' | 'outsideSteps' | 'delivery';
+export const KINDS = ['materials', 'outsideSteps', 'delivery'] as const;
+export type Kind = (typeof KINDS)[number];
 
 /** In the order of a pasted row's columns, after the name. */
 export const NUMBERS = ['fenPerKg', 'leadDays', 'fenPerPiece', 'minimumFen'] as const;
@@ -49,7 +50,7 @@ export function fieldsOf(kind: Kind, t: Translate): Record<NumberName, Quantity>
     },
     fenPerPiece: {
       label: t('Per piece', '每件'),
-      help: isMaterial ? t('For sawing, for example.', '下料费等，没有填 0。') : undefined,
+      help: isMaterial ? t('For sawing, for example.', '下料费等，没有可不填。') : undefined,
       unit: yuan(t),
       max: RATE_MAX_FEN,
     },
@@ -68,23 +69,27 @@ export function valuesOf({ name, fenPerKg, fenPerPiece, minimumFen, leadDays } =
   };
 }
 
+export function orZero(text: string | undefined): string {
+  return text?.trim() || '0';
+}
+
 /** What is wrong with the first faulty number; undefined if `rateOf` can read them all. */
 export function faultIn(values: Values, kind: Kind, t: Translate): string | undefined {
   const fields = fieldsOf(kind, t);
   return NUMBERS.map((name) => {
-    const fault = faultOf(fields[name], values[name] ?? '0', t);
+    const fault = faultOf(fields[name], orZero(values[name]), t);
     return fault && fields[name].label + t(': ', '：') + fault;
   }).find(Boolean);
 }
 
 export function rateOf(values: Values): SupplyRate {
-  const fen = (text = '0'): bigint => BigInt(MONEY.read(text));
+  const fen = (text?: string): bigint => BigInt(MONEY.read(orZero(text)));
   return create(SupplyRateSchema, {
     name: values.name?.trim(),
     fenPerKg: fen(values.fenPerKg),
     fenPerPiece: fen(values.fenPerPiece),
     minimumFen: fen(values.minimumFen),
-    leadDays: DAYS.read(values.leadDays ?? '0'),
+    leadDays: DAYS.read(orZero(values.leadDays)),
   });
 }
 

@@ -1,24 +1,21 @@
 import type { ReactNode } from 'react';
 import { useFulfilmentRules } from '../../api/policy';
 import { useSeesMoney } from '../../auth/rights';
-import { type Fulfilment, JobStage } from '../../gen/millpool/v1/fulfilment_pb';
+import type { Fulfilment } from '../../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { fixedPriceText } from '../../orders/priceLines';
-import type { Task } from './tasks';
+import { jobOf, type Task } from './tasks';
 
 /** The preset's share of the planned time, below which a reported time is no measurement. */
 const DURATION_MIN_BP = 2000;
 
 /** How a finish is paid, under the rules for fair outcomes. */
-export function PayRule({ task: { item }, fulfilment }: { task: Task; fulfilment: Fulfilment }): ReactNode {
+export function PayRule({ task, fulfilment }: { task: Task; fulfilment: Fulfilment }): ReactNode {
   const t = useT();
   const format = useFormat();
   const share = format.percent((useFulfilmentRules()?.durationMinBp ?? DURATION_MIN_BP) / 10_000);
-  const job = fulfilment.jobs.find(
-    ({ bookingId, operations, stage }) =>
-      bookingId === item.bookingId && operations.includes(item.operation) && stage !== JobStage.ENDED,
-  );
+  const job = jobOf(task, fulfilment);
 
   function rule(): string {
     if (job?.fenPerPiece)

@@ -15,6 +15,7 @@ import { parseNumber } from '../../lib/number';
 import { useValues, WriteForm } from '../common/WriteForm';
 import { useZone } from '../plants/chosen';
 import { CountField, ReasonField, UntilField, untilS } from './inputs';
+import { Overrun } from './Overrun';
 import { PayRule } from './PayRule';
 import { type Pay, ReportPay, type ReportRequest, usePay } from './ReportPay';
 import { ReportTimes, TIME_FIELDS, type Times, useDoubt } from './ReportTimes';
@@ -22,6 +23,7 @@ import {
   assignmentOf,
   hasNewDrawing,
   isSameOperation,
+  jobOf,
   listedItem,
   nextTask,
   piecesSoFar,
@@ -38,6 +40,9 @@ export interface TaskProps {
   queue: Queue | undefined;
   onClose(): void;
 }
+
+/** A shorter overrun is not worth a counter. */
+const OVERRUN_MIN_S = 300;
 
 type Report = ReportRequest['report'];
 
@@ -170,35 +175,33 @@ export function ProgressDialog(props: TaskProps): ReactNode {
   );
 }
 
-interface TimeProps extends TaskProps {
-  times: Times;
-  pay: Pay;
-  /** The doubt may state a time of its own, which can count from before the start. */
-  isDoubted: boolean;
+interface Durations {
+  /** From the start to the finish; undefined without a start. */
+  takenS: number | undefined;
+  /** Setup and run; undefined for work that is on no dispatch list. */
+  plannedS: number | undefined;
 }
 
-/** The time from the start to the finish, beside the planned time. */
-function TimeTaken({ task, queue, times, pay, isDoubted }: TimeProps): ReactNode {
-  const [t, format, zone, now] = [useT(), useFormat(), useZone(), useNow(1000)];
+function useDurations({ task, queue }: TaskProps, times: Times, pay: Pay): Durations {
+  const zone = useZone();
+  const now = useNow(1000);
   const start = secondsOf(times.startedAt, zone) || Number(assignmentOf(task)?.startedAtS);
+  const end = secondsOf(times.at, zone) || Number(pay.result?.atS ?? now);
   const listed = listedItem(task, queue);
+
+  return { takenS: start > 0 ? Math.max(0, end - start) : undefined, plannedS: listed && listed.setupS + listed.runS };
+}
+
+function TimeTaken({ takenS, plannedS }: Durations): ReactNode {
+  const t = useT();
+  const { duration } = useFormat();
   return (
-    <>
-      <Facts
-        items={[
-          [
-            t('Time since the start', '开工至完工'),
-            start > 0 &&
-              (!isDoubted || times.startedAt) &&
-              format.duration(Math.max(0, (secondsOf(times.at, zone) || Number(pay.result?.atS ?? now)) - start)),
-          ],
-          pay.isFair
-            ? [t('Planned run time', '计划加工时间'), listed && format.duration(listed.runS)]
-            : [t('Planned, with setup', '计划工时（含调机）'), listed && format.duration(listed.setupS + listed.runS)],
-        ]}
-      />
-      {pay.fulfilment?.hasFairOutcomes && <PayRule task={task} fulfilment={pay.fulfilment} />}
-    </>
+    <Facts
+      items={[
+        [t('Time since the start', '开工至完工'), takenS !== undefined && duration(takenS)],
+        [t('Planned, with setup', '计划工时（含调机）'), plannedS !== undefined && duration(plannedS)],
+      ]}
+    />
   );
 }
 
@@ -225,6 +228,10 @@ export function FinishDialog(props: TaskProps): ReactNode {
   );
   const lastSent = useRef<ReportRequest>(undefined);
 
+  const { takenS, plannedS } = useDurations(props, values, pay);
+  const job = pay.fulfilment && jobOf(task, pay.fulfilment);
+  const isOverrun = (takenS ?? 0) > (plannedS ?? Infinity) + OVERRUN_MIN_S;
+
   function send(sent: typeof initial, requestId: string): Promise<unknown> {
     // A repeated attempt must be the same request, although the preview has moved on.
     if (lastSent.current?.requestId !== requestId) {
@@ -242,6 +249,7 @@ export function FinishDialog(props: TaskProps): ReactNode {
 
   return (
     <TaskDialog {...props} title={t('Finish this operation', '报完工')}>
+      {isOverrun && job && !job.fenPerPiece && !job.isRemake && <Overrun job={job} />}
       <WriteForm
         form={form}
         initial={initial}
@@ -288,7 +296,9 @@ export function FinishDialog(props: TaskProps): ReactNode {
             <Place label={t('Then', '送往')} stop={task.todo.transfer.to} />
           </div>
         )}
-        <TimeTaken {...props} times={values} pay={pay} isDoubted={Boolean(doubt)} />
+        {/* A doubt may state a time of its own, which can count from before the start. */}
+        <TimeTaken takenS={doubt && !values.startedAt ? undefined : takenS} plannedS={plannedS} />
+        {pay.fulfilment?.hasFairOutcomes && <PayRule task={task} fulfilment={pay.fulfilment} />}
         <ReportPay pay={pay} isFinish />
         <ReportTimes isFinish isFair={pay.isFair} isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
       </WriteForm>

@@ -16,6 +16,7 @@ import { useFormat } from '../../lib/format';
 import { LateMark } from '../../orders/late';
 import { stepTitle } from '../../own/status';
 import { useOpenDialog } from '../../ui/DialogHost';
+import { Fold } from '../../ui/Fold';
 import { Pill } from '../../ui/Pill';
 import { period } from '../common/period';
 import { useZone } from '../plants/chosen';
@@ -85,6 +86,31 @@ function Pause({ task }: { task: Task }): ReactNode {
   return <b>{t(`Pause at ${at} for ${other}, then continue.`, `${at} 暂停，先做联盟任务 ${other}，之后继续。`)}</b>;
 }
 
+function MissedPromise({ task: { job, todo } }: { task: Task }): ReactNode {
+  const t = useT();
+  const atS = todo?.job?.promisedByS || job?.promisedByS || 0n;
+  const time = useFormat().dateTime(atS);
+  return atS > 0n && <div className="work-late">{t(`Promised by ${time}`, `承诺 ${time} 前完工`)}</div>;
+}
+
+/** A job's pay, supplies and destination. */
+function Terms({ task }: { task: Task }): ReactNode {
+  const t = useT();
+  const { job, transfer } = task.todo ?? {};
+  if (!job || task.offered) return null;
+
+  const needsBlanks = startsFromOwnBlanks(task) && !isBegun(task);
+  return (
+    <Fold title={needsBlanks ? t('Material to provide, and details', '备料要求及详情') : t('Details', '详情')}>
+      <div className="subject">
+        <Pay job={job} />
+        <SuppliesNote job={job} order={task.job?.order} />
+        {transfer && !job.supplies?.delivery && <Place label={t('Then', '送往')} stop={transfer.to} />}
+      </div>
+    </Fold>
+  );
+}
+
 function labelOf(task: Task, t: Translate): string | undefined {
   const { todo } = task;
   if (isProvisional(task)) return `${t('Provisional', '暂定')}: ${titleOf(task)}`;
@@ -141,7 +167,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
         titleOf(task) !== item.bookingId && item.bookingId,
         job?.buyerName || job?.buyerId,
         names.materialName(item.material),
-        t(`operation ${step} of ${steps}`, `工序 ${step}/${steps}`),
+        steps !== 1 && t(`operation ${step} of ${steps}`, `工序 ${step}/${steps}`),
         item.setupFamily && t(`family ${item.setupFamily}`, `换型族 ${item.setupFamily}`),
       ];
   return (
@@ -162,8 +188,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
           <LateMark lateS={item.lateS} />
         </div>
         <div className="muted">{facts.filter(Boolean).join(' · ')}</div>
-        {task.todo?.job && <Pay job={task.todo.job} />}
-        {task.todo?.job && <SuppliesNote job={task.todo.job} order={job?.order} />}
+        {item.lateS > 0n && <MissedPromise task={task} />}
         {pausesFor && <Pause task={pausesFor} />}
         {(item.waitS > 0 || outside) && (
           <div className="muted">
@@ -172,7 +197,6 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
               : t(`Then wait ${wait}`, `完工后等待 ${wait}`)}
           </div>
         )}
-        {task.todo?.transfer && <Place label={t('Then', '送往')} stop={task.todo.transfer.to} />}
         {item.overtaken && (
           <div>
             {t(
@@ -214,6 +238,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, now, onAction 
         )}
         {task.todo && <JobActions todo={task.todo} />}
       </div>
+      <Terms task={task} />
     </li>
   );
 }

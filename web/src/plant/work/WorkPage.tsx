@@ -2,7 +2,9 @@ import { DownloadOutlined } from '@ant-design/icons';
 import { Button, Select } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { ForCompanyEditors } from '../../auth/Only';
+import { useMay } from '../../auth/rights';
 import { JobStage } from '../../gen/millpool/v1/fulfilment_pb';
+import { Duty } from '../../gen/millpool/v1/people_pb';
 import { type Translate, useT } from '../../i18n';
 import { load, save } from '../../lib/storage';
 import { useFilter, useParam } from '../../lib/useParam';
@@ -12,19 +14,23 @@ import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { SearchBox } from '../../ui/SearchBox';
 import { useMachines } from '../common/data';
+import { EnquiryList } from '../enquiry/EnquiryList';
 import { usePlant } from '../plants/chosen';
 import { CurrentWork } from './CurrentWork';
 import { JobList } from './JobList';
 import { Reminders } from './Reminders';
 import './work.css';
 
+const ENQUIRIES = 'enquiries';
+
 function stageFilters(t: Translate): [value: string, label: string, stages?: JobStage[]][] {
   return [
-    ['', t('Current work', '当前任务')],
+    ['', t('Current', '当前任务')],
     ['provisional', t('Provisional', '暂定'), [JobStage.PROVISIONAL]],
     ['finished', t('Finished', '已完工'), [JobStage.FINISHED]],
     ['ended', t('Moved or cancelled', '已转出或取消'), [JobStage.ENDED]],
     ['all', t('All jobs', '全部任务'), []],
+    [ENQUIRIES, t('Enquiries', '询价记录')],
   ];
 }
 
@@ -35,7 +41,8 @@ function FilteredWork(): ReactNode {
     setWanted(next);
     setPage();
   };
-  const filters = stageFilters(t);
+  const mayAnswer = useMay(Duty.PLANNER);
+  const filters = stageFilters(t).filter(([value]) => mayAnswer || value !== ENQUIRIES);
   const [stage, , stages] = filters.find(([value]) => value === wanted) ?? filters[0]!;
   // A phone that stays beside one machine keeps showing that machine.
   const [chosen, setChosen] = useState(() => load<string>('localStorage', 'machine'));
@@ -51,13 +58,15 @@ function FilteredWork(): ReactNode {
           <div className="row work-filters no-print">
             <SearchBox label={t('Order, part or buyer', '订单号、图号或需求方')} value={search} onChange={setSearch} />
             <Select
+              popupMatchSelectWidth={190}
               aria-label={t('Stage', '状态')}
               value={stage}
               onChange={setStage}
               options={filters.map(([value, label]) => ({ value, label }))}
             />
-            {!stages && all.length > 1 && (
+            {!stage && all.length > 1 && (
               <Select
+                popupMatchSelectWidth={190}
                 aria-label={t('Show', '筛选设备')}
                 value={machineId}
                 onChange={choose}
@@ -68,9 +77,9 @@ function FilteredWork(): ReactNode {
               />
             )}
           </div>
-          {stages ? (
-            <JobList query={search} stages={stages} />
-          ) : (
+          {stage === ENQUIRIES && <EnquiryList search={search} />}
+          {stages && <JobList query={search} stages={stages} />}
+          {!stage && (
             <CurrentWork machines={all} machineId={machineId} search={search} onSearchAll={() => setStage('all')} />
           )}
         </>
@@ -95,11 +104,13 @@ export default function WorkPage(): ReactNode {
     </>
   );
   return (
-    <Page title={t('Work', '任务')} actions={actions}>
-      <div className="stack">
-        <Reminders />
-        <FilteredWork />
-      </div>
-    </Page>
+    <div className="work-page">
+      <Page title={t('Work', '任务')} actions={actions}>
+        <div className="stack">
+          <FilteredWork />
+          <Reminders />
+        </div>
+      </Page>
+    </div>
   );
 }

@@ -8,9 +8,10 @@ import {
 } from '../../gen/millpool/v1/agent_pb';
 import type { Assignment } from '../../gen/millpool/v1/booking_pb';
 import type { Machine, PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
-import { Action, JobStage, type PlantJob, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
+import { Action, type Fulfilment, JobStage, type PlantJob, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
 import { type GetDispatchListResponse, type Job, JobSchema } from '../../gen/millpool/v1/shopfloor_pb';
 import { matches } from '../../lib/search';
+import { joined } from '../../lib/text';
 
 /** An item of the dispatch list, with its order. */
 export interface Task {
@@ -39,6 +40,19 @@ export function isBegun({ item }: Task): boolean {
 /** Its job has not been offered to the plant yet, and may still move to another. */
 export function isProvisional(task: Task): boolean {
   return !isBegun(task) && task.item.notices.includes(DispatchNotice.PROVISIONAL);
+}
+
+/** It waits for a report of its start or its finish. */
+export function isReportable(task: Task): boolean {
+  return !task.offered && !isProvisional(task) && !task.item.own?.isAssumed;
+}
+
+/** The plant's job that a task belongs to. */
+export function jobOf({ item }: Task, { jobs }: Fulfilment): PlantJob | undefined {
+  return jobs.find(
+    ({ bookingId, operations, stage }) =>
+      bookingId === item.bookingId && operations.includes(item.operation) && stage !== JobStage.ENDED,
+  );
 }
 
 /** By how much a lot on a dispatch list misses its promise, in seconds. */
@@ -72,8 +86,11 @@ export function pauseOf({ item: own }: Task, { entries }: Queue): Task | undefin
   );
 }
 
+/** A purchase's jobs share their reference, so the part is named too. */
 export function titleOf({ item, job }: Task): string {
-  return item.own?.reference || job?.order?.reference || job?.order?.details?.part || item.bookingId;
+  const { reference = '', details } = job?.order ?? {};
+  const part = details?.part ?? '';
+  return item.own?.reference || joined(reference, !reference.includes(part) && part) || item.bookingId;
 }
 
 type OperationId = Pick<DispatchItem, 'bookingId' | 'operation'>;
@@ -84,12 +101,12 @@ export function isSameOperation(a: OperationId, b: OperationId): boolean {
 
 /** A start or a finish as a task. An operation that waits for rescheduling is on no dispatch list, but can be reported. */
 export function taskOf(todo: Todo): Task {
-  const { bookingId, operation, machineId, pieces, reference } = todo;
+  const { bookingId, operation, machineId, pieces, reference, part } = todo;
   const assignments = todo.job?.assignments;
   const { startS, endS } = assignments?.find((assignment) => assignment.operation === operation) ?? {};
   return {
     item: create(DispatchItemSchema, { bookingId, operation, machineId, pieces, startS, endS }),
-    job: create(JobSchema, { order: { reference }, assignments }),
+    job: create(JobSchema, { order: { reference, details: { part } }, assignments }),
     todo,
   };
 }
@@ -103,9 +120,21 @@ export function piecesSoFar(task: Task): number {
   return assignmentOf(task)?.piecesGood ?? 0;
 }
 
-/** A queue for every machine; those with work, or that are down, come first. */
+export function isIdle({ machine, entries }: Queue): boolean {
+  return entries.length === 0 && !machine.down;
+}
+
+export function awaitsFinish({ entries }: Queue): boolean {
+  return entries.filter(isTask).some((task) => isReportable(task) && isBegun(task) && !task.todo?.isWaiting);
+}
+
+export function awaitsReport({ entries }: Queue): boolean {
+  return entries.filter(isTask).some((task) => isReportable(task) && (isBegun(task) || !task.todo?.isWaiting));
+}
+
+/** A queue for every machine. Those that await a report come first, and idle ones last. */
 export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListResponse, todos: Todo[] = []): Queue[] {
-  const jobOf = new Map(jobs.map((job) => [job.bookingId, job]));
+  const jobsById = new Map(jobs.map((job) => [job.bookingId, job]));
   const listed = list?.items ?? [];
   // Own work is never overtaken: it pauses for pool work, or waits again.
   const isPoolRun = ({ running, own }: DispatchItem): boolean => running && !own;
@@ -118,7 +147,7 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
   const offers = todos.flatMap(({ job }) => (job?.stage === JobStage.OFFERED ? [job] : []));
   const tasks = [...(list?.overtaken ?? []), ...items].map((item) => ({
     item,
-    job: jobOf.get(item.bookingId),
+    job: jobsById.get(item.bookingId),
     todo: todos.find((todo) => isWork(todo) && isSameOperation(todo, item)),
     offered: offers.find((job) => job.bookingId === item.bookingId && job.operations.includes(item.operation)),
   }));
@@ -135,8 +164,9 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
       ...(list?.changeovers ?? []).filter(({ machineId }) => machineId === machine.id),
     ].sort((a, b) => rank(a) - rank(b)),
   }));
-  const isQuiet = ({ machine, entries }: Queue): number => Number(entries.length === 0 && !machine.down);
-  return queues.sort((a, b) => isQuiet(a) - isQuiet(b));
+  return queues.sort(
+    (a, b) => Number(awaitsReport(b)) - Number(awaitsReport(a)) || Number(isIdle(a)) - Number(isIdle(b)),
+  );
 }
 
 /** The lines of a to-do list that no queue shows. */

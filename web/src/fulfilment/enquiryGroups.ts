@@ -1,0 +1,21 @@
+/** A purchase's enquiry is stored as one record for each part and quantity. Pages show them as one. */
+
+import type { EnquiryTodo } from '../gen/millpool/v1/fulfilment_pb';
+
+/** The groups keep the order of their first items. */
+export function groupedBy<T>(items: T[], keyOf: (item: T) => string): T[][] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return [...groups.values()];
+}
+
+export function byEnquiry(todos: EnquiryTodo[]): EnquiryTodo[][] {
+  return groupedBy(todos, ({ groupId, enquiryId }) => groupId || enquiryId);
+}
+
+/** An enquiry waits only if all of its records do. */
+export function enquiriesOfTurn(todos: EnquiryTodo[], isWaiting: boolean): EnquiryTodo[] {
+  return byEnquiry(todos)
+    .filter((group) => group.every((todo) => todo.isWaiting) === isWaiting)
+    .flat();
+}

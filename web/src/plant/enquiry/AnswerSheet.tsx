@@ -1,0 +1,185 @@
+import { useQueryClient } from '@tanstack/react-query';
+import { Button } from 'antd';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { useCatalogue } from '../../api/catalogue';
+import { useWrite } from '../../api/useWrite';
+import type { AnswerEnquiryRequest } from '../../gen/millpool/v1/parts_pb';
+import type { PriceList } from '../../gen/millpool/v1/supplies_pb';
+import { useT } from '../../i18n';
+import { useNow } from '../../lib/clock';
+import { useOpenDialog } from '../../ui/DialogHost';
+import { notify } from '../../ui/Notice';
+import { ProblemAlert } from '../../ui/ProblemAlert';
+import { useConfirmation } from '../../ui/useConfirmation';
+import { enquiryService } from './api';
+import { DeclineDialog } from './DeclineDialog';
+import { hasTimes, initialForm, initialTerms, type PartForm } from './form';
+import { PartFields } from './PartFields';
+import { PartRow } from './PartRow';
+import { answerable, isDue, type Part } from './parts';
+import { readTerms } from './read';
+import { TermsFields } from './TermsFields';
+import { useEdits } from './useEdits';
+import { usePriced } from './usePriced';
+
+interface Props {
+  /** Names the enquiry and the plant. */
+  storageKey: string;
+  parts: Part[];
+  classIds: string[];
+  priceList: PriceList;
+  mayFix: boolean;
+}
+
+interface Answer {
+  partId: string;
+  requests: AnswerEnquiryRequest[];
+}
+
+function DeclineAll({ parts }: { parts: Part[] }): ReactNode {
+  const t = useT();
+  const open = useOpenDialog();
+  const due = parts.filter(({ questions }) => questions.every(isDue));
+  const title = due.length < parts.length ? t('Decline the rest', '谢绝其余') : t('Decline all', '全部谢绝');
+
+  return (
+    due.length > 1 && (
+      <Button onClick={() => open((close) => <DeclineDialog title={title} parts={due} onClose={close} />)}>
+        {title}
+      </Button>
+    )
+  );
+}
+
+function showFirstFault(sheet: HTMLElement | null): void {
+  const fault = sheet?.querySelector<HTMLElement>('[aria-invalid=true], [role=alert]');
+  fault?.scrollIntoView({ block: 'center' });
+  fault?.focus({ preventScroll: true });
+}
+
+/** A row for each part, and one button that sends their answers. Parts without times are left for later. */
+export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: Props): ReactNode {
+  const t = useT();
+  const names = useCatalogue();
+  const now = useNow();
+  const queries = useQueryClient();
+  const edits = useEdits(storageKey);
+  const [confirmable, question] = useConfirmation();
+
+  const editable = parts.filter(
+    (part) => part.questions.some(isDue) || (edits.forms[part.id] && answerable(part).length > 0),
+  );
+  const chosenTerms = edits.terms ?? initialTerms(parts, now);
+  const typedTerms = { ...chosenTerms, isFixed: mayFix && chosenTerms.isFixed };
+  const context = { terms: readTerms(typedTerms, editable, t), priceList, names, t };
+  const formOf = (part: Part): PartForm => edits.forms[part.id] ?? initialForm(part, classIds);
+  const priced = usePriced(editable, formOf, context);
+
+  const begun = priced.filter(({ form }) => hasTimes(form.draft));
+  const toSend = begun.length > 0 ? begun : priced;
+  const previews = toSend.flatMap(({ quantities }) => quantities.map(({ preview }) => preview));
+
+  const sheet = useRef<HTMLDivElement>(null);
+  const [failures, setFailures] = useState(0);
+  const [lastPartId, setLastPartId] = useState<string>();
+  useEffect(() => {
+    if (failures > 0) showFirstFault(sheet.current);
+  }, [failures]);
+
+  async function send(answers: Answer[], requestId: string): Promise<boolean> {
+    const sent: string[] = [];
+    try {
+      for (const { partId, requests } of answers) {
+        setLastPartId(partId);
+        for (const request of requests)
+          await confirmable(`${requestId}-${request.enquiryId}`, (attempt) =>
+            enquiryService.answerEnquiry({ ...request, ...attempt }),
+          );
+        sent.push(partId);
+      }
+      return true;
+    } finally {
+      // A form goes only when the answer that replaces it has been read back.
+      if (sent.length > 0) await queries.refetchQueries({ queryKey: ['plant-enquiry'], type: 'active' });
+      for (const partId of sent) edits.setForm(partId, undefined);
+    }
+  }
+  const write = useWrite(send);
+
+  async function submit(): Promise<void> {
+    const isValid =
+      [context.terms, ...toSend].every(({ faults }) => faults.isEmpty) && previews.every(({ isSuccess }) => isSuccess);
+    const answers = toSend.map(({ part, quantities }) => ({
+      partId: part.id,
+      requests: quantities.flatMap(({ request }) => request ?? []),
+    }));
+
+    const isSent = isValid && (await write.run(answers));
+    setFailures(isSent ? 0 : failures + 1);
+    if (isSent) notify(t('Answer sent', '报价已发送'));
+  }
+
+  function row(part: Part): ReactNode {
+    const own = priced.find((one) => one.part === part);
+    const setForm = (form?: PartForm): void => edits.setForm(part.id, form);
+    return (
+      <PartRow
+        key={part.id}
+        part={part}
+        onEdit={() => setForm(formOf(part))}
+        onRevert={part.questions.some(isDue) ? undefined : () => setForm()}
+      >
+        {own && (
+          <>
+            <PartFields
+              priced={own}
+              context={context}
+              classIds={classIds}
+              isChecked={failures > 0 && toSend.includes(own)}
+              onChange={setForm}
+            />
+            {part.id === lastPartId && <ProblemAlert problem={write.problem} />}
+          </>
+        )}
+      </PartRow>
+    );
+  }
+
+  return (
+    <div ref={sheet} className="stack enquiry">
+      {parts.map(row)}
+      {!editable.some(({ id }) => id === lastPartId) && <ProblemAlert problem={write.problem} />}
+      {editable.length > 0 && (
+        <section className="panel enquiry-part" aria-label={t('Terms', '报价条件')}>
+          <h2>{t('Terms', '报价条件')}</h2>
+          <div className="draft-fields">
+            <TermsFields
+              typed={typedTerms}
+              parts={editable}
+              context={context}
+              isChecked={failures > 0}
+              onChange={edits.setTerms}
+            />
+            <div className="plant-buttons">
+              <DeclineAll parts={parts} />
+              <Button
+                type="primary"
+                loading={write.pending}
+                disabled={previews.some(({ isLoading }) => isLoading)}
+                onClick={() => void submit()}
+              >
+                {toSend.length < priced.length
+                  ? t(
+                      `Send ${toSend.length} of ${priced.length} parts`,
+                      `先报 ${toSend.length} 种（共 ${priced.length} 种）`,
+                    )
+                  : t('Send the answer', '发送报价')}
+              </Button>
+            </div>
+          </div>
+        </section>
+      )}
+      {question}
+    </div>
+  );
+}
