@@ -46,7 +46,7 @@ macro_rules! operations {
     (@streaming $kind:ident $method:path) => {
         |core, request| Box::pin(async move {
             let service = tower::service_fn(|request| $method(&*core, request));
-            transport::grpc(tonic_prost::ProstCodec::default()).$kind(service, request).await
+            transport::grpc(transport::StreamCodec::default()).$kind(service, request).await
         })
     };
 

@@ -19,8 +19,9 @@ pub const SLOW_READER: Duration = Duration::from_secs(10);
 /// A stream of answers.
 pub type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
-/// What waits for its reader, with the room that it takes until then.
-type Waiting<T> = (Result<T, Status>, Option<Room>);
+/// What waits for its reader, with the room that it takes until then. It is boxed, because even an empty
+/// channel holds 32 slots.
+type Waiting<T> = Box<(Result<T, Status>, Option<Room>)>;
 
 /// The writing end.
 pub struct Writer<T> {
@@ -37,7 +38,7 @@ pub struct Gone;
 pub fn channel<T: Send + 'static>(reader: Quota) -> (Writer<T>, Answers<T>) {
     let (to, from) = mpsc::channel(BACKLOG_MAX + 1);
     let last_word = Mutex::new(to.clone().try_reserve_owned().ok());
-    (Writer { to, last_word, reader }, Box::pin(ReceiverStream::new(from).map(|(answer, _room)| answer)))
+    (Writer { to, last_word, reader }, Box::pin(ReceiverStream::new(from).map(|waiting| waiting.0)))
 }
 
 impl<T: prost::Message> Writer<T> {
@@ -58,7 +59,7 @@ impl<T: prost::Message> Writer<T> {
     pub async fn send_or_end(&self, message: T, too_slow: impl FnOnce() -> Status) -> Result<(), Gone> {
         let sent = async {
             let room = self.reader.wait_for_room(message.encoded_len()).await;
-            self.to.send((Ok(message), Some(room))).await
+            self.to.send(Box::new((Ok(message), Some(room)))).await
         };
 
         match tokio::time::timeout(SLOW_READER, sent).await {
@@ -74,7 +75,7 @@ impl<T: prost::Message> Writer<T> {
     pub fn end(&self, status: Status) {
         let last_word = self.last_word.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some(room) = last_word {
-            drop(room.send((Err(status), None)));
+            drop(room.send(Box::new((Err(status), None))));
         }
     }
 

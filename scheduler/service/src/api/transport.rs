@@ -6,10 +6,16 @@ use futures::future::BoxFuture;
 use millpool_proto::encoded::{self, EncodedCodec};
 use prost::Message;
 use std::sync::Arc;
-use tonic::codec::Codec;
+use tonic::codec::{BufferSettings, Codec};
 use tonic::server::Grpc;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
+use tonic_prost::{ProstCodec, ProstDecoder, ProstEncoder};
+
+/// The size that a stream's send buffer starts with. It grows with the messages.
+const SEND_BUFFER_BYTES: usize = 512;
+/// Messages that are ready together are sent in chunks of this size, which is tonic's default.
+const SEND_CHUNK_BYTES: usize = 32 * 1024;
 
 type HttpRequest = axum::extract::Request;
 type HttpResponse = BoxFuture<'static, axum::http::Response<tonic::body::Body>>;
@@ -19,6 +25,25 @@ pub(super) type Endpoint = fn(Arc<Core>, HttpRequest) -> HttpResponse;
 type Responding<'a, T> = BoxFuture<'a, Result<Response<T>, Status>>;
 /// Starts a unary RPC on encoded messages.
 type EncodedHandler = fn(&Core, Request<Bytes>) -> Result<Responding<'_, Bytes>, Status>;
+
+/// Protobuf for streams. Most are idle, and tonic's codec would hold 8 KiB for each.
+#[derive(Default)]
+pub(super) struct StreamCodec<A, Q>(ProstCodec<A, Q>);
+
+impl<A: Message + 'static, Q: Message + Default + 'static> Codec for StreamCodec<A, Q> {
+    type Encode = A;
+    type Decode = Q;
+    type Encoder = ProstEncoder<A>;
+    type Decoder = ProstDecoder<Q>;
+
+    fn encoder(&mut self) -> Self::Encoder {
+        ProstEncoder::new(BufferSettings::new(SEND_BUFFER_BYTES, SEND_CHUNK_BYTES))
+    }
+
+    fn decoder(&mut self) -> Self::Decoder {
+        self.0.decoder()
+    }
+}
 
 pub(super) fn decode_request<T: Message + Default>(request: Request<Bytes>) -> Result<Request<T>, Status> {
     let (metadata, extensions, bytes) = request.into_parts();

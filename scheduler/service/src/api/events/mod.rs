@@ -98,7 +98,7 @@ impl Reader {
                 _ = self.core.consensus.stop_reason() => return Err(failure(Failure::Stopped)),
                 () = tokio::time::sleep_until(heartbeat_at) => {
                     // A node without a leader has no news either, so it must not send a heartbeat.
-                    self.core.linearize().await?;
+                    Box::pin(self.core.linearize()).await?;
                     must_send = true;
                 }
                 () = tokio::task::yield_now(), if has_more => {}
