@@ -93,6 +93,8 @@ pub struct Record {
     pub intent: Option<Intent>,
     /// An import of format 19 has listed it, so it is known which values are the export's.
     pub is_merged: bool,
+    /// The last import that listed it was an ERP's sync. Since format 19.
+    pub is_synced: bool,
 }
 
 /// Steps that are about to be bought. A booking alone does not say where in the route it belongs.

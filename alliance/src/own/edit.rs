@@ -42,6 +42,8 @@ pub struct OwnChange {
     pub outside_reports: Vec<OutsideReport>,
     /// Machines that can replace others. Since format 19.
     pub stand_ins: Vec<StandIn>,
+    /// The import comes from an ERP that finishes its orders by name. Since format 19.
+    pub is_sync: bool,
 }
 
 impl OwnChange {
@@ -307,6 +309,7 @@ impl Edit {
             || !change.interruptions.is_empty()
             || !change.outside_reports.is_empty()
             || !change.stand_ins.is_empty()
+            || change.is_sync
             || self.intent.is_some()
             || self.purchase.is_some_and(|it| it.step_count > 0)
             || change.pins.iter().any(|pin| pin.adds_machine)
@@ -320,6 +323,7 @@ impl Edit {
         (blank.batch, blank.purchase, blank.change.is_import) =
             (checksum(&self), self.purchase, self.change.is_import);
         blank.intent = self.intent;
+        blank.change.is_sync = self.change.is_sync;
 
         let mut packer = Packer { full: Vec::new(), last: blank.clone(), blank, bytes: 0 };
         packer.add(&mut self, |edit| &mut edit.zones);

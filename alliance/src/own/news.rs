@@ -7,7 +7,7 @@ use super::outside::OutsideStage;
 use super::view::{OrderView, OwnPlan};
 use millpool_messages::{List, Message, msg};
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A field that a planner can set.
 struct Fact {
@@ -213,7 +213,9 @@ impl OwnPlan<'_> {
         let mut ahead = finished.filter(|of| self.is_assumed_done(**of)).count();
         let mut behind = Vec::new();
 
-        for order in &change.orders {
+        // An order that the import also finishes does not go back, whatever its steps say.
+        let finishing: BTreeSet<&String> = change.finish.iter().collect();
+        for order in change.orders.iter().filter(|order| !finishing.contains(&order.reference)) {
             match known.get(order.reference.as_str()).map(|was| compare(*was, order)) {
                 Some(Ordering::Less) => behind.push(&order.reference),
                 Some(Ordering::Greater) => ahead += 1,

@@ -198,6 +198,7 @@ fn any_own_step(r: &mut Rng) -> own::OwnStep {
         machines_max: any_u32(r),
         needs: few(r, |r| own::Need { resource: any_text(r), is_setup_only: r.chance(50) }),
         whole_cycles: r.chance(50),
+        is_carrier: r.chance(50),
         number: any_text(r),
         progress: maybe(r).map(|pieces_done| own::Stated {
             pieces_done,
@@ -266,6 +267,7 @@ fn any_own_change(r: &mut Rng) -> own::OwnChange {
             start: any_i64(r),
         }),
         is_import: r.chance(50),
+        is_sync: r.chance(50),
         interruptions: few(r, |r| own::Interruption {
             reference: any_text(r),
             step: any_u32(r),
@@ -479,7 +481,7 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
             let act = Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r));
             let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into());
             Extension::Priced(
-                millpool_alliance::agreement::Priced { command, fen_per_piece: i64::from(any_u32(r)) + 1 }
+                millpool_alliance::agreement::Priced { command, fen_per_piece: i64::from(any_u32(r)) + 1, rates: Default::default(), valid_days: any_u32(r) }
                     .into(),
             )
         }

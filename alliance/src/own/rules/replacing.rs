@@ -125,6 +125,10 @@ impl Editor<'_> {
             sub_lot: None,
             intent: None,
             is_merged: self.is_merging() || old.is_some_and(|old| old.record.is_merged),
+            is_synced: match self.change.is_import {
+                true => self.change.is_sync,
+                false => old.is_some_and(|old| old.record.is_synced),
+            },
         });
         let mut row = Row { record, route, outlook: Outlook::default() };
         if let Some(old) = old.filter(|_| self.change.is_import) {

@@ -21,7 +21,7 @@ encode! {
 encode! {
     struct OwnStep {
         name, choices, setup_s, cycle_ms, pieces_per_cycle, lot_s, transfer_batch, wait_s, outside_step, progress,
-    } later { 1: shares_setup, 2: setup_family, 3: machines_max, 4: needs, 5: whole_cycles, 6: number }
+    } later { 1: shares_setup, 2: setup_family, 3: machines_max, 4: needs, 5: whole_cycles, 6: number, 7: is_carrier }
 }
 encode! { struct Choice { name, kind, setup_s, cycle_ms, pieces_per_cycle } }
 encode! {
@@ -42,7 +42,7 @@ encode! { struct Site { plant, reports_progress, zone } later { 1: revision } }
 encode! { struct Resource { id, groups, shifts } later { 1: extra_time, 2: replaces } }
 encode! {
     struct Record { number, order, waits_for, imported_at, closed_at, purchase, bytes }
-    later { 1: sub_lot, 2: exported, 3: intent, 4: is_merged }
+    later { 1: sub_lot, 2: exported, 3: intent, 4: is_merged, 5: is_synced }
 }
 encode! { struct Purchase { number, booking, from_step, delivery_s } later { 1: step_count } }
 encode! {
@@ -64,7 +64,7 @@ encode! {
 encode! { struct Outlook { completes_at, target, is_known_late } }
 encode! {
     struct OwnChange { plants, machines, orders, finish, remove, pins, is_import }
-    later { 1: tools, 2: overtime, 3: interruptions, 4: outside_reports, 5: stand_ins }
+    later { 1: tools, 2: overtime, 3: interruptions, 4: outside_reports, 5: stand_ins, 6: is_sync }
 }
 encode! { struct Tool { plant, name, units, shifts, remove } }
 encode! { struct Need { resource, is_setup_only } }

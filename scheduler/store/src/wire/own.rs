@@ -30,7 +30,7 @@ structs! {
     }
     OwnStep => v1::OwnStep {
         name, choices, setup_s, cycle_ms, pieces_per_cycle, lot_s, transfer_batch, wait_s, outside_step, progress,
-        shares_setup, setup_family, machines_max, needs, whole_cycles, number,
+        shares_setup, setup_family, machines_max, needs, whole_cycles, number, is_carrier,
     }
     Choice => v1::OwnChoice { name, kind, setup_s, cycle_ms, pieces_per_cycle }
     Stated => v1::OwnProgress {
@@ -49,6 +49,7 @@ structs! {
     Resource => pb::OwnResource { id, groups, shifts, extra_time as windows("own.extra_time"), replaces }
     Record => pb::OwnRecord {
         number, order, waits_for, imported_at, closed_at, purchase, bytes, sub_lot, exported, intent, is_merged,
+        is_synced,
     }
     Purchase => pb::OwnPurchase { number, booking, from_step, delivery_s, step_count }
     Plan => pb::OwnPlan {
@@ -65,7 +66,7 @@ structs! {
     Outlook => pb::OwnOutlook { completes_at, target, is_known_late }
     OwnChange => v1::OwnChange {
         plants, machines, orders, finish, remove, pins, is_import, tools: resources, overtime, interruptions,
-        outside_reports, stand_ins,
+        outside_reports, stand_ins, is_sync,
     }
     Tool => v1::OwnResource { plant: plant_id, name, units, shifts, remove }
     Need => v1::OwnNeed { resource, is_setup_only }

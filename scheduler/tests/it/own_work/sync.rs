@@ -98,3 +98,33 @@ async fn a_draft_names_the_machines_that_it_changes() {
     assert_eq!(plan(&shop.api, change(bare.clone(), true)).await.unwrap().machines_changed, [""; 0]);
     assert_eq!(plan(&shop.api, change(bare, false)).await.unwrap().machines_changed, ["saw"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_order_is_synced_until_another_import_lists_it() {
+    let shop = Shop::simulated(1).await;
+    let order = shop.order("A", 48, &[("mill-1", 2)]);
+    assert_eq!(outcomes(&shop.api, sending([order.clone()])).await, [Added]);
+
+    commit(&shop.api, adding([v1::OwnOrder { due_s: shop.hour(30), ..order.clone() }])).await;
+    assert!(view(&shop.api, "A").await.is_synced);
+
+    commit(&shop.api, v1::OwnChange { is_import: true, ..adding([order.clone()]) }).await;
+    assert!(!view(&shop.api, "A").await.is_synced);
+
+    assert_eq!(outcomes(&shop.api, sending([order])).await, [Unchanged]);
+    assert!(view(&shop.api, "A").await.is_synced);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_request_that_goes_back_is_an_older_export() {
+    let shop = Shop::simulated(1).await;
+    let [a, b] = ["A", "B"].map(|reference| shop.order(reference, 48, &[("mill-1", 2)]));
+
+    for orders in [vec![a.clone()], vec![a.clone()], vec![a.clone(), b]] {
+        let finishing = v1::SyncOwnOrdersRequest { finish: vec!["A".into()], ..sending(orders) };
+        assert_eq!(shop.api.sync_own_orders(finishing).await.unwrap().notes, []);
+    }
+
+    let reopened = shop.api.sync_own_orders(sending([a])).await.unwrap();
+    assert_eq!(reopened.notes[0].code, "OLDER_EXPORT");
+}

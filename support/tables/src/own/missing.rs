@@ -41,7 +41,8 @@ pub(super) fn to_finish(book: &Workbook, lines: &[Line], shop: Shop) -> Vec<Stri
     let listed: HashSet<_> = lines.iter().map(|line| line.order.reference.as_str()).collect();
     let is_here =
         |view: &OwnOrderView| view.order.as_ref().is_some_and(|order| order.plant_id == shop.plant_id);
-    let imported = shop.orders.iter().filter(|view| view.is_imported && is_here(view));
+    // An ERP finishes the orders that it has synced.
+    let imported = shop.orders.iter().filter(|view| view.is_imported && !view.is_synced && is_here(view));
     let mut missing: Vec<_> = imported.clone().filter(|view| !listed.contains(reference(view))).collect();
     missing.sort_by_key(|view| reference(view));
 

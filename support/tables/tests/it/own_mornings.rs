@@ -98,6 +98,7 @@ fn outside_steps_have_a_state() {
         let (read, _) = imported(&export("单件工时(分),外协厂,外协天数,工序状态", rows));
         assert_eq!(progress(&read), expected);
         assert_eq!(read.orders[0].steps[0].wait_s, wait_d * 86_400);
+        assert_eq!(read.orders[0].steps[0].is_carrier, rows.starts_with("A@20"));
         assert_eq!(read.orders[0].release_s, 0);
     }
 }
@@ -195,6 +196,19 @@ fn orders_that_the_plan_has_complete_vanish_without_a_question() {
         let next = change(read);
         assert_eq!(summaries(&next), "A x100 L:200=100 MA:2500");
         assert_eq!(next.finish.concat(), "BCDEFGH");
+    }
+}
+
+#[test]
+fn a_spreadsheet_leaves_the_orders_that_an_erp_has_synced() {
+    let (first, _) = imported(&cut_before("Z"));
+
+    for rules in [Mapping::default(), mapping("rules.missing-orders = 'finished'")] {
+        let read = review_at(&cut_before("B@10"), &first, &rules, 19, |view| {
+            view.is_assumed_done = true;
+            view.is_synced = view.order.as_ref().is_some_and(|order| order.reference != "C");
+        });
+        assert_eq!(change(read).finish, ["C"]);
     }
 }
 

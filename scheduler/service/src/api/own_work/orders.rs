@@ -132,6 +132,7 @@ fn view<'a>(scope: &Scope, own: &OwnPlan<'a>, of: OrderView<'a>) -> v1::OwnOrder
         typed_cause,
         booking_id: of.record.purchase.map(|bought| bought.booking.to_string()).unwrap_or_default(),
         is_imported: of.record.imported_at != 0,
+        is_synced: of.record.is_synced,
         delays: if of.status == OwnStatus::Late { delays(scope, own, of) } else { Vec::new() },
     }
 }

@@ -52,6 +52,7 @@ pub(super) fn shown(scope: &Scope, planned: &Preview) -> v1::OwnDraft {
         interrupted: interrupted.take(MOVES_MAX).map(|it| it.shown(&new)).collect(),
         overruled: kept.chain(overruled.map(|text| note("OVERRULED", text))).take(MOVES_MAX).collect(),
         doubts: imported
+            .filter(|_| !draft.changes_nothing)
             .and_then(|old| old.looks_older(&draft.edit.change))
             .map(|text| note("OLDER_EXPORT", text))
             .into_iter()

@@ -151,7 +151,7 @@ impl Rows {
 
     /// The import of the rows that are not refused.
     pub(super) fn change(&self) -> OwnChange {
-        let mut change = OwnChange { is_import: true, ..OwnChange::default() };
+        let mut change = OwnChange { is_import: true, is_sync: true, ..OwnChange::default() };
         for row in &self.0 {
             match &row.wish {
                 Ok(Wish::Put(order)) => change.orders.push(order.clone()),
