@@ -27,7 +27,7 @@ pub(crate) struct EventsArgs {
 
 pub(crate) async fn run(args: &EventsArgs, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
-    let translator = context.translator(locale);
+    let translator = Translator::with_offsets(locale, context.output.clock.zone.clone());
     let mut cursor = args.cursor.clone().unwrap_or_default();
 
     if args.follow {

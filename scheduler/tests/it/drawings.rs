@@ -129,7 +129,11 @@ async fn cad_files_and_archives_reach_the_plant_as_they_are() {
             assert_eq!(buyer.get(&path.replace("drawings", "inspections")).await.status, 400, "{ending}");
         }
     }
-    assert_eq!(buyer.post("/drawings?name=empty.zip", "", "").await.refusal(), "400 INVALID_FIELD file");
+    for name in ["a.zip", "a.pdf", "a.nc"] {
+        let reply = buyer.post(&format!("/drawings?name={name}"), "", "").await;
+        assert_eq!(reply.refusal(), "400 INVALID_FIELD file");
+        assert!(reply.json().to_string().contains("is empty; save it again"), "{reply:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -31,3 +31,4 @@ sign-in-wrong-current-password = the current password is wrong
 sign-in-not-approved = your application is waiting for the operator's approval
 sign-in-disabled = your account is disabled; contact the alliance's operator or your administrator
 sign-in-invitation-ended = this invitation is used or has expired; ask the operator or your administrator for a new one
+accepted-drawing-not-empty = the file { $value } is empty; save it again, then upload it

@@ -15,15 +15,20 @@ pub(crate) fn show(function: &str, value: f64, locale: Locale, zone: &TimeZone) 
         "MONEY" => format!("{sign}¥{}.{:02}", grouped((value.abs() / 100.0).trunc(), 0), value.abs() % 100.0),
         "BYTES" if value < 1_048_576.0 => format!("{} KB", grouped(value / 1024.0, 1)),
         "BYTES" => format!("{} MB", grouped(value / 1_048_576.0, 1)),
-        "TIME" => Timestamp::from_second(value as i64).map_or_else(
-            |_| value.to_string(),
-            |at| at.to_zoned_datetime(zone.clone()).strftime("%Y-%m-%d %H:%M").to_string(),
-        ),
+        "TIME" => time(value, zone, "%Y-%m-%d %H:%M"),
         "CLOCK" => format!("{}:{:02}", value as i64 / 60, value as i64 % 60),
         "DURATION" => format!("{sign}{}", duration(value.abs(), locale)),
         "MILLIS" => show("DURATION", value / 1000.0, locale, zone),
         _ => format!("{sign}{}", grouped(value.abs(), 4)),
     }
+}
+
+/// Seconds since the Unix epoch, in a `strftime` format.
+pub(crate) fn time(value: f64, zone: &TimeZone, format: &str) -> String {
+    Timestamp::from_second(value as i64).map_or_else(
+        |_| value.to_string(),
+        |at| at.to_zoned_datetime(zone.clone()).strftime(format).to_string(),
+    )
 }
 
 /// A number with thousands separators and without trailing zeros.

@@ -29,6 +29,15 @@ impl Translator {
         Self::showing(locale, move |function, value| quantities::show(function, value, locale, &zone))
     }
 
+    /// The same with each time's offset from UTC, for readers who cannot know the zone.
+    #[doc(hidden)]
+    pub fn with_offsets(locale: Locale, zone: TimeZone) -> Self {
+        Self::showing(locale, move |function, value| match function {
+            "TIME" => quantities::time(value, &zone, "%Y-%m-%d %H:%M%:z"),
+            _ => quantities::show(function, value, locale, &zone),
+        })
+    }
+
     /// A translator that applies the catalogue's number functions with `show`.
     pub(crate) fn showing(
         locale: Locale,

@@ -31,3 +31,4 @@ sign-in-wrong-current-password = 当前密码错误
 sign-in-not-approved = 您的申请正在等待运营方审核
 sign-in-disabled = 您的账号已停用，请联系本企业管理员或运营方
 sign-in-invitation-ended = 邀请链接已使用或已过期，请联系本企业管理员或运营方重新获取
+accepted-drawing-not-empty = 文件{ $value }是空文件，请重新保存后再上传

@@ -289,11 +289,11 @@ pub fn referenced(state: &State) -> Vec<(PrincipalId, Drawing)> {
     all.into_iter().map(|((owner, _), drawing)| (owner.clone(), drawing.clone())).collect()
 }
 
-/// The drawings of saved quotations, with their owners.
+/// The drawings of saved quotations and purchases, with their owners.
 fn quoted(state: &State) -> Vec<(&PrincipalId, Drawing)> {
     let mut all = Vec::new();
     for (key, document) in state.documents().iter() {
-        if (key.kind, key.part) == (DocumentKind::Quotation, 0)
+        if matches!((key.kind, key.part), (DocumentKind::Quotation | DocumentKind::Purchase, 0))
             && let Ok(StoredQuotationHead { head: Some(head) }) =
                 StoredQuotationHead::decode(&document.content[..])
         {
@@ -318,6 +318,12 @@ pub fn check_length(bytes: u64) -> Result<(), Status> {
 }
 
 fn check_kind(name: &str, head: &[u8]) -> Result<(), Status> {
+    if head.is_empty() {
+        let accepted =
+            msg!("accepted-drawing-not-empty", "a file with content, but this one is empty; save it again");
+        return Err(refused(&Refusal::of_field(Reason::InvalidField, "file", name, accepted)));
+    }
+
     let accepted = msg!(
         "accepted-drawing-content",
         "a PDF, STEP, DXF or image file whose content matches its ending; export it again"

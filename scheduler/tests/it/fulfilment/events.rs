@@ -75,6 +75,9 @@ async fn an_erp_acts_on_its_feed_from_counter_to_statement_across_a_restart() {
     let counter = streamed.iter().find(|event| event.kind() == EventKind::Countered).unwrap();
     assert_eq!([&counter.booking_id, &counter.reference, &counter.text], [ID, "PO-77", "夹具"]);
     assert_eq!(counter.todos[0].kind(), v1::TodoKind::AnswerCounter);
+    let stated: jiff::Timestamp = counter.summary.split_once("answer by ").unwrap().1.parse().unwrap();
+    assert_eq!(stated.as_second(), counter.todos[0].due_s / 60 * 60);
+    assert!(counter.summary.ends_with("+08:00"), "{}", counter.summary);
 
     cluster.operator(leader).admin().take_snapshot(v1::TakeSnapshotRequest {}).await.unwrap();
     cluster.kill(leader);
@@ -219,4 +222,18 @@ async fn a_slow_reader_is_dropped_with_its_cursor_and_delays_nobody() {
     let rest = v1::ListEventsRequest { cursor: ending.metadata["cursor"].clone(), limit: 0 };
     seen.extend(buyer.library().list_events(rest).await.unwrap().events);
     assert_eq!(seen, all);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_without_a_subject_says_where_to_find_one() {
+    let cluster = Cluster::start(1).await;
+    let [_, buyer, _, beta, _] = found(&cluster, 0, 120).await;
+    countered(&buyer, &beta).await;
+    let one_plant = beta.token(&issue(&beta, &["DUTY_PLANNER"], "beta").await);
+
+    for party in [&buyer, &beta, &one_plant] {
+        let reply = act(party, "MESSAGE", &0.into(), json!({ "text": "hello" })).await;
+        assert_eq!(reply.refusal(), "404 UNKNOWN_ID subject_id");
+        assert!(reply.json().to_string().contains("a to-do line (ListTodos)"), "{reply:?}");
+    }
 }

@@ -2,17 +2,21 @@
 
 use super::{cursor, kinds};
 use crate::api::SCHEMA;
-use crate::api::fulfilment::view::{View, english, states_amount};
+use crate::api::fulfilment::view::{View, states_amount};
 use crate::wire::Mapped as _;
+use jiff::tz::{Offset, TimeZone};
 use millpool_alliance::fulfilment::Alert;
 use millpool_alliance::fulfilment::feed::{FeedItem, FeedTurn};
 use millpool_alliance::notifications::{Notification, Topic};
 use millpool_alliance::people::{Duties, Rights};
 use millpool_alliance::{Caller, State};
+use millpool_locales::{Locale, Translator};
 use millpool_messages::{Arg, msg};
 use millpool_proto::v1::{self, EventKind};
 use prost::Message as _;
 use prost_reflect::DynamicMessage;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 /// None if the state's viewer may see neither the event nor one of its to-do lines.
 pub(super) fn event(state: &State, item: &FeedItem) -> Option<v1::FeedEvent> {
@@ -37,7 +41,7 @@ pub(super) fn event(state: &State, item: &FeedItem) -> Option<v1::FeedEvent> {
         return Some(v1::FeedEvent {
             kind: EventKind::ActionNeeded.into(),
             subject_id: event.todos.first()?.subject_id,
-            summary: english(&summary),
+            summary: english(state).text(&summary),
             typed_summary: summary.wire(),
             ..event
         });
@@ -52,7 +56,7 @@ pub(super) fn event(state: &State, item: &FeedItem) -> Option<v1::FeedEvent> {
     Some(v1::FeedEvent {
         kind: kind.into(),
         subject_id: item.subject,
-        summary: english(&item.summary),
+        summary: english(state).text(&item.summary),
         typed_summary: item.summary.wire(),
         author: item.author.wire(),
         text: item.text.clone(),
@@ -61,6 +65,18 @@ pub(super) fn event(state: &State, item: &FeedItem) -> Option<v1::FeedEvent> {
         is_timeout: kinds::is_timeout(&item.summary),
         ..event
     })
+}
+
+/// Shows times in the alliance's zone, as notifications do. A translator indexes the whole catalogue, so it is cached.
+fn english(state: &State) -> Translator {
+    static BY_OFFSET: Mutex<BTreeMap<Offset, Translator>> = Mutex::new(BTreeMap::new());
+
+    let offset = Offset::from_seconds(state.policy().commercial.offset_s()).unwrap_or(Offset::UTC);
+    let mut cached = BY_OFFSET.lock().unwrap_or_else(PoisonError::into_inner);
+    cached
+        .entry(offset)
+        .or_insert_with(|| Translator::with_offsets(Locale::English, TimeZone::fixed(offset)))
+        .clone()
 }
 
 fn may_see(rights: &Rights, item: &FeedItem) -> bool {
@@ -76,12 +92,8 @@ fn duties_for(item: &FeedItem) -> Duties {
         EventKind::StatementReady => Duties::FINANCE,
         EventKind::EnquiryChanged => Duties::PLANNER,
         EventKind::DisputeChanged => Duties::PLANNER.or(Duties::FINANCE),
-        EventKind::Other => match item.summary.id() {
-            "event-channel-test" | "event-company-status" => Duties::ANY,
-            id if id.starts_with("own-alert-") || id.starts_with("overtime-alert-") => Duties::ANY,
-            // The other notices are about billing.
-            _ => Duties::FINANCE,
-        },
+        // The other notices are about billing.
+        EventKind::Other if !kinds::is_for_all_staff(&item.summary) => Duties::FINANCE,
         _ => Duties::ANY,
     }
 }

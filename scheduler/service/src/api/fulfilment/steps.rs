@@ -25,7 +25,8 @@ pub(crate) async fn get(
 ) -> Result<v1::GetFulfilmentResponse, Status> {
     let id = read_id(&request.booking_id)?;
     let read = core.read(request.consistency).await?;
-    let fulfilment = view::fulfilment(&read.state.0.as_of(core.clock.now_s()), &caller, id);
+    let state = read.state.0.as_of(core.clock.now_s());
+    let fulfilment = view::fulfilment(&state, &caller, id);
     let fulfilment = fulfilment.ok_or_else(|| refused(&Refusal::unknown_booking(&id)))?;
     let mut consequences = Vec::new();
     if request.preview_cancellation {
@@ -38,6 +39,7 @@ pub(crate) async fn get(
         consequences = consequences::preview(&core, &caller, id, change).await?.1;
     }
     Ok(v1::GetFulfilmentResponse {
+        purchase: if request.with_purchase { view::purchase(&state, &caller, id) } else { Vec::new() },
         header: Some(core.header(read.revision)),
         fulfilment: Some(fulfilment),
         consequences,
@@ -137,6 +139,17 @@ fn piece_by_use_fen(core: &Core, caller: &Caller, command: &Command) -> Option<i
     after.piece_by_use_fen(after.traveller(act.booking)?.job(act.subject)?)
 }
 
+/// The refusal of a step without a subject. None if the caller has no such booking, which is the first fault to name.
+fn missing_subject(state: &State, caller: &Caller, booking: BookingId) -> Option<Refusal> {
+    state.party(caller, state.traveller(booking)?)?;
+
+    let accepted = msg!(
+        "accepted-step-subject",
+        "the subject_id of a to-do line (ListTodos), or the id of a job, transfer or lot (GetFulfilment)"
+    );
+    Some(Refusal::of_field(Reason::UnknownId, "subject_id", 0, accepted))
+}
+
 pub(crate) async fn act(
     core: Core,
     caller: Caller,
@@ -145,7 +158,14 @@ pub(crate) async fn act(
     let request_id = take(&mut request.request_id);
     let key = (!request.preview).then(|| key(path::Act, &request_id, &request)).transpose()?;
     let id = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
-    let (step, actor) = (read_step(&core, &caller, request).await?, caller.clone());
+
+    let lacks_subject = request.subject_id == 0;
+    let step = read_step(&core, &caller, request).await?;
+    if lacks_subject && let Some(refusal) = missing_subject(&core.applied(), &caller, id) {
+        return Err(refused(&refusal));
+    }
+
+    let actor = caller.clone();
     let current = || (core.applied().as_of(core.clock.now_s()), Vec::new());
     let (revision, (state, consequences)) = match (key, step) {
         (None, step) => {
