@@ -1,11 +1,11 @@
 //! `millpool amend` and `millpool delivery`: changes to a booking after it was made.
 
-use super::Context;
 use super::booking::{late_by, print};
 use super::details::{self, DetailsArgs, DrawingFiles};
 use super::order_options::{self, OrderFlags};
 use super::quote::{assignments, notes};
 use super::repeat::RepeatArgs;
+use super::{Context, machine_names};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::{self, Clock, When, flag};
@@ -123,18 +123,17 @@ pub async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Fa
     }
     let answer = answer?;
     details::warn_if_dropped(&order, answer.booking.as_ref(), &mut context.output)?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("AmendBookingResponse", &answer, |output| {
         let after = answer.booking.clone().unwrap_or_default();
         let heading = if args.dry_run { "would be amended" } else { "amended" };
         output.line(format!("{}  {heading}\n", output.paint(Tone::Strong, &after.id)))?;
         output.sheet(&comparison(&before, &after, &output.clock))?;
         output.line("")?;
-        output.sheet(&assignments(
-            &after.order.clone().unwrap_or_default(),
-            &after.assignments,
-            output,
-            true,
-        ))?;
+        let mut sheet =
+            assignments(&after.order.clone().unwrap_or_default(), &after.assignments, output, true);
+        sheet.name_machines(&machines);
+        output.sheet(&sheet)?;
         notes(&answer.notes, output)?;
         if args.dry_run { how_to_apply(&after, answer.fee_fen, output) } else { Ok(()) }
     })
@@ -228,8 +227,9 @@ pub async fn delivery(command: &DeliveryCommand, context: &mut Context<'_>) -> R
         preview: args.dry_run,
     };
     let answer = context.client()?.resolve_short_delivery(request).await?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("ResolveShortDeliveryResponse", &answer, |output| {
-        print(answer.booking.as_ref(), output)?;
+        print(answer.booking.as_ref(), &machines, output)?;
         if args.dry_run {
             output.line("\nNothing has changed. Repeat the command without --dry-run to apply it.")?;
         }

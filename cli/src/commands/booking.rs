@@ -5,7 +5,7 @@ use super::order_options::OrderFlags;
 use super::pages::{LimitArgs, Part, gather, notice_rest};
 use super::quote::{SAVED_DRAWINGS, assignments, in_words, notes};
 use super::repeat::RepeatArgs;
-use super::{Context, consequences, json_of, references};
+use super::{Context, consequences, json_of, machine_names, references};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::json;
@@ -15,8 +15,8 @@ use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     BookRequest, Booking, BookingStatus, CancelBookingRequest, ConfirmBookingRequest, Delivery,
-    GetBookingRequest, ListBookingsRequest, ListBookingsResponse, Objective, Option as Choice, Order, Page,
-    Price, PriceLine, QuoteResponse, Terms,
+    GetBookingRequest, ListBookingsRequest, ListBookingsResponse, Machine, Objective, Option as Choice,
+    Order, Page, Price, PriceLine, QuoteResponse, Terms,
 };
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -109,8 +109,9 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
     };
     let booked = client.book(request).await?;
     details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("BookResponse", &booked, |output| {
-        print(booked.booking.as_ref(), output)?;
+        print(booked.booking.as_ref(), &machines, output)?;
         notes(&booked.notes, output)
     })
 }
@@ -199,7 +200,10 @@ pub async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<()
     let (request_id, _) = context.request(&args.repeat);
     let request = ConfirmBookingRequest { request_id, booking_id: args.booking.clone() };
     let answer = context.client()?.confirm_booking(request).await?;
-    context.output.answer("ConfirmBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))
+    let machines = machine_names::for_table(context).await;
+    context
+        .output
+        .answer("ConfirmBookingResponse", &answer, |output| print(answer.booking.as_ref(), &machines, output))
 }
 
 /// Show a booking with its promise, operations, details and disturbances.
@@ -222,7 +226,10 @@ pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Fail
 
     let request = GetBookingRequest { booking_id: id.clone(), consistency: None };
     let answer = context.client()?.get_booking(request).await?;
-    context.output.answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))?;
+    let machines = machine_names::for_table(context).await;
+    context
+        .output
+        .answer("GetBookingResponse", &answer, |output| print(answer.booking.as_ref(), &machines, output))?;
     super::insights::print_forecast(&id, context).await?;
     super::billing::statement::print_charged(answer.booking.as_ref(), context).await
 }
@@ -254,9 +261,10 @@ pub async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), 
     let request =
         CancelBookingRequest { request_id, booking_id: args.booking.clone(), reason: args.reason.clone() };
     let answer = context.client()?.cancel_booking(request).await?;
-    context
-        .output
-        .answer("CancelBookingResponse", &answer, |output| print(answer.booking.as_ref(), output))?;
+    let machines = machine_names::for_table(context).await;
+    context.output.answer("CancelBookingResponse", &answer, |output| {
+        print(answer.booking.as_ref(), &machines, output)
+    })?;
     super::billing::statement::print_charged(answer.booking.as_ref(), context).await
 }
 
@@ -453,7 +461,11 @@ pub fn status(booking: &Booking) -> (Tone, String) {
 }
 
 /// Prints a booking for people.
-pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<(), Failure> {
+pub(super) fn print(
+    booking: Option<&Booking>,
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     let Some(booking) = booking else { return Ok(()) };
     let clock = output.clock.clone();
     let at = |s: i64| format!("{} ({})", display::time(s, &clock), display::relative(s, &clock));
@@ -462,7 +474,7 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     let heading = format!("{}  {}", output.paint(Tone::Strong, &booking.id), output.paint(tone, &words));
     output.line(heading)?;
     if let Some(slot) = order.options.as_ref().and_then(|options| options.slot.as_ref()) {
-        return print_slot(booking, &order, slot, output);
+        return print_slot(booking, &order, slot, machines, output);
     }
     let held = booking.status() == BookingStatus::Held;
     let promise = booking.promise.as_ref().map_or_else(String::new, |promise| {
@@ -492,13 +504,14 @@ pub(super) fn print(booking: Option<&Booking>, output: &mut Output) -> Result<()
     output.particulars(&super::billing::terms::rows(booking.commercial_terms))?;
     if !booking.assignments.is_empty() {
         output.line("")?;
-        let sheet = assignments(&order, &booking.assignments, output, true);
+        let mut sheet = assignments(&order, &booking.assignments, output, true);
+        sheet.name_machines(machines);
         output.sheet(&sheet)?;
     }
     details::print(&order, output)?;
     if !booking.disturbances.is_empty() {
         output.line("\nDisturbances")?;
-        let sheet = disturbances(booking, output);
+        let sheet = disturbances(booking, machines, output);
         output.sheet(&sheet)?;
     }
     if short_delivery(booking).is_some_and(|delivery| !delivery.accepted_short) {
@@ -518,6 +531,7 @@ fn print_slot(
     booking: &Booking,
     order: &Order,
     slot: &millpool_proto::v1::HourlySlot,
+    machines: &[Machine],
     output: &mut Output,
 ) -> Result<(), Failure> {
     let period = |(start, end)| {
@@ -528,7 +542,7 @@ fn print_slot(
     let price = booking.promise.as_ref().and_then(|promise| promise.price).unwrap_or_default();
     let rows = [
         ("reference", order.reference.clone()),
-        ("machine", slot.machine_id.clone()),
+        ("machine", machine_names::label(machines, &slot.machine_id)),
         ("by the hour", period(booked)),
         ("changed to", placed.filter(|placed| *placed != booked).map(period).unwrap_or_default()),
         ("price", price_in_words(&price, &booking.price_lines)),
@@ -538,7 +552,7 @@ fn print_slot(
     details::print(order, output)?;
     if !booking.disturbances.is_empty() {
         output.line("\nDisturbances")?;
-        output.sheet(&disturbances(booking, output))?;
+        output.sheet(&disturbances(booking, machines, output))?;
     }
     if booking.at_risk {
         output.line(format!(
@@ -576,7 +590,7 @@ fn planned(booking: &Booking, at: &impl Fn(i64) -> String) -> String {
     }
 }
 
-fn disturbances(booking: &Booking, output: &Output) -> Sheet {
+fn disturbances(booking: &Booking, machines: &[Machine], output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&["TIME", "KIND", "MACHINE", "OP", "REASON"]);
     for disturbance in &booking.disturbances {
         sheet.row([
@@ -587,6 +601,7 @@ fn disturbances(booking: &Booking, output: &Output) -> Sheet {
             disturbance.reason.clone(),
         ]);
     }
+    sheet.name_machines(machines);
     sheet
 }
 

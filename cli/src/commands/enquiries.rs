@@ -4,7 +4,7 @@ use super::details::{self, DetailsArgs, DrawingFiles};
 use super::order_options::OrderFlags;
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::repeat::RepeatArgs;
-use super::{Context, booking, parts, quote};
+use super::{Context, booking, machine_names, parts, quote};
 use crate::client::{Client, ErrorKind};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, printable};
@@ -96,6 +96,21 @@ pub(crate) struct AnswerArgs {
     /// A fixed price for each good piece, in CNY with VAT; supplies come on top
     #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
     per_piece: Option<i64>,
+    /// How many days the fixed price holds, up to 14
+    #[arg(long, value_name = "DAYS", requires = "per_piece")]
+    valid_days: Option<u32>,
+    /// The material of one piece in CNY, in place of your price list's
+    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(parse::money_fen))]
+    material_per_piece: Option<i64>,
+    /// Delivery in CNY, in place of your price list's
+    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(parse::money_fen))]
+    delivery: Option<i64>,
+    /// The blank in mm, such as 60x40x20 or Φ50x200; needed if the buyer gave none
+    #[arg(long, value_name = "XxYxZ", requires = "mass")]
+    size: Option<String>,
+    /// The blank's mass, such as 3kg
+    #[arg(long, value_parser = flag(parse::mass_g))]
+    mass: Option<u64>,
     /// Insist on a price that was questioned as a likely typing error
     #[arg(long)]
     confirm: bool,
@@ -153,8 +168,6 @@ async fn ask(args: &AskArgs, client: &Client, context: &mut Context<'_>) -> Resu
     parts::require(&[
         ("--quantity", order.quantity > 0),
         ("--material", !order.material.is_empty()),
-        ("--size", order.size.is_some()),
-        ("--mass", order.mass_g > 0),
         ("--due", order.due_s != 0),
     ])?;
     if !args.needs.is_empty() {
@@ -216,7 +229,19 @@ fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
         .iter_mut()
         .filter(|step| step.pause == 0 && !step.splittable)
         .for_each(|step| step.set_pause(PauseRule::Automatic));
+
+    let size = args.size.as_deref();
+    let material =
+        args.material_per_piece.map(|fen_per_piece| v1::SupplyRate { fen_per_piece, ..Default::default() });
+    let delivery = args.delivery.map(|minimum_fen| v1::SupplyRate { minimum_fen, ..Default::default() });
+    let prices = v1::PriceList { materials: Vec::from_iter(material), delivery, ..Default::default() };
+
     Ok(AnswerEnquiryRequest {
+        size: size.map(parse::workpiece).transpose().map_err(|error| format!("--size: {error}"))?,
+        diameter_mm: size.map_or(0, parse::diameter_mm),
+        mass_g: args.mass.unwrap_or(0),
+        prices: (prices != v1::PriceList::default()).then_some(prices),
+        valid_days: args.valid_days.unwrap_or(0),
         route: work.route,
         wait_before_s: work.wait_before_s,
         outside_step_before: work.outside_step_before,
@@ -274,8 +299,9 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
     let booked = client
         .book(v1::BookRequest { request_id, order: Some(order), terms: Some(terms), ..Default::default() })
         .await?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("BookResponse", &booked, |output| {
-        booking::print(booked.booking.as_ref(), output)?;
+        booking::print(booked.booking.as_ref(), &machines, output)?;
         if one_off_fen > 0 && booked.booking.as_ref().is_some_and(|it| it.price_lines.is_empty()) {
             output.line(format!("\nThe one-off cost of {} comes on top.", display::money(one_off_fen)))?;
         }
@@ -362,6 +388,13 @@ fn status(enquiry: &Enquiry) -> String {
     }
 }
 
+fn blank(order: &Order) -> String {
+    if order.size.is_none_or(|size| size.x_mm == 0) {
+        return "the plant states the blank".to_owned();
+    }
+    format!("{}, {}", display::stock(order), display::mass(order.mass_g))
+}
+
 fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> {
     let Some((enquiry, order)) = enquiry.and_then(|enquiry| Some((enquiry, enquiry.order.as_ref()?))) else {
         return Ok(());
@@ -369,16 +402,7 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
     output.line(format!("Enquiry {}: {}", enquiry.id, status(enquiry)))?;
     let mut rows = vec![
         ("buyer", printable(&enquiry.buyer_name)),
-        (
-            "order",
-            printable(&format!(
-                "{} pieces of {}, {}, {}",
-                order.quantity,
-                order.material,
-                display::stock(order),
-                display::mass(order.mass_g)
-            )),
-        ),
+        ("order", printable(&format!("{} pieces of {}, {}", order.quantity, order.material, blank(order)))),
         ("due", display::time(order.due_s, &output.clock)),
         ("answer by", display::time(enquiry.answer_by_s, &output.clock)),
         ("book by", display::time(enquiry.valid_until_s, &output.clock)),
@@ -387,7 +411,17 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
     output.particulars(&rows)?;
     details::print(order, output)?;
     let money = |fen: i64| if fen > 0 { display::money(fen) } else { String::new() };
-    let mut sheet = Sheet::new(&["PLANT", "RESPONSE", "ROUTE", ">PER PIECE", ">ONE-OFF", ">ABOUT", "REMARK"]);
+    let mut sheet = Sheet::new(&[
+        "PLANT",
+        "RESPONSE",
+        "ROUTE",
+        ">PER PIECE",
+        ">ONE-OFF",
+        ">ABOUT",
+        "BLANK",
+        "HOLDS UNTIL",
+        "REMARK",
+    ]);
     for plant in &enquiry.plants {
         let stage = match plant.stage() {
             EnquiryStage::Unspecified | EnquiryStage::Asked => "asked",
@@ -404,10 +438,16 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
             money(plant.fen_per_piece),
             money(plant.one_off_fen),
             money(plant.estimate_fen),
+            plant.order.as_ref().map(blank).filter(|own| *own != blank(order)).unwrap_or_default(),
+            if plant.fen_per_piece > 0 {
+                display::time(plant.valid_until_s, &output.clock)
+            } else {
+                String::new()
+            },
             plant.text.clone(),
         ]);
     }
-    sheet.drop_if_empty(&["ROUTE", "PER PIECE", "ONE-OFF", "ABOUT", "REMARK"]);
+    sheet.drop_if_empty(&["ROUTE", "PER PIECE", "ONE-OFF", "ABOUT", "BLANK", "HOLDS UNTIL", "REMARK"]);
     output.line("")?;
     Ok(output.sheet(&sheet)?)
 }

@@ -5,6 +5,10 @@ use crate::client::Client;
 use crate::failure::Failure;
 use millpool_proto::v1::Machine;
 use millpool_tables::text::fold;
+use std::time::Duration;
+
+/// How long output waits for names. It may report a change that is already made.
+const NAMES_WAIT: Duration = Duration::from_secs(5);
 
 /// The machine with this id, or else with this name. The caller's own machines come before other companies'.
 pub(super) fn find<'a>(machines: &'a [Machine], text: &str) -> Result<Option<&'a Machine>, String> {
@@ -51,8 +55,24 @@ pub(super) async fn offer_id(client: &Client, text: &str) -> Result<String, Fail
 /// The machines whose names a table shows. If they cannot be read, the table has only ids.
 pub(super) async fn for_table(context: &Context<'_>) -> Vec<Machine> {
     match context.client() {
-        Ok(client) if !context.output.json => export::machines(&client, "").await.unwrap_or_default(),
+        Ok(client) if !context.output.json => {
+            let listed = tokio::time::timeout(NAMES_WAIT, export::machines(&client, "")).await;
+            listed.ok().and_then(Result::ok).unwrap_or_default()
+        }
         _ => Vec::new(),
+    }
+}
+
+/// A machine in a sentence: its name, with its id if another machine has that name too.
+pub(super) fn label(machines: &[Machine], id: &str) -> String {
+    let name = machines.iter().find(|machine| machine.id == id).map_or("", |machine| &machine.name);
+
+    if name.is_empty() || name.eq_ignore_ascii_case(id) {
+        id.to_owned()
+    } else if machines.iter().any(|other| other.name == name && other.id != id) {
+        format!("{name} ({id})")
+    } else {
+        name.to_owned()
     }
 }
 
@@ -76,6 +96,16 @@ mod tests {
         for (text, id) in [("车床１", "m1"), ("m1", "m1"), ("saw", "m3"), ("drill", "drill")] {
             assert_eq!(id_among(&machines, text).as_deref(), Ok(id));
         }
+    }
+
+    #[test]
+    fn a_label_identifies_one_machine() {
+        let machines = [machine("m1", "车床"), machine("m2", "saw"), machine("m3", "saw"), machine("m4", "")];
+
+        assert_eq!(
+            ["m1", "m2", "m4", "gone"].map(|id| label(&machines, id)),
+            ["车床", "saw (m2)", "m4", "gone"]
+        );
     }
 
     #[test]

@@ -3,14 +3,14 @@
 use super::details::{DetailsArgs, DrawingFiles};
 use super::order_options::OrderFlags;
 use super::plant_time::stretches;
-use super::{Context, json_of};
+use super::{Context, json_of, machine_names};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::parse::Clock;
 use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
-    Assignment, CountSource, Note, Obstacle, OperationState, Option as Choice, Order, OvertimeClaim,
+    Assignment, CountSource, Machine, Note, Obstacle, OperationState, Option as Choice, Order, OvertimeClaim,
     QuoteRequest, QuoteResponse,
 };
 use serde_json::json;
@@ -68,8 +68,9 @@ pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Fail
         std::fs::write(path, format!("{kept:#}\n"))
             .map_err(|error| format!("--save {}: {error}", path.display()))?;
     }
+    let machines = machine_names::for_table(context).await;
     context.output.answer("QuoteResponse", &quote, |output| {
-        print(&order, &quote, args.details, output)?;
+        print(&order, &quote, args.details, &machines, output)?;
         notes(&quote.notes, output)?;
         flexible_promise(&quote, output)?;
         if !quote.options.is_empty() {
@@ -85,7 +86,13 @@ pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Fail
     if quote.options.is_empty() { Err(Failure::Refused) } else { Ok(()) }
 }
 
-fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Output) -> Result<(), Failure> {
+fn print(
+    order: &Order,
+    quote: &QuoteResponse,
+    details: bool,
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     if quote.options.is_empty() {
         let heading = output.paint(Tone::Bad, "No options for");
         output.line(format!("{heading} {}.", in_words(order)))?;
@@ -99,7 +106,7 @@ fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Outpu
         display::relative(order.due_s, &output.clock)
     );
     output.line(format!("{due}\n"))?;
-    let sheet = options(order, &quote.options, output);
+    let sheet = options(order, &quote.options, machines, output);
     output.sheet(&sheet)?;
     let terms = super::billing::terms::rows(quote.options[0].commercial_terms);
     if !terms.is_empty() {
@@ -109,13 +116,13 @@ fn print(order: &Order, quote: &QuoteResponse, details: bool, output: &mut Outpu
     if details {
         for (index, option) in quote.options.iter().enumerate() {
             output.line(format!("\nOption {}", index + 1))?;
-            option_details(order, option, output)?;
+            option_details(order, option, machines, output)?;
         }
     }
     Ok(())
 }
 
-fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
+fn options(order: &Order, options: &[Choice], machines: &[Machine], output: &Output) -> Sheet {
     let columns = [
         "#",
         "BEST FOR",
@@ -153,7 +160,7 @@ fn options(order: &Order, options: &[Choice], output: &Output) -> Sheet {
             (Tone::Plain, included(order, option)),
             (Tone::Warn, premium(option)),
             (Tone::Plain, emissions(option)),
-            (Tone::Plain, machines(&option.assignments)),
+            (Tone::Plain, route_machines(&option.assignments, machines)),
         ]);
     }
     sheet.drop_if_empty(&["LIKELY BY", "CONFIDENCE", "INCLUDES", "OVERTIME"]);
@@ -179,13 +186,23 @@ fn premium(option: &Choice) -> String {
     }
 }
 
-fn overtime(option: &Choice, clock: &Clock) -> String {
-    let in_words =
-        |claim: &OvertimeClaim| format!("{} {}", claim.machine_id, stretches(claim.window.as_slice(), clock));
+fn overtime(option: &Choice, machines: &[Machine], clock: &Clock) -> String {
+    let in_words = |claim: &OvertimeClaim| {
+        format!(
+            "{} {}",
+            machine_names::label(machines, &claim.machine_id),
+            stretches(claim.window.as_slice(), clock)
+        )
+    };
     option.overtime.iter().map(in_words).collect::<Vec<_>>().join("; ")
 }
 
-fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result<(), Failure> {
+fn option_details(
+    order: &Order,
+    option: &Choice,
+    machines: &[Machine],
+    output: &mut Output,
+) -> Result<(), Failure> {
     let price = option.price.unwrap_or_default();
     let made_of = format!(
         "{} = {} + {} setup + {} transport",
@@ -206,13 +223,14 @@ fn option_details(order: &Order, option: &Choice, output: &mut Output) -> Result
     });
     output.particulars(&[
         ("price", made_of),
-        ("overtime", overtime(option, &output.clock)),
+        ("overtime", overtime(option, machines, &output.clock)),
         ("carbon", carbon),
         ("initial wait", route::wait_in_words(order.wait_before_s, &order.outside_step_before)),
         ("valid until", display::time(option.valid_until_s, &output.clock)),
     ])?;
     output.line("")?;
-    let sheet = assignments(order, &option.assignments, output, false);
+    let mut sheet = assignments(order, &option.assignments, output, false);
+    sheet.name_machines(machines);
     Ok(output.sheet(&sheet)?)
 }
 
@@ -285,10 +303,11 @@ fn count_source(source: CountSource) -> &'static str {
 }
 
 /// The machines of an option in route order. Of many sub-lots only the first are named.
-fn machines(places: &[Assignment]) -> String {
+fn route_machines(places: &[Assignment], machines: &[Machine]) -> String {
     const NAMED_MAX: usize = 3;
-    let chain =
-        |lot: &[Assignment]| lot.iter().map(|at| at.machine_id.as_str()).collect::<Vec<_>>().join(" → ");
+    let chain = |lot: &[Assignment]| {
+        lot.iter().map(|at| machine_names::label(machines, &at.machine_id)).collect::<Vec<_>>().join(" → ")
+    };
     let lots: Vec<String> = places.chunk_by(|a, b| a.sub_lot == b.sub_lot).map(chain).collect();
     match lots.len() {
         0 | 1 => lots.concat(),

@@ -1,8 +1,8 @@
 //! `millpool slots`: machine time by the hour.
 
-use super::Context;
 use super::details::{DetailsArgs, DrawingFiles};
 use super::repeat::RepeatArgs;
+use super::{Context, machine_names};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
@@ -130,7 +130,7 @@ pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Re
         SlotsCommand::Extend(args) => return extend(args, context).await,
         SlotsCommand::Machines => {
             let answer = context.client()?.list_hourly_machines(Default::default()).await?;
-            let names = super::machine_names::for_table(context).await;
+            let names = machine_names::for_table(context).await;
             return context.output.answer("ListHourlyMachinesResponse", &answer, |output| {
                 print_machines(&answer.machines, &names, output)
             });
@@ -147,11 +147,11 @@ pub(crate) async fn run(command: &SlotsCommand, context: &mut Context<'_>) -> Re
     };
     let request = PutHourlyMachineRequest {
         request_id: context.request(repeat).0,
-        machine_id: super::machine_names::id(&context.client()?, machine, "").await?,
+        machine_id: machine_names::id(&context.client()?, machine, "").await?,
         ..settings
     };
     let answer = context.client()?.put_hourly_machine(request).await?;
-    let names = super::machine_names::for_table(context).await;
+    let names = machine_names::for_table(context).await;
     context.output.answer("PutHourlyMachineResponse", &answer, |output| {
         print_machines(answer.machine.as_slice(), &names, output)
     })
@@ -234,7 +234,7 @@ async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure>
     args.details.apply(&mut order)?;
     DrawingFiles::check(&args.details.drawings)?.upload(&mut order, &client).await?;
     let slot = SlotRequest {
-        machine_id: super::machine_names::id(&client, &args.machine, "").await?,
+        machine_id: machine_names::id(&client, &args.machine, "").await?,
         start_s,
         length_s: args.length.into(),
         reference: args.reference.clone().unwrap_or_default(),
@@ -245,9 +245,10 @@ async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure>
     };
     let answer =
         client.book_slot(BookSlotRequest { request_id, slot: Some(slot), commercial_terms: None }).await?;
-    context
-        .output
-        .answer("BookSlotResponse", &answer, |output| super::booking::print(answer.booking.as_ref(), output))
+    let machines = machine_names::for_table(context).await;
+    context.output.answer("BookSlotResponse", &answer, |output| {
+        super::booking::print(answer.booking.as_ref(), &machines, output)
+    })
 }
 
 async fn extend(args: &ExtendArgs, context: &mut Context<'_>) -> Result<(), Failure> {
@@ -260,11 +261,12 @@ async fn extend(args: &ExtendArgs, context: &mut Context<'_>) -> Result<(), Fail
         preview,
     };
     let answer = context.client()?.extend_slot(request).await?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("ExtendSlotResponse", &answer, |output| {
         let end = display::time(answer.end_s, &output.clock);
         if !preview {
             output.line(format!("The slot now ends at {end}."))?;
-            return super::booking::print(answer.booking.as_ref(), output);
+            return super::booking::print(answer.booking.as_ref(), &machines, output);
         }
         if args.by.is_some() {
             let price = display::money(answer.added_fen);

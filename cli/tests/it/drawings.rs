@@ -68,7 +68,10 @@ async fn booking_uploads_in_parts_retries_and_shows_the_details() {
     let file = write(folder.path(), "支架.STEP", &content);
     pool.node.fail_next([Fault::Unavailable, Fault::AnswerLost]);
     succeeds(&pool, &with_order(&[&["book", "--drawing", &file][..], &CONTACT].concat())).await;
-    assert_eq!(pool.node.calls(), ["UploadDrawing", "UploadDrawing", "UploadDrawing", "Book"]);
+    assert_eq!(
+        pool.node.calls(),
+        ["UploadDrawing", "UploadDrawing", "UploadDrawing", "Book", "ListMachines"]
+    );
     assert_eq!(pool.cluster.state.lock().unwrap().upload_parts, [262_144, 262_144, 75_712]);
     assert_eq!(booked(&pool).drawings, [Stored::new("acme", "支架.STEP", &content).drawing]);
     let shown = succeeds(&pool, &["show", "B000001"]).await;

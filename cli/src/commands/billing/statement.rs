@@ -1,14 +1,14 @@
 //! `millpool statement` and `millpool charges`.
 
 use super::{AccountArgs, MonthArgs, account_name, english, has_ending, save, sheet_format};
-use crate::commands::{Context, export::Lang};
+use crate::commands::{Context, export::Lang, machine_names};
 use crate::display::{self, amount, duration, money};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use clap::Args;
 use millpool_proto::v1::{
-    Booking, BookingStatus, EntryDetail, GetChargesRequest, GetStatementRequest, LedgerItem, Statement,
-    StatementLine, StatementPart, UsageSource,
+    Booking, BookingStatus, EntryDetail, GetChargesRequest, GetStatementRequest, LedgerItem, Machine,
+    Statement, StatementLine, StatementPart, UsageSource,
 };
 use millpool_tables::billing::{self, kinds, labels};
 use millpool_tables::write::Language;
@@ -67,12 +67,13 @@ pub async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), 
             context.output.notice("It lacks the issuer's bank account, which an operator enters with 'millpool billing details'.")?;
         }
     }
+    let machines = machine_names::for_table(context).await;
     context.output.answer("Statement", &statement, |output| {
         output.line(output.paint(Tone::Strong, &title(&statement)))?;
         if args.output.is_none() {
             print_parts(&statement.parts, output)?;
             if !args.parts {
-                print_lines(&statement.lines, output)?;
+                print_lines(&statement.lines, &machines, output)?;
             }
         }
         print_totals(&statement, output)
@@ -142,7 +143,7 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
     Ok(output.line("")?)
 }
 
-fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failure> {
+fn print_lines(lines: &[StatementLine], machines: &[Machine], output: &mut Output) -> Result<(), Failure> {
     if lines.is_empty() {
         return Ok(output.line("No entries.")?);
     }
@@ -163,6 +164,7 @@ fn print_lines(lines: &[StatementLine], output: &mut Output) -> Result<(), Failu
         ];
         sheet.toned(cells.map(|cell| (if is_planned { Tone::Warn } else { Tone::Plain }, cell)).into());
     }
+    sheet.name_machines(machines);
     sheet.drop_if_empty(&["BOOKING", "MACHINE", "PAID"]);
     output.sheet(&sheet)?;
     Ok(output.line("")?)
@@ -236,11 +238,12 @@ pub struct ChargesArgs {
 pub async fn charges(args: &ChargesArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = GetChargesRequest { booking_id: args.booking.clone(), consistency: None };
     let charges = context.client()?.get_charges(request).await?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("GetChargesResponse", &charges, |output| {
         if charges.unbilled {
             return Ok(output.line("This booking closed before billing began, and has not been billed.")?);
         }
-        print_lines(&charges.lines, output)?;
+        print_lines(&charges.lines, &machines, output)?;
         output.line(format!("Total {}", money(charges.total_fen)))?;
         if charges.cancellation_fee_fen > 0 {
             output.line(format!("Cancelling now would cost {}.", money(charges.cancellation_fee_fen)))?;

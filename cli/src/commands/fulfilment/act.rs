@@ -5,7 +5,7 @@ use super::{track, words};
 use crate::client::Client;
 use crate::commands::details::DrawingFiles;
 use crate::commands::repeat::RepeatArgs;
-use crate::commands::{Context, consequences};
+use crate::commands::{Context, consequences, machine_names};
 use crate::failure::Failure;
 use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand, ValueEnum};
@@ -451,6 +451,7 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
         )?;
     }
     let response = response?;
+    let machines = machine_names::for_table(context).await;
     context.output.answer("ActResponse", &response, |output| {
         let Some(booking) = &response.fulfilment else { return Ok(()) };
         if step.dry_run {
@@ -467,7 +468,7 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
         } else {
             output.line(format!("{}: Recorded.", booking.booking_id))?;
         }
-        track::section("To do", todo_sheet(&booking.todos, output), output)
+        track::section("To do", todo_sheet(&booking.todos, &machines, output), output)
     })
 }
 

@@ -4,7 +4,7 @@ use super::company::CompanyArgs;
 use super::{inbox, words};
 use crate::client::Client;
 use crate::commands::pages::{LimitArgs, gather, notice_rest};
-use crate::commands::{Context, agents, findings, json_of, json_of_all};
+use crate::commands::{Context, agents, findings, json_of, json_of_all, machine_names};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
@@ -12,7 +12,8 @@ use clap::{Args, ValueEnum};
 use millpool_locales::{Locale, Translator};
 use millpool_proto::v1::{
     AccountKind, Action, AgentFault, BillingTodo, BillingTodoKind, FailingChannel, IncompletePlant, JobStage,
-    ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse, PlantJob, Todo, TodoKind,
+    ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse, Machine, PlantJob, Todo,
+    TodoKind,
 };
 
 /// List what your company has to do or is waiting for.
@@ -50,6 +51,7 @@ pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<
         false => Vec::new(),
     };
     let requests = count_requests(&client, args, &mut context.output).await?;
+    let machines = machine_names::for_table(context).await;
 
     let (translator, output) = (context.translator(locale), &mut context.output);
     if output.json {
@@ -64,10 +66,10 @@ pub(crate) async fn todo(args: &TodoArgs, locale: Locale, context: &mut Context<
         findings::print(&warnings, &translator, output)?;
         crate::commands::enquiries::print_todos(&list.enquiries, output)?;
         if !list.todos.is_empty() {
-            output.sheet(&todo_sheet(&list.todos, output))?;
+            output.sheet(&todo_sheet(&list.todos, &machines, output))?;
         }
         let sections = [
-            ("Count the pieces before you report a finish", count_sheet(&requests, &translator)),
+            ("Count the pieces before you report a finish", count_sheet(&requests, &machines, &translator)),
             ("Month end", billing_sheet(&list.billing)),
             ("Unread messages", inbox::sheet(&list.unread, output)),
             ("Failing notification channels", channel_sheet(&list.failing_channels)),
@@ -110,12 +112,13 @@ async fn count_requests(
         .collect())
 }
 
-fn count_sheet(requests: &[AgentFault], translator: &Translator) -> Sheet {
+fn count_sheet(requests: &[AgentFault], machines: &[Machine], translator: &Translator) -> Sheet {
     let mut sheet = Sheet::new(&["MACHINE", "DETAILS"]);
     for fault in requests {
         let details = findings::text(&fault.message, fault.typed_message.as_ref(), translator);
         sheet.row([&fault.machine_id, &details]);
     }
+    sheet.name_machines(machines);
     sheet
 }
 
@@ -160,7 +163,7 @@ fn incomplete_sheet(plants: &[IncompletePlant]) -> Sheet {
     sheet
 }
 
-pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
+pub(super) fn todo_sheet(todos: &[Todo], machines: &[Machine], output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&["DUE", "STEP", "BOOKING", ">ID", "ORDER", "DETAILS", "COMMAND"]);
     for todo in todos {
         let step = words::name(todo.kind().as_str_name(), "TODO_KIND_");
@@ -175,7 +178,7 @@ pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
             todo.booking_id.clone(),
             todo.subject_id.to_string(),
             words::lines([todo.reference.clone(), todo.part.clone()]),
-            details(todo, output).unwrap_or_default(),
+            details(todo, machines, output).unwrap_or_default(),
             commands,
         ];
         sheet.toned(cells.map(|cell| (tone, cell)).into());
@@ -185,18 +188,23 @@ pub(super) fn todo_sheet(todos: &[Todo], output: &Output) -> Sheet {
 }
 
 /// What a person needs to know to take the step.
-fn details(todo: &Todo, output: &Output) -> Option<String> {
+fn details(todo: &Todo, machines: &[Machine], output: &Output) -> Option<String> {
     if let Some(dispute) = &todo.dispute {
         return Some(dispute.reason.clone());
     }
     let (job, leg, lot) = (todo.job.as_ref(), todo.transfer.as_ref(), todo.lot.as_ref());
     Some(match todo.kind() {
         TodoKind::Start | TodoKind::Finish if todo.slot.is_some() => {
-            format!("hourly slot on {}; it ends by itself", todo.machine_id)
+            format!("hourly slot on {}; it ends by itself", machine_names::label(machines, &todo.machine_id))
         }
         TodoKind::DecideUnplaced if todo.slot.is_some() => "the hourly slot cannot be kept".to_owned(),
         TodoKind::Start | TodoKind::Finish => words::lines([
-            format!("op {} on {}, {} pieces", todo.operation, todo.machine_id, todo.pieces),
+            format!(
+                "op {} on {}, {} pieces",
+                todo.operation,
+                machine_names::label(machines, &todo.machine_id),
+                todo.pieces
+            ),
             leg.and_then(|leg| leg.to.as_ref()).map(|to| format!("then to {}", to.name)).unwrap_or_default(),
         ]),
         TodoKind::Send => format!("{} to {}", words::cargo(leg?), words::stop(leg?.to.as_ref())),
@@ -316,6 +324,7 @@ pub(crate) async fn jobs(args: &JobsArgs, context: &mut Context<'_>) -> Result<(
     })
     .await?;
     let list = ListJobsResponse { header, jobs, next_page_token };
+    let machines = machine_names::for_table(context).await;
     context.output.answer("ListJobsResponse", &list, |output| {
         if list.jobs.is_empty() {
             return Ok(output.line("No jobs.")?);
@@ -323,7 +332,7 @@ pub(crate) async fn jobs(args: &JobsArgs, context: &mut Context<'_>) -> Result<(
         let order = |job: &PlantJob| {
             words::lines([&job.reference, &job.part, &job.buyer_name, &job.material].map(String::clone))
         };
-        Ok(output.sheet(&job_sheet(&list.jobs, "ORDER", order, output))?)
+        Ok(output.sheet(&job_sheet(&list.jobs, "ORDER", order, &machines, output))?)
     })?;
     notice_rest(list.jobs.len(), &list.next_page_token, &mut context.output)
 }
@@ -333,6 +342,7 @@ pub(super) fn job_sheet(
     jobs: &[PlantJob],
     column: &'static str,
     cell: fn(&PlantJob) -> String,
+    machines: &[Machine],
     output: &Output,
 ) -> Sheet {
     let mut sheet = Sheet::new(&[
@@ -349,7 +359,11 @@ pub(super) fn job_sheet(
             if job.id == 0 { String::new() } else { job.id.to_string() },
             job.plant_name.clone(),
             words::lines(stage),
-            words::lines(job.assignments.iter().map(|at| format!("{} on {}", at.operation, at.machine_id))),
+            words::lines(
+                job.assignments.iter().map(|at| {
+                    format!("{} on {}", at.operation, machine_names::label(machines, &at.machine_id))
+                }),
+            ),
             words::lines(job.assignments.iter().map(|at| display::time(at.start_s / 60 * 60, &output.clock))),
             if job.pieces_arriving == job.quantity {
                 job.quantity.to_string()

@@ -280,6 +280,7 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
         Some(work) => work.read(&client).await.unwrap_or_default(),
         None => Fulfilment::default(),
     };
+    let machines = machine_names::for_table(context).await;
     context.output.answer("ReportWorkResponse", &response, |output| {
         output.line("Reported.")?;
         for held in &booking.held_reports {
@@ -289,6 +290,6 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
                 words::doubt(held, output)
             ))?;
         }
-        track::section("To do", lists::todo_sheet(&booking.todos, output), output)
+        track::section("To do", lists::todo_sheet(&booking.todos, &machines, output), output)
     })
 }

@@ -4,13 +4,13 @@ use super::lists::{job_sheet, todo_sheet};
 use super::{inbox, outcome, words};
 use crate::commands::consequences::print_heading;
 use crate::commands::export::Lang;
-use crate::commands::{Context, details};
+use crate::commands::{Context, details, machine_names};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_locales::Locale;
-use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, PartTransfer, Rejection, Remedy};
+use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, Machine, PartTransfer, Rejection, Remedy};
 
 /// Show a booking's jobs, transfers and pieces, and the actions that are open to you.
 #[derive(Args, Debug)]
@@ -67,19 +67,23 @@ pub(super) fn section(title: &str, mut sheet: Sheet, output: &mut Output) -> Res
 }
 
 pub(crate) async fn track(args: &TrackArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let machines = machine_names::for_table(context).await;
     show(&args.booking, context, |booking, output| {
         details::print(&booking.order.clone().unwrap_or_default(), output)?;
         let sections = [
             ("Waiting", outcome::waits(booking, output)),
             ("Disagreements", outcome::disagreements(booking, output)),
-            ("Jobs", job_sheet(&booking.jobs, "ACTIONS", |job| words::actions(job.actions()), output)),
+            (
+                "Jobs",
+                job_sheet(&booking.jobs, "ACTIONS", |job| words::actions(job.actions()), &machines, output),
+            ),
             ("Transfers", transfers(&booking.transfers, output)),
             ("Pieces", lots(booking, output)),
             ("Delays", outcome::delays(booking)),
             ("Rejections", rejections(booking)),
-            ("Held reports", held_reports(booking, output)),
+            ("Held reports", held_reports(booking, &machines, output)),
             ("Drawings", drawings(booking, output)),
-            ("To do", todo_sheet(&booking.todos, output)),
+            ("To do", todo_sheet(&booking.todos, &machines, output)),
         ];
         sections.into_iter().try_for_each(|(title, sheet)| section(title, sheet, output))?;
         if args.movements {
@@ -186,12 +190,12 @@ fn rejections(booking: &Fulfilment) -> Sheet {
     sheet
 }
 
-fn held_reports(booking: &Fulfilment, output: &Output) -> Sheet {
+fn held_reports(booking: &Fulfilment, machines: &[Machine], output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&[">ID", "OP", "REPORTED", "HELD BECAUSE", "ACTIONS"]);
     for held in &booking.held_reports {
         sheet.row([
             held.id.to_string(),
-            format!("{} on {}", held.operation, held.machine_id),
+            format!("{} on {}", held.operation, machine_names::label(machines, &held.machine_id)),
             display::time(held.at_s, &output.clock),
             words::doubt(held, output),
             words::actions(held.actions()),

@@ -4,7 +4,7 @@ use super::{lookup, step_labels, step_names};
 use crate::client::ErrorKind;
 use crate::commands::details::{DetailsArgs, DrawingFiles};
 use crate::commands::repeat::RepeatArgs;
-use crate::commands::{Context, billing, booking, quote};
+use crate::commands::{Context, billing, booking, machine_names, quote};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use crate::parse::{self, flag};
@@ -141,9 +141,10 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
         commercial_terms: quoted.commercial_terms,
     };
     let bought = client.buy_own_order(request).await?;
-    context
-        .output
-        .answer("BuyOwnOrderResponse", &bought, |output| booking::print(bought.booking.as_ref(), output))
+    let machines = machine_names::for_table(context).await;
+    context.output.answer("BuyOwnOrderResponse", &bought, |output| {
+        booking::print(bought.booking.as_ref(), &machines, output)
+    })
 }
 
 fn print(

@@ -181,3 +181,25 @@ async fn company_settings_change_one_thing_at_a_time() {
     shows(&books.ok(BUYER, "company channel desk --lang en").await, &["desk email desk@bo.example en"]);
     assert!(!books.ok(BUYER, "company channel desk --remove").await.contains("desk"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn people_read_a_machine_s_name_and_programs_its_id() {
+    let books = shaft().await;
+    books.ok(TURNER, "machines put beta --name 一号车床").await;
+    books.answer(MEMBER, "REVIEW_JOB", "accept-job").await;
+    books.answer(BUYER, "SEND", "send").await;
+    shows(&books.answer(TURNER, "RECEIVE", "receive").await, &["op 0 on 一号车床"]);
+
+    for (token, line, expected) in [
+        (TURNER, "todo", "op 0 on 一号车床"),
+        (TURNER, "jobs", "0 on 一号车床"),
+        (TURNER, "statement", "beta 一号车床"),
+        (BUYER, "charges b000001", "beta 一号车床"),
+        (BUYER, "show b000002", "beta 一号车床"),
+        (BUYER, "track b000002", "0 on 一号车床"),
+        (BUYER, "quote --order @shaft.json", "一号车床 → acme"),
+    ] {
+        shows(&books.ok(token, line).await, &[expected]);
+        shows(&books.json(token, line).await.to_string(), &[r#""machine_id":"beta""#]);
+    }
+}
