@@ -13,6 +13,7 @@ use crate::fulfilment::feed::FeedImage;
 use crate::fulfilment::reminders::{MarkRead, ReminderImage, SavePlant};
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
+use crate::learning::indication::IndicationImage;
 use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
 use crate::orders::agreement::{AgreementImage, Priced};
@@ -38,6 +39,9 @@ pub enum DocumentKind {
     Extension,
     /// A buyer's numbered quotation. Since format 18.
     Quotation,
+    /// A buyer's purchase. Since format 19.
+    #[doc(hidden)]
+    Purchase,
 }
 
 /// Identifies a document.
@@ -148,6 +152,8 @@ pub enum Extension {
     Priced(Arc<Priced>),
     /// In an image: companies' events.
     FeedTables(FeedImage),
+    /// In an image: price indications and their factor.
+    IndicationTables(IndicationImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

@@ -29,6 +29,10 @@ impl State {
         if is_quotation {
             self.require_format(Format::V18, "a quotation")?;
         }
+        let is_purchase = key.kind == super::DocumentKind::Purchase;
+        if is_purchase {
+            self.require_format(Format::V19, "a purchase")?;
+        }
         text("document.name", &key.name, 1, 64)?;
         within("document.part", key.part.into(), 0, PART_MAX)?;
         within("request (bytes)", document.content.len() as i64, 0, DOCUMENT_BYTES_MAX as i64)?;
@@ -42,7 +46,7 @@ impl State {
             "documents (count)",
             others.count() as i64 + 1,
             1,
-            if is_quotation { QUOTATIONS_MAX } else { DOCUMENTS_MAX },
+            if is_quotation || is_purchase { QUOTATIONS_MAX } else { DOCUMENTS_MAX },
         )?;
         self.documents.documents.put(key.clone(), Arc::new(document));
         Ok(Reply::Stored)

@@ -46,7 +46,8 @@ pub struct PlantAnswer {
     pub enquiry: String,
     /// The plant.
     pub plant: PlantId,
-    /// An order of which only the route and the outside step before it are read; None declines.
+    /// An order of which only the route, the outside step before it and, since format 19, the blank are read.
+    /// None declines.
     pub work: Option<Arc<Order>>,
     /// A cost such as a fixture.
     pub one_off_fen: i64,

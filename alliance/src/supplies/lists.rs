@@ -77,16 +77,28 @@ impl State {
     /// A new list with its ids, if the caller may store it.
     pub(crate) fn checked_prices(&self, caller: &Caller, prices: &PlantPrices) -> Result<PriceList, Refusal> {
         self.owns_plant(caller, &prices.plant, "plant_id", &prices.plant)?;
-        let (mut list, revision) =
-            (prices.list.clone(), self.price_list(&prices.plant).map_or(0, |old| old.revision));
-        if list.revision != revision {
-            return Err(mismatch("price list", revision, list.revision));
+        let revision = self.price_list(&prices.plant).map_or(0, |old| old.revision);
+        if prices.list.revision != revision {
+            return Err(mismatch("price list", revision, prices.list.revision));
         }
-        resolve("price_list.materials", &mut list.materials, 1, |name| self.material_id(name))?;
-        resolve("price_list.outside_steps", &mut list.outside_steps, 0, |name| self.step_id(name))?;
+
+        self.checked_rates("price_list", prices.list.clone(), 1)
+    }
+
+    /// Valid rates with their ids.
+    pub(crate) fn checked_rates(
+        &self,
+        field: &str,
+        mut list: PriceList,
+        least_fen_per_kg: i64,
+    ) -> Result<PriceList, Refusal> {
+        resolve(&format!("{field}.materials"), &mut list.materials, least_fen_per_kg, |name| {
+            self.material_id(name)
+        })?;
+        resolve(&format!("{field}.outside_steps"), &mut list.outside_steps, 0, |name| self.step_id(name))?;
         if let Some(delivery) = &mut list.delivery {
-            text("price_list.delivery.name", &delivery.name, 0, 40)?;
-            check_rate("price_list.delivery", delivery, 0, 0)?;
+            text(format_args!("{field}.delivery.name"), &delivery.name, 0, 40)?;
+            check_rate(&format!("{field}.delivery"), delivery, 0, 0)?;
             delivery.id.clear();
         }
         Ok(list)

@@ -4,6 +4,7 @@ use crate::base::id::{BookingId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::command::Command;
 use crate::orders::order::Order;
+use crate::supplies::PriceList;
 use millpool_messages::msg;
 
 /// Most that a lot may cost at a fixed price, so that sums cannot overflow.
@@ -36,6 +37,23 @@ pub struct OfferedPrice {
     pub enquiry: String,
     /// Those of all plants.
     pub prices: Vec<FixedPrice>,
+    /// One for each of those plants.
+    pub terms: Vec<OfferTerms>,
+}
+
+/// What holds with the fixed price in a plant's answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OfferTerms {
+    /// The plant.
+    pub plant: PlantId,
+    /// The rates of its supplies.
+    pub rates: PriceList,
+    /// The mass of the blank that they are for.
+    pub mass_g: u64,
+    /// Until then the plant can correct or withdraw it.
+    pub firm_from: i64,
+    /// Until then it can be booked.
+    pub valid_until: i64,
 }
 
 /// The fixed price in an open counter.
@@ -54,6 +72,17 @@ pub struct Priced {
     pub command: Command,
     /// For each good piece.
     pub fen_per_piece: i64,
+    /// An answer's own rates of supplies.
+    pub rates: PriceList,
+    /// How many days an answer holds; 0 for as long as its enquiry.
+    pub valid_days: u32,
+}
+
+impl Priced {
+    /// One without further terms.
+    pub fn new(command: Command, fen_per_piece: i64) -> Priced {
+        Priced { command, fen_per_piece, rates: PriceList::default(), valid_days: 0 }
+    }
 }
 
 /// Divides a plant's price among some operations by their stated times.

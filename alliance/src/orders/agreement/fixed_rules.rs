@@ -1,6 +1,6 @@
 //! Which fixed prices hold for a lot, an answer or an amendment.
 
-use super::fixed::{FixedPrice, LotPrices, OfferedPrice, ProposedPrice};
+use super::fixed::{FixedPrice, LotPrices, OfferTerms, OfferedPrice, ProposedPrice};
 use super::lines::LineKind;
 use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::orders::booking::Booking;
@@ -125,15 +125,29 @@ impl State {
         }
     }
 
+    /// The terms of a plant's answer, if it has a fixed price.
+    #[doc(hidden)]
+    pub fn offer_terms(&self, enquiry: &str, plant: &PlantId) -> Option<&OfferTerms> {
+        self.agreements.offered.get(enquiry)?.terms.iter().find(|terms| terms.plant == *plant)
+    }
+
     /// Replaces the prices in a plant's answer.
-    pub(crate) fn offer_prices(&mut self, enquiry: &String, plant: &PlantId, mut prices: Vec<FixedPrice>) {
-        let old = self.agreements.offered.take(enquiry);
-        prices.extend(old.iter().flat_map(|row| &row.prices).filter(|it| it.plant != *plant).cloned());
+    pub(crate) fn offer_prices(
+        &mut self,
+        enquiry: &String,
+        plant: &PlantId,
+        mut prices: Vec<FixedPrice>,
+        terms: Option<OfferTerms>,
+    ) {
+        let mut terms = Vec::from_iter(terms);
+        if let Some(old) = self.agreements.offered.take(enquiry) {
+            prices.extend(old.prices.iter().filter(|it| it.plant != *plant).cloned());
+            terms.extend(old.terms.iter().filter(|it| it.plant != *plant).cloned());
+        }
 
         if !prices.is_empty() {
-            self.agreements
-                .offered
-                .put(enquiry.clone(), Arc::new(OfferedPrice { enquiry: enquiry.clone(), prices }));
+            let offered = OfferedPrice { enquiry: enquiry.clone(), prices, terms };
+            self.agreements.offered.put(enquiry.clone(), Arc::new(offered));
         }
     }
 

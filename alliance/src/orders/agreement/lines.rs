@@ -137,7 +137,8 @@ pub struct Line {
     pub lot: BookingId,
     /// Index in the route.
     pub operation: u32,
-    /// Which one it is: a one-off cost's job, the start of overtime, or the operation that follows a supply.
+    /// Which one it is: a one-off cost's job, the start of overtime, or the operation that follows a supply. Deliveries that
+    /// the order has left count down from -1.
     pub subject: i64,
     /// Who earns it; None for a trip, and for accepted overtime that is not in use.
     pub payee: Option<MemberId>,
@@ -180,6 +181,11 @@ impl Line {
             posted: None,
             entries: Vec::new(),
         }
+    }
+
+    /// Whether it pays for a shared delivery that its own order has left. No piece of that order affects it.
+    pub(crate) fn is_left_delivery(&self) -> bool {
+        self.kind == LineKind::Delivery && self.is_kept
     }
 
     pub(crate) fn is_same(&self, other: &Line) -> bool {

@@ -79,6 +79,21 @@ impl State {
         }
     }
 
+    /// A new booking can join a delivery before its agreement is opened.
+    fn agreement_or_new(&self, id: BookingId) -> Agreement {
+        self.agreement(id).cloned().unwrap_or_else(|| {
+            let supplies = self.bookings().get(&id).map(|lot| lot.order.supplies()).unwrap_or_default();
+            Agreement { supplies, ..Agreement::new(id) }
+        })
+    }
+
+    /// Changes which deliveries a booking shares.
+    pub(crate) fn edit_deliveries(&mut self, id: BookingId, edit: impl FnOnce(&mut Agreement)) {
+        let mut agreement = self.agreement_or_new(id);
+        edit(&mut agreement);
+        self.agree(agreement);
+    }
+
     /// Records the choices of an amendment, before its lots are placed. More or other work is a new purchase, at today's rates.
     pub(crate) fn amend_agreement(&mut self, was: Whole<'_>, order: &Order, terms: &Terms) {
         let Some(mut agreement) = self.agreement(was.first.id).cloned() else { return };
@@ -95,7 +110,8 @@ impl State {
             && self.format >= Format::V19
         {
             let sheet = self.prices_by_lines().then(Arc::default);
-            let opened = Agreement { sheet, ..Agreement::new(BookingId::numbered(self.bookings_given)) };
+            let opened =
+                Agreement { sheet, ..self.agreement_or_new(BookingId::numbered(self.bookings_given)) };
             self.agree(with_choices(opened, order, terms));
         }
     }

@@ -70,7 +70,7 @@ impl State {
         &mut self,
         caller: &Caller,
         answer: PlantAnswer,
-        fen_per_piece: Option<i64>,
+        priced: Option<&Priced>,
     ) -> Result<(), Refusal> {
         let unknown = || Refusal::unknown("enquiry_id", &answer.enquiry);
         let mut enquiry = Enquiry::clone(self.enquiry(&answer.enquiry).ok_or_else(unknown)?);
@@ -78,38 +78,56 @@ impl State {
             asked.plant == answer.plant && Account::of(caller) == Some(Account::Member(asked.member.clone()))
         };
         let index = enquiry.plants.iter().position(is_own).ok_or_else(unknown)?;
-        let (asked, plant) = (&enquiry.plants[index], self.plant_name(&answer.plant));
-        let (stage, order, summary) = match &answer.work {
-            Some(work) if enquiry.may_answer(asked, self.now) => (
-                EnquiryStage::Answered,
-                Some(Arc::new(self.answered_order(&enquiry, &answer, work)?)),
-                msg!(
-                    "event-enquiry-answered",
-                    "{plant} has stated a route and times; you can book them until {until}",
-                    plant,
-                    until = enquiry.valid_until()
-                ),
-            ),
-            None if enquiry.is_open(self.now) && asked.takes_part() => (
-                EnquiryStage::Declined,
-                None,
-                msg!("event-enquiry-declined", "{plant} declined your enquiry", plant),
-            ),
+        let firm = self.firm_offer(&enquiry.id, &answer.plant);
+
+        let asked = &enquiry.plants[index];
+        let order = match &answer.work {
+            Some(work) if enquiry.may_answer(asked, self.now) => {
+                Some(self.answered_order(&enquiry, &answer, work)?)
+            }
+            None if enquiry.is_open(self.now) && asked.takes_part() => None,
             _ => return Err(closed()),
         };
-        let (words, needs_reason) = (answer.text.trim(), order.is_none() || answer.one_off_fen > 0);
+        match order.as_ref().zip(priced) {
+            Some((order, priced)) => self.fix_offer(&enquiry, &answer.plant, order, priced)?,
+            None => self.offer_prices(&enquiry.id, &answer.plant, Vec::new(), None),
+        }
+
+        if let Some(order) = &order {
+            self.lowest_price_at(order, &answer.plant)?;
+        }
+        let words = answer.text.trim();
+        let needs_reason = order.is_none() || answer.one_off_fen > 0;
         text("text", &words.replace(['\r', '\n', '\t'], " "), needs_reason.into(), 500)?;
 
-        let prices = order.as_ref().zip(fen_per_piece).map(|(order, fen)| {
-            divided(order, &Vec::from_iter(0..order.route.len() as u32), &answer.plant, fen)
-        });
-        self.offer_prices(&answer.enquiry, &answer.plant, prices.transpose()?.unwrap_or_default());
-
         let asked = &mut enquiry.plants[index];
-        (asked.stage, asked.order, asked.text) = (stage, order, words.to_owned());
-        self.alert_of_enquiry(&enquiry, &Account::Buyer(enquiry.buyer.clone()), &summary, words);
+        asked.stage = if order.is_some() { EnquiryStage::Answered } else { EnquiryStage::Declined };
+        asked.order = order.map(Arc::new);
+        asked.text = words.to_owned();
+        self.alert_of_answer(&enquiry, &enquiry.plants[index]);
         self.parts.put_enquiry(Arc::new(enquiry));
-        Ok(())
+
+        firm.map_or(Ok(()), |firm| self.check_offer_kept(&answer, &firm))
+    }
+
+    fn alert_of_answer(&mut self, enquiry: &Enquiry, asked: &AskedPlant) {
+        let plant = self.plant_name(&asked.plant);
+        let summary = match asked.stage {
+            EnquiryStage::Answered => msg!(
+                "event-enquiry-answered",
+                "{plant} has stated a route and times; you can book them until {until}",
+                plant,
+                until = self.answer_valid_until(enquiry, &asked.plant)
+            ),
+            _ => msg!("event-enquiry-declined", "{plant} declined your enquiry", plant),
+        };
+        self.alert_of_enquiry(
+            enquiry,
+            &asked.plant,
+            &Account::Buyer(enquiry.buyer.clone()),
+            &summary,
+            &asked.text,
+        );
     }
 
     /// The order that books an answer.
@@ -127,7 +145,7 @@ impl State {
             one_off_fen: answer.one_off_fen,
         };
         let asked = enquiry.order.options.as_deref().cloned().unwrap_or_default();
-        let order = Order {
+        let mut order = Order {
             route: work.route.clone(),
             wait_before_s: work.wait_before_s,
             outside_step_before: work.outside_step_before.clone(),
@@ -139,8 +157,14 @@ impl State {
             })),
             ..Order::clone(&enquiry.order)
         };
+        if self.format >= Format::V19 {
+            order.size = work.size;
+            order.mass_g = work.mass_g;
+            Arc::make_mut(order.details.get_or_insert_default()).diameter_mm =
+                work.details.as_ref().map_or(0, |details| details.diameter_mm);
+        }
+
         self.check_order(&order)?;
-        self.lowest_price_at(&order, &answer.plant)?;
         Ok(order)
     }
 
@@ -159,8 +183,15 @@ impl State {
     /// Refuses a new order that names an answer which its buyer cannot book.
     pub fn check_booked_answer(&self, buyer: &PrincipalId, order: &Order) -> Result<(), Refusal> {
         let Some(answer) = order.booked_answer() else { return Ok(()) };
-        let asked = self.own_enquiry(buyer, &answer.enquiry)?.order;
-        if self.has_plant_times(order, &answer.plant) && order.quantity == asked.quantity {
+        let enquiry = self.own_enquiry(buyer, &answer.enquiry)?;
+        let until = self.answer_valid_until(&enquiry, &answer.plant);
+        if self.now >= until {
+            let message =
+                msg!("enquiry-price-expired", "the plant's price held until {until}; ask it again", until);
+            return Err(Refusal::new(Reason::WrongStatus, message));
+        }
+
+        if self.has_plant_times(order, &answer.plant) && order.quantity == enquiry.order.quantity {
             return self.check_one_off_chargeable(answer.one_off_fen);
         }
         let message = msg!(

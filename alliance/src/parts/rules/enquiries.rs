@@ -1,7 +1,8 @@
 //! Opening, closing and expiring enquiries.
 
 use super::*;
-use crate::capacity::registry::{Machine, MachineClass};
+use crate::capacity::registry::{Machine, MachineClass, Size};
+use crate::fulfilment::Alert;
 use crate::ledger::Account;
 use crate::orders::eligibility::eligible;
 use crate::orders::options::OrderOptions;
@@ -13,6 +14,10 @@ use std::collections::BTreeMap;
 const OPEN_MAX: usize = 50;
 const STORED_MAX: usize = 500;
 const ENQUIRIES_MAX: usize = 20_000;
+/// Since format 19 a buyer has this many times as many, because a purchase makes one for each part and quantity.
+const QUOTA_FACTOR: usize = 4;
+/// Enquiries with one reference that are opened within this time were sent together, seconds.
+const TOGETHER_S: i64 = 120;
 /// How long a closed enquiry is kept, seconds. One whose booking is still open is kept for as long again.
 const KEPT_S: i64 = 30 * DAY_S;
 /// Most enquiries that one tick handles.
@@ -70,14 +75,21 @@ impl State {
     }
 
     /// The plants that can be asked about an order, each with its machines that take the workpiece. The route may be empty or
-    /// lack times.
+    /// lack times. Since format 19, the blank may be left to the plant.
     pub fn eligible_plants(&self, order: &Order) -> Result<BTreeMap<&PlantId, Vec<&Machine>>, Refusal> {
         let mut timed = order.clone();
         if timed.route.is_empty() {
             timed.route.push(any_operation(MachineClass::Mill));
         }
         timed.route.iter_mut().for_each(|operation| operation.run_s_per_lot = operation.run_s_per_lot.max(1));
+        if self.format >= Format::V19 {
+            timed.mass_g = timed.mass_g.max(1);
+            if timed.size == Size::default() {
+                timed.size = Size { x_mm: 1, y_mm: 1, z_mm: 1 };
+            }
+        }
         self.check_order(&timed)?;
+
         let mut plants = BTreeMap::<&PlantId, Vec<&Machine>>::new();
         for machine in self
             .machines_with_time()
@@ -152,20 +164,32 @@ impl State {
                 pieces = order.quantity,
                 by
             );
-            self.alert_of_enquiry(&enquiry, &Account::Member(asked.member.clone()), &summary, "");
+            self.alert_of_enquiry(
+                &enquiry,
+                &asked.plant,
+                &Account::Member(asked.member.clone()),
+                &summary,
+                "",
+            );
         }
         self.parts.put_enquiry(Arc::new(enquiry));
         Ok(())
     }
 
+    /// The refusal of an order that has no eligible plant.
+    #[doc(hidden)]
+    pub fn no_plant_to_ask() -> Refusal {
+        let message = msg!(
+            "enquiry-no-plant",
+            "no single plant has lent machines for this material, size, mass and these operations; leave out the operations, or allow more companies"
+        );
+        Refusal::new(Reason::NoEligibleMachine, message)
+    }
+
     fn plants_to_ask(&self, order: &Order, plants: &[PlantId]) -> Result<Vec<AskedPlant>, Refusal> {
         let eligible = self.eligible_plants(order)?;
         if eligible.is_empty() {
-            let message = msg!(
-                "enquiry-no-plant",
-                "no single plant has lent machines for this material, size, mass and these operations; leave out the operations, or allow more companies"
-            );
-            return Err(Refusal::new(Reason::NoEligibleMachine, message));
+            return Err(State::no_plant_to_ask());
         }
         within("plant_ids (count)", plants.len() as i64, 1, PLANTS_MAX as i64)?;
         let mut asked = Vec::new();
@@ -197,15 +221,17 @@ impl State {
     fn check_enquiry_quota(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
         let account = Account::Buyer(buyer.clone());
         let own = self.enquiries_of(&account);
+        let factor = if self.format >= Format::V19 { QUOTA_FACTOR } else { 1 };
+
         let message = if !self.takes_new_work(&account) {
             msg!("enquiry-buyer-inactive", "your company can place no new orders; ask the operator")
-        } else if own.iter().filter(|enquiry| !enquiry.is_closed).count() >= OPEN_MAX {
+        } else if own.iter().filter(|enquiry| !enquiry.is_closed).count() >= factor * OPEN_MAX {
             msg!(
                 "enquiry-many-open",
                 "you have {most} open enquiries, which is the limit; book or close one first",
-                most = OPEN_MAX
+                most = factor * OPEN_MAX
             )
-        } else if own.len() >= STORED_MAX || self.parts.enquiries.len() >= ENQUIRIES_MAX {
+        } else if own.len() >= factor * STORED_MAX || self.parts.enquiries.len() >= ENQUIRIES_MAX {
             msg!(
                 "enquiry-many-stored",
                 "too many enquiries were made in the last 30 days; try again in a few days"
@@ -252,16 +278,24 @@ impl State {
 
     /// Tells the plants that did not get the order, without saying whether another did.
     pub(super) fn close_enquiry(&mut self, mut enquiry: Enquiry) {
+        enquiry.is_closed = true;
+        enquiry.next_timeout = self.now + KEPT_S;
+
         for asked in enquiry.plants.iter().filter(|asked| asked.takes_part()) {
             let summary = msg!(
                 "event-enquiry-closed",
                 "The enquiry was closed without an order for {plant}",
                 plant = self.plant_name(&asked.plant)
             );
-            self.alert_of_enquiry(&enquiry, &Account::Member(asked.member.clone()), &summary, "");
+            self.alert_of_enquiry(
+                &enquiry,
+                &asked.plant,
+                &Account::Member(asked.member.clone()),
+                &summary,
+                "",
+            );
         }
         end_answering(&mut enquiry);
-        (enquiry.is_closed, enquiry.next_timeout) = (true, self.now + KEPT_S);
         self.parts.put_enquiry(Arc::new(enquiry));
     }
 
@@ -276,7 +310,13 @@ impl State {
                         "{plant} did not answer your enquiry in time",
                         plant = self.plant_name(&plant)
                     );
-                    self.alert_of_enquiry(&enquiry, &Account::Buyer(enquiry.buyer.clone()), &summary, "");
+                    self.alert_of_enquiry(
+                        &enquiry,
+                        &plant,
+                        &Account::Buyer(enquiry.buyer.clone()),
+                        &summary,
+                        "",
+                    );
                 }
                 self.parts.put_enquiry(Arc::new(Enquiry { next_timeout: enquiry.valid_until(), ..enquiry }));
             } else if !enquiry.is_closed {
@@ -290,19 +330,53 @@ impl State {
         }
     }
 
+    /// Tells a company of a step that concerns `plant`. People hear of it once for all parts that were sent together.
     pub(super) fn alert_of_enquiry(
         &mut self,
         enquiry: &Enquiry,
+        plant: &PlantId,
         account: &Account,
         summary: &Message,
         words: &str,
     ) {
-        self.alert(account, summary, |alert| {
+        let fill = |alert: &mut Alert| {
             alert.enquiry.clone_from(&enquiry.id);
             alert.reference.clone_from(&enquiry.order.reference);
             alert.text = words.to_owned();
-        });
+        };
+
+        if self.format >= Format::V19 && self.sent_with(enquiry).any(|other| is_as_far(other, enquiry, plant))
+        {
+            self.alert_programs(account, summary, fill);
+        } else {
+            self.alert(account, summary, fill);
+        }
     }
+
+    /// The other enquiries that were sent together with this one.
+    fn sent_with<'a>(&'a self, enquiry: &'a Enquiry) -> impl Iterator<Item = &'a Arc<Enquiry>> {
+        let reference = &enquiry.order.reference;
+        let key = |offset_s: i64| {
+            (Account::Buyer(enquiry.buyer.clone()), enquiry.asked_at + offset_s, String::new())
+        };
+
+        self.parts
+            .parties
+            .range(key(-TOGETHER_S)..key(TOGETHER_S))
+            .filter_map(|(_, _, id)| self.enquiry(id))
+            .filter(move |other| {
+                other.id != enquiry.id && !reference.is_empty() && other.order.reference == *reference
+            })
+    }
+}
+
+/// Whether `other` has taken the step at this plant that `enquiry` is taking.
+fn is_as_far(other: &Enquiry, enquiry: &Enquiry, plant: &PlantId) -> bool {
+    let stage = |it: &Enquiry| it.plants.iter().find(|asked| asked.plant == *plant).map(|asked| asked.stage);
+
+    other.is_closed == enquiry.is_closed
+        && stage(other).is_some()
+        && (other.is_closed || stage(other) == stage(enquiry))
 }
 
 /// Returns the plants that have not responded.

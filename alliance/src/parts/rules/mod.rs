@@ -2,6 +2,7 @@
 
 mod answers;
 mod enquiries;
+mod fixed_offers;
 mod library;
 
 use crate::base::format::Format;
@@ -54,7 +55,7 @@ impl State {
                 self.act(caller, act, &Default::default(), Some(priced.fen_per_piece))?
             }
             (_, Some(answer)) if self.prices_by_lines() => {
-                self.answer_enquiry(caller, answer.clone(), Some(priced.fen_per_piece))?
+                self.answer_enquiry(caller, answer.clone(), Some(priced))?
             }
             _ => return Err(not_fixable(priced.fen_per_piece)),
         }

@@ -124,8 +124,8 @@ fn plants_answers_and_open_enquiries_are_limited() {
     ask(&mut shop, "q51", &["a"]).unwrap();
 }
 
-#[test]
-fn both_sides_are_alerted() {
+/// The buyer and plant a get their alerts by email.
+fn with_email() -> Shop {
     let mut shop = Shop::new();
     for name in ["bo", "a"] {
         let (secret, language, last_error) = Default::default();
@@ -140,6 +140,29 @@ fn both_sides_are_alerted() {
         };
         shop.settings(name, |company| company.channels = vec![channel]).unwrap();
     }
+    shop
+}
+
+#[test]
+fn people_hear_once_of_the_parts_that_were_sent_together() {
+    let mut shop = with_email();
+    for id in ["q1", "q2", "q3"] {
+        ask(&mut shop, id, &["a"]).unwrap();
+    }
+    shop.until(shop.alliance.now + 600);
+    ask(&mut shop, "q4", &["a"]).unwrap();
+    shop.until(MONDAY + 17 * DAY);
+
+    let alerted = |name| {
+        Vec::from_iter(shop.alliance.state.alerts_after(&account(name), 0).map(|it| it.enquiry.clone()))
+    };
+    assert_eq!(alerted("a"), ["q1", "q4"]);
+    assert_eq!(alerted("bo"), ["q1", "q4"]);
+}
+
+#[test]
+fn both_sides_are_alerted() {
+    let mut shop = with_email();
     ask(&mut shop, "q1", &["a", "b"]).unwrap();
     respond(&mut shop, "a", "a", Some(shaft(1)), 0).unwrap();
     shop.until(MONDAY + 16 * DAY);

@@ -19,6 +19,8 @@ use crate::notes::Note;
 use crate::orders::BookingRequest;
 use crate::pool::Pool;
 use crate::search::{Candidate, Way};
+#[doc(hidden)]
+pub use basket::BasketDates;
 pub(crate) use commit::acquire;
 use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
@@ -86,6 +88,12 @@ impl Item {
     #[doc(hidden)]
     pub fn with_overtime(self, claims: Vec<Claim>) -> Item {
         Item { claims, ..self }
+    }
+
+    /// The same without a place, a promise or a price to keep.
+    fn without_limits(&self) -> Item {
+        let terms = Terms { objective: self.terms.objective, ..Terms::default() };
+        Item::new(self.row, self.request.clone(), self.order.clone(), terms, Vec::new())
     }
 
     fn wanted(&self, caller: &Caller) -> BookingRequest {

@@ -30,7 +30,7 @@ fn items(orders: &[Order], objective: Objective) -> Vec<Item> {
     orders.iter().enumerate().map(item).collect()
 }
 
-fn preview(alliance: &Alliance, orders: &[Order]) -> ListPlan {
+pub(crate) fn preview(alliance: &Alliance, orders: &[Order]) -> ListPlan {
     search(alliance, false).preview(items(orders, Objective::Cheapest))
 }
 
@@ -40,12 +40,12 @@ fn milled(hours: i64, due_h: i64) -> Order {
 }
 
 /// Promise and price by row.
-fn promises(plan: &ListPlan) -> BTreeMap<usize, (i64, i64)> {
+pub(crate) fn promises(plan: &ListPlan) -> BTreeMap<usize, (i64, i64)> {
     plan.planned.iter().map(|p| (p.item.row, (p.promised_by, p.option.price.total_fen()))).collect()
 }
 
 /// Books a preview as `commit` does, and returns what was promised.
-fn commit(alliance: &mut Alliance, plan: &ListPlan) -> BTreeMap<usize, (i64, i64)> {
+pub(crate) fn commit(alliance: &mut Alliance, plan: &ListPlan) -> BTreeMap<usize, (i64, i64)> {
     let plan = search(alliance, false).refresh(plan.planned.iter().map(|p| p.item.clone()).collect());
     let (mut booked, mut promised) = (Booked::new(), BTreeMap::new());
     for Planned { item, .. } in &plan.planned {

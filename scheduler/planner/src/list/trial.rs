@@ -1,6 +1,8 @@
 //! A dry run of a list's bookings on a copy of the state. Orders that are late or have no place get the search of a single
 //! booking, which may split them, move other work or buy overtime.
 
+mod as_quoted;
+
 use super::problem::{Problem, Schedule};
 use super::{Booked, Item, ListPlan, Planned, Search};
 use crate::notes::{self, Note};
@@ -12,8 +14,8 @@ use crate::search::{self, Means, Need, Proposed, Way, may_overcome, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::lots::Whole;
-use millpool_alliance::{BookingId, Entry, Objective, Reason, Refusal, State};
-use std::collections::BTreeMap;
+use millpool_alliance::{BookingId, Entry, Objective, Order, Reason, Refusal, State, Terms};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Most passes over the orders that wait for another's changeover.
 const PASSES_MAX: usize = 16;
@@ -39,6 +41,12 @@ pub(super) fn is_about_placement(refusal: &Refusal) -> bool {
             refusal.reason,
             Reason::PlacementConflict | Reason::PromiseWorsened | Reason::PriceAboveTerms
         )
+}
+
+/// What a quote would promise for a planned order.
+pub(super) fn quoted_promise(state: View<'_>, planned: &Planned) -> i64 {
+    let fastest = Terms { objective: Objective::Fastest, ..Default::default() };
+    state.promise_for(&planned.item.order, &fastest, &planned.way.forecast).min(planned.promised_by)
 }
 
 /// The state from which every trial of a search starts. The rest of the search sees only its view.
@@ -204,14 +212,48 @@ impl<'a> Trial<'a> {
     /// Places orders one by one, most urgent first.
     fn place_all(&mut self, mut items: Vec<Open>) {
         items.sort_by_key(|(item, ..)| item.terms.promised_by.unwrap_or(item.order.due));
+
+        let mut refused = Vec::new();
         for (item, cause, scheduled) in items {
             if self.search.control.is_cancelled() {
                 return;
             }
             if let Err(refusal) = self.place(&item, cause, scheduled) {
+                refused.push((item, refusal));
+            }
+        }
+
+        for (item, refusal) in refused {
+            if self.search.control.is_cancelled() || !self.place_on_shared_delivery(&item) {
                 self.plan.refused.push((item.row, refusal));
             }
         }
+    }
+
+    /// Tries an order at its previewed plants, once the others are booked. The search prices a delivery of its own, and so
+    /// refuses a limit that counts on a shared one.
+    fn place_on_shared_delivery(&mut self, item: &Item) -> bool {
+        if item.layout.lots.is_empty() || !self.state.may_share_delivery(&item.order, None) {
+            return false;
+        }
+        if self.try_layout(item, &[]) {
+            return true;
+        }
+
+        let seats = item.layout.lots.iter().flat_map(|lot| &lot.placement);
+        let mut excluded_plants: BTreeSet<_> = self.state.plants().values().map(|it| it.id.clone()).collect();
+        for station in seats.filter_map(|(machine, _)| self.state.stations().get(machine)) {
+            excluded_plants.remove(&station.machine.plant);
+        }
+        let order = Order { excluded_plants, budget_fen: None, ..Order::clone(&item.order) };
+        let terms = Terms { promised_by: item.terms.promised_by, ..Terms::default() };
+
+        self.pool.catch_up(&self.state);
+        let found = search::plan(View::of(&self.state), &self.pool, &Need::new(&order, &terms, Means::QUICK));
+        found
+            .into_iter()
+            .flat_map(|found| found.ways)
+            .any(|way| self.book(&item.clone().with_overtime(way.claims), way.layout, &[]).is_ok())
     }
 
     fn place(&mut self, item: &Item, cause: Cause, scheduled: Option<i64>) -> Result<(), Refusal> {
@@ -265,7 +307,7 @@ impl<'a> Trial<'a> {
         self.rows.insert(whole.first.id, item.row);
         self.booked.insert(item.row, whole.first.id);
         let promised_by = whole.promise().by;
-        let terms = millpool_alliance::Terms { promised_by: Some(promised_by), ..item.terms.clone() };
+        let terms = Terms { promised_by: Some(promised_by), ..item.terms.clone() };
         let mut notes = notes::of_booking(whole, &terms);
         notes.extend(
             (!layout.moves.is_empty())

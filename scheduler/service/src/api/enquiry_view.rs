@@ -1,8 +1,11 @@
 //! Who sees what of an enquiry, and of the files in a library.
 
 use super::capacity::sees_plant;
+use super::quotations::purchase::Purchase;
+use super::quotations::stored::PURCHASE_PREFIX;
 use crate::wire::{Mapped as _, booking as wire, narrow};
 use millpool_alliance::details::Drawing;
+use millpool_alliance::encoding::checksum;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage};
 use millpool_alliance::people::Duties;
@@ -30,7 +33,7 @@ fn buys(caller: &Caller) -> bool {
 }
 
 impl<'a> View<'a> {
-    fn new(state: &'a State, caller: &Caller, enquiry: &'a Enquiry) -> Option<Self> {
+    pub(super) fn new(state: &'a State, caller: &Caller, enquiry: &'a Enquiry) -> Option<Self> {
         let is_buyer = buys(caller) && caller.id == enquiry.buyer;
         let is_own = |asked: &AskedPlant| {
             caller.role == Role::Member
@@ -68,7 +71,31 @@ impl<'a> View<'a> {
     }
 
     fn answers(&self) -> usize {
-        self.plants.iter().filter(|asked| asked.stage == EnquiryStage::Answered).count()
+        self.plants
+            .iter()
+            .filter(|asked| {
+                asked.stage == EnquiryStage::Answered && self.state.now() < self.valid_until(asked)
+            })
+            .count()
+    }
+
+    fn valid_until(&self, asked: &AskedPlant) -> i64 {
+        asked.order.as_ref().map_or(0, |_| self.state.answer_valid_until(self.enquiry, &asked.plant))
+    }
+
+    /// When the last answer expires.
+    fn choose_by(&self) -> i64 {
+        let ends = self.plants.iter().map(|asked| self.valid_until(asked));
+        ends.filter(|until| *until > self.state.now()).max().unwrap_or(self.enquiry.valid_until())
+    }
+
+    fn group_id(&self) -> String {
+        let Enquiry { id, buyer, order, .. } = self.enquiry;
+        if order.reference.is_empty() {
+            id.clone()
+        } else {
+            format!("g{:016x}", checksum(&(buyer, &order.reference)))
+        }
     }
 
     fn awaits_plant(&self) -> bool {
@@ -94,8 +121,8 @@ impl<'a> View<'a> {
         }
         if !self.reads_drawings() {
             shown.details =
-                shown.details.map(|v1::OrderDetails { part, part_revision, diameter_mm, .. }| {
-                    v1::OrderDetails { part, part_revision, diameter_mm, ..Default::default() }
+                shown.details.map(|v1::OrderDetails { part, part_revision, line, diameter_mm, .. }| {
+                    v1::OrderDetails { part, part_revision, line, diameter_mm, ..Default::default() }
                 });
         }
         shown
@@ -114,8 +141,13 @@ impl<'a> View<'a> {
                 .filter_map(|k| self.state.offered_fen_per_piece(order, k, &asked.plant))
                 .sum()
         };
+        let terms = asked.order.as_ref().and(self.state.offer_terms(&self.enquiry.id, &asked.plant));
 
         v1::AskedPlant {
+            valid_until_s: self.valid_until(asked),
+            firm_from_s: terms.map_or(0, |terms| terms.firm_from),
+            prices: terms.filter(|_| !self.is_buyer).map(|terms| terms.rates.wire()),
+            unlisted: unlisted(self.state, &self.enquiry.order, &asked.plant),
             fen_per_piece: asked.order.as_deref().map_or(0, piece_fen),
             plant_id: asked.plant.to_string(),
             plant_name: self.state.plant_name(&asked.plant),
@@ -143,6 +175,7 @@ impl<'a> View<'a> {
             valid_until_s: enquiry.valid_until(),
             is_open: enquiry.is_open(self.state.now()),
             booking_id: booking.map(|id| id.to_string()).unwrap_or_default(),
+            group_id: self.group_id(),
             is_your_turn: self.is_own_turn(),
         }
     }
@@ -155,8 +188,9 @@ impl<'a> View<'a> {
         let is_choosing = is_buyer == self.is_own_turn();
         (enquiry.is_open(self.state.now()) && !self.plants.is_empty()).then(|| v1::EnquiryTodo {
             enquiry_id: enquiry.id.clone(),
+            group_id: self.group_id(),
             is_waiting: !self.is_own_turn(),
-            due_s: if is_choosing { enquiry.valid_until() } else { enquiry.answer_by },
+            due_s: if is_choosing { self.choose_by() } else { enquiry.answer_by },
             part: enquiry.order.part_name().0.to_owned(),
             material: enquiry.order.material.clone(),
             quantity: narrow(enquiry.order.quantity),
@@ -176,6 +210,11 @@ impl<'a> View<'a> {
     }
 }
 
+/// What an order wants supplied and a plant has no price for; None if it lacks nothing.
+pub(super) fn unlisted(state: &State, order: &Order, plant: &PlantId) -> Option<v1::Supplies> {
+    Some(state.unlisted_supplies(order, plant)).filter(|it| it.any()).wire()
+}
+
 /// The enquiries on the caller's to-do list: its own turn first, then by time.
 pub(super) fn todos(state: &State, caller: &Caller, plant: Option<&PlantId>) -> Vec<v1::EnquiryTodo> {
     let mut lines: Vec<_> =
@@ -184,9 +223,9 @@ pub(super) fn todos(state: &State, caller: &Caller, plant: Option<&PlantId>) -> 
     lines
 }
 
-/// Whether a download's booking id names an enquiry or the library.
+/// Whether a download's booking id names an enquiry, a purchase or the library.
 pub(super) fn is_file_source(id: &str) -> bool {
-    id == LIBRARY || id.starts_with(ID_PREFIX)
+    id == LIBRARY || id.starts_with([ID_PREFIX, PURCHASE_PREFIX])
 }
 
 /// A file of such a source that the caller may read, with its owner.
@@ -202,6 +241,9 @@ pub(super) fn file(
     };
     let found = if source == LIBRARY {
         state.library(&caller.id).find_map(|part| find(&part.buyer, &part.order)).filter(|_| buys(caller))
+    } else if let Ok(purchase) = Purchase::load(state, caller, source) {
+        let mut files = purchase.head.drawings.into_iter().filter_map(|file| Drawing::read(file).ok());
+        files.find(|file| file.sha256 == sha256).map(|file| (caller.id.clone(), file))
     } else {
         let view = View::of(state, caller, source)?;
         find(&view.enquiry.buyer, &view.enquiry.order).filter(|_| view.reads_drawings())

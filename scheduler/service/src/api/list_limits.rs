@@ -108,8 +108,10 @@ pub(super) fn limit(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Op
         }
         (path::SyncOwnOrders, "orders" | "finish") => list(0, super::own_work::sync::ORDERS_MAX),
         (_, "basket.lines") | (path::BookQuotation, "offers") => list(1, quotations::LINES_MAX),
-        (_, "basket.lines.quantities") => list(0, quotations::QUANTITIES_MAX),
-        (path::RepriceQuotation, "choices") => list(0, quotations::LINES_MAX),
+        (_, "basket.lines.quantities" | "purchase.rows.quantities") => list(0, quotations::QUANTITIES_MAX),
+        (path::RepriceQuotation, "choices")
+        | (path::SavePurchase, "purchase.rows")
+        | (path::AskPlants, "rows") => list(0, quotations::LINES_MAX),
         (path::BookSlot, "slot.details.drawings") => {
             list(0, DRAWINGS_MAX).named("order.details.drawings (count)")
         }

@@ -145,6 +145,23 @@ fn feature_of_format_18(rpc: &str, request: &[u8]) -> Option<&'static str> {
     }
 }
 
+/// The same for format 19.
+fn feature_of_format_19(rpc: &str, request: &[u8]) -> Option<&'static str> {
+    match rpc {
+        path::Book => v1::BookRequest::decode(request).ok()?.unique_reference.then_some("unique_reference"),
+        path::BookQuotation => {
+            (!v1::BookQuotationRequest::decode(request).ok()?.reference.is_empty()).then_some("reference")
+        }
+        path::AnswerEnquiry => {
+            let answer = v1::AnswerEnquiryRequest::decode(request).ok()?;
+            let blank = (answer.size.is_some() || answer.mass_g > 0).then_some("size");
+            blank.or((answer.fen_per_piece != 0).then_some("fen_per_piece"))
+        }
+        path::SavePurchase => Some("a purchase"),
+        _ => None,
+    }
+}
+
 /// The orders in a request that a released leader knows.
 fn orders_in(rpc: &str, request: &[u8]) -> Option<Vec<v1::Order>> {
     fn typed<T: Message + Default>(request: &[u8]) -> Option<T> {
@@ -200,10 +217,9 @@ impl Core {
     pub(super) async fn refuse_newer_order(&self, rpc: &str, request: &[u8]) -> Result<(), Status> {
         let format = self.consensus.with_view(|view| view.state.0.format());
         if format < Format::V19
-            && rpc == path::Book
-            && v1::BookRequest::decode(request).is_ok_and(|it| it.unique_reference)
+            && let Some(feature) = feature_of_format_19(rpc, request)
         {
-            return self.require_cluster_format(Format::V19, "unique_reference").await;
+            return self.require_cluster_format(Format::V19, feature).await;
         }
         if format < Format::V18
             && let Some(feature) = feature_of_format_18(rpc, request)

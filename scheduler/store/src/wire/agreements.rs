@@ -11,6 +11,7 @@ use millpool_proto::v1;
 
 structs! {
     AgreedRate => pb::AgreedRate { machine: machine_id, setup_fen_per_hour, run_fen_per_hour }
+    SharedDelivery => pb::SharedDelivery { plant: plant_id, minimum_fen, due: due_s, orders }
     AgreementImage => pb::AgreementImage { agreements, fixed, offered }
     Sheet => pb::PriceSheet { lines, credits, proposed }
     Line => pb::Line {
@@ -20,7 +21,8 @@ structs! {
     ProposedPrice => pb::ProposedPrice { job, fen_per_piece }
     FixedPrice => pb::FixedPrice { operation, plant, fen_per_piece }
     LotPrices => pb::LotPrices { lot, prices }
-    OfferedPrice => pb::OfferedPrice { enquiry, prices }
+    OfferedPrice => pb::OfferedPrice { enquiry, prices, terms }
+    OfferTerms => pb::OfferTerms { plant, rates as or_default, mass_g, firm_from, valid_until }
 }
 
 variants! { LineKind => v1::LineKind { Machining, Setup, Trip, Material, OutsideStep, Delivery, Overtime, OneOff } }
@@ -31,6 +33,8 @@ map! {
         counter: own.counter().map(Mapped::wire),
         answer: own.answer().map(Mapped::wire),
         fen_per_piece: own.fen_per_piece,
+        rates: or_default::wire(&own.rates),
+        valid_days: own.valid_days,
     },
     |wire| read_priced(wire)
 }
@@ -43,7 +47,12 @@ fn read_priced(wire: pb::PricedCommand) -> Result<Priced, Refusal> {
             wire.answer,
         )?)?))),
     };
-    Ok(Priced { command, fen_per_piece: wire.fen_per_piece })
+    Ok(Priced {
+        command,
+        fen_per_piece: wire.fen_per_piece,
+        rates: or_default::read(wire.rates)?,
+        valid_days: wire.valid_days,
+    })
 }
 
 map!(Agreement => pb::Agreement, |own| write(own), |wire| read(wire));
@@ -57,6 +66,8 @@ fn write(own: &Agreement) -> pb::Agreement {
         rates: own.rates.wire(),
         supplies: or_default::wire(&own.supplies),
         sheet: own.sheet.wire(),
+        deliveries: own.deliveries.wire(),
+        delivered_with: own.delivered_with.wire(),
     }
 }
 
@@ -68,5 +79,7 @@ fn read(wire: pb::Agreement) -> Result<Agreement, Refusal> {
     own.rates = Mapped::read(wire.rates)?;
     own.supplies = or_default::read(wire.supplies)?;
     own.sheet = Mapped::read(wire.sheet)?;
+    own.deliveries = Mapped::read(wire.deliveries)?;
+    own.delivered_with = Mapped::read(wire.delivered_with)?;
     Ok(own)
 }

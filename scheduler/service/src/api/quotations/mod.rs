@@ -1,18 +1,23 @@
 //! `QuotationService`. `pricing` plans a basket as an order list, `saving` gives it a number, and `ordering` reprices and books
-//! it. A quotation is `stored` as one document, and `booked` finds the bookings of its lines.
+//! it. A quotation is `stored` as one document, and `booked` finds the bookings of its lines. A quotation of a
+//! `purchase` books that purchase's rows.
 
 mod booked;
+mod choosing;
+mod line_key;
 pub(super) mod ordering;
 pub(super) mod pricing;
+pub(super) mod purchase;
+pub(super) mod row_enquiries;
 pub(super) mod saving;
-mod stored;
+pub(super) mod stored;
 
 pub(super) use stored::Locks;
 
 use super::background::{detached, spawn};
 use super::{Core, paged};
 use millpool_alliance::command::Caller;
-use millpool_alliance::documents::DocumentKey;
+use millpool_alliance::documents::{DocumentKey, DocumentKind};
 use millpool_proto::v1;
 use std::time::Duration;
 use stored::Saved;
@@ -24,7 +29,7 @@ pub(super) const LINES_MAX: usize = 20;
 pub(super) const QUANTITIES_MAX: usize = 4;
 /// Lines that a summary names.
 const SUMMARY_PARTS: usize = 3;
-const DAY_S: i64 = 86_400;
+pub(super) const DAY_S: i64 = 86_400;
 /// Half of the shortest time for which a policy can keep idempotency records.
 const MAINTAIN_EVERY: Duration = Duration::from_secs(30);
 
@@ -46,7 +51,8 @@ pub(super) async fn list(
 ) -> Result<v1::ListQuotationsResponse, Status> {
     let view = core.read(request.consistency).await?;
     let state = &view.state.0;
-    let mut numbers: Vec<&str> = stored::heads_of(state, &caller).map(|(key, _)| key.name.as_str()).collect();
+    let mut numbers: Vec<&str> =
+        stored::heads_of(state, DocumentKind::Quotation, &caller).map(|(key, _)| key.name.as_str()).collect();
     numbers.sort_by_cached_key(|number| stored::newest_first(number));
     let (page, next_page_token) =
         paged(numbers.into_iter(), &request.page, |number| stored::newest_first(number))?;
@@ -69,6 +75,7 @@ fn summary(quotation: v1::Quotation) -> v1::QuotationSummary {
         created_at_s: quotation.created_at_s,
         kept_until_s: quotation.kept_until_s,
         title: quotation.title,
+        purchase_id: quotation.purchase_id,
         parts: lines.iter().take(SUMMARY_PARTS).filter_map(name).collect(),
         lines: lines.len() as u32,
         booked_lines: lines.iter().filter(|line| line.booking.is_some()).count() as u32,
@@ -84,13 +91,13 @@ pub(super) async fn delete(
     let lock = stored::lock(&core, &caller).await?;
     detached(async move {
         let _lock = lock;
-        stored::delete(&core, &caller, &request.number).await?;
+        stored::delete(&core, DocumentKind::Quotation, &caller, &request.number).await?;
         Ok(v1::DeleteQuotationResponse { header: header(&core) })
     })
     .await?
 }
 
-/// Starts the task that deletes expired quotations, and records the bookings of interrupted calls.
+/// Starts the task that deletes expired quotations and purchases, and records the bookings of interrupted calls.
 pub(super) fn maintain(core: Core) {
     spawn(&core.clone(), async move {
         loop {
@@ -110,11 +117,16 @@ async fn sweep(core: &Core) -> Result<(), Status> {
         .filter(|(_, head)| head.is_booking || head.kept_until_s <= now)
         .map(|(key, _)| key.clone())
         .collect();
-    for DocumentKey { owner, name, .. } in due {
+    for DocumentKey { kind, owner, name, .. } in due {
         let _lock = stored::lock(core, &owner).await?;
+        if kind == DocumentKind::Purchase {
+            purchase::expire(core, &owner, &name).await?;
+            continue;
+        }
+
         let Ok(saved) = Saved::load(&core.applied(), &owner, &name) else { continue };
         if saved.head.kept_until_s <= now {
-            stored::delete(core, &owner, &name).await?;
+            stored::delete(core, kind, &owner, &name).await?;
         } else if saved.head.is_booking {
             booked::begin(core, &owner, &name).await?;
             booked::finish(core, &owner, &name).await?;
@@ -123,6 +135,6 @@ async fn sweep(core: &Core) -> Result<(), Status> {
     Ok(())
 }
 
-fn header(core: &Core) -> Option<v1::Header> {
+pub(super) fn header(core: &Core) -> Option<v1::Header> {
     Some(core.header(core.consensus.revision()))
 }

@@ -1,19 +1,18 @@
 //! Repricing and booking a quotation. The client holds the offers in between, so they survive a change of leader. An offer only
 //! proposes places and limits the promise; the state machine checks the places and computes the price.
 
+use super::choosing::{Opened, Wanted};
 use super::pricing::{self, Cell};
-use super::stored::{self, Saved};
-use super::{DAY_S, LINES_MAX, booked, header};
+use super::{LINES_MAX, booked, header, stored};
 use crate::api::background::detached;
 use crate::api::status::{failure, refused};
 use crate::api::{Core, order};
 use crate::planner::Failure;
-use crate::planner::list::{Control, Item};
-use millpool_alliance::arrange::Lot;
+use crate::planner::list::{BasketDates, Control, Item};
 use millpool_alliance::command::Caller;
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{MachineId, Order, Reason, Refusal, Reply, Terms};
+use millpool_alliance::{Order, Reason, Refusal, Reply, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeMap;
@@ -26,72 +25,6 @@ const TERMS_POLL: Duration = Duration::from_millis(20);
 /// Refusals by the index of their line.
 type Refusals = BTreeMap<usize, Refusal>;
 
-/// A line as the buyer wants it now.
-struct Wanted {
-    index: usize,
-    /// With the chosen quantity and dates.
-    order: v1::Order,
-    quoted: v1::QuantityPrice,
-    due_postponed: bool,
-    booking: Option<v1::LineBooking>,
-}
-
-/// A quotation's basket with all its bookings, and when it was saved.
-fn open(core: &Core, buyer: &Caller, number: &str) -> Result<(v1::PricedBasket, i64), Status> {
-    let state = core.applied();
-    let quotation = booked::shown(&state, Saved::load(&state, buyer, number)?);
-    Ok((quotation.basket.unwrap_or_default(), quotation.created_at_s))
-}
-
-/// `path` gives the field of the choice at a position.
-fn choose(
-    lines: &[v1::PricedLine],
-    choices: &[v1::LineChoice],
-    (created_at, now): (i64, i64),
-    path: fn(usize) -> String,
-) -> Result<Vec<Wanted>, Refusal> {
-    let mut wanted: Vec<Wanted> = Vec::new();
-    for (position, choice) in choices.iter().enumerate() {
-        let (index, field) = (choice.index as usize, |name: &str| format!("{}.{name}", path(position)));
-        let Some(line) = lines.get(index).filter(|_| wanted.iter().all(|other| other.index != index)) else {
-            let accepted = msg!(
-                "accepted-quotation-line",
-                "the index of one of its {count} lines, each once",
-                count = lines.len()
-            );
-            return Err(Refusal::of_field(Reason::InvalidField, &field("index"), index, accepted));
-        };
-        let mut order = line.order.clone().unwrap_or_default();
-        if choice.quantity != 0 {
-            order.quantity = choice.quantity;
-        }
-        let Some(quoted) = line.prices.iter().find(|price| price.quantity == order.quantity).cloned() else {
-            let accepted = msg!("accepted-quotation-quantity", "one of the line's quoted quantities");
-            return Err(Refusal::of_field(
-                Reason::InvalidField,
-                &field("quantity"),
-                choice.quantity,
-                accepted,
-            ));
-        };
-        within(field("due_s"), choice.due_s, 0, LATEST)?;
-        let due_postponed = choice.due_s == 0 && (created_at..now).contains(&order.due_s);
-        let delay_s = match choice.due_s {
-            0 if due_postponed => (now - created_at + DAY_S - 1) / DAY_S * DAY_S,
-            0 => 0,
-            due_s => due_s - order.due_s,
-        };
-        order.due_s += delay_s;
-        if order.deadline_s > now && order.deadline_s >= choice.due_s {
-            order.due_s = order.due_s.min(order.deadline_s);
-        } else if order.deadline_s != 0 {
-            order.deadline_s += delay_s;
-        }
-        wanted.push(Wanted { index, order, quoted, due_postponed, booking: line.booking.clone() });
-    }
-    Ok(wanted)
-}
-
 pub(in crate::api) async fn reprice(
     core: Core,
     caller: Caller,
@@ -101,21 +34,25 @@ pub(in crate::api) async fn reprice(
     within("choices (count)", choices.len() as i64, 0, LINES_MAX as i64)
         .map_err(|refusal| refused(&refusal))?;
     core.linearize().await?;
-    let (basket, created_at) = open(&core, &caller, &request.number)?;
+    let opened = Opened::load(&core, &caller, &request.number)?;
+    let basket = &opened.basket;
     if choices.is_empty() {
         choices.extend(
             (0..basket.lines.len() as u32).map(|index| v1::LineChoice { index, ..Default::default() }),
         );
     }
-    let wanted =
-        choose(&basket.lines, &choices, (created_at, core.clock.now_s()), |k| format!("choices[{k}]"))
-            .map_err(|refusal| refused(&refusal))?;
-    let (mut cells, mut lines) = (Vec::new(), Vec::new());
-    for Wanted { index, order, quoted, due_postponed, booking } in wanted {
+
+    let mut cells = Vec::new();
+    let mut lines = Vec::new();
+    for wanted in opened.choose(&choices, |k| format!("choices[{k}]"))? {
+        let Wanted { index, order, objective, quoted, due_postponed, booking, outdated, .. } = wanted;
         let choice =
             Some(v1::LineChoice { index: index as u32, quantity: order.quantity, due_s: order.due_s });
         if booking.is_none() {
-            cells.push(Cell::new(lines.len(), order, true));
+            let mut cell = Cell::new(lines.len(), order, objective, true);
+            cell.option_to_keep = basket.lines[index].chosen_option.clone().filter(|_| quoted.chosen);
+            cell.price.refusal = outdated.as_ref().map(order::shown_refusal);
+            cells.push(cell);
         }
         let due_postponed = due_postponed && booking.is_none();
         lines.push(v1::RepricedLine {
@@ -126,7 +63,9 @@ pub(in crate::api) async fn reprice(
             ..Default::default()
         });
     }
-    let terms = pricing::price_cells(&core, &caller, basket.objective, &mut cells).await?;
+
+    let dates = if opened.purchase.is_some() { BasketDates::Quoted } else { BasketDates::Flexible };
+    let terms = pricing::price_cells(&core, &caller, dates, &mut cells).await?;
     let totals = Some(pricing::totals(&cells, terms.vat_bp));
     for cell in cells {
         let line = &mut lines[cell.line];
@@ -162,23 +101,27 @@ async fn book_locked(
     buyer: &Caller,
     request: &v1::BookQuotationRequest,
 ) -> Result<v1::BookQuotationResponse, Status> {
-    let (basket, created_at) = open(core, buyer, &request.number)?;
+    let opened = Opened::load(core, buyer, &request.number)?;
     let choices: Vec<_> = request.offers.iter().map(|offer| offer.choice.unwrap_or_default()).collect();
-    let wanted =
-        choose(&basket.lines, &choices, (created_at, core.clock.now_s()), |k| format!("offers[{k}].choice"))
-            .map_err(|refusal| refused(&refusal))?;
+    let wanted = opened.choose(&choices, |k| format!("offers[{k}].choice"))?;
+
     let terms = pricing::commercial_terms(&core.applied());
     let (mut items, mut refusals) = (Vec::new(), Refusals::new());
     for (line, offer) in wanted.iter().zip(&request.offers) {
         if line.booking.is_some() {
             continue;
         }
+        if let Some(refusal) = &line.outdated {
+            refusals.insert(line.index, refusal.clone());
+            continue;
+        }
+
         let option = offer.option.clone().unwrap_or_default();
-        let limits = read_limits(&option, basket.objective, terms).map_err(|refusal| refused(&refusal))?;
-        let key = booked::line_key(&request.number, line.index);
+        let limits = read_limits(&option, line.objective, terms).map_err(|refusal| refused(&refusal))?;
+        let key = line.key.clone();
         match read_order(core, buyer, addressed(line.order.clone(), &key.id, request)).await? {
             Ok(order) => {
-                let lots = read_lots(&option, &order).unwrap_or_default();
+                let lots = pricing::read_lots(&option, &order).unwrap_or_default();
                 let claims = crate::wire::Mapped::read(option.overtime).unwrap_or_default();
                 items.push(Item::new(line.index, key, Arc::new(order), limits, lots).with_overtime(claims));
             }
@@ -186,6 +129,7 @@ async fn book_locked(
         }
     }
 
+    renumber(core, opened, &request.reference).await?;
     booked::begin(core, buyer, &request.number).await?;
     // Some lines may be booked, so no failure from here on may say that nothing was done.
     refusals.extend(submit(core, buyer, items, terms).await.map_err(|_| failure(Failure::Unknown))?);
@@ -206,6 +150,18 @@ async fn book_locked(
         });
     }
     Ok(v1::BookQuotationResponse { header: header(core), results, quotation: Some(quotation) })
+}
+
+/// Gives a quotation's purchase the number under which it is being booked.
+async fn renumber(core: &Core, opened: Opened, reference: &str) -> Result<(), Status> {
+    let Some(mut purchase) = opened.purchase else { return Ok(()) };
+    if ["", &purchase.content.number].contains(&reference.trim()) {
+        return Ok(());
+    }
+
+    purchase.set_number("reference", reference).map_err(|refusal| refused(&refusal))?;
+    purchase.content.revision += 1;
+    purchase.store(core).await
 }
 
 /// Books the items as a list, and stops if the commercial terms change.
@@ -240,8 +196,12 @@ async fn submit(
     Ok(refusals.into_inner().unwrap_or_else(PoisonError::into_inner))
 }
 
-/// The order with its line's id and the request's contact.
+/// The order with its line's id and the request's reference and contact.
 fn addressed(mut order: v1::Order, line_id: &str, request: &v1::BookQuotationRequest) -> v1::Order {
+    if !request.reference.trim().is_empty() {
+        order.reference = request.reference.trim().to_owned();
+    }
+
     let details = order.details.get_or_insert_default();
     details.line = line_id.to_owned();
     for (saved, given) in [
@@ -293,19 +253,4 @@ fn terms_changed() -> Refusal {
         "the commercial terms have changed since these prices; reprice the quotation"
     );
     Refusal::new(Reason::RevisionMismatch, message)
-}
-
-/// An option's places; None if they do not match the order, which is then planned again.
-fn read_lots(option: &v1::Option, order: &Order) -> Option<Vec<Lot>> {
-    let place = |assignment: &v1::Assignment| {
-        let machine = MachineId::parse(&assignment.machine_id).ok()?;
-        (0..=LATEST).contains(&assignment.start_s).then_some((machine, assignment.start_s))
-    };
-    let lot = |assignments: &[v1::Assignment]| {
-        let placement = assignments.iter().map(place).collect::<Option<_>>()?;
-        let pieces = i64::from(assignments[0].sub_lot_quantity);
-        let quantity = if pieces > 0 { pieces } else { order.quantity };
-        (assignments.len() == order.route.len()).then_some(Lot { quantity, placement })
-    };
-    option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).map(lot).collect()
 }

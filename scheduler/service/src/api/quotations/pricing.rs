@@ -5,12 +5,14 @@ use crate::api::booking::read_terms;
 use crate::api::order::{self, Automatic};
 use crate::api::status::{failure, refused};
 use crate::api::{Core, quote};
-use crate::planner::list::{Item, Planned};
+use crate::planner::list::{BasketDates, Item, Planned};
 use crate::wire::Mapped as _;
+use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::share;
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Format, Reason, Refusal, State, Terms};
+use millpool_alliance::window::LATEST;
+use millpool_alliance::{Format, MachineId, Order, Reason, Refusal, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
@@ -19,19 +21,38 @@ use tonic::Status;
 
 const WHOLE_BP: i64 = 10_000;
 
-pub(super) struct Cell {
+pub(in crate::api) struct Cell {
     /// Index of its line in the request.
-    pub(super) line: usize,
+    pub(in crate::api) line: usize,
     order: v1::Order,
-    pub(super) price: v1::QuantityPrice,
+    objective: i32,
+    /// An earlier option, whose promise and price it keeps if it can.
+    pub(in crate::api) option_to_keep: Option<v1::Option>,
+    pub(in crate::api) price: v1::QuantityPrice,
     /// Where it is planned, if it has a price.
-    pub(super) option: Option<v1::Option>,
+    pub(in crate::api) option: Option<v1::Option>,
 }
 
 impl Cell {
-    pub(super) fn new(line: usize, order: v1::Order, chosen: bool) -> Cell {
+    pub(in crate::api) fn new(line: usize, order: v1::Order, objective: i32, chosen: bool) -> Cell {
         let price = v1::QuantityPrice { quantity: order.quantity, chosen, ..Default::default() };
-        Cell { line, order, price, option: None }
+        Cell { line, order, objective, option_to_keep: None, price, option: None }
+    }
+
+    fn item(&self, row: usize, order: Order) -> Result<Item, Refusal> {
+        // Nothing is booked under this key.
+        let key = Request { id: String::new(), method: String::new(), fingerprint: 0 };
+        let mut terms = read_objective(self.objective)?;
+        let Some(option) = self.option_to_keep.as_ref().filter(|it| (1..=LATEST).contains(&it.promised_by_s))
+        else {
+            return Ok(Item::new(row, key, Arc::new(order), terms, Vec::new()));
+        };
+
+        terms.promised_by = Some(option.promised_by_s);
+        terms.price_max_fen = option.price.map(|price| (price.total_fen - price.one_off_fen).max(1));
+        let lots = read_lots(option, &order).unwrap_or_default();
+        let claims = crate::wire::Mapped::read(option.overtime.clone()).unwrap_or_default();
+        Ok(Item::new(row, key, Arc::new(order), terms, lots).with_overtime(claims))
     }
 
     fn show(&mut self, core: &Core, state: &State, buyer: &Caller, planned: Planned) {
@@ -115,11 +136,16 @@ pub(super) async fn price_basket(
     for (index, line) in basket.lines.iter().enumerate() {
         let order = line.order.clone().unwrap_or_default();
         for quantity in quantities(line) {
-            cells.push(Cell::new(index, v1::Order { quantity, ..order.clone() }, quantity == order.quantity));
+            cells.push(Cell::new(
+                index,
+                v1::Order { quantity, ..order.clone() },
+                basket.objective,
+                quantity == order.quantity,
+            ));
         }
         lines.push(v1::PricedLine { order: Some(order), ..Default::default() });
     }
-    let terms = price_cells(core, buyer, basket.objective, &mut cells).await?;
+    let terms = price_cells(core, buyer, BasketDates::Flexible, &mut cells).await?;
     let totals = Some(totals(&cells, terms.vat_bp));
     for cell in cells {
         lines[cell.line].prices.push(cell.price);
@@ -128,27 +154,24 @@ pub(super) async fn price_basket(
 }
 
 /// Gives each cell a price or a refusal, and returns the prices' terms. Only chosen cells count as refused demand.
-pub(super) async fn price_cells(
+pub(in crate::api) async fn price_cells(
     core: &Core,
     buyer: &Caller,
-    objective: i32,
+    dates: BasketDates,
     cells: &mut [Cell],
 ) -> Result<v1::CommercialTerms, Status> {
-    let terms = read_objective(objective).map_err(|refusal| refused(&refusal))?;
     let (mut chosen, mut alternatives) = (Vec::new(), Vec::new());
-    for (row, cell) in cells.iter_mut().enumerate() {
+    for (row, cell) in cells.iter_mut().enumerate().filter(|(_, cell)| cell.price.refusal.is_none()) {
         tokio::task::yield_now().await;
         match order::read_new(core, buyer, Some(cell.order.clone())) {
             Ok(order) => {
-                // Nothing is booked under this key.
-                let key = Request { id: String::new(), method: String::new(), fingerprint: 0 };
                 let items = if cell.price.chosen { &mut chosen } else { &mut alternatives };
-                items.push(Item::new(row, key, Arc::new(order), terms.clone(), Vec::new()));
+                items.push(cell.item(row, order).map_err(|refusal| refused(&refusal))?);
             }
             Err(refusal) => cell.price.refusal = Some(order::shown_refusal(&refusal)),
         }
     }
-    let plan = core.planner.plan_basket(buyer, chosen.clone(), alternatives).await.map_err(failure)?;
+    let plan = core.planner.plan_basket(buyer, chosen.clone(), alternatives, dates).await.map_err(failure)?;
     for (row, refusal) in plan.refused {
         cells[row].price.refusal = Some(order::shown_refusal(&refusal));
         if let Some(item) = chosen.iter().find(|item| item.row == row) {
@@ -164,7 +187,7 @@ pub(super) async fn price_cells(
     Ok(commercial_terms(&state))
 }
 
-pub(super) fn read_objective(objective: i32) -> Result<Terms, Refusal> {
+pub(in crate::api) fn read_objective(objective: i32) -> Result<Terms, Refusal> {
     read_terms(Some(v1::Terms { objective, ..Default::default() }))
 }
 
@@ -172,7 +195,7 @@ pub(super) fn commercial_terms(state: &State) -> v1::CommercialTerms {
     state.policy().commercial.terms.wire()
 }
 
-pub(super) fn totals(cells: &[Cell], vat_bp: u32) -> v1::BasketTotals {
+pub(in crate::api) fn totals(cells: &[Cell], vat_bp: u32) -> v1::BasketTotals {
     let mut totals = v1::BasketTotals::default();
     for cell in cells.iter().map(|cell| &cell.price).filter(|cell| cell.chosen) {
         totals.total_fen = totals.total_fen.saturating_add(cell.price.map_or(0, |price| price.total_fen));
@@ -187,4 +210,19 @@ pub(super) fn totals(cells: &[Cell], vat_bp: u32) -> v1::BasketTotals {
 /// `fen * part / whole`, rounded half up as in the ledger.
 fn rounded_share(fen: i64, part: i64, whole: i64) -> i64 {
     share(fen, 2 * part, whole).saturating_add(1) / 2
+}
+
+/// An option's places; None if they do not match the order, which is then planned again.
+pub(super) fn read_lots(option: &v1::Option, order: &Order) -> Option<Vec<Lot>> {
+    let place = |assignment: &v1::Assignment| {
+        let machine = MachineId::parse(&assignment.machine_id).ok()?;
+        (0..=LATEST).contains(&assignment.start_s).then_some((machine, assignment.start_s))
+    };
+    let lot = |assignments: &[v1::Assignment]| {
+        let placement = assignments.iter().map(place).collect::<Option<_>>()?;
+        let pieces = i64::from(assignments[0].sub_lot_quantity);
+        let quantity = if pieces > 0 { pieces } else { order.quantity };
+        (assignments.len() == order.route.len()).then_some(Lot { quantity, placement })
+    };
+    option.assignments.chunk_by(|a, b| a.sub_lot == b.sub_lot).map(lot).collect()
 }

@@ -6,7 +6,7 @@ use crate::api::background::detached;
 use crate::api::status::refused;
 use crate::api::{Core, key, order, path};
 use millpool_alliance::command::{Caller, Request};
-use millpool_alliance::documents::DOCUMENT_BYTES_MAX;
+use millpool_alliance::documents::{DOCUMENT_BYTES_MAX, DocumentKind};
 use millpool_alliance::ledger::Account;
 use millpool_alliance::refusal::text;
 use millpool_alliance::{Reason, Refusal, State};
@@ -20,7 +20,7 @@ use tonic::Status;
 const QUOTATIONS_MAX: usize = 200;
 const KEEP_S: i64 = 90 * DAY_S;
 /// Largest new quotation. The rest of its document is for its number and its lines' bookings.
-const BYTES_MAX: usize = DOCUMENT_BYTES_MAX - (10 << 10);
+pub(in crate::api) const BYTES_MAX: usize = DOCUMENT_BYTES_MAX - (10 << 10);
 const TITLE_LENGTH_MAX: usize = 100;
 const NOTE_LENGTH_MAX: usize = 1000;
 
@@ -38,20 +38,22 @@ pub(in crate::api) async fn save(
         if earlier.is_some() {
             return Ok(v1::SaveQuotationResponse { header: header(&core), quotation: earlier });
         }
-        let mut saved = prepare(&core, &caller, &key, request).await?;
-        saved.quotation.number = stored::take_number(&core, &caller, saved.quotation.created_at_s).await?;
-        saved.store(&core, Some(key.clone())).await?;
-        // An earlier attempt that was still in flight may have saved it under another number.
-        core.linearize().await?;
-        let quotation = saved_by(&core.applied(), &caller, &key)?.ok_or_else(|| reused(&key))?;
+
+        let draft = prepare(&core, &caller, request).await?;
+        let quotation = issue(&core, &caller, &key, draft).await?;
         Ok(v1::SaveQuotationResponse { header: header(&core), quotation: Some(quotation) })
     })
     .await?
 }
 
 /// The quotation that this request has saved.
-fn saved_by(state: &State, owner: &Caller, request: &Request) -> Result<Option<v1::Quotation>, Status> {
-    let found = stored::heads_of(state, owner).find(|(_, head)| head.request_id == request.id);
+pub(in crate::api) fn saved_by(
+    state: &State,
+    owner: &Caller,
+    request: &Request,
+) -> Result<Option<v1::Quotation>, Status> {
+    let found = stored::heads_of(state, DocumentKind::Quotation, owner)
+        .find(|(_, head)| head.request_id == request.id);
     match found {
         Some((key, head)) if head.fingerprint == request.fingerprint => {
             Ok(Some(booked::shown(state, Saved::load(state, owner, &key.name)?)))
@@ -69,22 +71,57 @@ fn reused(request: &Request) -> Status {
     refused(&Refusal::of_field(Reason::RequestIdReused, "request_id", &request.id, accepted))
 }
 
-/// Checks and prices a quotation, which has no number yet.
-async fn prepare(
-    core: &Core,
-    buyer: &Caller,
-    key: &Request,
-    request: v1::SaveQuotationRequest,
-) -> Result<Saved, Status> {
+/// What a new quotation says.
+pub(in crate::api) struct Draft {
+    pub(in crate::api) title: String,
+    pub(in crate::api) note: String,
+    pub(in crate::api) purchase_id: String,
+    pub(in crate::api) basket: v1::PricedBasket,
+}
+
+pub(in crate::api) fn check_note(field: &str, note: &str) -> Result<(), Refusal> {
+    text(field, &note.replace(['\r', '\n', '\t'], " "), 0, NOTE_LENGTH_MAX)
+}
+
+/// Checks and prices a basket.
+async fn prepare(core: &Core, buyer: &Caller, request: v1::SaveQuotationRequest) -> Result<Draft, Status> {
     let v1::SaveQuotationRequest { basket, title, note, .. } = request;
     let basket = basket.unwrap_or_default();
     text("title", &title, 0, TITLE_LENGTH_MAX)
-        .and_then(|()| text("note", &note.replace(['\r', '\n', '\t'], " "), 0, NOTE_LENGTH_MAX))
-        .and_then(|()| check_room(&core.applied(), buyer))
+        .and_then(|()| check_note("note", &note))
+        .and_then(|()| quotation_to_drop(&core.applied(), buyer))
         .map_err(|refusal| refused(&refusal))?;
     pricing::check(core, &basket).await?;
     check_orders(core, buyer, &basket).await?;
     let basket = pricing::price_basket(core, buyer, basket).await?;
+    Ok(Draft { title, note, purchase_id: String::new(), basket })
+}
+
+/// Stores a draft under the next number.
+pub(in crate::api) async fn issue(
+    core: &Core,
+    buyer: &Caller,
+    key: &Request,
+    draft: Draft,
+) -> Result<v1::Quotation, Status> {
+    let mut saved = complete(core, buyer, key, draft)?;
+    let dropped = quotation_to_drop(&core.applied(), buyer).map_err(|refusal| refused(&refusal))?;
+    if let Some(number) = dropped {
+        stored::delete(core, DocumentKind::Quotation, buyer, &number).await?;
+    }
+
+    saved.quotation.number =
+        stored::take_number(core, DocumentKind::Quotation, buyer, saved.quotation.created_at_s).await?;
+    saved.store(core, Some(key.clone())).await?;
+
+    // An earlier attempt that was still in flight may have saved it under another number.
+    core.linearize().await?;
+    saved_by(&core.applied(), buyer, key)?.ok_or_else(|| reused(key))
+}
+
+/// A draft with its dates and parties, but no number yet.
+fn complete(core: &Core, buyer: &Caller, key: &Request, draft: Draft) -> Result<Saved, Status> {
+    let Draft { title, note, purchase_id, basket } = draft;
     if basket.lines.iter().flat_map(|line| &line.prices).all(|cell| cell.price.is_none()) {
         let message = msg!("quotation-without-prices", "no line has a price; price the basket to see why");
         return Err(refused(&Refusal::new(Reason::NoCapacity, message)));
@@ -97,6 +134,7 @@ async fn prepare(
         fingerprint: key.fingerprint,
         kept_until_s: now + KEEP_S,
         is_booking: false,
+        purchase_id: purchase_id.clone(),
         drawings: details.flat_map(|details| details.drawings.clone()).collect(),
     };
     let (account, issuer) = (Account::Buyer(buyer.id.clone()), state.billing_profile(&Account::Bank));
@@ -110,6 +148,9 @@ async fn prepare(
         buyer_name: if legal_name.is_empty() { state.company_name(&account) } else { legal_name },
         issuer_name: issuer.legal_name,
         issuer_tax_id: issuer.tax_number,
+        issuer_address: issuer.address,
+        payment_days: state.payment_days() as u32,
+        purchase_id,
         basket: Some(basket),
     };
     let bytes = head.encoded_len() + quotation.encoded_len();
@@ -120,10 +161,16 @@ async fn prepare(
     Ok(Saved { owner: buyer.clone(), head, quotation })
 }
 
-fn check_room(state: &State, buyer: &Caller) -> Result<(), Refusal> {
-    if stored::heads_of(state, buyer).count() < QUOTATIONS_MAX {
-        return Ok(());
+/// At the limit, the oldest quotation of a purchase makes room. A basket's quotation is its only record, and stays.
+fn quotation_to_drop(state: &State, buyer: &Caller) -> Result<Option<String>, Refusal> {
+    let heads: Vec<_> = stored::heads_of(state, DocumentKind::Quotation, buyer).collect();
+    if heads.len() < QUOTATIONS_MAX {
+        return Ok(None);
     }
+    if let Some((key, _)) = heads.iter().find(|(_, head)| !head.purchase_id.is_empty() && !head.is_booking) {
+        return Ok(Some(key.name.clone()));
+    }
+
     let message = msg!(
         "quotations-too-many",
         "your company has {most} quotations, which is the limit; delete one first",

@@ -1,4 +1,4 @@
-//! Quotations and their numbers as documents. Documents have no compare-and-set, so the leader changes a company's only under
+//! Quotations, purchases and their numbers as documents. Documents have no compare-and-set, so the leader changes a company's only under
 //! that company's lock.
 
 use super::DAY_S;
@@ -17,7 +17,9 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tonic::Status;
 
-const QUOTATION_PART: u32 = 0;
+/// A purchase's id starts with this.
+pub(in crate::api) const PURCHASE_PREFIX: char = 'P';
+pub(super) const MAIN_PART: u32 = 0;
 /// The counter has a part of its own, so that no number in a request can name it.
 const COUNTER_PART: u32 = 1;
 
@@ -26,7 +28,7 @@ const COUNTER_PART: u32 = 1;
 pub(in crate::api) struct Locks(Mutex<BTreeMap<Caller, Arc<Mutex<()>>>>);
 
 /// Takes a company's lock, and waits until this node has applied all acknowledged writes.
-pub(super) async fn lock(core: &Core, owner: &Caller) -> Result<OwnedMutexGuard<()>, Status> {
+pub(in crate::api) async fn lock(core: &Core, owner: &Caller) -> Result<OwnedMutexGuard<()>, Status> {
     let lock = {
         let mut locks = core.quotation_locks.0.lock().await;
         locks.retain(|_, lock| Arc::strong_count(lock) > 1);
@@ -47,7 +49,7 @@ pub(super) struct Saved {
 
 impl Saved {
     pub(super) fn load(state: &State, owner: &Caller, number: &str) -> Result<Saved, Status> {
-        let document = state.documents().get(&key(owner, number, QUOTATION_PART));
+        let document = state.documents().get(&key(DocumentKind::Quotation, owner, number, MAIN_PART));
         let stored = document.and_then(|document| StoredQuotation::decode(&document.content[..]).ok());
         let Some(StoredQuotation { head: Some(head), quotation: Some(quotation) }) = stored else {
             let accepted = msg!("accepted-quotation-number", "the number of one of your saved quotations");
@@ -59,16 +61,21 @@ impl Saved {
     pub(super) async fn store(&self, core: &Core, request: Option<Request>) -> Result<(), Status> {
         let stored =
             StoredQuotation { head: Some(self.head.clone()), quotation: Some(self.quotation.clone()) };
-        put(core, key(&self.owner, &self.quotation.number, QUOTATION_PART), stored.encode_to_vec(), request)
-            .await
+        put(
+            core,
+            key(DocumentKind::Quotation, &self.owner, &self.quotation.number, MAIN_PART),
+            stored.encode_to_vec(),
+            request,
+        )
+        .await
     }
 }
 
-fn key(owner: &Caller, name: &str, part: u32) -> DocumentKey {
-    DocumentKey::new(DocumentKind::Quotation, owner.clone(), name.to_owned(), part)
+pub(super) fn key(kind: DocumentKind, owner: &Caller, name: &str, part: u32) -> DocumentKey {
+    DocumentKey::new(kind, owner.clone(), name.to_owned(), part)
 }
 
-async fn put(
+pub(super) async fn put(
     core: &Core,
     key: DocumentKey,
     content: Vec<u8>,
@@ -80,8 +87,13 @@ async fn put(
     core.planner.execute(caller, request, command).await.map(drop).map_err(failure)
 }
 
-pub(super) async fn delete(core: &Core, owner: &Caller, number: &str) -> Result<(), Status> {
-    let key = key(owner, number, QUOTATION_PART);
+pub(super) async fn delete(
+    core: &Core,
+    kind: DocumentKind,
+    owner: &Caller,
+    number: &str,
+) -> Result<(), Status> {
+    let key = key(kind, owner, number, MAIN_PART);
     if core.applied().documents().get(&key).is_none() {
         return Ok(());
     }
@@ -89,29 +101,38 @@ pub(super) async fn delete(core: &Core, owner: &Caller, number: &str) -> Result<
 }
 
 fn head_of(document: &Document) -> Option<(&DocumentKey, QuotationHead)> {
-    if document.key.kind != DocumentKind::Quotation || document.key.part != QUOTATION_PART {
+    if !matches!(document.key.kind, DocumentKind::Quotation | DocumentKind::Purchase)
+        || document.key.part != MAIN_PART
+    {
         return None;
     }
     Some((&document.key, StoredQuotationHead::decode(&document.content[..]).ok()?.head?))
 }
 
-/// The heads of all quotations.
+/// The heads of all quotations and purchases.
 pub(super) fn heads(state: &State) -> impl Iterator<Item = (&DocumentKey, QuotationHead)> {
     state.documents().values().filter_map(|document| head_of(document))
 }
 
-/// The heads of one company's quotations.
-pub(super) fn heads_of<'a>(
+/// The heads of one company's quotations or purchases.
+pub(in crate::api) fn heads_of<'a>(
     state: &'a State,
+    kind: DocumentKind,
     owner: &'a Caller,
 ) -> impl Iterator<Item = (&'a DocumentKey, QuotationHead)> {
-    let rest = state.documents().from(key(owner, "", QUOTATION_PART));
-    rest.take_while(move |(key, _)| key.owner == *owner).filter_map(|(_, document)| head_of(document))
+    let rest = state.documents().from(key(kind, owner, "", MAIN_PART));
+    rest.take_while(move |(key, _)| key.kind == kind && key.owner == *owner)
+        .filter_map(|(_, document)| head_of(document))
 }
 
 /// Uses up a company's next number. Numbers never repeat, even if the time zone changes, because they identify lines' bookings.
-pub(super) async fn take_number(core: &Core, owner: &Caller, now: i64) -> Result<String, Status> {
-    let (state, key) = (core.applied(), key(owner, "counter", COUNTER_PART));
+pub(in crate::api) async fn take_number(
+    core: &Core,
+    kind: DocumentKind,
+    owner: &Caller,
+    now: i64,
+) -> Result<String, Status> {
+    let (state, key) = (core.applied(), key(kind, owner, "counter", COUNTER_PART));
     let last = state.documents().get(&key).and_then(|last| QuotationCounter::decode(&last.content[..]).ok());
     let day = (now + i64::from(state.policy().commercial.offset_s())).div_euclid(DAY_S);
     let date: u32 = format_day(day).replace('-', "").parse().unwrap_or(0);
@@ -120,12 +141,14 @@ pub(super) async fn take_number(core: &Core, owner: &Caller, now: i64) -> Result
         _ => QuotationCounter { date, count: 1 },
     };
     put(core, key, next.encode_to_vec(), None).await?;
-    Ok(format!("Q{}-{:03}", next.date, next.count))
+
+    let letter = if kind == DocumentKind::Purchase { PURCHASE_PREFIX } else { 'Q' };
+    Ok(format!("{letter}{}-{:03}", next.date, next.count))
 }
 
 /// A sort key and page token that puts later numbers first.
-pub(super) fn newest_first(number: &str) -> String {
-    let (date, count) = number.trim_start_matches('Q').split_once('-').unwrap_or_default();
+pub(in crate::api) fn newest_first(number: &str) -> String {
+    let (date, count) = number.trim_start_matches([PURCHASE_PREFIX, 'Q']).split_once('-').unwrap_or_default();
     let [date, count] = [date, count].map(|digits| u32::MAX - digits.parse::<u32>().unwrap_or(0));
     format!("{date:08x}{count:08x}")
 }

@@ -1,0 +1,84 @@
+//! Answers with a fixed price. The price and the rates of its supplies hold for a stated period.
+
+use super::*;
+use crate::orders::agreement::OfferTerms;
+use crate::shopfloor::totals::DAY_S;
+
+/// How long a plant can correct or withdraw a fixed price, seconds.
+const CORRECTION_S: i64 = 3600;
+const VALID_DAYS_MAX: i64 = 14;
+
+/// An answer that binds its plant.
+pub(super) struct FirmOffer {
+    total_fen: i64,
+    valid_until: i64,
+}
+
+impl State {
+    /// Until when a plant's answer can be booked.
+    #[doc(hidden)]
+    pub fn answer_valid_until(&self, enquiry: &Enquiry, plant: &PlantId) -> i64 {
+        self.offer_terms(&enquiry.id, plant).map_or(enquiry.valid_until(), |terms| terms.valid_until)
+    }
+
+    /// Stores an answer's fixed price, with the rates that its supplies have today.
+    pub(super) fn fix_offer(
+        &mut self,
+        enquiry: &Enquiry,
+        plant: &PlantId,
+        order: &Order,
+        priced: &Priced,
+    ) -> Result<(), Refusal> {
+        within("valid_days", priced.valid_days.into(), 0, VALID_DAYS_MAX)?;
+        let prices =
+            divided(order, &Vec::from_iter(0..order.route.len() as u32), plant, priced.fen_per_piece)?;
+
+        let earlier = self.offer_terms(&enquiry.id, plant).filter(|terms| self.now < terms.valid_until);
+        let mut terms = OfferTerms {
+            plant: plant.clone(),
+            rates: self.checked_rates("prices", priced.rates.clone(), 0)?,
+            mass_g: order.mass_g,
+            firm_from: earlier.map_or(self.now + CORRECTION_S, |terms| terms.firm_from),
+            valid_until: match i64::from(priced.valid_days) {
+                0 => enquiry.valid_until(),
+                days => enquiry.valid_until().min(self.now + days * DAY_S),
+            },
+        };
+
+        // The answer's own rates are stored first, so that the list fills only their gaps.
+        self.offer_prices(&enquiry.id, plant, prices.clone(), Some(terms.clone()));
+        terms.rates = self.rates_of_route(order, plant);
+        self.offer_prices(&enquiry.id, plant, prices, Some(terms));
+        Ok(())
+    }
+
+    /// A plant's present answer, if it binds the plant. One for which it has no machine any more does not.
+    pub(super) fn firm_offer(&self, enquiry: &str, plant: &PlantId) -> Option<FirmOffer> {
+        let terms = self
+            .offer_terms(enquiry, plant)
+            .filter(|it| (it.firm_from..it.valid_until).contains(&self.now))?;
+        let asked = self.enquiry(enquiry)?.plants.iter().find(|asked| asked.plant == *plant)?;
+        let order = asked.order.as_ref()?;
+        let (fen, _) = self.lowest_price_at(order, plant).ok()?;
+
+        Some(FirmOffer {
+            total_fen: fen + order.booked_answer()?.one_off_fen,
+            valid_until: terms.valid_until,
+        })
+    }
+
+    /// Refuses the answer that was just stored if it is worse for the buyer than a firm one.
+    pub(super) fn check_offer_kept(&self, answer: &PlantAnswer, firm: &FirmOffer) -> Result<(), Refusal> {
+        let new = self.firm_offer(&answer.enquiry, &answer.plant);
+        if new.is_some_and(|new| new.total_fen <= firm.total_fen && new.valid_until >= firm.valid_until) {
+            return Ok(());
+        }
+
+        let message = msg!(
+            "enquiry-price-firm",
+            "your fixed price holds until {until}; you can lower it, but not raise, shorten or withdraw it",
+            until = firm.valid_until
+        );
+        Err(Refusal::new(Reason::WrongStatus, message))
+    }
+}

@@ -1,0 +1,92 @@
+//! The rows of a purchase, with the dates of their quotes.
+
+use super::{Cause, Trial, quoted_promise};
+use crate::list::{Item, ListPlan, Planned};
+use crate::view::View;
+use millpool_alliance::{Objective, PlantId, Refusal, Terms};
+
+impl Trial<'_> {
+    /// Places each order as its quote would, after those before it. It keeps the promise and price in its terms if it can.
+    pub(in crate::list) fn in_turn(mut self, items: &[Item]) -> ListPlan {
+        self.orders = items.len();
+        for item in items {
+            if !self.keeps_option(item)
+                && let Err(refusal) = self.place_as_quoted(&item.without_limits())
+            {
+                self.plan.refused.push((item.row, refusal));
+            }
+        }
+        self.plan
+    }
+
+    /// Books an order within its terms. If their early date has slipped, it gets the soonest one at their price.
+    fn keeps_option(&mut self, item: &Item) -> bool {
+        let Some(promised_by) = item.terms.promised_by else { return false };
+        let terms = Terms { objective: Objective::Fastest, promised_by: None, ..item.terms.clone() };
+        let soonest = Item { terms, ..item.without_limits() };
+
+        if self.place_on_shared_delivery(item) || self.place(item, Cause::Unplaced, None).is_ok() {
+            return true;
+        }
+
+        promised_by < item.order.due && self.place(&soonest, Cause::Unplaced, None).is_ok()
+    }
+
+    /// Books an order with the soonest promise that its place allows, rather than its due date.
+    fn place_as_quoted(&mut self, item: &Item) -> Result<(), Refusal> {
+        let before = self.state.clone();
+        self.place(item, Cause::Unplaced, None)?;
+        let flexible = self.plan.planned.pop().expect("it was just placed");
+
+        let mut item = flexible.item.clone();
+        item.terms.promised_by = Some(quoted_promise(View::of(&before), &flexible));
+        let after = std::mem::replace(&mut self.state, before);
+
+        match self.book(&item, item.layout.clone(), &[]) {
+            Ok(()) => self.plan.planned.last_mut().expect("it was just booked").notes = flexible.notes,
+            Err(_) => {
+                self.state = after;
+                self.plan.planned.push(flexible);
+            }
+        }
+        Ok(())
+    }
+
+    /// A plan again, in which rows wait for a later delivery from their plant; None unless that saves a fee.
+    pub(in crate::list) fn with_shared_deliveries(self, plan: &ListPlan, items: &[Item]) -> Option<ListPlan> {
+        let mut waiting = Vec::new();
+        for planned in &plan.planned {
+            let objective = items.iter().find(|item| item.row == planned.item.row)?.terms.objective;
+            let can_wait = objective != Objective::Fastest && planned.way.claims.is_empty();
+            let shared = self.last_delivery(planned, plan).filter(|_| can_wait);
+
+            let promised_by = shared.max(Some(planned.promised_by));
+            waiting.push(Item {
+                terms: Terms { objective, promised_by, price_max_fen: None },
+                ..planned.item.clone()
+            });
+        }
+
+        let mut shared = self.repeat_exactly(waiting).filter(|it| it.price_fen() < plan.price_fen())?;
+        shared.refused.clone_from(&plan.refused);
+        for planned in &mut shared.planned {
+            planned.notes.clone_from(&plan.planned.iter().find(|it| it.item.row == planned.item.row)?.notes);
+        }
+        Some(shared)
+    }
+
+    /// The last delivery from a row's plant that is on time for it.
+    fn last_delivery(&self, own: &Planned, plan: &ListPlan) -> Option<i64> {
+        let plant = self.delivering_plant(own)?;
+        let order = &own.item.order;
+        let needed_by = order.deadline.map_or(order.due, |deadline| deadline.min(order.due));
+
+        let from_plant = plan.planned.iter().filter(|other| self.delivering_plant(other) == Some(plant));
+        from_plant.map(|other| other.promised_by).filter(|by| *by <= needed_by).max()
+    }
+
+    fn delivering_plant(&self, planned: &Planned) -> Option<&PlantId> {
+        let (machine, _) = planned.option.seats.last().filter(|_| planned.item.order.supplies().delivery)?;
+        Some(&self.state.stations().get(machine)?.machine.plant)
+    }
+}

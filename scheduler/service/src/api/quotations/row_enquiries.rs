@@ -1,0 +1,95 @@
+//! The enquiries of a purchase's rows. An enquiry counts for its row while both describe the same work, so nothing links them but
+//! the order's line.
+
+use crate::api::Core;
+use crate::api::status::failure;
+use crate::planner::Failure;
+use crate::wire::booking as wire;
+use millpool_alliance::command::Caller;
+use millpool_alliance::ledger::Account;
+use millpool_alliance::parts::{Enquiry, PartCommand};
+use millpool_alliance::{Command, State};
+use millpool_proto::v1;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use tonic::Status;
+
+/// What a plant's price depends on, besides the quantity.
+#[derive(PartialEq)]
+pub(super) struct Work {
+    material: String,
+    size: v1::Size,
+    mass_g: u64,
+    diameter_mm: u32,
+    files: BTreeSet<String>,
+    note: String,
+    supplies: v1::Supplies,
+    first_article: bool,
+    handover: v1::Handover,
+    material_plant_id: String,
+}
+
+impl Work {
+    pub(super) fn of(order: &v1::Order) -> Work {
+        let details = order.details.clone().unwrap_or_default();
+        let options = order.options.clone().unwrap_or_default();
+        let supplies = order.supplies.unwrap_or_default();
+
+        Work {
+            material: order.material.clone(),
+            size: order.size.unwrap_or_default(),
+            mass_g: order.mass_g,
+            diameter_mm: details.diameter_mm,
+            files: details.drawings.into_iter().map(|file| file.sha256).collect(),
+            note: details.note,
+            supplies,
+            first_article: options.first_article,
+            handover: if supplies.delivery { v1::Handover::Deliver } else { options.handover() },
+            material_plant_id: options.material_plant_id,
+        }
+    }
+}
+
+/// A row's quantities, with the chosen one.
+pub(in crate::api) fn quantities(row: &v1::PurchaseRow) -> BTreeSet<u32> {
+    row.quantities.iter().copied().chain(row.order.as_ref().map(|order| order.quantity)).collect()
+}
+
+fn line(enquiry: &Enquiry) -> &str {
+    enquiry.order.details.as_ref().map_or("", |details| &details.line)
+}
+
+/// A purchase's open and booked enquiries, newest first.
+pub(in crate::api) fn of_purchase(state: &State, owner: &Caller, id: &str) -> Vec<Arc<Enquiry>> {
+    let prefix = format!("{id}/");
+    let all = state.enquiries_of(&Account::Buyer(owner.id.clone())).into_iter();
+
+    all.filter(|it| line(it).starts_with(&prefix) && (it.is_open(state.now()) || it.booking.is_some()))
+        .cloned()
+        .collect()
+}
+
+/// Whether an enquiry was opened for this row.
+pub(in crate::api) fn is_of(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
+    row.order.iter().flat_map(|order| &order.details).any(|details| details.line == line(enquiry))
+}
+
+/// Whether it also asks for what the row says now.
+pub(in crate::api) fn counts_for(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
+    is_of(enquiry, row)
+        && quantities(row).contains(&(enquiry.order.quantity as u32))
+        && row.order.as_ref().is_some_and(|order| Work::of(order) == Work::of(&wire::order(&enquiry.order)))
+}
+
+/// Closes an enquiry, unless it has ended already.
+pub(in crate::api) async fn close(core: &Core, owner: &Caller, enquiry: &Enquiry) -> Result<(), Status> {
+    if enquiry.is_closed {
+        return Ok(());
+    }
+
+    let command = Command::Parts(Box::new(PartCommand::Close(enquiry.id.clone())));
+    match core.planner.execute(owner.clone(), None, command).await {
+        Ok(_) | Err(Failure::Refused(_)) => Ok(()),
+        Err(other) => Err(failure(other)),
+    }
+}
